@@ -17,8 +17,8 @@ internal sealed class CounterexampleStory(ScenarioRun scenario, ScenarioRun? wit
     private readonly Simulation _run = scenario.Run;
     private readonly TraceWords _words = new(scenario.Run);
     private readonly List<TraceRecord> _records = [.. scenario.Run.Trace.Records];
-    private readonly TraceRecord? _fatal = scenario.Violation is null ? null : Moment.Fatal(scenario);
-    private readonly List<Moment> _explained = Moment.Explained(scenario.Run, scenario.Broken);
+    private readonly TraceRecord? _fatal = scenario.Violation is null ? null : Highlight.Fatal(scenario);
+    private readonly List<Highlight> _explained = Highlight.Explained(scenario.Run, scenario.Broken);
 
     /// <summary>
     /// Whether the captions alone tell the story, so that other events would distract.
@@ -33,9 +33,9 @@ internal sealed class CounterexampleStory(ScenarioRun scenario, ScenarioRun? wit
         var end = _fatal ?? (IsExplained ? _explained[^1].Record : _records.LastOrDefault(IsDrawn, _records[^1]));
         var divergence = withRule is null ? null : Divergence.Find(_run, withRule.Run, record =>
             record.Index <= end.Index
-            && (!IsExplained || _explained.Exists(moment => AreOne(moment.Record, record))));
+            && (!IsExplained || _explained.Exists(highlight => AreOne(highlight.Record, record))));
         var last = end.Kind == TraceKind.Note && Caption(end) is not null ? end
-            : Moment.Culprit(_run, _fatal).FirstOrDefault()?.Record ?? end;
+            : Highlight.Culprit(_run, _fatal).FirstOrDefault()?.Record ?? end;
         var events = Choose(last, end, divergence);
         var diverges = divergence is null ? -1 : events.FindIndex(other => AreOne(divergence.Record, other));
         var state = _run.View.Lifelines.Count > 0 ? scenario.Recorded?.Invoke(scenario.Headline) : null;
@@ -63,7 +63,7 @@ internal sealed class CounterexampleStory(ScenarioRun scenario, ScenarioRun? wit
         var past = _records.Where(record => record.Index < last.Index && IsDrawn(record)).Reverse().ToList();
         List<TraceRecord> chosen =
             divergence is null || AreOne(divergence.Record, last) ? [last] : [divergence.Record, last];
-        Add(_explained.Select(moment => moment.Record).Where(record => record.Index <= end.Index), MostFrames);
+        Add(_explained.Select(highlight => highlight.Record).Where(record => record.Index <= end.Index), MostFrames);
         var wanted = IsExplained ? FewestFrames : MostFrames;
         Add(past.Where(record => record.Kind == TraceKind.Fault && !TraceWords.IsRepair(record))
             .DistinctBy(record => record.Time).Take(2), wanted);
@@ -87,7 +87,8 @@ internal sealed class CounterexampleStory(ScenarioRun scenario, ScenarioRun? wit
     /// <summary>The chain of messages that led to an event, the latest first.</summary>
     private IEnumerable<TraceRecord> Causes(TraceRecord effect)
     {
-        while (Moment.Trigger(_run, Start(effect)) is { Kind: TraceKind.Delivered } cause && cause.Index < effect.Index)
+        while (Highlight.Trigger(_run, Start(effect)) is { Kind: TraceKind.Delivered } cause
+            && cause.Index < effect.Index)
         {
             if (IsDrawn(cause)) yield return cause;
             effect = cause;
@@ -95,7 +96,8 @@ internal sealed class CounterexampleStory(ScenarioRun scenario, ScenarioRun? wit
     }
 
     private string? Caption(TraceRecord record) =>
-        (_explained.Find(moment => moment.Record == record) ?? _explained.Find(moment => AreOne(moment.Record, record)))
+        (_explained.Find(highlight => highlight.Record == record)
+            ?? _explained.Find(highlight => AreOne(highlight.Record, record)))
             ?.Sentence;
 
     private string Sentence(TraceRecord record) =>
@@ -122,7 +124,8 @@ internal sealed class CounterexampleStory(ScenarioRun scenario, ScenarioRun? wit
             [.. before, .. untold, subject, ring is { Message: null } remark ? remark : subject];
         var excerpt = _records.FindAll(record => shown.Exists(other => AreOne(record, other)));
         var accent = ring is null ? Accent.Strong : Accent.Culprit;
-        var causes = culprit.Select(cause => new Moment(cause, "", subject.Message is null ? accent : Accent.Strong));
+        var causes = culprit
+            .Select(cause => new Highlight(cause, "", subject.Message is null ? accent : Accent.Strong));
         var drawing = new TraceDrawing(_run, [.. causes, new(subject, "", accent)])
         {
             Background = Accent.Pale,
@@ -140,7 +143,8 @@ internal sealed class CounterexampleStory(ScenarioRun scenario, ScenarioRun? wit
     /// whose caption belongs to another event.
     /// </summary>
     private List<TraceRecord> Culprit() =>
-        [.. Moment.Culprit(_run, _fatal).Select(moment => moment.Record).Where(record => record.Time == _fatal?.Time)];
+        [.. Highlight.Culprit(_run, _fatal).Select(culprit => culprit.Record)
+            .Where(record => record.Time == _fatal?.Time)];
 
     private TraceRecord Start(TraceRecord record) => _records.Find(other => AreOne(record, other));
 

@@ -23,7 +23,7 @@ internal sealed record Divergence(TraceRecord Record, string Otherwise)
     /// </summary>
     /// <param name="without">The run without the rule.</param>
     /// <param name="with">The run with it.</param>
-    /// <param name="matters">Picks the events at which a story may show the parting.</param>
+    /// <param name="matters">Picks the events at which a story may show the divergence.</param>
     /// <returns>Null when the traces show no such difference.</returns>
     public static Divergence? Find(Simulation without, Simulation with, Func<TraceRecord, bool> matters)
     {

@@ -9,9 +9,9 @@ internal static class Explanations
     private const int Most = 5;
 
     /// <summary>
-    /// Gives a violation its evidence, in the view's words. The latest clue gets the ring.
+    /// Gives a violation its explanation, in the view's words. The latest event gets the ring.
     /// </summary>
-    /// <param name="played">The run. Nothing changes if it broke no promise.</param>
+    /// <param name="played">The run. Nothing changes if it broke no property.</param>
     /// <param name="find">Picks events from the trace, the most important first. It runs only when
     /// somebody draws the run.</param>
     public static ScenarioRun ShownBy(this ScenarioRun played, Func<List<TraceRecord>, IEnumerable<TraceRecord>> find)

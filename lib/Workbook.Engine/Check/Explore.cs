@@ -18,9 +18,9 @@ public static partial class Explore
     private const int Lot = 256;
 
     /// <summary>
-    /// Runs the scenario with seeds 0, 1, 2… and keeps the smallest run that breaks a property.
-    /// That run has as few faults, operations and messages as possible. Only the run that is shown
-    /// keeps its trace.
+    /// Runs the scenario with seeds 0, 1, 2… and looks for a counterexample: a run that breaks a
+    /// property, with as few faults, operations and messages as possible. Only the run that is
+    /// shown keeps its trace.
     /// </summary>
     /// <param name="count">The number of seeds; 1 or more.</param>
     /// <param name="scenario">The scenario: a function of the schedule and of nothing else. It

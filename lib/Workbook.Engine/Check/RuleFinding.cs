@@ -38,22 +38,22 @@ public sealed record RuleFinding(string Rule, string Source, string Prevents)
     /// </summary>
     public long? SeedsNeeded => Found is { Violations: [var first, ..] } ? (long)first.Seed + 1 : null;
 
-    /// <summary>The number of events in the smallest run; null if nothing went wrong.</summary>
+    /// <summary>The number of events in the counterexample; null if nothing went wrong.</summary>
     public long? Events =>
         SeedsNeeded is null ? null : IsShrunk ? Found!.Counterexample!.Run.Events : Found!.Violations[0].Events;
 
     /// <summary>
-    /// The number of faults in the smallest run; null if nothing went wrong, or the run was not
+    /// The number of faults in the counterexample; null if nothing went wrong, or the run was not
     /// shrunk.
     /// </summary>
     public int? Faults => SeedsNeeded is null || !IsShrunk ? null : Found!.Counterexample!.Faults.Count;
 
-    /// <summary>The line that repeats the smallest run; null when nothing went wrong.</summary>
+    /// <summary>The line that repeats the counterexample; null when nothing went wrong.</summary>
     public string? Repeat => SeedsNeeded is null ? null
         : IsShrunk ? Found!.Repeat : Explore.Repetition(_scenario, Found!.Violations[0].Schedule);
 
     /// <summary>
-    /// The smallest run's violation, or the measured cost; <c>nothing</c> if there is neither.
+    /// The counterexample's violation, or the measured cost; <c>nothing</c> if there is neither.
     /// </summary>
     public string Seen => Cost
         ?? (SeedsNeeded is null ? "nothing"
@@ -66,18 +66,18 @@ public sealed record RuleFinding(string Rule, string Source, string Prevents)
     /// <summary>The scenario with the rule on; null where it is not known.</summary>
     internal Func<Schedule, ScenarioRun>? WithRule { get; init; }
 
-    /// <summary>The rule's story, if one is staged by hand.</summary>
-    internal Story? Staged { get; init; }
+    /// <summary>The rule's story, if one is scripted by hand.</summary>
+    internal Story? Scripted { get; init; }
 
     internal RuleExplanation? RuleExplanation { get; init; }
 
     /// <summary>
-    /// Tells the smallest run that was found, and where the rule would have changed it. Null when
+    /// Tells the counterexample that was found, and where the rule would have changed it. Null when
     /// nothing went wrong.
     /// </summary>
     public Story? Story()
     {
-        if (Staged is not null) return Staged;
+        if (Scripted is not null) return Scripted;
         if (Found is not { Violations: [var first, ..] }) return null;
         var run = IsShrunk ? Found.Counterexample! : _without!(first.Schedule with { Trace = TraceLimit.Whole });
         var withRule = WithRule?.Invoke(run.Run.Schedule);

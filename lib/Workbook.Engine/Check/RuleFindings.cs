@@ -18,7 +18,7 @@ public sealed record RuleFindings(string Name, IReadOnlyList<RuleFinding> Rows) 
 
     private string Caption => $"{Name}: what goes wrong without each rule";
 
-    /// <summary>The rows, each with its smallest run, which all cores look for.</summary>
+    /// <summary>The rows, each with its counterexample, which all cores look for.</summary>
     internal static RuleFindings Of(string system, IEnumerable<RuleFinding> rows)
     {
         RuleFinding[] all = [.. rows];

@@ -37,8 +37,8 @@ public sealed record Rule<TRules>(string Name, string Source, string Prevents)
 /// A system's rules, each with the scenario that shows its purpose. <see cref="Explore"/> switches
 /// them off one at a time, and finds, shrinks and draws a run that goes wrong.
 /// </summary>
-/// <typeparam name="TRules">The system's rules: a record of switches, all on when it is
-/// made.</typeparam>
+/// <typeparam name="TRules">The system's rules: a record with a flag for each. All are on
+/// in a new record.</typeparam>
 /// <param name="system">The system's name: <c>Raft</c>.</param>
 /// <param name="allOn">A scenario that is explored with all rules on as well, to show that it
 /// breaks nothing by itself; none when left out.</param>
@@ -46,8 +46,8 @@ public sealed record Rule<TRules>(string Name, string Source, string Prevents)
 /// Whether failing runs are shrunk. Otherwise the first one is shown as it is, which suits runs
 /// that are always long.
 /// </param>
-/// <param name="staged">Gives a rule's story as staged by hand, or null to tell the smallest run
-/// that was found.</param>
+/// <param name="scripted">Gives a rule's story as scripted by hand, or null to tell the
+/// counterexample that was found.</param>
 /// <param name="allOnText">The compiler fills it in.</param>
 /// <example><code>
 /// public static RuleTable&lt;ChainRules> Table { get; } = new("Chain replication")
@@ -59,7 +59,7 @@ public sealed class RuleTable<TRules>(
     string system,
     Func<Schedule, TRules, ScenarioRun>? allOn = null,
     bool isShrunk = true,
-    Func<string, Story?>? staged = null,
+    Func<string, Story?>? scripted = null,
     [CallerArgumentExpression(nameof(allOn))] string allOnText = "")
     : IEnumerable<Rule<TRules>>, IRuleTable where TRules : class, new()
 {
@@ -73,7 +73,7 @@ public sealed class RuleTable<TRules>(
     IEnumerable<(string Name, Func<Schedule, bool, ScenarioRun> Scenario)> IRuleTable.Scenarios =>
         _rules.Where(rule => rule.Scenario is not null).Select(rule => (rule.Name, rule.Scenario!));
 
-    Story? IRuleTable.Staged(string name) => Staged(name);
+    Story? IRuleTable.Scripted(string name) => Scripted(name);
 
     /// <summary>The rule with that name.</summary>
     /// <exception cref="ArgumentException">There is none.</exception>
@@ -149,16 +149,16 @@ public sealed class RuleTable<TRules>(
     }
 
     /// <summary>
-    /// Switches one rule off, and tells the story of the smallest run that then goes wrong.
+    /// Switches one rule off, and tells the story of the counterexample that is then found.
     /// </summary>
     /// <param name="name">The rule's name.</param>
     /// <param name="seeds">The minimum number of seeds to explore.</param>
     /// <exception cref="ArgumentException">There is no such rule, or no run goes wrong.</exception>
-    public Story Story(string name, int seeds = 10) => Staged(name) ?? Row(this[name], seeds).Story()
+    public Story Story(string name, int seeds = 10) => Scripted(name) ?? Row(this[name], seeds).Story()
         ?? throw new ArgumentException($"No run went wrong without {name}; try more seeds, or another rule.");
 
     /// <summary>
-    /// Plays a staged scenario without a rule and with it, and tells the difference.
+    /// Plays a scripted scenario without a rule and with it, and tells the difference.
     /// </summary>
     internal Story Tell(string name, Func<TRules?, ScenarioRun> scenario) =>
         scenario(this[name].Without).Story(scenario(new()));
@@ -168,17 +168,17 @@ public sealed class RuleTable<TRules>(
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    private Story? Staged(string name) =>
-        staged?.Invoke(name) is { } story ? _explanations.GetValueOrDefault(name)?.AddTo(story) ?? story : null;
+    private Story? Scripted(string name) =>
+        scripted?.Invoke(name) is { } story ? _explanations.GetValueOrDefault(name)?.AddTo(story) ?? story : null;
 
     private RuleFinding Row(Rule<TRules> rule, int seeds)
     {
-        var story = Staged(rule.Name);
+        var story = Scripted(rule.Name);
         var row = new RuleFinding(rule.Name, rule.Source, rule.Prevents)
         {
-            // A staged story takes the smallest run's place, and a seed is the shorter repetition.
+            // A scripted story replaces the counterexample, and a seed is the shorter repetition.
             IsShrunk = isShrunk && story is null,
-            Staged = story,
+            Scripted = story,
             RuleExplanation = _explanations.GetValueOrDefault(rule.Name),
             WithRule = schedule => rule.Scenario!(schedule, true),
         };
@@ -190,7 +190,7 @@ public sealed class RuleTable<TRules>(
     private static string Written(string scenario, string rules) =>
         $"schedule => {Check.Explore.Repetition(scenario, "schedule", rules)}";
 
-    /// <summary>All switches on but that one; null where there is none of that name.</summary>
+    /// <summary>All rules on but that one; null where there is none of that name.</summary>
     internal static TRules? Without(string name)
     {
         if (typeof(TRules).GetProperty(name) is not { } property || property.PropertyType != typeof(bool)) return null;
@@ -212,6 +212,6 @@ internal interface IRuleTable
     /// <summary>The rules that have a scenario, each with that scenario.</summary>
     IEnumerable<(string Name, Func<Schedule, bool, ScenarioRun> Scenario)> Scenarios { get; }
 
-    /// <summary>The story that is staged for a rule; null where there is none.</summary>
-    Story? Staged(string name);
+    /// <summary>The story that is scripted for a rule; null where there is none.</summary>
+    Story? Scripted(string name);
 }

@@ -9,7 +9,7 @@ public enum Accent
     /// <summary>Thick: the reader should look here.</summary>
     Strong,
 
-    /// <summary>Thick and red: this part breaks a promise.</summary>
+    /// <summary>Thick and red: this part breaks a property.</summary>
     Culprit,
 
     /// <summary>Faint: background, or something that is missing, such as a hole in a log.</summary>

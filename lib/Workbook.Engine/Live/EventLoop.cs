@@ -91,24 +91,24 @@ internal sealed class EventLoop : SynchronizationContext
         throw new NotSupportedException("A process has one thread; nothing can be run on it from outside.");
 
     /// <summary>Plans something; only on the loop's own thread.</summary>
-    public void Schedule(TimeSpan delay, SimEvent happening)
+    public void Schedule(TimeSpan delay, SimEvent simEvent)
     {
         RequireOwnThread();
-        _timers.Add(Now + delay, happening);
+        _timers.Add(Now + delay, simEvent);
     }
 
     /// <summary>Plans something anew, whether it has happened or not.</summary>
-    public void Replan(TimeSpan delay, SimEvent happening)
+    public void Replan(TimeSpan delay, SimEvent simEvent)
     {
         RequireOwnThread();
-        _timers.Replan(Now + delay, happening);
+        _timers.Replan(Now + delay, simEvent);
     }
 
     /// <summary>Cancels a planned event.</summary>
-    public void Cancel(SimEvent happening)
+    public void Cancel(SimEvent simEvent)
     {
         RequireOwnThread();
-        _timers.Cancel(happening);
+        _timers.Cancel(simEvent);
     }
 
     /// <summary>Throws if the process's code is running on another thread.</summary>

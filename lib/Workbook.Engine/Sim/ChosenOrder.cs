@@ -74,7 +74,7 @@ internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
         _timed.Clear();
         _inOrder.Clear();
         var keepsOrder = run.Network.Options.InOrder;
-        ready.RemoveAll(happening => happening switch
+        ready.RemoveAll(simEvent => simEvent switch
         {
             { TimedBy: { } node } => !_timed.Add(node),
             Delivery delivery => keepsOrder && !_inOrder.Add(delivery.Link),
@@ -114,7 +114,7 @@ internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
     {
         if (_bounds.Independent.Count == 0 && !_bounds.SkipAlike) return;
         _asleep = [.. _asleep.Concat(tried.Select(index => ready[index]))
-            .Where(happening => AreIndependent(happening, next))];
+            .Where(simEvent => AreIndependent(simEvent, next))];
     }
 
     /// <summary>

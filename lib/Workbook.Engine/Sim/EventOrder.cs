@@ -20,7 +20,7 @@ internal abstract class EventOrder
         if (queue.Peek() is not { } first || first.Due > end) return _ready;
         var latest = first.Due + slack;
         queue.Collect(latest < end ? latest : end, _ready);
-        if (_ready.Find(happening => happening is Continuation) is not { } inside) return _ready;
+        if (_ready.Find(simEvent => simEvent is Continuation) is not { } inside) return _ready;
         _ready.Clear();
         _ready.Add(inside);
         return _ready;
@@ -73,20 +73,20 @@ internal sealed class PriorityOrder : EventOrder
     private SimEvent Highest(List<SimEvent> ready)
     {
         var best = ready[0];
-        foreach (var happening in ready)
+        foreach (var simEvent in ready)
         {
-            if (PriorityOf(happening) > PriorityOf(best)) best = happening;
+            if (PriorityOf(simEvent) > PriorityOf(best)) best = simEvent;
         }
 
         return best;
     }
 
-    private ulong PriorityOf(SimEvent happening)
+    private ulong PriorityOf(SimEvent simEvent)
     {
-        var lane = LaneOf(happening);
+        var lane = LaneOf(simEvent);
         if (lane.Priority == 0) lane.Priority = Drawn | _random.NextUInt64();
         return lane.Priority;
     }
 
-    private Lane LaneOf(SimEvent happening) => happening.Lane ?? _script;
+    private Lane LaneOf(SimEvent simEvent) => simEvent.Lane ?? _script;
 }

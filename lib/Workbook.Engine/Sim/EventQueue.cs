@@ -71,30 +71,30 @@ internal sealed class EventQueue
 
     public int Count { get; private set; }
 
-    public void Add(Instant time, SimEvent happening)
+    public void Add(Instant time, SimEvent simEvent)
     {
         if (Count == _heap.Length) Array.Resize(ref _heap, Count * 2);
-        happening.SetDue(time, _turn++);
-        MoveUp(Count++, Placed(happening));
+        simEvent.SetDue(time, _turn++);
+        MoveUp(Count++, Placed(simEvent));
     }
 
     /// <summary>
     /// Plans an event again, whether it is queued, cancelled or over. A postponed event keeps its
     /// entry until its old time comes, so resetting a timer on every message costs almost nothing.
     /// </summary>
-    public void Replan(Instant time, SimEvent happening)
+    public void Replan(Instant time, SimEvent simEvent)
     {
-        if (happening.Place < 0 || time < happening.PlacedAt)
+        if (simEvent.Place < 0 || time < simEvent.PlacedAt)
         {
-            if (happening.Place >= 0 && !happening.IsCancelled) _dead++;
-            happening.IsCancelled = false;
-            Add(time, happening);
+            if (simEvent.Place >= 0 && !simEvent.IsCancelled) _dead++;
+            simEvent.IsCancelled = false;
+            Add(time, simEvent);
             return;
         }
 
-        if (happening.IsCancelled) _dead--;
-        happening.IsCancelled = false;
-        happening.SetDue(time, _turn++);
+        if (simEvent.IsCancelled) _dead--;
+        simEvent.IsCancelled = false;
+        simEvent.SetDue(time, _turn++);
     }
 
     /// <summary>The next event; null when there is none.</summary>
@@ -139,10 +139,10 @@ internal sealed class EventQueue
     }
 
     /// <summary>Removes an event from anywhere in the queue.</summary>
-    public void Remove(SimEvent happening)
+    public void Remove(SimEvent simEvent)
     {
-        var index = Array.FindIndex(_heap, 0, Count, entry => ReferenceEquals(entry.Event, happening) && !entry.IsDead);
-        happening.Place = -1;
+        var index = Array.FindIndex(_heap, 0, Count, entry => ReferenceEquals(entry.Event, simEvent) && !entry.IsDead);
+        simEvent.Place = -1;
         var last = _heap[--Count];
         _heap[Count] = default;
         if (index == Count) return;
@@ -153,11 +153,11 @@ internal sealed class EventQueue
     /// <summary>
     /// Cancels an event. Dead entries are removed once they outnumber the others.
     /// </summary>
-    public void Cancel(SimEvent happening)
+    public void Cancel(SimEvent simEvent)
     {
-        if (happening.IsCancelled) return;
-        happening.IsCancelled = true;
-        if (happening.Place >= 0 && ++_dead > 1024 && _dead > Count / 2) Sweep();
+        if (simEvent.IsCancelled) return;
+        simEvent.IsCancelled = true;
+        if (simEvent.Place >= 0 && ++_dead > 1024 && _dead > Count / 2) Sweep();
     }
 
     /// <summary>
@@ -169,19 +169,19 @@ internal sealed class EventQueue
         Sweep();
         for (var index = 0; index < Count; index++)
         {
-            var happening = _heap[index].Event;
-            if (ReferenceEquals(happening.TimedBy, node))
-                happening.SetDue(now + Clock.Times(happening.Due - now, factor), happening.Turn);
-            _heap[index] = Placed(happening);
+            var simEvent = _heap[index].Event;
+            if (ReferenceEquals(simEvent.TimedBy, node))
+                simEvent.SetDue(now + Clock.Times(simEvent.Due - now, factor), simEvent.Turn);
+            _heap[index] = Placed(simEvent);
         }
 
         Heapify();
     }
 
-    private static Entry Placed(SimEvent happening)
+    private static Entry Placed(SimEvent simEvent)
     {
-        (happening.Place, happening.PlacedAt) = (happening.Turn, happening.Due);
-        return new Entry(happening.Due.Ticks, happening.Turn, happening);
+        (simEvent.Place, simEvent.PlacedAt) = (simEvent.Turn, simEvent.Due);
+        return new Entry(simEvent.Due.Ticks, simEvent.Turn, simEvent);
     }
 
     private void Sweep()

@@ -108,14 +108,14 @@ public sealed class Node
     internal void Pause() => _held = [];
 
     /// <summary>Keeps an event that came due during the pause.</summary>
-    internal void Hold(SimEvent happening) => _held!.Add(happening);
+    internal void Hold(SimEvent simEvent) => _held!.Add(simEvent);
 
     /// <summary>
     /// Ends a pause, if there is one. The held events happen now, in their order.
     /// </summary>
     internal void Resume()
     {
-        foreach (var happening in _held ?? []) _simulation.Plan(_simulation.Now, happening);
+        foreach (var simEvent in _held ?? []) _simulation.Plan(_simulation.Now, simEvent);
         _held = null;
     }
 

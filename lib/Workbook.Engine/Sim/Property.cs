@@ -4,12 +4,12 @@ namespace Workbook.Sim;
 /// <param name="Name">The paper's or the field's name for it: <c>Election Safety</c>.</param>
 /// <param name="Definition">One sentence: <c>A term has at most one leader.</c></param>
 /// <param name="Headline">
-/// The headline of a run that breaks the promise, without a full stop: <c>Two leaders in one
+/// The headline of a run that breaks the property, without a full stop: <c>Two leaders in one
 /// term</c>.
 /// </param>
 public sealed record Property(string Name, string Definition, string Headline)
 {
-    /// <summary>The promise of every system: once the faults are over, nobody waits.</summary>
+    /// <summary>A property of every system: once the faults are over, nobody waits.</summary>
     public static Property Answered { get; } = new(
         "Liveness", "Once the faults are over, every client gets its answer.", "A client gets no answer");
 
@@ -25,7 +25,7 @@ public sealed record Property(string Name, string Definition, string Headline)
         "Transactions seem to run one at a time. If one ends before another begins, it comes first.",
         "No order of the transactions explains what they read");
 
-    /// <summary>A promise that has only a name, such as <c>there is a leader</c>.</summary>
+    /// <summary>A property that has only a name, such as <c>there is a leader</c>.</summary>
     public static implicit operator Property(string name) => new(name, "", $"“{name}” does not hold");
 
     /// <summary>
@@ -38,15 +38,15 @@ public sealed record Property(string Name, string Definition, string Headline)
     public override string ToString() => Name;
 }
 
-/// <summary>A promise that was broken, and how.</summary>
-/// <param name="Property">The promise, or just its name.</param>
+/// <summary>A property that was broken, and how.</summary>
+/// <param name="Property">The property, or just its name.</param>
 /// <param name="Sentence">
 /// One sentence that says what happened, with a full stop: <c>s1 and s3 both lead term 4.</c>
 /// </param>
 public sealed record Violation(Property Property, string Sentence)
 {
     /// <summary>
-    /// A few words that say what happened: <c>c1's write is lost</c>. The default is the promise's
+    /// A few words that say what happened: <c>c1's write is lost</c>. The default is the property's
     /// headline.
     /// </summary>
     public string Headline { get; init; } = Property.Headline;
@@ -58,7 +58,7 @@ public sealed record Violation(Property Property, string Sentence)
     public bool IsLiveness { get; init; }
 
     /// <summary>
-    /// The evidence: a sentence for each event that proves the violation, as in
+    /// The explanation: a sentence for each event that proves the violation, as in
     /// <see cref="TraceView.Explains"/>. Pictures use it where the view explains nothing.
     /// </summary>
     public Func<TraceRecord, string?>? Explains { get; init; }

@@ -30,10 +30,10 @@ internal sealed class RuntimeWatch : EventListener
         if (source.Name == Sockets) EnableEvents(source, EventLevel.Informational);
     }
 
-    protected override void OnEventWritten(EventWrittenEventArgs happening)
+    protected override void OnEventWritten(EventWrittenEventArgs eventData)
     {
         PoolQueue.EndDiversion();
-        var what = happening.EventName switch
+        var what = eventData.EventName switch
         {
             "ThreadPoolEnqueueWork" => EscapeException.Pool,
             "ThreadTransferSend" => EscapeException.Timer,

@@ -7,11 +7,11 @@ public sealed partial class Simulation
 
     internal bool HasWatches => _watches.Count > 0;
 
-    internal void Plan(Instant time, SimEvent happening) => _queue.Add(time, happening);
+    internal void Plan(Instant time, SimEvent simEvent) => _queue.Add(time, simEvent);
 
-    internal void Replan(Instant time, SimEvent happening) => _queue.Replan(time, happening);
+    internal void Replan(Instant time, SimEvent simEvent) => _queue.Replan(time, simEvent);
 
-    internal void Cancel(SimEvent happening) => _queue.Cancel(happening);
+    internal void Cancel(SimEvent simEvent) => _queue.Cancel(simEvent);
 
     /// <summary>Scales the remaining time of the node's timers by the factor.</summary>
     internal void Stretch(Node node, double factor) => _queue.Stretch(node, Now, factor);

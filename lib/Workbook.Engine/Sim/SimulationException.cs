@@ -24,7 +24,7 @@ public sealed class SimulationException(ulong seed, Instant time, NodeId node, s
     /// <summary>Whether a liveness property broke: something that had to happen did not.</summary>
     public bool IsLiveness => Violation?.IsLiveness ?? false;
 
-    /// <summary>The broken promise, and how it broke; null when a process threw.</summary>
+    /// <summary>The broken property, and how it broke; null when a process threw.</summary>
     public Violation? Violation { get; internal init; }
 
     /// <summary>The run, for inspection; null if the exception did not come from a run.</summary>
@@ -32,13 +32,13 @@ public sealed class SimulationException(ulong seed, Instant time, NodeId node, s
 }
 
 /// <summary>
-/// A process found one of its beliefs false, so its code is wrong. The message names the condition,
-/// the method, the file and the line.
+/// A process found one of its assertions false, so its code is wrong. The message names the
+/// condition, the method, the file and the line.
 /// </summary>
 public sealed class AssertionException : Exception
 {
     internal AssertionException(string assertion, string method, string path, int line)
-        : base($"The belief “{OneLine(assertion)}” is false in {method}, {Place(path, line)}.")
+        : base($"The assertion “{OneLine(assertion)}” is false in {method}, {Place(path, line)}.")
     {
     }
 

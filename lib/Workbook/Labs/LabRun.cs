@@ -79,9 +79,9 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
     };
 
     private bool AnswersWriteAtOnce(TraceRecord answer) =>
-        Moment.Last(Scenario.Run, record => record.Kind == TraceKind.Sent && record.MessageId == answer.MessageId)
+        Highlight.Last(Scenario.Run, record => record.Kind == TraceKind.Sent && record.MessageId == answer.MessageId)
             is { } sent
-        && Moment.Trigger(Scenario.Run, sent) is { Kind: TraceKind.Delivered, Message: Put or Append } request
+        && Highlight.Trigger(Scenario.Run, sent) is { Kind: TraceKind.Delivered, Message: Put or Append } request
         && request.Peer == answer.Node;
 
     /// <inheritdoc/>

@@ -80,9 +80,9 @@ public sealed class ChannelTests
 
         Assert.Contains("first look", await first.CrashAsync(Stop));
         Assert.Contains("second look", await second.CrashAsync(Stop));
-        Assert.Contains("wb-replay", await first.AskAsync("close-up", ShownStage.Question(first.Name), Stop));
+        Assert.Contains("wb-replay", await first.AskAsync("replay", ShownStage.Question(first.Name), Stop));
         var other = second.Name.Replace("Mine", "Other", StringComparison.Ordinal);
-        Assert.StartsWith("refusal\nThe class", await second.AskAsync("reel", ShownStage.Question(other), Stop));
+        Assert.StartsWith("refusal\nThe class", await second.AskAsync("segment", ShownStage.Question(other), Stop));
         Assert.StartsWith("refusal\nThe library does not know", await second.AskAsync("editor", "", Stop));
 
         Assert.False(running.IsCompleted);
@@ -125,12 +125,12 @@ public sealed class ChannelTests
         foreach (var stage in new[] { endless, stuck })
         {
             var reply = await notebook.Outputs.Questions.AskAsync(
-                "reel", ShownStage.Question(stage.Name), TimeSpan.FromSeconds(0.5), Stop);
+                "segment", ShownStage.Question(stage.Name), TimeSpan.FromSeconds(0.5), Stop);
             Assert.Matches("^The stage (was stopped|is stuck) after 0.5 s", reply.Text);
         }
 
         Assert.Contains(Crashes, await election.CrashAsync(Stop));
-        Assert.StartsWith("answer", await endless.AskAsync("reel", ShownStage.Question(endless.Name, ""), Stop));
+        Assert.StartsWith("answer", await endless.AskAsync("segment", ShownStage.Question(endless.Name, ""), Stop));
     }
 
     [Fact]

@@ -30,7 +30,7 @@ internal sealed partial class ShownStage(string html)
     }
 
     /// <summary>The outcome and the text of the reply to a crash of s2.</summary>
-    internal Task<string> CrashAsync(CancellationToken stop) => AskAsync("reel", Question(Name), stop);
+    internal Task<string> CrashAsync(CancellationToken stop) => AskAsync("segment", Question(Name), stop);
 
     internal async Task<string> AskAsync(string topic, string question, CancellationToken stop) =>
         (await PostAsync(Request(Secret, topic, question), null, stop)).Text.Split('\n', 2)[1];

@@ -82,7 +82,7 @@ public sealed class AccessibilityTests(SiteInBrowser site)
           // The page covers its results again whenever it saves progress, unless this is saved, too.
           progress.update(state => { state.showAll = true; });
           // A check must see the same moment each time.
-          document.querySelectorAll('.wb-stage').forEach(({ stage }) => stage.seek(stage.tape.end));
+          document.querySelectorAll('.wb-stage').forEach(({ stage }) => stage.seek(stage.recording.end));
           document.querySelectorAll('main details').forEach(fold => { fold.open = true; });
           // That something was opened is told to the page's scripts a moment later.
           await new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)));

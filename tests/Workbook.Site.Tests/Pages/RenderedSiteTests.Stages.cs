@@ -28,7 +28,7 @@ public sealed partial class RenderedSiteTests
 
     /// <summary>
     /// One page asks for all stages, so that .NET starts only once. No cell has run there, so a
-    /// stage or a close-up fails if it calls an assembly that only cells get.
+    /// stage or a replay fails if it calls an assembly that only cells get.
     /// </summary>
     [Fact]
     public async Task Every_challenge_of_every_lecture_can_be_met_in_the_browser()
@@ -41,15 +41,15 @@ public sealed partial class RenderedSiteTests
             async stages => {
               const unmet = [];
               for (const data of stages.map(text => JSON.parse(text))) {
-                await workbookPage.ask('close-up', {{TheStage}}.question.call({ data }, data.script, data.pace));
+                await workbookPage.ask('replay', {{TheStage}}.question.call({ data }, data.script, data.pace));
                 for (const [place, [goal, , , solution]] of data.challenges.entries()) {
-                  const isMet = reel => reel.met.some(([, met]) => met === place);
-                  let reel = { end: solution.moves.at(-1)[0] - 1, met: [] };
-                  for (let more = 0; more < 20 && !reel.isOver && !isMet(reel); more++) {
-                    const question = {{TheStage}}.question.call({ data }, solution, reel.end + 1);
-                    reel = JSON.parse(await workbookPage.ask('reel', question, () => {}));
+                  const isMet = segment => segment.met.some(([, met]) => met === place);
+                  let segment = { end: solution.moves.at(-1)[0] - 1, met: [] };
+                  for (let more = 0; more < 20 && !segment.isOver && !isMet(segment); more++) {
+                    const question = {{TheStage}}.question.call({ data }, solution, segment.end + 1);
+                    segment = JSON.parse(await workbookPage.ask('segment', question, () => {}));
                   }
-                  if (!isMet(reel)) unmet.push(`${data.type}: ${goal} ${reel.broken}`);
+                  if (!isMet(segment)) unmet.push(`${data.type}: ${goal} ${segment.broken}`);
                 }
               }
               return unmet;

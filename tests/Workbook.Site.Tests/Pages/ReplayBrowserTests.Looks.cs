@@ -26,7 +26,7 @@ public sealed partial class ReplayBrowserTests
     {
         await using var open = await site.OpenAsync(Bare);
         await open.Page.SetContentAsync(ReplaySamples.Story().ToMimeBundle().Html);
-        Assert.Equal("The next step breaks a promise: Nothing is lost", await Text(open, ".rp-warning"));
+        Assert.Equal("The next step breaks a property: Nothing is lost", await Text(open, ".rp-warning"));
         await open.Page.ClickAsync("[aria-label='step forward']");
         await Shows(open, ".rp-broken", 1);
         await Shows(open, ":is(.rp-messages, .rp-source)", 0);

@@ -42,7 +42,7 @@ public sealed partial class ReplayBrowserTests(SiteInBrowser site)
         var differ = await open.Page.EvaluateAsync<int[]>("""
             () => {
               const place = document.querySelector('#replay-a-toy-election'), widget = place.replay, looks = [], differ = [];
-              const look = () => ['.rp-nodes', '.rp-scenario', '.rp-properties', '.rp-source'].map(part => place.querySelector(part).innerHTML).join();
+              const look = () => ['.rp-nodes', '.rp-situation', '.rp-properties', '.rp-source'].map(part => place.querySelector(part).innerHTML).join();
               for (let step = 0; step < widget.count; step++) { widget.go(step); looks.push(look()); }
               for (let step = widget.count - 1; step >= 0; step -= 5) { widget.go(step); if (look() !== looks[step]) differ.push(step); }
               for (let jump = 0; jump < widget.count; jump += 29) { widget.go((jump * 31) % widget.count); if (look() !== looks[widget.position]) differ.push(jump); }

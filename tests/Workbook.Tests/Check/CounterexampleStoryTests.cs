@@ -12,7 +12,7 @@ public sealed class CounterexampleStoryTests
     private static readonly Property Quota = new("Quota", "A server gets at most three pings.", "One ping too many");
 
     [Fact]
-    public void The_headline_says_what_happened_and_the_small_print_defines_the_promise()
+    public void The_headline_says_what_happened_and_the_small_print_defines_the_property()
     {
         var picture = Pings(4).SpaceTime();
         Assert.Equal("One ping too many", picture.Title);
@@ -83,16 +83,16 @@ public sealed class CounterexampleStoryTests
     [InlineData(2, "“ping 2”")]
     [InlineData(99, "That makes four")]
     [InlineData(null, "That makes four")]
-    public void A_cure_replaces_the_parting_at_its_own_frame_or_else_at_the_last(int? at, string frame)
+    public void A_rule_explanation_replaces_the_divergence_at_its_own_frame_or_else_at_the_last(int? at, string frame)
     {
         var explanation = new RuleExplanation("Quota", "the client stops")
         {
             When = at is null ? null : record => record.Message is Ping ping && ping.Number == at,
         };
         var story = explanation.AddTo(Pings(4).Story(Pings(3)));
-        var cured = Assert.Single(story.Frames, step => step.Otherwise.Length > 0);
-        Assert.Equal("With the rule, the client stops.", cured.Otherwise);
-        Assert.Contains(frame, cured.Sentence);
+        var explained = Assert.Single(story.Frames, step => step.Otherwise.Length > 0);
+        Assert.Equal("With the rule, the client stops.", explained.Otherwise);
+        Assert.Contains(frame, explained.Sentence);
     }
 
     [Theory]

@@ -18,8 +18,8 @@ public sealed class CounterexampleTests
             (4, "invoke", "read", $"[{number % 2} nil]"),
             (4, "ok", "read", $"[{number % 2} {(number == 700 ? 696 : number)}]"),
         })
-        .Select(happening =>
-            $"INFO  jepsen.util - {happening.Item1}\t:{happening.Item2}\t:{happening.Item3}\t{happening.Item4}\n"));
+        .Select(entry =>
+            $"INFO  jepsen.util - {entry.Item1}\t:{entry.Item2}\t:{entry.Item3}\t{entry.Item4}\n"));
 
     [Fact]
     public void A_stale_read_among_thousands_needs_two_writes_in_the_format_that_was_read()

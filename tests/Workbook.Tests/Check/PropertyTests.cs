@@ -140,7 +140,7 @@ public sealed class PropertyTests
     }
 
     [Fact]
-    public void An_exploration_keeps_no_trace_but_the_smallest_runs()
+    public void An_exploration_keeps_no_trace_but_the_counterexamples()
     {
         var kept = 0;
         var found = Explore.Seeds(20, schedule =>

@@ -17,7 +17,7 @@ public sealed partial class RuleFindingTests
     private static readonly RuleFinding Rule = new("checking", "§1", "numbers become odd");
 
     [Fact]
-    public void A_row_says_how_many_seeds_it_took_and_how_to_repeat_the_smallest_run()
+    public void A_row_says_how_many_seeds_it_took_and_how_to_repeat_the_counterexample()
     {
         var row = Rule.In(20, schedule => Odd(schedule, 7));
 
@@ -105,7 +105,7 @@ public sealed partial class RuleFindingTests
     }
 
     [Fact]
-    public void A_picture_of_the_smallest_run_is_among_the_facts()
+    public void A_picture_of_the_counterexample_is_among_the_facts()
     {
         var rules = MapReduceRules.All with { FirstCompletionOnly = false };
         var found = MapReduceRules.Table.Explore(30);
@@ -135,9 +135,9 @@ public sealed partial class RuleFindingTests
         ];
         var lines = rows.Select(row => row.Repeat).OfType<string>().ToList();
 
-        // A rule with a staged story is not shrunk, so a plain seed repeats its run.
-        Assert.Contains(rows, row => row is { Staged: not null, Repeat: not null });
-        Assert.All(rows.Where(row => row.Staged is not null), row => Assert.DoesNotContain("\"", row.Repeat ?? ""));
+        // A rule with a scripted story is not shrunk, so a plain seed repeats its run.
+        Assert.Contains(rows, row => row is { Scripted: not null, Repeat: not null });
+        Assert.All(rows.Where(row => row.Scripted is not null), row => Assert.DoesNotContain("\"", row.Repeat ?? ""));
         Assert.True(lines.Count > 15, string.Join('\n', lines));
         Assert.All(lines, line =>
         {

@@ -38,7 +38,7 @@ public sealed class ShrinkTests
     }
 
     [Fact]
-    public void The_smallest_run_is_repeated_by_the_line_that_is_printed()
+    public void The_counterexample_is_repeated_by_the_line_that_is_printed()
     {
         var found = Explore.Seeds(50, schedule => SmallScenarios.Forgetful(schedule));
         const string Before = "SmallScenarios.Forgetful(\"";

@@ -185,9 +185,9 @@ public sealed class ValueNameTests
             Event("invoke", operation.Function, operation.Argument),
             Event("ok", operation.Function, operation.Result),
         })
-            .Select(happening => isJson
-                ? $"{{\"process\":0,\"type\":\"{happening.Type}\",\"f\":\"{happening.Function}\",\"value\":{Text(happening.Value, names, ",", "null")}}}\n"
-                : $"{{:process 0, :type :{happening.Type}, :f :{happening.Function}, :value {Text(happening.Value, names, " ", "nil")}}}\n"));
+            .Select(entry => isJson
+                ? $"{{\"process\":0,\"type\":\"{entry.Type}\",\"f\":\"{entry.Function}\",\"value\":{Text(entry.Value, names, ",", "null")}}}\n"
+                : $"{{:process 0, :type :{entry.Type}, :f :{entry.Function}, :value {Text(entry.Value, names, " ", "nil")}}}\n"));
 
     private static (string Type, string Function, object? Value) Event(string type, string function, object? value) =>
         (type, function, value);

@@ -98,8 +98,8 @@ internal static class PublicSurface
             $"{(field.IsStatic ? "static " : "")}{(field.IsInitOnly ? "readonly " : "")}{Name(field.FieldType)} {field.Name}",
         PropertyInfo property when property.GetAccessors(nonPublic: true).FirstOrDefault(IsSeen) is { } accessor =>
             $"{Reach(accessor)}{Name(property.PropertyType)} {Indexed(property)} {{ {Accessors(property)}}}",
-        EventInfo happening when IsSeen(happening.AddMethod!) =>
-            $"{Reach(happening.AddMethod!)}event {Name(happening.EventHandlerType!)} {happening.Name}",
+        EventInfo eventInfo when IsSeen(eventInfo.AddMethod!) =>
+            $"{Reach(eventInfo.AddMethod!)}event {Name(eventInfo.EventHandlerType!)} {eventInfo.Name}",
         _ => null,
     };
 

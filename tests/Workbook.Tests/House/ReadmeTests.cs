@@ -18,10 +18,10 @@ public sealed partial class ReadmeTests
     [Fact]
     public void The_picture_that_moves_is_the_election_on_the_first_page()
     {
-        var film = RecordingSvg.Of(new ElectionStage());
+        var svg = RecordingSvg.Of(new ElectionStage());
 
-        Assert.Matches("leads term 1.* crashes .* leads term 2", film);
-        AssertPicture("election.svg", film);
+        Assert.Matches("leads term 1.* crashes .* leads term 2", svg);
+        AssertPicture("election.svg", svg);
     }
 
     [Fact]

@@ -6,14 +6,14 @@ using Workbook.Tests.Parts.FirstSystem;
 
 namespace Workbook.Tests.Parts;
 
-/// <summary>A false belief says where it failed.</summary>
+/// <summary>A false assertion says where it failed.</summary>
 public sealed class AssertionTests
 {
     private static string Sentence(string time)
     {
         var line = Repository.Lines("tests/Workbook.Tests/Parts/AssertionTests.cs")
             .Single(line => line.Text.TrimStart().StartsWith("Assert(", StringComparison.Ordinal));
-        return $"s1: The belief “term > 0 && term >= _term” is false in Adopt, AssertionTests.cs line {line.Number} (at {time}).";
+        return $"s1: The assertion “term > 0 && term >= _term” is false in Adopt, AssertionTests.cs line {line.Number} (at {time}).";
     }
 
     [Fact]

@@ -55,40 +55,40 @@ internal sealed class EventPairs
     private static EventPairs Read(IEnumerable<RecordedEvent> events)
     {
         var pairs = new EventPairs();
-        foreach (var happening in events) pairs.Take(happening);
+        foreach (var recorded in events) pairs.Take(recorded);
         return pairs;
     }
 
-    private void Take(RecordedEvent happening)
+    private void Take(RecordedEvent recorded)
     {
-        if (happening.IsNemesis) return;
+        if (recorded.IsNemesis) return;
         _now++;
-        if (happening.LeftOut is { } members) _leftOut.UnionWith(members);
-        var isOpen = _open.TryGetValue(happening.Process, out var number);
-        if (happening.Type == EventType.Invoke)
+        if (recorded.LeftOut is { } members) _leftOut.UnionWith(members);
+        var isOpen = _open.TryGetValue(recorded.Process, out var number);
+        if (recorded.Type == EventType.Invoke)
         {
             if (isOpen)
             {
                 throw new HistoryFormatException(
-                    happening.Line,
-                    $"process {Texts.Shown(happening.Process)} calls {Texts.Shown(happening.Function)} while its "
+                    recorded.Line,
+                    $"process {Texts.Shown(recorded.Process)} calls {Texts.Shown(recorded.Function)} while its "
                         + $"{Texts.Shown(_pairs[number].Call.Function)} of line {_pairs[number].Call.Line} is still open; a process has one call at a time.");
             }
 
-            _open.Add(happening.Process, _pairs.Count);
-            _pairs.Add(new(happening, _now) { Follows = _latest });
+            _open.Add(recorded.Process, _pairs.Count);
+            _pairs.Add(new(recorded, _now) { Follows = _latest });
             return;
         }
 
         if (!isOpen)
             throw new HistoryFormatException(
-                happening.Line, $"process {Texts.Shown(happening.Process)} has no open call that this "
-                    + $"'{happening.Type.ToString().ToLowerInvariant()}' of {Texts.Shown(happening.Function)} could belong to; is its invoke missing?");
+                recorded.Line, $"process {Texts.Shown(recorded.Process)} has no open call that this "
+                    + $"'{recorded.Type.ToString().ToLowerInvariant()}' of {Texts.Shown(recorded.Function)} could belong to; is its invoke missing?");
 
-        _open.Remove(happening.Process);
+        _open.Remove(recorded.Process);
         _pairs[number].Returned = _now;
-        _pairs[number].End = Checked(_pairs[number].Call, happening);
-        CheckTimes(_pairs[number], happening);
+        _pairs[number].End = Checked(_pairs[number].Call, recorded);
+        CheckTimes(_pairs[number], recorded);
     }
 
     /// <summary>
@@ -113,8 +113,8 @@ internal sealed class EventPairs
 
         return end;
 
-        static string Shown(RecordedEvent happening) =>
-            Texts.Shown(happening.Function + (happening.Key is { } key ? $" of {key}" : ""));
+        static string Shown(RecordedEvent recorded) =>
+            Texts.Shown(recorded.Function + (recorded.Key is { } key ? $" of {key}" : ""));
     }
 
     /// <summary>

@@ -14,7 +14,7 @@ internal sealed partial class Search
     /// <summary>The search looks ahead to this many operations that need a certain state.</summary>
     private const int MostNeeds = 8;
 
-    private readonly Hope? _hope;
+    private readonly Lookahead? _lookahead;
     private Fork[] _forks = new Fork[16];
     private ulong[] _doneAtFork = [];
     private Candidate[] _candidates = new Candidate[64];
@@ -60,7 +60,7 @@ internal sealed partial class Search
         }
 
         if (end == first) return true;
-        if (_hope is not null) HopelessLast(_candidates.AsSpan(first, end - first));
+        if (_lookahead is not null) HopelessLast(_candidates.AsSpan(first, end - first));
         if (_depth >= _mostForks) return false;
         if (_depth == _forks.Length) Array.Resize(ref _forks, 2 * _depth);
         if ((_depth + 1) * _words > _doneAtFork.Length)
@@ -79,7 +79,7 @@ internal sealed partial class Search
         var hopeful = 0;
         for (var at = 0; at < candidates.Length; at++)
         {
-            if (candidates[at].State == _hope!.Hopeless) continue;
+            if (candidates[at].State == _lookahead!.Hopeless) continue;
             var moved = candidates[at];
             candidates[hopeful..at].CopyTo(candidates[(hopeful + 1)..]);
             candidates[hopeful++] = moved;
@@ -97,7 +97,7 @@ internal sealed partial class Search
         var after = _next.Next(_state, meaning);
         if (after == StateSpace.Impossible || (from != None && IsIdle(operation, after, last, from))) return;
         if (_moment[operation] == Timeline.NoMoment && !IsOptionUseful(operation, after)) return;
-        if (_hope is not null && IsHopeless(operation, after)) return;
+        if (_lookahead is not null && IsHopeless(operation, after)) return;
         if (_met[meaning] == _look)
         {
             ref var same = ref _candidates[_candidateOf[meaning]];
@@ -130,23 +130,23 @@ internal sealed partial class Search
     /// </summary>
     private bool IsHopeless(int operation, int after)
     {
-        var turns = _hope!.From(after);
+        var turns = _lookahead!.From(after);
         var asked = 0;
-        for (var moment = _hope.NextNeed(_now);
+        for (var moment = _lookahead.NextNeed(_now);
             moment < _line.Moments && asked < MostNeeds;
-            moment = _hope.NextNeed(moment + 1))
+            moment = _lookahead.NextNeed(moment + 1))
         {
             var need = _returning[moment];
             if (IsDoneAfter(need, operation)) continue;
             if (turns.AreBetween(_invokedBefore[_now], _invokedBefore[moment])) return false;
-            if (!_hope.MayReach(after, need)) return !IsAnyOpen(turns, operation);
+            if (!_lookahead.MayReach(after, need)) return !IsAnyOpen(turns, operation);
             asked++;
         }
 
         return false;
     }
 
-    private bool IsAnyOpen(Hope.Turns turns, int but)
+    private bool IsAnyOpen(Lookahead.Turns turns, int but)
     {
         for (var word = 0; word < _words; word++)
         {

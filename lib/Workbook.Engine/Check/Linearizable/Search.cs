@@ -83,7 +83,7 @@ internal sealed partial class Search
         _order = new int[line.Count];
         (_met, _candidateOf) = (new int[space.Meanings], new int[space.Meanings]);
         _state = space.Initial;
-        _hope = !looksAhead || space.Hopeless == StateSpace.Impossible ? null : new Hope(line, space);
+        _lookahead = !looksAhead || space.Hopeless == StateSpace.Impossible ? null : new Lookahead(line, space);
     }
 
     /// <summary>The number of model steps, cached or not.</summary>

@@ -75,7 +75,7 @@ internal sealed class KeyValueModel(string initial)
             return _texts.MayGrow(state, kind == Kind.Get ? value : expected);
         }
 
-        public override bool NeedsHope(int meaning) => _meanings[meaning].Kind is Kind.Get or Kind.Swapped;
+        public override bool NeedsOneState(int meaning) => _meanings[meaning].Kind is Kind.Get or Kind.Swapped;
 
         public override int Step(int state, int meaning)
         {

@@ -73,7 +73,7 @@ internal sealed class RegisterModel(string name, string? initial, params IReadOn
 
         public override bool Rescues(int meaning) => _meanings[meaning].Kind == Kind.Write;
 
-        public override bool NeedsHope(int meaning) => _meanings[meaning].Kind is Kind.Read or Kind.Swapped;
+        public override bool NeedsOneState(int meaning) => _meanings[meaning].Kind is Kind.Read or Kind.Swapped;
 
         public override int Step(int state, int meaning)
         {

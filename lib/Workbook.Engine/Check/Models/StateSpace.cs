@@ -89,7 +89,7 @@ internal abstract class StateSpace
     /// Whether operations of this meaning are possible in one state only, which is not the hopeless
     /// one.
     /// </summary>
-    public virtual bool NeedsHope(int meaning) => false;
+    public virtual bool NeedsOneState(int meaning) => false;
 
     /// <summary>
     /// Whether the state is, or may grow into, the one in which an operation of this meaning is

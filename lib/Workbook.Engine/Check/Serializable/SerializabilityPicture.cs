@@ -45,12 +45,12 @@ internal static class SerializabilityPicture
 
     private static string Title(Serializability verdict) => verdict.Verdict switch
     {
-        Verdict.Yes => $"This history is {Promise(verdict)}",
+        Verdict.Yes => $"This history is {PropertyOf(verdict)}",
         Verdict.No => verdict.Headline,
         _ => "The checker could not decide",
     };
 
-    private static string Promise(Serializability verdict) =>
+    private static string PropertyOf(Serializability verdict) =>
         verdict.IsStrict ? "strictly serializable" : "serializable";
 
     private static string Note(Serializability verdict, int shown)
@@ -63,7 +63,7 @@ internal static class SerializabilityPicture
         var text = verdict.Verdict switch
         {
             Verdict.Yes => $"Order: {verdict.ToString()[5..]}.",
-            Verdict.No => $"{why} So the history is not {Promise(verdict)} (anomaly: {verdict.Anomaly}).",
+            Verdict.No => $"{why} So the history is not {PropertyOf(verdict)} (anomaly: {verdict.Anomaly}).",
             _ => verdict.Reason,
         };
         var all = verdict.History.Transactions.Count;

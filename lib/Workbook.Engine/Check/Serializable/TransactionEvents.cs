@@ -25,7 +25,7 @@ internal static class TransactionEvents
     /// <summary>Whether the first event of a client is about a transaction.</summary>
     public static bool Looks(string text)
     {
-        var first = EventPairs.Events(text).FirstOrDefault(happening => !happening.IsNemesis);
+        var first = EventPairs.Events(text).FirstOrDefault(recorded => !recorded.IsNemesis);
         return first.Function is { } function && FunctionNames.Name(function) == FunctionNames.Transaction;
     }
 
@@ -48,9 +48,9 @@ internal static class TransactionEvents
     /// concurrent.
     /// </summary>
     public static IEnumerable<EventPairs.Pair> Pairs(string text) =>
-        EventPairs.Events(text).FirstOrDefault(happening => !happening.IsNemesis)
+        EventPairs.Events(text).FirstOrDefault(recorded => !recorded.IsNemesis)
             is { Process: not null, Type: not EventType.Invoke }
-            ? EventPairs.Events(text).Where(happening => !happening.IsNemesis)
+            ? EventPairs.Events(text).Where(recorded => !recorded.IsNemesis)
                 .Select(Alone)
             : EventPairs.Of(EventPairs.Events(text));
 
@@ -71,10 +71,10 @@ internal static class TransactionEvents
             throw new HistoryFormatException(end.Line,
                 $"this result does not repeat the operations of its call in line {pair.Call.Line}; only the values of reads may differ.");
 
-        List<(TransactionFunction Function, string Key, string? Value)>? Steps(RecordedEvent happening) =>
-            happening.Value is not { Kind: DatumKind.List, Items: { } items } ? null :
+        List<(TransactionFunction Function, string Key, string? Value)>? Steps(RecordedEvent recorded) =>
+            recorded.Value is not { Kind: DatumKind.List, Items: { } items } ? null :
             [
-                .. items.Select(item => Operation(item, happening.Line))
+                .. items.Select(item => Operation(item, recorded.Line))
                     .Where(step => isOk || step.Function != TransactionFunction.Read)
                     .Select(step =>
                         (step.Function, step.Key, step.Function == TransactionFunction.Read ? null : step.Value)),

@@ -8,7 +8,7 @@ namespace Workbook.Check;
 internal sealed class TransactionExplanation(Func<Message, string, bool> returnsKey, Func<TraceRecord, bool> isRoutine)
 {
     /// <summary>The run with its anomaly; null if the history is strictly serializable.</summary>
-    public ScenarioRun? Judge(ScenarioRun played, TransactionHistory history, Property promise)
+    public ScenarioRun? Judge(ScenarioRun played, TransactionHistory history, Property property)
     {
         var seen = history.IsStrictlySerializable();
 
@@ -16,7 +16,7 @@ internal sealed class TransactionExplanation(Func<Message, string, bool> returns
         if (seen.Verdict == Verdict.Yes || seen.Reason == HistoryGaps.NoCommit) return null;
         if (seen.IsRefused) return played.Breaking(new("the history can be checked", seen.Reason));
         if (seen.Verdict == Verdict.Unknown) return played.Undecided();
-        var violation = new Violation(promise, seen.Reason) { Headline = AnomalyWords.Headline(seen, MachineOf) };
+        var violation = new Violation(property, seen.Reason) { Headline = AnomalyWords.Headline(seen, MachineOf) };
         return played.Breaking(violation).ShownBy(trace => Find(trace, seen, played.Run.View));
     }
 

@@ -34,9 +34,9 @@ export class ReplayPanel {
       box.setAttribute("aria-label", name);
     }
     const head = run.name ? [element("h4", "rp-name", run.name)] : [];
-    const scenario = element("div", "rp-scenario", run.isSilent ? "" : this.network.picture, element("div", "rp-words", now, messages));
+    const situation = element("div", "rp-situation", run.isSilent ? "" : this.network.picture, element("div", "rp-words", now, messages));
     const below = run.isSilent ? [this.source, this.nodes] : [this.nodes, this.source];
-    this.root = element("section", run.isSilent ? "rp-panel rp-silent" : "rp-panel", ...head, this.properties, scenario, ...below);
+    this.root = element("section", run.isSilent ? "rp-panel rp-silent" : "rp-panel", ...head, this.properties, situation, ...below);
     this.root.style.setProperty("--rows", head.length + 3 + this.rows.length);
     this.shownSource = undefined;
   }
@@ -105,7 +105,7 @@ export class ReplayPanel {
     const [kept, broken] = [names(true), names(false)], next = kept.filter(name => this.run.breaks.get(name) === step + 1);
     this.properties.hidden = state.verdicts.size === 0;
     [this.verdict.className, this.verdict.textContent] = broken.length > 0 ? ["rp-broken", `✗ Broken property: ${broken.join(", ")}`]
-      : next.length > 0 ? ["rp-warning", `The next step breaks a promise: ${next.join(", ")}`]
+      : next.length > 0 ? ["rp-warning", `The next step breaks a property: ${next.join(", ")}`]
       : ["rp-holds", "✓ No property is broken"];
     this.holding.replaceChildren(...broken.map(name => element("li", "", `✗ ${name}`)), ...kept.map(name => element("li", "rp-holds", `✓ ${name}`)));
   }

@@ -52,7 +52,7 @@ internal static class SpaceTimeAlt
             _ => "still under way",
         };
         var label = arrow.Label.Length > 0 ? $"{arrow.Label}: " : "";
-        if (arrow.Accent == Accent.Culprit) end += ", and breaks the promise";
+        if (arrow.Accent == Accent.Culprit) end += ", and breaks the property";
         return $"{label}{arrow.From} → {arrow.To}, sent {Words.Time(arrow.Sent)}, {end}"
             + (arrow.Detail.Length > 0 ? $"; {arrow.Detail}" : "");
     }

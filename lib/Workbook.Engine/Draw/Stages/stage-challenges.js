@@ -33,7 +33,7 @@ export class Challenges {
     this.attempt("");
   }
 
-  // The solution's first moves set the scenario. At its first cue, the reader takes over.
+  // The solution's first moves set up the scenario. At its first cue, the reader takes over.
   attempt(without) {
     const { seed, moves } = this.current.solution, first = moves.findIndex(([, , cue]) => cue);
     const until = Math.max(1, moves[first][0]);
@@ -43,7 +43,7 @@ export class Challenges {
   // The moments at which the stage stops to say something, as [time, what to say].
   /** @returns {[Ticks, () => object][]} */
   news() {
-    const { stage } = this, { met, stopped } = stage.tape;
+    const { stage } = this, { met, stopped } = stage.recording;
     if (!stage.isLive) return [];
     /** @type {[Ticks, () => object][]} */
     const successes = met.map(([at, place]) => ({ at, challenge: this.all[place] }))

@@ -1,5 +1,5 @@
 import { button, setText, tag } from "./stage-picture.js";
-import { ticksPerMs, writeScript } from "./stage-tape.js";
+import { ticksPerMs, writeScript } from "./stage-recording.js";
 /** @import { Stage } from "./stage.js" */
 
 // Everything between the picture and the challenges: sentences, offers, and the row of controls.
@@ -45,7 +45,7 @@ export class Controls {
     this.play = button("", () => stage.play(!stage.isRunning), { class: "sg-play" });
     this.slider = tag("input", {
       type: "range", min: 0, step: "any", "aria-label": "Time",
-      oninput: () => stage.seek(stage.tape.toRun(+this.slider.value)),
+      oninput: () => stage.seek(stage.recording.toRun(+this.slider.value)),
     });
     this.marks = tag("span", { class: "sg-marks" });
     this.clock = tag("span", { class: "sg-clock" });
@@ -58,7 +58,7 @@ export class Controls {
     this.more = tag("div", { class: "sg-more", hidden: "" }, tag("div", { class: "sg-tools" },
       button("Another seed", () => stage.begin({ ...stage.script, seed: `${BigInt(stage.script.seed) + 1n}` })),
       button("Share this run", () => this.share()),
-      button("Replay", () => this.showCloseUp())), this.drawer, this.moves);
+      button("Replay", () => this.showReplay())), this.drawer, this.moves);
     this.opener = button("More", () => {
       if (!this.more.toggleAttribute("hidden")) stage.play(false);
       else stage.draw();
@@ -73,16 +73,16 @@ export class Controls {
     ];
   }
 
-  // The tape or the script has changed.
+  // The recording or the script has changed.
   load() {
-    const { tape, script, data } = this.stage, off = data.rules.find(([name]) => name === script.without);
+    const { recording, script, data } = this.stage, off = data.rules.find(([name]) => name === script.without);
     if (script !== this.script) this.drawer.replaceChildren();
     this.script = script;
-    this.slider.max = tape.length;
+    this.slider.max = recording.length;
     this.rules.value = script.without;
     setText(this.harm, off ? `${off[0]} is off. Now this can happen: ${off[1]}.` : "");
-    this.marks.replaceChildren(...script.moves.filter(([at]) => at <= tape.end)
-      .map(([at]) => tag("i", { style: `left:${100 * tape.toShown(at) / tape.length}%` })));
+    this.marks.replaceChildren(...script.moves.filter(([at]) => at <= recording.end)
+      .map(([at]) => tag("i", { style: `left:${100 * recording.toShown(at) / recording.length}%` })));
   }
 
   draw({ small = "", sentence, offers = [], mood = "", download }) {
@@ -96,7 +96,7 @@ export class Controls {
     showButtons(this.offers, offers, this.play);
     setText(this.play, stage.isRunning ? "Pause" : "Play");
     setText(this.clock, this.slider.ariaValueText = clockText(stage.now));
-    this.slider.value = stage.tape.toShown(stage.now);
+    this.slider.value = stage.recording.toShown(stage.now);
     if (!stage.canLive) this.more.hidden = true;
     this.rules.hidden = this.opener.hidden = !stage.canLive;
     this.opener.ariaExpanded = !this.more.hidden;
@@ -114,12 +114,12 @@ export class Controls {
 
   // Cables and messages are hard to hit with a finger, and a keyboard can't reach them at all.
   allMoves() {
-    const { stage } = this, flights = stage.isPlaying ? [] : stage.tape.underWay(stage.now);
+    const { stage } = this, flights = stage.isPlaying ? [] : stage.recording.underWay(stage.now);
     return [...flights.flatMap(stage.movesFor, stage), ...[...stage.picture.cables.values()].map(({ move }) => move())];
   }
 
   // The run so far as a replay. The picture follows its steps.
-  async showCloseUp() {
+  async showReplay() {
     const { stage, drawer } = this, waiting = tag("p", {}, "The run is being repeated, event by event…");
     stage.play(false);
     const download = meter();
@@ -127,7 +127,7 @@ export class Controls {
     drawer.replaceChildren(waiting, download);
     try {
       const question = stage.question(stage.script, Math.floor(stage.now));
-      const [html, start] = JSON.parse(await stage.channel.ask("close-up", question, hear));
+      const [html, start] = JSON.parse(await stage.channel.ask("replay", question, hear));
       if (!waiting.isConnected) return;
       drawer.replaceChildren(document.createRange().createContextualFragment(html));
       const { replay } = drawer.querySelector(".wb-replay");
@@ -137,7 +137,7 @@ export class Controls {
       if (!stage.canLive) return stage.fallBack();
       download.remove();
       setText(waiting, `The replay could not be made. ${error.message} `);
-      if (error.offer) waiting.append(button(...error.offer(() => this.showCloseUp())));
+      if (error.offer) waiting.append(button(...error.offer(() => this.showReplay())));
     }
   }
 

@@ -27,7 +27,7 @@ export interface StageData {
   rules: [name: string, harm: string][];
   challenges: [goal: string, hint: string, lesson: string, solution: Script][];
   script: Script;
-  reel: Reel;
+  segment: Segment;
 }
 
 /** Everything that decides a run. */
@@ -45,7 +45,7 @@ export interface Script {
 export type Move = [at: Ticks, move: string, cue?: string];
 
 /** The part of a run between two times. */
-export interface Reel {
+export interface Segment {
   from: Ticks;
   end: Ticks;
   /** The run can't go on after `end`. */
@@ -79,7 +79,7 @@ export interface TrackValues {
 export type Chip = [text: string, hue: Hue, isTentative: Flag];
 
 /**
- * A message. `label` is a place in `Reel.labels`, and `fate` is one of `fates` in stage-tape.js.
+ * A message. `label` is a place in `Segment.labels`, and `fate` is one of `fates` in stage-recording.js.
  * The points come in pairs: a time, and the percentage of the way that the message has covered.
  */
 export type FlightRow =

@@ -1,8 +1,8 @@
-import { interpolate, routineTime } from "./stage-tape.js";
+import { interpolate, routineTime } from "./stage-recording.js";
 /** @import { Stage } from "./stage.js" */
 /** @import { Flight, TrackValues } from "./stage-data.js" */
 
-// The machines, their cables and the messages, at one moment of a tape.
+// The machines, their cables and the messages, at one moment of a recording.
 function fill(made, attributes, children) {
   for (const [name, value] of Object.entries(attributes)) {
     if (name.startsWith("on")) made[name] = value;
@@ -80,14 +80,14 @@ export class Picture {
 
   // Each machine gets room for the most that it will show, so the picture stays still as it plays.
   measure() {
-    const width = this.root.clientWidth, { tape } = this.stage;
+    const width = this.root.clientWidth, { recording } = this.stage;
     if (!width) return;
-    const longest = (place, kind) => tape.track(place, kind).map(([, value]) => [`${value}`.length, value])
+    const longest = (place, kind) => recording.track(place, kind).map(([, value]) => [`${value}`.length, value])
       .reduce((most, next) => next[0] > most[0] ? next : most)[1];
     if (width !== this.width) {
       this.machines.forEach((machine, place) => {
         machine.state.style.minHeight = machine.room = 0;
-        const answers = tape.track(place, "requests").map(([, [, answer]]) => answer);
+        const answers = recording.track(place, "requests").map(([, [, answer]]) => answer);
         this.show(machine, longest(place, "look"), [[], answers.sort((one, other) => other.length - one.length)[0]]);
       });
     }
@@ -105,12 +105,12 @@ export class Picture {
 
   wire() {
     if (!this.centres) return;
-    const { data, tape } = this.stage;
+    const { data, recording } = this.stage;
     for (const group of data.cables.split(",")) {
       const places = group.trim().split(" ").map(name => data.machines.indexOf(name));
       for (const one of places) for (const other of places) if (one < other) this.cable(one, other);
     }
-    for (const { sender, receiver } of tape.flights.values()) this.cable(sender, receiver);
+    for (const { sender, receiver } of recording.flights.values()) this.cable(sender, receiver);
   }
 
   cable(...ends) {
@@ -181,11 +181,12 @@ export class Picture {
   }
 
   drawMessages(wanted) {
-    const { tape, now, chosen } = this.stage, shown = tape.toShown(now), recent = tape.toRun(shown - 2 * routineTime);
+    const { recording, now, chosen } = this.stage;
+    const shown = recording.toShown(now), recent = recording.toRun(shown - 2 * routineTime);
     const gone = new Set(this.dots.keys()), labels = [];
-    for (const flight of tape.flights.values()) {
+    for (const flight of recording.flights.values()) {
       if (flight.sent > now || flight.ended < recent) continue;
-      const age = (shown - tape.toShown(flight.sent)) / routineTime;
+      const age = (shown - recording.toShown(flight.sent)) / routineTime;
       const isAtCut = flight.isLost && flight.ended === flight.sent;
       let share = interpolate(flight.path, now, 0, 1);
       if (isAtCut) share = Math.min(1, age) / 2;
@@ -198,7 +199,7 @@ export class Picture {
       const [x, y] = flight.sender < flight.receiver ? point(far, 4) : point(1 - far, -4);
       dot.setAttribute("transform", `translate(${x.toFixed(1)} ${y.toFixed(1)})`);
       dot.classList.toggle("sg-lost", flight.isLost && (isAtCut ? age >= 1 : now >= flight.ended));
-      dot.classList.toggle("sg-held", tape.isHeld(flight, now));
+      dot.classList.toggle("sg-held", recording.isHeld(flight, now));
       dot.classList.toggle("sg-wanted", flight.key === chosen?.key || wanted.endsWith(this.stage.nameOf(flight)));
       if (flight.label) this.placeLabel(dot.lastChild, x, y, labels);
     }

@@ -1,12 +1,12 @@
 import { Challenges } from "./stage-challenges.js";
 import { Controls } from "./stage-controls.js";
 import { isSameMove, Picture } from "./stage-picture.js";
-import { readScript, Tape, writeScript } from "./stage-tape.js";
+import { readScript, Recording, writeScript } from "./stage-recording.js";
 import { openChannel } from "../channel.js";
 /** @import { Flight, Machine, Move, Script, StageData, Ticks, TrackValues } from "./stage-data.js" */
 
-// The player. It plays a tape, and turns each move of its reader into a new script, which it sends
-// through its channel (../channel.js). While nobody answers there, only the recording plays.
+// The player. It plays a recording, and turns each move of its reader into a new script, which it sends
+// through its channel (../channel.js). While nobody answers there, only the published run plays.
 const prefetchTime = 3000;
 const restAfter = 12000;
 
@@ -16,7 +16,7 @@ export class Stage {
   turn = 0;
   /** @type {Script} */
   script;
-  // The tape comes from the channel, and not from the page.
+  // The recording comes from the channel, and not from the page.
   isLive = false;
   isPlaying = false;
   now = 0;
@@ -56,7 +56,7 @@ export class Stage {
 
   get canLive() { return !this.channel.whyNot; }
 
-  get broken() { return this.now >= this.tape.end ? this.tape.broken : null; }
+  get broken() { return this.now >= this.recording.end ? this.recording.broken : null; }
 
   // The next move that the script leaves to the reader.
   get cue() { return this.script.moves.find(([at, , cue]) => cue && at > this.now && at > this.allowed); }
@@ -69,7 +69,7 @@ export class Stage {
    * @template {keyof TrackValues} Kind
    * @param {Machine} machine @param {Kind} kind
    */
-  valueOf(machine, kind) { return this.tape.valueAt(machine, kind, this.now); }
+  valueOf(machine, kind) { return this.recording.valueAt(machine, kind, this.now); }
 
   /** @param {Ticks} time @returns {Script} */
   scriptUntil(time) {
@@ -84,7 +84,7 @@ export class Stage {
     this.draw();
   }
 
-  // The other side of the channel is gone, so only the recording is left.
+  // The other side of the channel is gone, so only the published run is left.
   fallBack() {
     this.challenges.current = null;
     this.challenges.draw();
@@ -102,7 +102,7 @@ export class Stage {
   // Goes back to the run that the page came with.
   publish() {
     this.nextTurn();
-    this.tape = new Tape(this.data.pace, this.data.reel);
+    this.recording = new Recording(this.data.pace, this.data.segment);
     Object.assign(this, { script: this.data.script, isLive: false, pending: null, now: 0, allowed: 0, handOver: null });
     this.load();
     this.play(!this.isStill);
@@ -128,9 +128,9 @@ export class Stage {
     const { cue } = this;
     if (cue && !this.pending && isSameMove(move, cue[1]) && (this.waitsForCue || !this.canLive)) return this.obey(cue);
     if (!this.canLive) return this.refuse(move);
-    // A hasty move must not spoil the scenario that a challenge is still setting.
+    // A hasty move must not spoil the scenario that a challenge is still setting up.
     if (this.handOver) this.seek(this.handOver);
-    if (this.handOver || this.pending?.from === 0 || (this.tape.isOver && this.now >= this.tape.end)) return;
+    if (this.handOver || this.pending?.from === 0 || (this.recording.isOver && this.now >= this.recording.end)) return;
     const at = (this.pending?.at ?? Math.floor(this.now)) + 1, script = this.scriptUntil(at - 1);
     script.moves.push([at, move]);
     this.handOver = null;
@@ -147,10 +147,10 @@ export class Stage {
 
   /** @param {Move} cue */
   obey([at]) {
-    // The reader has begun to touch things, so .NET loads while the recording goes on.
+    // The reader has begun to touch things, so .NET loads while the published run goes on.
     if (this.canLive && !this.isLive && !this.isWarm && !navigator.connection?.saveData) {
       this.isWarm = true;
-      this.channel.ask("reel", this.question(this.script, 0), () => {}).catch(() => {
+      this.channel.ask("segment", this.question(this.script, 0), () => {}).catch(() => {
         this.isWarm = false;
         this.challenges.draw();
       });
@@ -169,20 +169,20 @@ export class Stage {
     const pending = this.pending = { script, from, at, move, download: null }, before = this.now;
     this.notice = this.chosen = null;
     this.draw();
-    const reel = await this.fetch(script, from, progress => {
+    const segment = await this.fetch(script, from, progress => {
       pending.download = progress;
       this.draw();
     });
-    if (!reel) return false;
+    if (!segment) return false;
     Object.assign(this, { script, pending: null, isLive: true, allowed: 0, now: from && before });
-    this.tape.splice(reel);
+    this.recording.splice(segment);
     this.load();
     this.advance(at);
     this.animate();
     return true;
   }
 
-  // A reel; nothing when there is none, or when the reader has done something else meanwhile.
+  // A segment; nothing when there is none, or when the reader has done something else meanwhile.
   async fetch(script, from, tell) {
     const turn = this.nextTurn();
     const hear = wait => {
@@ -192,10 +192,10 @@ export class Stage {
       this.draw();
     };
     try {
-      const reel = JSON.parse(await this.channel.ask("reel", this.question(script, from), hear));
+      const segment = JSON.parse(await this.channel.ask("segment", this.question(script, from), hear));
       if (turn !== this.turn) return null;
       this.stop = null;
-      return reel;
+      return segment;
     } catch (error) {
       if (turn !== this.turn) return null;
       this.stop = null;
@@ -213,18 +213,18 @@ export class Stage {
   }
 
   async extend() {
-    if (this.isExtending || this.pending || !this.isLive || this.tape.isOver) return;
+    if (this.isExtending || this.pending || !this.isLive || this.recording.isOver) return;
     this.isExtending = true;
-    const reel = await this.fetch(this.script, this.tape.end + 1, () => {});
+    const segment = await this.fetch(this.script, this.recording.end + 1, () => {});
     this.isExtending = false;
-    if (!reel) return;
-    this.tape.splice(reel);
+    if (!segment) return;
+    this.recording.splice(segment);
     this.load();
     this.draw();
   }
 
   load() {
-    this.steps = this.tape.steps();
+    this.steps = this.recording.steps();
     this.picture.wire();
     this.controls.load();
   }
@@ -242,13 +242,13 @@ export class Stage {
   }
 
   animate() {
-    const isOver = this.now >= this.tape.end && (this.tape.isOver || !this.isLive);
+    const isOver = this.now >= this.recording.end && (this.recording.isOver || !this.isLive);
     if (this.frame || !this.isRunning || !this.isSeen || this.pending || this.waitsForCue || isOver) return;
     const before = Number(document.timeline.currentTime);
     this.frame = requestAnimationFrame(time => {
       this.frame = 0;
       if (!this.isRunning || this.pending) return;
-      this.advance(this.tape.toRun(this.tape.toShown(this.now) + Math.min(100, time - before)));
+      this.advance(this.recording.toRun(this.recording.toShown(this.now) + Math.min(100, time - before)));
       this.restIfQuiet();
       this.animate();
     });
@@ -256,23 +256,23 @@ export class Stage {
 
   // Goes forward to a time, or to the first thing before it that needs the reader.
   advance(time) {
-    const { tape } = this;
+    const { recording } = this;
     const limit = Math.max(this.now,
-      Math.min(time, tape.end, (this.cue?.[0] ?? Infinity) - 1, this.handOver ?? Infinity));
+      Math.min(time, recording.end, (this.cue?.[0] ?? Infinity) - 1, this.handOver ?? Infinity));
     const [at, news] = this.challenges.news().filter(([at]) => at > this.now && at <= limit)
       .sort((one, other) => one[0] - other[0])[0] ?? [limit];
     this.now = at;
     if (news) this.notice = news();
     else if (at === this.handOver) Object.assign(this, { handOver: null, isPlaying: false });
-    if (tape.length - tape.toShown(at) < prefetchTime) this.extend();
+    if (recording.length - recording.toShown(at) < prefetchTime) this.extend();
     this.draw();
   }
 
   restIfQuiet() {
-    const { tape, now, script } = this, lastMove = script.moves.at(-1)?.[0] ?? 0;
+    const { recording, now, script } = this, lastMove = script.moves.at(-1)?.[0] ?? 0;
     const last = Math.max(this.steps.findLast(at => at <= now), lastMove, this.resumed);
-    if (!this.isLive || this.notice || tape.toShown(now) - tape.toShown(last) < restAfter) return;
-    this.tell({ small: tape.linesAt(now)[1], sentence: "Nothing new has happened for a while. It's your move." });
+    if (!this.isLive || this.notice || recording.toShown(now) - recording.toShown(last) < restAfter) return;
+    this.tell({ small: recording.linesAt(now)[1], sentence: "Nothing new has happened for a while. It's your move." });
   }
 
   // The slider may pass cues: their moves then simply happen.
@@ -288,7 +288,7 @@ export class Stage {
   step(direction) {
     const times = [...this.steps, ...this.script.moves.map(([at, , cue]) => cue ? at - 1 : at)];
     if (direction > 0 && this.waitsForCue) this.seek(this.cue[0]);
-    else if (direction > 0) this.seek(Math.min(this.tape.end, ...times.filter(at => at > this.now)));
+    else if (direction > 0) this.seek(Math.min(this.recording.end, ...times.filter(at => at > this.now)));
     else this.seek(Math.max(0, ...times.filter(at => at < this.now)));
   }
 
@@ -298,7 +298,7 @@ export class Stage {
   }
 
   movesFor(flight) {
-    return (this.tape.isHeld(flight, this.now) ? ["release"] : ["hold", "lose"])
+    return (this.recording.isHeld(flight, this.now) ? ["release"] : ["hold", "lose"])
       .map(verb => `${verb} ${this.nameOf(flight)}`);
   }
 
@@ -320,7 +320,7 @@ export class Stage {
     if (buttons.some(known => known.join(" ") === move)) return move.replace(" ", ": ");
     const words = move.replace(/^(cut|mend) (\S+) /, "$1 the cable $2 – ").replace(/^isolate/, "cut off")
       .replace(/message (\d+)(?= from (\S+) to (\S+))/, (plain, number, from, to) => {
-        const label = this.tape.flights.get(`${machines.indexOf(from)} ${machines.indexOf(to)} ${number}`)?.label;
+        const label = this.recording.flights.get(`${machines.indexOf(from)} ${machines.indexOf(to)} ${number}`)?.label;
         return label ? `“${label}”` : plain;
       });
     return words[0].toUpperCase() + words.slice(1);
@@ -332,7 +332,8 @@ export class Stage {
   }
 
   words() {
-    const { tape, pending, broken, now } = this, [small, sentence] = tape.linesAt(now), isAtEnd = now >= tape.end;
+    const { recording, pending, broken, now } = this;
+    const [small, sentence] = recording.linesAt(now), isAtEnd = now >= recording.end;
     if (this.stop && (pending || isAtEnd))
       return { small: sentence, sentence: "The stage is still working on this run…", offers: [["Stop", this.stop]] };
     if (pending && !this.isLive) {
@@ -343,19 +344,20 @@ export class Stage {
     if (pending) return { small, sentence, offers: pending.move ? resume : [] };
     if (this.notice) return this.notice;
     if (broken) {
-      const promise = broken[1] && ` Broken property: ${broken[1]}.`;
-      return { mood: "broken", small: broken[0], sentence: sentence + promise, offers: [this.again] };
+      const property = broken[1] && ` Broken property: ${broken[1]}.`;
+      return { mood: "broken", small: broken[0], sentence: sentence + property, offers: [this.again] };
     }
     if (this.waitsForCue) return { small: sentence, sentence: this.cue[2], offers: [this.offer(this.cue[1])] };
-    if (now >= tape.death?.[0]) {
-      return { mood: "broken", small: "No repair can help now.", sentence: tape.death[1], offers: [this.again] };
+    if (now >= recording.death?.[0]) {
+      return { mood: "broken", small: "No repair can help now.", sentence: recording.death[1], offers: [this.again] };
     }
-    if (isAtEnd && tape.isOver) return { sentence: "This run has become too long to repeat.", offers: [this.again] };
+    if (isAtEnd && recording.isOver)
+      return { sentence: "This run has become too long to repeat.", offers: [this.again] };
     if (isAtEnd && !this.isLive) {
       const live = ["Go on, live", async () => await this.ask(this.script, now + 1, now) && this.play(true)];
       return { small, sentence, offers: [this.canLive ? live : this.again] };
     }
-    const skip = ["Setting the scenario: skip to my turn", () => this.seek(this.handOver)];
+    const skip = ["Setting up: skip to my turn", () => this.seek(this.handOver)];
     return { small, sentence, offers: this.handOver ? [skip] : resume };
   }
 

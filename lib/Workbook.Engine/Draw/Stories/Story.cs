@@ -26,7 +26,7 @@ public sealed record StoryFrame(string Sentence, IDisplay Picture)
 [TypeFormatterSource]
 public sealed record Story(string Headline, IReadOnlyList<StoryFrame> Frames) : IDisplay
 {
-    /// <summary>A line under the headline, such as the broken promise.</summary>
+    /// <summary>A line under the headline, such as the broken property.</summary>
     public string SmallPrint { get; init; } = "";
 
     /// <inheritdoc/>

@@ -80,8 +80,8 @@ public sealed record Recording(
     public TrialVerdict JudgeSerializable(bool strictly = false)
     {
         var found = strictly ? Transactions.IsStrictlySerializable() : Transactions.IsSerializable();
-        var promise = strictly ? "strictly serializable" : "serializable";
-        return new(this, TrialEvidence.OfTransactions(this), promise, found.Verdict, found.Reason)
+        var property = strictly ? "strictly serializable" : "serializable";
+        return new(this, TrialEvidence.OfTransactions(this), property, found.Verdict, found.Reason)
         {
             Serializability = found,
         };

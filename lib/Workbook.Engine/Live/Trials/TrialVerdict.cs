@@ -11,12 +11,12 @@ namespace Workbook.Live.Trials;
 [TypeFormatterSource]
 public sealed class TrialVerdict : IDisplay
 {
-    private readonly string _promise;
+    private readonly string _property;
     private readonly bool _isUntested;
 
-    internal TrialVerdict(Recording recording, TrialEvidence evidence, string promise, Verdict found, string reason)
+    internal TrialVerdict(Recording recording, TrialEvidence evidence, string property, Verdict found, string reason)
     {
-        (Recording, Evidence, _promise) = (recording, evidence, promise);
+        (Recording, Evidence, _property) = (recording, evidence, property);
         _isUntested = evidence.Answers == 0 || (found == Verdict.Yes && evidence.Gap is not null);
         Verdict = _isUntested ? Verdict.Unknown : found;
         Reason = !_isUntested ? reason
@@ -30,8 +30,8 @@ public sealed class TrialVerdict : IDisplay
     /// <summary>The verdict in a few words.</summary>
     public string Headline => Verdict switch
     {
-        Verdict.Yes => $"This history is {_promise}",
-        Verdict.No => Serializability?.Headline ?? Causality?.Headline ?? $"This history is not {_promise}",
+        Verdict.Yes => $"This history is {_property}",
+        Verdict.No => Serializability?.Headline ?? Causality?.Headline ?? $"This history is not {_property}",
         _ => _isUntested ? "This trial proves nothing" : "The checker could not decide",
     };
 
@@ -44,7 +44,7 @@ public sealed class TrialVerdict : IDisplay
     /// <summary>The recording that was judged.</summary>
     public Recording Recording { get; }
 
-    /// <summary>The checker's own result; null if another promise was judged.</summary>
+    /// <summary>The checker's own result; null if another property was judged.</summary>
     public Linearizability? Linearizability { get; internal init; }
 
     /// <inheritdoc cref="Linearizability"/>
@@ -55,7 +55,7 @@ public sealed class TrialVerdict : IDisplay
 
     /// <summary>
     /// The calls over time, with a row for each fault below them. Of a long history it shows the
-    /// calls that break the promise, or else a few around the first fault.
+    /// calls that break the property, or else a few around the first fault.
     /// </summary>
     public ClientTimeline Drawing() => TrialPicture.Of(this);
 

@@ -15,7 +15,7 @@ public sealed record Challenge(string Goal, Func<bool> IsMet)
 
     /// <summary>
     /// A script that meets the challenge, which “Show me” leads the reader through. It names the
-    /// rule that must be off, if any. The moves before its first cue set the scenario: they also
+    /// rule that must be off, if any. The moves before its first cue set up the scenario: they also
     /// happen when the reader tries alone.
     /// </summary>
     public required string Solution { get; init; }

@@ -11,16 +11,16 @@ namespace Workbook.Parts;
 /// </summary>
 internal sealed class LiveStages
 {
-    /// <summary>A reel ends after about this many messages, so that it comes quickly.</summary>
+    /// <summary>A segment ends after about this many messages, so that it comes quickly.</summary>
     private const int EnoughMessages = 40;
     private const int QuarterSeconds = 16;
 
     private (Type Stage, string Script, StageRecording Recording)? _last;
 
-    /// <summary>The next reel of a run, as JSON. It reaches at least the script's end.</summary>
+    /// <summary>The next segment of a run, as JSON. It reaches at least the script's end.</summary>
     /// <param name="question">Three lines: the stage's name, a time in ticks, a script.</param>
     /// <exception cref="FormatException">The script does not fit the stage.</exception>
-    public string Reel(string question)
+    public string Segment(string question)
     {
         var (stage, from, script) = Read(question);
         var goesOn = _last is { } last
@@ -35,15 +35,15 @@ internal sealed class LiveStages
         var enough = recording.Flights.Count + EnoughMessages;
         for (var step = 0; step < QuarterSeconds && recording.Flights.Count < enough; step++)
             run.PlayTo(run.Now + run.Stage.Pace / 4);
-        return recording.TakeReel().Text;
+        return recording.TakeSegment().Text;
     }
 
     /// <summary>
     /// The run up to a time as a replay, event by event. If a rule is off, the same moves with the
     /// rule on stand beside it. The JSON holds the markup, and the stage's start in the replay.
     /// </summary>
-    /// <inheritdoc cref="Reel"/>
-    public static string CloseUp(string question)
+    /// <inheritdoc cref="Segment"/>
+    public static string ReplayOf(string question)
     {
         var (stage, until, text) = Read(question);
         var script = StageScript.Read(text);

@@ -15,8 +15,8 @@ internal sealed class LiveTopics
     /// <exception cref="FormatException">The question makes no sense.</exception>
     public string Answer(string topic, string question) => topic switch
     {
-        "reel" => _stages.Reel(question),
-        "close-up" => LiveStages.CloseUp(question),
+        "segment" => _stages.Segment(question),
+        "replay" => LiveStages.ReplayOf(question),
         _ => throw new FormatException("The library does not know this question: run the cell again."),
     };
 }

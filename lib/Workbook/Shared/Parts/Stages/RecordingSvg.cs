@@ -84,7 +84,7 @@ internal sealed class RecordingSvg
     {
         List<object?> content =
         [
-            Svg.Rect("wb-film-paper", 0, 0, Width, Height),
+            Svg.Rect("wb-recording-paper", 0, 0, Width, Height),
             .. from machine in _machines
                from other in _machines.TakeWhile(other => other != machine)
                select Svg.Line("cable", Place(machine).X, Place(machine).Y, Place(other).X, Place(other).Y),
@@ -92,10 +92,10 @@ internal sealed class RecordingSvg
             .. _machines.Select(Machine),
             .. Sentences.Select(Caption),
         ];
-        var style = Resource.Style("film.css", "wb-film")
-            + Text($"\n.wb-film {{ --length: {_clock[Run.Now]:0.#}s; }}\n") + string.Join('\n', _keyframes);
+        var style = Resource.Style("recording-svg.css", "wb-recording")
+            + Text($"\n.wb-recording {{ --length: {_clock[Run.Now]:0.#}s; }}\n") + string.Join('\n', _keyframes);
         return Svg.Markup(Svg.Element("svg",
-            new XAttribute("class", "wb-film"), new XAttribute("role", "img"),
+            new XAttribute("class", "wb-recording"), new XAttribute("role", "img"),
             Svg.Attribute("width", Width), Svg.Attribute("height", Height),
             new XAttribute("viewBox", Text($"0 0 {Width} {Height}")),
             Svg.Title(string.Join(' ', Run.Lines.Select(line => line.Text))),

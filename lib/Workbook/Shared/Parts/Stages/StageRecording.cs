@@ -9,7 +9,7 @@ namespace Workbook.Parts;
 /// </summary>
 internal sealed class StageRecording
 {
-    // Draw/Stages/stage-tape.js has the same numbers.
+    // Draw/Stages/stage-recording.js has the same numbers.
     private const int LookTrack = 0, CountdownTrack = 1, RequestsTrack = 2, CutsTrack = 3, TracksPerMachine = 4;
     private const int Arrives = 0, Lost = 1, Held = 2;
 
@@ -70,18 +70,18 @@ internal sealed class StageRecording
         ("pace", Stage.Pace),
         ("hues", Enumerable.Range(0, Palette.Count).Select(Palette.Colour)),
         ("buttons", Simulation.Operations.Select(button => (button.Client.Name, button.Name))),
-        ("rules", Stage.Switches),
+        ("rules", Stage.Rules),
         ("challenges", Run.Challenges.Select(challenge =>
             (challenge.Goal, challenge.Hint, challenge.Lesson, Json(StageScript.Read(challenge.Solution))))),
         ("script", Json(Run.Script)),
-        ("reel", TakeReel())).Text;
+        ("segment", TakeSegment())).Text;
 
-    /// <summary>Hands over the part of the run since the last reel, and forgets it.</summary>
-    public StageJson TakeReel()
+    /// <summary>Hands over the part of the run since the last segment, and forgets it.</summary>
+    public StageJson TakeSegment()
     {
         var values = _changes.Select(change => change.Json).Distinct().ToList();
         var labels = _flights.Select(flight => flight.Label).Distinct().ToList();
-        var reel = StageJson.Object(
+        var segment = StageJson.Object(
             ("from", _from),
             ("end", Run.Now),
             ("isOver", Run.IsOver),
@@ -97,7 +97,7 @@ internal sealed class StageRecording
         _from = Run.Now + TimeSpan.FromTicks(1);
         _changes.Clear();
         _flights.RemoveAll(flight => flight.Ended is not null);
-        return reel;
+        return segment;
     }
 
     private static StageJson Json(StageScript script) => StageJson.Object(

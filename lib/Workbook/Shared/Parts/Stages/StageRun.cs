@@ -30,7 +30,7 @@ internal sealed class StageRun
     public StageRun(Type stage, StageScript script, Schedule? schedule = null)
     {
         (Stage, Script) = ((SystemStage)Activator.CreateInstance(stage)!, script);
-        if (script.Without != "") Demand(script.Without, Stage.Switches.Select(rule => rule.Name), "rule");
+        if (script.Without != "") Demand(script.Without, Stage.Rules.Select(rule => rule.Name), "rule");
         Stage.Without = script.Without;
         if (schedule is null || schedule.Trace == TraceLimit.Off)
             schedule = (schedule ?? script.Seed) with { Trace = RecentTrace };
@@ -77,12 +77,12 @@ internal sealed class StageRun
     /// <summary>The script's end, or a while after its last move.</summary>
     public TimeSpan End => Script.Until ?? (Script.Moves is [.., var last] ? last.Fault.At : default) + 6 * Stage.Pace;
 
-    /// <summary>Whether the run can't go on: a promise is broken, or it is too long.</summary>
+    /// <summary>Whether the run can't go on: a property is broken, or it is too long.</summary>
     public bool IsOver => Stage.Broken is not null || Run.Events >= _lastEvent;
 
     private Simulation Run => Stage.Run;
 
-    /// <summary>A scenario's violation, with the promise and the sentence apart.</summary>
+    /// <summary>A scenario's violation, with the property and the sentence apart.</summary>
     public static Violation? ViolationOf(ScenarioRun scenario) =>
         scenario.Broken
             ?? (scenario.Violation is { } sentence ? new("", sentence) { Headline = scenario.Headline } : null);

@@ -66,9 +66,9 @@ public abstract class SystemStage : IDisplay
     protected internal virtual IEnumerable<Challenge> Challenges => [];
 
     /// <summary>The rules that a reader can switch off, each with the harm it prevents.</summary>
-    protected internal abstract IEnumerable<(string Name, string Prevents)> Switches { get; }
+    protected internal abstract IEnumerable<(string Name, string Prevents)> Rules { get; }
 
-    /// <summary>The promise that this run has broken, or null. Setting it ends the run.</summary>
+    /// <summary>The property that this run has broken, or null. Setting it ends the run.</summary>
     protected internal Violation? Broken { get; set; }
 
     /// <summary>The name of the rule that is off in this run; empty when all are on.</summary>
@@ -164,7 +164,7 @@ public abstract class SystemStage : IDisplay
     /// <summary>True only the first time that a topic comes up with this detail.</summary>
     private protected bool IsFirst(string topic, object? detail) => _topics.Add((topic, detail));
 
-    /// <summary>Whether a promise has broken while this rule is off.</summary>
+    /// <summary>Whether a property has broken while this rule is off.</summary>
     private protected bool BreaksWithout(string rule) => Without == rule && Broken is not null;
 
     /// <summary>A button that acts at once, and says the sentence that its act returns.</summary>
@@ -180,7 +180,7 @@ public abstract class SystemStage : IDisplay
 
 /// <summary>The stage of one system. A system derives from this class.</summary>
 /// <typeparam name="TCluster">The system's cluster.</typeparam>
-/// <typeparam name="TRules">Its rules: a record of switches.</typeparam>
+/// <typeparam name="TRules">Its rules: a record with a flag for each.</typeparam>
 /// <param name="table">The rules that a reader can switch off.</param>
 public abstract class SystemStage<TCluster, TRules>(RuleTable<TRules> table) : SystemStage
     where TCluster : ICluster
@@ -190,15 +190,15 @@ public abstract class SystemStage<TCluster, TRules>(RuleTable<TRules> table) : S
     protected TCluster Cluster => (TCluster)Booted;
 
     /// <inheritdoc/>
-    protected internal override IEnumerable<(string Name, string Prevents)> Switches =>
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
         table.Where(rule => rule.Without is not null).Select(rule => (rule.Name, rule.Prevents));
 
-    /// <summary>Some of the table's switches, for a stage on which the others do nothing.</summary>
+    /// <summary>Some of the table's rules, for a stage on which the others do nothing.</summary>
     protected IEnumerable<(string Name, string Prevents)> Only(params string[] rules) =>
         rules.Select(rule => (rule, table[rule].Prevents));
 
     /// <summary>
-    /// Boots the system. It may run for a while to set the scenario: the stage's clock, and the
+    /// Boots the system. It may run for a while to set up the scenario: the stage's clock, and the
     /// times in scripts, start afterwards.
     /// </summary>
     protected abstract TCluster Boot(Schedule schedule, TRules rules);

@@ -40,7 +40,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
 
     protected internal override TimeSpan Pace => 2.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Switches => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
         nameof(AuroraRules.WriteQuorumOfFour),
         nameof(AuroraRules.FourAreEnough),
         nameof(AuroraRules.ReadWhereComplete));

@@ -38,7 +38,7 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
 
     protected internal override TimeSpan Pace => 6.Seconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Switches => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
         nameof(BlockstackRules.PreorderFirst),
         nameof(BlockstackRules.PreorderInEarlierBlock),
         nameof(BlockstackRules.WaitForConfirmations));

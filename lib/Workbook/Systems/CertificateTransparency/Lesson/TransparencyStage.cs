@@ -32,7 +32,7 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
     /// <summary>The parties act by themselves only after hours, so here the buttons lead.</summary>
     protected internal override TimeSpan Pace => 10.Seconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Switches => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
         nameof(TransparencyRules.RequirePromise),
         nameof(TransparencyRules.CheckConsistency),
         nameof(TransparencyRules.Gossip),

@@ -32,7 +32,7 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
 
     protected internal override TimeSpan Pace => ChainExplanation.Pace;
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Switches => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
         nameof(ChainRules.ReplyFromTail),
         nameof(ChainRules.QueryAtTail),
         nameof(ChainRules.ResendSent),

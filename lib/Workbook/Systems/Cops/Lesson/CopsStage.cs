@@ -37,7 +37,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
 
     protected internal override TimeSpan Pace => 25.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Switches =>
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
         Only(nameof(CopsRules.CheckDependencies), nameof(CopsRules.BreakTies));
 
     protected internal override IEnumerable<ClientOperation> Buttons =>

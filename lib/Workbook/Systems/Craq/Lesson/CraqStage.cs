@@ -35,7 +35,7 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
 
     protected internal override TimeSpan Pace => ChainExplanation.Pace;
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Switches => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
         nameof(CraqRules.HideDirtyVersions),
         nameof(CraqRules.AskTailWhenDirty),
         nameof(CraqRules.LeaseForEveryServer));

@@ -40,7 +40,7 @@ public sealed class EthereumStage() : SystemStage<World, EthereumRules>(Ethereum
 
     protected internal override TimeSpan Pace => 1.Seconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Switches =>
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
     [
         .. Only(nameof(EthereumRules.ChargeGas), nameof(EthereumRules.CheckStateRoot)),
         (ZeroFirst, "a thief withdraws the same deposit again and again"),

@@ -34,7 +34,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
 
     protected internal override TimeSpan Pace => 5.Seconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Switches => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
         nameof(FrangipaniRules.FlushBeforeRelease),
         nameof(FrangipaniRules.DropCacheOnRelease),
         nameof(FrangipaniRules.ReplayOnlyNewer));

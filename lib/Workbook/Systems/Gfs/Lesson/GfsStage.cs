@@ -46,7 +46,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
 
     protected internal override TimeSpan Pace => 250.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Switches => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
         nameof(GfsRules.WaitForAllReplicas), nameof(GfsRules.NewVersionPerLease), nameof(GfsRules.FilterRecords));
 
     protected internal override IEnumerable<ClientOperation> Buttons =>

@@ -42,7 +42,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
 
     protected internal override TimeSpan Pace => 100.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Switches => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
         nameof(KeyValueRules.DuplicateTable),
         nameof(KeyValueRules.SameSequenceOnRetry),
         nameof(KeyValueRules.ConfirmGets),

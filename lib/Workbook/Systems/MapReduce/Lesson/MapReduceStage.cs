@@ -43,7 +43,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
 
     protected internal override TimeSpan Pace => 600.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Switches => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
         nameof(MapReduceRules.FirstCompletionOnly),
         nameof(MapReduceRules.RerunCompletedMaps),
         nameof(MapReduceRules.ReduceWaitsForAllMaps),

@@ -46,7 +46,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
 
     protected internal override TimeSpan Pace => 10.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Switches => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
         nameof(MemcacheRules.CheckTokenOnSet),
         nameof(MemcacheRules.LimitTokens),
         nameof(MemcacheRules.DeleteInOwnCluster),

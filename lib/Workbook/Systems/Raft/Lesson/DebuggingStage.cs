@@ -28,7 +28,7 @@ public sealed class DebuggingStage : ThreeServerStage
         220ms s1 add entry — The vote is forgotten, but nobody asks for it again. Would a test notice anything?
         """;
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Switches =>
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
         Only(nameof(RaftRules.PersistVote), nameof(RaftRules.PersistLog), nameof(RaftRules.ConsistencyCheck));
 
     protected internal override IEnumerable<Challenge> Challenges =>

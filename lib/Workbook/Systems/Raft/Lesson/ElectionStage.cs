@@ -27,7 +27,7 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
 
     protected internal override TimeSpan Pace => 60.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Switches => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
         nameof(RaftRules.OneVotePerTerm),
         nameof(RaftRules.RandomizedTimeouts),
         nameof(RaftRules.PersistVote),

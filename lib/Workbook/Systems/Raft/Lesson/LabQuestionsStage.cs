@@ -25,7 +25,7 @@ public sealed class LabQuestionsStage : ThreeServerStage
         180ms release message 3 from s1 to s2 — The old message knows nothing of B. What will s2 do with it?
         """;
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Switches => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
         nameof(RaftRules.TruncateOnlyOnConflict),
         nameof(RaftRules.IgnoreOldReplies),
         nameof(RaftRules.ResetTimerSparingly),

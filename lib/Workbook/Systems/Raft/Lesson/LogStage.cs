@@ -24,7 +24,7 @@ public sealed class LogStage : ThreeServerStage
         320ms restart s3 — s3 has missed B. How does the leader find out?
         """;
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Switches => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
         nameof(RaftRules.ElectionRestriction),
         nameof(RaftRules.CommitOnlyOwnTerm),
         nameof(RaftRules.ConsistencyCheck),

@@ -31,7 +31,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
 
     protected internal override TimeSpan Pace => 20.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Switches => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
         nameof(RpcRules.FilterDuplicates), nameof(RpcRules.PersistTableWithData), nameof(RpcRules.IgnoreForgotten));
 
     protected internal override IEnumerable<ClientOperation> Buttons =>

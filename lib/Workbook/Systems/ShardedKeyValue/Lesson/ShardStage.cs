@@ -41,7 +41,7 @@ public sealed class ShardStage()
 
     protected internal override TimeSpan Pace => 100.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Switches => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
         nameof(ShardedKeyValueRules.ServeOnlyArrivedShards),
         nameof(ShardedKeyValueRules.KeepUntilInstalled),
         nameof(ShardedKeyValueRules.MoveDuplicateTable),

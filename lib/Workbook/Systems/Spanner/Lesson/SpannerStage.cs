@@ -39,7 +39,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
 
     protected internal override TimeSpan Pace => 20.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Switches =>
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
         Only(nameof(SpannerRules.CommitWait), nameof(SpannerRules.ReadAtLatest), nameof(SpannerRules.WaitForSafeTime));
 
     protected internal override IEnumerable<ClientOperation> Buttons =>

@@ -57,7 +57,7 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
 
     protected internal override TimeSpan Pace => 400.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Switches =>
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
     [
         (Cache, "every question reads the whole log again"),
         (FixedSeed, "a lost partition comes back with different random numbers"),

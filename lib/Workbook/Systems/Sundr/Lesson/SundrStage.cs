@@ -36,7 +36,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
 
     protected internal override TimeSpan Pace => 200.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Switches =>
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
         Only(nameof(SundrRules.SignWholeHistory), nameof(SundrRules.SignFetches));
 
     protected internal override IEnumerable<ClientOperation> Buttons =>

@@ -36,7 +36,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
 
     protected internal override TimeSpan Pace => 10.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Switches => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
         nameof(TransactionRules.HoldLocksToEnd),
         nameof(TransactionRules.BlockAfterYes),
         nameof(TransactionRules.ForcePrepared),

@@ -40,7 +40,7 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
 
     protected internal override TimeSpan Pace => 170.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Switches =>
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
         Only(nameof(FtRules.HoldOutput), nameof(FtRules.TestAndSet));
 
     protected internal override IEnumerable<ClientOperation> Buttons =>

@@ -51,7 +51,7 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
 
     protected internal override TimeSpan Pace => 200.Milliseconds();
 
-    protected internal override IEnumerable<(string Name, string Prevents)> Switches => Only(
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
         nameof(ZooKeeperRules.ReadsWaitForOwnWrites),
         nameof(ZooKeeperRules.CheckAgainstPending));
 

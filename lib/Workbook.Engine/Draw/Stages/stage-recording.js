@@ -1,6 +1,6 @@
-/** @import { Flight, Line, Machine, Move, Reel, Script, StageData, Ticks, TrackValues } from "./stage-data.js" */
+/** @import { Flight, Line, Machine, Move, Segment, Script, StageData, Ticks, TrackValues } from "./stage-data.js" */
 
-// A run as the page knows it, spliced from reels. stage-data.d.ts describes them.
+// A recording is a run as the page knows it, spliced from segments. stage-data.d.ts describes them.
 // There are two clocks: the run's, in ticks of 100 ns, and the reader's, in milliseconds.
 export const ticksPerMs = 10000;
 
@@ -34,7 +34,7 @@ export function interpolate(points, value, from, to) {
   return left[to] + (right[to] - left[to]) * (value - left[from]) / (right[from] - left[from]);
 }
 
-export class Tape {
+export class Recording {
   /** @type {[at: Ticks, value: any][][]} */
   tracks = [];
   /** @type {Line[]} */
@@ -47,36 +47,36 @@ export class Tape {
   end = 0;
   length = 0;
 
-  /** @param {Ticks} pace @param {Reel} reel */
-  constructor(pace, reel) {
+  /** @param {Ticks} pace @param {Segment} segment */
+  constructor(pace, segment) {
     this.pace = pace;
-    this.splice(reel);
+    this.splice(segment);
   }
 
-  // The reel replaces everything from its first moment on.
-  /** @param {Reel} reel */
-  splice(reel) {
-    const { from } = reel;
+  // The segment replaces everything from its first moment on.
+  /** @param {Segment} segment */
+  splice(segment) {
+    const { from } = segment;
     /** @param {[Ticks, unknown]} row */
     const isPast = ([at]) => at < from;
-    this.end = reel.end;
-    this.isOver = reel.isOver;
-    this.broken = reel.broken;
-    this.death = reel.death;
-    this.met = reel.met;
-    this.stopped = reel.stopped;
-    this.lines = [...this.lines.filter(isPast), ...reel.lines];
+    this.end = segment.end;
+    this.isOver = segment.isOver;
+    this.broken = segment.broken;
+    this.death = segment.death;
+    this.met = segment.met;
+    this.stopped = segment.stopped;
+    this.lines = [...this.lines.filter(isPast), ...segment.lines];
     this.tracks = this.tracks.map(track => track.filter(isPast));
-    for (const [at, track, value] of reel.changes) (this.tracks[track] ??= []).push([at, reel.values[value]]);
+    for (const [at, track, value] of segment.changes) (this.tracks[track] ??= []).push([at, segment.values[value]]);
     for (const [key, flight] of this.flights) if (flight.sent >= from) this.flights.delete(key);
-    for (const [sender, receiver, number, label, hue, fate, ...points] of reel.flights) {
+    for (const [sender, receiver, number, label, hue, fate, ...points] of segment.flights) {
       /** @type {Flight["path"]} */
       const path = points.flatMap((at, place) => place % 2 ? [] : [[at, points[place + 1] / 100]]);
       const key = `${sender} ${receiver} ${number}`;
       const ended = fate === fates.held ? Infinity : path[path.length - 1][0];
       this.flights.set(key, {
         key, sender, receiver, number, hue, path, ended,
-        sent: path[0][0], label: reel.labels[label], isLost: fate === fates.lost,
+        sent: path[0][0], label: segment.labels[label], isLost: fate === fates.lost,
       });
     }
     this.stretch();

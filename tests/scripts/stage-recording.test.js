@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
-  interpolate, readScript, Tape, ticksPerMs, writeScript,
-} from "../../lib/Workbook.Engine/Draw/Stages/stage-tape.js";
+  interpolate, readScript, Recording, ticksPerMs, writeScript,
+} from "../../lib/Workbook.Engine/Draw/Stages/stage-recording.js";
 
 const ms = count => count * ticksPerMs;
 
@@ -10,13 +10,13 @@ const ms = count => count * ticksPerMs;
 const [arrives, lost, held] = [0, 1, 2];
 const [routine, labelled] = [0, 1];
 
-const reel = parts => ({
+const segment = parts => ({
   from: 0, end: ms(1000), isOver: 0, broken: null, death: null, lines: [], met: [], stopped: [],
   values: [], changes: [], labels: ["", "vote?"], flights: [], ...parts,
 });
 
 // At this pace, the reader's clock keeps up with the run's while nothing happens.
-const tape = parts => new Tape(ms(1000), reel(parts));
+const recording = parts => new Recording(ms(1000), segment(parts));
 
 // A message from machine 0 to machine 1. Each point is milliseconds, and a percentage of the way.
 const message = (number, label, fate, ...points) =>
@@ -32,11 +32,11 @@ test("Interpolation follows straight lines in both directions, and stops at the 
 });
 
 test("A quiet run plays at the stage's pace", () => {
-  assert.equal(new Tape(ms(250), reel({})).length, 4000);
+  assert.equal(new Recording(ms(250), segment({})).length, 4000);
 });
 
 test("Only a labelled message slows the run down", () => {
-  const flying = label => tape({ flights: [message(1, label, arrives, [100, 0], [101, 100])] });
+  const flying = label => recording({ flights: [message(1, label, arrives, [100, 0], [101, 100])] });
 
   assertNear(flying(routine).length, 1000);
   assertNear(flying(labelled).toShown(ms(100)), 100);
@@ -46,15 +46,17 @@ test("Only a labelled message slows the run down", () => {
 test("Messages that travel together share their time", () => {
   const flights = [1, 2, 3].map(number => message(number, labelled, arrives, [100, 0], [101, 100]));
 
-  assertNear(tape({ flights }).length, 999 + 1100);
+  assertNear(recording({ flights }).length, 999 + 1100);
 });
 
-test("A message that the reel's end overtakes gets the time for its part of the way", () => {
-  assertNear(tape({ flights: [message(1, labelled, arrives, [999, 0], [1001, 100])] }).length, 999 + 1100 / 2);
+test("A message that the segment's end overtakes gets the time for its part of the way", () => {
+  assertNear(recording({ flights: [message(1, labelled, arrives, [999, 0], [1001, 100])] }).length, 999 + 1100 / 2);
 });
 
 test("A sentence stays long enough to be read, but for four seconds at most", () => {
-  const run = tape({ lines: [[0, "x".repeat(500)], [ms(1), "x".repeat(50)], [ms(2), "x".repeat(500)], [ms(3), "end"]] });
+  const run = recording({
+    lines: [[0, "x".repeat(500)], [ms(1), "x".repeat(50)], [ms(2), "x".repeat(500)], [ms(3), "end"]],
+  });
 
   assertNear(run.toShown(ms(1)), 1100);
   assertNear(run.toShown(ms(2)) - run.toShown(ms(1)), 50 * 32);
@@ -62,11 +64,11 @@ test("A sentence stays long enough to be read, but for four seconds at most", ()
 });
 
 test("The sentences of moves that were made in one pause hold nothing up", () => {
-  assertNear(tape({ lines: [[ms(5), "s1 crashes."], [ms(5) + 1, "s2 crashes."]] }).length, 1000);
+  assertNear(recording({ lines: [[ms(5), "s1 crashes."], [ms(5) + 1, "s2 crashes."]] }).length, 1000);
 });
 
 test("Each clock can be found from the other", () => {
-  const run = tape({
+  const run = recording({
     lines: [[0, "Start."], [ms(100), "s1 asks."], [ms(102), "s2 votes."]],
     flights: [message(1, labelled, arrives, [100, 0], [102, 100])],
   });
@@ -75,7 +77,7 @@ test("Each clock can be found from the other", () => {
 });
 
 test("Each machine has its own track of each kind, and a value lasts until the next", () => {
-  const run = tape({
+  const run = recording({
     values: [["follower", 0, -1, []], null, [0, ms(150)], [["put"], ""], [1, 0]],
     changes: [[0, 4, 0], [0, 5, 2], [0, 6, 3], [0, 7, 4], [ms(10), 4, 1]],
   });
@@ -88,13 +90,13 @@ test("Each machine has its own track of each kind, and a value lasts until the n
 });
 
 test("The latest two sentences are shown", () => {
-  const run = tape({ lines: [[ms(1), "one"], [ms(2), "two"]] });
+  const run = recording({ lines: [[ms(1), "one"], [ms(2), "two"]] });
 
   assert.deepEqual([0, 1, 9].map(at => run.linesAt(ms(at))), [["", ""], ["", "one"], ["one", "two"]]);
 });
 
 test("A message is under way until it arrives or is lost, and a held one never ends", () => {
-  const run = tape({ flights: [
+  const run = recording({ flights: [
     message(1, labelled, arrives, [10, 0], [20, 100]),
     message(2, labelled, lost, [10, 0], [15, 50]),
     message(3, labelled, held, [10, 0], [12, 20]),
@@ -107,14 +109,14 @@ test("A message is under way until it arrives or is lost, and a held one never e
 });
 
 test("A message is held only between its hold and its release", () => {
-  const run = tape({ flights: [message(1, labelled, arrives, [10, 0], [12, 20], [50, 20], [58, 100])] });
+  const run = recording({ flights: [message(1, labelled, arrives, [10, 0], [12, 20], [50, 20], [58, 100])] });
 
   assert.deepEqual(
     [11, 12, 49, 50, 58].map(at => run.isHeld(run.flights.get("0 1 1"), ms(at))), [false, true, true, false, false]);
 });
 
 test("Stepping stops at sentences and labelled messages, and never after the end", () => {
-  const run = tape({
+  const run = recording({
     lines: [[ms(30), "s1 leads."]],
     flights: [
       message(1, labelled, arrives, [10, 0], [20, 100]),
@@ -127,8 +129,8 @@ test("Stepping stops at sentences and labelled messages, and never after the end
   assert.deepEqual(run.steps(), [0, 10, 20, 30, 999].map(ms));
 });
 
-test("A new reel keeps the past, and replaces everything from its first moment on", () => {
-  const run = tape({
+test("A new segment keeps the past, and replaces everything from its first moment on", () => {
+  const run = recording({
     broken: ["Nobody leads.", "there is a leader"],
     lines: [[ms(10), "past"], [ms(50), "old future"]],
     values: [[0, 0], [0, 1]],
@@ -140,7 +142,7 @@ test("A new reel keeps the past, and replaces everything from its first moment o
     ],
   });
 
-  run.splice(reel({
+  run.splice(segment({
     from: ms(50), end: ms(2000), lines: [[ms(60), "new future"]], labels: ["append"],
     flights: [message(2, 0, lost, [45, 0], [50, 50])],
   }));

@@ -5,21 +5,24 @@ namespace Workbook.Check;
 /// come that need a certain state, and those that could change it. For example, a put may overwrite
 /// text that a later get must see, or two appends may be in the wrong order.
 /// </summary>
-internal sealed class Hope
+internal sealed class Lookahead
 {
     private readonly StateSpace _space;
     private readonly int[] _meaning;
     private readonly Turns _rescues, _replaces;
     private readonly int[] _nextNeed;
 
-    public Hope(Timeline line, StateSpace space)
+    public Lookahead(Timeline line, StateSpace space)
     {
         (_space, _meaning) = (space, line.Meaning);
         (_rescues, _replaces) = (new(line, space.Rescues), new(line, space.Replaces));
         _nextNeed = new int[line.Moments + 1];
         _nextNeed[line.Moments] = line.Moments;
         for (var moment = line.Moments - 1; moment >= 0; moment--)
-            _nextNeed[moment] = space.NeedsHope(line.Meaning[line.Returning[moment]]) ? moment : _nextNeed[moment + 1];
+        {
+            var isNeed = space.NeedsOneState(line.Meaning[line.Returning[moment]]);
+            _nextNeed[moment] = isNeed ? moment : _nextNeed[moment + 1];
+        }
     }
 
     /// <summary>The hopeless state.</summary>
