@@ -7,7 +7,7 @@ namespace Workbook.Tests.Aurora;
 public sealed class AuroraStoryTests
 {
     [Fact]
-    public void Storage_must_ignore_the_old_writer() => StagedFailure.Check(
+    public void Storage_must_ignore_the_old_writer() => ScriptedFailure.Check(
         isOn => AuroraStories.OldWriter(new() { RefuseOldEpoch = isOn }),
         "c1 misses c2's write",
         "acknowledge db1's record from epoch 1");

@@ -6,7 +6,7 @@ namespace Workbook.Tests.Cops;
 public sealed class CopsStoryTests
 {
     [Fact]
-    public void An_album_waits_for_its_photo() => StagedFailure.Check(
+    public void An_album_waits_for_its_photo() => ScriptedFailure.Check(
         isOn => CopsStories.PhotoAndAlbum(new() { CheckDependencies = isOn }),
         "c2 sees an effect without its cause",
         "no photo");
@@ -18,13 +18,13 @@ public sealed class CopsStoryTests
     }
 
     [Fact]
-    public void An_answer_waits_for_its_question() => StagedFailure.Check(
+    public void An_answer_waits_for_its_question() => ScriptedFailure.Check(
         isOn => CopsStories.ThirdPerson(new() { DependOnGets = isOn }),
         "c3 sees an effect without its cause",
         "without a dependency");
 
     [Fact]
-    public void The_staged_stories_of_the_table_fail_only_without_their_rules()
+    public void The_scripted_scenarios_of_the_table_fail_only_without_their_rules()
     {
         Assert.Equal("Causal+ consistency", CopsRaces.StandIn(new() { CheckExactVersion = false }).Property);
         Assert.Null(CopsRaces.StandIn(null).Violation);

@@ -6,19 +6,19 @@ namespace Workbook.Tests.Farm;
 public sealed class FarmStoryTests
 {
     [Fact]
-    public void Without_validation_both_rivals_commit() => StagedFailure.Check(
+    public void Without_validation_both_rivals_commit() => ScriptedFailure.Check(
         isOn => FarmStories.Skew(new() { ValidateReads = isOn }),
         "C1 and C2 each miss the other's write",
         "does not check whether");
 
     [Fact]
-    public void A_reader_that_ignores_the_lock_bit_gets_the_old_value() => StagedFailure.Check(
+    public void A_reader_that_ignores_the_lock_bit_gets_the_old_value() => ScriptedFailure.Check(
         isOn => FarmStories.EarlyRead(new() { RereadLocked = isOn }),
         "C2 misses a write that was already done",
         "ignores the lock");
 
     [Fact]
-    public void Recovery_aborts_what_no_primary_has_acknowledged() => StagedFailure.Check(
+    public void Recovery_aborts_what_no_primary_has_acknowledged() => ScriptedFailure.Check(
         isOn => FarmStories.LostCommit(new() { AwaitCommitPrimary = isOn }),
         "C2 misses a write that was already done",
         "reports success");

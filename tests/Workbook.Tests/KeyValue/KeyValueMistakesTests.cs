@@ -18,11 +18,11 @@ public sealed class KeyValueMistakesTests
     [InlineData("NoOpAtTermStart", "Linearizability", "does not know that the put is committed")]
     [InlineData("DenyVotesWhileLeaderIsHeard", "Linearizability", "s3 has voted at once")]
     [InlineData("ClockDriftBound", "Linearizability", "slow clock")]
-    public void A_staged_mistake_fails_only_without_its_rule_and_shows_why(string rule, string promise, string cause)
+    public void A_scripted_mistake_fails_only_without_its_rule_and_shows_why(string rule, string property, string cause)
     {
         var story = KeyValueRules.Table.Story(rule);
 
-        Assert.Equal(promise, KeyValueMistakes.Scenario(rule, isOn: false)!.Property);
+        Assert.Equal(property, KeyValueMistakes.Scenario(rule, isOn: false)!.Property);
         Assert.Null(KeyValueMistakes.Scenario(rule, isOn: true)!.Violation);
         Assert.Contains(cause, story.ToString());
         Assert.InRange(story.Frames.Count, 4, 6);

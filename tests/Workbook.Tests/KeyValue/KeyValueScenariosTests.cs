@@ -34,9 +34,10 @@ public sealed class KeyValueScenariosTests
     {
         var rules = KeyValueRules.All with { ReplyAfterCommit = false };
         var found = Explore.Seeds(40, schedule => KeyValueScenarios.Workload(schedule, rules));
-        var smallest = found.Counterexample!;
-        Assert.True(smallest.Faults.Count < 20, found.ToString());
-        Assert.Equal(smallest.Violation, KeyValueScenarios.Workload(smallest.Run.Schedule, rules).Violation);
+        var counterexample = found.Counterexample!;
+        Assert.True(counterexample.Faults.Count < 20, found.ToString());
+        Assert.Equal(
+            counterexample.Violation, KeyValueScenarios.Workload(counterexample.Run.Schedule, rules).Violation);
     }
 
     [Fact]

@@ -3,7 +3,7 @@ using Workbook.Memcache;
 namespace Workbook.Tests.Memcache;
 
 /// <summary>
-/// In the end no cache has an old value, and users see their own changes; without each precaution
+/// In the end no cache has an old value, and users see their own changes; without each rule
 /// it is not so.
 /// </summary>
 public sealed class MemcacheTests

@@ -66,7 +66,7 @@ public sealed class RaftExerciseTests
     [InlineData(8, nameof(RaftRules.IgnoreOldSnapshots))]
     [InlineData(9, nameof(RaftRules.PersistLog))]
     [InlineData(10, nameof(RaftRules.JointConsensus))]
-    public void Each_mystery_goes_wrong_and_has_one_answer(int number, string answer)
+    public void Each_mutant_goes_wrong_and_has_one_answer(int number, string answer)
     {
         Assert.Contains(Enumerable.Range(0, 500), seed =>
             RaftMutants.Run(
@@ -80,8 +80,8 @@ public sealed class RaftExerciseTests
     }
 
     [Fact]
-    public void There_is_no_eleventh_mystery() =>
+    public void There_is_no_eleventh_mutant() =>
         Assert.Equal(
-            "There is no mystery 11; there are 10.",
+            "There is no mutant 11; there are 10.",
             Assert.Throws<ArgumentException>(() => RaftMutants.Check(11, "PersistLog")).Message);
 }

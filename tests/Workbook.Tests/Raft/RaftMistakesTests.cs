@@ -19,11 +19,11 @@ public sealed class RaftMistakesTests
     [InlineData("PersistSnapshotWithLog", "Match Index", "s2 crashes before the rewrite")]
     [InlineData("JointConsensus", "Leader Completeness", "the group that it knows (s1 s2 s3)")]
     [InlineData("CommitBeforeChange", "Leader Completeness", "the group is now (s2 s3 s4)")]
-    public void A_staged_mistake_fails_only_without_its_rule_and_shows_why(string rule, string promise, string cause)
+    public void A_scripted_mistake_fails_only_without_its_rule_and_shows_why(string rule, string property, string cause)
     {
         var (broken, story) = (RaftMistakes.Scenario(rule, isOn: false)!, RaftRules.Table.Story(rule));
 
-        Assert.Equal(promise, broken.Property);
+        Assert.Equal(property, broken.Property);
         Assert.Null(RaftMistakes.Scenario(rule, isOn: true)!.Violation);
         Assert.Contains(cause, broken.SpaceTime().ToText());
         Assert.Contains(cause, story.ToString());
@@ -53,7 +53,7 @@ public sealed class RaftMistakesTests
     [Fact]
     public void Three_servers_are_enough_for_the_mistake_of_Figure_8()
     {
-        var story = RaftMutants.Staged(5).Story().ToString();
+        var story = RaftMutants.Scripted(5).Story().ToString();
 
         Assert.Contains("s3 leads term 2, and adds entry 1 to its log. The copies that it sends are lost.", story);
         Assert.Contains("s1 wins term 3", story);

@@ -6,13 +6,13 @@ namespace Workbook.Tests.Spanner;
 public sealed class SpannerStoryTests
 {
     [Fact]
-    public void A_late_reader_sees_the_write_only_because_the_writer_waits() => StagedFailure.Check(
+    public void A_late_reader_sees_the_write_only_because_the_writer_waits() => ScriptedFailure.Check(
         isOn => SpannerStories.Late(new() { CommitWait = isOn }),
         "c2 misses a write that was already done",
         "x is 10");
 
     [Fact]
-    public void Two_timestamps_show_half_a_transfer() => StagedFailure.Check(
+    public void Two_timestamps_show_half_a_transfer() => ScriptedFailure.Check(
         isOn => SpannerStories.SlowAudit(new() { ReadSnapshots = isOn }),
         "c2 sees only half of a transaction",
         "y = 11 as of");
@@ -35,7 +35,7 @@ public sealed class SpannerStoryTests
     }
 
     [Fact]
-    public void The_staged_stories_of_the_table_fail_only_without_their_rules()
+    public void The_scripted_scenarios_of_the_table_fail_only_without_their_rules()
     {
         Assert.Equal("Progress", SpannerStories.Rivals(new() { WoundWait = false }).Property);
         Assert.Null(SpannerStories.Rivals(null).Violation);

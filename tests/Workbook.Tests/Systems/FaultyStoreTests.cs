@@ -48,12 +48,12 @@ public sealed class FaultyStoreTests
     [Fact]
     public void A_failing_visit_ends_with_a_short_script_that_repeats_it()
     {
-        var smallest = Explore.Seeds(40, new SilentStage().Visit).Counterexample!;
+        var counterexample = Explore.Seeds(40, new SilentStage().Visit).Counterexample!;
 
-        var repeated = new SilentStage { Script = smallest.Violation!.Split('“', '”')[^2] }.Visit();
+        var repeated = new SilentStage { Script = counterexample.Violation!.Split('“', '”')[^2] }.Visit();
 
-        Assert.InRange(smallest.Faults.Count, 1, 2);
-        Assert.Equal(smallest.Violation, repeated.Violation);
+        Assert.InRange(counterexample.Faults.Count, 1, 2);
+        Assert.Equal(counterexample.Violation, repeated.Violation);
     }
 
     /// <summary>It keeps its data in memory, and answers nothing after a reboot.</summary>

@@ -14,7 +14,7 @@ public sealed class ReadersHandsTests
     private static readonly ConcurrentDictionary<string, Lazy<HandledSystem>> Known = [];
 
     /// <summary>
-    /// Systems that can't promise this, by design. Two copies without a primary are the GFS
+    /// Systems that don't have this property, by design. Two copies without a primary are the GFS
     /// lecture's example of what goes wrong. A Spark cluster runs nothing before it is given a
     /// program; a SparkShell is one with a program.
     /// </summary>
@@ -139,7 +139,7 @@ public sealed class ReadersHandsTests
             cluster.Run.Plan(handled.Plan.Concat(faults).OrderBy(fault => fault.At));
             return cluster.PlayOut(_ => { });
         });
-        Assert.True(explored.Violations.Count == 0, explored.Counterexample is not { } smallest ? "" :
-            $"{system}, seed {explored.CounterexampleSeed}: {explored.Violations[0].Violation} ({string.Join("; ", smallest.Faults)}). {explored.Violations.Count} of {runs} runs go wrong.");
+        Assert.True(explored.Violations.Count == 0, explored.Counterexample is not { } counterexample ? "" :
+            $"{system}, seed {explored.CounterexampleSeed}: {explored.Violations[0].Violation} ({string.Join("; ", counterexample.Faults)}). {explored.Violations.Count} of {runs} runs go wrong.");
     }
 }

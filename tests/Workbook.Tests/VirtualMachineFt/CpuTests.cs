@@ -83,18 +83,18 @@ public sealed class CpuTests
             sentence, Assert.Throws<FormatException>(() => GuestProgram.Parse(text)).Message, StringComparison.Ordinal);
 
     [Fact]
-    public void A_tape_has_the_machine_at_any_instruction()
+    public void A_recording_has_the_machine_at_any_instruction()
     {
         var cpu = new Cpu(Programs.Spin);
-        var tape = new Tape(1, "s1", cpu);
+        var recording = new InputRecording(1, "s1", cpu);
         cpu.Run(10);
         var tick = new LogEntry(EntryKind.Timer, 10, []);
-        tape.Add(tick);
+        recording.Add(tick);
         cpu.Take(tick);
         cpu.Run(20);
 
-        Assert.Equal("11 instructions, next: return", $"{tape.Play().To(11)}");
-        Assert.Empty(tape.Play().To(20).DifferencesTo(cpu));
+        Assert.Equal("11 instructions, next: return", $"{recording.Play().To(11)}");
+        Assert.Empty(recording.Play().To(20).DifferencesTo(cpu));
     }
 
     private static Cpu Waited(Cpu cpu)

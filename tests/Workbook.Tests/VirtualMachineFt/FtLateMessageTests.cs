@@ -17,7 +17,7 @@ public sealed class FtLateMessageTests
         pair.Run.Call("s1", "s2", old, 10.Milliseconds());
 
         Assert.Equal(0, pair["s2"].Behind);
-        Assert.Empty(pair["s2"].Tapes[^1].Entries);
+        Assert.Empty(pair["s2"].Recordings[^1].Entries);
     }
 
     /// <summary>This backup is so slow that it still replays when it has won the flag.</summary>

@@ -181,9 +181,9 @@ public sealed class ZooKeeperSessionTests
     /// <summary>c1's write is done. Before c1 hears that, it moves to s3, which lacks it.</summary>
     private static void MoveToLaggingServer(ZooKeeperCluster zk, Func<ZooKeeperClient, Task> write, Action? next = null)
     {
-        var before = zk.Guarantees.Newest;
+        var before = zk.Checker.Newest;
         zk.Run.Network.Hold(held => held.To == "s3" && held.Message is AppendEntries);
-        Assert.True(zk.Do("c1", write).Run.RunUntil(() => zk.Guarantees.Newest > before, Moment));
+        Assert.True(zk.Do("c1", write).Run.RunUntil(() => zk.Checker.Newest > before, Moment));
         next?.Invoke();
         zk.Tell<ZooKeeperClient>("c1", client => client.Move());
     }

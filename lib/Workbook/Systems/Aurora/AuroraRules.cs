@@ -1,7 +1,7 @@
 namespace Workbook.Aurora;
 
 /// <summary>
-/// Aurora's precautions, all switched on. Switch one off and look for a run that goes wrong.
+/// Aurora's rules, all switched on. Switch one off and look for a run that goes wrong.
 /// </summary>
 public sealed partial record AuroraRules
 {

@@ -1,11 +1,11 @@
 namespace Workbook.ChainReplication;
 
 /// <summary>
-/// A chain's precautions, all switched on. Switch one off and look for a run that goes wrong.
+/// A chain's rules, all switched on. Switch one off and look for a run that goes wrong.
 /// </summary>
 public sealed partial record ChainRules
 {
-    /// <summary>All precautions.</summary>
+    /// <summary>All rules.</summary>
     public static readonly ChainRules All = new();
 
     /// <summary>

@@ -12,7 +12,7 @@ namespace Workbook.ChainReplication;
 /// <param name="first">
 /// The chain that the service begins with. Null for a server that joins later or reboots.
 /// </param>
-/// <param name="rules">The precautions.</param>
+/// <param name="rules">The rules.</param>
 /// <param name="options">The timeouts and intervals.</param>
 public class ChainServer(NodeId master, Configuration? first, ChainRules rules, ChainOptions options)
     : ConfiguredServer(master, first, options)

@@ -1,12 +1,12 @@
 namespace Workbook.ChainReplication;
 
 /// <summary>
-/// The precautions of primary/backup, all switched on. Lecture 10 asks for three things: show
+/// The rules of primary/backup, all switched on. Lecture 10 asks for three things: show
 /// nothing uncommitted, agree after recovery, and avoid split brain.
 /// </summary>
 public sealed partial record PrimaryBackupRules
 {
-    /// <summary>All precautions.</summary>
+    /// <summary>All rules.</summary>
     public static readonly PrimaryBackupRules All = new();
 
     /// <summary>

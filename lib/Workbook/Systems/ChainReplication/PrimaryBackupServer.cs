@@ -13,7 +13,7 @@ namespace Workbook.ChainReplication;
 /// The configuration that the service begins with. Null for a rebooted server, which is empty and
 /// stays out.
 /// </param>
-/// <param name="rules">The precautions.</param>
+/// <param name="rules">The rules.</param>
 /// <param name="options">The timeouts and intervals.</param>
 public sealed class PrimaryBackupServer(
     NodeId master, Configuration? first, PrimaryBackupRules rules, ChainOptions options)

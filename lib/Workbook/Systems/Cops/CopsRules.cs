@@ -1,7 +1,7 @@
 namespace Workbook.Cops;
 
 /// <summary>
-/// The precautions of COPS and its get transactions, all switched on. Switch one off and look for a
+/// The rules of COPS and its get transactions, all switched on. Switch one off and look for a
 /// run that goes wrong.
 /// </summary>
 public sealed partial record CopsRules

@@ -17,7 +17,7 @@ internal sealed record Shown(PutThere Put, string? Client = null, int Number = 0
 /// only after the write's dependencies have arrived (§4.4).
 /// </summary>
 /// <param name="places">The placement of keys on servers.</param>
-/// <param name="rules">The precautions.</param>
+/// <param name="rules">The rules.</param>
 /// <param name="options">The timeouts and delays.</param>
 public sealed class CopsServer(CopsPlaces places, CopsRules rules, CopsOptions options) : Process
 {

@@ -1,12 +1,12 @@
 namespace Workbook.Craq;
 
 /// <summary>
-/// The precautions that CRAQ adds to those of a chain, all switched on. Switch one off and look for
+/// The rules that CRAQ adds to those of a chain, all switched on. Switch one off and look for
 /// a run that goes wrong.
 /// </summary>
 public sealed partial record CraqRules
 {
-    /// <summary>All precautions.</summary>
+    /// <summary>All rules.</summary>
     public static readonly CraqRules All = new();
 
     /// <summary>

@@ -13,7 +13,7 @@ namespace Workbook.Craq;
 /// <param name="first">
 /// The chain that the service begins with. Null for a server that joins later or reboots.
 /// </param>
-/// <param name="rules">The precautions.</param>
+/// <param name="rules">The rules.</param>
 /// <param name="options">The timeouts and intervals.</param>
 public sealed class CraqServer(NodeId master, Configuration? first, CraqRules rules, ChainOptions options)
     : ChainServer(master, first, ChainRules.All, options)

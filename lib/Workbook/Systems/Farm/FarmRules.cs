@@ -1,7 +1,7 @@
 namespace Workbook.Farm;
 
 /// <summary>
-/// FaRM's precautions, all on. Switch one off and look for a run that goes wrong.
+/// FaRM's rules, all on. Switch one off and look for a run that goes wrong.
 /// </summary>
 public sealed partial record FarmRules
 {

@@ -1,7 +1,7 @@
 namespace Workbook.Frangipani;
 
 /// <summary>
-/// Frangipani's precautions, all on. Switch one off and look for a run that goes wrong.
+/// Frangipani's rules, all on. Switch one off and look for a run that goes wrong.
 /// </summary>
 public sealed partial record FrangipaniRules
 {

@@ -9,7 +9,7 @@ namespace Workbook.Gfs;
 /// requested result, or a <see cref="Refused"/> with the reason.
 /// </summary>
 /// <param name="master">The master.</param>
-/// <param name="rules">The precautions.</param>
+/// <param name="rules">The rules.</param>
 /// <param name="options">Sizes and times.</param>
 public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options) : ScriptedProcess<GfsClient>
 {

@@ -1,13 +1,13 @@
 namespace Workbook.Gfs;
 
-/// <summary>GFS's precautions, all on. Switch one off and look for a run that goes wrong.</summary>
+/// <summary>GFS's rules, all on. Switch one off and look for a run that goes wrong.</summary>
 public sealed partial record GfsRules
 {
-    /// <summary>All precautions.</summary>
+    /// <summary>All rules.</summary>
     public static readonly GfsRules All = new();
 
     /// <summary>
-    /// Only the precautions that the paper spells out. Google's own code surely had more.
+    /// Only the rules that the paper spells out. Google's own code surely had more.
     /// </summary>
     public static readonly GfsRules AsPrinted = new()
     {

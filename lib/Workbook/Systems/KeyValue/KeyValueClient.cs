@@ -16,7 +16,7 @@ public sealed class KeyValueClient : StoreClient
 
     /// <summary>A client that has not booted yet.</summary>
     /// <param name="servers">The servers that it can ask.</param>
-    /// <param name="options">Its timeouts and precautions.</param>
+    /// <param name="options">Its timeouts and rules.</param>
     public KeyValueClient(IReadOnlyList<NodeId> servers, KeyValueOptions? options = null)
         : base((options ?? new KeyValueOptions()).Checked().Client)
     {

@@ -10,10 +10,10 @@ public sealed record KeyValueOptions
     /// <summary>The labs' timing, see <see cref="RaftOptions.Lab"/>.</summary>
     public static readonly KeyValueOptions Lab = new() { Raft = RaftOptions.Lab };
 
-    /// <summary>Raft's timing and precautions.</summary>
+    /// <summary>Raft's timing and rules.</summary>
     public RaftOptions Raft { get; init; } = new();
 
-    /// <summary>The store's precautions.</summary>
+    /// <summary>The store's rules.</summary>
     public KeyValueRules Rules { get; init; } = KeyValueRules.All;
 
     /// <summary>The way in which the leader answers gets.</summary>

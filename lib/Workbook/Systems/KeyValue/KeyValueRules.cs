@@ -1,14 +1,14 @@
 namespace Workbook.KeyValue;
 
 /// <summary>
-/// The precautions of a key/value store on Raft (lecture 7, lab 3), all on. Switch one off and look
-/// for a run that goes wrong. The precautions for reads that bypass the log belong to Raft:
+/// The rules of a key/value store on Raft (lecture 7, lab 3), all on. Switch one off and look
+/// for a run that goes wrong. The rules for reads that bypass the log belong to Raft:
 /// <see cref="Raft.RaftRules.ConfirmBeforeRead"/>, <see cref="Raft.RaftRules.NoOpAtTermStart"/>,
 /// <see cref="Raft.RaftRules.DenyVotesWhileLeaderIsHeard"/>.
 /// </summary>
 public sealed partial record KeyValueRules
 {
-    /// <summary>All precautions.</summary>
+    /// <summary>All rules.</summary>
     public static readonly KeyValueRules All = new();
 
     /// <summary>

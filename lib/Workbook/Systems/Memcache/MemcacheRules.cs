@@ -1,7 +1,7 @@
 namespace Workbook.Memcache;
 
 /// <summary>
-/// The precautions of a look-aside cache, all on. Switch one off and look for a run that goes
+/// The rules of a look-aside cache, all on. Switch one off and look for a run that goes
 /// wrong.
 /// </summary>
 public sealed partial record MemcacheRules

@@ -55,7 +55,7 @@ public sealed record RaftOptions
     /// </summary>
     public TimeSpan HeartbeatInterval { get; init; } = 50.Milliseconds();
 
-    /// <summary>The precautions.</summary>
+    /// <summary>The rules.</summary>
     public RaftRules Rules { get; init; } = RaftRules.All;
 
     /// <summary>

@@ -108,7 +108,7 @@ public abstract class ReplicatedService : Process
 
     /// <summary>
     /// Whether the log below is the library's own, with all rules. Only then may a service state
-    /// beliefs that rely on it: a reader's Raft is judged by the lab's tests instead.
+    /// assertions that rely on it: a reader's Raft is judged by the lab's tests instead.
     /// </summary>
     private protected bool HasSoundLog => Raft is OneDisk or RaftServer { HasAllRules: true };
 

@@ -1,11 +1,11 @@
 namespace Workbook.Raft;
 
 /// <summary>
-/// Raft's precautions, all on. Switch one off and look for a run that goes wrong.
+/// Raft's rules, all on. Switch one off and look for a run that goes wrong.
 /// </summary>
 public sealed partial record RaftRules
 {
-    /// <summary>All precautions.</summary>
+    /// <summary>All rules.</summary>
     public static readonly RaftRules All = new();
 
     /// <summary>

@@ -38,7 +38,7 @@ public sealed partial class RaftServer : RaftPeer
     /// <param name="servers">
     /// The initial group; empty for a server that will be added to a running group.
     /// </param>
-    /// <param name="options">Timing and precautions.</param>
+    /// <param name="options">Timing and rules.</param>
     /// <param name="firstBoot">
     /// The contents of its disk at the first boot, for scenarios that begin in the middle of a
     /// story.
@@ -106,7 +106,9 @@ public sealed partial class RaftServer : RaftPeer
 
     internal RaftRules Rules => _options.Rules;
 
-    /// <summary>Beliefs hold only with all rules. Without one, a checker finds the harm.</summary>
+    /// <summary>
+    /// Assertions hold only with all rules. Without one, a checker finds the harm.
+    /// </summary>
     internal bool HasAllRules { get; }
 
     /// <inheritdoc/>

@@ -6,7 +6,7 @@ namespace Workbook.Rpc;
 /// </summary>
 public sealed partial record RpcRules
 {
-    /// <summary>All precautions.</summary>
+    /// <summary>All rules.</summary>
     public static readonly RpcRules All = new();
 
     /// <summary>

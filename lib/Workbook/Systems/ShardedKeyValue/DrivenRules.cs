@@ -1,9 +1,9 @@
 namespace Workbook.ShardedKeyValue;
 
-/// <summary>The precautions of the driven design, all on.</summary>
+/// <summary>The rules of the driven design, all on.</summary>
 public sealed partial record DrivenRules
 {
-    /// <summary>All precautions.</summary>
+    /// <summary>All rules.</summary>
     public static readonly DrivenRules All = new();
 
     /// <summary>

@@ -11,12 +11,12 @@ public sealed record ShardedKeyValueOptions
     public static readonly ShardedKeyValueOptions Lab = new() { Raft = RaftOptions.Lab };
 
     /// <summary>
-    /// Raft's timing and precautions. Followers answer other groups too, and so are told at once
+    /// Raft's timing and rules. Followers answer other groups too, and so are told at once
     /// what is committed.
     /// </summary>
     public RaftOptions Raft { get; init; } = new() { TellCommitsAtOnce = true };
 
-    /// <summary>The precautions of controller and groups.</summary>
+    /// <summary>The rules of controller and groups.</summary>
     public ShardedKeyValueRules Rules { get; init; } = ShardedKeyValueRules.All;
 
     /// <summary>

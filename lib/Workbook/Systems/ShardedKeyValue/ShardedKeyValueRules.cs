@@ -1,12 +1,12 @@
 namespace Workbook.ShardedKeyValue;
 
 /// <summary>
-/// The sharded store's precautions, all switched on. Switch one off and look for a run that goes
+/// The sharded store's rules, all switched on. Switch one off and look for a run that goes
 /// wrong.
 /// </summary>
 public sealed partial record ShardedKeyValueRules
 {
-    /// <summary>All precautions.</summary>
+    /// <summary>All rules.</summary>
     public static readonly ShardedKeyValueRules All = new();
 
     /// <summary>

@@ -1,7 +1,7 @@
 namespace Workbook.Spanner;
 
 /// <summary>
-/// Spanner's precautions, all switched on. Switch one off and look for a run that goes wrong.
+/// Spanner's rules, all switched on. Switch one off and look for a run that goes wrong.
 /// </summary>
 public sealed partial record SpannerRules
 {

@@ -31,7 +31,7 @@ internal sealed record Decision(string Name, TimeSpan At, bool IsCommitted, IRea
 /// <param name="groups">All groups.</param>
 /// <param name="records">The records with their initial values.</param>
 /// <param name="clock">Its clock.</param>
-/// <param name="rules">The precautions.</param>
+/// <param name="rules">The rules.</param>
 /// <param name="options">The timeouts.</param>
 /// <param name="observer">Hears of this replica's reads and writes.</param>
 internal sealed partial class SpannerServer(

@@ -130,7 +130,7 @@ public sealed class ThreadGroup
     /// Runs the threads as a scenario that can be explored. The scenario fails on an exception, a
     /// deadlock, or a wrong result.
     /// </summary>
-    /// <param name="property">The promise that must hold in the end.</param>
+    /// <param name="property">The property that must hold in the end.</param>
     /// <param name="wrong">
     /// Checks the final state. Returns one sentence with a full stop that says what is wrong, or
     /// null.

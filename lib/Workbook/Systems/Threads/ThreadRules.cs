@@ -5,7 +5,7 @@ namespace Workbook.Threads;
 /// </summary>
 public sealed partial record ThreadRules
 {
-    /// <summary>All precautions.</summary>
+    /// <summary>All rules.</summary>
     public static readonly ThreadRules All = new();
 
     /// <summary>

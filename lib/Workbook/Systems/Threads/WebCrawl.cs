@@ -46,7 +46,7 @@ public sealed partial class WebCrawl
     /// <param name="web">The pages to crawl.</param>
     /// <param name="style">The crawler to use.</param>
     /// <param name="seed">Decides which thread is next. 1 when left out.</param>
-    /// <param name="rules">The precautions; all when left out.</param>
+    /// <param name="rules">The rules; all when left out.</param>
     /// <param name="pageTime">The time per fetch; 100 ms when left out.</param>
     public WebCrawl(
         Web web,

@@ -1,7 +1,7 @@
 namespace Workbook.Transactions;
 
 /// <summary>
-/// The precautions of two-phase locking and two-phase commit, all switched on. Switch one off and
+/// The rules of two-phase locking and two-phase commit, all switched on. Switch one off and
 /// look for a run that goes wrong.
 /// </summary>
 public sealed partial record TransactionRules

@@ -1,12 +1,12 @@
 namespace Workbook.VirtualMachineFt;
 
 /// <summary>
-/// The precautions of fault-tolerant virtual machines, all switched on. Switch one off and look for
+/// The rules of fault-tolerant virtual machines, all switched on. Switch one off and look for
 /// a run that goes wrong.
 /// </summary>
 public sealed partial record FtRules
 {
-    /// <summary>All precautions.</summary>
+    /// <summary>All rules.</summary>
     public static readonly FtRules All = new();
 
     /// <summary>

@@ -55,10 +55,10 @@ public sealed record GuestProgram : IDisplay
     public int Length => Code.Length;
 
     /// <summary>
-    /// Checks the clients' history against the program's promise. Returns the violation or null,
+    /// Checks the clients' history against the program's property. Returns the violation or null,
     /// and whether the checker gave up.
     /// </summary>
-    internal Func<History, (Violation? Violation, bool GaveUp)> Promise { get; init; } = _ => (null, false);
+    internal Func<History, (Violation? Violation, bool GaveUp)> CheckProperty { get; init; } = _ => (null, false);
 
     internal Instruction[] Code { get; }
 

@@ -29,7 +29,7 @@ public enum FtRole
 /// <param name="first">The role at boot: the first pair's primary or backup, or a spare.</param>
 /// <param name="servers">All computers; the first two are the first pair.</param>
 /// <param name="clients">The clients by their numbers, from 1.</param>
-/// <param name="rules">The precautions.</param>
+/// <param name="rules">The rules.</param>
 /// <param name="options">The timeouts and speeds.</param>
 public sealed partial class Hypervisor(
     GuestProgram program,
@@ -39,7 +39,7 @@ public sealed partial class Hypervisor(
     FtRules rules,
     FtOptions options) : Process
 {
-    private readonly List<Tape> _tapes = [];
+    private readonly List<InputRecording> _recordings = [];
     private readonly bool _isRuleOff = rules != FtRules.All;
 
     // Bounce buffers (§3.4): input waits here until the guest takes its interrupt.
@@ -62,8 +62,8 @@ public sealed partial class Hypervisor(
     /// <summary>The guest; null in a spare.</summary>
     public Cpu? Guest { get; private set; }
 
-    /// <summary>The inputs of this computer's guest, one tape per pair.</summary>
-    public IReadOnlyList<Tape> Tapes => _tapes;
+    /// <summary>The inputs of this computer's guest, one recording per pair.</summary>
+    public IReadOnlyList<InputRecording> Recordings => _recordings;
 
     /// <summary>Whether this computer answers clients.</summary>
     public bool Serves => Role is FtRole.Primary or FtRole.Live;
@@ -103,7 +103,7 @@ public sealed partial class Hypervisor(
         Assert(_isRuleOff || pair > Pair);
         (Role, Pair, _peer, Guest, _heard) = (role, pair, peer, guest, Now);
         _charged = guest.Executed;
-        _tapes.Add(new Tape(pair, Self, guest));
+        _recordings.Add(new InputRecording(pair, Self, guest));
         Became(new PairJoined(role, pair));
     }
 
@@ -135,7 +135,7 @@ public sealed partial class Hypervisor(
     private void Take(LogEntry entry)
     {
         var taken = entry with { At = Guest!.Executed };
-        if (Role != FtRole.Live) _tapes[^1].Add(taken);
+        if (Role != FtRole.Live) _recordings[^1].Add(taken);
         Guest.Take(taken);
     }
 
@@ -240,7 +240,7 @@ public sealed partial class Hypervisor(
         }
 
         (Role, _takesOver) = (FtRole.Live, false);
-        _tapes[^1].End();
+        _recordings[^1].End();
         Became(new WentLive());
         LetGo();
     }

@@ -29,11 +29,11 @@ public sealed record ZooKeeperOptions
     public TimeSpan SnapshotPause { get; init; } = 1.Milliseconds();
 
     /// <summary>
-    /// Raft's timing and precautions. Followers answer clients, so they hear of a commit at once.
+    /// Raft's timing and rules. Followers answer clients, so they hear of a commit at once.
     /// </summary>
     public RaftOptions Raft { get; init; } = new() { TellCommitsAtOnce = true };
 
-    /// <summary>The precautions.</summary>
+    /// <summary>The rules.</summary>
     public ZooKeeperRules Rules { get; init; } = ZooKeeperRules.All;
 
     internal ZooKeeperOptions Checked()

@@ -1,12 +1,12 @@
 namespace Workbook.ZooKeeper;
 
 /// <summary>
-/// ZooKeeper's precautions, all switched on. The last three are up to the client programs. Switch
+/// ZooKeeper's rules, all switched on. The last three are up to the client programs. Switch
 /// one off and look for a run that goes wrong.
 /// </summary>
 public sealed partial record ZooKeeperRules
 {
-    /// <summary>All precautions.</summary>
+    /// <summary>All rules.</summary>
     public static readonly ZooKeeperRules All = new();
 
     /// <summary>

@@ -21,7 +21,7 @@ public sealed record ZooKeeperState(
 /// transactions in the same order, and each answers its clients' reads from its own tree. The other
 /// parts of this class handle clients, watches and the leader's work.
 /// </summary>
-/// <param name="options">Timing and precautions.</param>
+/// <param name="options">Timing and rules.</param>
 public sealed partial class ZooKeeperServer(ZooKeeperOptions options) : ReplicatedService<Transaction, ZooKeeperState>
 {
     private readonly List<(long Zxid, Action Do)> _whenApplied = [];

@@ -110,9 +110,9 @@ public sealed class ReorganisationTests
         Assert.True(Found(BitcoinRules.All with { ReturnOrphanedTransactions = false }));
         Assert.False(Found(BitcoinRules.All));
 
-        static bool Found(BitcoinRules precautions)
+        static bool Found(BitcoinRules rulesInForce)
         {
-            var chain = new BlockChain(Chains.Cheap, precautions).Grow(4);
+            var chain = new BlockChain(Chains.Cheap, rulesInForce).Grow(4);
             var pool = new MemoryPool(chain);
             var payment = Chains.Spend(10, 1, chain.CoinOf(1));
             Assert.Null(pool.Add(payment));

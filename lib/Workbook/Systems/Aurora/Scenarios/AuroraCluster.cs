@@ -41,7 +41,7 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
     /// Decides every random choice. A schedule may also decide the order of events. The default is
     /// 1.
     /// </param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     /// <param name="options">The timeouts and intervals.</param>
     /// <param name="network">
     /// The network. By default, a message takes about 1 ms and is never lost.
@@ -116,7 +116,7 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
         return base.Quiesce();
     }
 
-    /// <summary>Adds the servers' side of the story to the evidence of a violation.</summary>
+    /// <summary>Adds the servers' side of the story to the explanation of a violation.</summary>
     protected override ScenarioRun Judged(ScenarioRun played)
     {
         var judged = base.Judged(played);

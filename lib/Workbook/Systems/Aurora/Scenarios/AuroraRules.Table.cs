@@ -6,7 +6,7 @@ namespace Workbook.Aurora;
 public sealed partial record AuroraRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
-    public static RuleTable<AuroraRules> Table { get; } = new("Aurora", staged: Staged)
+    public static RuleTable<AuroraRules> Table { get; } = new("Aurora", staged: Scripted)
     {
         { nameof(WriteQuorumOfFour), "§2.1",
             "recovery asks the three nodes that lack a record, and a commit is lost",
@@ -51,7 +51,7 @@ public sealed partial record AuroraRules
         },
     };
 
-    private static Story? Staged(string rule) => rule switch
+    private static Story? Scripted(string rule) => rule switch
     {
         nameof(RefuseOldEpoch) => Table.Tell(rule, AuroraStories.OldWriter),
         nameof(WaitForVdl) => AuroraStories.Gap(Table[rule].Without),

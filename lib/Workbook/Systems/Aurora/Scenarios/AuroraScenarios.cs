@@ -5,7 +5,7 @@ using Workbook.Sim;
 namespace Workbook.Aurora;
 
 /// <summary>
-/// Runs that show what each precaution is for. For half a second, clients read and write on two
+/// Runs that show what each rule is for. For half a second, clients read and write on two
 /// databases while an auditor moves and counts money. The seed draws faults of one kind.
 /// </summary>
 public static class AuroraScenarios
@@ -23,7 +23,7 @@ public static class AuroraScenarios
 
     /// <summary>Nobody crashes, but messages are lost and late.</summary>
     /// <param name="schedule">Decides the run. A plain seed works, too.</param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static ScenarioRun Losses(Schedule schedule, AuroraRules? rules = null) =>
         Play(schedule, rules, Slow(schedule.Seed));
 

@@ -17,7 +17,9 @@ public sealed class BlockChain
 
     /// <summary>Creates a chain that holds only the network's first block.</summary>
     /// <param name="rules">The network's constants.</param>
-    /// <param name="precautions">The rules in force. The default is all of them.</param>
+    /// <param name="rulesInForce">
+    /// The rules that are switched on. The default is all of them.
+    /// </param>
     /// <param name="known">
     /// A cache of transactions whose scripts are already checked. By default, the chain has its
     /// own.
@@ -26,10 +28,10 @@ public sealed class BlockChain
     /// The maximum number of blocks that may wait for an unknown parent, 0 or more.
     /// </param>
     public BlockChain(
-        ChainRules rules, BitcoinRules? precautions = null, CheckedScripts? known = null, int mostWaiting = 1000)
+        ChainRules rules, BitcoinRules? rulesInForce = null, CheckedScripts? known = null, int mostWaiting = 1000)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(mostWaiting);
-        Tree = new BlockTree(rules, precautions);
+        Tree = new BlockTree(rules, rulesInForce);
         (Checked, _waiting) = (known ?? new CheckedScripts(), new WaitingBlocks<Block>(mostWaiting));
         Enter(Tree.First);
     }
@@ -38,7 +40,7 @@ public sealed class BlockChain
     public ChainRules Rules => Tree.Rules;
 
     /// <summary>The rules in force.</summary>
-    public BitcoinRules Precautions => Tree.Precautions;
+    public BitcoinRules RulesInForce => Tree.RulesInForce;
 
     /// <summary>All known blocks.</summary>
     public BlockTree Tree { get; }
@@ -114,7 +116,7 @@ public sealed class BlockChain
         var fault = block.ContentFault() ?? (height >= Rules.CoinbaseHeightFrom ? block.HeightFault(height) : null);
         var placed = Tree.Add(block.Header, now);
         placed.Block = block;
-        foreach (var transaction in Precautions.SpendOnlyUnspentOnThisBranch ? [] : block.Transactions)
+        foreach (var transaction in RulesInForce.SpendOnlyUnspentOnThisBranch ? [] : block.Transactions)
             _everMade[transaction.Txid] = (transaction, height);
         if (fault is not null) Tree.MarkInvalid(placed, fault);
         return null;
@@ -213,7 +215,7 @@ public sealed class BlockChain
                 checks += SignatureCheckCost.Of(transaction, [.. spent.Select(coin => coin.Output)]);
             }
 
-            if (Precautions.SpendOnlyUnspentOnThisBranch && MakesAgain(transaction) is { } again)
+            if (RulesInForce.SpendOnlyUnspentOnThisBranch && MakesAgain(transaction) is { } again)
                 return new BitcoinException(BitcoinError.DuplicateTransaction,
                     $"Transaction {transaction.Txid} makes the output {again}, which is there already, unspent.");
             Unspent.Apply(transaction, check.Height, changes);
@@ -230,7 +232,7 @@ public sealed class BlockChain
     internal UnspentOutput? Spendable(OutPoint place)
     {
         if (Unspent.Find(place) is { } unspent) return unspent;
-        return !Precautions.SpendOnlyUnspentOnThisBranch
+        return !RulesInForce.SpendOnlyUnspentOnThisBranch
             && _everMade.TryGetValue(place.Txid, out var made)
             && place.Index < made.Transaction.Outputs.Count
             ? new UnspentOutput(made.Transaction.Outputs[(int)place.Index], made.Height, made.Transaction.IsCoinbase)

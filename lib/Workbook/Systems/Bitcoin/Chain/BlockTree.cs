@@ -14,11 +14,13 @@ public sealed class BlockTree
 
     /// <summary>Creates a tree that holds only the network's first block.</summary>
     /// <param name="rules">The network's constants.</param>
-    /// <param name="precautions">The rules in force. The default is all of them.</param>
-    public BlockTree(ChainRules rules, BitcoinRules? precautions = null)
+    /// <param name="rulesInForce">
+    /// The rules that are switched on. The default is all of them.
+    /// </param>
+    public BlockTree(ChainRules rules, BitcoinRules? rulesInForce = null)
     {
         ArgumentNullException.ThrowIfNull(rules);
-        (Rules, Precautions) = (rules.Checked(), precautions ?? BitcoinRules.All);
+        (Rules, RulesInForce) = (rules.Checked(), rulesInForce ?? BitcoinRules.All);
         First = Best = Enter(rules.FirstBlock.Header, null);
         First.Block = rules.FirstBlock;
     }
@@ -27,7 +29,7 @@ public sealed class BlockTree
     public ChainRules Rules { get; }
 
     /// <summary>The rules in force.</summary>
-    public BitcoinRules Precautions { get; }
+    public BitcoinRules RulesInForce { get; }
 
     /// <summary>The network's first block.</summary>
     public KnownBlock First { get; }
@@ -105,7 +107,7 @@ public sealed class BlockTree
 
     private bool IsBetter(KnownBlock block, KnownBlock other)
     {
-        var more = Precautions.MostWorkWins ? block.Work.CompareTo(other.Work) : block.Height.CompareTo(other.Height);
+        var more = RulesInForce.MostWorkWins ? block.Work.CompareTo(other.Work) : block.Height.CompareTo(other.Height);
         return more > 0 || (more == 0 && block.Order < other.Order);
     }
 
@@ -116,7 +118,7 @@ public sealed class BlockTree
     {
         ArgumentNullException.ThrowIfNull(parent);
         var interval = Rules.RetargetInterval;
-        if (!Precautions.Retarget || interval == 0 || (parent.Height + 1) % interval != 0) return parent.Header.Bits;
+        if (!RulesInForce.Retarget || interval == 0 || (parent.Height + 1) % interval != 0) return parent.Header.Bits;
         var first = parent.At(parent.Height - (interval - 1));
         return Rules.Retargeted(parent.Header.Bits, (long)parent.Header.Time - first.Header.Time);
     }

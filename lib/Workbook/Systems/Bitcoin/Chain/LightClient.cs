@@ -6,11 +6,11 @@ namespace Workbook.Bitcoin;
 /// transactions, so it relies on the miners who built on that block.
 /// </summary>
 /// <param name="rules">The network's constants.</param>
-/// <param name="precautions">The rules in force. The default is all of them.</param>
-public sealed class LightClient(ChainRules rules, BitcoinRules? precautions = null)
+/// <param name="rulesInForce">The rules that are switched on. The default is all of them.</param>
+public sealed class LightClient(ChainRules rules, BitcoinRules? rulesInForce = null)
 {
     /// <summary>All headers.</summary>
-    public BlockTree Tree { get; } = new(rules, precautions);
+    public BlockTree Tree { get; } = new(rules, rulesInForce);
 
     /// <summary>The last header of the branch with most work.</summary>
     public KnownBlock Tip => Tree.Best;

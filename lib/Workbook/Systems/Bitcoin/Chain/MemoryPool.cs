@@ -114,7 +114,7 @@ public sealed class MemoryPool
     /// </summary>
     private BitcoinException? Conflict(Transaction transaction)
     {
-        if (!_chain.Precautions.SpendOnlyUnspentOnThisBranch) return null;
+        if (!_chain.RulesInForce.SpendOnlyUnspentOnThisBranch) return null;
         foreach (var input in transaction.Inputs)
         {
             if (SpenderOf(input.Previous) is { } first)
@@ -162,7 +162,7 @@ public sealed class MemoryPool
         foreach (var transaction in connected.SelectMany(block => block.Block!.Transactions))
         {
             if (Find(transaction.Txid) is { } confirmed) Remove(confirmed);
-            if (!_chain.Precautions.SpendOnlyUnspentOnThisBranch) continue;
+            if (!_chain.RulesInForce.SpendOnlyUnspentOnThisBranch) continue;
             foreach (var input in transaction.Inputs)
             {
                 if (SpenderOf(input.Previous) is not { } loser) continue;
@@ -177,7 +177,7 @@ public sealed class MemoryPool
 
     private List<Transaction> Rebuild(IReadOnlyList<KnownBlock> disconnected)
     {
-        List<Transaction> returned = _chain.Precautions.ReturnOrphanedTransactions
+        List<Transaction> returned = _chain.RulesInForce.ReturnOrphanedTransactions
             ? [.. disconnected.Reverse().SelectMany(block => block.Block!.Transactions.Skip(1))] : [];
         List<Transaction> candidates = [.. returned, .. Transactions.Select(pooled => pooled.Transaction)];
         _byId.Clear();

@@ -2,7 +2,7 @@ using Workbook.Sim;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>The promises of Bitcoin, as long as honest miners do most of the work.</summary>
+/// <summary>The properties of Bitcoin, as long as honest miners do most of the work.</summary>
 internal static class BitcoinProperties
 {
     public static Property Final { get; } = new(

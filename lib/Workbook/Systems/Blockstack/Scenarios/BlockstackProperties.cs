@@ -2,7 +2,7 @@ using Workbook.Sim;
 
 namespace Workbook.Blockstack;
 
-/// <summary>The promises of Blockstack, for names and for files.</summary>
+/// <summary>The properties of Blockstack, for names and for files.</summary>
 internal static class BlockstackProperties
 {
     public static Property FirstCome { get; } = new(

@@ -2,7 +2,7 @@ using Workbook.Sim;
 
 namespace Workbook.CertificateTransparency;
 
-/// <summary>The promises of Certificate Transparency.</summary>
+/// <summary>The properties of Certificate Transparency.</summary>
 internal static class TransparencyProperties
 {
     public static Property Detected { get; } = new(

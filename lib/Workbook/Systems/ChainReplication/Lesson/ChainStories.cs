@@ -6,7 +6,7 @@ using Workbook.Sim;
 namespace Workbook.ChainReplication;
 
 /// <summary>
-/// The lecture's examples, staged by hand. In each one, x is “old” and a client writes “new”.
+/// The lecture's examples, scripted by hand. In each one, x is “old” and a client writes “new”.
 /// </summary>
 public static class ChainStories
 {
@@ -55,7 +55,7 @@ public static class ChainStories
     /// <summary>The tail and c2 are cut off from all others. c1 writes, and c2 reads.</summary>
     public static ScenarioRun OldTail(ChainRules? rules = null) => Chain(rules).Play(chain => chain.ReadCutOff("s3"));
 
-    /// <summary>The story of a rule, or null if the rule has no staged story.</summary>
+    /// <summary>The story of a rule, or null if the rule has no scripted scenario.</summary>
     internal static Story? OfChain(string rule) =>
         ChainScenario(rule) is { } scenario ? ChainRules.Table.Tell(rule, scenario) : null;
 
@@ -70,7 +70,7 @@ public static class ChainStories
         _ => null,
     };
 
-    /// <summary>The story of a rule, or null if the rule has no staged story.</summary>
+    /// <summary>The story of a rule, or null if the rule has no scripted scenario.</summary>
     internal static Story? OfPrimary(string rule) =>
         PrimaryScenario(rule) is { } scenario ? PrimaryBackupRules.Table.Tell(rule, scenario) : null;
 

@@ -5,7 +5,7 @@ using Workbook.Sim;
 namespace Workbook.ChainReplication;
 
 /// <summary>
-/// Runs that show what each precaution is for. In each one, clients read and write on a chain of
+/// Runs that show what each rule is for. In each one, clients read and write on a chain of
 /// three for half a second, with one kind of fault drawn from the seed. At the end, all faults are
 /// repaired, and every client gets its answers and reads all keys.
 /// </summary>
@@ -13,7 +13,7 @@ public static class ChainScenarios
 {
     /// <summary>Nothing fails, but links between servers are slow for a while.</summary>
     /// <param name="schedule">Decides the run. A plain seed works, too.</param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static ScenarioRun SlowLinks(Schedule schedule, ChainRules? rules = null) =>
         Play(schedule, rules, ChainTroubles.SlowLinks(schedule.Seed));
 

@@ -3,7 +3,7 @@ using Workbook.Sim;
 
 namespace Workbook.Cops;
 
-/// <summary>The promises of COPS, and the events that show how one was broken.</summary>
+/// <summary>The properties of COPS, and the events that show how one was broken.</summary>
 internal static class CopsProperties
 {
     internal static readonly Property Causal = new(

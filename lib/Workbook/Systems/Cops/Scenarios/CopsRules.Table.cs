@@ -7,7 +7,7 @@ namespace Workbook.Cops;
 public sealed partial record CopsRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
-    public static RuleTable<CopsRules> Table { get; } = new("COPS", staged: Staged)
+    public static RuleTable<CopsRules> Table { get; } = new("COPS", staged: Scripted)
     {
         { nameof(CheckDependencies), "§4.4",
             "a write is visible before its cause, like an album without its photo",
@@ -55,7 +55,7 @@ public sealed partial record CopsRules
 
     private static bool IsWriteOfC2(TraceRecord record) => record.Message is PutAfter { Client: "c2" };
 
-    private static Story? Staged(string rule) => rule switch
+    private static Story? Scripted(string rule) => rule switch
     {
         nameof(CheckDependencies) => Table.Tell(rule, CopsStories.PhotoAndAlbum),
         nameof(DependOnGets) => Table.Tell(rule, CopsStories.ThirdPerson),

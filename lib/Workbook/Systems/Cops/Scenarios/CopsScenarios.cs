@@ -4,7 +4,7 @@ using Workbook.Sim;
 
 namespace Workbook.Cops;
 
-/// <summary>Runs that show what each precaution is for.</summary>
+/// <summary>Runs that show what each rule is for.</summary>
 public static class CopsScenarios
 {
     private static readonly TimeSpan Length = 400.Milliseconds();
@@ -15,7 +15,7 @@ public static class CopsScenarios
     /// messages are lost, others are very late; clocks are wrong by up to 0.2 s.
     /// </summary>
     /// <param name="schedule">Decides the run. A plain seed works, too.</param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static ScenarioRun Users(Schedule schedule, CopsRules? rules = null)
     {
         var options = new CopsOptions { Far = Delay.Uniform(5.Milliseconds(), 150.Milliseconds()) };

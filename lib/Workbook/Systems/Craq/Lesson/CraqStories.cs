@@ -6,7 +6,7 @@ using Workbook.Sim;
 
 namespace Workbook.Craq;
 
-/// <summary>Short runs, staged by hand. In each one, x is “old” and c1 writes “new”.</summary>
+/// <summary>Short runs, scripted by hand. In each one, x is “old” and c1 writes “new”.</summary>
 public static class CraqStories
 {
     /// <summary>The link to the tail is slow. c2 reads at s2, and then at the tail.</summary>
@@ -89,7 +89,7 @@ public static class CraqStories
                 .GetAt("x", "s2", level, "c2");
     }
 
-    /// <summary>The story of a rule, or null if the rule has no staged story.</summary>
+    /// <summary>The story of a rule, or null if the rule has no scripted scenario.</summary>
     internal static Story? Of(string rule) =>
         Scenario(rule) is { } scenario ? CraqRules.Table.Tell(rule, scenario) : null;
 

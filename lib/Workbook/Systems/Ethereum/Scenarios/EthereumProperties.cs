@@ -2,7 +2,7 @@ using Workbook.Sim;
 
 namespace Workbook.Ethereum;
 
-/// <summary>The promises of Ethereum's nodes, and of some contracts.</summary>
+/// <summary>The properties of Ethereum's nodes, and of some contracts.</summary>
 internal static class EthereumProperties
 {
     public static Property Once { get; } = new(

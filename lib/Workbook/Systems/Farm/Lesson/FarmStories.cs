@@ -13,7 +13,7 @@ public static class FarmStories
 
     /// <summary>C1 and C2 both add 1 to x.</summary>
     /// <param name="later">The delay before C2 begins.</param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static FarmCluster Increments(TimeSpan later, FarmRules? rules = null) => new FarmCluster(1, 2, rules: rules)
         .FromNow("B1", "C1", "P1", "C2")
         .Do("C1", client => client.Run(Increment))
@@ -32,7 +32,7 @@ public static class FarmStories
     /// <summary>
     /// If x is 0, C1 sets y to 1. If y is 0, C2 sets x to 1. Both start together.
     /// </summary>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static ScenarioRun Skew(FarmRules? rules = null) => new FarmCluster(rules: rules).Play(farm =>
     {
         farm.FromNow("C1", "P1", "P2", "C2").Do("C1", SetIfZero("x", "y")).Do("C2", SetIfZero("y", "x"));
@@ -53,7 +53,7 @@ public static class FarmStories
     });
 
     /// <summary>C1 adds 1 to x. C2 reads x before P1's busy CPU has installed the value.</summary>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static ScenarioRun EarlyRead(FarmRules? rules = null) => Locked(rules).Play(farm =>
     {
         farm.FromNow("B1", "C1", "P1", "C2")["P1"].BeBusy(30.Microseconds());
@@ -70,7 +70,7 @@ public static class FarmStories
     });
 
     /// <summary>C1's commit record never reaches P1. C1 and B1 crash, and C2 reads x.</summary>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static ScenarioRun LostCommit(FarmRules? rules = null) => Locked(rules).Play(farm =>
     {
         farm.RunFor(4.Microseconds()).Run.Network.Cut("C1", "P1");

@@ -6,7 +6,7 @@ namespace Workbook.Farm;
 public sealed partial record FarmRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
-    public static RuleTable<FarmRules> Table { get; } = new("FaRM", staged: Staged)
+    public static RuleTable<FarmRules> Table { get; } = new("FaRM", staged: Scripted)
     {
         { nameof(LockAtVersion), "§4",
             "two transactions change the same old value, and one update is lost",
@@ -47,7 +47,7 @@ public sealed partial record FarmRules
         },
     };
 
-    private static Story? Staged(string rule) => rule switch
+    private static Story? Scripted(string rule) => rule switch
     {
         nameof(ValidateReads) => Table.Tell(rule, FarmStories.Skew),
         nameof(RereadLocked) => Table.Tell(rule, FarmStories.EarlyRead),

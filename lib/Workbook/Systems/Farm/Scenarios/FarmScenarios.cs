@@ -5,7 +5,7 @@ using Workbook.Sim;
 namespace Workbook.Farm;
 
 /// <summary>
-/// Runs that show what each precaution is for. For half a millisecond, three machines run
+/// Runs that show what each rule is for. For half a millisecond, three machines run
 /// transactions that read and update the same objects.
 /// </summary>
 public static class FarmScenarios
@@ -14,7 +14,7 @@ public static class FarmScenarios
 
     /// <summary>No machine fails, but processors are sometimes busy with other work.</summary>
     /// <param name="schedule">Decides the run. A plain seed works, too.</param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static ScenarioRun Quiet(Schedule schedule, FarmRules? rules = null) => Play(schedule, rules, (_, _) => { });
 
     /// <summary>

@@ -10,7 +10,7 @@ public static class FrangipaniStories
     private static readonly NetworkOptions Even = new() { Delay = Delay.Constant(0.5.Milliseconds()) };
 
     /// <summary>ws2 reads a file that ws1 has changed only in its cache.</summary>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static FrangipaniCluster Handover(FrangipaniRules? rules = null)
     {
         var fs = new FrangipaniCluster(2, rules: rules, network: Even)
@@ -67,7 +67,7 @@ public static class FrangipaniStories
     }
 
     /// <summary>ws1 moves cat from photos to trash, while ws2 looks for it in both.</summary>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static ScenarioRun Move(FrangipaniRules? rules = null) =>
         new FrangipaniCluster(2, rules: rules, network: Even).Play(fs =>
         {
@@ -88,7 +88,7 @@ public static class FrangipaniStories
         });
 
     /// <summary>ws1 creates cat, and crashes after its first write to Petal.</summary>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static ScenarioRun HalfSaved(FrangipaniRules? rules = null) =>
         new FrangipaniCluster(2, rules: rules, network: Even).Play(fs =>
         {
@@ -112,7 +112,7 @@ public static class FrangipaniStories
     /// ws1 deletes photos/f, and ws2 creates a new one. Then ws1 crashes, and its log is replayed.
     /// Returns the names in photos.
     /// </summary>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static string TheQuestion(FrangipaniRules? rules = null) => Replayed(rules).List("photos", "ws3");
 
     private static FrangipaniCluster Replayed(FrangipaniRules? rules) =>

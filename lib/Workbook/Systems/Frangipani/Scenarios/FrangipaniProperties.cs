@@ -3,7 +3,7 @@ using Workbook.Sim;
 
 namespace Workbook.Frangipani;
 
-/// <summary>Frangipani's promises, and the events that show how one was broken.</summary>
+/// <summary>Frangipani's properties, and the events that show how one was broken.</summary>
 internal static class FrangipaniProperties
 {
     internal static readonly Property Coherence = new(

@@ -6,7 +6,7 @@ namespace Workbook.Frangipani;
 public sealed partial record FrangipaniRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
-    public static RuleTable<FrangipaniRules> Table { get; } = new("Frangipani", staged: Staged)
+    public static RuleTable<FrangipaniRules> Table { get; } = new("Frangipani", staged: Scripted)
     {
         { nameof(FlushBeforeRelease), "§5",
             "the next reader gets the old contents from Petal",
@@ -37,7 +37,7 @@ public sealed partial record FrangipaniRules
         },
     };
 
-    private static Story? Staged(string rule) => rule switch
+    private static Story? Scripted(string rule) => rule switch
     {
         nameof(KeepLocksUntilDone) => Table.Tell(rule, FrangipaniStories.Move),
         nameof(LogBeforeMetadata) => Table.Tell(rule, FrangipaniStories.HalfSaved),

@@ -4,12 +4,12 @@ using Workbook.Sim;
 
 namespace Workbook.Frangipani;
 
-/// <summary>Runs that show what each precaution is for.</summary>
+/// <summary>Runs that show what each rule is for.</summary>
 public static class FrangipaniScenarios
 {
     /// <summary>Three workstations read and write two files.</summary>
     /// <param name="schedule">Decides the run. A plain seed works, too.</param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static ScenarioRun Sharing(Schedule schedule, FrangipaniRules? rules = null)
     {
         var fs = new FrangipaniCluster(3, schedule, rules);

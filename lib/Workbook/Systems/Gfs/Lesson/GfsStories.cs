@@ -91,7 +91,7 @@ public static class GfsStories
 
     /// <summary>c1 appends a record, s3 loses power and reboots, and c2 reads from s3.</summary>
     /// <param name="seed">Decides the delays, and which unflushed bytes survive the crash.</param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static ScenarioRun PowerCut(Schedule seed, GfsRules? rules = null) =>
         new GfsCluster(chunkservers: 3, seed: seed, rules: rules).Play(gfs =>
         {
@@ -101,7 +101,7 @@ public static class GfsStories
             gfs.Tell<GfsClient>("c2", reader => reader.Nearest = "s3").Records("/log", "c2");
         });
 
-    /// <summary>The story of a rule, or null if the rule has no staged story.</summary>
+    /// <summary>The story of a rule, or null if the rule has no scripted scenario.</summary>
     internal static Story? Of(string rule) => rule == nameof(GfsRules.FlushBeforeReply)
         ? GfsRules.Table.Tell(rule, rules => PowerCut(7, rules))
         : null;

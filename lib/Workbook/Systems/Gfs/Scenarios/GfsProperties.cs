@@ -3,7 +3,7 @@ using Workbook.Sim;
 namespace Workbook.Gfs;
 
 /// <summary>
-/// Checks GFS's promise from outside (lecture 3). If a record append was acknowledged, a client
+/// Checks GFS's property from outside (lecture 3). If a record append was acknowledged, a client
 /// that opens the file later and reads all of it finds the record. It also checks that programs
 /// count each record once.
 /// </summary>
@@ -118,9 +118,9 @@ internal sealed class GfsProperties(Simulation run, GfsRules rules) : IGfsObserv
         }
     }
 
-    private void Break(Property guarantee, string sentence, GfsExplanation evidence)
+    private void Break(Property property, string sentence, GfsExplanation explanation)
     {
-        Broken = new(guarantee, sentence) { Explains = evidence.Sentence };
-        if (evidence.Read is { } read) run.View = run.View with { IsFatal = step => step.Index == read.Index };
+        Broken = new(property, sentence) { Explains = explanation.Sentence };
+        if (explanation.Read is { } read) run.View = run.View with { IsFatal = step => step.Index == read.Index };
     }
 }

@@ -5,7 +5,7 @@ using Workbook.Sim;
 namespace Workbook.Gfs;
 
 /// <summary>
-/// Runs that show what each precaution is for: clients append to a file and read all of it, under
+/// Runs that show what each rule is for: clients append to a file and read all of it, under
 /// faults drawn from the seed. At the end, all faults are repaired, and every client reads the file
 /// once more. Leases last one second here, and some messages are delayed for longer than that.
 /// </summary>
@@ -35,7 +35,7 @@ public static class GfsScenarios
     /// by up to 3 s.
     /// </summary>
     /// <param name="schedule">Decides the run. A plain seed works, too.</param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static ScenarioRun Chaos(Schedule schedule, GfsRules? rules = null)
     {
         var faults = new FaultProfile

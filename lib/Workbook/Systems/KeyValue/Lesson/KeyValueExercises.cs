@@ -68,7 +68,7 @@ public static class KeyValueExercises
     }
 
     /// <summary>
-    /// Make a store answer a get with a stale value. The store lacks only one precaution: it does
+    /// Make a store answer a get with a stale value. The store lacks only one rule: it does
     /// not confirm gets. Create it with <c>rules: KeyValueRules.All with { ConfirmGets = false
     /// }</c>, and drive it with partitions, puts and gets.
     /// </summary>
@@ -78,7 +78,7 @@ public static class KeyValueExercises
             || store.Options.Raft.Rules != RaftRules.All)
         {
             return ExerciseResult.NotYet(
-                "Other precautions are off too; that makes it too easy. Switch off ConfirmGets alone.");
+                "Other rules are off too; that makes it too easy. Switch off ConfirmGets alone.");
         }
 
         var history = store.History;

@@ -7,7 +7,7 @@ using Workbook.Sim;
 namespace Workbook.KeyValue;
 
 /// <summary>
-/// The store's mistakes, each staged by hand in a few messages. Every scenario begins with three
+/// The store's mistakes, each scripted by hand in a few messages. Every scenario begins with three
 /// servers, s1 as the leader, and x = “old”.
 /// </summary>
 public static class KeyValueMistakes

@@ -6,7 +6,7 @@ using Workbook.Sim;
 namespace Workbook.KeyValue;
 
 /// <summary>
-/// Runs that show what each precaution of the store is for: whole clusters with clients, under
+/// Runs that show what each rule of the store is for: whole clusters with clients, under
 /// faults drawn from the seed. <see cref="KeyValueStories"/> has the lecture's own examples.
 /// </summary>
 public static class KeyValueScenarios
@@ -31,8 +31,8 @@ public static class KeyValueScenarios
     /// or a client is still waiting for an answer at the end.
     /// </summary>
     /// <param name="schedule">Decides the run; you can pass a seed.</param>
-    /// <param name="rules">The store's precautions.</param>
-    /// <param name="raftRules">Raft's precautions.</param>
+    /// <param name="rules">The store's rules.</param>
+    /// <param name="raftRules">Raft's rules.</param>
     /// <param name="options">Timing, reads, snapshots.</param>
     public static ScenarioRun Workload(
         Schedule schedule, KeyValueRules? rules = null, RaftRules? raftRules = null, KeyValueOptions? options = null) =>
@@ -65,8 +65,8 @@ public static class KeyValueScenarios
     /// </summary>
     /// <param name="schedule">Decides the run; you can pass a seed.</param>
     /// <param name="reads">The way in which the leader confirms that it still leads.</param>
-    /// <param name="rules">The store's precautions.</param>
-    /// <param name="raftRules">Raft's precautions.</param>
+    /// <param name="rules">The store's rules.</param>
+    /// <param name="raftRules">Raft's rules.</param>
     public static ScenarioRun Reads(
         Schedule schedule, ReadMode reads, KeyValueRules? rules = null, RaftRules? raftRules = null)
     {
@@ -83,7 +83,7 @@ public static class KeyValueScenarios
     /// never comes back, so bits flip on only two of the five servers.
     /// </summary>
     /// <param name="schedule">Decides the run; you can pass a seed.</param>
-    /// <param name="rules">The store's precautions.</param>
+    /// <param name="rules">The store's rules.</param>
     public static ScenarioRun BadDisks(Schedule schedule, KeyValueRules? rules = null)
     {
         var failures = new FaultProfile

@@ -1,11 +1,11 @@
 namespace Workbook.MapReduce.Cluster;
 
 /// <summary>
-/// MapReduce's precautions, all on. Switch one off and look for a run that goes wrong.
+/// MapReduce's rules, all on. Switch one off and look for a run that goes wrong.
 /// </summary>
 public sealed partial record MapReduceRules
 {
-    /// <summary>All precautions.</summary>
+    /// <summary>All rules.</summary>
     public static readonly MapReduceRules All = new();
 
     /// <summary>

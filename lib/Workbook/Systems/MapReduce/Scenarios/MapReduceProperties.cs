@@ -4,7 +4,7 @@ using Workbook.Sim;
 
 namespace Workbook.MapReduce.Cluster;
 
-/// <summary>MapReduce's two promises (§3.3), and how an output can break the first.</summary>
+/// <summary>MapReduce's two properties (§3.3), and how an output can break the first.</summary>
 internal static class MapReduceProperties
 {
     public static readonly Property SequentialOutput = new(

@@ -5,7 +5,7 @@ using Workbook.Sim;
 
 namespace Workbook.MapReduce.Cluster;
 
-/// <summary>Runs that show what each of MapReduce's precautions is for.</summary>
+/// <summary>Runs that show what each of MapReduce's rules is for.</summary>
 public static class MapReduceScenarios
 {
     private static readonly TimeSpan Deadline = 2.Minutes();
@@ -96,7 +96,7 @@ public static class MapReduceScenarios
         var cluster = Cluster(job, Inputs(schedule.Seed), schedule);
         var faults = new FaultProfile { Until = 15.Seconds(), CrashEvery = 5.Seconds(), RestartAfter = 1.Seconds() };
         cluster.Run.Plan(faults.Draw(schedule.Seed, ["w1", "w2", "w3"]));
-        return Judge(cluster, Mixed, evidence => evidence.TwoRuns(DifferentLots(cluster)?.Map ?? -1));
+        return Judge(cluster, Mixed, why => why.TwoRuns(DifferentLots(cluster)?.Map ?? -1));
 
         Violation? Mixed() => DifferentLots(cluster) is not var (map, lots) ? null
             : new(MapReduceProperties.SequentialOutput, $"Map {map} emits one number, yet the output has both {lots}.")
@@ -125,7 +125,7 @@ public static class MapReduceScenarios
         var inputs = Inputs(schedule.Seed, wordsPerFile: 12);
         var cluster = Cluster(job, inputs, schedule);
         return Judge(cluster,
-            () => MapReduceProperties.WrongOutput(cluster, "mean"), evidence => evidence.MeansOfMeans(Lengths));
+            () => MapReduceProperties.WrongOutput(cluster, "mean"), why => why.MeansOfMeans(Lengths));
 
         IReadOnlyList<int> Lengths(int map, string letter) => [.. Encoding.UTF8.GetString(inputs[map].Bytes).Split()
             .Where(word => word.StartsWith(letter, StringComparison.Ordinal)).Select(word => word.Length)];
@@ -180,7 +180,7 @@ public static class MapReduceScenarios
     }
 
     private static ScenarioRun JudgeCounts(MapReduceCluster cluster) =>
-        Judge(cluster, () => MapReduceProperties.WrongOutput(cluster, "count"), evidence => evidence.MissingRule());
+        Judge(cluster, () => MapReduceProperties.WrongOutput(cluster, "count"), why => why.MissingRule());
 
     private static ScenarioRun Judge(
         MapReduceCluster cluster, Func<Violation?> wrong, Action<MapReduceExplanation> explain)
@@ -188,7 +188,7 @@ public static class MapReduceScenarios
         var played = cluster.Play(_ => cluster.Run.Judge(cluster.RunToEnd(Deadline) switch
         {
             { IsDone: true } => wrong(),
-            // Shrinking may remove every restart. A job without workers breaks no promise.
+            // Shrinking may remove every restart. A job without workers breaks no property.
             { IsRunning: true } when !cluster.Workers.Any(worker => cluster.Run[worker].IsUp) => null,
             { IsRunning: true } => new(MapReduceProperties.Finishes,
                 $"The job is not done after {Deadline.TotalMinutes:0} minutes, because a reduce task still waits.")
@@ -198,9 +198,9 @@ public static class MapReduceScenarios
             _ => new(MapReduceProperties.Finishes, $"The job {cluster.Status}."),
         }));
         if (played.Broken is null || !cluster.Run.Trace.IsOn) return played;
-        var evidence = new MapReduceExplanation(cluster);
-        explain(evidence);
-        cluster.Run.View = evidence.View;
+        var explanation = new MapReduceExplanation(cluster);
+        explain(explanation);
+        cluster.Run.View = explanation.View;
         return played;
     }
 

@@ -6,7 +6,7 @@ namespace Workbook.Memcache;
 public sealed partial record MemcacheRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
-    public static RuleTable<MemcacheRules> Table { get; } = new("Memcache", staged: Staged)
+    public static RuleTable<MemcacheRules> Table { get; } = new("Memcache", staged: Scripted)
     {
         { nameof(CheckTokenOnSet), "§3.2.1",
             "an old value arrives after the delete and stays in the cache",
@@ -58,7 +58,7 @@ public sealed partial record MemcacheRules
         new RuleExplanation(nameof(HoldOffInColdCluster), "X refuses a copy so soon after a delete"),
     };
 
-    private static Story? Staged(string rule) => rule switch
+    private static Story? Scripted(string rule) => rule switch
     {
         nameof(CheckTokenOnSet) => Table.Tell(rule, MemcacheStories.LateFill),
         nameof(DeleteRatherThanSet) => Table.Tell(rule, MemcacheStories.TwoWriters),

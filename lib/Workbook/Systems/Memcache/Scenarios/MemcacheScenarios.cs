@@ -5,7 +5,7 @@ using Workbook.Sim;
 namespace Workbook.Memcache;
 
 /// <summary>
-/// Runs that show what each precaution is for. All times are shorter than a real site's, so that
+/// Runs that show what each rule is for. All times are shorter than a real site's, so that
 /// much happens in half a second.
 /// </summary>
 public static class MemcacheScenarios
@@ -24,7 +24,7 @@ public static class MemcacheScenarios
     /// messages are late, and others are lost.
     /// </summary>
     /// <param name="schedule">Decides the run. A plain seed works, too.</param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static ScenarioRun Site(Schedule schedule, MemcacheRules? rules = null) =>
         Play(
             new MemcacheSite(2, true, false, false, true, schedule, rules, Short, Uneven),

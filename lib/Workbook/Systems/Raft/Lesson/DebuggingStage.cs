@@ -15,7 +15,7 @@ public sealed class DebuggingStage : ThreeServerStage
 
     protected internal override string Introduction => Without switch
     {
-        "" => "Three Raft servers have just started. A checker tests Raft's promises after every event.",
+        "" => "Three Raft servers have just started. A checker tests Raft's properties after every event.",
         nameof(RaftRules.PersistVote) => "These three Raft servers have a bug: they don't force their votes to disk.",
         _ => $"These three Raft servers have a bug: they ignore the rule {Without}.",
     };

@@ -93,7 +93,7 @@ public sealed class LogStage : ThreeServerStage
             Stopped = record => record.Kind == TraceKind.State && Broken is null
                 && ServerOf(record) is { Role: Role.Leader } leader
                 && _copied.Except(leader.Log.Entries).FirstOrDefault() is { } entry
-                    ? $"{leader.Self} leads without {entry.Command}, which a majority had. But no promise is broken: "
+                    ? $"{leader.Self} leads without {entry.Command}, which a majority had. But no property is broken: "
                         + "the entry was from an earlier term, so its copies did not count as a commit."
                     : null,
         },

@@ -7,12 +7,12 @@ namespace Workbook.Raft;
 internal sealed record Explanation(TraceRecord Record, string Sentence)
 {
     /// <summary>
-    /// Turns clues into captions. The search for clues runs only when a picture needs it.
+    /// Turns explanations into captions. The search for them runs only when a picture needs it.
     /// </summary>
-    public static Func<TraceRecord, string?> Captions(IEnumerable<Explanation?> clues)
+    public static Func<TraceRecord, string?> Captions(IEnumerable<Explanation?> explanations)
     {
-        var found = new Lazy<List<Explanation>>(() => [.. clues.OfType<Explanation>()]);
-        return record => found.Value.Find(clue => clue.Record.Index == record.Index)?.Sentence;
+        var found = new Lazy<List<Explanation>>(() => [.. explanations.OfType<Explanation>()]);
+        return record => found.Value.Find(explanation => explanation.Record.Index == record.Index)?.Sentence;
     }
 }
 
@@ -55,7 +55,7 @@ internal sealed class RaftExplanation(Simulation run)
     public IEnumerable<Explanation?> LostEntry(RaftServer leader, Commitment commit)
     {
         var changes = GroupChanges().TakeLast(2).ToList();
-        foreach (var clue in changes.Count > 0 ? changes : Authors(leader, commit)) yield return clue;
+        foreach (var explanation in changes.Count > 0 ? changes : Authors(leader, commit)) yield return explanation;
         var isOld = changes.Count == 0 && commit.Entry.Term < commit.InTerm;
         if (isOld) yield return Election(commit.InTerm, $" It has entry {commit.Index} from term {commit.Entry.Term}.");
         yield return Committed(commit);
@@ -85,7 +85,7 @@ internal sealed class RaftExplanation(Simulation run)
     {
         if (commit is { } known)
         {
-            foreach (var clue in Authors(server, known).Append(Committed(known))) yield return clue;
+            foreach (var explanation in Authors(server, known).Append(Committed(known))) yield return explanation;
         }
 
         yield return Last(server.Self, record => record is { Kind: TraceKind.Delivered, Message: AppendEntries append }
@@ -127,7 +127,8 @@ internal sealed class RaftExplanation(Simulation run)
         yield return stored is null || restart is null || Rules.PersistLog
             ? stored
             : stored with { Sentence = $"{stored.Sentence} But entry {index} is only in its memory, not on its disk." };
-        foreach (var clue in restart is null ? LateMessage(server, index) : Crash(restart)) yield return clue;
+        foreach (var explanation in restart is null ? LateMessage(server, index) : Crash(restart))
+            yield return explanation;
     }
 
     private IEnumerable<Explanation?> Crash(Explanation restart)
@@ -199,7 +200,7 @@ internal sealed class RaftExplanation(Simulation run)
     private Explanation? Last(NodeId? server, Func<TraceRecord, string?> caption) => run.Trace.Records
         .Where(record => server is null || record.Node == server)
         .Select(record => caption(record) is { } sentence ? new Explanation(record, sentence) : null)
-        .LastOrDefault(clue => clue is not null);
+        .LastOrDefault(explanation => explanation is not null);
 
     private static long? End(Message? request) => request is AppendEntries append
         ? append.PrevLogIndex + append.Entries.Count

@@ -5,8 +5,8 @@ using Workbook.Sim;
 namespace Workbook.Raft;
 
 /// <summary>
-/// Common mistakes, each staged by hand in a few messages. A scenario goes wrong without its rule,
-/// and ends well with all rules.
+/// Common mistakes, each scripted by hand in a few messages. A scenario goes wrong without its
+/// rule, and ends well with all rules.
 /// </summary>
 public static class RaftMistakes
 {

@@ -14,11 +14,11 @@ public static class RaftMutants
     /// <param name="schedule">Decides the run; a seed is one.</param>
     public static ScenarioRun Run(int number, Schedule schedule) => Of(number).Run(schedule);
 
-    /// <summary>Shows the mystery's mistake, staged by hand in a few messages.</summary>
+    /// <summary>Shows the mutant's mistake, scripted by hand in a few messages.</summary>
     /// <param name="number">1 to 10, except 6.</param>
-    /// <exception cref="ArgumentException">That mystery needs a longer run.</exception>
-    public static ScenarioRun Staged(int number) => RaftMistakes.Scenario(Of(number).Name, isOn: false)
-        ?? throw new ArgumentException($"Mystery {number} is not staged; explore RaftMutants.Run({number}, seed).");
+    /// <exception cref="ArgumentException">That mutant needs a longer run.</exception>
+    public static ScenarioRun Scripted(int number) => RaftMistakes.Scenario(Of(number).Name, isOn: false)
+        ?? throw new ArgumentException($"Mutant {number} has no script; explore RaftMutants.Run({number}, seed).");
 
     /// <summary>Checks your guess at the missing rule.</summary>
     /// <param name="number">1 to 8 are those of lecture 8; 9 and 10 are exercises.</param>
@@ -32,13 +32,13 @@ public static class RaftMutants
             ? ExerciseResult.Right(because)
             : ExerciseResult.NotYet(
                 $"It is not {answer}. Without that rule, the same seeds go wrong in another way, or not at all. "
-                + "Step backwards from the broken promise: which step does the paper forbid?");
+                + "Step backwards from the broken property: which step does the paper forbid?");
     }
 
     private static (string Name, string Because, Func<Schedule, ScenarioRun> Run) Of(int number) =>
         number >= 1 && number <= Answers.Length
             ? Answers[number - 1]
-            : throw new ArgumentException($"There is no mystery {number}; there are {Answers.Length}.");
+            : throw new ArgumentException($"There is no mutant {number}; there are {Answers.Length}.");
 
     private static readonly (string Name, string Because, Func<Schedule, ScenarioRun> Run)[] Answers =
     [

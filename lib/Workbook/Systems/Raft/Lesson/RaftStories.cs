@@ -62,7 +62,7 @@ public static class RaftStories
     /// <param name="logs">The logs in the lecture's notation, s1's first.</param>
     /// <param name="candidate">The server that starts the election.</param>
     /// <param name="term">The latest term that all have seen.</param>
-    /// <param name="rules">The precautions; Figure 2 alone when left out.</param>
+    /// <param name="rules">The rules; Figure 2 alone when left out.</param>
     public static RaftCluster Elect(IReadOnlyList<string> logs, NodeId candidate, long term, RaftRules? rules = null) =>
         RaftCluster.WithLogs(logs, options: Scripted with { Rules = rules ?? Scripted.Rules }, term: term)
             .Stand(candidate)
@@ -209,7 +209,7 @@ public static class RaftStories
         RaftCluster Return(NodeId server) =>
             cluster.Restart(server).Stand(server).RunFor(Pause).Stand(server).RunFor(Pause);
 
-        // The partitions only stage the figure, and are not part of it.
+        // The partitions only set up the figure, and are not part of it.
         static string Office(LogRow row) => row.LeaderTerm is { } term ? $"leader of term {term}" : "";
 
         // A server that is down still has the log that it was last seen with.

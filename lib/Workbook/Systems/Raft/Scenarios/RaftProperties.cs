@@ -3,8 +3,8 @@ using Workbook.Sim;
 namespace Workbook.Raft;
 
 /// <summary>
-/// Raft's promises: the five of Figure 3, two invariants that catch a mistake before it does harm,
-/// and what a healthy group owes its clients.
+/// Raft's properties: the five of Figure 3, two invariants that catch a mistake before it does
+/// harm, and what a healthy group owes its clients.
 /// </summary>
 internal static class RaftProperties
 {

@@ -126,7 +126,7 @@ public sealed class RaftSafety
         if (server.Role != Role.Leader) return;
         if (!_leaders.TryAdd(seen.Term, server.Self) && _leaders[seen.Term] is var first && first != server.Self)
             Break(ElectionSafety, $"{first} and {server.Self} both lead term {seen.Term}.",
-                Evidence.TwoLeaders(first, server.Self, seen.Term));
+                Explain.TwoLeaders(first, server.Self, seen.Term));
 
         for (var index = 1L; index <= _committed.Count; index++) LookAtCompleteness(server, index);
         seen.Rewrites = server.Log.Rewrites;
@@ -144,7 +144,7 @@ public sealed class RaftSafety
             LeaderCompleteness,
             $"Entry {index} from term {commit.Entry.Term} is committed, but {leader.Self}, which leads term "
                 + $"{leader.CurrentTerm}, does not have it and will overwrite it.",
-            Evidence.LostEntry(leader, commit));
+            Explain.LostEntry(leader, commit));
     }
 
     private void LookAtLog(Seen seen, RaftServer server)
@@ -178,7 +178,7 @@ public sealed class RaftSafety
         if (known == entry && knownPrevious == previousTerm) return;
         var difference = known == entry ? "the entries before it differ" : "with different commands";
         Break(LogMatching, $"{server.Self} and another server have entry {index} from term {entry.Term}, "
-            + $"but {difference}.", Evidence.WrongEntry(server, CommitmentAt(index - 1)));
+            + $"but {difference}.", Explain.WrongEntry(server, CommitmentAt(index - 1)));
     }
 
     /// <summary>An entry that a server considers committed stays in its log.</summary>
@@ -188,7 +188,7 @@ public sealed class RaftSafety
         {
             if (server.Log.Has(index) && server.Log[index] == CommittedAt(index)) continue;
             Break(CommitIndex, $"{server.Self} knew that entry {index} was committed, and has now deleted it.",
-                Evidence.MissingCopy(server.Self, index));
+                Explain.MissingCopy(server.Self, index));
         }
     }
 
@@ -196,7 +196,7 @@ public sealed class RaftSafety
     {
         if (server.CommitIndex < seen.CommitIndex)
             Break(CommitIndex, $"{server.Self} had executed the log up to entry {seen.CommitIndex}, and falls back "
-                + $"to entry {server.CommitIndex}.", Evidence.MissingCopy(server.Self, seen.CommitIndex));
+                + $"to entry {server.CommitIndex}.", Explain.MissingCopy(server.Self, seen.CommitIndex));
 
         for (var index = seen.CommitIndex + 1; index <= server.CommitIndex; index++)
         {
@@ -259,7 +259,7 @@ public sealed class RaftSafety
                 MatchIndex,
                 $"{leader.Self} relies on {follower.Id}'s copy of entry {follower.MatchIndex}, "
                     + $"but {follower.Id}'s log {truth}.",
-                Evidence.MissingCopy(follower.Id, follower.MatchIndex),
+                Explain.MissingCopy(follower.Id, follower.MatchIndex),
                 hasCounted ? null : $"{follower.Id} loses an entry that it had confirmed");
         }
     }
@@ -274,7 +274,7 @@ public sealed class RaftSafety
         return null;
     }
 
-    private RaftExplanation Evidence => new(_nodes[0].Simulation);
+    private RaftExplanation Explain => new(_nodes[0].Simulation);
 
     private Commitment? CommitmentAt(long index) =>
         index >= 1 && index <= _committed.Count ? _committed[(int)index - 1] : null;
@@ -283,12 +283,13 @@ public sealed class RaftSafety
         StateMachineSafety,
         $"At index {index}, {server.Self} executes an entry from term {server.Log[index].Term}, "
             + $"but another server has executed one from term {known.Term}.",
-        Evidence.WrongEntry(server, CommitmentAt(index)));
+        Explain.WrongEntry(server, CommitmentAt(index)));
 
-    private void Break(Property promise, string sentence, IEnumerable<Explanation?> clues, string? headline = null) =>
-        Violation ??= new(promise, sentence)
+    private void Break(
+        Property property, string sentence, IEnumerable<Explanation?> explanations, string? headline = null) =>
+        Violation ??= new(property, sentence)
         {
-            Headline = headline ?? promise.Headline,
-            Explains = Explanation.Captions(clues),
+            Headline = headline ?? property.Headline,
+            Explains = Explanation.Captions(explanations),
         };
 }

@@ -5,7 +5,7 @@ using Workbook.Sim;
 namespace Workbook.Raft;
 
 /// <summary>
-/// Runs that show what each of Raft's precautions is for: whole clusters under faults drawn from
+/// Runs that show what each of Raft's rules is for: whole clusters under faults drawn from
 /// the seed. <see cref="RaftStories"/> has the lecture's own examples.
 /// </summary>
 /// <remarks>
@@ -171,7 +171,7 @@ public static partial class RaftScenarios
     /// enough to try every order of its events.
     /// </summary>
     /// <param name="schedule">Decides the run; you can pass a seed.</param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     /// <param name="voterCrashes">Whether the third server crashes and boots, at some time.</param>
     public static ScenarioRun TwoCandidates(Schedule schedule, RaftRules? rules = null, bool voterCrashes = false)
     {

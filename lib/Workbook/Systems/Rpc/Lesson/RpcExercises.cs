@@ -10,7 +10,7 @@ namespace Workbook.Rpc;
 public static class RpcExercises
 {
     /// <summary>
-    /// In the run of <see cref="RpcScenarios.ForgottenTooEarly"/> with all precautions, when may the
+    /// In the run of <see cref="RpcScenarios.ForgottenTooEarly"/> with all rules, when may the
     /// server forget its reply to the first call?
     /// </summary>
     /// <param name="moment">The earliest safe moment, to the millisecond.</param>

@@ -129,7 +129,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
 
     protected internal override string? Explain(TraceRecord record) => Explanation.Explain(record);
 
-    /// <summary>The promise is judged at each execution, before any client could notice.</summary>
+    /// <summary>The property is judged at each execution, before any client could notice.</summary>
     protected internal override Violation? Judge() => null;
 
     private static ClientOperation Button(NodeId client, string name, Func<RpcClient, Task<KeyValueReply>> call) =>

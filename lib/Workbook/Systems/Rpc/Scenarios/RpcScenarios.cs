@@ -28,7 +28,7 @@ public static class RpcScenarios
     /// crashes and reboots.
     /// </summary>
     /// <param name="schedule">The schedule of the run, or just a seed.</param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static ScenarioRun Troubles(Schedule schedule, RpcRules? rules = null)
     {
         var late = Delay.Uniform(0.Milliseconds(), 300.Milliseconds());

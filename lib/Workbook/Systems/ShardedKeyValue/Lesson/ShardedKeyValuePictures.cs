@@ -70,7 +70,7 @@ public static class ShardedKeyValuePictures
         _ => StoreWords.Of(message),
     };
 
-    /// <summary>Adds the last moves of the shard at fault to a failure's evidence.</summary>
+    /// <summary>Adds the last moves of the shard at fault to a failure's explanation.</summary>
     /// <param name="played">The judged run.</param>
     /// <param name="stuck">The shard to follow if no client's answer points at one.</param>
     internal static ScenarioRun WithMoves(ScenarioRun played, int stuck)

@@ -13,7 +13,7 @@ public static class ShardedKeyValueStories
     private static readonly TimeSpan Round = 300.Milliseconds();
 
     /// <summary>x is in shard 0. Group 2 joins while c1 appends to x again and again.</summary>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static ShardedKeyValueCluster Handover(ShardedKeyValueRules? rules = null)
     {
         var store = new ShardedKeyValueCluster(2, 2, seed: 7, rules, replicas: 1).Join(1).Put("x", "1");
@@ -23,7 +23,7 @@ public static class ShardedKeyValueStories
     /// <summary>
     /// A put for x enters its group's log right behind the configuration that gives x away.
     /// </summary>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static ScenarioRun LatePut(ShardedKeyValueRules? rules = null) =>
         new ShardedKeyValueCluster(2, 1, seed: 3, rules).Play(store =>
         {
@@ -42,7 +42,7 @@ public static class ShardedKeyValueStories
     /// Counts how many of ten gets are answered after group 1 dies, after it leaves, and after it
     /// reboots. Groups 1 and 2 share the ten keys.
     /// </summary>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static IReadOnlyList<int> DeadOwner(ShardedKeyValueRules? rules = null)
     {
         var store = new ShardedKeyValueCluster(2, 31, rules: rules).Join(1, 2);
@@ -89,7 +89,7 @@ public static class ShardedKeyValueStories
 
     // One short move per rule. Each begins with x = “old” in shard 0, which group 1 serves.
 
-    /// <summary>The story of a rule, where one is staged; null for the others.</summary>
+    /// <summary>The story of a rule, where one is scripted; null for the others.</summary>
     internal static Story? Of(string rule) =>
         Scenario(rule) is { } scenario ? ShardedKeyValueRules.Table.Tell(rule, scenario) : null;
 

@@ -23,13 +23,13 @@ public static class SpannerStories
     /// c1 writes x = 1, and c2 reads x a millisecond after the write is done. The leader's clock is
     /// 4 ms fast, and c2's is 4 ms slow. Both admit an error of 5 ms.
     /// </summary>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static ScenarioRun Late(SpannerRules? rules = null) => ((ICluster)Late(4, 4, rules)).Verdict();
 
     /// <summary>
     /// Draws the timestamps of <see cref="Late(SpannerRules)"/> against the true time.
     /// </summary>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static StripDiagram Timestamps(SpannerRules? rules = null)
     {
         var bank = Late(4, 4, rules);
@@ -61,7 +61,7 @@ public static class SpannerStories
         .Transact(Transfer("x", "y", 1)).RunFor(Pause / 2);
 
     /// <summary>c2 reads x and then y. In between, c1 moves 1 from x to y.</summary>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static ScenarioRun SlowAudit(SpannerRules? rules = null) =>
         new SpannerCluster(replicas: 1, rules: rules, network: Even).WaitForLeaders().Play(bank =>
         {
@@ -81,7 +81,7 @@ public static class SpannerStories
         });
 
     /// <summary>c2 reads from a replica that has missed c1's write.</summary>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static SpannerCluster LocalRead(SpannerRules? rules = null)
     {
         var bank = new SpannerCluster(1, rules: rules, network: Even).WaitForLeaders();

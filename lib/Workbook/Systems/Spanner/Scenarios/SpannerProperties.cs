@@ -3,7 +3,7 @@ using Workbook.Sim;
 
 namespace Workbook.Spanner;
 
-/// <summary>Spanner's promises, and the events that show how one was broken.</summary>
+/// <summary>Spanner's properties, and the events that show how one was broken.</summary>
 internal static class SpannerProperties
 {
     /// <summary>The paper's name for strict serializability.</summary>
@@ -23,11 +23,11 @@ internal static class SpannerProperties
         "Once the faults are over, every transaction ends and releases its locks.",
         "A transaction waits forever");
 
-    private static readonly TransactionExplanation Evidence = new(Returns, IsWait);
+    private static readonly TransactionExplanation Explanation = new(Returns, IsWait);
 
     /// <summary>An anomaly that clients saw comes before any other violation.</summary>
     public static ScenarioRun Judge(ScenarioRun played, TransactionHistory history, ServedVersions served) =>
-        Evidence.Judge(played, history, ExternalConsistency)
+        Explanation.Judge(played, history, ExternalConsistency)
         ?? played.ShownBy(trace => served.Missed is var (key, at, writer)
             ? ChangedPast(trace, key, at, writer)
             : trace.Where(IsWait).DistinctBy(remark => remark.Text).TakeLast(4));

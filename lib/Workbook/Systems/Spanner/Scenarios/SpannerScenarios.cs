@@ -6,7 +6,7 @@ using Workbook.Sim;
 namespace Workbook.Spanner;
 
 /// <summary>
-/// Runs that show what each precaution is for. Clients move money and count it, and their clocks
+/// Runs that show what each rule is for. Clients move money and count it, and their clocks
 /// are wrong within the admitted bound.
 /// </summary>
 public static class SpannerScenarios
@@ -15,7 +15,7 @@ public static class SpannerScenarios
 
     /// <summary>Nothing fails.</summary>
     /// <param name="schedule">Decides the run. A plain seed works, too.</param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static ScenarioRun Bank(Schedule schedule, SpannerRules? rules = null) =>
         Play(schedule, rules, new NetworkOptions(), _ => []);
 

@@ -4,7 +4,7 @@ using Workbook.Spark.Cluster;
 
 namespace Workbook.Spark;
 
-/// <summary>Finds the tasks that explain a broken promise, and gives each a caption.</summary>
+/// <summary>Finds the tasks that explain a broken property, and gives each a caption.</summary>
 internal sealed class SparkExplanation(Simulation run)
 {
     private readonly Dictionary<long, string> _captions = [];

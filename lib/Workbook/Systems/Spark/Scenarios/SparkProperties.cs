@@ -2,7 +2,9 @@ using Workbook.Sim;
 
 namespace Workbook.Spark;
 
-/// <summary>The promises of Spark and its programs: right results, and no needless work.</summary>
+/// <summary>
+/// The properties of Spark and its programs: right results, and no needless work.
+/// </summary>
 internal static class SparkProperties
 {
     public static readonly Property FaultTolerance = new(

@@ -22,7 +22,7 @@ public static class SparkScenarios
     /// is broken if the ranks differ from a single machine's in any bit.
     /// </summary>
     /// <param name="schedule">Decides the links, the faults and the run; a seed is one.</param>
-    /// <param name="rules">Spark's precautions.</param>
+    /// <param name="rules">Spark's rules.</param>
     public static ScenarioRun Ranks(Schedule schedule, SparkRules? rules = null)
     {
         var links = Links(schedule.Seed);
@@ -79,7 +79,7 @@ public static class SparkScenarios
     /// the count is wrong.
     /// </summary>
     /// <param name="schedule">Decides the faults and the run; a seed is one.</param>
-    /// <param name="rules">Spark's precautions.</param>
+    /// <param name="rules">Spark's rules.</param>
     public static ScenarioRun Counter(Schedule schedule, SparkRules? rules = null) =>
         Play(schedule, DrawFaults(schedule.Seed), rules, (spark, cluster) =>
         {
@@ -143,8 +143,8 @@ public static class SparkScenarios
     /// again, or shuffles more than the contributions (§3.2.2).
     /// </summary>
     /// <param name="schedule">Decides the links; a seed is one.</param>
-    /// <param name="program">The program's precautions.</param>
-    /// <param name="rules">Spark's precautions.</param>
+    /// <param name="program">The program's rules.</param>
+    /// <param name="rules">Spark's rules.</param>
     public static ScenarioRun Loop(Schedule schedule, PageRankRules? program = null, SparkRules? rules = null) =>
         Play(schedule, [], rules, (spark, cluster) =>
         {
@@ -176,7 +176,7 @@ public static class SparkScenarios
     /// nothing in the cache.
     /// </summary>
     /// <param name="schedule">Decides the run; a seed is one.</param>
-    /// <param name="rules">Spark's precautions.</param>
+    /// <param name="rules">Spark's rules.</param>
     public static ScenarioRun TooLarge(Schedule schedule, SparkRules? rules = null) =>
         Play(schedule, [], rules, (spark, cluster) =>
         {

@@ -51,7 +51,7 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
         {
             Hint = "C can't miss what it has never heard of. Give C a log of its own before A writes.",
             Lesson = "This is a fork attack, and no signature prevents it. But the server must now keep C apart "
-                + "forever, and one phone call between A and C exposes it. That promise is called fork consistency.",
+                + "forever, and one phone call between A and C exposes it. That property is called fork consistency.",
             Solution = """
                 seed 1
                 1ms server fork C — Give C its own copy of the log.

@@ -2,7 +2,7 @@ using Workbook.Sim;
 
 namespace Workbook.Sundr;
 
-/// <summary>The promises of SUNDR.</summary>
+/// <summary>The properties of SUNDR.</summary>
 internal static class SundrProperties
 {
     public static Property ForkConsistent { get; } = new(

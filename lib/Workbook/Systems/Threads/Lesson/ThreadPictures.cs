@@ -81,7 +81,7 @@ public static class ThreadPictures
         Steps(run.Traced().Run, run.Violation?.TrimEnd('.') ?? "Step by step");
 
     /// <summary>
-    /// The steps of the smallest failing run. If no run failed, the table shows the first run, and
+    /// The steps of the counterexample. If no run failed, the table shows the first run, and
     /// its title says so.
     /// </summary>
     public static Table Steps(this Exploration found) =>

@@ -2,7 +2,7 @@ using Workbook.Sim;
 
 namespace Workbook.Threads;
 
-/// <summary>The promises of the lecture's small programs.</summary>
+/// <summary>The properties of the lecture's small programs.</summary>
 internal static class ThreadProperties
 {
     public static readonly Property Atomicity = new(

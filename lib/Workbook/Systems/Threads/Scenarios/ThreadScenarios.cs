@@ -22,7 +22,7 @@ public static class ThreadScenarios
     /// <param name="threads">The number of threads.</param>
     /// <param name="additions">The number of additions per thread.</param>
     /// <param name="rules">
-    /// The precautions, which decide whether the threads lock. They lock when this is left out.
+    /// The rules, which decide whether the threads lock. They lock when this is left out.
     /// </param>
     /// <param name="atLeast">
     /// The smallest acceptable sum; the total number of additions when left out.
@@ -56,7 +56,7 @@ public static class ThreadScenarios
     /// <summary>A crawl with a thread for each link.</summary>
     /// <param name="schedule">The schedule of the run, or just a seed.</param>
     /// <param name="web">The pages to crawl.</param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     /// <param name="pageTime">
     /// The time per fetch; 100 ms when left out. Zero models pages that come from a cache.
     /// </param>
@@ -115,7 +115,7 @@ public static class ThreadScenarios
     /// Two threads each wait for an item from a queue, and a third thread adds two items.
     /// </summary>
     /// <param name="schedule">The schedule of the run, or just a seed.</param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static ScenarioRun TwoTakers(Schedule schedule, ThreadRules? rules = null)
     {
         var threads = new ThreadGroup(schedule);

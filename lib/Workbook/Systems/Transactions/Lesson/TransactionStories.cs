@@ -22,7 +22,7 @@ public static class TransactionStories
     /// <param name="runs">
     /// The number of runs. In each, the audit begins at a different moment.
     /// </param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static Figure Audits(int runs, TransactionRules? rules = null)
     {
         var found = new SortedDictionary<string, int>(StringComparer.Ordinal) { [Moved] = 0, [Before] = 0 };
@@ -40,7 +40,7 @@ public static class TransactionStories
     /// Crashes each machine at 40 moments of a transfer, restarts it 20 ms later, and counts the
     /// outcomes.
     /// </summary>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static Table EveryCrash(TransactionRules? rules = null)
     {
         string[] machines = [TransactionCluster.Coordinator, "A", "B"];
@@ -104,7 +104,7 @@ public static class TransactionStories
         .Transact("transfer", Transfer).RunFor(2.Milliseconds());
 
     /// <summary>If x has money, c1 empties y. If y has money, c2 empties x.</summary>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static ScenarioRun Skew(TransactionRules? rules = null) => Bank(rules).Play(bank => bank
         .FromNow("c1", "A", "tc", "B", "c2")
         .Explain(record => (record.Kind, record.Message) switch
@@ -120,7 +120,7 @@ public static class TransactionStories
         .RunFor(400.Milliseconds()));
 
     /// <summary>Both participants vote yes, but B never hears the decision.</summary>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static ScenarioRun LostDecision(TransactionRules? rules = null) => Bank(rules).Play(bank =>
     {
         bank.Do("c1", client => client.Try("transfer", Transfer)).RunFor(6.5.Milliseconds());

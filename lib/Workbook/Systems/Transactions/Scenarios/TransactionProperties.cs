@@ -3,7 +3,7 @@ using Workbook.Sim;
 
 namespace Workbook.Transactions;
 
-/// <summary>The bank's promises, and the events that show how one was broken.</summary>
+/// <summary>The bank's properties, and the events that show how one was broken.</summary>
 internal static class TransactionProperties
 {
     internal static readonly Property Atomicity = new(
@@ -17,12 +17,12 @@ internal static class TransactionProperties
         "Once the faults are over, every transaction ends and releases its locks.",
         "A transaction waits forever");
 
-    private static readonly TransactionExplanation Evidence =
+    private static readonly TransactionExplanation Explanation =
         new((message, key) => message is Executed done && done.Request.Step.Key == key, IsWait);
 
     /// <summary>An anomaly that clients saw comes before any other violation.</summary>
     public static ScenarioRun Judge(ScenarioRun played, TransactionCluster bank) =>
-        Evidence.Judge(played, bank.History, Property.StrictSerializability)
+        Explanation.Judge(played, bank.History, Property.StrictSerializability)
         ?? played.ShownBy(trace => played.Property == Progress.Name ? Deadlock(trace, bank) : Mistakes(trace));
 
     /// <summary>The last wait of each transaction that still holds a lock.</summary>

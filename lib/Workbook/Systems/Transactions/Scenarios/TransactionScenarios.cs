@@ -6,7 +6,7 @@ using Workbook.Sim;
 namespace Workbook.Transactions;
 
 /// <summary>
-/// Runs that show what each precaution is for: a bank whose clients move money and count it, for a
+/// Runs that show what each rule is for: a bank whose clients move money and count it, for a
 /// third of a second.
 /// </summary>
 public static class TransactionScenarios
@@ -16,7 +16,7 @@ public static class TransactionScenarios
 
     /// <summary>Nothing fails.</summary>
     /// <param name="schedule">Decides the run. A plain seed works, too.</param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static ScenarioRun Quiet(Schedule schedule, TransactionRules? rules = null) =>
         Bank(schedule, rules, new NetworkOptions(), []);
 

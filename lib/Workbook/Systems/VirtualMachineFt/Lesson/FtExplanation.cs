@@ -32,7 +32,7 @@ internal sealed class FtExplanation(GuestProgram program, Simulation run)
     };
 
     /// <summary>The events that decide what clients see around a failover.</summary>
-    public string? Evidence(TraceRecord record) => record switch
+    public string? Caption(TraceRecord record) => record switch
     {
         { Kind: TraceKind.Dropped, Message: LogEntries { Entries: [{ Kind: EntryKind.Packet }] } } =>
             $"The log entry with the request never reaches {record.Node}.",

@@ -85,7 +85,7 @@ public static class FtPictures
     /// <summary>The last entries that the primary has sent to its backup.</summary>
     public static Table Log(this FtCluster pair, int last = 12) => Table.Of(
         "The log",
-        pair.Tapes.OrderBy(tape => tape.Pair).ThenBy(tape => tape.Entries.Count).Last().Entries.TakeLast(last),
+        pair.Recordings.OrderBy(side => side.Pair).ThenBy(side => side.Entries.Count).Last().Entries.TakeLast(last),
         ("after instruction", entry => entry.At),
         ("event", entry => $"{entry.Kind}"),
         ("data", entry => string.Join(' ', entry.Data)));
@@ -122,10 +122,11 @@ public static class FtPictures
         return pair.LockStep(unshared.Select(only => only.First().At).Append(end).Min()).Frames;
     }
 
-    private static Tape[] Sides(FtCluster pair) =>
-        [.. pair.Tapes.GroupBy(tape => tape.Pair).Last(both => both.Count() == 2).OrderBy(tape => tape.Node.Name)];
+    private static InputRecording[] Sides(FtCluster pair) =>
+        [.. pair.Recordings.GroupBy(side => side.Pair).Last(both => both.Count() == 2)
+            .OrderBy(side => side.Node.Name)];
 
-    private static StripDiagram SideBySide(Tape[] sides, long instruction)
+    private static StripDiagram SideBySide(InputRecording[] sides, long instruction)
     {
         var rows = Fields(sides[0].Play().To(instruction)).Zip(Fields(sides[1].Play().To(instruction)), (left, right) =>
         {

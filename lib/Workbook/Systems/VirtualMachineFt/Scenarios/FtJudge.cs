@@ -69,9 +69,9 @@ public static class FtJudge
     }
 
     /// <summary>Primary and backup are in the same state after the same instruction.</summary>
-    public static Violation? LockStep(IEnumerable<Tape> tapes)
+    public static Violation? LockStep(IEnumerable<InputRecording> recordings)
     {
-        foreach (var pair in tapes.GroupBy(tape => tape.Pair))
+        foreach (var pair in recordings.GroupBy(recording => recording.Pair))
         {
             if (pair.ToList() is [var first, var other] && Divergence(first, other) is { } parts)
                 return new(Replay, parts);
@@ -84,15 +84,15 @@ public static class FtJudge
     /// A sentence that says where the two machines diverge; null if they never do. They are
     /// compared after the same instruction, not at the same time.
     /// </summary>
-    private static string? Divergence(Tape tape, Tape other)
+    private static string? Divergence(InputRecording recording, InputRecording other)
     {
-        var upTo = Math.Min(tape.Last, other.Last);
-        var (mine, theirs) = (tape.Play(), other.Play());
-        var (left, right) = (tape.Node, other.Node);
+        var upTo = Math.Min(recording.Last, other.Last);
+        var (mine, theirs) = (recording.Play(), other.Play());
+        var (left, right) = (recording.Node, other.Node);
 
         // A machine is deterministic between two events. So machines that agree after one event
         // agree until the next.
-        var moments = tape.Entries.Concat(other.Entries)
+        var moments = recording.Entries.Concat(other.Entries)
             .SelectMany(entry => new[] { entry.At, entry.At + 1 })
             .Where(at => at < upTo)
             .Distinct()

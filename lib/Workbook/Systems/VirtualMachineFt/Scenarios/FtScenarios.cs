@@ -5,7 +5,7 @@ using Workbook.Sim;
 namespace Workbook.VirtualMachineFt;
 
 /// <summary>
-/// Runs that show what each precaution is for. Messages take half a millisecond, and a computer
+/// Runs that show what each rule is for. Messages take half a millisecond, and a computer
 /// that is silent for 100 ms is presumed dead. The seed decides when a failure happens. At the end,
 /// the network is repaired, and every client must get an answer.
 /// </summary>
@@ -19,7 +19,7 @@ public static class FtScenarios
     /// client sends a request.
     /// </summary>
     /// <param name="schedule">The schedule of the run, or just a seed.</param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static ScenarioRun ElevenTwice(Schedule schedule, FtRules? rules = null) =>
         Play(Programs.Counter, schedule, rules,
             new CutFault(4.9.Milliseconds(), 20.Milliseconds(), "s1", "s2"), new PlannedPacket(5.Milliseconds(), "c1"),
@@ -133,7 +133,7 @@ public static class FtScenarios
         var pair = new FtCluster(program, schedule, rules, Quick, servers: 3, clients: 3, network);
         pair.Run.Plan(Troubles(random).OrderBy(fault => fault.At));
         pair.Run.SometimesInTheEnd("an answer given twice", () => Clients(pair).Any(client => client.Repeated > 0));
-        pair.Run.SometimesInTheEnd("a third pair", () => pair.Tapes.Any(tape => tape.Pair >= 3));
+        pair.Run.SometimesInTheEnd("a third pair", () => pair.Recordings.Any(recording => recording.Pair >= 3));
         pair.Run.Sometimes("a loser that halts", () => pair.Servers.Any(server => pair.Run[server].Halted is not null));
         return pair.Play(cluster => cluster.EndAsItIs());
     }
@@ -158,7 +158,7 @@ public static class FtScenarios
         var pair = new FtCluster(
             random.Chance(0.5) ? program : WithTimer(program), schedule, rules, options,
             random.Next(2, 5), random.Next(1, 5), new NetworkOptions { InOrder = random.Chance(0.3) });
-        pair.Run.SometimesInTheEnd("a third pair", () => pair.Tapes.Any(tape => tape.Pair >= 3));
+        pair.Run.SometimesInTheEnd("a third pair", () => pair.Recordings.Any(recording => recording.Pair >= 3));
         RestartSoon();
         return HardScenario.Play(pair, new Swarm(Request: 4.Milliseconds(), Timeout: options.Silence));
 
@@ -176,7 +176,7 @@ public static class FtScenarios
         timer:  clock h
                 store h now
                 return
-        """) with { Promise = program.Promise };
+        """) with { CheckProperty = program.CheckProperty };
 
     private static IEnumerable<FtClient> Clients(FtCluster pair) =>
         pair.Run.Nodes.Select(node => node.Process).OfType<FtClient>();

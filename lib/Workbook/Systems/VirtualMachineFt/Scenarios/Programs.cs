@@ -79,7 +79,7 @@ public static class Programs
                 store f number
                 store e todo
                 return
-        """) with { Promise = history => (FtJudge.SaysTheSame(history), false) };
+        """) with { CheckProperty = history => (FtJudge.SaysTheSame(history), false) };
 
     /// <summary>
     /// Counts like <see cref="Counter"/>, but keeps the number in block 0 of the shared disk, which
@@ -154,5 +154,5 @@ public static class Programs
                 return
         """;
 
-    private static GuestProgram Counts(string text) => GuestProgram.Parse(text) with { Promise = FtJudge.Counts };
+    private static GuestProgram Counts(string text) => GuestProgram.Parse(text) with { CheckProperty = FtJudge.Counts };
 }

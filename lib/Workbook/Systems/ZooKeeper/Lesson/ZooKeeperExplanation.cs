@@ -74,7 +74,7 @@ internal static class ZooKeeperExplanation
     public static Func<TraceRecord, string?> NextCommit(
         ZooKeeperCluster cluster, string write, params NodeId[] followers)
     {
-        var before = cluster.Guarantees.Newest;
+        var before = cluster.Checker.Newest;
         return record => (Arrived(record) as AppendEntries)?.LeaderCommit > before && followers.Contains(record.Node)
             ? $"{record.Node} learns from the leader that {write}."
             : null;

@@ -92,7 +92,7 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
                 190ms isolate c1 — c1 stays alive, but nobody hears it.
                 """,
         },
-        new("make c1 miss its own write", () => Broken?.Property == Promises.OwnWrites)
+        new("make c1 miss its own write", () => Broken?.Property == ZooKeeperProperties.OwnWrites)
         {
             Hint = "A write takes longer than a read. Press “write x”, and then “read x” before the write is done.",
             Lesson = "The read overtook the write. Real ZooKeeper runs each client's requests in the order in which "
@@ -123,7 +123,7 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
         },
     ];
 
-    private bool IsLockCreatedTwice => Cluster.Guarantees.Misfit is CreateTxn { Path: Lock };
+    private bool IsLockCreatedTwice => Cluster.Checker.Misfit is CreateTxn { Path: Lock };
 
     protected override ZooKeeperCluster Boot(Schedule schedule, ZooKeeperRules rules)
     {
@@ -187,7 +187,7 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
         return _explanation.Explain(record);
     }
 
-    /// <summary>The guarantees are watched after every event, so answers need no judge.</summary>
+    /// <summary>The properties are watched after every event, so answers need no judge.</summary>
     protected internal override Violation? Judge() => null;
 
     private static ClientOperation Button(NodeId name, string text, Func<ZooKeeperClient, Task<string>> request) =>

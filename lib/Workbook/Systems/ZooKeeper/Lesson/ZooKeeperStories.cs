@@ -8,7 +8,7 @@ namespace Workbook.ZooKeeper;
 /// <summary>
 /// The lecture's and the paper's own examples, as scripts. s1 is the leader, c1 is connected to s2
 /// and c2 to s3, and a message takes about 5 ms. Each story depends only on its schedule, which may
-/// be just a seed, and on the precautions. The last three measure what recipes cost (§2.4).
+/// be just a seed, and on the rules. The last three measure what recipes cost (§2.4).
 /// </summary>
 public static class ZooKeeperStories
 {
@@ -227,8 +227,9 @@ public static class ZooKeeperStories
             foreach (var worker in cluster.Clients.Skip(2)) cluster.Do(worker, CoordinatedJob.Work);
             cluster.RunFor(250.Milliseconds()).Crash("c1");
             var files = cluster.Run.Process<FileServer>(CoordinatedJob.Files);
-            cluster.Run.Eventually(Promises.JobEnds, () => files["done"] == "c2", 5.Seconds()).RunToDeadlines();
-            cluster.Run.Judge(Promises.RightAnswer, CoordinatedJob.Difference(files));
+            cluster.Run.Eventually(ZooKeeperProperties.JobEnds, () => files["done"] == "c2", 5.Seconds())
+                .RunToDeadlines();
+            cluster.Run.Judge(ZooKeeperProperties.RightAnswer, CoordinatedJob.Difference(files));
         });
     }
 
@@ -241,7 +242,9 @@ public static class ZooKeeperStories
         {
             var holders = new HashSet<NodeId>();
             cluster.Create("/lock").Run.Always(() => holders.Count > 1
-                ? new(Promises.MutualExclusion, $"{string.Join(" and ", holders)} both believe they hold the lock.")
+                ? new(
+                    ZooKeeperProperties.MutualExclusion,
+                    $"{string.Join(" and ", holders)} both believe they hold the lock.")
                 : null);
             foreach (var client in cluster.Clients)
             {
@@ -359,7 +362,9 @@ public static class ZooKeeperStories
     {
         IReadOnlyList<string>? used = null;
         cluster.Run.Always(() => used?.Distinct().Count() > 1
-            ? new(Promises.WholeConfiguration, $"{client.Self} uses the {used[0]} /f1 with the {used[1]} /f2.")
+            ? new(
+                ZooKeeperProperties.WholeConfiguration,
+                $"{client.Self} uses the {used[0]} /f1 with the {used[1]} /f2.")
             : null);
         while ((used = await client.ReadConfiguration("", "f1", "f2")) is not null)
             await client.Pause(10.Milliseconds());

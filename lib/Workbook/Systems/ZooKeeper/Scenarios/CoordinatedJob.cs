@@ -46,7 +46,7 @@ public sealed class FileServer(bool isFencing = true) : Process
         from.Reply(new FileReply(isTaken));
         if (!isTaken) return;
         if (isOld)
-            Overwritten = new(Promises.Fencing,
+            Overwritten = new(ZooKeeperProperties.Fencing,
                 $"The file server accepts {from.Node}'s write, although it has already seen epoch {_newest}.");
         _files[write.Name] = write.Bytes;
         _newest = Math.Max(_newest, write.Epoch);

@@ -2,243 +2,71 @@ using Workbook.Sim;
 
 namespace Workbook.ZooKeeper;
 
-/// <summary>
-/// Checks ZooKeeper's guarantees (§2.3) from outside while servers and clients work. Writes are
-/// linearizable. Each client's requests are executed in order. A client's view never goes back, and
-/// includes its own writes. A notification arrives before the data that it announces. A read after
-/// a sync is not stale. It also checks the two invariants behind these: all trees are equal at the
-/// same zxid, and an ended session changes nothing.
-/// </summary>
-public sealed class ZooKeeperProperties : IZooKeeperObserver
+/// <summary>The properties of ZooKeeper (§2.3), and of the recipes built on it (§2.4).</summary>
+internal static class ZooKeeperProperties
 {
-    private readonly Dictionary<long, ulong> _digests = [];
-    private readonly Dictionary<string, List<(long Zxid, Znode? Znode)>> _past = new(StringComparer.Ordinal)
-    {
-        ["/"] = [(0, new ZnodeTree()["/"])],
-    };
-    private readonly Dictionary<long, long> _lastXids = [];
-    private readonly HashSet<long> _over = [];
-    private readonly Dictionary<NodeId, Client> _clients = [];
-    private long _newestAnswered;
+    public static readonly Property OwnWrites = new(
+        "Read your writes",
+        "A client's read sees all of that client's earlier writes.",
+        "A client misses its own write");
 
-    private sealed class Client
-    {
-        public Dictionary<long, long> NewestWhenAsked { get; } = [];
+    public static readonly Property SameTree = new(
+        "Replica agreement", "After the same write, all servers have the same tree.", "The servers' trees differ");
 
-        public Dictionary<(WatchKind Kind, string Path), long> Watches { get; } = [];
+    public static readonly Property LinearizableWrites = new(
+        "Linearizable writes",
+        "Writes take effect one at a time, in an order that respects real time.",
+        "Two writes contradict each other");
 
-        public long AtLeast { get; set; }
+    public static readonly Property MonotonicReads = new(
+        "Monotonic reads", "A client never sees an older state than it has seen before.", "A client goes back in time");
 
-        public Property Why { get; set; } = Promises.MonotonicReads;
+    public static readonly Property Sync = new(
+        "Sync",
+        "A read after a sync sees every write that finished before the sync.",
+        "A read is stale despite a sync");
 
-        public (long Xid, long Zxid) LastRead { get; set; }
+    public static readonly Property RealReads = new(
+        "Consistent reads", "A read returns data that the tree really held.", "A client reads data that never existed");
 
-        public NodeId? Server { get; set; }
+    public static readonly Property NotificationOrder = new(
+        "Notification order",
+        "A client hears of a watched change before it sees any later data.",
+        "New data overtakes its notification");
 
-        public bool HasMoved { get; set; }
-    }
+    public static readonly Property SessionEnd = new(
+        "Session fencing", "A session that has ended changes nothing.", "An expired session still writes");
 
-    /// <summary>The first broken guarantee; null while all hold.</summary>
-    public Violation? Violation { get; private set; }
+    public static readonly Property TrueExpiry = new(
+        "Session expiry", "A client hears that its session is over only if it is.", "A client gives up a live session");
 
-    /// <summary>The last zxid that any server has applied.</summary>
-    public long Newest { get; private set; }
+    public static readonly Property ClientOrder = new(
+        "FIFO client order",
+        "A client's requests take effect in the order in which it sent them.",
+        "An old write lands after a newer one");
 
-    /// <summary>The number of sessions that have ended.</summary>
-    public int SessionsOver => _over.Count;
+    public static readonly Property Fencing = new(
+        "Fencing",
+        "Once a new coordinator has written, the old one can no longer write.",
+        "A replaced coordinator overwrites a file");
 
-    /// <summary>
-    /// The number of times that a client continued its session at another server.
-    /// </summary>
-    public int Moves { get; private set; }
+    public static readonly Property MutualExclusion = new(
+        "Mutual exclusion", "At most one client holds a lock.", "Two clients hold the lock");
 
-    /// <summary>
-    /// The number of notifications that arrived right after a reconnect, for changes that the
-    /// client had missed.
-    /// </summary>
-    public int LateEvents { get; private set; }
+    public static readonly Property WholeConfiguration = new(
+        "Atomic configuration",
+        "A reader uses the old configuration or the new one, never a mix.",
+        "A reader mixes two configurations");
 
-    /// <summary>
-    /// The transaction that did not fit the tree before it, if that is the <see cref="Violation"/>.
-    /// </summary>
-    internal Transaction? Misfit { get; private set; }
+    public static readonly Property RightAnswer = new(
+        "Correct output", "The job computes what a single machine would compute.", "The job's answer is wrong");
 
-    /// <summary>Whether some server has applied the end of the session.</summary>
-    internal bool IsOver(long session) => _over.Contains(session);
+    public static readonly Property JobEnds = new(
+        "Liveness", "The job finishes although its coordinator dies.", "The job never finishes");
 
-    void IZooKeeperObserver.Applied(ZooKeeperServer server, long zxid, Transaction transaction)
-    {
-        if (zxid > Newest) Add(server.Tree, zxid, transaction);
-        if (!server.IsWhole) return;
-        if (_digests.TryAdd(zxid, server.Tree.Digest) || _digests[zxid] == server.Tree.Digest) return;
-        var path = _past.Keys.Order(StringComparer.Ordinal).LastOrDefault(path => server.Tree[path] != At(path, zxid))
-            ?? "/";
-        Break(Promises.SameTree,
-            $"{server.Self} has {path} at {Words(server.Tree[path])} after write {zxid}, and another server at {Words(At(path, zxid))}");
-    }
+    public static readonly Property Convergence = new(
+        "Convergence", "Once the faults are over, all servers catch up.", "A server stays behind");
 
-    void IZooKeeperObserver.Booted(ZooKeeperClient client) => _clients[client.Self] = new Client();
-
-    void IZooKeeperObserver.Connected(ZooKeeperClient client)
-    {
-        var known = _clients[client.Self];
-        if (known.Server is { } before && before != client.Server) Moves++;
-        (known.Server, known.HasMoved) = (client.Server, true);
-    }
-
-    void IZooKeeperObserver.Expired(ZooKeeperClient client)
-    {
-        if (!IsOver(client.Session))
-            Break(Promises.TrueExpiry,
-                $"{client.Server} tells {client.Self} that session {client.Session} is over, but it is not");
-    }
-
-    void IZooKeeperObserver.Asked(ZooKeeperClient client, Request request) =>
-        _clients[client.Self].NewestWhenAsked[request.Xid] = _newestAnswered;
-
-    void IZooKeeperObserver.Told(ZooKeeperClient client, Notification told)
-    {
-        var watches = _clients[client.Self].Watches;
-        if (_clients[client.Self].HasMoved) LateEvents++;
-        foreach (var kind in Enum.GetValues<WatchKind>())
-        {
-            if (told.Kind == EventKind.Deleted
-                || kind == WatchKind.Children == (told.Kind == EventKind.ChildrenChanged))
-            {
-                watches.Remove((kind, told.Path));
-            }
-        }
-    }
-
-    void IZooKeeperObserver.Answered(ZooKeeperClient client, Request request, ZooKeeperReply reply)
-    {
-        var known = _clients[client.Self];
-        if (!known.NewestWhenAsked.Remove(request.Xid, out var newestWhenAsked) || reply.Zxid == 0) return;
-        if (request is not (WriteRequest or Sync) && reply.Zxid < known.AtLeast)
-            Break(known.Why,
-                $"{client.Self} must see write {known.AtLeast}, but its server has only reached write {reply.Zxid}");
-        if (request is WriteRequest && reply.Zxid <= newestWhenAsked)
-            Break(Promises.LinearizableWrites,
-                $"{client.Self}'s write has number {reply.Zxid}, and one that was answered before it began has {newestWhenAsked}");
-
-        if (request is WriteRequest)
-        {
-            _newestAnswered = Math.Max(_newestAnswered, reply.Zxid);
-            Expect(known, reply.Zxid, Promises.OwnWrites);
-            if (known.LastRead.Xid > request.Xid && known.LastRead.Zxid < reply.Zxid)
-                Break(Promises.OwnWrites,
-                    $"{client.Self} sent a write and then a read, but the read shows the tree before the write");
-            if (known.LastRead.Xid < request.Xid && known.LastRead.Zxid >= reply.Zxid)
-                Break(Promises.ClientOrder,
-                    $"{client.Self} sent a read and then a write, but the read shows the tree after the write");
-        }
-
-        if (request is not (WriteRequest or Sync)) known.LastRead = (request.Xid, reply.Zxid);
-        Expect(known, reply.Zxid, Promises.MonotonicReads);
-        if (request is Sync) Expect(known, newestWhenAsked, Promises.Sync);
-        if (request is GetData && reply.IsOk && At(ZooKeeperClient.PathOf(request), reply.Zxid)?.Data != reply.Data)
-            Break(Promises.RealReads,
-                $"{client.Self} read “{reply.Data}” at {ZooKeeperClient.PathOf(request)}, which held other data");
-
-        known.HasMoved = false;
-        LookAtWatches(client, known, reply.Zxid);
-        if (ZooKeeperClient.KindOf(request, reply) is { } kind)
-            known.Watches.TryAdd((kind, ZooKeeperClient.PathOf(request)), reply.Zxid);
-    }
-
-    private static void Expect(Client client, long zxid, Property why)
-    {
-        if (zxid > client.AtLeast) (client.AtLeast, client.Why) = (zxid, why);
-    }
-
-    /// <summary>
-    /// Before a client sees new data, it must have been notified of every watched change up to
-    /// there.
-    /// </summary>
-    private void LookAtWatches(ZooKeeperClient client, Client known, long zxid)
-    {
-        foreach (var ((kind, path), since) in known.Watches)
-        {
-            if (zxid <= since || ZooKeeperServer.Missed(kind, At(path, zxid), since) is not { } missed) continue;
-            Break(Promises.NotificationOrder,
-                $"{client.Self} sees newer data before it hears that {path} was {Words(missed)}");
-        }
-    }
-
-    private static string Words(Znode? znode) => znode is null
-        ? "no version, for there is none,"
-        : $"version {znode.Version} with “{znode.Data}”{(znode.NextSequence > 0 ? $" and {znode.NextSequence} created under it" : "")}";
-
-    private static string Words(EventKind kind) => kind switch
-    {
-        EventKind.Created => "created",
-        EventKind.Deleted => "deleted",
-        _ => "changed",
-    };
-
-    /// <summary>
-    /// Records a transaction's effect, as seen on the first server that applies it.
-    /// </summary>
-    private void Add(ZnodeTree tree, long zxid, Transaction transaction)
-    {
-        Newest = zxid;
-        var (session, xid) = (transaction.Session, transaction.Xid);
-        if (transaction is CloseSessionTxn)
-            _over.Add(session);
-        else if (_over.Contains(session) && Changed(transaction).Count > 0)
-            Break(Promises.SessionEnd,
-                $"Session {session} has ended, yet its write to {Changed(transaction)[0]} takes effect");
-        if (xid > 0 && xid <= _lastXids.GetValueOrDefault(session))
-            Break(Promises.ClientOrder,
-                $"The client's request {xid} takes effect after its request {_lastXids[session]}");
-        if (xid > 0) _lastXids[session] = xid;
-        if (Violation is null && Mistake(transaction) is { } mistake)
-        {
-            Misfit = transaction;
-            Break(Promises.LinearizableWrites, mistake);
-        }
-
-        foreach (var path in Changed(transaction))
-        {
-            Remember(path);
-            Remember(ZnodeTree.Parent(path));
-        }
-
-        void Remember(string path)
-        {
-            if (!_past.TryGetValue(path, out var past)) _past[path] = past = [];
-            past.Add((zxid, tree[path]));
-        }
-    }
-
-    /// <summary>
-    /// Says why a transaction does not fit the tree right before it; null if it fits.
-    /// </summary>
-    private string? Mistake(Transaction transaction)
-    {
-        var path = Changed(transaction).FirstOrDefault() ?? "/";
-        var before = At(path, long.MaxValue);
-        return transaction switch
-        {
-            CreateTxn when before is not null => $"Two clients are told that they created {path}",
-            SetDataTxn set when before?.Version != set.Version - 1 =>
-                $"{path} went from version {before?.Version} to {set.Version}",
-            DeleteTxn when before is null => $"Two clients are told that they deleted {path}",
-            _ => null,
-        };
-    }
-
-    private static IReadOnlyList<string> Changed(Transaction transaction) => transaction switch
-    {
-        CreateTxn create => [create.Path],
-        SetDataTxn set => [set.Path],
-        DeleteTxn delete => [delete.Path],
-        CloseSessionTxn close => close.Paths,
-        _ => [],
-    };
-
-    private Znode? At(string path, long zxid) =>
-        _past.TryGetValue(path, out var past) ? past.FindLast(state => state.Zxid <= zxid).Znode : null;
-
-    private void Break(Property promise, string how) => Violation ??= new Violation(promise, $"{how}.");
+    public static readonly Property Ephemeral = new(
+        "Ephemeral znodes", "An ephemeral znode disappears when its session ends.", "A znode outlives its session");
 }

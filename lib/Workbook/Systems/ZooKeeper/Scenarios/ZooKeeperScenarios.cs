@@ -23,12 +23,12 @@ public static class ZooKeeperScenarios
     /// <summary>
     /// Five clients run every kind of operation on a few znodes, on five servers, while faults
     /// occur. Machines crash, restart and are partitioned, messages are lost and duplicated, and
-    /// snapshots are taken. Then all faults are repaired. The run fails if ZooKeeper's guarantees
-    /// are violated (<see cref="ZooKeeperProperties"/>), a client gets no answer, or an ephemeral
+    /// snapshots are taken. Then all faults are repaired. The run fails if ZooKeeper's properties
+    /// are violated (<see cref="ZooKeeperChecker"/>), a client gets no answer, or an ephemeral
     /// znode outlives its session.
     /// </summary>
     /// <param name="schedule">Decides the run; you can pass a seed.</param>
-    /// <param name="rules">The precautions.</param>
+    /// <param name="rules">The rules.</param>
     public static ScenarioRun Workload(Schedule schedule, ZooKeeperRules? rules = null)
     {
         var random = new Rng(schedule.Seed).Fork("scenario");
@@ -89,10 +89,12 @@ public static class ZooKeeperScenarios
         await client.Create("/line");
         if (await client.Lock("/line", cluster.Options.Rules) is not { } place) return;
         var session = client.Session;
-        holders.RemoveWhere(cluster.Guarantees.IsOver);
-        if (holders.Count > 0 && !cluster.Guarantees.IsOver(session))
+        holders.RemoveWhere(cluster.Checker.IsOver);
+        if (holders.Count > 0 && !cluster.Checker.IsOver(session))
             cluster.Run.Break(
-                new(Promises.MutualExclusion, $"Sessions {holders.First()} and {session} both hold the lock."));
+                new(
+                    ZooKeeperProperties.MutualExclusion,
+                    $"Sessions {holders.First()} and {session} both hold the lock."));
         holders.Add(session);
         await client.Pause(5.Milliseconds());
         holders.Remove(session);
@@ -103,10 +105,10 @@ public static class ZooKeeperScenarios
     {
         cluster.Run
             .SometimesInTheEnd("a second leader", () => cluster.Raft.Safety.Leaders.Count > 1)
-            .SometimesInTheEnd("a session that ended", () => cluster.Guarantees.SessionsOver > 0)
-            .SometimesInTheEnd("a client that went to another server", () => cluster.Guarantees.Moves > 0)
+            .SometimesInTheEnd("a session that ended", () => cluster.Checker.SessionsOver > 0)
+            .SometimesInTheEnd("a client that went to another server", () => cluster.Checker.Moves > 0)
             .SometimesInTheEnd(
-                "an event that came late because its client had moved", () => cluster.Guarantees.LateEvents > 0)
+                "an event that came late because its client had moved", () => cluster.Checker.LateEvents > 0)
             .SometimesInTheEnd(
                 "a server that started from a snapshot", () => cluster.Up.Any(server => server.Restores > 0));
         return cluster;
@@ -131,10 +133,10 @@ public static class ZooKeeperScenarios
         if (!cluster.Mend(cluster.Run.Nodes.Select(node => node.Id))) return;
         cluster.Run.Eventually(Property.Answered, () => Unanswered(cluster), 3.Seconds()).RunToDeadlines();
         cluster.Run.Eventually(
-            Promises.Convergence,
-            () => cluster.Up.All(server => server.LastApplied == cluster.Guarantees.Newest),
+            ZooKeeperProperties.Convergence,
+            () => cluster.Up.All(server => server.LastApplied == cluster.Checker.Newest),
             1.Seconds()).RunToDeadlines();
-        cluster.Run.Judge(Promises.Ephemeral, cluster.Up.SelectMany(Orphans).FirstOrDefault());
+        cluster.Run.Judge(ZooKeeperProperties.Ephemeral, cluster.Up.SelectMany(Orphans).FirstOrDefault());
     }
 
     private static string? Unanswered(ZooKeeperCluster cluster)

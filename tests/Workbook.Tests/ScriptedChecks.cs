@@ -2,8 +2,8 @@ using Workbook.Check;
 
 namespace Workbook.Tests;
 
-/// <summary>The checks that every hand-staged failure must pass.</summary>
-internal static class StagedChecks
+/// <summary>The checks that every scripted failure must pass.</summary>
+internal static class ScriptedChecks
 {
     /// <summary>Only the run without the rule fails, and its story names the cause.</summary>
     public static void ShowsItsCause(ScenarioRun without, ScenarioRun with, string cause)

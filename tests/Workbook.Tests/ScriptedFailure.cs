@@ -3,8 +3,8 @@ using Workbook.Draw;
 
 namespace Workbook.Tests;
 
-/// <summary>Checks a failure that a notebook stages by hand.</summary>
-internal static class StagedFailure
+/// <summary>Checks a failure that is scripted by hand for a notebook.</summary>
+internal static class ScriptedFailure
 {
     /// <summary>
     /// It fails only without its rule, and only then is the cause in the picture.

@@ -10,7 +10,7 @@ namespace Workbook.VirtualMachineFt;
 /// <param name="pair">The pair.</param>
 /// <param name="node">The computer.</param>
 /// <param name="begin">The machine, as it is now.</param>
-public sealed class Tape(int pair, NodeId node, Cpu begin)
+public sealed class InputRecording(int pair, NodeId node, Cpu begin)
 {
     private readonly Cpu _begin = begin.Copy();
     private readonly List<LogEntry> _entries = [];
@@ -25,23 +25,23 @@ public sealed class Tape(int pair, NodeId node, Cpu begin)
     /// <summary>The machine's inputs, and the points at which it produced output.</summary>
     public IReadOnlyList<LogEntry> Entries => _entries;
 
-    /// <summary>The instruction count at which the tape begins.</summary>
+    /// <summary>The instruction count at which the recording begins.</summary>
     public long First => _begin.Executed;
 
     /// <summary>The machine's instruction count now, or when it left the pair.</summary>
     public long Last => _end ?? begin.Executed;
 
-    /// <summary>Replays the tape from the beginning.</summary>
+    /// <summary>Replays the recording from the beginning.</summary>
     internal Player Play() => new(this);
 
     internal void Add(LogEntry entry) => _entries.Add(entry);
 
     internal void End() => _end = begin.Executed;
 
-    /// <summary>A machine that replays a tape.</summary>
-    internal sealed class Player(Tape tape)
+    /// <summary>A machine that replays a recording.</summary>
+    internal sealed class Player(InputRecording recording)
     {
-        private readonly Cpu _cpu = tape._begin.Copy();
+        private readonly Cpu _cpu = recording._begin.Copy();
         private int _next;
 
         /// <summary>
@@ -50,7 +50,8 @@ public sealed class Tape(int pair, NodeId node, Cpu begin)
         /// </summary>
         public Cpu To(long instruction)
         {
-            while (_next < tape._entries.Count && tape._entries[_next] is var entry && entry.At <= instruction)
+            while (_next < recording._entries.Count
+                && recording._entries[_next] is var entry && entry.At <= instruction)
             {
                 _cpu.RunUnheard(entry.At);
 
