@@ -6,7 +6,7 @@ namespace Workbook.Aurora;
 public sealed partial record AuroraRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
-    public static RuleTable<AuroraRules> Table { get; } = new("Aurora", staged: Scripted)
+    public static RuleTable<AuroraRules> Table { get; } = new("Aurora", scripted: Scripted)
     {
         { nameof(WriteQuorumOfFour), "§2.1",
             "recovery asks the three nodes that lack a record, and a commit is lost",

@@ -6,7 +6,7 @@ namespace Workbook.ChainReplication;
 public sealed partial record ChainRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
-    public static RuleTable<ChainRules> Table { get; } = new("Chain replication", staged: ChainStories.OfChain)
+    public static RuleTable<ChainRules> Table { get; } = new("Chain replication", scripted: ChainStories.OfChain)
     {
         { nameof(ReplyFromTail), "§3", "a client is told “done” and then reads the old value",
             ChainScenarios.SlowLinks },

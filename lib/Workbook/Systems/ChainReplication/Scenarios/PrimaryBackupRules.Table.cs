@@ -5,7 +5,7 @@ namespace Workbook.ChainReplication;
 public sealed partial record PrimaryBackupRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
-    public static RuleTable<PrimaryBackupRules> Table { get; } = new("Primary/backup", staged: ChainStories.OfPrimary)
+    public static RuleTable<PrimaryBackupRules> Table { get; } = new("Primary/backup", scripted: ChainStories.OfPrimary)
     {
         { nameof(WaitForAllBackups), "L10",
             "an acknowledged write dies with the primary",

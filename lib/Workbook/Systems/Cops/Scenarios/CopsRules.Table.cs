@@ -7,7 +7,7 @@ namespace Workbook.Cops;
 public sealed partial record CopsRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
-    public static RuleTable<CopsRules> Table { get; } = new("COPS", staged: Scripted)
+    public static RuleTable<CopsRules> Table { get; } = new("COPS", scripted: Scripted)
     {
         { nameof(CheckDependencies), "§4.4",
             "a write is visible before its cause, like an album without its photo",

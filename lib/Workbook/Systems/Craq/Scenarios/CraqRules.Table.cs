@@ -6,7 +6,7 @@ namespace Workbook.Craq;
 public sealed partial record CraqRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
-    public static RuleTable<CraqRules> Table { get; } = new("CRAQ", staged: CraqStories.Of)
+    public static RuleTable<CraqRules> Table { get; } = new("CRAQ", scripted: CraqStories.Of)
     {
         { nameof(HideDirtyVersions), "§2.3", "a client reads a value, and later an older one",
             CraqScenarios.SlowLinks },

@@ -6,7 +6,7 @@ namespace Workbook.Farm;
 public sealed partial record FarmRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
-    public static RuleTable<FarmRules> Table { get; } = new("FaRM", staged: Scripted)
+    public static RuleTable<FarmRules> Table { get; } = new("FaRM", scripted: Scripted)
     {
         { nameof(LockAtVersion), "§4",
             "two transactions change the same old value, and one update is lost",

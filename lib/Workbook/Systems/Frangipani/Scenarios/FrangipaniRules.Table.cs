@@ -6,7 +6,7 @@ namespace Workbook.Frangipani;
 public sealed partial record FrangipaniRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
-    public static RuleTable<FrangipaniRules> Table { get; } = new("Frangipani", staged: Scripted)
+    public static RuleTable<FrangipaniRules> Table { get; } = new("Frangipani", scripted: Scripted)
     {
         { nameof(FlushBeforeRelease), "§5",
             "the next reader gets the old contents from Petal",

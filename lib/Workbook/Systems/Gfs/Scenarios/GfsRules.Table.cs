@@ -6,7 +6,7 @@ namespace Workbook.Gfs;
 public sealed partial record GfsRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
-    public static RuleTable<GfsRules> Table { get; } = new("GFS", staged: GfsStories.Of)
+    public static RuleTable<GfsRules> Table { get; } = new("GFS", scripted: GfsStories.Of)
     {
         { nameof(WaitForAllReplicas), "§3.1",
             "a reader at another replica misses an acknowledged record",

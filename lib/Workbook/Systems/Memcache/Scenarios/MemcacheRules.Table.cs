@@ -6,7 +6,7 @@ namespace Workbook.Memcache;
 public sealed partial record MemcacheRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
-    public static RuleTable<MemcacheRules> Table { get; } = new("Memcache", staged: Scripted)
+    public static RuleTable<MemcacheRules> Table { get; } = new("Memcache", scripted: Scripted)
     {
         { nameof(CheckTokenOnSet), "§3.2.1",
             "an old value arrives after the delete and stays in the cache",

@@ -8,7 +8,7 @@ public sealed partial record RaftRules
     /// The rules whose absence is visible in Raft alone, each with its scenario. The rules for
     /// reads, whose effects only clients can see, are in the key/value store's table.
     /// </summary>
-    public static RuleTable<RaftRules> Table { get; } = new("Raft", staged: RaftMistakes.Tell)
+    public static RuleTable<RaftRules> Table { get; } = new("Raft", scripted: RaftMistakes.Tell)
     {
         { nameof(CommitOnlyOwnTerm), "§5.4.2",
             "a committed entry from an earlier term is overwritten (Figure 8)",

@@ -8,7 +8,7 @@ public sealed partial record DrivenRules
     public static RuleTable<DrivenRules> Table { get; } = new(
         "Sharded key/value store with movers",
         isShrunk: false,
-        staged: rule => rule == nameof(RememberEarlierTry)
+        scripted: rule => rule == nameof(RememberEarlierTry)
             ? DrivenScenarios.LostReply(All with { RememberEarlierTry = false }).Story(DrivenScenarios.LostReply(All))
             : null)
     {

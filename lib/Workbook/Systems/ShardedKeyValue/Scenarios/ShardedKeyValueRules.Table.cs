@@ -6,7 +6,7 @@ public sealed partial record ShardedKeyValueRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
     public static RuleTable<ShardedKeyValueRules> Table { get; } = new(
-        "Sharded key/value store", isShrunk: false, staged: ShardedKeyValueStories.Of)
+        "Sharded key/value store", isShrunk: false, scripted: ShardedKeyValueStories.Of)
     {
         { nameof(ConfigureThroughLog), "lab 4B",
             "servers of a group disagree on whether a request came in time",

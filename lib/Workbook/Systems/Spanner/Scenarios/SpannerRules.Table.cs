@@ -6,7 +6,7 @@ namespace Workbook.Spanner;
 public sealed partial record SpannerRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
-    public static RuleTable<SpannerRules> Table { get; } = new("Spanner", staged: Scripted)
+    public static RuleTable<SpannerRules> Table { get; } = new("Spanner", scripted: Scripted)
     {
         { nameof(CommitWait), "§4.1.2",
             "a read misses a write that finished before the read began",

@@ -6,7 +6,7 @@ namespace Workbook.Transactions;
 public sealed partial record TransactionRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
-    public static RuleTable<TransactionRules> Table { get; } = new("Transactions", staged: Scripted)
+    public static RuleTable<TransactionRules> Table { get; } = new("Transactions", scripted: Scripted)
     {
         { nameof(HoldLocksToEnd), "L11, §9.5.3",
             "an audit sees half a transfer, or an update is lost",
