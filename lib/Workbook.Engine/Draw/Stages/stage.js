@@ -5,8 +5,8 @@ import { readScript, Recording, writeScript } from "./stage-recording.js";
 import { openChannel } from "../channel.js";
 /** @import { Flight, Machine, Move, Script, StageData, Ticks, TrackValues } from "./stage-data.js" */
 
-// The player. It plays a recording, and turns each move of its reader into a new script, which it sends
-// through its channel (../channel.js). While nobody answers there, only the published run plays.
+// The player. It plays a recording, and turns each move of its reader into a new script, which
+// it sends through its channel (../channel.js). While nobody answers, only the published run plays.
 const prefetchTime = 3000;
 const restAfter = 12000;
 
