@@ -55,7 +55,7 @@ public static partial class RaftScenarios
     /// </summary>
     public static ScenarioRun Upheaval(Schedule schedule, RaftRules? rules = null)
     {
-        var random = new Rng(schedule.Seed).Fork("scenario");
+        var random = new Rng(schedule.Seed).Fork("scene");
         var network = new NetworkOptions { Loss = random.Chance(0.5) ? 0.05 : 0, Duplication = 0.05, Reordering = 0.1 };
         var options = new RaftOptions { PreVote = random.Chance(0.5), Rules = rules ?? RaftRules.All };
         var cluster = new RaftCluster(

@@ -17,7 +17,7 @@ public static partial class RaftScenarios
     {
         var cluster = new RaftCluster(3, schedule, rules);
         cluster.Add("s4").Add("s5");
-        var random = new Rng(schedule.Seed).Fork("scenario");
+        var random = new Rng(schedule.Seed).Fork("scene");
         return Expect(cluster, Reelected, Committed, RolledBack).Play(_ =>
         {
             for (var round = 0; round < 12; round++)
@@ -51,7 +51,7 @@ public static partial class RaftScenarios
         var network = new NetworkOptions { Loss = 0.3 };
         var cluster = new RaftCluster(4, schedule, rules, network: network);
         cluster.Add("s5");
-        var random = new Rng(schedule.Seed).Fork("scenario");
+        var random = new Rng(schedule.Seed).Fork("scene");
         return Expect(cluster, Reelected, Committed, RolledBack).Play(_ =>
         {
             for (var round = 0; round < 30; round++)

@@ -32,7 +32,7 @@ public static partial class RaftScenarios
     /// </summary>
     public static ScenarioRun Chaos(Schedule schedule, RaftRules? rules = null)
     {
-        var random = new Rng(schedule.Seed).Fork("scenario");
+        var random = new Rng(schedule.Seed).Fork("scene");
         var network = new NetworkOptions
         {
             Loss = random.Chance(0.5) ? 0.05 : 0,
@@ -66,7 +66,7 @@ public static partial class RaftScenarios
     {
         var options = new RaftOptions { Rules = rules ?? RaftRules.All, MostEntries = 1 };
         var cluster = new RaftCluster(5, schedule, options: options);
-        var random = new Rng(schedule.Seed).Fork("scenario");
+        var random = new Rng(schedule.Seed).Fork("scene");
         return Expect(cluster, Reelected, Committed, RolledBack).Play(_ =>
         {
             for (var round = 0; round < 40; round++)
@@ -146,7 +146,7 @@ public static partial class RaftScenarios
             options: new RaftOptions { ElectionTimeoutMax = 160.Milliseconds(), Rules = plain },
             network: network);
         foreach (var server in cluster.Servers) cluster.Run[server].Disk.CrashLoss = CrashLoss.All;
-        var random = new Rng(schedule.Seed).Fork("scenario");
+        var random = new Rng(schedule.Seed).Fork("scene");
         var isHit = false;
         cluster.Run.Sometimes("a voter crashed before there was a leader", () => isHit);
         return Expect(cluster, Committed).Play(_ =>
@@ -201,7 +201,7 @@ public static partial class RaftScenarios
     public static ScenarioRun CrashAfterSnapshot(Schedule schedule, RaftRules? rules = null)
     {
         var cluster = new RaftCluster(3, schedule, rules, service: _ => new CommandList(snapshotEvery: 3));
-        var random = new Rng(schedule.Seed).Fork("scenario");
+        var random = new Rng(schedule.Seed).Fork("scene");
         return Expect(cluster, Reelected, Committed, Compacted, RolledBack).Play(_ =>
         {
             for (var round = 0; round < 40; round++)
@@ -238,7 +238,7 @@ public static partial class RaftScenarios
         };
         var cluster = new RaftCluster(
             3, schedule, rules, network: network, service: _ => new CommandList(snapshotEvery: 3));
-        var random = new Rng(schedule.Seed).Fork("scenario");
+        var random = new Rng(schedule.Seed).Fork("scene");
         return Expect(cluster, Reelected, Committed, Compacted, RolledBack).Play(_ =>
         {
             for (var round = 0; round < 12; round++)

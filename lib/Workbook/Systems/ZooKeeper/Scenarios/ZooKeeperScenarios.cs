@@ -31,7 +31,7 @@ public static class ZooKeeperScenarios
     /// <param name="rules">The precautions.</param>
     public static ScenarioRun Workload(Schedule schedule, ZooKeeperRules? rules = null)
     {
-        var random = new Rng(schedule.Seed).Fork("scenario");
+        var random = new Rng(schedule.Seed).Fork("scene");
         var options = new ZooKeeperOptions { MaxRaftState = random.Chance(0.5) ? 1500 : null };
         var network = new NetworkOptions
         {
