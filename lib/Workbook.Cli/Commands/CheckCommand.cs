@@ -137,7 +137,7 @@ internal static class CheckCommand
     }
 
     private static string? Known(string? name) =>
-        name is null || HistoryAnswer.IsPromise(name) || Model.Named(name) is not null ? name
+        name is null || HistoryAnswer.IsProperty(name) || Model.Named(name) is not null ? name
             : throw new CheckInputException(
                 $"There is no model '{name}'; choose from {string.Join(", ", Model.All.Select(model => model.Name))}, "
                     + $"{HistoryAnswer.Serializable}, {HistoryAnswer.StrictlySerializable} and {HistoryAnswer.Causal}.");

@@ -18,10 +18,9 @@ internal sealed record HistoryAnswer(Verdict Verdict, string Text, IDisplay? Pic
     public string? Refusal { get; private init; }
 
     /// <summary>
-    /// Whether a model is a guarantee about many records, as opposed to the behaviour of one
-    /// object.
+    /// Whether a model is a property of many records, as opposed to the behaviour of one object.
     /// </summary>
-    public static bool IsPromise(string? model) => model is Serializable or StrictlySerializable or Causal;
+    public static bool IsProperty(string? model) => model is Serializable or StrictlySerializable or Causal;
 
     /// <summary>
     /// Writes the smallest part of the history that still fails, in the input's format.
@@ -34,7 +33,7 @@ internal sealed record HistoryAnswer(Verdict Verdict, string Text, IDisplay? Pic
     /// </summary>
     /// <param name="text">The history.</param>
     /// <param name="file">The file's name, for error messages.</param>
-    /// <param name="name">The model or promise that was asked for.</param>
+    /// <param name="name">The model or property that was asked for.</param>
     /// <param name="start">The initial state; null if none was given.</param>
     public static Func<SearchLimits, HistoryAnswer> Read(string text, string file, string? name, string? start)
     {
@@ -47,7 +46,7 @@ internal sealed record HistoryAnswer(Verdict Verdict, string Text, IDisplay? Pic
                     : throw new CheckInputException("--initially does not apply to sessions: they always start empty.");
             }
 
-            if (IsPromise(name) || (name is null && TransactionHistory.IsIn(text)))
+            if (IsProperty(name) || (name is null && TransactionHistory.IsIn(text)))
             {
                 var transactions = TransactionHistory.Parse(text);
                 if (start is not null) transactions = Beginning("store with registers", start, transactions.StartingAt);

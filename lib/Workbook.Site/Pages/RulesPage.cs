@@ -16,7 +16,7 @@ namespace Workbook.Site.Pages;
 /// <param name="Seeds">
 /// The number of seeds that the search needed; empty when it found nothing.
 /// </param>
-/// <param name="Counterexample">The size of the smallest run; empty when there is none.</param>
+/// <param name="Counterexample">The counterexample's size; empty when there is none.</param>
 /// <param name="Repeat">The line that repeats it; empty when there is none.</param>
 /// <param name="Picture">The story of the run, as HTML; may be empty.</param>
 /// <param name="Place">The cell that found it.</param>

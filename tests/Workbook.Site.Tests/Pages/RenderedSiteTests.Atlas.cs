@@ -44,7 +44,7 @@ public sealed partial class RenderedSiteTests
     }
 
     [Fact]
-    public void Every_story_has_four_to_six_frames_names_its_promise_and_says_what_the_rule_does()
+    public void Every_story_has_four_to_six_frames_names_its_property_and_says_what_the_rule_does()
     {
         var stories = Regex.Matches(File.ReadAllText(Path.Combine(Rendered, "rules.html")), "(?<=data-later=\")[^\"]*")
             .Select(file => File.ReadAllText(Path.Combine(Rendered, file.Value)))

@@ -28,7 +28,7 @@ public sealed partial class RenderedSiteTests
 
     /// <summary>
     /// One page asks for all stages, so that .NET starts only once. No cell has run there, so a
-    /// stage or a close-up fails if it calls an assembly that only cells get.
+    /// stage or a replay fails if it calls an assembly that only cells get.
     /// </summary>
     [Fact]
     public async Task Every_challenge_of_every_lecture_can_be_met_in_the_browser()

@@ -47,7 +47,7 @@ public sealed class RunScriptsTests : IDisposable
         Assert.EndsWith("\013 data/open.txtfor everybody", Unpacked("data"), StringComparison.Ordinal);
     }
 
-    /// <summary>The library holds the path of its symbol file, and those of its beliefs.</summary>
+    /// <summary>The library holds the path of its symbol file, and those of its assertions.</summary>
     [Fact]
     public async Task A_published_library_does_not_reveal_the_folder_in_which_it_was_built()
     {
@@ -67,7 +67,7 @@ public sealed class RunScriptsTests : IDisposable
             Assert.False(published.Contains(path, StringComparison.Ordinal), $"The site has it in {encoding.WebName}.");
         }
 
-        // A false belief still names its file.
+        // A failed assertion still names its file.
         var name = Encoding.Latin1.GetString(Encoding.Unicode.GetBytes("ZooKeeperServer.cs"));
         Assert.True(published.Contains(name, StringComparison.Ordinal));
     }
