@@ -69,7 +69,7 @@ public sealed class RunScriptsTests : IDisposable
             Assert.False(published.Contains(path, StringComparison.Ordinal), $"The site has it in {encoding.WebName}.");
         }
 
-        // A false assertion still names its file.
+        // A failed assertion still names its file.
         var name = Encoding.Latin1.GetString(Encoding.Unicode.GetBytes("ZooKeeperServer.cs"));
         Assert.True(published.Contains(name, StringComparison.Ordinal));
     }
