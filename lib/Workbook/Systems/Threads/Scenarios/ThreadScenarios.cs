@@ -22,7 +22,7 @@ public static class ThreadScenarios
     /// <param name="threads">The number of threads.</param>
     /// <param name="additions">The number of additions per thread.</param>
     /// <param name="rules">
-    /// The rules, which decide whether the threads lock. They lock when this is left out.
+    /// Decides whether the threads lock. They lock when this is left out.
     /// </param>
     /// <param name="atLeast">
     /// The smallest acceptable sum; the total number of additions when left out.

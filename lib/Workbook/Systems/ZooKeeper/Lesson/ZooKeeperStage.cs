@@ -187,7 +187,7 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
         return _explanation.Explain(record);
     }
 
-    /// <summary>The properties are watched after every event, so answers need no judge.</summary>
+    /// <summary>The properties are checked after every event, so answers need no judge.</summary>
     protected internal override Violation? Judge() => null;
 
     private static ClientOperation Button(NodeId name, string text, Func<ZooKeeperClient, Task<string>> request) =>
