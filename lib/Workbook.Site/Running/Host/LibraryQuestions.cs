@@ -30,16 +30,19 @@ internal sealed class LibraryQuestions
     {
         _send = send;
         AppDomain.CurrentDomain.AssemblyLoad += (_, loaded) => Notice(loaded.LoadedAssembly);
+        _spare.Resolving += (_, name) => LoadBesideSpare(name);
     }
 
     /// <summary>The cell that is being compiled or run, or that ran last.</summary>
     internal CellStage? LatestCell { get; set; }
 
+    private Assembly? SpareLibrary => _spare.Assemblies.FirstOrDefault(assembly => assembly.GetName().Name == Library);
+
     internal void Start(AskLibrary asked)
     {
         try
         {
-            var library = _ofCells ?? _spare.Assemblies.FirstOrDefault() ?? _spare.LoadFromAssemblyPath(asked.File);
+            var library = _ofCells ?? SpareLibrary ?? _spare.LoadFromAssemblyPath(asked.File);
             var idle = Interlocked.Exchange(ref _idle, null);
             var topics = _busy[asked.Id] = idle?.Library == library ? idle : new Topics(library);
             new Thread(() => Answer(topics, asked)) { IsBackground = true }.Start();
@@ -53,6 +56,14 @@ internal sealed class LibraryQuestions
     internal void Stop(Guid question)
     {
         if (_busy.TryRemove(question, out var topics)) topics.Interrupt.Cancel();
+    }
+
+    /// <summary>The engine and the library's packages lie in the library's folder.</summary>
+    private Assembly? LoadBesideSpare(AssemblyName name)
+    {
+        if (Path.GetDirectoryName(SpareLibrary?.Location) is not { } folder) return null;
+        var file = Path.Combine(folder, $"{name.Name}.dll");
+        return File.Exists(file) ? _spare.LoadFromAssemblyPath(file) : null;
     }
 
     private void Notice(Assembly assembly)
