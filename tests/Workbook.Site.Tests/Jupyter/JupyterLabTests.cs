@@ -38,7 +38,7 @@ public sealed class JupyterLabTests(SiteInBrowser site)
         Assert.Matches(
             "^new Workbook.Raft.ElectionStage .*without OneVotePerTerm.*s2 time out.*s4 time out",
             await page.InputValueAsync(".sg-drawer input"));
-        await page.PressOnStageAsync("Replay");
+        await page.PressOnStageAsync("Replay step by step");
         await Assertions.Expect(page.Locator(".wb-stage .rp-name"))
             .ToHaveTextAsync(["without OneVotePerTerm", "all rules on"], new() { Timeout = StagePage.Patience });
 

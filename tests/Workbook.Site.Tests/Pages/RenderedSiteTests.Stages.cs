@@ -92,7 +92,7 @@ public sealed partial class RenderedSiteTests
         Assert.Equal(2, await open.Page.Locator("[data-emphasis=leader]").CountAsync());
 
         await PressAsync(open, "More");
-        await PressAsync(open, "Replay");
+        await PressAsync(open, "Replay step by step");
         await Assertions.Expect(open.Page.Locator(".wb-stage .rp-name"))
             .ToHaveTextAsync(["without OneVotePerTerm", "all rules on"], new() { Timeout = Patience });
         Assert.Empty(open.Complaints);

@@ -58,7 +58,7 @@ export class Controls {
     this.more = tag("div", { class: "sg-more", hidden: "" }, tag("div", { class: "sg-tools" },
       button("Another seed", () => stage.begin({ ...stage.script, seed: `${BigInt(stage.script.seed) + 1n}` })),
       button("Share this run", () => this.share()),
-      button("Replay", () => this.showReplay())), this.drawer, this.moves);
+      button("Replay step by step", () => this.showReplay())), this.drawer, this.moves);
     this.opener = button("More", () => {
       if (!this.more.toggleAttribute("hidden")) stage.play(false);
       else stage.draw();
