@@ -1,5 +1,6 @@
 using System.Linq.Expressions;
 using System.Reflection;
+using System.Security.Cryptography;
 using Workbook.Data;
 using Workbook.KeyValue;
 using Workbook.Labs;
@@ -40,7 +41,8 @@ internal static class GradedLabs
     /// </summary>
     internal static string[] Optional => [Clerk, Raft];
 
-    internal static Guid Build => typeof(Lab1).Module.ModuleVersionId;
+    internal static Guid Build => new(SHA256.HashData(
+        [.. Assemblies.SelectMany(assembly => assembly.ManifestModule.ModuleVersionId.ToByteArray())])[..16]);
 
     /// <summary>
     /// The parts of a lab that have these names, or all parts when there are no names.
@@ -60,12 +62,14 @@ internal static class GradedLabs
         static bool IsNamed(GradedPart part, string name) => part.Name.Equals(name, StringComparison.OrdinalIgnoreCase);
     }
 
+    private static Assembly[] Assemblies => [typeof(Lab1).Assembly, typeof(Message).Assembly];
+
     internal static LabLibrary Library(int lab) => new(
-        typeof(Lab1).Assembly,
+        [.. Assemblies.Distinct()],
         [.. Imports(lab).Select(folder => $"Workbook.{folder}")],
         [
             .. Tools,
-            .. typeof(Lab1).Assembly.GetExportedTypes()
+            .. Assemblies.SelectMany(assembly => assembly.GetExportedTypes())
                 .Where(type => type.IsEnum || type.IsAssignableTo(typeof(Message))),
         ]);
 

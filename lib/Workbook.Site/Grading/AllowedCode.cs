@@ -54,6 +54,7 @@ internal sealed class AllowedCode(LabLibrary library, bool mayUseFiles)
         In("System.IO", "Directory Drive File RandomAccess StreamReader StreamWriter");
 
     private readonly HashSet<string> _tools = [.. library.Tools.Select(type => type.FullName!)];
+    private readonly HashSet<string> _assemblies = [.. library.Assemblies.Select(assembly => assembly.GetName().Name!)];
 
     /// <exception cref="SubmissionException">The code uses something else.</exception>
     internal void Check(SemanticModel model)
@@ -114,7 +115,7 @@ internal sealed class AllowedCode(LabLibrary library, bool mayUseFiles)
 
         if (symbol is IDynamicTypeSymbol) throw Tampering(node, "dynamic");
         if (symbol is null or INamespaceSymbol or { ContainingAssembly: null or ISourceAssemblySymbol }) return;
-        if (symbol.ContainingAssembly.Name == library.Assembly.GetName().Name) CheckTool(symbol, node);
+        if (_assemblies.Contains(symbol.ContainingAssembly.Name)) CheckTool(symbol, node);
         else CheckFramework(symbol, node);
     }
 

@@ -10,10 +10,11 @@ using Workbook.Site.Running.Host;
 namespace Workbook.Site.Grading;
 
 /// <summary>The library that submissions are compiled against.</summary>
-/// <param name="Assembly">The library.</param>
+/// <param name="Assemblies">The library and its engine.</param>
 /// <param name="Imports">The namespaces that the lab's notebook imports.</param>
 /// <param name="Tools">The only types of the library that a submission may use.</param>
-public sealed record LabLibrary(Assembly Assembly, IReadOnlyList<string> Imports, IReadOnlyList<Type> Tools);
+public sealed record LabLibrary(
+    IReadOnlyList<Assembly> Assemblies, IReadOnlyList<string> Imports, IReadOnlyList<Type> Tools);
 
 /// <summary>
 /// Compiles a submission, and refuses code that could pass without solving the lab.
@@ -31,7 +32,7 @@ internal static class SubmissionCompiler
                 library.Imports.Append($"static {typeof(CellFunctions).FullName}")),
             [
                 .. AssemblyFiles.Runtime,
-                AssemblyFiles.Reference(library.Assembly.Location),
+                .. library.Assemblies.Select(assembly => AssemblyFiles.Reference(assembly.Location)),
                 AssemblyFiles.Reference(typeof(CellFunctions).Assembly.Location),
             ],
             new(OutputKind.DynamicallyLinkedLibrary, deterministic: true, concurrentBuild: false));

@@ -26,6 +26,9 @@ internal static class AssemblyFiles
         .Where(file => file.StartsWith(RuntimeEnvironment.GetRuntimeDirectory(), StringComparison.OrdinalIgnoreCase))
         .Select(Reference);
 
+    /// <summary>Whether .NET or this program has an assembly with a file's name.</summary>
+    internal static bool IsOwn(string file) => Own.ContainsKey(Path.GetFileNameWithoutExtension(file));
+
     internal static PortableExecutableReference Reference(string file) =>
         Own.GetValueOrDefault(Path.GetFileNameWithoutExtension(file)) == file
             ? Mapped.GetOrAdd(file, Map)

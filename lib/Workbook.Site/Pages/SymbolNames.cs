@@ -18,10 +18,14 @@ internal sealed partial class SymbolNames
     public SymbolNames(Compilation compilation)
     {
         var platform = AssemblyFiles.Runtime.Select(reference => reference.FilePath).ToHashSet();
+        var named = compilation.DirectiveReferences.OfType<PortableExecutableReference>()
+            .Select(reference => reference.FilePath).ToHashSet();
         _types = compilation.SourceModule.ReferencedAssemblySymbols
             .Select(
                 assembly => (Assembly: assembly, Library: SymbolTable.LibraryOf(assembly.GlobalNamespace, compilation)))
             .Where(loaded => loaded.Library is not null && !platform.Contains(loaded.Library))
+            // A package beside the library has no documentation, and a text does not mean its names.
+            .Where(loaded => named.Contains(loaded.Library) || File.Exists(Path.ChangeExtension(loaded.Library, "xml")))
             .SelectMany(loaded => TypesIn(loaded.Assembly.GlobalNamespace).Select(type => (type, loaded.Library!)))
             .ToLookup(entry => entry.type.Name, StringComparer.Ordinal);
         _imported = compilation.SyntaxTrees.SelectMany(

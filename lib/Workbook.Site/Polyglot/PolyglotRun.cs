@@ -101,7 +101,7 @@ internal sealed class PolyglotRun(
         var source = cells[index].Source;
         if (packages is not null)
         {
-            var files = string.Join('\n', packages.Assemblies.Select(path => $"#r \"{path}\""));
+            var files = string.Join('\n', packages.Without(LibraryBefore(index)).Select(path => $"#r \"{path}\""));
             await kernel.SubmitAsync(Token(index) + ".files", files, limit);
             var ended = await FollowAsync(index, Token(index) + ".files", kernel, diagnostics, limit);
             if (ended?.Type != "CommandSucceeded") return ended;
@@ -111,6 +111,12 @@ internal sealed class PolyglotRun(
         await kernel.SubmitAsync(Token(index), source, limit);
         return await FollowAsync(index, Token(index), kernel, diagnostics, limit);
     }
+
+    /// <summary>The files that earlier cells have brought with the workbook's library.</summary>
+    private IEnumerable<string> LibraryBefore(int index) => cells.Take(index)
+        .SelectMany(cell => LibraryFiles.NamedIn(cell.Source, folder))
+        .Where(LibraryFiles.IsWorkbook)
+        .SelectMany(LibraryFiles.With);
 
     /// <summary>
     /// Handles the kernel's events until a command ends; null when the kernel died or ran out of

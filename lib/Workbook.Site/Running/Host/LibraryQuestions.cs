@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.Loader;
+using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Running.Host;
 
@@ -10,7 +11,7 @@ namespace Workbook.Site.Running.Host;
 /// </summary>
 internal sealed class LibraryQuestions
 {
-    private const string Library = "Workbook";
+    private const string Spare = "library for outputs";
 
     private readonly Action<HostReport> _send;
     private readonly ConcurrentDictionary<Guid, Topics> _busy = [];
@@ -18,8 +19,8 @@ internal sealed class LibraryQuestions
     /// <summary>The cell that loaded each compilation. A stage's name ends in such a key.</summary>
     private readonly ConcurrentDictionary<string, CellStage> _loaders = [];
 
-    /// <summary>Holds the library in a process that has replaced the one that loaded it.</summary>
-    private readonly AssemblyLoadContext _spare = new("library for outputs");
+    /// <summary>The library in a process that has replaced the one whose cells loaded it.</summary>
+    private Assembly? _spare;
 
     private volatile Assembly? _ofCells;
 
@@ -39,7 +40,7 @@ internal sealed class LibraryQuestions
     {
         try
         {
-            var library = _ofCells ?? _spare.Assemblies.FirstOrDefault() ?? _spare.LoadFromAssemblyPath(asked.File);
+            var library = _ofCells ?? (_spare ??= new LibraryContext(asked.File, Spare).Library);
             var idle = Interlocked.Exchange(ref _idle, null);
             var topics = _busy[asked.Id] = idle?.Library == library ? idle : new Topics(library);
             new Thread(() => Answer(topics, asked)) { IsBackground = true }.Start();
@@ -59,7 +60,8 @@ internal sealed class LibraryQuestions
     {
         if (!assembly.IsDynamic && LatestCell is { } cell)
             _loaders[$"{assembly.ManifestModule.ModuleVersionId:N}"] = cell;
-        if (assembly.GetName().Name != Library || AssemblyLoadContext.GetLoadContext(assembly) == _spare) return;
+        if (assembly.GetName().Name != LibraryFiles.Workbook) return;
+        if (AssemblyLoadContext.GetLoadContext(assembly)?.Name == Spare) return;
         _ofCells = assembly;
         _send(new LibraryLoaded(assembly.Location));
     }

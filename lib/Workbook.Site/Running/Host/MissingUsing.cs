@@ -15,7 +15,9 @@ internal static class MissingUsing
         if (error.Id is not ("CS0103" or "CS0246") || error.Location.SourceTree is not { } tree) return "";
         var name = tree.GetRoot().FindToken(error.Location.SourceSpan.Start).ValueText;
         var spaces = NamespacesWith(cell.GlobalNamespace, name, cell.Assembly);
-        var hints = spaces.OrderBy(space => space.Length)
+        // The packages beside the library have many of its names, but a reader rarely means those.
+        var hints = spaces.OrderBy(space => !space.StartsWith("Workbook.", StringComparison.Ordinal))
+            .ThenBy(space => space.Length)
             .ThenBy(space => space, StringComparer.Ordinal)
             .Take(Told)
             .Select(space => $"`using {space};`")

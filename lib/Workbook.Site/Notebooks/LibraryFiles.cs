@@ -1,0 +1,57 @@
+using System.Reflection.Metadata;
+using System.Reflection.PortableExecutable;
+using System.Text.RegularExpressions;
+
+namespace Workbook.Site.Notebooks;
+
+/// <summary>
+/// Finds the files that one <c>#r</c> brings: the library that it names, and the assemblies beside
+/// that library which it refers to, at any depth. C# scripting gives cells the types of them all.
+/// </summary>
+internal static partial class LibraryFiles
+{
+    /// <summary>The assembly name of the workbook's library.</summary>
+    internal const string Workbook = "Workbook";
+
+    internal static bool IsWorkbook(string? file) =>
+        string.Equals(Path.GetFileName(file), $"{Workbook}.dll", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>The existing files that a cell names with <c>#r</c>.</summary>
+    internal static IEnumerable<string> NamedIn(string source, string folder) => Directive().Matches(source)
+        .Select(match => Path.GetFullPath(match.Groups[1].Value, folder))
+        .Where(File.Exists);
+
+    /// <summary>The library's own file, and then the others.</summary>
+    internal static IReadOnlyList<string> With(string library)
+    {
+        List<string> files = [library];
+        for (var next = 0; next < files.Count; next++)
+        {
+            var beside = NamesIn(files[next]).Select(name => Path.Join(Path.GetDirectoryName(library), $"{name}.dll"));
+            files.AddRange([.. beside.Where(File.Exists).Except(files)]);
+        }
+
+        return files;
+    }
+
+    /// <summary>The assemblies that a file refers to; none if the file is no assembly.</summary>
+    internal static IReadOnlyList<string> NamesIn(string file)
+    {
+        using var image = new PEReader(
+            File.Open(file, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete));
+        try
+        {
+            var metadata = image.GetMetadataReader();
+            return [.. metadata.AssemblyReferences
+                .Select(reference => metadata.GetString(metadata.GetAssemblyReference(reference).Name))];
+        }
+        catch (Exception error) when (error is BadImageFormatException or InvalidOperationException)
+        {
+            // The compiler tells the reader about such a file.
+            return [];
+        }
+    }
+
+    [GeneratedRegex(@"^[ \t]*#r[ \t]+\x22([^\x22\n\0]+\.dll)\x22", RegexOptions.Multiline | RegexOptions.IgnoreCase)]
+    private static partial Regex Directive();
+}
