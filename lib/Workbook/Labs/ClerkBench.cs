@@ -84,7 +84,7 @@ public abstract class ClerkBench : GroupBench
     private protected T Guarded<T>(T process)
         where T : Process
     {
-        if (Setting.GuardMessages && process.GetType().Assembly != typeof(Bench).Assembly) Traffic.Guard();
+        if (Setting.GuardMessages && !CodePlace.IsLibrarys(process.GetType())) Traffic.Guard();
         return process;
     }
 
@@ -119,7 +119,7 @@ public abstract class ClerkBench : GroupBench
     /// <inheritdoc/>
     protected override void AtTheEnd()
     {
-        if (LookAtHistory() is { } seen) Report(seen.Property, seen.ToString(), verdict: seen);
+        if (LookAtHistory() is { } seen) Report(seen.Guarantee.Name, seen.ToString(), verdict: seen);
     }
 
     /// <summary>

@@ -1,0 +1,60 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Workbook.Cli.Grading;
+
+/// <summary>The result of one test.</summary>
+/// <param name="Name">The test.</param>
+/// <param name="Checks">One line that says what the test checks.</param>
+/// <param name="Passed">The number of seeds that passed.</param>
+internal sealed record TestResult(string Name, string Checks, int Passed)
+{
+    /// <summary>The smallest failing run; null when all seeds passed.</summary>
+    public FailingRun? Smallest { get; init; }
+}
+
+/// <summary>A run that failed.</summary>
+/// <param name="Story">Its seed, what went wrong, and what the test did.</param>
+/// <param name="Repeat">The line that repeats it in the lab's notebook.</param>
+/// <param name="Svg">Its picture; null when it is not drawn.</param>
+/// <param name="Captions">The sentences for the numbers in the picture.</param>
+/// <param name="Events">The picture as text.</param>
+internal sealed record FailingRun(
+    string Story, string Repeat, string? Svg, IReadOnlyList<string> Captions, string Events);
+
+/// <summary>The rule that a submission probably lacks.</summary>
+/// <param name="Name">The rule's name.</param>
+/// <param name="Sentence">The explanation for the student.</param>
+internal sealed record MissingRule(string Name, string Sentence);
+
+/// <summary>The report of a submission's process after compiling, and after each part.</summary>
+/// <param name="Tests">The tests that have run since the last report.</param>
+/// <param name="Rule">The missing rule, judged by all tests so far.</param>
+/// <param name="Problem">One sentence that says why grading stops here; null when it goes
+/// on.</param>
+internal sealed record GradeReport(IReadOnlyList<TestResult> Tests, MissingRule? Rule = null, string? Problem = null);
+
+/// <summary>One row of the table.</summary>
+/// <param name="Student">The name of the submission.</param>
+/// <param name="Tests">The tests that have run.</param>
+/// <param name="Rule">The rule that the submission probably lacks.</param>
+/// <param name="Problem">Why the other tests did not run; null when all did.</param>
+internal sealed record StudentResult(
+    string Student, IReadOnlyList<TestResult> Tests, MissingRule? Rule, string? Problem)
+{
+    /// <summary>The number of tests that passed from every seed.</summary>
+    public int Passed(GradeSettings settings) => Tests.Count(test => test.Passed == settings.Seeds);
+}
+
+/// <summary>The request to a submission's process.</summary>
+/// <param name="Settings">The lab, the tests and their limits.</param>
+/// <param name="Files">The submission.</param>
+/// <param name="IsIsolated">Whether the process runs in a <see cref="Sandbox"/>.</param>
+internal sealed record GradeRequest(GradeSettings Settings, IReadOnlyList<SubmittedFile> Files, bool IsIsolated);
+
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(GradeRequest))]
+[JsonSerializable(typeof(GradeReport))]
+[JsonSerializable(typeof(ShardFile))]
+internal sealed partial class GradeJson : JsonSerializerContext;

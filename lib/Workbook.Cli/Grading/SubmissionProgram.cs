@@ -1,0 +1,56 @@
+using System.Text.Json;
+using Workbook.Site.Running.Host;
+
+namespace Workbook.Cli.Grading;
+
+/// <summary>The process in which one submission is compiled and tested.</summary>
+internal static class SubmissionProgram
+{
+    /// <summary>The only argument of that process. The request comes on standard input.</summary>
+    public const string Command = "grade-submission";
+
+    /// <summary>The exit code when the heap is full.</summary>
+    internal const int OutOfMemory = 86;
+
+    /// <summary>Serves one request.</summary>
+    /// <returns>The exit code.</returns>
+    public static int Run()
+    {
+        OwnProcessGroup.Found();
+        var (input, output) = (new StreamReader(Console.OpenStandardInput()), Console.OpenStandardOutput());
+        // Without a request, the grader only wants to know that this process can start.
+        if (input.ReadLine() is not { } line) return 0;
+        var request = JsonSerializer.Deserialize(line, GradeJson.Default.GradeRequest)!;
+        Console.SetIn(TextReader.Null);
+        Console.SetOut(TextWriter.Null);
+        Console.SetError(TextWriter.Null);
+        EndWithGrader(input);
+        // The lab would catch this exception, and blame whichever server happened to allocate last.
+        AppDomain.CurrentDomain.FirstChanceException += (_, thrown) =>
+        {
+            if (thrown.Exception is OutOfMemoryException) Environment.Exit(OutOfMemory);
+        };
+        try
+        {
+            var submission = SubmissionCompiler.Load(request, GradedLabs.Library(request.Settings.Lab));
+            foreach (var report in GradedLabs.Test(request.Settings, submission).Prepend(new GradeReport([])))
+                ReportLines.Write(output, report);
+        }
+        catch (SubmissionException refused)
+        {
+            ReportLines.Write(output, new GradeReport([], Problem: refused.Message));
+        }
+
+        return 0;
+    }
+
+    /// <summary>The input ends when the grader is gone, even if it was killed.</summary>
+    private static void EndWithGrader(TextReader input) => new Thread(() =>
+    {
+        input.ReadToEnd();
+        // Under bubblewrap, this is the first process of its namespace, which can't kill itself.
+        if (OperatingSystem.IsLinux() && Environment.ProcessId == 1) Environment.Exit(1);
+        OwnProcessGroup.End();
+    })
+    { IsBackground = true }.Start();
+}

@@ -1,0 +1,33 @@
+using System.Net;
+
+namespace Workbook.Draw;
+
+/// <summary>
+/// A replay as self-contained HTML: its text, which remains where no script runs, its data, and the
+/// script that replaces the text by the widget. It fetches nothing. The long script is marked as
+/// shared, so a page with several replays needs only one copy.
+/// </summary>
+internal static class ReplayHtml
+{
+    private static readonly Lazy<string> Style = new(() => Resource.Style("replay.css", "wb-replay"));
+
+    public static string Of(string title, string id, string alt, IEnumerable<Table> states, string json)
+    {
+        var hash = FigureHtml.Hash(json);
+        return $$"""
+            <style>{{Style.Value}}</style>
+            <div class="wb-replay" id="replay-{{id}}" data-replay="{{hash}}" role="group" aria-label="{{WebUtility.HtmlEncode(title)}}">
+            <p>{{WebUtility.HtmlEncode(alt)}}</p>
+            <noscript><p>Stepping through the run needs JavaScript. Here are its first and last states.</p></noscript>
+            {{string.Join('\n', states.Select(table => table.ToHtml()))}}
+            <script type="application/json">{{json}}</script>
+            </div>
+            <script data-shared="">
+            window.workbookReplay = (function () {
+            {{Resource.Script("Replays/replay.js")}}return workbookReplay;
+            })();
+            </script>
+            <script>workbookReplay("{{hash}}");</script>
+            """;
+    }
+}

@@ -1,0 +1,161 @@
+using System.Diagnostics.CodeAnalysis;
+using Workbook.Sim;
+
+namespace Workbook.Live;
+
+/// <summary>The host of a process in the real world: real time, sockets and files.</summary>
+internal sealed class LiveHost : IHost
+{
+    private readonly OpenCalls<PendingCall> _calls = new();
+    private readonly EventLoop _loop;
+    private readonly LiveNetwork _network;
+    private readonly LiveDisk? _disk;
+    private readonly Process _process;
+    private readonly Action<TraceKind, string> _note;
+
+    // It starts at random, so that a late reply to a dead node matches no call of its successor.
+    private long _lastCall = System.Random.Shared.NextInt64(long.MaxValue / 2);
+
+    public LiveHost(
+        EventLoop loop,
+        LiveNetwork network,
+        LiveDisk? disk,
+        Rng random,
+        Process process,
+        Action<TraceKind, string> note)
+    {
+        (_loop, _network, _disk, _process, _note) = (loop, network, disk, process, note);
+        Random = random;
+        network.Deliver = Deliver;
+    }
+
+    private sealed class PendingCall(NodeId to, Tries? tries) : IOpenCall
+    {
+        public NodeId To => to;
+
+        public Tries? Tries => tries;
+
+        public TaskCompletionSource<Message?> Reply { get; } = new();
+
+        public LiveTimer? Timeout { get; set; }
+
+        public bool IsOver => Reply.Task.IsCompleted;
+    }
+
+    /// <summary>The time of the boot, in milliseconds since 1970.</summary>
+    public long Incarnation { get; } = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+
+    public NodeId Self => _network.Self;
+
+    public Instant Now => _loop.Now;
+
+    public Rng Random { get; }
+
+    public bool IsRead => true;
+
+    public IDisk Disk
+    {
+        get
+        {
+            _loop.RequireOwnThread();
+            return _disk ?? throw new InvalidOperationException($"{Self} has no disk: start its node with a folder.");
+        }
+    }
+
+    public void Send(NodeId to, Message message) => Send(to, message, DeliveryKind.Message, 0);
+
+    public void Reply(NodeId to, long call, Message reply) =>
+        Send(to, reply, call == 0 ? DeliveryKind.Message : DeliveryKind.Reply, call);
+
+    public Task<Message?> Call(NodeId to, Message request, TimeSpan timeout, Tries? tries = null)
+    {
+        if (tries?.TakeLate() is { } late) return Task.FromResult<Message?>(late);
+        var number = tries is { Number: > 0 } ? tries.Number : ++_lastCall;
+        if (tries is not null) tries.Number = number;
+        var call = new PendingCall(to, tries);
+        call.Timeout = new LiveTimer(_loop, () => GiveUp(number, call));
+        _loop.Schedule(Life.Ahead(timeout), call.Timeout);
+        _calls.Add(number, call);
+        Send(to, request, DeliveryKind.Request, number);
+        return call.Reply.Task;
+    }
+
+    [DoesNotReturn]
+    public void Halt(NodeHalted why) => throw new InvalidOperationException($"{Self} {why}");
+
+    public Alarm After(TimeSpan delay, Action action, string? name)
+    {
+        var timer = new LiveTimer(_loop, () =>
+        {
+            if (name is not null) _note(TraceKind.Timer, name);
+            action();
+        });
+        _loop.Schedule(Life.Ahead(delay), timer);
+        return new LiveTimer.Handle(timer);
+    }
+
+    public Task Sleep(TimeSpan length)
+    {
+        var awake = new TaskCompletionSource();
+        _loop.Schedule(Life.Ahead(length), new LiveTimer(_loop, awake.SetResult));
+        return awake.Task;
+    }
+
+    /// <summary>
+    /// Real work takes its time by itself. Others still get their turn in between, as in the
+    /// simulator.
+    /// </summary>
+    public Task Work(TimeSpan processorTime)
+    {
+        Life.Ahead(processorTime);
+        return Sleep(TimeSpan.Zero);
+    }
+
+    /// <summary>As for <see cref="Work"/>.</summary>
+    public Task Transfer(long bytes)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(bytes);
+        return Sleep(TimeSpan.Zero);
+    }
+
+    public void Spawn(Func<Task> code)
+    {
+        _loop.RequireOwnThread();
+        Observe(code);
+    }
+
+    public void Note(TraceKind kind, string text, TraceEvent? happened = null)
+    {
+        _loop.RequireOwnThread();
+        _note(kind, text);
+    }
+
+    // The code's exception propagates out of the loop, and ends the node.
+    private static async void Observe(Func<Task> code) => await code();
+
+    private void Send(NodeId to, Message message, DeliveryKind kind, long call)
+    {
+        ArgumentNullException.ThrowIfNull(message);
+        _loop.RequireOwnThread();
+        _network.Send(to, message, kind, call);
+    }
+
+    private void Deliver(NodeId from, Message message, DeliveryKind kind, long call)
+    {
+        if (kind == DeliveryKind.Reply) Complete(from, call, message);
+        else _process.Deliver(message, new Sender(this, from, call));
+    }
+
+    private void GiveUp(long number, PendingCall call)
+    {
+        _calls.GiveUp(number, call);
+        call.Reply.SetResult(null);
+    }
+
+    private void Complete(NodeId from, long number, Message reply)
+    {
+        if (_calls.CompletedBy(from, number, reply) is not { } call) return;
+        call.Timeout!.Cancel();
+        call.Reply.SetResult(reply);
+    }
+}

@@ -1,0 +1,293 @@
+using System.Runtime.ExceptionServices;
+using Workbook.Check;
+using Workbook.Draw;
+using Workbook.Sim;
+
+namespace Workbook.Parts;
+
+/// <summary>The members that the cluster of every system has.</summary>
+public interface ICluster
+{
+    /// <summary>The run, with what its clients can be asked to do.</summary>
+    Simulation Run { get; }
+
+    /// <summary>Records the fields of its machines; null where the system names none.</summary>
+    ReplayRecorder? Recorder { get; }
+
+    /// <inheritdoc cref="Cluster{TSelf}.WhyDead"/>
+    string? WhyDead { get; }
+
+    /// <summary>
+    /// Plays a story, lets the faults end and everybody get an answer, and judges what clients saw.
+    /// </summary>
+    SceneRun PlayOut(Action<Simulation> story);
+
+    /// <summary>Judges what clients have seen so far, and lets no time pass.</summary>
+    SceneRun Verdict();
+}
+
+/// <summary>
+/// The base of every system's cluster: its machines in virtual time, which you can step, break and
+/// inspect. A system derives from it, boots its nodes, and adds its own operations.
+/// </summary>
+/// <typeparam name="TSelf">
+/// The derived class, so that calls can be chained:
+/// <c>chain.Crash("s1").RunFor(1.Seconds()).Put("x", "1")</c>.
+/// </typeparam>
+/// <param name="run">The run. It need not have its nodes yet.</param>
+[TypeFormatterSource]
+public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where TSelf : Cluster<TSelf>
+{
+    private readonly List<StoryFrame> _frames = [];
+
+    /// <summary>The underlying simulation: network, disks, clocks and trace.</summary>
+    public Simulation Run => run;
+
+    /// <summary>
+    /// Records the run for a replay; null if the system has no replay, or the run does not keep its
+    /// whole trace.
+    /// </summary>
+    protected internal ReplayRecorder? Recorder { get; protected set; }
+
+    ReplayRecorder? ICluster.Recorder => Recorder;
+
+    /// <summary>
+    /// A sentence that says why some requests can never be answered again, whatever is mended or
+    /// restarted; null while the system can recover. It is derived from the machines' state, and
+    /// only faults beyond what the design tolerates lead there, such as the loss of every copy.
+    /// </summary>
+    public virtual string? WhyDead => null;
+
+    private TSelf Self => (TSelf)this;
+
+    /// <summary>Runs for the given amount of virtual time.</summary>
+    /// <exception cref="SimulationException">A process threw, or a property did not
+    /// hold.</exception>
+    public virtual TSelf RunFor(TimeSpan length)
+    {
+        run.RunFor(length);
+        return Self;
+    }
+
+    /// <summary>Makes pictures of this run start here; earlier events are not drawn.</summary>
+    /// <param name="nodes">The nodes that pictures show; all by default.</param>
+    public TSelf FromNow(params NodeId[] nodes)
+    {
+        run.View = run.View with { Begins = run.Now.SinceStart, Nodes = [.. nodes.Select(node => node.Name)] };
+        return Self;
+    }
+
+    /// <summary>Gives the pictures of this run numbered captions.</summary>
+    /// <param name="sentence">See <see cref="TraceView.Explains"/>.</param>
+    public TSelf Explain(Func<TraceRecord, string?> sentence)
+    {
+        run.View = run.View with { Explains = sentence };
+        return Self;
+    }
+
+    /// <summary>Adds a frame to the story of this run, which then shows only such frames.</summary>
+    internal TSelf Frame(string sentence, IDisplay picture) => Frame(new StoryFrame(sentence, picture));
+
+    /// <inheritdoc cref="Frame(string, IDisplay)"/>
+    internal TSelf Frame(StoryFrame frame)
+    {
+        _frames.Add(frame);
+        return Self;
+    }
+
+    /// <summary>Stops a node between one instruction and the next.</summary>
+    public TSelf Crash(NodeId node)
+    {
+        run.Crash(node);
+        return Self;
+    }
+
+    /// <summary>Reboots a crashed node from its disk.</summary>
+    public virtual TSelf Restart(NodeId node)
+    {
+        run.Restart(node);
+        return Self;
+    }
+
+    /// <inheritdoc cref="Simulation.Pause"/>
+    public TSelf Pause(NodeId node)
+    {
+        run.Pause(node);
+        return Self;
+    }
+
+    /// <inheritdoc cref="Simulation.Resume"/>
+    public TSelf Resume(NodeId node)
+    {
+        run.Resume(node);
+        return Self;
+    }
+
+    /// <summary>
+    /// Cuts the given nodes off from all others until <see cref="Heal"/> is called. They can still
+    /// talk to each other.
+    /// </summary>
+    public TSelf Partition(params NodeId[] nodes)
+    {
+        run.Network.Partition(string.Join(" ", nodes), nodes);
+        return Self;
+    }
+
+    /// <summary>Heals all cut links and partitions.</summary>
+    public TSelf Heal()
+    {
+        run.Network.HealAll();
+        return Self;
+    }
+
+    /// <inheritdoc cref="Simulation.Tell"/>
+    public TSelf Tell<T>(NodeId node, Action<T> what) where T : Process
+    {
+        run.Tell(node, what);
+        return Self;
+    }
+
+    /// <summary>Refuses waits of zero length, with which a process would loop for ever.</summary>
+    /// <exception cref="ArgumentException">One of the lengths is 0 or less.</exception>
+    private protected static void CheckWaits(params IEnumerable<TimeSpan> lengths)
+    {
+        if (lengths.Min() > TimeSpan.Zero) return;
+        throw new ArgumentException("Whoever waits for no time at all never comes to an end: give lengths above 0.");
+    }
+
+    /// <summary>Begins a script on a node, and lets the run go on until it has ended.</summary>
+    /// <returns>False if the script has not ended after that much virtual time.</returns>
+    /// <remarks>The script's exception is rethrown here, and the run can go on.</remarks>
+    protected bool Finish<T>(NodeId node, Func<T, Task> script, TimeSpan atMost) where T : ScriptedProcess<T>
+    {
+        var (isOver, thrown) = (false, (ExceptionDispatchInfo?)null);
+        Tell<T>(node, process => process.Do(async self =>
+        {
+            try
+            {
+                await script(self);
+            }
+            catch (Exception exception) when (exception is not (SimulationException or LifeIsOverException))
+            {
+                thrown = ExceptionDispatchInfo.Capture(exception);
+            }
+
+            isOver = true;
+        }));
+        var hasEnded = run.RunUntil(() => isOver, atMost);
+        thrown?.Throw();
+        return hasEnded;
+    }
+
+    /// <summary>
+    /// Starts the end of a scene: waits for the planned faults, heals the network, and restarts the
+    /// nodes.
+    /// </summary>
+    /// <param name="nodes">The nodes that may be down.</param>
+    /// <returns>False if the run is cut off first.</returns>
+    protected internal bool Mend(params IEnumerable<NodeId> nodes)
+    {
+        if (run.FaultsEnd > run.Now) RunFor(run.FaultsEnd - run.Now);
+        if (run.IsCutOff) return false;
+        Heal();
+        foreach (var node in run.Nodes) run.Resume(node.Id);
+        run.Network.Options = new NetworkOptions { InOrder = run.Network.Options.InOrder };
+        foreach (var node in nodes) Restart(node);
+        return true;
+    }
+
+    /// <summary>
+    /// Asks a client for one of its <see cref="Simulation.Operations"/>, and does not wait.
+    /// </summary>
+    public TSelf Ask(NodeId client, string operation)
+    {
+        run.Ask(client, operation);
+        return Self;
+    }
+
+    /// <summary>
+    /// Ends a scene: waits for the planned faults, heals the network, and restarts all machines.
+    /// Every client must get its answer. Then it reads everything again, to reveal lost writes.
+    /// </summary>
+    public virtual TSelf EndInPeace()
+    {
+        if (run.FaultsEnd > run.Now) RunFor(run.FaultsEnd - run.Now);
+        if (run.IsCutOff) return Self;
+        Heal();
+        foreach (var node in run.Nodes) run.Resume(node.Id);
+        run.Network.Options =
+            run.Network.Options with { Loss = 0, Duplication = 0, Reordering = 0, AnswerReordering = 0 };
+        foreach (var node in run.Nodes) Restart(node.Id);
+        AwaitAnswers(Guarantee.Answered, run.Unanswered, Patience);
+        foreach (var look in run.Operations.Where(operation => operation.IsRead)) run.Ask(look);
+        AwaitAnswers(Guarantee.Answered, run.Unanswered, Patience);
+        return Self;
+    }
+
+    /// <summary>Waits until nothing is missing. Every answer renews the patience.</summary>
+    private protected void AwaitAnswers(Guarantee property, Func<string?> missing, TimeSpan patience) =>
+        AwaitProgress(property, missing, () => run.Requests.Count(request => request.IsOpen), patience);
+
+    /// <summary>
+    /// Waits until nothing is missing. A long backlog may take its time, as long as it shrinks.
+    /// </summary>
+    private protected void AwaitProgress(
+        Guarantee property, Func<string?> missing, Func<int> backlog, TimeSpan patience)
+    {
+        int before;
+        do
+        {
+            before = backlog();
+            run.Eventually(property, () => backlog() < before ? null : missing(), patience).RunToDeadlines();
+        }
+        while (backlog() < before && missing() is not null);
+    }
+
+    /// <summary>The longest time without any answer, once the faults are over.</summary>
+    protected virtual TimeSpan Patience => 10.Seconds();
+
+    SceneRun ICluster.PlayOut(Action<Simulation> story) => Play(cluster =>
+    {
+        story(run);
+        cluster.EndInPeace();
+        if (!run.IsCutOff) run.Judge(Guarantee.Answered, run.Unanswered());
+    });
+
+    /// <summary>Draws a space-time diagram of the messages between the nodes.</summary>
+    /// <param name="all">Also draws the messages that the view leaves out as routine.</param>
+    /// <param name="shows">
+    /// Picks the messages to draw: <c>message => message is Put</c>. The default is all.
+    /// </param>
+    public SpaceTimeDiagram SpaceTime(bool all = false, Func<Message, bool>? shows = null) =>
+        run.SpaceTime(all: all, shows: shows);
+
+    /// <summary>
+    /// Lets you step through the run so far, showing each node's state, the messages in flight, and
+    /// the properties.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">
+    /// The run does not keep its whole trace.
+    /// </exception>
+    public Replay Replay() => Recorder?.ToReplay(run.View.Title)
+        ?? throw new InvalidOperationException(
+            "This cluster does not keep its whole run; begin it without a trace limit.");
+
+    /// <summary>
+    /// Plays a story as a scene: a process that throws and a property that does not hold are
+    /// violations. In the end it waits for what has to come true <em>eventually</em>.
+    /// </summary>
+    public SceneRun Play(Action<TSelf> story) => Concluded(SceneRun.Play(run, _ => story(Self)));
+
+    SceneRun ICluster.Verdict() => Concluded(new SceneRun(null, run));
+
+    private SceneRun Concluded(SceneRun played) =>
+        Judged(played) with { Recorded = Recorder is { } recorder ? recorder.ToReplay : null, Frames = _frames };
+
+    /// <summary>
+    /// Adds the system's own verdict on a finished scene, such as a check of its history.
+    /// </summary>
+    protected virtual SceneRun Judged(SceneRun played) => played;
+
+    /// <inheritdoc/>
+    public virtual MimeBundle ToMimeBundle() => MimeBundle.Text(ToString()!);
+}

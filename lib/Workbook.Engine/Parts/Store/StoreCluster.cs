@@ -1,0 +1,232 @@
+using Workbook.Check;
+using Workbook.Sim;
+
+namespace Workbook.Parts;
+
+/// <summary>
+/// A key/value store with its clients in virtual time: drive it step by step, break it, look at
+/// what the clients saw. A system derives from it, boots its servers, and adds clients that know
+/// how to ask them.
+/// </summary>
+/// <param name="run">The run. It need not have its nodes yet.</param>
+/// <typeparam name="TSelf">The class that derives from it.</typeparam>
+public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) where TSelf : StoreCluster<TSelf>
+{
+    private readonly HistoryRecorder _recorder = new(run);
+    private readonly List<NodeId> _clients = [];
+
+    /// <summary>The names of the clients: c1, c2…</summary>
+    public IReadOnlyList<NodeId> Clients => _clients;
+
+    /// <summary>The history of what the clients have done and seen so far.</summary>
+    public History History => _recorder.ToHistory();
+
+    /// <summary>The names of the servers.</summary>
+    public abstract IReadOnlyList<NodeId> Servers { get; }
+
+    /// <summary>The longest time that a method such as <see cref="Get"/> waits.</summary>
+    private protected virtual TimeSpan LongestWait => 10.Seconds();
+
+    /// <summary>A sentence for a timeout's error, which names the options to raise.</summary>
+    private protected virtual string OnSlowNetwork => "";
+
+    /// <summary>The client of that name, which must be up.</summary>
+    public StoreClient Client(NodeId name) => Run.Process<StoreClient>(name);
+
+    /// <summary>Starts a script on a client; the script proceeds as the run continues.</summary>
+    public TSelf Do(NodeId client, Func<StoreClient, Task> script)
+    {
+        Client(client).Do(script);
+        return (TSelf)this;
+    }
+
+    /// <summary>
+    /// Has a client (c1 by default) read a key, and runs until the reply arrives.
+    /// </summary>
+    /// <returns>The value; null where there is nothing under the key.</returns>
+    /// <exception cref="TimeoutException">There was no answer in 10 s of virtual time.</exception>
+    public string? Get(string key, NodeId? client = null) => Await(client, asked => asked.Get(key)).Value;
+
+    /// <summary>
+    /// Has a client (c1 by default) set a key's value, and runs until the reply arrives.
+    /// </summary>
+    /// <exception cref="TimeoutException">There was no answer in 10 s of virtual time.</exception>
+    public TSelf Put(string key, string value, NodeId? client = null)
+    {
+        Await(client, asked => asked.Put(key, value));
+        return (TSelf)this;
+    }
+
+    /// <summary>
+    /// Has a client (c1 by default) append to a key, and runs until the reply arrives.
+    /// </summary>
+    /// <exception cref="TimeoutException">There was no answer in 10 s of virtual time.</exception>
+    public TSelf Append(string key, string value, NodeId? client = null)
+    {
+        Await(client, asked => asked.Append(key, value));
+        return (TSelf)this;
+    }
+
+    /// <summary>
+    /// Has a client (c1 by default) set a key's value if it holds the expected value, and runs
+    /// until the reply arrives.
+    /// </summary>
+    /// <returns>Whether the key held the expected value.</returns>
+    /// <exception cref="TimeoutException">There was no answer in 10 s of virtual time.</exception>
+    public bool CompareAndSet(string key, string expected, string value, NodeId? client = null) =>
+        Await(client, asked => asked.CompareAndSet(key, expected, value)).Value == "true";
+
+    /// <summary>A client that waits for an answer, in one sentence; null when none does.</summary>
+    public string? Unanswered()
+    {
+        foreach (var name in _clients)
+        {
+            if (Run[name].Process is StoreClient { IsWaiting: true } client)
+                return $"{name} has no answer to its request number {client.Begun}";
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// Plays a workload under faults. Then it mends everything and reads all keys.
+    /// </summary>
+    /// <param name="workload">The clients' requests, drawn from the run's seed.</param>
+    /// <param name="faults">The faults to inject.</param>
+    public SceneRun Play(StoreWorkload workload, IEnumerable<PlannedFault> faults)
+    {
+        Run.Plan(faults.Concat(workload.Draw(Run.Seed, _clients)).OrderBy(planned => planned.At));
+        return Play(_ => EndInPeace(workload.Keys));
+    }
+
+    /// <summary>
+    /// Ends a scene: waits for the planned faults, heals the network, and restarts all servers.
+    /// Every client must get its answer. Then it reads all keys, to reveal lost writes.
+    /// </summary>
+    /// <param name="keys">The keys.</param>
+    /// <param name="within">The time allowed for answering open requests; 2 s by default.</param>
+    public TSelf EndInPeace(IReadOnlyList<string> keys, TimeSpan? within = null)
+    {
+        var time = within ?? 2.Seconds();
+        if (!Mend(Servers)) return (TSelf)this;
+        Run.Eventually(Guarantee.Answered, Unanswered, time).RunToDeadlines();
+        if (Unanswered() is not null) return (TSelf)this;
+        foreach (var client in _clients)
+        {
+            Do(client, async reader =>
+            {
+                foreach (var key in keys) await reader.Get(key);
+            });
+        }
+
+        Run.Eventually(Guarantee.Answered, Unanswered, time).RunToDeadlines();
+        return (TSelf)this;
+    }
+
+    /// <summary>
+    /// Adds the situations that runs with faults should reach. Without them, the runs have not
+    /// tested the clients.
+    /// </summary>
+    public TSelf ExpectTrouble()
+    {
+        Run.SometimesInTheEnd("two operations on a key at the same time", () => StoreJudge.AreConcurrent(History));
+        Run.SometimesInTheEnd(
+            "an outcome that the client does not know",
+            () => History.Operations.Any(operation => operation.Outcome == Outcome.Unknown));
+        Run.SometimesInTheEnd(
+            "a request sent again",
+            () => _clients.Any(name => Run[name].Process is StoreClient client && client.Tries > client.Begun));
+        return (TSelf)this;
+    }
+
+    /// <summary>Boots clients c1, c2…; a system does so when its servers are up.</summary>
+    /// <param name="count">The number of clients.</param>
+    /// <param name="client">Builds a new client at every boot.</param>
+    /// <param name="script">The script that each client runs at boot; none by default.</param>
+    protected void AddClients(int count, Func<StoreClient> client, Func<StoreClient, Task>? script = null)
+    {
+        for (var number = 1; number <= count; number++)
+        {
+            NodeId name = $"c{number}";
+            _clients.Add(name);
+            Run.Add(name, () => client().With(_recorder, script));
+            Run.Operations =
+            [
+                .. Run.Operations,
+                .. Operations(name),
+            ];
+        }
+    }
+
+    /// <summary>The operations that each client can be asked to do.</summary>
+    protected virtual IEnumerable<ClientOperation> Operations(NodeId client) =>
+    [
+        Operation(client, "put x", asked => asked.Put("x", asked.NewValue())),
+        Operation(client, "append to x", asked => asked.Append("x", asked.NewValue())),
+        Operation(client, "get x", asked => asked.Get("x")) with { IsRead = true },
+    ];
+
+    /// <summary>Every kind of request on one key, for each client.</summary>
+    internal IEnumerable<ClientOperation> RequestsOn(string key) =>
+        _clients.SelectMany(client => RequestsOn(key, client));
+
+    private static IEnumerable<ClientOperation> RequestsOn(string key, NodeId client) =>
+    [
+        Operation(client, $"put {key}", asked => asked.Put(key, asked.NewValue())),
+        Operation(client, $"append to {key}", asked => asked.Append(key, asked.NewValue())),
+        Operation(
+            client,
+            $"cas {key}",
+            asked => asked.CompareAndSet(key, asked.Seen.GetValueOrDefault(key, ""), asked.NewValue())),
+        Operation(client, $"get {key}", asked => asked.Get(key)) with { IsRead = true },
+    ];
+
+    /// <summary>
+    /// Demands that a client can write a new key and read it. Giving up does not count.
+    /// </summary>
+    private protected void WriteOnceMore()
+    {
+        const string key = "x-last";
+        if (Run.IsCutOff || _clients.Count == 0) return;
+        var isDone = false;
+        Do(_clients[0], async client =>
+        {
+            while ((await client.Get(key)).Value is null) await client.CompareAndSet(key, "", "1");
+            isDone = true;
+        });
+        Run.Eventually(Guarantee.Answered, () => isDone ? null : $"{_clients[0]} can't write a new key", Patience)
+            .RunToDeadlines();
+    }
+
+    /// <summary>A request of a client, whose answer is shown as pictures show it.</summary>
+    protected static ClientOperation Operation(
+        NodeId client, string name, Func<StoreClient, Task<KeyValueReply>> request) =>
+        new(client, name, async process => StoreWords.Of(await request((StoreClient)process)));
+
+    /// <summary>
+    /// Judges the clients' history. Its violation replaces any other, because it says more.
+    /// </summary>
+    protected override SceneRun Judged(SceneRun played)
+    {
+        var history = History;
+        var (seen, gaveUp) = StoreJudge.Judge(history);
+        if (gaveUp) played = played.Undecided();
+        if (seen is null) return played with { History = history };
+        return played.Breaking(seen) with
+        {
+            History = history,
+            SeenBy = () => StoreJudge.SeenBy(history, seen.Guarantee.Name),
+        };
+    }
+
+    private KeyValueReply Await(NodeId? client, Func<StoreClient, Task<KeyValueReply>> request)
+    {
+        KeyValueReply? reply = null;
+        var name = client ?? _clients[0];
+        Do(name, async asked => reply = await request(asked));
+        if (Run.RunUntil(() => reply is not null, LongestWait)) return reply!;
+        throw new TimeoutException(
+            $"{name} had no answer in {LongestWait.TotalSeconds:0} s: is there a server that can answer, and that it can reach? Its request is still open."
+                + $" {OnSlowNetwork}".TrimEnd());
+    }
+}

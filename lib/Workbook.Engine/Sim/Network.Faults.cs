@@ -1,0 +1,153 @@
+namespace Workbook.Sim;
+
+// The faults that can be injected into the network during a run.
+public sealed partial class Network
+{
+    /// <summary>
+    /// Sets the delay of one link, in one direction. Null restores the network's delay.
+    /// </summary>
+    public void SetDelay(NodeId from, NodeId to, Delay? delay) => Link(from, to).Delay = delay;
+
+    /// <summary>
+    /// Adds a delay to every message on one link, in one direction, on top of any delay added
+    /// earlier.
+    /// </summary>
+    public void Slow(NodeId from, NodeId to, TimeSpan by)
+    {
+        var link = Link(from, to);
+        link.Slowness = link.Slowness + by > TimeSpan.Zero ? link.Slowness + by : TimeSpan.Zero;
+        _simulation.Fault(from, new LinkSlowed(to, link.Slowness));
+    }
+
+    /// <summary>Cuts one link in one direction: nothing sent from now on gets through.</summary>
+    public void Cut(NodeId from, NodeId to)
+    {
+        var link = Link(from, to);
+        if (link.IsCut) return;
+        link.IsCut = true;
+        _cuts.Add(link);
+        _simulation.Fault(from, new LinkCut(to));
+    }
+
+    /// <summary>Mends one link, one way.</summary>
+    public void Mend(NodeId from, NodeId to)
+    {
+        var link = Link(from, to);
+        link.IsCut = false;
+        if (_cuts.Remove(link)) _simulation.Fault(from, new LinkMended(to));
+    }
+
+    /// <summary>Cuts all links of a node, both ways.</summary>
+    public void Isolate(NodeId node) => Partition($"{node} alone", [node]);
+
+    /// <summary>
+    /// Divides the nodes into groups that cannot reach each other, until <see cref="Heal"/> is
+    /// called with the same name. Unlisted nodes form one more group. Several partitions may hold
+    /// at once.
+    /// </summary>
+    public void Partition(string name, params NodeId[][] groups)
+    {
+        var group = new Dictionary<NodeId, int>();
+        for (var index = 0; index < groups.Length; index++)
+        {
+            foreach (var node in groups[index]) group[Known(node)] = index;
+        }
+
+        _partitions[name] = group;
+        _simulation.Fault(default, new NetworkPartitioned(name, [.. groups.Select(side => side.ToArray())]));
+    }
+
+    /// <summary>Ends the partition of that name, if there is one.</summary>
+    public void Heal(string name)
+    {
+        if (_partitions.Remove(name)) _simulation.Fault(default, new NetworkHealed(name));
+    }
+
+    /// <summary>Ends all cuts and partitions.</summary>
+    public void HealAll()
+    {
+        if (_cuts.Count + _partitions.Count == 0) return;
+        foreach (var link in _cuts) link.IsCut = false;
+        _cuts.Clear();
+        _partitions.Clear();
+        _simulation.Fault(default, new NetworkHealed(null));
+    }
+
+    /// <summary>
+    /// Loses one message, given by its number on the link, from 1. It may be in flight or not yet
+    /// sent. A message that has arrived is not affected.
+    /// </summary>
+    internal void Lose(NodeId from, NodeId to, int place)
+    {
+        var link = Link(from, to);
+        if (place > link.Sent)
+        {
+            (link.Lost ??= []).Add(place);
+        }
+        else if (Travelling(link, place) is { } delivery)
+        {
+            _simulation.Cancel(delivery);
+            _simulation.Record(TraceKind.Dropped, delivery, "lost");
+        }
+    }
+
+    /// <summary>Stops a travelling message, and those that must not overtake it.</summary>
+    internal void Park(NodeId from, NodeId to, int place)
+    {
+        var link = Link(from, to);
+        if (Travelling(link, place) is null) return;
+        foreach (var delivery in _simulation.UnderWay().Where(delivery => delivery.Link == link))
+        {
+            if (delivery.Number < place || (delivery.Number > place && !Options.InOrder)) continue;
+            (link.Parked ??= []).Add((delivery, delivery.Due - _simulation.Now));
+            _simulation.Cancel(delivery);
+        }
+
+        _simulation.Fault(from, $"a message to {to} is held back");
+    }
+
+    /// <summary>Releases a stopped message; on a link that keeps order, all of them.</summary>
+    internal void Unpark(NodeId from, NodeId to, int place)
+    {
+        var link = Link(from, to);
+        if (link.Parked?.Exists(parked => parked.Delivery.Number == place) != true) return;
+        foreach (var parked in link.Parked.OrderBy(parked => parked.Delivery.Number).ToList())
+        {
+            if (parked.Delivery.Number != place && !Options.InOrder) continue;
+            link.Parked.Remove(parked);
+            _simulation.Replan(InTurn(link, _simulation.Now + parked.Left), parked.Delivery);
+        }
+
+        _simulation.Fault(from, $"a message to {to} is released", isRepair: true);
+    }
+
+    /// <summary>The messages that may still arrive: they are travelling, or held back.</summary>
+    internal IEnumerable<Delivery> Coming() => _simulation.UnderWay()
+        .Concat(_held.Select(held => held.Delivery))
+        .Concat(from sender in _simulation.Nodes
+                from receiver in _simulation.Nodes
+                from parked in sender.Links[receiver.Id].Parked ?? []
+                select parked.Delivery);
+
+    private Delivery? Travelling(Link link, int place) =>
+        _simulation.UnderWay().Find(delivery => delivery.Link == link && delivery.Number == place);
+
+    /// <summary>Multiplies the delays of all future messages by the factor.</summary>
+    internal void Stretch(double factor)
+    {
+        _stretch *= factor;
+        _simulation.Fault(default, FormattableString.Invariant($"messages take {_stretch:0.###} times as long"));
+    }
+
+    internal void BeginLoss(double share)
+    {
+        _bursts.Add(share);
+        _simulation.FaultOfShare(Loss, "are lost");
+    }
+
+    internal void EndLoss(double share)
+    {
+        _bursts.Remove(share);
+        _simulation.FaultOfShare(Loss, "are lost");
+    }
+}

@@ -1,0 +1,157 @@
+using System.Globalization;
+
+namespace Workbook.Sim;
+
+/// <summary>Some nodes are cut off from the rest.</summary>
+public sealed record PartitionFault(TimeSpan At, TimeSpan Length, IReadOnlyList<NodeId> Side) : LastingFault(At, Length)
+{
+    private string Name => string.Create(CultureInfo.InvariantCulture, $"drawn at {At.TotalSeconds:0.###}s");
+
+    private protected override void Begin(Simulation run) => run.Network.Partition(Name, [.. Side]);
+
+    private protected override void End(Simulation run) => run.Network.Heal(Name);
+
+    public override string ToString() => While($"partition {string.Join(" ", Side)} | the rest");
+}
+
+/// <summary>
+/// One link is cut in one direction: nothing that <paramref name="From"/> sends reaches
+/// <paramref name="To"/>. The other direction still works.
+/// </summary>
+public sealed record CutFault(TimeSpan At, TimeSpan Length, NodeId From, NodeId To) : LastingFault(At, Length)
+{
+    private protected override void Begin(Simulation run) => run.Network.Cut(From, To);
+
+    private protected override void End(Simulation run) => run.Network.Mend(From, To);
+
+    public override string ToString() => While($"cut {From} → {To}");
+}
+
+/// <summary>
+/// The whole network loses a share of its messages, from 0 to 1, if that is more than it loses
+/// anyway.
+/// </summary>
+public sealed record LossFault(TimeSpan At, TimeSpan Length, double Share) : LastingFault(At, Length)
+{
+    private protected override void Begin(Simulation run) => run.Network.BeginLoss(Share);
+
+    private protected override void End(Simulation run) => run.Network.EndLoss(Share);
+
+    public override string ToString() => While($"lose {Share * 100:0.#} % of all messages");
+}
+
+/// <summary>A share of all messages, from 0 to 1, arrives twice. Afterwards none does.</summary>
+public sealed record DuplicationFault(TimeSpan At, TimeSpan Length, double Share) : LastingFault(At, Length)
+{
+    private protected override void Begin(Simulation run) => Set(run, Share);
+
+    private protected override void End(Simulation run) => Set(run, 0);
+
+    private static void Set(Simulation run, double share)
+    {
+        run.Network.Options = run.Network.Options with { Duplication = share };
+        run.FaultOfShare(share, "arrive twice");
+    }
+
+    public override string ToString() => While($"duplicate {Share * 100:0.#} % of all messages");
+}
+
+/// <summary>
+/// A share of all messages, from 0 to 1, is late by up to <paramref name="Longest"/>. Afterwards
+/// none is.
+/// </summary>
+public sealed record StragglerFault(TimeSpan At, TimeSpan Length, double Share, TimeSpan Longest)
+    : LastingFault(At, Length)
+{
+    private protected override void Begin(Simulation run) => Set(run, Share);
+
+    private protected override void End(Simulation run) => Set(run, 0);
+
+    private void Set(Simulation run, double share)
+    {
+        run.Network.Options =
+            run.Network.Options with { Reordering = share, Straggling = Delay.Uniform(TimeSpan.Zero, Longest) };
+        run.FaultOfShare(share, "are late");
+    }
+
+    public override string ToString() =>
+        While($"delay {Share * 100:0.#} % of all messages by up to {Longest.TotalMilliseconds:0.###}ms");
+}
+
+/// <summary>One link is slow, one way: each message takes that much longer.</summary>
+public sealed record SlowLinkFault(TimeSpan At, TimeSpan Length, NodeId From, NodeId To, TimeSpan By)
+    : LastingFault(At, Length)
+{
+    private protected override void Begin(Simulation run) => run.Network.Slow(From, To, By);
+
+    private protected override void End(Simulation run) => run.Network.Slow(From, To, -By);
+
+    public override string ToString() => While($"slow {From} → {To} by {By.TotalMilliseconds:0.###}ms");
+}
+
+/// <summary>The whole network is slow: each message takes that many times as long.</summary>
+public sealed record SlowNetworkFault(TimeSpan At, TimeSpan Length, double Factor) : LastingFault(At, Length)
+{
+    private protected override void Begin(Simulation run) => run.Network.Stretch(Factor);
+
+    private protected override void End(Simulation run) => run.Network.Stretch(1 / Factor);
+
+    public override string ToString() => While($"messages take {Factor:0.###} times as long");
+}
+
+/// <summary>One message is lost, whether it is under way or still to be sent.</summary>
+/// <param name="At">The time since the start of the run.</param>
+/// <param name="From">The sender.</param>
+/// <param name="To">The receiver.</param>
+/// <param name="Number">The message's number on that link, from 1.</param>
+public sealed record LostMessageFault(TimeSpan At, NodeId From, NodeId To, int Number) : PlannedFault(At)
+{
+    internal override void Apply(Simulation run) => run.Network.Lose(From, To, Number);
+
+    public override string ToString() => Line($"lose message {Number} from {From} to {To}");
+}
+
+/// <summary>
+/// One message is held back on its way, or released again. On a network that keeps messages in
+/// order, the later messages of its link wait behind it.
+/// </summary>
+/// <param name="At">
+/// The time since the start of the run. Only a message in flight is affected.
+/// </param>
+/// <param name="From">The sender.</param>
+/// <param name="To">The receiver.</param>
+/// <param name="Number">The message's number on that link, from 1.</param>
+/// <param name="IsHeld">True holds it, and false releases it.</param>
+public sealed record HeldMessageFault(TimeSpan At, NodeId From, NodeId To, int Number, bool IsHeld = true)
+    : PlannedFault(At)
+{
+    internal override void Apply(Simulation run)
+    {
+        if (IsHeld) run.Network.Park(From, To, Number);
+        else run.Network.Unpark(From, To, Number);
+    }
+
+    public override string ToString() => Line($"{(IsHeld ? "hold" : "release")} message {Number} from {From} to {To}");
+}
+
+/// <summary>A cable is cut or mended, in both directions, and stays that way.</summary>
+/// <param name="At">The time since the start of the run. Messages in flight still arrive.</param>
+/// <param name="Node">One end of the cable.</param>
+/// <param name="Other">The other end; null means all cables of the node.</param>
+/// <param name="IsCut">True cuts the cable, and false mends it.</param>
+public sealed record CableFault(TimeSpan At, NodeId Node, NodeId? Other, bool IsCut = true) : PlannedFault(At)
+{
+    internal override void Apply(Simulation run)
+    {
+        Action<NodeId, NodeId> change = IsCut ? run.Network.Cut : run.Network.Mend;
+        foreach (var end in Other is { } other ? [other] : run.Nodes.Select(node => node.Id).Except([Node]))
+        {
+            change(Node, end);
+            change(end, Node);
+        }
+    }
+
+    public override string ToString() => Other is null
+        ? Line($"{(IsCut ? "isolate" : "reconnect")} {Node}")
+        : Line($"{(IsCut ? "cut" : "mend")} {Node} {Other}");
+}

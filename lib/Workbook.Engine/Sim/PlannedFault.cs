@@ -1,0 +1,237 @@
+using System.Globalization;
+
+namespace Workbook.Sim;
+
+/// <summary>
+/// A fault and its time, counted from the start of the run. It is plain data, so that it can be
+/// drawn from a seed, printed, shrunk and replayed.
+/// </summary>
+public abstract record PlannedFault(TimeSpan At)
+{
+    /// <summary>
+    /// The time at which the fault is over. A crash is over at once, because the restart is a
+    /// separate fault.
+    /// </summary>
+    public virtual TimeSpan Ends => At;
+
+    internal abstract void Apply(Simulation run);
+
+    /// <summary>Formats the fault in the invariant culture: <c>1.25s crash s1</c>.</summary>
+    private protected string Line(FormattableString what) =>
+        string.Create(CultureInfo.InvariantCulture, $"{At.TotalSeconds:0.###}s ") + FormattableString.Invariant(what);
+}
+
+/// <summary>A node crashes.</summary>
+public sealed record CrashFault(TimeSpan At, NodeId Node) : PlannedFault(At)
+{
+    /// <summary>The effect on the node's unflushed writes; null uses the disk's setting.</summary>
+    public CrashLoss? Loss { get; init; }
+
+    internal override void Apply(Simulation run)
+    {
+        var disk = run[Node].Disk;
+        var usual = disk.CrashLoss;
+        disk.CrashLoss = Loss ?? usual;
+        run.Crash(Node);
+        disk.CrashLoss = usual;
+    }
+
+    public override string ToString() =>
+        Line($"crash {Node}{(Loss == CrashLoss.All ? ", unflushed writes lost" : "")}");
+}
+
+/// <summary>A node that is down boots again.</summary>
+public sealed record RestartFault(TimeSpan At, NodeId Node) : PlannedFault(At)
+{
+    internal override void Apply(Simulation run) => run.Restart(Node);
+
+    public override string ToString() => Line($"restart {Node}");
+}
+
+/// <summary>A fault that lasts for a while and then ends.</summary>
+public abstract record LastingFault(TimeSpan At, TimeSpan Length) : PlannedFault(At)
+{
+    /// <inheritdoc/>
+    public override TimeSpan Ends => At + Length;
+
+    internal override void Apply(Simulation run)
+    {
+        Begin(run);
+        run.At(run.Now.SinceStart + Length, () => End(run));
+    }
+
+    private protected abstract void Begin(Simulation run);
+
+    private protected abstract void End(Simulation run);
+
+    private protected string While(FormattableString what) =>
+        Line(what) + string.Create(CultureInfo.InvariantCulture, $" for {Length.TotalSeconds:0.###}s");
+}
+
+/// <summary>A node's process stands still for a while (<see cref="Simulation.Pause"/>).</summary>
+public sealed record PauseFault(TimeSpan At, TimeSpan Length, NodeId Node) : LastingFault(At, Length)
+{
+    private protected override void Begin(Simulation run) => run.Pause(Node);
+
+    private protected override void End(Simulation run) => run.Resume(Node);
+
+    public override string ToString() => While($"pause {Node}");
+}
+
+/// <summary>
+/// A disk is slow: each <c>Transfer</c> takes that much longer. Processes that never wait for their
+/// disk are not affected.
+/// </summary>
+public sealed record SlowDiskFault(TimeSpan At, TimeSpan Length, NodeId Node, TimeSpan By) : LastingFault(At, Length)
+{
+    private protected override void Begin(Simulation run) => Slow(run, By);
+
+    private protected override void End(Simulation run) => Slow(run, -By);
+
+    private void Slow(Simulation run, TimeSpan by)
+    {
+        run[Node].DiskDelay += by;
+        run.Fault(Node, FormattableString.Invariant(
+            $"each disk transfer takes {run[Node].DiskDelay.TotalMilliseconds:0.###}ms longer"));
+    }
+
+    public override string ToString() => While($"slow disk of {Node} by {By.TotalMilliseconds:0.###}ms");
+}
+
+/// <summary>A disk refuses every write and flush.</summary>
+public sealed record FailingDiskFault(TimeSpan At, TimeSpan Length, NodeId Node) : LastingFault(At, Length)
+{
+    private protected override void Begin(Simulation run)
+    {
+        run[Node].Disk.IsFailing = true;
+        run.Fault(Node, "the disk fails");
+    }
+
+    private protected override void End(Simulation run)
+    {
+        run[Node].Disk.IsFailing = false;
+        run.Fault(Node, "the disk works again", isRepair: true);
+    }
+
+    public override string ToString() => While($"disk of {Node} fails");
+}
+
+/// <summary>
+/// A disk has room for only that many more bytes, and refuses writes that do not fit. Afterwards
+/// its capacity is unbounded.
+/// </summary>
+public sealed record FullDiskFault(TimeSpan At, TimeSpan Length, NodeId Node, long Room = 0) : LastingFault(At, Length)
+{
+    private protected override void Begin(Simulation run)
+    {
+        run[Node].Disk.Capacity = run[Node].Disk.Used + Room;
+        run.Fault(Node, $"the disk has room for {Room} bytes more");
+    }
+
+    private protected override void End(Simulation run)
+    {
+        run[Node].Disk.Capacity = null;
+        run.Fault(Node, "the disk has room again", isRepair: true);
+    }
+
+    public override string ToString() => While($"disk of {Node} has room for {Room} bytes more");
+}
+
+/// <summary>One bit flips on a disk. Nothing happens if the disk is empty.</summary>
+/// <param name="At">The time since the start of the run.</param>
+/// <param name="Node">The node that owns the disk.</param>
+/// <param name="Where">
+/// The bit's position in the disk's data, from 0 (the start) to just below 1 (the end).
+/// </param>
+public sealed record BitFlipFault(TimeSpan At, NodeId Node, double Where) : PlannedFault(At)
+{
+    internal override void Apply(Simulation run)
+    {
+        var disk = run[Node].Disk;
+        var bit = (long)(Where * disk.Used * 8);
+        foreach (var file in disk.Files())
+        {
+            var bits = disk.Read(file)!.Length * 8L;
+            if (bit < bits)
+            {
+                disk.FlipBit(file, bit);
+                return;
+            }
+
+            bit -= bits;
+        }
+    }
+
+    public override string ToString() => Line($"flip a bit of {Node}, {Where * 100:0.#} % into its disk");
+}
+
+/// <summary>
+/// A node's clock jumps, or runs at a wrong rate, or both. Afterwards it is corrected.
+/// </summary>
+/// <param name="At">The time since the start of the run.</param>
+/// <param name="Length">The duration of the fault.</param>
+/// <param name="Node">The node that owns the clock.</param>
+/// <param name="Jump">The size of the jump; negative jumps back. No timer moves.</param>
+/// <param name="Drift">
+/// The rate at which the clock gains time, in seconds per second: -0.1 runs 10 % slow. Timers
+/// follow this rate.
+/// </param>
+public sealed record ClockFault(TimeSpan At, TimeSpan Length, NodeId Node, TimeSpan Jump = default, double Drift = 0)
+    : LastingFault(At, Length)
+{
+    private protected override void Begin(Simulation run) => Turn(run, Jump, Drift, What);
+
+    private protected override void End(Simulation run) =>
+        Turn(run, -(Jump + Drift * Length), -Drift, "the clock is set right");
+
+    private string What => (Jump != default, Drift != 0) switch
+    {
+        (true, false) => $"the clock jumps {Ahead}",
+        (true, true) => $"the clock jumps {Ahead} and runs {Rate(Drift)}",
+        _ => $"the clock runs {Rate(Drift)}",
+    };
+
+    private string Ahead => FormattableString.Invariant(
+        $"{Jump.Duration().TotalMilliseconds:0.###}ms {(Jump < default(TimeSpan) ? "back" : "ahead")}");
+
+    internal static string Rate(double drift) =>
+        FormattableString.Invariant($"{Math.Abs(drift) * 100:0.###} % {(drift < 0 ? "slow" : "fast")}");
+
+    private void Turn(Simulation run, TimeSpan jump, double drift, string what)
+    {
+        var clock = run[Node].Clock;
+        clock.SetOffset(clock.Offset + jump);
+        clock.SetDrift(Math.Round(clock.Drift + drift, 12));
+        run.Fault(Node, what);
+    }
+
+    public override string ToString() => While($"{Node}: {What}");
+}
+
+/// <summary>
+/// A node's clock runs at a wrong rate from now on. Nobody sets it right, so it never jumps.
+/// </summary>
+/// <param name="At">The time since the start of the run.</param>
+/// <param name="Node">The node that owns the clock.</param>
+/// <param name="Drift">The time that it gains, in seconds per second: -0.1 runs 10 % slow.</param>
+public sealed record DriftFault(TimeSpan At, NodeId Node, double Drift) : PlannedFault(At)
+{
+    internal override void Apply(Simulation run)
+    {
+        run[Node].Clock.SetDrift(Drift);
+        run.Fault(Node, $"the clock runs {ClockFault.Rate(Drift)}");
+    }
+
+    public override string ToString() => Line($"{Node}: the clock runs {ClockFault.Rate(Drift)}");
+}
+
+/// <summary>Puts planned faults into a run.</summary>
+public static class FaultPlan
+{
+    /// <summary>Plans each fault at its time.</summary>
+    public static Simulation Plan(this Simulation run, IEnumerable<PlannedFault> faults)
+    {
+        foreach (var fault in faults) run.Plan(fault);
+        return run;
+    }
+}

@@ -1,0 +1,250 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
+
+namespace Workbook.Sim;
+
+/// <summary>
+/// The program that runs on a node: the base of every server, coordinator and client. A crash
+/// throws the object away with everything it was waiting for; a restart builds a new one that finds
+/// only what is on the disk.
+/// </summary>
+/// <remarks>
+/// Handlers run to completion, one at a time. Code may also be <c>async</c>: all of it runs on the
+/// same thread, in virtual time, and is interrupted only where it awaits.
+/// </remarks>
+public abstract class Process
+{
+    private IHost? _host;
+
+    /// <summary>The node that this process runs on.</summary>
+    public NodeId Self => Host.Self;
+
+    /// <summary>
+    /// A number that grows with each boot of this node. A server that remembers a node's lock,
+    /// lease or last request must remember this number too. Otherwise it mistakes a rebooted
+    /// machine for the old process.
+    /// </summary>
+    protected long Incarnation => Host.Incarnation;
+
+    /// <summary>
+    /// A name that no earlier process on this node had: <c>c1</c>, and <c>c1.2</c> after a reboot.
+    /// </summary>
+    protected string UniqueName => Incarnation == 1 ? Self.Name : $"{Self.Name}.{Incarnation}";
+
+    /// <summary>The time on this node's own clock, which may be wrong.</summary>
+    protected Instant Now => Host.Now;
+
+    /// <summary>This process's own random number generator.</summary>
+    protected Rng Random => Host.Random;
+
+    /// <summary>This node's disk, which survives crashes.</summary>
+    protected IDisk Disk => Host.Disk;
+
+    /// <summary>
+    /// The host, for a process that consists of several processes: they all boot on it.
+    /// </summary>
+    internal IHost OwnHost => Host;
+
+    private IHost Host => _host ?? throw new InvalidOperationException(
+        $"{GetType().Name} has no node yet: begin in Start(), not in the constructor.");
+
+    /// <summary>Called once, when the node boots or reboots.</summary>
+    protected virtual void Start()
+    {
+    }
+
+    /// <summary>
+    /// Called for each message and each request; answer a request with <c>from.Reply(…)</c>, now or
+    /// later.
+    /// </summary>
+    protected abstract void Receive(Message message, Sender from);
+
+    /// <summary>Sends a message, which may be lost, delayed, duplicated or reordered.</summary>
+    protected void Send(NodeId to, Message message) => Host.Send(to, message);
+
+    /// <summary>
+    /// Sends a request and waits for its reply. Returns null if no reply of that type arrives
+    /// within <paramref name="timeout"/>.
+    /// </summary>
+    /// <param name="to">The node that is asked.</param>
+    /// <param name="request">The request.</param>
+    /// <param name="timeout">The longest time to wait for the reply.</param>
+    /// <param name="tries">
+    /// Shared by all tries of a request that is sent again: a late reply to an earlier try counts.
+    /// Without it, a reply that comes after the timeout is lost.
+    /// </param>
+    protected async Task<TReply?> Call<TReply>(NodeId to, Message request, TimeSpan timeout, Tries? tries = null)
+        where TReply : Message => await Host.Call(to, request, timeout, tries) as TReply;
+
+    /// <summary>
+    /// Sends a request again and again until it is answered. A network that is slower than
+    /// <paramref name="every"/> costs messages, not the answer: replies to earlier tries count.
+    /// </summary>
+    /// <param name="to">The node that is asked.</param>
+    /// <param name="request">The request.</param>
+    /// <param name="every">The time to wait for a reply before sending the request again.</param>
+    protected async Task<TReply> Insist<TReply>(NodeId to, Message request, TimeSpan every) where TReply : Message
+    {
+        var tries = new Tries(answer => answer is TReply);
+        while (true)
+        {
+            if (await Call<TReply>(to, request, every, tries) is { } reply) return reply;
+        }
+    }
+
+    /// <summary>
+    /// Answers a request that another node may have received, as a chain's tail answers a request
+    /// sent to the head. A caller ignores a second reply.
+    /// </summary>
+    protected void Reply(Caller to, Message reply) => Host.Reply(to.Node, to.Call, reply);
+
+    /// <summary>
+    /// Runs the action once after the delay, unless the timer is cancelled first. A named timer
+    /// appears in the trace.
+    /// </summary>
+    protected Alarm After(TimeSpan delay, Action action, string? name = null) => Host.After(delay, action, name);
+
+    /// <summary>Waits for the given length of time.</summary>
+    protected Task Sleep(TimeSpan length) => Host.Sleep(length);
+
+    /// <summary>
+    /// Waits until the processor has spent that much time on this job. It runs one job at a time.
+    /// </summary>
+    protected Task Work(TimeSpan processorTime) => Host.Work(processorTime);
+
+    /// <summary>
+    /// Waits until the disk has moved that many bytes. It does one transfer at a time.
+    /// </summary>
+    protected Task Transfer(long bytes) => Host.Transfer(bytes);
+
+    /// <summary>
+    /// Starts code that runs alongside the handlers, on the same thread. If the code throws an
+    /// exception, the run ends.
+    /// </summary>
+    protected void Spawn(Func<Task> code) => Host.Spawn(code);
+
+    /// <summary>
+    /// Stops this machine, as a crash would. A process calls it when it can no longer keep its
+    /// promises, for example because its disk fails. The machine may be restarted. Never returns.
+    /// </summary>
+    /// <param name="why">The reason, for the trace.</param>
+    [DoesNotReturn]
+    protected void Halt(string why) => Halt(new NodeHalted(why));
+
+    /// <summary>Halts for a reason that code can recognize by its type.</summary>
+    [DoesNotReturn]
+    protected void Halt(NodeHalted why) => Host.Halt(why);
+
+    /// <summary>Adds a remark to the trace.</summary>
+    protected void Note(string text) => Host.Note(TraceKind.Note, text);
+
+    /// <summary>
+    /// Adds a remark to the trace. The text is formatted only if something reads it.
+    /// </summary>
+    protected void Note([InterpolatedStringHandlerArgument("")] ref NoteText text)
+    {
+        if (text.IsRead) Host.Note(TraceKind.Note, text.TakeText());
+    }
+
+    /// <summary>Adds a remark to the trace that code can recognize by its type.</summary>
+    protected void Note(TraceEvent remark)
+    {
+        if (IsRead) Host.Note(TraceKind.Note, remark.Text, remark);
+    }
+
+    /// <summary>Records a change of state that code can recognize by its type.</summary>
+    protected void Became(TraceEvent state)
+    {
+        if (IsRead) Host.Note(TraceKind.State, state.Text, state);
+    }
+
+    /// <summary>Records a change of state in the trace, such as <c>leader of term 3</c>.</summary>
+    protected void Became(string state) => Host.Note(TraceKind.State, state);
+
+    /// <summary>
+    /// Records a change of state in the trace. The text is formatted only if something reads it.
+    /// </summary>
+    protected void Became([InterpolatedStringHandlerArgument("")] ref NoteText state)
+    {
+        if (state.IsRead) Host.Note(TraceKind.State, state.TakeText());
+    }
+
+    /// <summary>
+    /// Asserts a condition that must hold unless this code is wrong. The check is always on. If it
+    /// fails, the run ends and names the node, the time, the condition and its place in the source.
+    /// </summary>
+    /// <param name="belief">The condition. The compiler fills in all other parameters.</param>
+    /// <param name="text">The condition's source text.</param>
+    /// <param name="method">The calling method.</param>
+    /// <param name="path">The caller's source file. Only its name is shown.</param>
+    /// <param name="line">The caller's line, from 1.</param>
+    /// <exception cref="BeliefException">The condition is false.</exception>
+    protected static void Believe(
+        bool belief,
+        [CallerArgumentExpression(nameof(belief))] string text = "",
+        [CallerMemberName] string method = "",
+        [CallerFilePath] string path = "",
+        [CallerLineNumber] int line = 0)
+    {
+        if (!belief) throw new BeliefException(text, method, path, line);
+    }
+
+    internal bool IsRead => Host.IsRead;
+
+    internal void Boot(IHost host)
+    {
+        _host = host;
+        Start();
+    }
+
+    internal void Deliver(Message message, Sender from) => Receive(message, from);
+}
+
+/// <summary>The sender of a message, and the destination of its reply.</summary>
+public readonly struct Sender
+{
+    private readonly IHost _host;
+    private readonly long _call;
+
+    internal Sender(IHost host, NodeId node, long call)
+    {
+        _host = host;
+        _call = call;
+        Node = node;
+    }
+
+    /// <summary>The node that sent it.</summary>
+    public NodeId Node { get; }
+
+    /// <summary>Whether the sender waits for a reply.</summary>
+    public bool Waits => _call != 0;
+
+    /// <summary>
+    /// The sender's reply address. A message may carry it, so that another node can reply.
+    /// </summary>
+    public Caller Caller => new(Node, _call);
+
+    /// <summary>
+    /// Sends the reply, which completes the sender's <c>Call</c>. A sender that is not waiting gets
+    /// the reply as a message.
+    /// </summary>
+    public void Reply(Message reply) => _host.Reply(Node, _call, reply);
+
+    public override string ToString() => Node.ToString();
+
+    public static implicit operator NodeId(Sender sender) => sender.Node;
+}
+
+/// <summary>
+/// The reply address of a request. It is plain data that messages can carry, and any node can
+/// answer with <c>Reply(caller, …)</c>.
+/// </summary>
+/// <param name="Node">The node that asked.</param>
+/// <param name="Call">
+/// The number of the request; 0 if the node is not waiting, and gets the reply as a message.
+/// </param>
+public readonly record struct Caller(NodeId Node, long Call)
+{
+    /// <summary>The node's name.</summary>
+    public override string ToString() => Node.ToString();
+}

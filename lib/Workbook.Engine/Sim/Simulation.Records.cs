@@ -1,0 +1,80 @@
+namespace Workbook.Sim;
+
+// The services that the other parts of a run use: planning events and recording the trace.
+public sealed partial class Simulation
+{
+    internal ChosenOrder? Chosen { get; }
+
+    internal bool HasWatches => _watches.Count > 0;
+
+    internal void Plan(Instant time, SimEvent happening) => _queue.Add(time, happening);
+
+    internal void Replan(Instant time, SimEvent happening) => _queue.Replan(time, happening);
+
+    internal void Cancel(SimEvent happening) => _queue.Cancel(happening);
+
+    /// <summary>Scales the remaining time of the node's timers by the factor.</summary>
+    internal void Stretch(Node node, double factor) => _queue.Stretch(node, Now, factor);
+
+    /// <summary>Whether anybody reads what is recorded.</summary>
+    internal bool IsRecording => Trace.IsOn || _watches.Count > 0;
+
+    /// <summary>Called just before each planned fault happens.</summary>
+    internal Action<PlannedFault>? Applying { get; set; }
+
+    internal void Plan(PlannedFault fault)
+    {
+        FaultsPlanned++;
+        if (_schedule.Faults?.Contains(FaultsPlanned) == false) return;
+        _faults.Add(fault);
+        var end = Instant.Start + fault.Ends;
+        if (end > FaultsEnd) FaultsEnd = end;
+        At(fault.At, () =>
+        {
+            Applying?.Invoke(fault);
+            fault.Apply(this);
+        });
+    }
+
+    internal void Fault(NodeId node, FaultEvent fault) => Record(TraceKind.Fault, node, fault);
+
+    internal void Fault(NodeId node, string what, bool isRepair = false) => Fault(node, new OtherFault(what, isRepair));
+
+    /// <summary>Records the share of all messages, from 0 to 1, that now have this fate.</summary>
+    internal void FaultOfShare(double share, string fate) =>
+        Fault(default, FormattableString.Invariant($"{share * 100:0.#} % of all messages {fate}"), share == 0);
+
+    internal void Record(TraceKind kind, NodeId node, TraceEvent happened)
+    {
+        if (IsRecording) Record(kind, node, happened.Text, happened);
+    }
+
+    internal void Record(TraceKind kind, NodeId node, string text, TraceEvent? happened = null)
+    {
+        if (!IsRecording) return;
+        Watch(Trace.Add(new(Trace.Total, Now, kind, node, default, 0, null, text) { Event = happened }));
+    }
+
+    internal void Record(TraceKind kind, Delivery delivery, string? text = null, TraceEvent? happened = null)
+    {
+        if (!IsRecording) return;
+        var (node, peer) =
+            kind == TraceKind.Sent ? (delivery.From.Id, delivery.To.Id) : (delivery.To.Id, delivery.From.Id);
+        Watch(Trace.Add(
+            new(Trace.Total, Now, kind, node, peer, delivery.MessageId, delivery.Message, text) { Event = happened }));
+    }
+
+    internal void Fail(NodeId node, Exception exception) =>
+        Failure ??= new SimulationException(Seed, Now, node, exception.Message, exception) { Run = this };
+
+    private void Watch(in TraceRecord record)
+    {
+        for (var index = 0; index < _watches.Count; index++)
+        {
+            if (!_watches[index].Condition(record)) continue;
+            var action = _watches[index].Action;
+            _watches.RemoveAt(index--);
+            action();
+        }
+    }
+}

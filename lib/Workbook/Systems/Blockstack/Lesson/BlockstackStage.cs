@@ -1,0 +1,190 @@
+using Workbook.Bitcoin;
+using Workbook.Parts;
+using Workbook.Sim;
+using static Workbook.Blockstack.BlockstackGuarantees;
+
+namespace Workbook.Blockstack;
+
+/// <summary>
+/// Lecture 20's stage: two people want the same name (§4.4). Each machine is a Bitcoin peer
+/// together with the name server that reads its chain.
+/// </summary>
+public sealed class BlockstackStage() : SystemStage<BlockstackCluster, BlockstackRules>(BlockstackRules.Table)
+{
+    internal const string Name = "pizza.id", Ann = "ann", Eve = "eve";
+
+    internal static readonly string[] People = [Ann, Eve, "bob"];
+
+    private NameContest _contest = null!;
+
+    protected internal override string Invitation =>
+        "Claim the name pizza.id for ann or for eve, and mine the blocks yourself. Who gets it, and who decides?";
+
+    protected internal override string Introduction =>
+        "Nobody hands out names here. People write claims into Bitcoin's chain, and each works out who owns pizza.id.";
+
+    protected internal override string Opening => """
+        seed 1 until 36s
+        1ms ann preorder
+        6000ms bob mine — To a Bitcoin miner, this is a payment like any other.
+        12000ms ann register — The preorder is in the chain. Now ann can reveal the name.
+        18000ms bob mine
+        24000ms bob mine — Put one more block on top.
+        """;
+
+    protected internal override string Layout => "ann eve / bob";
+
+    protected internal override string Cables => "ann eve bob";
+
+    protected internal override TimeSpan Pace => 6.Seconds();
+
+    protected internal override IEnumerable<(string Name, string Prevents)> Switches => Only(
+        nameof(BlockstackRules.PreorderFirst),
+        nameof(BlockstackRules.PreorderInEarlierBlock),
+        nameof(BlockstackRules.WaitForConfirmations));
+
+    protected internal override IEnumerable<ClientOperation> Buttons =>
+    [
+        Button(Ann, "preorder", Preorder), Button(Ann, "register", Register),
+        Button(Eve, "preorder", Preorder), Button(Eve, "register", Register),
+        .. People[1..].Select(miner => Button(miner, "mine", peer =>
+        {
+            peer.Mine();
+            return null;
+        })),
+    ];
+
+    protected internal override IEnumerable<Challenge> Challenges =>
+    [
+        new("make somebody pay for the name and not get it", () => _contest.HasPaidInVain)
+        {
+            Hint = "Both have paid for a preorder. Let both register. When bob has both claims, mine twice.",
+            Lesson = "Miners know nothing about names, so both claims got into the chain. But everybody reads them in "
+                + "the same order, and the first valid one wins. That makes names unique with nobody in charge.",
+            Solution = """
+                seed 1 until 36s; 1ms ann preorder; 100ms eve preorder; 6000ms bob mine
+                12000ms ann register — Neither knows that the other wants the same name.
+                13000ms eve register — Let eve claim it, too.
+                18000ms bob mine — Will the miner reject one of them?
+                24000ms bob mine — Confirm that block.
+                """,
+        },
+        new("let eve steal the name by copying ann's claim", () => Broken?.Guarantee == FirstCome)
+        {
+            Hint = "eve can read ann's waiting claim. Let eve register. When bob has it, mine twice.",
+            Lesson = "This is front-running: eve read the name and paid the miner more. So Blockstack demands a "
+                + "preorder in an earlier block. By the time a thief learns the name, the owner is a block ahead.",
+            Solution = """
+                seed 1 until 42s; without PreorderFirst; 1ms ann preorder; 6000ms bob mine; 12000ms ann register
+                18000ms eve register — eve has just learned which name ann wants.
+                24000ms bob mine — Miners put the highest fee first.
+                30000ms bob mine — Confirm that block.
+                """,
+            Stopped = record => record.Kind == TraceKind.State && Cluster.Server(record.Node).Names.Rejected.Any(
+                ignored => _contest.Sent[ignored.Txid].Peer.Name == Eve && ignored.LacksPreorder)
+                ? "eve's register is in the chain, but it does not count: she has no preorder in an earlier block."
+                : null,
+        },
+        new("take the name away from its owner", () => Broken?.Guarantee == Stable)
+        {
+            Hint = "eve is cut off. Let her register and mine until her chain is the longest. Then reconnect her.",
+            Lesson = "A name is only as safe as the chain under it. Blockstack left Namecoin for Bitcoin "
+                + "because one mining pool had more than half of Namecoin's power, and could have done this.",
+            Solution = """
+                seed 1 until 90s; 1ms ann preorder; 100ms eve preorder; 6000ms bob mine; 11000ms isolate eve
+                12000ms ann register; 17000ms bob mine; 18000ms bob mine
+                24000ms eve register — ann owns the name. But in eve's chain it is still free.
+                26000ms eve mine — eve is two blocks behind.
+                28000ms eve mine — She is one block behind.
+                30000ms eve mine — A tie is not enough.
+                32000ms reconnect eve — Bitcoin's peers follow the longest chain.
+                """,
+        },
+    ];
+
+    protected override BlockstackCluster Boot(Schedule schedule, BlockstackRules rules)
+    {
+        var bitcoin = new BitcoinCluster(schedule, BitcoinStage.MinedByHand with { Names = People });
+        var cluster = new BlockstackCluster(bitcoin, rules, confirmations: 2, Trick.None);
+        cluster.RunFor(2.Seconds());
+        _contest = new(cluster);
+        cluster.Run.Always(() => cluster.Bitcoin.Peers.Select(_contest.Theft).OfType<Violation>().FirstOrDefault());
+        return cluster;
+    }
+
+    protected internal override MachineLook Look(Process process)
+    {
+        var (peer, names) = ((BitcoinPeer)process, Cluster.Server(process.Self).Names);
+        var owner = _contest.Owner(peer);
+        var look = new MachineLook(
+            $"{Name}: {owner ?? "free"}", owner == peer.Self.Name ? Emphasis.Leader : Emphasis.None, Hue(peer.Self));
+        foreach (var block in peer.Chain.Blocks.Skip(Cluster.Bitcoin.HistoryLength).TakeLast(3))
+        {
+            var claims = block.Block!.Transactions.Skip(1).Select(claim => ChipOf(claim, block.Height > names.Height));
+            look = look.With($"block {_contest.Number(block.Height)}", claims.DefaultIfEmpty("empty"));
+        }
+
+        return look.With("waiting", peer.Pool.Transactions.Select(pooled => ChipOf(pooled.Transaction, true)));
+
+        Chip ChipOf(Transaction transaction, bool isTentative)
+        {
+            var claim = _contest.Sent[transaction.Txid];
+            return names.Rejected.Any(ignored => ignored.Txid == claim.Txid)
+                ? $"{claim.Peer}: ignored"
+                : new Chip($"{claim.Peer}: {(IsPreorder(claim) ? "hash" : "pizza")}", Hue(claim.Peer), isTentative);
+        }
+    }
+
+    protected internal override string? Label(Message message) => message switch
+    {
+        TransactionMessage sent => IsPreorder(_contest.Sent[sent.Txid]) ? "preorder (a hash)" : $"register {Name}",
+        BlockMessage sent => $"block {_contest.Number(sent.Block.CoinbaseHeight ?? 0)}",
+        Inventory => "",
+        _ => null,
+    };
+
+    protected internal override string? Explain(TraceRecord record) => _contest.Explain(record);
+
+    private static int Hue(NodeId person) => Array.IndexOf(People, person.Name);
+
+    private static long Fee(BitcoinPeer peer) => BitcoinWallet.UsualFee * (peer.Self.Name == Eve ? 10 : 1);
+
+    internal static bool IsPreorder(NameClaim claim) => claim.Bytes.Span[2] == (byte)NameOperationKind.Preorder;
+
+    private static string NoCoin(BitcoinPeer peer) =>
+        $"{peer.Self}'s money is tied up until a block has her last claim.";
+
+    private ClientOperation Button(string person, string name, Func<BitcoinPeer, string?> act) =>
+        Button<BitcoinPeer>(person, name, act);
+
+    private string? Preorder(BitcoinPeer peer)
+    {
+        var old = _contest.Preorders.GetValueOrDefault(peer.Self.Name);
+        if (old is not null && !peer.IsLost(old.Txid) && !_contest.IsIgnored(old)
+            && peer.Chain.Confirmations(old.Txid) <= NameTable.PreorderLasts)
+        {
+            return $"{peer.Self} has already sent a preorder.";
+        }
+
+        if (peer.Wallet.Coins.Count == 0) return NoCoin(peer);
+        var claim = Cluster.Preorder(peer.Self, Name, Fee(peer));
+        _contest.Sent[claim.Txid] = _contest.Preorders[peer.Self.Name] = claim;
+        return null;
+    }
+
+    private string Register(BitcoinPeer peer)
+    {
+        var waiting = _contest.Sent.Values
+            .LastOrDefault(sent => sent.Peer == peer.Self && peer.Pool.Find(sent.Txid) is not null);
+        if (waiting is not null && !IsPreorder(waiting)) return $"{peer.Self}'s register still waits for a block.";
+
+        // It spends the change of a waiting preorder, so that miners keep the two in order.
+        var change = waiting is null ? null : Coin.Of(waiting.Transaction, waiting.Transaction.Outputs.Count - 1);
+        if (change is null && peer.Wallet.Coins.Count == 0) return NoCoin(peer);
+        var wish = _contest.Preorders.GetValueOrDefault(peer.Self.Name) ?? Cluster.Want(peer.Self, Name);
+        var claim = Cluster.Register(wish, "", change, Fee(peer));
+        _contest.Sent[claim.Txid] = claim;
+        return $"{peer.Self} claims {Name} in plain text, "
+            + (peer.Self.Name == Eve ? "and offers miners ten times the usual fee." : "which any peer can read.");
+    }
+}

@@ -1,0 +1,164 @@
+using Workbook.Check;
+using Workbook.Draw;
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.CertificateTransparency;
+
+/// <summary>
+/// A log and its users, in virtual time: a browser, the owner of shop.example, the thief M, who
+/// intercepts the browser's traffic, and other sites.
+/// </summary>
+/// <example><code>
+/// var net = new TransparencyCluster(seed: 7);
+/// net.Ask("M", "forge a certificate").RunFor(1.Minutes());
+/// net.Ask("browser", "open shop.example").RunFor(25.Hours());         // fooled, but not for long
+/// net
+/// </code></example>
+[TypeFormatterSource]
+public sealed class TransparencyCluster : Cluster<TransparencyCluster>
+{
+    /// <summary>A merge, an old head and the owner's next look may each take a day.</summary>
+    private static readonly TimeSpan FoundWithin = 5 * TransparencyLog.MergeWithin;
+
+    private readonly List<LogEntry> _promised = [];
+    private bool _isHonest;
+
+    /// <summary>Boots everybody at virtual time 0.</summary>
+    /// <param name="seed">The seed or schedule of the run. The default is seed 1.</param>
+    /// <param name="trick">The way in which the log cheats. By default it is honest.</param>
+    /// <param name="rules">The rules in force. The default is all of them.</param>
+    public TransparencyCluster(Schedule? seed = null, Trick trick = Trick.None, TransparencyRules? rules = null)
+        : base(new Simulation(
+            seed ?? 1UL, new NetworkOptions { Delay = Delay.Uniform(20.Milliseconds(), 200.Milliseconds()) }))
+    {
+        rules ??= TransparencyRules.All;
+        _isHonest = trick is Trick.None or Trick.NotLogged or Trick.OtherPromise;
+        Run.View = new TraceView
+        {
+            Title = "A forged certificate",
+            Label = LabelOf,
+            IsFatal = record => record is { Kind: TraceKind.Delivered, Message: ServerHello },
+        };
+        Run.Add("log", () => new TransparencyLog(trick));
+        Run.Add("browser", () => new Browser(rules));
+        Run.Add("owner", () => new Owner(rules));
+        Run.Add(TransparencyLog.Thief, () => new ThiefServer(trick));
+        Run.Add("others", () => new OtherSites());
+        Run.Operations =
+        [
+            new(TransparencyLog.Thief, "forge a certificate", process => ((ThiefServer)process).Forge()),
+            new("owner", "log a certificate", Certify),
+            new("owner", "read the log", process => ((Owner)process).Look()) { IsRead = true },
+            new("browser", $"open {TransparencyLog.Victim}", process => ((Browser)process)
+                .Open(TransparencyLog.Victim)),
+            new("browser", "look at the log", process => ((Browser)process).Look()) { IsRead = true },
+            new("log", "take entries in", process => Merge((TransparencyLog)process)),
+        ];
+    }
+
+    /// <summary>The log.</summary>
+    public TransparencyLog Log => Run.Process<TransparencyLog>("log");
+
+    /// <summary>The browser.</summary>
+    public Browser Browser => Run.Process<Browser>("browser");
+
+    /// <summary>The owner of shop.example.</summary>
+    public Owner Owner => Run.Process<Owner>("owner");
+
+    /// <summary>
+    /// Ends the faults, waits for the log's hourly merge, and checks that an honest log has kept
+    /// its promises. If the browser was fooled, somebody must raise the alarm within five days.
+    /// </summary>
+    public override TransparencyCluster EndInPeace()
+    {
+        base.EndInPeace();
+        if (Run.IsCutOff) return this;
+        RunFor(TransparencyLog.MergeEvery + 1.Minutes());
+        var lost = _promised.Find(entry => !Log.Entries.Contains(entry));
+        if (_isHonest && lost is not null)
+            Run.Judge(TransparencyGuarantees.MergedInTime, $"The entry for {lost.Certificate.Name} is not in the log");
+        if (Browser.IsFooled)
+        {
+            Run.Eventually(
+                TransparencyGuarantees.Detected, () => Watchers.Any(watcher => watcher.Found is not null), FoundWithin)
+                .RunToDeadlines();
+        }
+
+        return base.EndInPeace();
+    }
+
+    /// <summary>The log's size, and any problem that the browser or the owner has found.</summary>
+    public override string ToString() =>
+        string.Join("\n", (string[])[Run[LogWatcher.Log].IsUp ? $"log: {Log.Entries.Count} entries" : "log: down",
+            .. Watchers.Select(watcher => $"{watcher.Self}: {watcher.Found?.What ?? "nothing is wrong"}")]);
+
+    /// <summary>
+    /// The first entries and the size of the log, as each watcher would get them.
+    /// </summary>
+    internal StripDiagram Views() => new("What each would see if it asked now", Watchers.Select(watcher =>
+    {
+        const int most = 3;
+        var entries = Log.Listed(watcher.Self);
+        var cells = entries.Take(most).Select((entry, at) => TransparencyLog.IsForged(entry)
+            ? new StripCell(at, at + 1, "forged shop", Accent: Accent.Culprit)
+            : new(at, at + 1, entry.Certificate.Name.Split('.')[0]));
+        var rest = entries.Count > most ? $"{entries.Count - most} more" : "end of log";
+        return new Strip(
+            watcher.Self.Name, [.. cells, new(Math.Min(most, entries.Count), most + 1, rest, Accent: Accent.Pale)]);
+    }))
+    {
+        Note = Browser.IsFooled ? "The browser trusts the forged certificate." : "",
+    };
+
+    /// <summary>Makes the log hide the forgery from the owner, or from everybody.</summary>
+    internal void Hide(bool fromEverybody)
+    {
+        _isHonest = false;
+        Log.Hide(fromEverybody);
+    }
+
+    /// <inheritdoc/>
+    protected override TimeSpan Patience => 30.Minutes();
+
+    /// <summary>Reports an accusation against an honest log before any other violation.</summary>
+    protected override SceneRun Judged(SceneRun played)
+    {
+        if (!_isHonest || Watchers.FirstOrDefault(watcher => watcher.Found is { IsLie: true }) is not { } wrong)
+            return played;
+        return played.Breaking(new(TransparencyGuarantees.NoFalseAlarm, $"The {wrong.Self} says: {wrong.Found!.What}"));
+    }
+
+    /// <summary>The browser and the owner, as far as they are up.</summary>
+    internal IEnumerable<LogWatcher> Watchers => Run.Nodes.Select(node => node.Process).OfType<LogWatcher>();
+
+    private async Task<string> Certify(Process owner)
+    {
+        _promised.Add((await ((Owner)owner).Certify()).Entry);
+        return "the log promises to take it in";
+    }
+
+    private static Task<string> Merge(TransparencyLog log)
+    {
+        log.Merge();
+        return Task.FromResult($"{log.Entries.Count} in the log");
+    }
+
+    private static string LabelOf(Message message) => message switch
+    {
+        AddChain add => $"add {add.Certificate.Name}",
+        Promise => "I promise",
+        GetTreeHead => "your tree?",
+        GetTreeHeadReply reply => $"{reply.Head.Count} entries, {reply.Head.Root}",
+        GetConsistency get => $"from {get.First} to {get.Second}?",
+        GetConsistencyReply reply => reply.Proof is null ? "no proof" : "proof",
+        GetProofByHash => "is it in?",
+        GetProofByHashReply reply => reply.Path is null ? "no" : "yes",
+        GetEntries get => $"entries {get.Start} to {get.End}?",
+        GetEntriesReply reply => $"{reply.Entries.Count} entries",
+        Gossip gossip => $"{gossip.Head.Root}?",
+        Hello hello => $"{hello.Name}?",
+        ServerHello => "certificate",
+        _ => message.GetType().Name,
+    };
+}

@@ -1,0 +1,132 @@
+using Workbook.Sim;
+
+namespace Workbook.ChainReplication;
+
+/// <summary>
+/// A server under a master. It sends heartbeats, learns the configuration, and trusts that while
+/// its lease lasts. It has no disk (fail-stop, §2), so a rebooted server is empty, even under its
+/// old name.
+/// </summary>
+/// <param name="master">The master.</param>
+/// <param name="first">
+/// The configuration that the service begins with. Null for a server that joins later or reboots.
+/// </param>
+/// <param name="options">The timeouts and intervals.</param>
+public abstract class ConfiguredServer(NodeId master, Configuration? first, ChainOptions options) : Process
+{
+    /// <summary>
+    /// The newest known configuration that includes this server. Null while the server is empty.
+    /// </summary>
+    public Configuration? Configuration { get; private set; } = first;
+
+    /// <summary>
+    /// Whether this server is a full member. It is false while the server catches up.
+    /// </summary>
+    public bool IsMember { get; private set; } = first is not null;
+
+    /// <summary>Whether it may still trust its configuration.</summary>
+    public bool HasLease => Now < LeaseUntil;
+
+    /// <summary>
+    /// The number of the newest configuration in a reply of the master; null before the first
+    /// reply since this server booted.
+    /// </summary>
+    protected long? Published { get; private set; }
+
+    /// <summary>The end of the lease.</summary>
+    protected Instant LeaseUntil { get; private set; }
+
+    /// <summary>The timeouts and intervals.</summary>
+    protected ChainOptions Options => options;
+
+    /// <summary>The master.</summary>
+    protected NodeId Master => master;
+
+    /// <summary>The server before it; null for the first.</summary>
+    protected NodeId? Predecessor => Configuration?.Before(Self);
+
+    /// <summary>The server behind it; null for the last.</summary>
+    protected NodeId? Successor => Configuration?.After(Self);
+
+    /// <summary>Its latest lease.</summary>
+    internal (Instant Since, TimeSpan Length) Lease() => (LeaseUntil - options.Lease, options.Lease);
+
+    /// <inheritdoc/>
+    protected override void Start()
+    {
+        Spawn(Listen);
+        After(options.Beat, Beat);
+    }
+
+    /// <summary>
+    /// Runs after the configuration has changed. <paramref name="before"/> is the old one, or null
+    /// if this server was not a member.
+    /// </summary>
+    protected abstract void Moved(Configuration? before);
+
+    /// <summary>
+    /// Drops all data after this server was removed, because the data may be stale.
+    /// </summary>
+    protected abstract void Forget();
+
+    /// <summary>Runs when the server gets or renews its lease.</summary>
+    protected virtual void Trust()
+    {
+    }
+
+    /// <summary>
+    /// Runs with every heartbeat, so that the server can resend unanswered messages.
+    /// </summary>
+    protected virtual void Remind()
+    {
+    }
+
+    /// <summary>
+    /// Prepares to join a configuration. The server becomes a member after it has caught up.
+    /// </summary>
+    protected void Prepare(Configuration next) => (Configuration, IsMember) = (next, false);
+
+    /// <summary>
+    /// Adopts a configuration from the master, unless this server knows a newer one.
+    /// </summary>
+    protected void Hear(Configuration news)
+    {
+        if (!news.Has(Self))
+        {
+            if (Configuration is null || news.Number < Configuration.Number) return;
+            Forget();
+            (Configuration, IsMember) = (null, false);
+        }
+        else if (Configuration is { } known
+            && (news.Number > known.Number || (news.Number == known.Number && !IsMember)))
+        {
+            var before = IsMember ? known : null;
+            (Configuration, IsMember) = (news, true);
+            Moved(before);
+            if (before is null) Spawn(Listen);
+        }
+    }
+
+    /// <summary>
+    /// Sends a heartbeat, and learns the configuration and the lease from the reply.
+    /// </summary>
+    protected virtual async Task Listen()
+    {
+        var asked = Now;
+        var reply = await Call<HeartbeatReply>(
+            master, new Heartbeat(IsMember ? Configuration!.Number : 0), options.Silence);
+        if (reply is null) return;
+        Published = Math.Max(Published ?? 0, reply.Configuration.Number);
+        Hear(reply.Configuration);
+        if (!reply.HasLease || !IsMember) return;
+        LeaseUntil = asked + options.Lease;
+        Trust();
+    }
+
+    private void Beat()
+    {
+        After(options.Beat, Beat);
+        Spawn(Listen);
+        Remind();
+    }
+}

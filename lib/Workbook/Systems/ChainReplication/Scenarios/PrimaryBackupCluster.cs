@@ -1,0 +1,33 @@
+using Workbook.Draw;
+using Workbook.Sim;
+
+namespace Workbook.ChainReplication;
+
+/// <summary>
+/// A primary with its backups, master and clients, in virtual time, for comparison with a chain.
+/// </summary>
+[TypeFormatterSource]
+public sealed class PrimaryBackupCluster : ConfiguredCluster<PrimaryBackupCluster, PrimaryBackupServer>
+{
+    /// <summary>
+    /// Boots the master, servers s1, s2… with the primary first, and clients c1, c2…, at virtual
+    /// time 0.
+    /// </summary>
+    /// <inheritdoc cref="ChainCluster(int, int, Schedule, ChainRules, ChainOptions,
+    /// NetworkOptions)"/>
+    public PrimaryBackupCluster(
+        int servers = 3,
+        int clients = 2,
+        Schedule? seed = null,
+        PrimaryBackupRules? rules = null,
+        ChainOptions? options = null,
+        NetworkOptions? network = null)
+        : base(seed, network)
+    {
+        (rules, options) = (rules ?? PrimaryBackupRules.All, options ?? new ChainOptions());
+        Run.View = ChainPictures.View with { Title = "A primary and its backups" };
+        Boot(servers, clients, (first, told) => new PrimaryBackupMaster(first, told, rules, options),
+            first => new PrimaryBackupServer(Master, first, rules, options), first => new PrimaryBackupClient(
+                Master, first, options));
+    }
+}

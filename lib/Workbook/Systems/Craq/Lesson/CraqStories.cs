@@ -1,0 +1,120 @@
+using Workbook.ChainReplication;
+using Workbook.Check;
+using Workbook.Draw;
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.Craq;
+
+/// <summary>Short runs, staged by hand. In each one, x is “old” and c1 writes “new”.</summary>
+public static class CraqStories
+{
+    /// <summary>The link to the tail is slow. c2 reads at s2, and then at the tail.</summary>
+    public static SceneRun SlowUpdate(CraqRules? rules = null) => Craq(rules).Play(ChainStories.ReadAheadOfTheTail);
+
+    /// <summary>The acknowledgement is slow. c2 reads at the tail, and then at the head.</summary>
+    public static SceneRun SlowAck(CraqRules? rules = null) => Craq(rules).Play(craq =>
+    {
+        craq.Begin().Run.Network.Slow("s3", "s2", 6.Milliseconds());
+        craq.Explain(record => (record.Kind, record.Message) switch
+        {
+            (TraceKind.Delivered, Ack) when record.Node == "s1" => "Only now does s1 learn that “new” is clean.",
+            (TraceKind.Delivered, KeyValueReply { Value: "old" }) => "c2 reads “old” at s1. “new” is still dirty "
+                + "there, and s1 returns its clean value without asking the tail.",
+            _ => ChainStories.Caption(record),
+        });
+        craq.Write().ReadAt("s3").ReadAt("s1").RunFor(4.5.Milliseconds());
+    });
+
+    /// <summary>c2 reads at the tail, whose acknowledgement is lost. The tail dies.</summary>
+    public static SceneRun TailDies(CraqRules? rules = null) => Craq(rules).Play(craq =>
+    {
+        craq.Begin().Run.Network.Cut("s3", "s2");
+        craq.Explain(record => (record.Kind, record.Message) switch
+        {
+            (TraceKind.Delivered, StateChange) => null,
+            (TraceKind.Dropped, Ack) => "The tail's acknowledgement never reaches s2, so “new” stays dirty there.",
+            _ when record.Event is ServersTakenOut => "The master removes the dead s3, and makes s2 the tail.",
+            (TraceKind.Delivered, KeyValueReply { Value: "old" }) =>
+                "s2 did not mark “new” clean when it became the tail, so it answers with “old”.",
+            _ => ChainStories.Caption(record),
+        });
+        craq.Write().ReadAt("s3").Crash("s3").RunFor(70.Milliseconds()).ReadAt("s2");
+    });
+
+    /// <summary>s2 and c2 are cut off from all others. c1 writes, and c2 reads at s2.</summary>
+    public static SceneRun OldMiddle(CraqRules? rules = null) => Craq(rules).Play(craq => craq.ReadCutOff("s2"));
+
+    /// <summary>
+    /// Shows each server's answer to a strong read and to an eventual read while a write is delayed
+    /// between s2 and the tail.
+    /// </summary>
+    public static Table Levels()
+    {
+        (string Name, Consistency Level)[] levels =
+            [("strong", Consistency.Strong), ("eventual", Consistency.Eventual)];
+        var craq = new CraqCluster().Put("x", "old");
+        craq.Run.Network.Hold(held => held.To == "s3" && held.Message is StateChange);
+        craq.Do("c1", client => client.Put("x", "new")).RunFor(4.Milliseconds());
+        return Table.Of(
+            "x was “old”, and “new” has not reached s3 yet", levels, ("", level => level.Name),
+            ("s1", level => Asked("s1", level.Level)), ("s2", level => Asked("s2", level.Level)),
+            ("s3", level => Asked("s3", level.Level)));
+
+        string Asked(NodeId server, Consistency level) => craq.GetAt("x", server, level, "c2");
+    }
+
+    /// <summary>
+    /// Shows the answer that a client gets at s2 after both have been cut off for a while and x has
+    /// changed.
+    /// </summary>
+    public static Table CutOff()
+    {
+        (string Name, Consistency Level)[] levels =
+        [
+            ("strong", Consistency.Strong), ("not older than 50 ms", new(1, 50.Milliseconds())),
+            ("not older than a minute", new(1, 1.Minutes())), ("eventual", Consistency.Eventual),
+        ];
+        return Table.Of(
+            "x is “new”, but s2 is cut off and still has “old”",
+            levels,
+            ("", level => level.Name),
+            ("s2", level => ToldByS2(level.Level)));
+
+        static string? ToldByS2(Consistency level) =>
+            new CraqCluster().Put("x", "old")
+                .Partition("s2", "c2")
+                .RunFor(200.Milliseconds())
+                .Put("x", "new")
+                .GetAt("x", "s2", level, "c2");
+    }
+
+    /// <summary>The story of a rule, or null if the rule has no staged story.</summary>
+    internal static Story? Of(string rule) =>
+        Scene(rule) is { } scene ? CraqRules.Table.Tell(rule, scene) : null;
+
+    internal static Func<CraqRules?, SceneRun>? Scene(string rule) => rule switch
+    {
+        nameof(CraqRules.HideDirtyVersions) => SlowUpdate,
+        nameof(CraqRules.KeepOldVersions) => Overwritten,
+        nameof(CraqRules.AskTailWhenDirty) => SlowAck,
+        nameof(CraqRules.CommitOnTakeover) => TailDies,
+        nameof(CraqRules.LeaseForEveryServer) => OldMiddle,
+        _ => null,
+    };
+
+    private static SceneRun Overwritten(CraqRules? rules) => Craq(rules).Play(craq =>
+    {
+        craq.Begin().Run.Network.Slow("s1", "s2", 8.Milliseconds());
+        craq.Explain(record => (record.Kind, record.Message) switch
+        {
+            (TraceKind.Delivered, Put) => "s1 stores “new” as version 2, which is dirty.",
+            (TraceKind.Sent, VersionQuery) => "c2 asks s1 for x, so s1 asks the tail which version is committed.",
+            (TraceKind.Delivered, VersionReply reply) => $"The tail names version {reply.Committed}.",
+            _ => ChainStories.Caption(record),
+        });
+        craq.Write().ReadAt("s1");
+    });
+
+    private static CraqCluster Craq(CraqRules? rules) => new(rules: rules, network: ChainStories.Steady);
+}

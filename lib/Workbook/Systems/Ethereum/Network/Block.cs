@@ -1,0 +1,122 @@
+namespace Workbook.Ethereum;
+
+/// <summary>
+/// The fields that a block's hash covers. A node that runs the block must compute the same roots.
+/// </summary>
+public sealed record BlockHeader(UInt256 Parent, ulong Number)
+{
+    /// <summary>Seconds since the run began.</summary>
+    public ulong Time { get; init; }
+
+    /// <summary>The miner, who gets the reward and the fees.</summary>
+    public Address Coinbase { get; init; }
+
+    /// <summary>A random number that the miner has drawn.</summary>
+    public UInt256 PrevRandao { get; init; }
+
+    /// <summary>The chain it belongs to.</summary>
+    public ulong ChainId { get; init; } = 1;
+
+    /// <summary>The gas that the block's transactions used.</summary>
+    public long GasUsed { get; init; }
+
+    /// <summary>The root hash of the state after the block.</summary>
+    public UInt256 StateRoot { get; init; }
+
+    /// <summary>The root hash of the block's transactions.</summary>
+    public UInt256 TransactionsRoot { get; init; }
+
+    /// <summary>The root hash of the transactions' receipts.</summary>
+    public UInt256 ReceiptsRoot { get; init; }
+
+    /// <summary>The hashes of up to two stale blocks whose miners also get a reward.</summary>
+    public IReadOnlyList<UInt256> Uncles { get; init; } = [];
+
+    /// <summary>The number that the miner varied until the hash was low enough.</summary>
+    public ulong Nonce { get; init; }
+
+    internal UInt256 Hash => Keccak256.Hash(ToRlp().ToBytes());
+
+    internal Rlp ToRlp() => Rlp.List(
+        Parent, Number, Time, Coinbase.ToBytes(), PrevRandao, ChainId, (ulong)GasUsed, StateRoot, TransactionsRoot,
+        ReceiptsRoot, Rlp.List([.. Uncles.Select(uncle => (Rlp)uncle)]), Nonce);
+
+    internal static BlockHeader Read(Rlp header)
+    {
+        var items = header.Items;
+        return new(items[0].Number, (ulong)items[1].Number)
+        {
+            Time = (ulong)items[2].Number,
+            Coinbase = new Address(UInt256.Read(items[3].Bytes)),
+            PrevRandao = items[4].Number,
+            ChainId = (ulong)items[5].Number,
+            GasUsed = (long)(ulong)items[6].Number,
+            StateRoot = items[7].Number,
+            TransactionsRoot = items[8].Number,
+            ReceiptsRoot = items[9].Number,
+            Uncles = [.. items[10].Items.Select(uncle => uncle.Number)],
+            Nonce = (ulong)items[11].Number,
+        };
+    }
+}
+
+/// <summary>A block: its header, its transactions, and its uncles' headers.</summary>
+public sealed class Block
+{
+    /// <summary>
+    /// One hash in 64 is low enough, so the proof of work is real but cheap. The mining time is
+    /// drawn at random.
+    /// </summary>
+    private const int Zeros = 6;
+
+    internal Block(BlockHeader header, IReadOnlyList<Transaction> transactions, IReadOnlyList<BlockHeader> uncles) =>
+        (Header, Hash, Transactions, Uncles) = (header, header.Hash, transactions, uncles);
+
+    /// <summary>The header, which the block's hash covers.</summary>
+    public BlockHeader Header { get; }
+
+    /// <summary>The block's id: the hash of its header.</summary>
+    public UInt256 Hash { get; }
+
+    /// <summary>The transactions, in the order in which they run.</summary>
+    public IReadOnlyList<Transaction> Transactions { get; }
+
+    /// <summary>The headers of the stale blocks that it names.</summary>
+    public IReadOnlyList<BlockHeader> Uncles { get; }
+
+    /// <summary>The block's bytes, as a node stores them on disk.</summary>
+    internal byte[] ToBytes() => Rlp.List(
+        Header.ToRlp(),
+        Rlp.List([.. Transactions.Select(transaction => (Rlp)transaction.ToBytes())]),
+        Rlp.List([.. Uncles.Select(uncle => uncle.ToRlp())])).ToBytes();
+
+    internal static Block Parse(ReadOnlySpan<byte> bytes)
+    {
+        var items = Rlp.Parse(bytes).Items;
+        return new(
+            BlockHeader.Read(items[0]),
+            [.. items[1].Items.Select(transaction => Transaction.Parse(transaction.Bytes))],
+            [.. items[2].Items.Select(BlockHeader.Read)]);
+    }
+
+    /// <summary>Whether the proof of work is valid.</summary>
+    internal bool IsFound => IsLow(Hash);
+
+    internal static bool IsLow(in UInt256 hash) => (hash >> (256 - Zeros)).IsZero;
+
+    /// <summary>Tries nonces until the hash is low enough.</summary>
+    internal static Block Find(
+        BlockHeader header, IReadOnlyList<Transaction> transactions, IReadOnlyList<BlockHeader> uncles)
+    {
+        while (true)
+        {
+            var block = new Block(header, transactions, uncles);
+            if (block.IsFound) return block;
+            header = header with { Nonce = header.Nonce + 1 };
+        }
+    }
+
+    /// <summary>The root of a trie that maps each index of a list to its item.</summary>
+    internal static UInt256 RootOf(IEnumerable<byte[]> items) =>
+        new MerkleTrie(items.Select((item, at) => (((Rlp)(ulong)at).ToBytes(), item))).Root;
+}

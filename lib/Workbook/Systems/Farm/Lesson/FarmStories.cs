@@ -1,0 +1,112 @@
+using Workbook.Check;
+using Workbook.Draw;
+using Workbook.Sim;
+
+namespace Workbook.Farm;
+
+/// <summary>Short example runs for the notebook.</summary>
+public static class FarmStories
+{
+    /// <summary>Adds 1 to x.</summary>
+    public static Func<FarmTransaction, Task> Increment { get; } =
+        async transaction => await transaction.Write("x", await transaction.Read("x") + 1);
+
+    /// <summary>C1 and C2 both add 1 to x.</summary>
+    /// <param name="later">The delay before C2 begins.</param>
+    /// <param name="rules">The precautions.</param>
+    public static FarmCluster Increments(TimeSpan later, FarmRules? rules = null) => new FarmCluster(1, 2, rules: rules)
+        .FromNow("B1", "C1", "P1", "C2")
+        .Do("C1", client => client.Run(Increment))
+        .RunFor(later)
+        .Do("C2", client => client.Run(Increment))
+        .RunFor(200.Microseconds())
+        .Explain(record => (record.Kind, record.Message) switch
+        {
+            (TraceKind.Sent, LockReply { IsLocked: true }) => $"P1 locks x for {record.Peer}.",
+            (TraceKind.Sent, LockReply) => $"{record.Peer} comes too late, so P1 refuses, and {record.Peer} aborts.",
+            (TraceKind.Sent, WriteRecord { Record: CommitBackup }) => $"{record.Node} gives B1 the new value.",
+            (TraceKind.Sent, WriteRecord { Record: CommitPrimary }) => $"{record.Node} tells P1 to install it.",
+            _ => null,
+        });
+
+    /// <summary>
+    /// If x is 0, C1 sets y to 1. If y is 0, C2 sets x to 1. Both start together.
+    /// </summary>
+    /// <param name="rules">The precautions.</param>
+    public static SceneRun Skew(FarmRules? rules = null) => new FarmCluster(rules: rules).Play(farm =>
+    {
+        farm.FromNow("C1", "P1", "P2", "C2").Do("C1", SetIfZero("x", "y")).Do("C2", SetIfZero("y", "x"));
+        farm.RunFor(40.Microseconds()).Explain(record => (record.Kind, record.Message) switch
+        {
+            (TraceKind.Sent, WriteRecord { Record: LockObjects { Changes: [var change] } }) =>
+                $"{record.Node} has found both objects at 0, so it locks {change.Key}.",
+            (TraceKind.Delivered, ObjectRead { Object.LockedBy: not null } read) =>
+                $"{record.Node} validates {read.Key}, and finds it locked.",
+            _ when record.Event is ValidationSkipped => $"{record.Node} {record.Text}.",
+            _ => null,
+        });
+
+        static Func<FarmMachine, Task> SetIfZero(string tested, string set) => client => client.Run(async transaction =>
+        {
+            if (await transaction.Read(tested) == 0) await transaction.Write(set, 1);
+        });
+    });
+
+    /// <summary>C1 adds 1 to x. C2 reads x before P1's busy CPU has installed the value.</summary>
+    /// <param name="rules">The precautions.</param>
+    public static SceneRun EarlyRead(FarmRules? rules = null) => Locked(rules).Play(farm =>
+    {
+        farm.FromNow("B1", "C1", "P1", "C2")["P1"].BeBusy(30.Microseconds());
+        farm.RunFor(16.Microseconds()).Transact("C2", transaction => transaction.Read("x"));
+        farm.Explain(record => (record.Kind, record.Node.Name, record.Message) switch
+        {
+            (TraceKind.Delivered, "P1", WriteRecord { Record: CommitPrimary }) =>
+                "P1's card stores the commit record and acknowledges it. P1's CPU is busy.",
+            (TraceKind.Note, "C1", _) => "C1 reports that x = 1 is committed.",
+            (TraceKind.Delivered, "C2", ObjectRead { Object.LockedBy: not null }) =>
+                $"C2 finds the old x, and {(rules is { RereadLocked: false } ? "ignores the lock" : "reads again")}.",
+            _ => null,
+        });
+    });
+
+    /// <summary>C1's commit record never reaches P1. C1 and B1 crash, and C2 reads x.</summary>
+    /// <param name="rules">The precautions.</param>
+    public static SceneRun LostCommit(FarmRules? rules = null) => Locked(rules).Play(farm =>
+    {
+        farm.RunFor(4.Microseconds()).Run.Network.Cut("C1", "P1");
+        farm.RunFor(10.Microseconds()).Crash("C1").Crash("B1").RunFor(40.Milliseconds());
+        farm.Transact("C2", transaction => transaction.Read("x")).Explain(record => (record.Kind, record.Message) switch
+        {
+            (TraceKind.Delivered, WriteRecord { Record: CommitBackup }) => "P1 has locked x, and B1 gets x = 1.",
+            (TraceKind.Dropped, WriteRecord { Record: CommitPrimary }) => "The commit record is lost on its way to P1.",
+            _ when record.Event is OutcomeReported("C1.1", IsCommitted: true) => "C1 reports success anyway.",
+            (TraceKind.Fault, _) when record.Node == "B1" => "C1 and B1 crash.",
+            (TraceKind.Delivered, Known { Transactions: [_] }) => "Recovery finds only P1's lock, so it aborts C1.1.",
+            _ => null,
+        });
+    });
+
+    /// <summary>Runs C1's increment until P1 has locked x.</summary>
+    private static FarmCluster Locked(FarmRules? rules)
+    {
+        var farm = new FarmCluster(1, 2, rules: rules).FromNow("B1", "C1", "P1", "cm", "C2");
+        farm.Do("C1", client => client.Run(Increment));
+        farm.Run.RunUntil(() => farm["P1"].Objects["x"].LockedBy is not null, 1.Seconds());
+        return farm;
+    }
+
+    /// <summary>Counts how many of two increments commit, as the head start varies.</summary>
+    public static Table Timings() =>
+        Table.Of("Two machines add 1 to x", [0, 1, 2, 3, 5, 20], ("C2 starts later by (µs)", later => later),
+            ("commits", later => Increments(later.Microseconds()).History.Transactions.Count(
+                transaction => transaction.Outcome == TransactionOutcome.Committed)),
+            ("x", later => Increments(later.Microseconds())["P1"].Objects["x"].Value));
+
+    /// <summary>Measures a transaction while the CPU of x's primary is busy for 100 ms.</summary>
+    public static TimeSpan WhileBusy(Func<FarmTransaction, Task> code)
+    {
+        var farm = new FarmCluster(1, 1).Tell<FarmMachine>("P1", machine => machine.BeBusy(100.Milliseconds()));
+        var before = farm.Run.Now;
+        return farm.Transact("C1", code).Run.Now - before;
+    }
+}

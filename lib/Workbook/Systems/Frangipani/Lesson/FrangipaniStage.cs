@@ -1,0 +1,199 @@
+using Workbook.Parts;
+using Workbook.Sim;
+using static Workbook.Frangipani.DirectoryJudge;
+using static Workbook.Frangipani.FrangipaniGuarantees;
+
+namespace Workbook.Frangipani;
+
+/// <summary>Lecture 12's stage: workstations cache a directory under a lock (§4, §5).</summary>
+public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, FrangipaniRules>(FrangipaniRules.Table)
+{
+    private const int Hues = 5;
+
+    private static readonly FrangipaniOptions Options = new() { Retry = 12.Seconds(), Often = 100.Milliseconds() };
+
+    private DirectoryJudge _judge = null!;
+    private FrangipaniNarrator _narrator = null!;
+
+    protected internal override string Invitation =>
+        "Create a file on one workstation, and list the directory on the other. Then crash the one that has the lock.";
+
+    protected internal override string Introduction =>
+        "Two workstations share a directory on a disk called petal. Each must get the directory's lock to use it.";
+
+    protected internal override string Opening => """
+        seed 1 until 8s
+        0ms ws1 create f
+        1000ms ws2 list — The file f is only in ws1's cache, not on the disk. Will ws2 see it?
+        3000ms ws2 list — ws2 keeps the lock and its copy. Look again: this time it needs no message at all.
+        """;
+
+    protected internal override string Layout => "ws1 ws2 / locks petal";
+
+    protected internal override string Cables => "ws1 locks, ws1 petal, ws2 locks, ws2 petal";
+
+    protected internal override TimeSpan Pace => 5.Seconds();
+
+    protected internal override IEnumerable<(string Name, string Prevents)> Switches => Only(
+        nameof(FrangipaniRules.FlushBeforeRelease),
+        nameof(FrangipaniRules.DropCacheOnRelease),
+        nameof(FrangipaniRules.ReplayOnlyNewer));
+
+    protected internal override IEnumerable<ClientOperation> Buttons => Cluster.Workstations.SelectMany(name => new[]
+    {
+        Button(name, "create f", async machine =>
+            await machine.Create(Shared, "f") ? _judge.Changed(machine, true) : _judge.Saw(machine, true)),
+        Button(name, "delete f", async machine =>
+            await machine.Remove(Shared, "f") ? _judge.Changed(machine, false) : _judge.Saw(machine, false)),
+        Button(name, "list", async machine =>
+            _judge.Saw(machine, (await machine.List(Shared)).Count > 0)) with { IsRead = true },
+    });
+
+    protected internal override IEnumerable<Challenge> Challenges =>
+    [
+        new("lose a file without deleting it", () => _judge.IsChangeLost)
+        {
+            Hint = "Create f on ws1, and crash ws1 while only its cache has f. Then press “list” on ws2, and wait.",
+            Lesson = "A write-back cache loses its latest changes in a crash, as on any laptop. "
+                + "Frangipani accepts that, because no other workstation can have seen them.",
+            Solution = """
+                seed 1 until 40s
+                10ms ws1 create f — Create the file.
+                1000ms crash ws1 — Only ws1 knows of f.
+                2000ms ws2 list — ws2 needs a lock that a dead machine holds.
+                """,
+        },
+        new("make ws2 finish the work of a crashed ws1", () => _judge.IsChangeRescued)
+        {
+            Hint = "ws1 has created f. Press “list” on ws2. Pause while ws1's log travels to petal, and crash ws1.",
+            Lesson = "A workstation writes its log before it changes the directory on disk: write-ahead logging. "
+                + "The log is on the shared disk, so any other workstation can finish the job.",
+            Solution = """
+                seed 1 until 40s
+                0ms ws1 create f
+                1000ms ws2 list — Make ws1 save its change.
+                1035ms crash ws1 — The log is on the disk, but the new directory is not.
+                """,
+        },
+        new("let a late write undo a newer change", () => Broken?.Guarantee == Durability && _judge.IsWriteLate)
+        {
+            Hint = "Press “list” on ws2. Hold ws1's write of the directory, and crash ws1. "
+                + "After the recovery, delete f on ws2, make ws2 save that, and release the write.",
+            Lesson = "Petal checks no leases, so Frangipani must assume that a write arrives within 15 seconds. "
+                + "The paper admits this hazard. A disk that refuses the writes of an old lease would remove it.",
+            Solution = """
+                seed 1 until 40s
+                0ms ws1 create f
+                1000ms ws2 list — Make ws1 save its change.
+                1045ms hold message 4 from ws1 to petal — The new directory is stuck on its way to the disk.
+                1100ms crash ws1 — ws2 will replay the log when the lease is over.
+                2000ms restart ws1 — The new ws1 knows nothing of that write.
+                36000ms ws2 delete f — Change the directory again.
+                37000ms ws1 list — Make ws2 save that.
+                38000ms release message 4 from ws1 to petal — Does the disk notice that this write is old?
+                """,
+        },
+        new("make a dead workstation's log delete a new file", () => Broken?.Guarantee == Recovery)
+        {
+            Hint = "ws1 has created and deleted f. Create f on ws2. List on ws1, so that ws2 saves it. Crash ws1.",
+            Lesson = "This is the lecture's question. A log also holds changes that reached the disk long ago. So real "
+                + "recovery compares version numbers, and replays only entries that are newer than the disk.",
+            Solution = """
+                seed 1 until 40s; without ReplayOnlyNewer
+                0ms ws1 create f; 500ms ws1 delete f
+                1000ms ws2 create f — ws1 has deleted its f. Create a new one.
+                2000ms ws1 list — Make ws2 save the new f.
+                3000ms crash ws1 — The last entry in ws1's log still says that f is gone.
+                """,
+            Stopped = record => Without == "" ? _narrator.SkippedEntry(record) : null,
+        },
+    ];
+
+    protected override FrangipaniCluster Boot(Schedule schedule, FrangipaniRules rules)
+    {
+        var network = new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()) };
+        var fs = new FrangipaniCluster(2, schedule, rules, Options, network);
+        _judge = new DirectoryJudge(fs, Options.Margin);
+        _narrator = new FrangipaniNarrator(fs, _judge);
+        return fs.RunFor(100.Milliseconds());
+    }
+
+    protected internal override MachineLook Look(Process process) => process switch
+    {
+        Workstation { IsLost: true } => new("lost its lease", Emphasis.Alarm),
+        Workstation workstation => LookOfWorkstation(workstation),
+        LockServer server => LookOfLocks(server),
+        _ => _narrator.Logs.Aggregate(
+            new MachineLook("shared disk").With("directory", ChipOf(Cluster.Disk[Shared]!)),
+            (look, log) => look.With($"{log.Key}'s log", Versions(Cluster.Disk.Log(log.Value)).Select(ChipOf))),
+    };
+
+    /// <summary>The file's own lock and block are hidden: the story is the directory's.</summary>
+    protected internal override string? Label(Message message) => message switch
+    {
+        Acquire { Lock: Shared } wish => wish.Mode == LockMode.Write ? "write lock?" : "read lock?",
+        Granted granted when Run["locks"].Process is LockServer server
+            && server.Holders(Shared).Any(holder => holder.Grant == granted.Grant) => "granted",
+        Revoke => "give it back",
+        Released => "released",
+        ReadBlock { Number: Shared } => "directory?",
+        BlockRead { Inode: { Number: Shared } directory } => ChipOf(directory).Text,
+        WriteBlock { Inode.Number: Shared } write => $"write {ChipOf(write.Inode).Text}",
+        WriteLog => "write log",
+        Stored => "ok",
+        Recover => "replay the log",
+        ReadLog => "log?",
+        LogRead => "log",
+        Recovered => "replayed",
+        Renew or Renewed => "",
+        _ => null,
+    };
+
+    protected internal override Violation? Judge() => _judge.Stale;
+
+    protected internal override string? Explain(TraceRecord record)
+    {
+        var sentence = _narrator.Explain(record);
+        Broken ??= _judge.Undone;
+        return sentence;
+    }
+
+    private static Chip ChipOf(Inode directory) =>
+        new($"v{directory.Version}: {(HasFile(directory) ? "f" : "empty")}", (int)(directory.Version % Hues));
+
+    /// <summary>The ring is the lease of the lock's holder.</summary>
+    private static MachineLook LookOfLocks(LockServer server)
+    {
+        var holders = server.Holders(Shared).OrderBy(holder => holder.Ends).ToList();
+        var look = new MachineLook("lock server")
+            .With("lock held by", holders.Select(holder => new Chip(holder.Owner.Name)))
+            .With("waiting", server.Waiting(Shared).Select(waiter => new Chip(waiter.Name, IsTentative: true)));
+        if (holders.Count == 0) return look;
+        return look with { Countdown = (holders[0].Ends - Options.Lease, Options.Lease) };
+    }
+
+    private static MachineLook LookOfWorkstation(Workstation workstation)
+    {
+        var (mode, copy, isDirty) = workstation.Peek(Shared);
+        MachineLook look = mode switch
+        {
+            LockMode.Write => new("has the write lock", Emphasis.Leader),
+            LockMode.Read => new("has a read lock", Emphasis.Active),
+            _ => new("has no lock"),
+        };
+        return look.With("cache", copy is null ? [] : [ChipOf(copy) with { IsTentative = isDirty }]);
+    }
+
+    private static ClientOperation Button(NodeId workstation, string name, Func<Workstation, Task<string>> program) =>
+        new(workstation, name, async process =>
+        {
+            try
+            {
+                return await program((Workstation)process);
+            }
+            catch (IOException)
+            {
+                return "error, no lease";
+            }
+        });
+}

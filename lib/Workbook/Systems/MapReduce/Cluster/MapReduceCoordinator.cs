@@ -1,0 +1,419 @@
+using Workbook.Sim;
+
+namespace Workbook.MapReduce.Cluster;
+
+/// <summary>The settings of a coordinator.</summary>
+/// <param name="Description">The job: its name, its splits, its number of reducers.</param>
+public sealed record CoordinatorSettings(JobDescription Description)
+{
+    /// <summary>The rules that are on.</summary>
+    public MapReduceRules Rules { get; init; } = MapReduceRules.All;
+
+    /// <summary>The time between two pings to each worker.</summary>
+    public TimeSpan PingEvery { get; init; } = 1.Seconds();
+
+    /// <summary>A worker that has been silent for that long is presumed dead.</summary>
+    public TimeSpan WorkerTimeout { get; init; } = 3.Seconds();
+
+    /// <summary>
+    /// The share of a phase's tasks that must be done before idle workers back up the rest, 0 to 1.
+    /// </summary>
+    public double BackupWhenDone { get; init; } = 0.5;
+
+    /// <summary>
+    /// The share of a phase's tasks that may be backed up, 0 to 1; the paper tuned it to a few
+    /// percent (§3.6).
+    /// </summary>
+    public double MostBackups { get; init; } = 1;
+
+    /// <summary>
+    /// A task counts as slow after this time, and may get a backup. The coordinator checks with
+    /// every ping.
+    /// </summary>
+    public TimeSpan BackupAfter { get; init; } = TimeSpan.Zero;
+
+    /// <summary>The nodes that hold a copy of each split; empty if unknown.</summary>
+    public IReadOnlyList<IReadOnlyList<NodeId>> Replicas { get; init; } = [];
+}
+
+/// <summary>
+/// The paper's master (§3.2). It keeps the state of every task, hands out tasks, pings workers, and
+/// reassigns the tasks of dead workers. It is a single process, so the job fails when it dies
+/// (§3.3).
+/// </summary>
+public sealed class MapReduceCoordinator : Process
+{
+    private readonly CoordinatorSettings _settings;
+    private readonly bool _isRuleOff;
+    private readonly TaskBoard _maps;
+    private readonly TaskBoard _reduces;
+    private readonly FinishedMaps _outputs = new();
+    private readonly List<TaskAttempt> _attempts = [];
+    private readonly TaskAttempt?[] _madeBy;
+    private readonly HashSet<NodeId> _knowTheJob = [];
+    private readonly List<WorkerState> _workers = [];
+    private readonly Dictionary<NodeId, WorkerState> _workersByNode = [];
+    private readonly Queue<WaitingSlot> _waitingForMap = [];
+    private readonly Queue<WaitingSlot> _waitingForReduce = [];
+    private readonly TaskCompletionSource _ended = new();
+
+    /// <summary>A coordinator for one job.</summary>
+    public MapReduceCoordinator(CoordinatorSettings settings)
+    {
+        _settings = settings;
+        _isRuleOff = settings.Rules != MapReduceRules.All;
+        _maps = new TaskBoard(
+            TaskKind.Map, settings.Description.Splits.Count, settings.Rules.Locality ? settings.Replicas : []);
+        _madeBy = new TaskAttempt?[settings.Description.Splits.Count];
+        _reduces = new TaskBoard(TaskKind.Reduce, settings.Description.Reducers, []);
+    }
+
+    /// <summary>Whether every reduce task has finished.</summary>
+    public bool IsDone => _reduces.Completed == _reduces.Count;
+
+    /// <summary>The reason why the job failed; null if it hasn't.</summary>
+    public string? Failure { get; private set; }
+
+    /// <summary>Completes when the job is done or has failed.</summary>
+    public Task Ended => _ended.Task;
+
+    /// <summary>Every execution of a task so far, in the order they were handed out.</summary>
+    public IReadOnlyList<TaskAttempt> Attempts => _attempts;
+
+    /// <summary>The number of finished map tasks.</summary>
+    public int MapsDone => _maps.Completed;
+
+    /// <summary>The number of finished reduce tasks.</summary>
+    public int ReducesDone => _reduces.Completed;
+
+    /// <summary>
+    /// Called when the job is done or has failed, before any worker hears of it. If this is set,
+    /// the coordinator then notifies busy workers, too, so that its process may exit.
+    /// </summary>
+    public Action? Finished { get; init; }
+
+    private MapReduceRules Rules => _settings.Rules;
+
+    /// <summary><c>2 of 3 maps and 0 of 2 reduces are done</c></summary>
+    public override string ToString() =>
+        $"{_maps.Completed} of {_maps.Count} maps and {_reduces.Completed} of {_reduces.Count} reduces are done";
+
+    protected override void Start() => PingWorkers();
+
+    protected override void Receive(Message message, Sender from)
+    {
+        switch (message)
+        {
+            case AskJob:
+                _knowTheJob.Add(from);
+                from.Reply(_settings.Description);
+                break;
+            case RequestTask { Job: var job } when job != _settings.Description.Number:
+            case not null when !_knowTheJob.Contains(from):
+                // The sender works for an earlier coordinator at this address, so its task numbers
+                // belong to another job.
+                if (message is RequestTask) from.Reply(new JobIsDone());
+                break;
+            case RequestTask request:
+                Receive(request, from);
+                break;
+            case MapFinished finished:
+                Receive(finished, from);
+                break;
+            case ReduceHasInput input:
+                Receive(input, from);
+                break;
+            case ReduceFinished finished:
+                Receive(finished, from);
+                break;
+            case TaskFailed failed:
+                Receive(failed, from);
+                break;
+            case AskMapOutputs ask:
+                from.Reply(new MapOutputs(_outputs.From(ask.From)));
+                break;
+            case Pong pong:
+                Hear(from, pong.Session);
+                break;
+        }
+    }
+
+    private void Receive(RequestTask request, Sender from)
+    {
+        if (Hear(from, request.Session) is not { } worker) return;
+        if (IsDone || Failure is not null)
+        {
+            from.Reply(new JobIsDone());
+            return;
+        }
+
+        // A slot asks only when it is free, so our last order to it was lost.
+        if (worker.Current[(int)request.Kind] is { Outcome: AttemptOutcome.Running } lost)
+        {
+            TakeBack(lost);
+            RerunLostMaps();
+        }
+
+        Waiting(request.Kind).Enqueue(worker.Waits(request.Kind, from));
+        Assign();
+    }
+
+    private void Receive(MapFinished finished, Sender from)
+    {
+        var worker = Hear(from, finished.Session);
+        from.Reply(new Noted());
+        if (worker is null) return;
+        if (Given(
+            TaskKind.Map, finished.Map, finished.Attempt, from, finished.Session) is not { IsReported: false } attempt)
+        {
+            return;
+        }
+
+        var isFirst = !_maps.IsCompleted(finished.Map);
+        End(attempt, isFirst ? AttemptOutcome.Completed : AttemptOutcome.TooLate);
+        if (!isFirst) Note(new DuplicateReported(IsAccepted: !Rules.FirstCompletionOnly));
+        if (!isFirst && Rules.FirstCompletionOnly) return;
+
+        _outputs.Add(new MapOutput(finished.Map, from, finished.Session));
+        if (isFirst)
+        {
+            // Reducers need exactly one output of each map task (§3.3).
+            Believe(_isRuleOff || _madeBy[finished.Map] is null);
+            _madeBy[finished.Map] = attempt;
+            _maps.Complete(finished.Map);
+        }
+
+        Assign();
+    }
+
+    private void Receive(ReduceHasInput input, Sender from)
+    {
+        Hear(from, input.Session);
+        if (Given(TaskKind.Reduce, input.Reduce, input.Attempt, from, input.Session) is { } attempt)
+            attempt.InputAt ??= Now;
+    }
+
+    private void Receive(ReduceFinished finished, Sender from)
+    {
+        Hear(from, finished.Session);
+        from.Reply(new Noted());
+        if (Given(
+            TaskKind.Reduce,
+            finished.Reduce,
+            finished.Attempt,
+            from,
+            finished.Session) is not { IsReported: false } attempt)
+        {
+            return;
+        }
+
+        var isFirst = !_reduces.IsCompleted(finished.Reduce);
+        End(attempt, isFirst ? AttemptOutcome.Completed : AttemptOutcome.TooLate);
+        if (!isFirst || Failure is not null) return;
+        _reduces.Complete(finished.Reduce);
+        if (IsDone) Finish();
+        else Assign();
+    }
+
+    private void Receive(TaskFailed failed, Sender from)
+    {
+        from.Reply(new Noted());
+        if (IsDone || Failure is not null) return;
+        if (!_attempts.Exists(
+            attempt => attempt.Kind == failed.Kind && attempt.Task == failed.Task && attempt.Worker == from))
+        {
+            return;
+        }
+
+        Failure = failed.Reason;
+        Finish();
+    }
+
+    /// <summary>
+    /// The attempt that a report refers to; null if this worker never got that attempt.
+    /// </summary>
+    private TaskAttempt? Given(TaskKind kind, int task, int number, NodeId worker, long session)
+    {
+        if (number < 0 || number >= _attempts.Count) return null;
+        var attempt = _attempts[number];
+        return attempt.Kind == kind && attempt.Task == task && attempt.Worker == worker && attempt.Session == session
+            ? attempt
+            : null;
+    }
+
+    private void Finish()
+    {
+        Believe(_isRuleOff || !Ended.IsCompleted);
+        Became(new JobEnded(Failure));
+        Finished?.Invoke();
+        _ended.SetResult();
+        foreach (var slot in _waitingForMap.Concat(_waitingForReduce)) slot.From.Reply(new JobIsDone());
+        if (Finished is null) return;
+
+        // Busy workers would ask later, when this process has exited.
+        foreach (var worker in _workers.Where(worker => !worker.IsDead)) Send(worker.Node, new JobIsDone());
+    }
+
+    private void End(TaskAttempt attempt, AttemptOutcome outcome)
+    {
+        // A presumed-dead worker may still report, but a report is final.
+        Believe(_isRuleOff || !attempt.IsReported);
+        attempt.Outcome = outcome;
+        attempt.End = Now;
+        Board(attempt.Kind).End(attempt);
+    }
+
+    private TaskBoard Board(TaskKind kind) => kind == TaskKind.Map ? _maps : _reduces;
+
+    private Queue<WaitingSlot> Waiting(TaskKind kind) => kind == TaskKind.Map ? _waitingForMap : _waitingForReduce;
+
+    // Assigning tasks (§3.1 step 2, §3.4 locality, §3.6 backup tasks).
+
+    /// <summary>
+    /// Gives tasks to waiting slots, in the order of their requests: first maps, then reduces.
+    /// </summary>
+    private void Assign()
+    {
+        foreach (var kind in (ReadOnlySpan<TaskKind>)[TaskKind.Map, TaskKind.Reduce])
+        {
+            while (Waiting(kind).TryPeek(out var slot))
+            {
+                if (!slot.IsCurrent)
+                {
+                    Waiting(kind).Dequeue();
+                    continue;
+                }
+
+                if (!TryChoose(slot.Worker, kind, out var task, out var isLocal)) break;
+                Waiting(kind).Dequeue();
+                slot.Worker.Slots[(int)kind] = null;
+                HandOut(kind, task, slot, isLocal);
+            }
+        }
+    }
+
+    private bool TryChoose(WorkerState worker, TaskKind kind, out int task, out bool isLocal)
+    {
+        var board = Board(kind);
+        if (board.TryTakeIdle(worker.Node, out task, out isLocal)) return true;
+        return Rules.BackupTasks && IsCloseToCompletion(board) && board.Backups < _settings.MostBackups * board.Count
+            && board.TryFindStraggler(worker.Node, Now - _settings.BackupAfter, out task);
+    }
+
+    /// <summary>
+    /// Reduce tasks get backups only after all maps are done. Until then they are waiting, not
+    /// slow.
+    /// </summary>
+    private bool IsCloseToCompletion(TaskBoard board) =>
+        board.Completed >= _settings.BackupWhenDone * board.Count
+        && (board.Kind == TaskKind.Map || _maps.Completed == _maps.Count);
+
+    private void HandOut(TaskKind kind, int task, WaitingSlot slot, bool isLocal)
+    {
+        Believe(_isRuleOff || !Board(kind).IsCompleted(task));
+        Believe(_isRuleOff || slot.Worker.Current[(int)kind]?.Outcome != AttemptOutcome.Running);
+        var isBackup = Board(kind).Running[task].Count > 0;
+        var attempt = new TaskAttempt(_attempts.Count, kind, task, slot.Worker.Node, slot.Worker.Session, Now)
+        {
+            IsLocal = isLocal,
+            IsBackup = isBackup,
+        };
+        _attempts.Add(attempt);
+        Board(kind).Begin(attempt);
+        slot.Worker.Current[(int)kind] = attempt;
+        Message order = kind == TaskKind.Map
+            ? new RunMap(task, attempt.Number, isLocal)
+            : new RunReduce(task, attempt.Number);
+        slot.From.Reply(order);
+    }
+
+    // Detecting dead workers, and running their lost work again (§3.3).
+
+    /// <summary>
+    /// Records a sign of life. A higher session number means that the worker has restarted. Returns
+    /// null for a late message from an older session.
+    /// </summary>
+    private WorkerState? Hear(NodeId node, long session)
+    {
+        if (_workersByNode.TryGetValue(node, out var worker) && session < worker.Session) return null;
+        if (worker?.Session == session)
+        {
+            worker.LastHeard = Now;
+            if (!worker.IsDead) return worker;
+            worker.IsDead = false;
+            Note(new WorkerReturned(node));
+            return worker;
+        }
+
+        if (worker is { IsDead: false }) PresumeDead(worker, hasRestarted: true);
+        worker = new WorkerState(node, session) { LastHeard = Now };
+        _workers.RemoveAll(old => old.Node == node);
+        _workers.Add(worker);
+        _workersByNode[node] = worker;
+        return worker;
+    }
+
+    private void PingWorkers()
+    {
+        if (IsDone || Failure is not null) return;
+        foreach (var worker in _workers.ToArray())
+        {
+            if (!worker.IsDead && Now - worker.LastHeard > _settings.WorkerTimeout)
+                PresumeDead(worker, hasRestarted: false);
+            Send(worker.Node, new Ping());
+        }
+
+        // A task can become slow without any message, so we look for stragglers here, too.
+        if (_settings.BackupAfter > TimeSpan.Zero) Assign();
+        After(_settings.PingEvery, PingWorkers);
+    }
+
+    private void PresumeDead(WorkerState worker, bool hasRestarted)
+    {
+        worker.IsDead = true;
+        Note(new WorkerPresumedDead(worker.Node, hasRestarted));
+        foreach (var attempt in worker.Current) TakeBack(attempt);
+        RerunLostMaps();
+        Assign();
+    }
+
+    private void TakeBack(TaskAttempt? attempt)
+    {
+        if (attempt is not { Outcome: AttemptOutcome.Running }) return;
+        End(attempt, AttemptOutcome.Lost);
+        var board = Board(attempt.Kind);
+        if (board.Running[attempt.Task].Count == 0 && !board.IsCompleted(attempt.Task)) board.MakeIdle(attempt.Task);
+    }
+
+    /// <summary>
+    /// Runs finished maps again if their output is on a dead worker. That is unnecessary if every
+    /// reduce task has finished, or has fetched all its input on a live worker.
+    /// </summary>
+    private void RerunLostMaps()
+    {
+        if (!SomeReduceNeedsInput()) return;
+        for (var map = 0; map < _maps.Count; map++)
+        {
+            if (_madeBy[map] is not { } attempt || IsAlive(attempt)) continue;
+            Believe(_isRuleOff || _maps.IsCompleted(map));
+            attempt.Outcome = AttemptOutcome.OutputLost;
+            if (!Rules.RerunCompletedMaps) continue;
+            _madeBy[map] = null;
+            _maps.MakeIdle(map);
+        }
+    }
+
+    private bool IsAlive(TaskAttempt attempt) =>
+        _workersByNode[attempt.Worker] is { IsDead: false } worker && worker.Session == attempt.Session;
+
+    private bool SomeReduceNeedsInput()
+    {
+        for (var reduce = 0; reduce < _reduces.Count; reduce++)
+        {
+            if (!_reduces.IsCompleted(reduce) && !_reduces.Running[reduce].Exists(attempt => attempt.HasInput))
+                return true;
+        }
+
+        return false;
+    }
+}

@@ -1,0 +1,65 @@
+using System.Text.Json;
+using Workbook.Sim;
+
+namespace Workbook.Raft;
+
+/// <summary>
+/// The plainest service: it remembers the commands in the order in which they were applied, and may
+/// take a snapshot now and then.
+/// </summary>
+/// <param name="snapshotEvery">
+/// The number of commands between two snapshots; 0 takes no snapshots.
+/// </param>
+public sealed class CommandList(int snapshotEvery = 0) : ReplicatedService
+{
+    private readonly List<string> _commands = [];
+    private long _applied;
+
+    /// <summary>The commands, first to last.</summary>
+    public IReadOnlyList<string> Commands => _commands;
+
+    /// <summary>
+    /// Takes a command from a client, and waits until it is committed or this server has lost its
+    /// leadership. While nobody leads, a member of the group waits for a leader.
+    /// </summary>
+    /// <returns>Whether the command is known to be committed, and the answer in words.</returns>
+    public async Task<(bool IsCommitted, string Answer)> Take(string command)
+    {
+        while (Raft is RaftServer { LeaderId: null } raft && raft.Configuration.Contains(Self))
+            await Sleep(1.Milliseconds());
+        var (index, term, isLeader) = Raft.Start(command);
+        if (!isLeader) return (false, $"ask {(Raft as RaftServer)?.LeaderId ?? "another server"}");
+        while (_applied < index)
+        {
+            await Sleep(1.Milliseconds());
+
+            // Another leader may have committed another command at this index meanwhile.
+            if (Raft.GetState() != (term, true))
+                return (false, "no longer the leader: the command may be committed or not");
+        }
+
+        return (true, $"committed at index {index}");
+    }
+
+    /// <inheritdoc/>
+    protected internal override void Applied(long index, string command)
+    {
+        _applied = index;
+        _commands.Add(command);
+        if (snapshotEvery > 0 && _commands.Count % snapshotEvery == 0)
+            Raft.Snapshot(index, JsonSerializer.Serialize(_commands));
+    }
+
+    /// <inheritdoc/>
+    protected internal override void Restored(long index, string state)
+    {
+        _applied = index;
+        _commands.Clear();
+        _commands.AddRange(JsonSerializer.Deserialize<List<string>>(state) ?? []);
+    }
+
+    /// <summary>Ignores every message.</summary>
+    protected override void Receive(Message message, Sender from)
+    {
+    }
+}

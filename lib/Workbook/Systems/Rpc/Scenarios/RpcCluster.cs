@@ -1,0 +1,44 @@
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.Rpc;
+
+/// <summary>One server and its clients, in virtual time.</summary>
+/// <example><code>
+/// new RpcCluster().Put("x", "1").Get("x")                // 1
+/// </code></example>
+public sealed class RpcCluster : StoreCluster<RpcCluster>
+{
+    /// <summary>The server's name.</summary>
+    public static readonly NodeId Server = "server";
+
+    /// <summary>Boots the server, and clients c1, c2…, at virtual time 0.</summary>
+    /// <param name="clients">The number of clients.</param>
+    /// <param name="seed">The seed for every random choice of the run; 1 when left out.</param>
+    /// <param name="rules">The precautions.</param>
+    /// <param name="network">
+    /// The network's behaviour. When left out, messages take 10 ms and are never lost.
+    /// </param>
+    /// <param name="handling">The time that a handler takes; 1 ms when left out.</param>
+    public RpcCluster(
+        int clients = 2,
+        Schedule? seed = null,
+        RpcRules? rules = null,
+        NetworkOptions? network = null,
+        Delay? handling = null)
+        : base(new Simulation(seed ?? 1UL, network ?? new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()) }))
+    {
+        Run.View = RpcPictures.View;
+        Run.Add(Server, () => new RpcServer(rules ?? RpcRules.All, handling ?? Delay.Constant(1.Milliseconds())));
+        AddClients(clients, () => new RpcClient(Server, clientId: rules is { OwnClientId: false } ? "c" : null));
+    }
+
+    /// <inheritdoc/>
+    public override IReadOnlyList<NodeId> Servers => [Server];
+
+    /// <summary>A call may wait behind hundreds of its client's slow calls.</summary>
+    protected override TimeSpan Patience => 5.Minutes();
+
+    /// <summary>The nodes, in one line.</summary>
+    public override string ToString() => string.Join(", ", Run.Nodes);
+}

@@ -1,0 +1,123 @@
+using Workbook.Parts;
+using Workbook.Raft;
+using Workbook.Sim;
+
+namespace Workbook.ShardedKeyValue;
+
+/// <summary>The snapshot of a server in the driven design.</summary>
+/// <param name="Shards">The ten shards.</param>
+/// <param name="Obeyed">
+/// For each shard, the highest configuration number of any order that was obeyed. It is kept after
+/// the shard has left.
+/// </param>
+public sealed record DrivenServerState(IReadOnlyList<StoredShard> Shards, IReadOnlyList<long> Obeyed);
+
+/// <summary>
+/// A server of a group in the driven design. It knows no configuration: it serves a shard from the
+/// order to install it to the order to freeze it. Orders go through the log, like requests.
+/// </summary>
+public sealed class DrivenServer : ReplicatedService<ShardEntry, DrivenServerState>
+{
+    private readonly DrivenRules _rules;
+    private readonly Shard[] _shards;
+    private long[] _obeyed;
+
+    /// <summary>A server that has not booted yet.</summary>
+    /// <param name="group">Its group.</param>
+    /// <param name="first">Says which shards, still empty, are the group's from the start.</param>
+    /// <param name="rules">The precautions.</param>
+    /// <param name="maxRaftState">A snapshot is taken when Raft's log has that many bytes; null
+    /// takes none.</param>
+    public DrivenServer(GroupId group, Configuration first, DrivenRules? rules = null, long? maxRaftState = null)
+    {
+        (_rules, MaxRaftState) = (rules ?? DrivenRules.All, maxRaftState);
+        _shards =
+            [.. first.Shards.Select(owner => new Shard(owner == group ? ShardState.Served : ShardState.Elsewhere))];
+        _obeyed = [.. first.Shards.Select(_ => first.Num)];
+    }
+
+    /// <summary>The ten shards, as far as they are here.</summary>
+    public IReadOnlyList<Shard> Shards => _shards;
+
+    /// <summary>
+    /// The number of orders from replaced movers that this server has refused since it booted.
+    /// </summary>
+    public int Refused { get; private set; }
+
+    /// <inheritdoc/>
+    protected override long? MaxRaftState { get; }
+
+    /// <inheritdoc/>
+    protected override DrivenServerState State
+    {
+        get => new([.. _shards.Select(shard => new StoredShard(shard.State, shard.Contents))], _obeyed);
+        set
+        {
+            for (var shard = 0; shard < _shards.Length; shard++)
+                _shards[shard] = new Shard(value.Shards[shard].State, value.Shards[shard].Contents);
+            _obeyed = [.. value.Obeyed];
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override void Receive(Message message, Sender from)
+    {
+        if (message is KeyValueRequest request) Propose(new Serve(request), from);
+        if (message is ShardEntry order) Propose(order, from);
+    }
+
+    /// <inheritdoc/>
+    protected override Message Apply(long index, ShardEntry entry) => entry switch
+    {
+        Serve { Request: var request } =>
+            _shards[Configuration.ShardOf(request.Key)] is { State: ShardState.Served } shard
+                ? shard.DoAgain(request) : new KeyValueReply(Err.WrongGroup),
+        FreezeShard freeze => Obey(freeze, freeze.Shard, freeze.Num),
+        InstallShard install => Obey(install, install.Shard, install.Num),
+        DeleteShard delete => Obey(delete, delete.Shard, delete.Num),
+        _ => AskAnother(),
+    };
+
+    /// <inheritdoc/>
+    protected override Message AskAnother() => new KeyValueReply(Err.WrongLeader, Leader: OtherLeader);
+
+    /// <summary><c>put x “1”</c>, <c>freeze 4</c>, <c>shard 4 arrives</c></summary>
+    protected override string Label(ShardEntry entry) => entry.Label();
+
+    /// <summary>
+    /// Executes an order with a new, higher number. An order with the same number is a repeat,
+    /// except for the delete that follows a freeze. An order with a lower number is refused.
+    /// </summary>
+    private Message Obey(ShardEntry order, int shard, long num)
+    {
+        if (num < _obeyed[shard] && _rules.FenceByNumber)
+        {
+            Refused++;
+            return new Stale(shard, _obeyed[shard]);
+        }
+
+        var isNew = num > _obeyed[shard] || !_rules.FenceByNumber;
+        _obeyed[shard] = Math.Max(num, _obeyed[shard]);
+        if (order is InstallShard install && isNew)
+        {
+            _shards[shard] = new Shard(ShardState.Served, install.Contents);
+            Note(new ShardInstalled(shard, num));
+        }
+        else if (order is FreezeShard && isNew)
+        {
+            _shards[shard] = new Shard(ShardState.Elsewhere, _shards[shard].Contents);
+            Note(new ShardFrozen(shard, num));
+        }
+        else if (order is DeleteShard)
+        {
+            _shards[shard] = new Shard(ShardState.Elsewhere);
+            Note(new ShardDeleted(shard, num));
+        }
+        else if (order is InstallShard)
+        {
+            Note(new RepeatIgnored());
+        }
+
+        return order is FreezeShard ? _shards[shard].Contents : new Obeyed(shard, num);
+    }
+}

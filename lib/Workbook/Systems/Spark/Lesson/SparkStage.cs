@@ -1,0 +1,223 @@
+using Workbook.Draw;
+using Workbook.Parts;
+using Workbook.Sim;
+using Workbook.Spark.Cluster;
+using Workbook.Spark.Storage;
+
+namespace Workbook.Spark;
+
+/// <summary>Lecture 15's stage: workers cache a log's errors, and lose them (§2.2.1).</summary>
+public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRules.Table)
+{
+    private const int Partitions = 3;
+    private const string Cache = "Cache";
+    private const string FixedSeed = "FixedSeed";
+    private const string RightErrors = "mail web db web";
+    private const string RightCounts = "db=1 mail=1 web=2";
+
+    private static readonly string[][] Log = [["ok", "mail", "web"], ["db", "ok", "ok"], ["ok", "web", "ok"]];
+    private static readonly string[] Kinds = ["db", "mail", "web"];
+
+    private static readonly ClusterOptions Options = new()
+    {
+        Cores = Partitions,
+        TaskStartup = 100.Milliseconds(),
+        LostAfter = 1.4.Seconds(),
+        Patience = 1.Seconds(),
+        Network = new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()) },
+    };
+
+    private readonly Dictionary<Rdd, string> _firstAnswers = [];
+    private SparkContext _spark = null!;
+    private Rdd<string> _errors = null!;
+    private Rdd<string> _counts = null!;
+    private Rdd<string> _numbers = null!;
+    private SparkNarrator _narrator = null!;
+    private Violation? _wrong;
+    private bool _hasReadAllAgain;
+    private bool _hasShuffledAgain;
+
+    protected internal override string Invitation =>
+        "Ask the driver a question, crash a worker, and ask again. How much work has to be repeated?";
+
+    protected internal override string Introduction =>
+        "A log with db, mail and web errors is stored in three pieces, or partitions. The driver runs your program.";
+
+    protected internal override string Opening => """
+        seed 1 until 5.6s
+        0ms driver list errors
+        1600ms driver list errors — Reading the log was slow. Ask the same question again.
+        1900ms crash w2 — Each partition of errors is in just one worker's memory. Destroy one.
+        3700ms driver list errors — There is no copy of it. Can Spark still answer?
+        """;
+
+    protected internal override string Layout => "driver / w1 . w3 / w2";
+
+    protected internal override string Cables => "driver w1 w2 w3";
+
+    protected internal override TimeSpan Pace => 400.Milliseconds();
+
+    protected internal override IEnumerable<(string Name, string Prevents)> Switches =>
+    [
+        (Cache, "every question reads the whole log again"),
+        (FixedSeed, "a lost partition comes back with different random numbers"),
+    ];
+
+    protected internal override IEnumerable<ClientOperation> Buttons =>
+        [Button("list errors", _errors), Button("count by kind", _counts), Button("list numbers", _numbers)];
+
+    protected internal override IEnumerable<Challenge> Challenges =>
+    [
+        new("make Spark read the whole log twice, with no failure", () => _hasReadAllAgain && !_narrator.HasFault)
+        {
+            Hint = "Press “list errors”, wait for the answer, and press it again.",
+            Lesson = "A dataset, or RDD, is only a recipe, and every question runs it again, as a chain of MapReduce "
+                + "jobs would. Caching keeps its records in memory. That is what makes Spark's loops fast.",
+            Solution = """
+                seed 1; without Cache
+                1ms driver list errors — The first question must read the log.
+                1600ms driver list errors — Must the second?
+                """,
+            Stopped = record => !_narrator.HasFault
+                && record is { Kind: TraceKind.Delivered, Message: LaunchTask task }
+                && task.Inputs.Kept.Any(input => input.Rdd == _errors)
+                    ? "The program has asked Spark to cache the errors, so the workers find them in memory."
+                    : null,
+        },
+        new("destroy every cached partition, and still get the answer",
+            () => _hasReadAllAgain && _narrator.HasFault && Without != Cache)
+        {
+            Hint = "Crash all three workers, restart one of them, and ask again.",
+            Lesson = "The log is safe in the file system, and the driver knows how each partition was made from it. "
+                + "This recipe, the lineage, is far cheaper to keep than copies of the data.",
+            Solution = """
+                seed 1 until 6s
+                0ms driver list errors
+                1500ms crash w1 — Each worker holds one partition.
+                1550ms crash w2 — Two are left.
+                1600ms crash w3 — This is the last one.
+                1700ms restart w1 — Somebody has to do the work.
+                3700ms driver list errors — Only the recipe is left.
+                """,
+        },
+        new("lose one partition whose repair needs all three partitions of errors", () => _hasShuffledAgain)
+        {
+            Hint = "Press “count by kind”. When the answer is there, crash a worker and ask again.",
+            Lesson = "A partition of errors comes from one partition of the log: a narrow dependency. A count comes "
+                + "from all partitions of errors: a wide dependency. Long jobs save checkpoints to limit such repairs.",
+            Solution = """
+                seed 1 until 6s
+                1ms driver count by kind — Errors of one kind must meet on one worker.
+                1900ms crash w3 — w3 has the count for web.
+                3700ms driver count by kind — What does it take to get that count back?
+                """,
+        },
+        new("get two different answers from the same dataset", () => Broken is not null)
+        {
+            Hint = "“List numbers” shows a dataset of random numbers. Press it, crash a worker, and press it again.",
+            Lesson = "Spark repairs a partition by running your function again, so that function must be "
+                + "deterministic. Spark can't check this. Give each partition a fixed seed for its random numbers.",
+            Solution = """
+                seed 1 until 3s; without FixedSeed
+                1ms driver list numbers — Each worker draws a number and caches it.
+                300ms crash w2 — Destroy one of the numbers.
+                2200ms driver list numbers — Does the same number come back?
+                """,
+            Stopped = record => record is { Kind: TraceKind.Delivered, Message: TaskFinished report }
+                && Without != FixedSeed && _firstAnswers.ContainsKey(_numbers)
+                && report.Context.Metrics.Computed.Any(partition => partition.Rdd == _numbers.Id)
+                    ? $"{record.Peer} has drawn the number again from the same seed, so it is the same number."
+                    : null,
+        },
+    ];
+
+    private Rdd<string>[] Datasets => [_errors, _counts, _numbers];
+
+    protected override SparkCluster Boot(Schedule schedule, SparkRules rules)
+    {
+        var cluster = new SparkCluster(workers: 3, schedule, Options);
+        var dice = cluster.Run.Random.Fork("numbers");
+        _spark = new SparkContext(cluster, new SparkOptions { Threads = 1, Rules = rules });
+        var log = _spark.Generate(Partitions, partition => Log[partition]).Costing(400.Milliseconds());
+        _errors = log.Filter(line => line != "ok").Named("errors");
+        _counts = _errors.Map(kind => (kind, 1))
+            .ReduceByKey((sum, count) => sum + count, Partitioner.By<string>(Partitions, kind => Kinds.IndexOf(kind)))
+            .Map(count => $"{count.Key}={count.Value}").Named("counts");
+        _numbers = _spark.Generate<string>(Partitions, partition =>
+            [$"{(Without == FixedSeed ? dice : new Rng((ulong)partition)).Next(10, 100)}"]).Named("numbers");
+        foreach (var dataset in Without == Cache ? [] : Datasets) dataset.Cache();
+        _narrator = new(cluster.Run, _errors, _counts, isCaching: Without != Cache);
+        return cluster.RunFor(20.Milliseconds());
+    }
+
+    protected internal override MachineLook Look(Process process)
+    {
+        if (process is not SparkWorker worker) return new("log → errors → counts", Emphasis.Leader);
+        var tasks = _narrator.Running.Where(task => task.Session == worker.Session).ToList();
+        var look = tasks.Count == 0
+            ? new MachineLook("idle")
+            : new(tasks.Exists(ReadsLog) ? "reads the log" : "runs a task", Emphasis.Active);
+        return Datasets.Aggregate(look, (rows, dataset) => rows.With(Name(dataset), Cached(worker, dataset, tasks)));
+    }
+
+    protected internal override string? Label(Message message) => message switch
+    {
+        LaunchTask { Task.Stage.Shuffle: not null } task => $"split errors {task.Partition}",
+        LaunchTask task => $"get {Name(task.Work.Rdd)} {task.Partition}",
+        TaskFinished report => report.Result is string[] records ? string.Join(' ', records) : "done",
+        Blocks blocks => blocks.Outputs.Contains(null) ? "I have lost it" : "your share",
+        FetchFailed => "my input is missing",
+        StartOver => "forget everything",
+        Launched or Noted => null,
+        _ => "",
+    };
+
+    protected internal override string? Explain(TraceRecord record) => _narrator.Explain(record);
+
+    /// <summary>The cluster can't judge, because it does not know the program.</summary>
+    protected internal override Violation? Judge() => _wrong;
+
+    private string Name(Rdd dataset) => dataset == _errors ? "errors" : dataset == _counts ? "counts" : "numbers";
+
+    private bool ReadsLog(LaunchTask task) => task.Inputs.Sources.Any(source => source.Rdd != _numbers);
+
+    private IEnumerable<Chip> Cached(SparkWorker worker, Rdd dataset, List<LaunchTask> tasks) =>
+        from partition in worker.Kept.Partitions(dataset).Order()
+        let isUnfinished = tasks.Exists(
+            task => _narrator.DatasetOf(task) == dataset && task.Partition == partition && task.Inputs.Kept.Count == 0)
+        let records = ((Block<string>)worker.Kept.Peek(dataset, partition)).Records
+        select new Chip($"{partition}: {(isUnfinished ? "…" : string.Join(' ', records))}", partition, isUnfinished);
+
+    private ClientOperation Button(string name, Rdd<string> dataset) =>
+        new(SparkMachines.Driver, name, driver => ((SparkDriver)driver).InTurn(() => Collect(dataset)))
+        {
+            IsRead = true,
+        };
+
+    private async Task<string> Collect(Rdd<string> dataset)
+    {
+        try
+        {
+            var answer = string.Join(' ', await _spark.CollectInside(dataset));
+            Compare(dataset, answer, _spark.LastJob);
+            return $"{answer}, in {Words.Number(Math.Round(_spark.LastJob.Elapsed.TotalSeconds, 1))} s";
+        }
+        catch (SparkException exception)
+        {
+            Say($"The driver gives up: {exception.Message}");
+            return "the job has failed";
+        }
+    }
+
+    private void Compare(Rdd dataset, string answer, JobReport job)
+    {
+        var right = dataset == _errors ? RightErrors : dataset == _counts ? RightCounts : answer;
+        if (answer != right) _wrong = new(SparkGuarantees.FaultTolerance, $"The answer is {answer}, not {right}.");
+        var wasRead = _firstAnswers.ContainsKey(_errors) || _firstAnswers.ContainsKey(_counts);
+        _hasReadAllAgain |= wasRead && job.ComputedPartitions(_errors) >= Partitions;
+        if (_firstAnswers.TryAdd(dataset, answer)) return;
+        _hasShuffledAgain |= _narrator.HasFault && job.ShuffledRecords > 0;
+        if (_firstAnswers[dataset] is var first && first != answer)
+            _wrong = new(SparkGuarantees.Immutability, $"The same dataset was {first} before, and is {answer} now.");
+    }
+}

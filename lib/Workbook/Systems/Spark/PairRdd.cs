@@ -1,0 +1,319 @@
+using System.Collections.Immutable;
+using Workbook.Data;
+using Workbook.Spark.Lineage;
+using Workbook.Spark.Readers;
+using Workbook.Spark.Shuffle;
+
+namespace Workbook.Spark;
+
+/// <summary>
+/// Transformations and actions of key/value pairs (Table 2). Grouping by key needs a shuffle,
+/// unless the dataset already has the right partitioner.
+/// </summary>
+/// <remarks>
+/// A key must be plain data whose hash is the same on every machine: numbers, texts, tuples and
+/// records of these.
+/// </remarks>
+public static class PairRdd
+{
+    /// <summary>The keys.</summary>
+    public static Rdd<TKey> Keys<TKey, TValue>(this Rdd<(TKey Key, TValue Value)> pairs) =>
+        pairs.Map("keys", pair => pair.Key);
+
+    /// <summary>The values.</summary>
+    public static Rdd<TValue> Values<TKey, TValue>(this Rdd<(TKey Key, TValue Value)> pairs) =>
+        pairs.Map("values", pair => pair.Value);
+
+    /// <summary>Transforms each value. The keys and the partitioner stay the same.</summary>
+    public static Rdd<(TKey Key, TResult Value)> MapValues<TKey, TValue, TResult>(
+        this Rdd<(TKey Key, TValue Value)> pairs, Func<TValue, TResult> map)
+    {
+        ArgumentNullException.ThrowIfNull(map);
+        return pairs.Map("mapValues", pair => (pair.Key, map(pair.Value)), keepsPartitioner: true);
+    }
+
+    /// <summary>
+    /// Turns each value into any number of values with the same key. The partitioner stays the
+    /// same.
+    /// </summary>
+    public static Rdd<(TKey Key, TResult Value)> FlatMapValues<TKey, TValue, TResult>(
+        this Rdd<(TKey Key, TValue Value)> pairs, Func<TValue, IEnumerable<TResult>> map)
+    {
+        ArgumentNullException.ThrowIfNull(map);
+        return new NarrowRdd<(TKey Key, TValue Value), (TKey Key, TResult Value)>(
+            pairs,
+            "flatMapValues",
+            (source, site) => new Readers.FlatMapReader<(TKey Key, TValue Value), (TKey Key, TResult Value)>(
+                source, pair => map(pair.Value)?.Select(value => (pair.Key, value))!, site),
+            keepsPartitioner: true);
+    }
+
+    /// <summary>
+    /// Moves each record to its key's partition. A dataset that already has this partitioner is
+    /// returned unchanged.
+    /// </summary>
+    public static Rdd<(TKey Key, TValue Value)> PartitionBy<TKey, TValue>(
+        this Rdd<(TKey Key, TValue Value)> pairs, Partitioner partitioner)
+    {
+        return IsPlaced(pairs, partitioner) ? pairs
+            : new RepartitionedRdd<TKey, TValue>(new("partitionBy", pairs, partitioner));
+    }
+
+    /// <summary>
+    /// Groups the values by key. To sum or count them, use <see cref="ReduceByKey{TKey,
+    /// TValue}(Rdd{ValueTuple{TKey, TValue}}, Func{TValue, TValue, TValue}, int?)"/>, which moves
+    /// far less data.
+    /// </summary>
+    public static Rdd<(TKey Key, ImmutableArray<TValue> Value)> GroupByKey<TKey, TValue>(
+        this Rdd<(TKey Key, TValue Value)> pairs, int? partitions = null) =>
+        pairs.GroupByKey(Default(partitions, pairs));
+
+    /// <inheritdoc cref="GroupByKey{TKey, TValue}(Rdd{ValueTuple{TKey, TValue}}, int?)"/>
+    public static Rdd<(TKey Key, ImmutableArray<TValue> Value)> GroupByKey<TKey, TValue>(
+        this Rdd<(TKey Key, TValue Value)> pairs, Partitioner partitioner)
+    {
+        RefuseUnhashed<TKey>("groupByKey", pairs);
+        if (!IsPlaced(pairs, partitioner)) return new GroupedRdd<TKey, TValue>(new("groupByKey", pairs, partitioner));
+        return pairs.Sequences(
+            "groupByKey", (records, _) => GroupedRdd<TKey, TValue>.Group([[.. records]]), keepsPartitioner: true);
+    }
+
+    /// <summary>
+    /// Combines the values of each key into one, with a function that is associative and
+    /// commutative. Map tasks combine their own values before any data is moved.
+    /// </summary>
+    public static Rdd<(TKey Key, TValue Value)> ReduceByKey<TKey, TValue>(
+        this Rdd<(TKey Key, TValue Value)> pairs, Func<TValue, TValue, TValue> reduce, int? partitions = null) =>
+        pairs.ReduceByKey(reduce, Default(partitions, pairs));
+
+    /// <inheritdoc cref="ReduceByKey{TKey, TValue}(Rdd{ValueTuple{TKey, TValue}}, Func{TValue, TValue, TValue}, int?)"/>
+    public static Rdd<(TKey Key, TValue Value)> ReduceByKey<TKey, TValue>(
+        this Rdd<(TKey Key, TValue Value)> pairs, Func<TValue, TValue, TValue> reduce, Partitioner partitioner)
+    {
+        ArgumentNullException.ThrowIfNull(reduce);
+        return Combine(
+            "reduceByKey", pairs, new Aggregator<TValue, TValue>(first => first, reduce, reduce), partitioner);
+    }
+
+    /// <summary>
+    /// Aggregates the values of each key. Map tasks add their values to <paramref name="zero"/>,
+    /// and the sums are merged after the shuffle.
+    /// </summary>
+    /// <param name="pairs">The dataset.</param>
+    /// <param name="zero">
+    /// The start of each sum. All keys share it, so use <see cref="CombineByKey"/> if adding
+    /// changes it.
+    /// </param>
+    /// <param name="add">Adds a value to a sum.</param>
+    /// <param name="merge">Merges two sums.</param>
+    /// <param name="partitions">The number of partitions. The default is this dataset's.</param>
+    public static Rdd<(TKey Key, TSum Value)> AggregateByKey<TKey, TValue, TSum>(
+        this Rdd<(TKey Key, TValue Value)> pairs,
+        TSum zero,
+        Func<TSum, TValue, TSum> add,
+        Func<TSum, TSum, TSum> merge,
+        int? partitions = null)
+    {
+        ArgumentNullException.ThrowIfNull(add);
+        ArgumentNullException.ThrowIfNull(merge);
+        return Combine(
+            "aggregateByKey",
+            pairs,
+            new Aggregator<TValue, TSum>(value => add(zero, value), add, merge),
+            Default(partitions, pairs));
+    }
+
+    /// <summary>
+    /// The general form of <see cref="AggregateByKey"/>: a function creates each sum from its key's
+    /// first value.
+    /// </summary>
+    public static Rdd<(TKey Key, TSum Value)> CombineByKey<TKey, TValue, TSum>(
+        this Rdd<(TKey Key, TValue Value)> pairs,
+        Func<TValue, TSum> create,
+        Func<TSum, TValue, TSum> add,
+        Func<TSum, TSum, TSum> merge,
+        int? partitions = null)
+    {
+        ArgumentNullException.ThrowIfNull(create);
+        ArgumentNullException.ThrowIfNull(add);
+        ArgumentNullException.ThrowIfNull(merge);
+        return Combine(
+            "combineByKey", pairs, new Aggregator<TValue, TSum>(create, add, merge), Default(partitions, pairs));
+    }
+
+    /// <summary>
+    /// Sorts by key across all partitions, with the smallest keys in partition 0. The partition
+    /// boundaries come from a sample, which runs a job immediately (as in Spark). Records with the
+    /// same key keep their original order.
+    /// </summary>
+    public static Rdd<(TKey Key, TValue Value)> SortByKey<TKey, TValue>(
+        this Rdd<(TKey Key, TValue Value)> pairs, bool ascending = true, int? partitions = null)
+    {
+        var order = ascending ? KeyOrder<TKey>.Ascending : KeyOrder<TKey>.Descending;
+        var ranges = partitions ?? pairs.Partitions;
+        if (ranges < 1) throw new SparkException($"A dataset needs at least 1 partition; it was given {ranges}.");
+        var partitioner = ranges == 1
+            ? new RangePartitioner<TKey>([], order)
+            : RangePartitioner<TKey>.FromSample(KeySample.Of(pairs, ranges), ranges, order);
+        return new RepartitionedRdd<TKey, TValue>(new("sortByKey", pairs, partitioner))
+            .Sequences("sortByKey", (records, _) => records.OrderBy(pair => pair.Key, order), keepsPartitioner: true);
+    }
+
+    private static Partitioner Default(int? partitions, Rdd pairs) =>
+        partitions is { } given
+            ? new HashPartitioner(given)
+            : pairs.Partitioner ?? new HashPartitioner(pairs.Partitions);
+
+    /// <summary>
+    /// Whether every record is already in the partition that the partitioner would choose.
+    /// </summary>
+    private static bool IsPlaced(Rdd pairs, Partitioner partitioner)
+    {
+        ArgumentNullException.ThrowIfNull(partitioner);
+        return pairs.Context.Options.Rules.SkipNeedlessShuffles && partitioner.Equals(pairs.Partitioner);
+    }
+
+    /// <summary>
+    /// Refuses a bad key type when the transformation is called, before any record is computed.
+    /// </summary>
+    private static void RefuseUnhashed<TKey>(string operation, Rdd pairs)
+    {
+        if (RecordHash.WhyNot<TKey>() is { } reason)
+            throw new SparkException($"{operation} on {pairs.Label}: {reason}");
+    }
+
+    private static Rdd<(TKey Key, TSum Value)> Combine<TKey, TValue, TSum>(
+        string operation,
+        Rdd<(TKey Key, TValue Value)> pairs,
+        Aggregator<TValue, TSum> aggregator,
+        Partitioner partitioner)
+    {
+        RefuseUnhashed<TKey>(operation, pairs);
+        if (!IsPlaced(pairs, partitioner))
+            return new CombinedRdd<TKey, TValue, TSum>(new(operation, pairs, partitioner, aggregator));
+        return pairs.Sequences(operation, (records, _) => Combined(records), keepsPartitioner: true);
+
+        IEnumerable<(TKey Key, TSum Value)> Combined(IEnumerable<(TKey Key, TValue Value)> records)
+        {
+            var sums = new Combiner<TKey, TSum>();
+            foreach (var (key, value) in records) sums.Add(key, value, aggregator.Create, aggregator.Add);
+            return sums.ToArray();
+        }
+    }
+
+    // Joins. Each side is moved to its keys' partitions first, unless it is there already.
+
+    /// <summary>
+    /// Pairs up the records of two datasets that have the same key. Keys that only one side has are
+    /// left out.
+    /// </summary>
+    /// <param name="left">The side whose order is kept, and whose partitioner is taken if it has
+    /// one.</param>
+    /// <param name="right">The other side.</param>
+    /// <param name="partitions">
+    /// The number of partitions. The default is that of a side with a partitioner, or else that of
+    /// the left side.
+    /// </param>
+    public static Rdd<(TKey Key, (TLeft Left, TRight Right) Value)> Join<TKey, TLeft, TRight>(
+        this Rdd<(TKey Key, TLeft Value)> left, Rdd<(TKey Key, TRight Value)> right, int? partitions = null)
+    {
+        ArgumentNullException.ThrowIfNull(right);
+        return left.Join(right, Common(left, right, partitions));
+    }
+
+    /// <inheritdoc cref="Join{TKey, TLeft, TRight}(Rdd{ValueTuple{TKey, TLeft}}, Rdd{ValueTuple{TKey, TRight}}, int?)"/>
+    public static Rdd<(TKey Key, (TLeft Left, TRight Right) Value)> Join<TKey, TLeft, TRight>(
+        this Rdd<(TKey Key, TLeft Value)> left, Rdd<(TKey Key, TRight Value)> right, Partitioner partitioner)
+    {
+        ArgumentNullException.ThrowIfNull(right);
+        RefuseUnhashed<TKey>("join", left);
+        return JoinedRdd<TKey, TLeft, TRight, (TLeft Left, TRight Right)>.Of(
+            left.PartitionBy(partitioner),
+            right.PartitionBy(partitioner),
+            "join",
+            (value, other, _) => (value, other!),
+            wantsAllOfLeft: false);
+    }
+
+    /// <summary>
+    /// A join that also keeps the left records without a match, with <c>Found</c> false.
+    /// </summary>
+    public static Rdd<(TKey Key, (TLeft Left, TRight? Right, bool Found) Value)> LeftOuterJoin<TKey, TLeft, TRight>(
+        this Rdd<(TKey Key, TLeft Value)> left, Rdd<(TKey Key, TRight Value)> right, int? partitions = null)
+    {
+        ArgumentNullException.ThrowIfNull(right);
+        RefuseUnhashed<TKey>("leftOuterJoin", left);
+        var partitioner = Common(left, right, partitions);
+        var (lefts, rights) = (left.PartitionBy(partitioner), right.PartitionBy(partitioner));
+        return JoinedRdd<TKey, TLeft, TRight, (TLeft Left, TRight? Right, bool Found)>.Of(
+            lefts, rights, "leftOuterJoin", (value, other, isFound) => (value, other, isFound), wantsAllOfLeft: true);
+    }
+
+    /// <summary>All values of each key on both sides.</summary>
+    public static Rdd<
+        (TKey Key, (ImmutableArray<TLeft> Left, ImmutableArray<TRight> Right) Value)> CoGroup<TKey, TLeft, TRight>(
+            this Rdd<(TKey Key, TLeft Value)> left, Rdd<(TKey Key, TRight Value)> right, int? partitions = null)
+    {
+        ArgumentNullException.ThrowIfNull(right);
+        RefuseUnhashed<TKey>("cogroup", left);
+        var partitioner = Common(left, right, partitions);
+        return CoGroupedRdd<TKey, TLeft, TRight>.Of(left.PartitionBy(partitioner), right.PartitionBy(partitioner));
+    }
+
+    private static Partitioner Common(Rdd left, Rdd right, int? partitions) =>
+        partitions is { } given
+            ? new HashPartitioner(given)
+            : left.Partitioner ?? right.Partitioner ?? new HashPartitioner(left.Partitions);
+
+    // Actions.
+
+    /// <summary>Counts the records of each key.</summary>
+    public static IReadOnlyDictionary<TKey, long> CountByKey<TKey, TValue>(this Rdd<(TKey Key, TValue Value)> pairs)
+        where TKey : notnull => pairs.MapValues(_ => 1L).ReduceByKey((left, right) => left + right).CollectAsMap();
+
+    /// <summary>Counts the occurrences of each record.</summary>
+    public static IReadOnlyDictionary<T, long> CountByValue<T>(this Rdd<T> rdd)
+        where T : notnull
+    {
+        ArgumentNullException.ThrowIfNull(rdd);
+        return rdd.Map("countByValue", record => (Key: record, Value: true)).CountByKey();
+    }
+
+    /// <summary>
+    /// Collects all pairs into a dictionary. If a key has several values, the last wins.
+    /// </summary>
+    public static IReadOnlyDictionary<TKey, TValue> CollectAsMap<TKey, TValue>(this Rdd<(TKey Key, TValue Value)> pairs)
+        where TKey : notnull
+    {
+        var map = new Dictionary<TKey, TValue>();
+        foreach (var (key, value) in pairs.Collect()) map[key] = value;
+        return map;
+    }
+
+    /// <summary>
+    /// The values of a key. If the dataset has a partitioner, only one partition is computed.
+    /// </summary>
+    public static TValue[] Lookup<TKey, TValue>(this Rdd<(TKey Key, TValue Value)> pairs, TKey key)
+    {
+        if (key is null) throw new SparkException($"Lookup on {pairs.Label} was given null, which is no key.");
+        var places = pairs.Partitioner is { } partitioner
+            ? [partitioner.PartitionOf(key)]
+            : Enumerable.Range(0, pairs.Partitions);
+        return [.. pairs.Context.Run("lookup", pairs, places, (reader, _) => Found(reader, key))
+            .SelectMany(values => values)];
+    }
+
+    private static TValue[] Found<TKey, TValue>(Reader<(TKey Key, TValue Value)> reader, TKey key)
+    {
+        var found = new RecordList<TValue>();
+        while (reader.Read(out var batch))
+        {
+            foreach (ref readonly var record in batch)
+            {
+                if (EqualityComparer<TKey>.Default.Equals(record.Key, key)) found.Add(record.Value);
+            }
+        }
+
+        return found.TakeArray();
+    }
+}

@@ -1,0 +1,165 @@
+using Workbook.Check;
+using Workbook.Draw;
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.Spark.Cluster;
+
+/// <summary>
+/// A simulated cluster for one <see cref="SparkContext"/>: a driver, and workers called w1, w2…
+/// that crash on command or by themselves. Functions really run, so the results match a single
+/// machine's, bit for bit. Durations are virtual, and the same for the same seed.
+/// </summary>
+/// <example><code>
+/// var cluster = new SparkCluster(workers: 5, seed: 7)
+///     .CrashInJob("w2", job: 1, after: 50.Milliseconds());
+/// var spark = new SparkContext(cluster);
+/// var numbers = spark.Range(0, 1_000_000).Cache();
+/// numbers.Count();
+/// numbers.Sum();   // w2 crashes, and its partitions are computed again
+/// spark.LastJob.ComputedPartitions(numbers)
+/// </code></example>
+[TypeFormatterSource]
+public sealed class SparkCluster : Cluster<SparkCluster>
+{
+    private readonly List<(int Job, TimeSpan After, string Worker)> _inJobs = [];
+    private bool _isTaken;
+
+    /// <summary>
+    /// Creates a cluster at virtual time 0. Nothing runs on it until a context is created for it.
+    /// </summary>
+    /// <param name="workers">The number of workers, 1 or more.</param>
+    /// <param name="seed">
+    /// Decides the delay of each message, and the random crashes of workers.
+    /// </param>
+    /// <param name="options">The machines and their costs.</param>
+    /// <exception cref="SparkException">A number is out of range.</exception>
+    public SparkCluster(int workers, Schedule seed, ClusterOptions? options = null)
+        : base(new Simulation(
+            seed with { Trace = seed.Trace ?? TraceLimit.Newest(10_000) }, (options ?? new ClusterOptions()).Network))
+    {
+        Run.View = SparkPictures.View;
+        Options = options ?? new ClusterOptions();
+        Options.Check(workers);
+        Workers = [.. Enumerable.Range(1, workers).Select(number => $"w{number}")];
+        Machines = new SparkMachines(Workers, Options);
+    }
+
+    /// <summary>The machines and their costs.</summary>
+    public ClusterOptions Options { get; }
+
+    /// <summary>The names of the workers.</summary>
+    public IReadOnlyList<string> Workers { get; }
+
+    /// <summary>The virtual time since the start.</summary>
+    public TimeSpan Now => Run.Now.SinceStart;
+
+    internal SparkMachines Machines { get; }
+
+    /// <summary>
+    /// Crashes a worker now or at a given virtual time. It loses its cached partitions and map
+    /// outputs, and stays down until it is restarted.
+    /// </summary>
+    /// <param name="worker">The worker: <c>w2</c>.</param>
+    /// <param name="at">The time since the start of the cluster. The default is now.</param>
+    /// <exception cref="SparkException">There is no such worker, or the time is past.</exception>
+    public SparkCluster Crash(string worker, TimeSpan? at = null) => Plan(worker, at, () => Run.Crash(worker));
+
+    /// <summary>
+    /// Boots a worker that is down, with nothing in its memory, at a point in virtual time, or now.
+    /// </summary>
+    /// <inheritdoc cref="Crash"/>
+    public SparkCluster Restart(string worker, TimeSpan? at = null) => Plan(worker, at, () => Run.Restart(worker));
+
+    /// <summary>Crashes a worker in the middle of a job.</summary>
+    /// <param name="worker">The worker: <c>w2</c>.</param>
+    /// <param name="job">The number of the job in its context, from 0: that of
+    /// <see cref="JobReport"/>.</param>
+    /// <param name="after">
+    /// The time after the job's start. If the job is over by then, the worker crashes in a later
+    /// job.
+    /// </param>
+    /// <exception cref="SparkException">There is no such worker, or the numbers are
+    /// negative.</exception>
+    public SparkCluster CrashInJob(string worker, int job, TimeSpan after)
+    {
+        Check(worker);
+        if (job < 0 || after < TimeSpan.Zero)
+            throw new SparkException(
+                "Jobs are counted from 0, and a worker crashes after a job has begun: give numbers of 0 or more.");
+        _inJobs.Add((job, after, worker));
+        return this;
+    }
+
+    /// <summary>
+    /// Lets virtual time pass between two jobs, so that a worker can come back or be declared lost.
+    /// </summary>
+    /// <param name="time">The virtual time to run for.</param>
+    /// <exception cref="SparkException">
+    /// The time is negative, or the cluster has no context yet.
+    /// </exception>
+    public override SparkCluster RunFor(TimeSpan time)
+    {
+        if (!_isTaken) throw new SparkException("Nothing runs on the cluster yet: make a SparkContext for it first.");
+        if (time < TimeSpan.Zero) throw new SparkException($"Time does not go back; {time} is negative.");
+        return base.RunFor(time);
+    }
+
+    /// <summary>The time, and the number of workers that are up.</summary>
+    public override string ToString() =>
+        $"{Run.Now}: {Workers.Count(worker => _isTaken && Run[worker].IsUp)} of {Workers.Count} workers up";
+
+    /// <summary>
+    /// A program that only loses its messages shows nothing, so shrinking a run removes only
+    /// faults.
+    /// </summary>
+    protected override SceneRun Judged(SceneRun played) => played with { IsSafety = false };
+
+    /// <summary>Boots the machines, for a context.</summary>
+    internal void Begin(Func<SparkDriver> driver, SparkOptions spark)
+    {
+        if (_isTaken) throw new SparkException("The cluster has a context already: make a cluster for each.");
+        _isTaken = true;
+        Run.Add(SparkMachines.Driver, driver);
+        foreach (var worker in Workers) Run.Add(worker, () => new SparkWorker(Machines, spark));
+        if (Options.MeanTimeBetweenCrashes is not { } mean) return;
+        for (var number = 0; number < Workers.Count; number++)
+            PlanCrash(Workers[number], mean, Run.Random.Fork("crashes").Fork(number));
+    }
+
+    /// <summary>Schedules the crashes that were planned for a job.</summary>
+    internal void Begins(int job)
+    {
+        foreach (var each in _inJobs.Where(each => each.Job == job)) Crash(each.Worker, Now + each.After);
+    }
+
+    private void PlanCrash(string worker, TimeSpan mean, Rng random)
+    {
+        var at = Now + random.NextExponential(mean.TotalSeconds).Seconds();
+        var back = at + random.NextExponential(Options.MeanTimeToRestart.TotalSeconds).Seconds();
+        Run.At(at, () => Run.Crash(worker));
+        Run.At(back, () =>
+        {
+            Run.Restart(worker);
+            PlanCrash(worker, mean, random);
+        });
+    }
+
+    private SparkCluster Plan(string worker, TimeSpan? at, Action fault)
+    {
+        Check(worker);
+        if (at < Now) throw new SparkException($"It is {Now} on the cluster already; {at} is past. Give a later time.");
+        if (at is null && !_isTaken)
+            throw new SparkException("No worker is up yet: make a SparkContext for the cluster first, or say when.");
+        if (at is { } time) Run.At(time, fault);
+        else fault();
+        return this;
+    }
+
+    private void Check(string worker)
+    {
+        if (!Workers.Contains(worker))
+            throw new SparkException(
+                $"There is no worker {worker}; the cluster has {(Workers.Count == 1 ? "w1" : $"w1 to {Workers[^1]}")}.");
+    }
+}

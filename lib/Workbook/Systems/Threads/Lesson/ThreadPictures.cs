@@ -1,0 +1,138 @@
+using Workbook.Check;
+using Workbook.Draw;
+using Workbook.Sim;
+
+namespace Workbook.Threads;
+
+/// <summary>Pictures of threads: their steps as a table or as strips, and a crawl.</summary>
+public static class ThreadPictures
+{
+    private const int Most = 60;
+
+    /// <summary>
+    /// Runs two threads that each add 1 to n, interleaved in the order you choose, and draws them.
+    /// </summary>
+    /// <param name="order">
+    /// The thread that takes each step: <c>1212</c>. A thread's steps alternate between reading n
+    /// and writing it. Spaces are ignored.
+    /// </param>
+    /// <exception cref="ArgumentException">The order has other characters, or is empty.</exception>
+    public static StripDiagram Interleaving(string order)
+    {
+        var turns = order.Replace(" ", "");
+        if (turns.Length == 0 || turns.Any(turn => turn is not ('1' or '2')))
+            throw new ArgumentException("Write the order as the digits 1 and 2, such as “1212”.", nameof(order));
+        var (reads, writes) = turns.Length > 6 ? ("r", "w") : ("reads ", "writes ");
+        List<StripCell>[] steps = [[], []];
+        List<StripCell> values = [];
+        var (n, seen) = (0, new int[2]);
+        foreach (var (at, thread) in turns.Select(turn => turn - '1').Index())
+        {
+            var isRead = steps[thread].Count % 2 == 0;
+            var accent = !isRead && seen[thread] != n ? Accent.Culprit : Accent.Normal;
+            if (isRead) seen[thread] = n;
+            else n = seen[thread] + 1;
+            steps[thread].Add(new(at, at + 1, $"{(isRead ? reads : writes)}{n}", thread, accent));
+            values.Add(new(at, at + 1, $"{n}"));
+        }
+
+        var title = $"After {Words.Count(steps.Sum(own => own.Count / 2), "addition")}, n is {n}";
+        return new(title, [new("T1", steps[0]), new("T2", steps[1]), new("n", values)])
+        {
+            Ticks = [(turns.Length, "time →")],
+            Note = steps.Any(own => own.Exists(step => step.Accent == Accent.Culprit))
+                ? "A red write is based on an outdated read."
+                : "",
+        };
+    }
+
+    /// <summary>Crawls the lecture's web, and draws which links led to a fetch.</summary>
+    public static BoxDiagram TutorialCrawl()
+    {
+        var crawl = new WebCrawl(Web.Tutorial);
+        crawl.Run();
+        var fetchers = crawl.Threads.Simulation.Trace.Records
+            .Where(step => step.Event is StepTaken { Kind: StepKind.Change })
+            .Select(step => step.Node.Name).ToHashSet();
+        DiagramBox[] pages =
+        [
+            new("/", 1.5, 0, "start"), new("pkg", 1.5, 1.5), new("cmd", 3.5, 1.5, "missing"),
+            new("fmt", 0, 3), new("os", 3, 3),
+        ];
+        var links = Web.Tutorial.SelectMany(page => Web.Tutorial.Links(page)!.Select(link =>
+            new DiagramLink(page, link, Accent: fetchers.Contains($"{page}→{link}") ? Accent.Strong : Accent.Pale)));
+        return new("Five pages and their links", pages, links)
+        {
+            Note = "A thick link leads the crawler to a new page. A faint link leads to a page that it already knows.",
+        };
+    }
+
+    /// <summary>
+    /// The steps of a run, with a column for each thread that took a step. For a long run, only the
+    /// last steps are shown.
+    /// </summary>
+    public static Table Steps(this ThreadGroup threads) => Steps(threads.Simulation, "Step by step");
+
+    /// <summary>
+    /// The steps of a scene, with a column for each thread that took a step. For a long run, only
+    /// the last steps are shown.
+    /// </summary>
+    public static Table Steps(this SceneRun run) =>
+        Steps(run.Traced().Run, run.Violation?.TrimEnd('.') ?? "Step by step");
+
+    /// <summary>
+    /// The steps of the smallest failing run. If no run failed, the table shows the first run, and
+    /// its title says so.
+    /// </summary>
+    public static Table Steps(this Exploration found) =>
+        found.Smallest is null ? Steps(found.Shown.Run, "Nothing went wrong. The first run") : Steps(found.Smallest);
+
+    /// <summary>One frame of a story: a row per thread, and its steps up to this one.</summary>
+    internal static StripDiagram UpTo(List<TraceRecord> steps, int now)
+    {
+        var accent = now == steps.Count - 1 ? Accent.Culprit : Accent.Strong;
+        var rows = steps.Index().GroupBy(step => step.Item.Node.Name).Select((own, row) => new Strip(own.Key,
+        [
+            .. own.Where(step => step.Index <= now).Select(step => new StripCell(
+                step.Index, step.Index + 1, Brief(step.Item), row, step.Index == now ? accent : Accent.Normal)),
+        ]));
+        return new("The steps so far", rows) { Ticks = [(steps.Count, "time →")] };
+    }
+
+    /// <summary>A word or two for each kind of step that the stories tell.</summary>
+    private static string Brief(TraceRecord step) => step.Event switch
+    {
+        StepTaken(StepKind.Read, _, { } value) => $"reads {StepTaken.Said(value)}",
+        StepTaken(StepKind.Take, _, ThreadScenes.NoItem) => "takes none",
+        StepTaken(StepKind.Take, _, { } item) => $"takes {StepTaken.Said(item)}",
+        StepTaken { Kind: StepKind.Change } => "adds",
+        StepTaken { Kind: StepKind.Lock } => "locks",
+        StepTaken { Kind: StepKind.Wait } => "waits",
+        StepTaken { Kind: StepKind.Wake } => "wakes",
+        StepTaken { Kind: StepKind.Signal } => "signals",
+        StepTaken { Kind: StepKind.WaitForGroup } => "returns",
+        StepTaken { Kind: StepKind.Send } => "sends",
+        StepTaken { Kind: StepKind.Receive } => "receives",
+        StepTaken { Kind: StepKind.Sleep } => "fetches",
+        ThreadStuck => "stuck",
+        _ => step.Text!,
+    };
+
+    private static Table Steps(Simulation run, string title)
+    {
+        var notes = run.Trace.Records.Where(record => record.Kind == TraceKind.Note);
+        var all = notes.Select((record, index) => new Row(index + 1, record.Node, record.Text)).ToList();
+        var shown = all.TakeLast(Most).ToList();
+        if (shown.Count < all.Count)
+            title = FormattableString.Invariant($"{title} (the last {Most} of {all.Count:N0} steps)");
+        var threads = shown.Select(step => step.Thread)
+            .Distinct()
+            .OrderBy(thread => all.FindIndex(step => step.Thread == thread));
+        return Table.Of<Row>(title, shown, [("step", step => step.Step), .. threads.Select(Column)]);
+
+        static (string, Func<Row, object?>) Column(NodeId thread) =>
+            (thread.Name, step => step.Thread == thread ? step.Text : "");
+    }
+
+    private sealed record Row(int Step, NodeId Thread, string? Text);
+}

@@ -1,0 +1,356 @@
+using Workbook.Check;
+using Workbook.Sim;
+
+namespace Workbook.Threads;
+
+/// <summary>
+/// Threads that share memory, in virtual time. Each access to something shared is a step, and the
+/// schedule decides which thread takes the next step. The same seed gives the same run.
+/// </summary>
+/// <example><code>
+/// var threads = new ThreadGroup(seed: 1);
+/// var n = threads.Shared("n", 0);
+/// async Task Add() { for (var i = 0; i &lt; 3; i++) await n.Write(await n.Read() + 1); }
+/// threads.Go("T1", Add).Go("T2", Add).Run();
+/// n.Value                                                // 6, or less
+/// </code></example>
+public sealed class ThreadGroup
+{
+    // A run with more steps than this is treated as an endless loop.
+    private const int MostSteps = 200_000;
+
+    private const string NoStep =
+        "waits for something that is no step of this group, such as real time: use Sleep, a lock or a channel";
+
+    // The scheduler itself notices these two failures of any program, as Go's runtime notices a
+    // deadlock.
+    private static readonly Guarantee NoDeadlock = new(
+        "Freedom from deadlock", "Until the program ends, some thread can always take a step.", "The program hangs");
+
+    private static readonly Guarantee Termination = new(
+        "Termination", "The program comes to an end.", "A thread loops forever");
+
+    // Exponential, so that every ready thread is equally likely to be next.
+    private static readonly Delay StepTime = Delay.Exponential(TimeSpan.Zero, TimeSpan.FromMicroseconds(1));
+
+    private readonly List<GroupThread> _threads = [];
+    private readonly Queue<(GroupThread Thread, Func<Task> Code)> _starting = new();
+    private readonly List<Race> _races = [];
+    private OwnContext? _context;
+    private GroupThread? _running;
+
+    /// <summary>A group without threads, at virtual time 0.</summary>
+    /// <param name="seed">
+    /// Decides which thread is next. A schedule may decide each step. 1 when left out.
+    /// </param>
+    public ThreadGroup(Schedule? seed = null) =>
+        Simulation = new Simulation(seed ?? 1UL) { View = new TraceView { Title = "Threads" } };
+
+    /// <summary>The simulation that runs the threads. Its trace has one line per step.</summary>
+    public Simulation Simulation { get; }
+
+    /// <summary>The number of steps so far, over all threads.</summary>
+    public int Steps { get; private set; }
+
+    /// <summary>The virtual time so far. A step takes a microsecond on average.</summary>
+    public TimeSpan Time => Simulation.Now.SinceStart;
+
+    /// <summary>The names of all threads, in the order they were started.</summary>
+    public IReadOnlyList<string> Threads => [.. _threads.Select(thread => thread.Name)];
+
+    /// <summary>The threads that are still running when the main thread ends.</summary>
+    public IReadOnlyList<string> Unfinished =>
+        [.. _threads.Where(thread => !thread.HasEnded).Select(thread => thread.Name)];
+
+    /// <summary>
+    /// Whether the run reached its end. The results of a run that was cut off mean nothing.
+    /// </summary>
+    public bool IsOver { get; private set; }
+
+    /// <summary>
+    /// The data races of this run, including harmless ones: one per variable and pair of threads.
+    /// </summary>
+    public IReadOnlyList<Race> Races => _races;
+
+    /// <summary>A variable that threads share.</summary>
+    public Shared<T> Shared<T>(string name, T value) => new(this, name, value);
+
+    /// <summary>A lock.</summary>
+    public Mutex Mutex(string name = "lock") => new(this, name);
+
+    /// <summary>
+    /// A condition variable, to wait for a change in the data that the lock protects.
+    /// </summary>
+    public Condition Condition(Mutex mutex, string name = "changed") => new(this, mutex, name);
+
+    /// <summary>A wait group, which counts unfinished tasks.</summary>
+    public WaitGroup WaitGroup(string name = "work") => new(this, name);
+
+    /// <summary>A channel.</summary>
+    /// <param name="name">Its name.</param>
+    /// <param name="capacity">
+    /// The size of the buffer. With 0, a sender waits until another thread receives.
+    /// </param>
+    public Channel<T> Channel<T>(string name = "channel", int capacity = 0) => capacity >= 0
+        ? new(this, name, capacity)
+        : throw new ArgumentOutOfRangeException(nameof(capacity), capacity, "A channel has room for 0 things or more.");
+
+    /// <summary>
+    /// Starts a thread. The new thread begins when the calling code reaches its next step.
+    /// </summary>
+    /// <param name="name">The thread's name. A number is added if the name is taken.</param>
+    /// <param name="code">The thread's code.</param>
+    public ThreadGroup Go(string name, Func<Task> code) => Start(name, code, isMain: false);
+
+    /// <summary>Starts a thread named by its number: T1, T2…</summary>
+    public ThreadGroup Go(Func<Task> code) => Go($"T{_threads.Count + 1}", code);
+
+    /// <summary>Runs the threads that were started until all have ended.</summary>
+    /// <exception cref="SimulationException">
+    /// A thread threw, or the threads are deadlocked. The message says what each thread waits for.
+    /// </exception>
+    public ThreadGroup Run() => RunUntil(() => _threads.TrueForAll(thread => thread.HasEnded));
+
+    /// <summary>
+    /// Runs a main thread, and the threads that it starts, until the main thread ends. The other
+    /// threads are then dropped.
+    /// </summary>
+    /// <inheritdoc cref="Run()"/>
+    public ThreadGroup Run(Func<Task> main)
+    {
+        Start("main", main, isMain: true);
+        var thread = _threads[^1];
+        RunUntil(() => thread.HasEnded);
+        foreach (var dropped in _threads.Where(other => other.Next is { IsPlanned: true }))
+            Simulation.Cancel(dropped.Next!);
+        return this;
+    }
+
+    /// <summary>
+    /// Runs the threads as a scene that can be explored. The scene fails on an exception, a
+    /// deadlock, or a wrong result.
+    /// </summary>
+    /// <param name="property">The promise that must hold in the end.</param>
+    /// <param name="wrong">
+    /// Checks the final state. Returns one sentence with a full stop that says what is wrong, or
+    /// null.
+    /// </param>
+    /// <param name="main">
+    /// The main thread, whose end ends the run. When left out, the run ends when all threads have
+    /// ended.
+    /// </param>
+    public SceneRun Play(Guarantee property, Func<string?> wrong, Func<Task>? main = null) =>
+        SceneRun.Play(Simulation, run =>
+        {
+            _ = main is null ? Run() : Run(main);
+            if (IsOver && wrong() is { } sentence) run.Judge(new Violation(property, sentence));
+        });
+
+    /// <summary>
+    /// Runs the threads as a scene that fails only on a deadlock or an exception.
+    /// </summary>
+    /// <param name="main">
+    /// The main thread, whose end ends the run. When left out, the run ends when all threads have
+    /// ended.
+    /// </param>
+    public SceneRun Play(Func<Task>? main = null) => Play(Termination, () => null, main);
+
+    /// <summary>
+    /// Pauses the calling thread for that much virtual time. The other threads keep running.
+    /// </summary>
+    public Task Sleep(TimeSpan length) => Ask(new ThreadStep<object?>(
+        Caller("sleeps"),
+        StepKind.Sleep,
+        FormattableString.Invariant($"sleeps {length.TotalMilliseconds:0.###} ms"),
+        null,
+        _ => null,
+        false,
+        null)
+    { Sleep = Life.Ahead(length) });
+
+    /// <summary>
+    /// Waits until a thread has ended. All its steps happen before the caller's next step.
+    /// </summary>
+    /// <param name="thread">Its name.</param>
+    /// <exception cref="ArgumentException">No thread of that name was started.</exception>
+    public Task Join(string thread)
+    {
+        var other = _threads.Find(started => started.Name == thread)
+            ?? throw new ArgumentException(
+                $"There is no thread {thread} to wait for; there are {string.Join(", ", Threads)}.");
+        return Ask(new ThreadStep<object?>(Caller($"joins {thread}"), StepKind.Join, $"joins {thread}", null, self =>
+        {
+            self.Clock.Learn(other.Clock);
+            return null;
+        }, false, new(() => other.HasEnded, () => $"the end of {thread}")));
+    }
+
+    // The scheduler: threads take turns, and only one runs at a time, from one step to its next.
+
+    /// <summary>
+    /// The running thread announces its next step, and pauses until its turn comes.
+    /// </summary>
+    internal Task<T> Step<T>(
+        StepKind kind,
+        string what,
+        SharedObject on,
+        Func<GroupThread, T> effect,
+        bool changes = true,
+        Wait? wait = null) =>
+        Ask(new ThreadStep<T>(Caller($"{what} {on}"), kind, $"{what} {on}", on, effect, changes, wait));
+
+    internal void Note(Race race)
+    {
+        if (!_races.Exists(
+            known => (known.Variable, known.First, known.Second) == (race.Variable, race.First, race.Second)))
+        {
+            _races.Add(race);
+        }
+    }
+
+    /// <summary>Performs a step, and runs the thread's code up to its next step.</summary>
+    internal void Do(ThreadStep step)
+    {
+        var thread = step.Thread;
+        Steps++;
+        thread.Clock.Tick(thread.Number);
+        thread.Next = null;
+        var result = step.Act();
+        if (Simulation.IsRecording)
+            Simulation.Record(TraceKind.Note, thread.Name, new StepTaken(step.Kind, step.What, result));
+        Enter(thread, step.GoOn);
+        GoOn();
+    }
+
+    private ThreadGroup Start(string name, Func<Task> code, bool isMain)
+    {
+        var (unique, copies) = (name, 1);
+        while (_threads.Exists(thread => thread.Name == unique)) unique = $"{name} {++copies}";
+        var thread = new GroupThread(this, unique, _threads.Count, Simulation.Random.Fork(unique)) { IsMain = isMain };
+        if (_running is not null) thread.Clock.Learn(_running.Clock);
+        _threads.Add(thread);
+        _starting.Enqueue((thread, code));
+        return this;
+    }
+
+    private ThreadGroup RunUntil(Func<bool> isOver)
+    {
+        GoOn();
+        while (!isOver() && Simulation.Step())
+        {
+            if (Steps > MostSteps)
+                Simulation.Judge(new Violation(
+                    Termination, $"The program is still running after {MostSteps:N0} steps."));
+        }
+
+        // If a step is still scheduled, the run was cut off, and that is no deadlock.
+        IsOver = isOver();
+        var isStuck = !IsOver && !_threads.Exists(thread => thread.Next is { IsPlanned: true });
+        Simulation.Judge(isStuck ? Deadlock() : null);
+        return this;
+    }
+
+    private Violation Deadlock()
+    {
+        var stuck = _threads.FindAll(thread => thread.Next is not null);
+        foreach (var thread in stuck) Simulation.Record(TraceKind.Note, thread.Name, new ThreadStuck());
+        var waits = stuck.Select(thread => $"{thread} waits for {thread.Next!.WaitsFor}");
+        return new(NoDeadlock, $"No thread can continue, because {string.Join("; ", waits)}.");
+    }
+
+    /// <summary>
+    /// Starts the new threads, and schedules the next step of every thread that is not blocked.
+    /// </summary>
+    private void GoOn()
+    {
+        while (_starting.TryDequeue(out var next)) Enter(next.Thread, () => Observe(next.Thread, next.Code));
+        foreach (var thread in _threads)
+        {
+            if (thread.Next is not { } step || step.MayHappen == step.IsPlanned) continue;
+            if (step.IsPlanned)
+            {
+                Simulation.Cancel(step);
+            }
+            else
+            {
+                Simulation.Replan(
+                    Simulation.Now
+                        + step.Sleep
+                        + (Simulation.Chosen is null ? StepTime.Draw(thread.Random) : TimeSpan.Zero), step);
+            }
+        }
+    }
+
+    private Task<T> Ask<T>(ThreadStep<T> step)
+    {
+        step.Thread.Next = step;
+        return step.Task;
+    }
+
+    /// <summary>The running thread. It must have awaited its previous step.</summary>
+    private GroupThread Caller(string what)
+    {
+        if (_running is not { } thread)
+            throw new InvalidOperationException(
+                $"Nobody {what}: only code that was started by Go or Run takes steps. From outside look at Value.");
+        if (thread.Next is not { } open) return thread;
+        throw Failed(thread,
+            $"it {what} while it still {open.What}: an await is missing. What is to run beside it is started by Go");
+    }
+
+    private void Enter(GroupThread thread, Action code)
+    {
+        _running = thread;
+        (_context ??= new(this)).Run(code);
+        _running = null;
+        if (thread.HasEnded == (thread.Next is null)) return;
+        Failed(thread, thread.HasEnded
+            ? $"it ends while it still {thread.Next!.What}: an await is missing"
+            : $"it {NoStep}");
+    }
+
+    private InvalidOperationException Failed(GroupThread thread, string why)
+    {
+        var exception = new InvalidOperationException(why);
+        if (Simulation.Failure is null) Simulation.Fail(thread.Name, exception);
+        return exception;
+    }
+
+    private async void Observe(GroupThread thread, Func<Task> code)
+    {
+        try
+        {
+            await code();
+            thread.HasEnded = true;
+        }
+        catch (Exception exception)
+        {
+            Simulation.Fail(thread.Name, exception);
+        }
+    }
+
+    /// <summary>
+    /// Keeps all the threads' code on one real thread. Code after an await runs on the thread that
+    /// completes the step.
+    /// </summary>
+    private sealed class OwnContext(ThreadGroup group) : RunContext(group.Simulation)
+    {
+        private readonly Queue<Action> _posted = new();
+
+        protected override NodeId Owner => group._running?.Name ?? default(NodeId);
+
+        public void Run(Action code)
+        {
+            for (var next = code; next is not null; _posted.TryDequeue(out next))
+            {
+                using var visit = Begin();
+                next();
+            }
+        }
+
+        protected override void Resume(Action code) => _posted.Enqueue(code);
+
+        protected override void Fail(EscapeException escape) =>
+            Simulation.Fail(Owner, new EscapeException(NoStep, escape.Stack, escape.Code));
+    }
+}

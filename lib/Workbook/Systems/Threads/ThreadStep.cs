@@ -1,0 +1,114 @@
+using Workbook.Sim;
+
+namespace Workbook.Threads;
+
+/// <summary>One thread of a group, with its next step and its vector clock.</summary>
+internal sealed class GroupThread(ThreadGroup group, string name, int number, Rng random)
+{
+    public ThreadGroup Group => group;
+
+    public string Name => name;
+
+    /// <summary>The thread's index in the group and in all vector clocks, from 0.</summary>
+    public int Number => number;
+
+    public Rng Random => random;
+
+    public Lane Lane { get; } = new();
+
+    public VectorClock Clock { get; } = new();
+
+    /// <summary>The thread's next step; null while its code runs, and after it has ended.</summary>
+    public ThreadStep? Next { get; set; }
+
+    public bool HasEnded { get; set; }
+
+    /// <summary>Whether the whole group ends with it.</summary>
+    public bool IsMain { get; init; }
+
+    public override string ToString() => name;
+}
+
+/// <summary>The condition that a step must wait for.</summary>
+/// <param name="IsOver">Whether the step may happen now.</param>
+/// <param name="What">The end of the sentence “T1 waits for …”.</param>
+internal sealed record Wait(Func<bool> IsOver, Func<string> What);
+
+/// <summary>
+/// A thread's next step. When its turn comes, the step happens, and the thread's code runs up to
+/// the following step.
+/// </summary>
+internal abstract class ThreadStep(
+    GroupThread thread, StepKind kind, string what, SharedObject? on, bool changes, Wait? wait) : SimEvent
+{
+    public GroupThread Thread => thread;
+
+    public StepKind Kind => kind;
+
+    public string What => what;
+
+    /// <summary>The time that the thread sleeps before the step.</summary>
+    public TimeSpan Sleep { get; init; }
+
+    public bool MayHappen => wait is null || wait.IsOver();
+
+    public string WaitsFor => wait?.What() ?? "its turn";
+
+    public override Lane Lane => thread.Lane;
+
+    public override void Happen() => thread.Group.Do(this);
+
+    /// <summary>
+    /// Two steps can change places unless they touch one object and one of them changes it, or one
+    /// may end the run.
+    /// </summary>
+    public override bool CanChangePlacesWith(SimEvent other) =>
+        other is ThreadStep step && step.Due == Due && step.Thread != thread
+        && !thread.IsMain && !step.Thread.IsMain && !step.Touches(on, changes);
+
+    /// <summary>Performs the step, and returns its result, such as a value that was read.</summary>
+    public abstract object? Act();
+
+    /// <summary>Resumes the thread's code.</summary>
+    public abstract void GoOn();
+
+    private bool Touches(SharedObject? other, bool isChange) => on is not null && on == other && (changes || isChange);
+}
+
+/// <summary>A step that returns a result to its thread.</summary>
+internal sealed class ThreadStep<T>(
+    GroupThread thread,
+    StepKind kind,
+    string what,
+    SharedObject? on,
+    Func<GroupThread, T> effect,
+    bool changes,
+    Wait? wait)
+    : ThreadStep(thread, kind, what, on, changes, wait)
+{
+    private readonly TaskCompletionSource<T> _result = new();
+    private T _value = default!;
+    private Exception? _exception;
+
+    public Task<T> Task => _result.Task;
+
+    public override object? Act()
+    {
+        try
+        {
+            return _value = effect(Thread);
+        }
+        catch (Exception exception)
+        {
+            // The exception is rethrown in the thread's code, which may catch it.
+            _exception = exception;
+            return exception.Message;
+        }
+    }
+
+    public override void GoOn()
+    {
+        if (_exception is null) _result.SetResult(_value);
+        else _result.SetException(_exception);
+    }
+}

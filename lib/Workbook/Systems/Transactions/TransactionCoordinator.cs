@@ -1,0 +1,162 @@
+using System.Globalization;
+using Workbook.Raft;
+using Workbook.Sim;
+
+namespace Workbook.Transactions;
+
+/// <summary>
+/// An entry in the coordinator's log. Aborts are not logged: a transaction without an entry has
+/// aborted (<em>presumed abort</em>).
+/// </summary>
+internal abstract record CoordinatorEntry;
+
+/// <summary>The coordinator has restarted, or its group has a new leader.</summary>
+internal sealed record CoordinatorBegins : CoordinatorEntry;
+
+/// <summary>The commit point of a transaction.</summary>
+internal sealed record Committed(string Transaction, IReadOnlyList<string> Servers) : CoordinatorEntry;
+
+/// <summary>All servers have acknowledged the commit, so the coordinator may forget it.</summary>
+internal sealed record Finished(string Transaction) : CoordinatorEntry;
+
+/// <summary>
+/// The coordinator makes all servers commit a transaction, or none (two-phase commit, §9.6.3).
+/// </summary>
+/// <param name="groups">The machines of each server.</param>
+/// <param name="rules">The precautions.</param>
+/// <param name="options">The timeouts.</param>
+internal sealed class TransactionCoordinator(Groups groups, TransactionRules rules, TransactionOptions options)
+    : GroupMember<CoordinatorEntry>(groups)
+{
+    /// <summary>The name under which clients and servers reach the coordinator.</summary>
+    public const string Group = "tc";
+
+    private const int MostTries = 4;
+
+    private readonly SortedDictionary<string, Committed> _committed = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Task<bool>> _deciding = [];
+    private readonly bool _isRuleOff = rules != TransactionRules.All;
+    private int _count;
+
+    /// <summary>Whether it waits for the votes on some transaction.</summary>
+    public bool IsCollecting => _deciding.Values.Any(decision => !decision.IsCompleted);
+
+    /// <summary>The committed transactions that some server has not acknowledged yet.</summary>
+    public IEnumerable<string> Unfinished => _committed.Keys;
+
+    /// <inheritdoc/>
+    protected override CoordinatorEntry Beginning { get; } = new CoordinatorBegins();
+
+    /// <summary>Resends the logged commits, because some servers may have missed them.</summary>
+    protected override void BeginLife()
+    {
+        _deciding.Clear();
+        _count = 0;
+        foreach (var committed in _committed.Values) Spawn(() => Tell(committed));
+    }
+
+    /// <inheritdoc/>
+    protected override void Apply(CoordinatorEntry entry)
+    {
+        if (entry is Committed committed) _committed[committed.Transaction] = committed;
+        if (entry is Finished finished) _committed.Remove(finished.Transaction);
+    }
+
+    /// <inheritdoc/>
+    protected override void Serve(Message message, Sender from)
+    {
+        switch (message)
+        {
+            case Begin:
+                from.Reply(new Begun(Life == 1 ? $"T{++_count}" : $"T{++_count}.{Life}"));
+                break;
+            case TryToCommit request when Decide(request) is { } deciding:
+                Spawn(async () => from.Reply(new Ended(await deciding, request.Transaction)));
+                break;
+            case Inquire inquire:
+                // While votes still come in there is no answer yet.
+                if (_committed.ContainsKey(inquire.Transaction))
+                {
+                    from.Reply(new Decide(inquire.Transaction, true));
+                }
+                else if (_deciding.TryGetValue(inquire.Transaction, out var deciding))
+                {
+                    if (deciding.IsCompleted) from.Reply(new Decide(inquire.Transaction, deciding.Result));
+                }
+                else if (LifeOf(inquire.Transaction) <= Life)
+                {
+                    Note($"has no record of {inquire.Transaction}, so {from.Node} must abort");
+                    from.Reply(new Decide(inquire.Transaction, false));
+                }
+
+                break;
+        }
+    }
+
+    /// <summary>
+    /// Decides a transaction once, however often the client asks. Returns null for a transaction
+    /// from another life, whose outcome may be forgotten.
+    /// </summary>
+    private Task<bool>? Decide(TryToCommit request)
+    {
+        if (_deciding.TryGetValue(request.Transaction, out var known)) return known;
+        if (_committed.ContainsKey(request.Transaction)) return Task.FromResult(true);
+        return LifeOf(request.Transaction) == Life ? _deciding[request.Transaction] = Collect(request) : null;
+    }
+
+    /// <summary>
+    /// The life in which a transaction began. A later life than this one belongs to a newer leader,
+    /// so this coordinator knows nothing about its transactions.
+    /// </summary>
+    private static long LifeOf(string transaction) =>
+        transaction.Split('.') is [_, var life] ? long.Parse(life, CultureInfo.InvariantCulture) : 1;
+
+    private async Task<bool> Collect(TryToCommit request)
+    {
+        var (name, life) = (request.Transaction, Life);
+        var votes = await Task.WhenAll(request.Shares.Select(share => AskForVote(name, share)));
+        IReadOnlyList<string> servers = [.. request.Shares.Select(share => share.Server)];
+        if (!votes.All(isYes => isYes))
+        {
+            Believe(_isRuleOff || !_committed.ContainsKey(name));
+            foreach (var server in servers)
+                Spawn(() => Ask<Acknowledged>(server, new Decide(name, false), options.RetryAfter));
+            return false;
+        }
+
+        var committed = new Committed(name, servers);
+        if (rules.ForceDecision) await Force(committed, life);
+        else Apply(committed);
+        if (!rules.ForceDecision) Note(new DecisionKeptInMemory(name));
+        Spawn(() => Tell(committed));
+        return true;
+    }
+
+    private async Task<bool> AskForVote(string name, Share share)
+    {
+        var (tries, prepare) = (1, new Prepare(name, share));
+        var vote = await Ask<Vote>(share.Server, prepare, options.RetryAfter, () => tries++ < MostTries);
+        return vote is { IsYes: true };
+    }
+
+    /// <summary>
+    /// Sends the commit to all servers until each has acknowledged it. Only then may the
+    /// coordinator forget it.
+    /// </summary>
+    private async Task Tell(Committed committed)
+    {
+        var life = Life;
+        var commit = new Decide(committed.Transaction, true);
+        var acks = await Task.WhenAll(committed.Servers.Select(server =>
+            Ask<Acknowledged>(server, commit, options.RetryAfter, () => life == Life && rules.ForgetAfterAllAcks)));
+        if (life != Life) return;
+        if (acks.Contains(null)) Note($"forgets {committed.Transaction} before all have acknowledged");
+
+        // A server that asks after this is told to abort, so none may still need to ask.
+        Believe(_isRuleOff || !acks.Contains(null));
+        await Force(new Finished(committed.Transaction), life);
+    }
+
+    /// <summary><c>tc, 1 decision not yet known to all</c></summary>
+    public override string ToString() => $"{Self}, {_committed.Count} decisions not yet known to all";
+}

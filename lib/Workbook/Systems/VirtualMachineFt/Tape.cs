@@ -1,0 +1,67 @@
+using Workbook.Sim;
+
+namespace Workbook.VirtualMachineFt;
+
+/// <summary>
+/// A recording of one side of a pair: the machine's initial state, and every input with its
+/// instruction count. That is enough to rebuild the machine at any instruction, just as the backup
+/// does from the log.
+/// </summary>
+/// <param name="pair">The pair.</param>
+/// <param name="node">The computer.</param>
+/// <param name="begin">The machine, as it is now.</param>
+public sealed class Tape(int pair, NodeId node, Cpu begin)
+{
+    private readonly Cpu _begin = begin.Copy();
+    private readonly List<LogEntry> _entries = [];
+    private long? _end;
+
+    /// <summary>The pair.</summary>
+    public int Pair => pair;
+
+    /// <summary>The computer.</summary>
+    public NodeId Node => node;
+
+    /// <summary>The machine's inputs, and the points at which it produced output.</summary>
+    public IReadOnlyList<LogEntry> Entries => _entries;
+
+    /// <summary>The instruction count at which the tape begins.</summary>
+    public long First => _begin.Executed;
+
+    /// <summary>The machine's instruction count now, or when it left the pair.</summary>
+    public long Last => _end ?? begin.Executed;
+
+    /// <summary>Replays the tape from the beginning.</summary>
+    internal Player Play() => new(this);
+
+    internal void Add(LogEntry entry) => _entries.Add(entry);
+
+    internal void End() => _end = begin.Executed;
+
+    /// <summary>A machine that replays a tape.</summary>
+    internal sealed class Player(Tape tape)
+    {
+        private readonly Cpu _cpu = tape._begin.Copy();
+        private int _next;
+
+        /// <summary>
+        /// The machine after that many instructions, with every input that came before the next
+        /// instruction.
+        /// </summary>
+        public Cpu To(long instruction)
+        {
+            while (_next < tape._entries.Count && tape._entries[_next] is var entry && entry.At <= instruction)
+            {
+                _cpu.RunUnheard(entry.At);
+
+                // A clock reading belongs to the next instruction, which must not run yet.
+                if (entry.Kind == EntryKind.Clock && entry.At == instruction) return _cpu;
+                _cpu.Take(entry);
+                _next++;
+            }
+
+            _cpu.RunUnheard(instruction);
+            return _cpu;
+        }
+    }
+}

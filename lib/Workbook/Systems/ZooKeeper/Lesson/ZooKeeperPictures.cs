@@ -1,0 +1,172 @@
+using Workbook.Check;
+using Workbook.Draw;
+using Workbook.Raft;
+using Workbook.Sim;
+using static Workbook.ZooKeeper.ZooKeeperLabels;
+
+namespace Workbook.ZooKeeper;
+
+/// <summary>ZooKeeper's pictures.</summary>
+public static class ZooKeeperPictures
+{
+    /// <summary>
+    /// The labels and colours of ZooKeeper's messages, and of Raft's. Pings and the servers'
+    /// regular reports to the leader are left out.
+    /// </summary>
+    internal static TraceView View { get; } = RaftPictures.View with
+    {
+        Title = "ZooKeeper",
+        Lifelines = [],
+        Shows = message => message switch
+        {
+            Packet { Content: Heard or Ping } => false,
+            Packet
+            {
+                Content: ZooKeeperReply { IsOk: true, Path: null, Data: null, Stat: null, Children: null }
+            } => false,
+            AppendEntries append => append.Entries.Count > 0,
+            RaftMessage or Reset => false,
+            _ => true,
+        },
+        Label = message => message is Packet packet ? LabelOf(packet.Content)
+            : message is AppendEntries { Entries.Count: 0 } commit ? $"commit #{commit.LeaderCommit}"
+            : message is AppendEntries append ? $"log #{append.PrevLogIndex + append.Entries.Count}"
+            : message is AppendEntriesReply { Success: true } ? "ack"
+            : message is RaftMessage ? RaftPictures.View.Label(message)
+            : LabelOf(message),
+        Colours =
+        [
+            ("requests and answers", message => message is not (RaftMessage
+                or Packet { Content: Forward or Notification })),
+            ("to the leader", message => message is Packet { Content: Forward }),
+            ("a watch fires", message => message is Packet { Content: Notification }),
+        ],
+        ColourBy = _ => null,
+        // Terms start at grey, because the first colours belong to the messages.
+        State = text => RaftPictures.View.State(text) is { } term ? term with { Hue = term.Hue + 5 } : null,
+        Narrates = ZooKeeperCaptions.Narrate,
+        IsFatal = _ => true,
+    };
+
+    /// <summary>
+    /// Draws a server's copy of the tree, with each znode's data and version. Ephemeral znodes are
+    /// marked.
+    /// </summary>
+    /// <param name="zk">The cluster.</param>
+    /// <param name="server">
+    /// The server whose tree is drawn. When left out, it is the leader, or else any running server.
+    /// </param>
+    public static TreeDiagram Tree(this ZooKeeperCluster zk, NodeId? server = null)
+    {
+        var tree = zk.Server(server ?? zk.Raft.Leader?.Self ?? zk.Up.First().Self).Tree;
+        var boxes = new List<TreeBox>();
+        var row = 0;
+        Add("/", 0);
+        return new TreeDiagram("The tree", boxes)
+        {
+            Legend = [(TreeLook.Usual, "regular"), (TreeLook.Marked, "ephemeral: deleted when its session ends")],
+        };
+
+        // A znode is drawn beside its first child, and its other children go below that one.
+        void Add(string path, int depth)
+        {
+            var (znode, name) = (tree[path]!, path == "/" ? "/" : path[path.LastIndexOf('/')..]);
+            boxes.Add(new TreeBox(path, depth, row)
+            {
+                Label = name.Length > 10 ? $"…{name[^9..]}" : name,
+                Detail = Short(znode.Data),
+                Hint = $"{path}, version {znode.Version}{(znode.Owner > 0 ? $", of session {znode.Owner}" : "")}",
+                Look = znode.Owner > 0 ? TreeLook.Marked : TreeLook.Usual,
+                From = depth == 0 ? [] : [ZnodeTree.Parent(path)],
+            });
+            foreach (var (place, child) in tree.Children(path).Index())
+            {
+                if (place > 0) row++;
+                Add(path == "/" ? $"/{child}" : $"{path}/{child}", depth + 1);
+            }
+        }
+    }
+
+    /// <summary>Each server's final data and version for each path.</summary>
+    public static Table Versions(this SceneRun run)
+    {
+        var trees = new Dictionary<string, ZnodeTree>();
+        foreach (var node in run.Run.Nodes)
+        {
+            if (node.Process is Replica { Service: ZooKeeperServer server }) trees.Add(node.Id.Name, server.Tree);
+        }
+
+        var paths = trees.Values.SelectMany(tree => tree.Znodes.Keys)
+            .Distinct()
+            .Where(path => path != "/")
+            .Order(StringComparer.Ordinal);
+        var columns = trees.Select(server => (server.Key, (Func<string, object?>)(path =>
+            server.Value[path] is { } znode ? $"{znode.Data}, version {znode.Version}" : "–")));
+        return Table.Of("What the servers have", paths, [("", path => path), .. columns]);
+    }
+
+    /// <summary>
+    /// Draws which machine coordinated the job and which ran each task over time, as reported to
+    /// ZooKeeper (<see cref="ZooKeeperStories.Coordinators"/>).
+    /// </summary>
+    public static Figure Timeline(this SceneRun job)
+    {
+        var run = job.Traced().Run;
+        var bars = new List<GanttBar>();
+        var open = new Dictionary<string, (TimeSpan Since, string What)>();
+        foreach (var record in run.Trace.Records)
+        {
+            var (now, content) = (record.Time.SinceStart, (record.Message as Packet)?.Content);
+            if (record is { Kind: TraceKind.Delivered } && content is ZooKeeperReply { Path: "/mr/c" })
+                open[record.Node.Name] = (now, "coordinator");
+            if (record is { Kind: TraceKind.Sent }
+                && content is SetData { Path: var path, Data: var task }
+                && path.StartsWith("/mr/workers/", StringComparison.Ordinal))
+            {
+                End(path[12..], now);
+                if (task.Length > 0) open[path[12..]] = (now, task);
+            }
+
+            if (record is { Event: NodeCrashed }
+                or { Kind: TraceKind.Sent, Message: WriteFile { Name: "done" } })
+            {
+                End(record.Node.Name, now);
+            }
+        }
+
+        return new Figure("Who does what")
+            .Gantt(bars, run.Nodes.Select(node => node.Id.Name).Where(name => name.StartsWith('c')))
+            .XAxis("time", "s");
+
+        void End(string who, TimeSpan now)
+        {
+            if (open.Remove(who, out var old))
+                bars.Add(new GanttBar(who, old.Since, now, old.What.Split('-')[0], old.What));
+        }
+    }
+
+    internal static string LabelOf(Message message) => message switch
+    {
+        Exists exists => $"{(exists.Watch ? "watch" : "find")} {Short(exists.Path)}",
+        GetData get => $"read {get.Path}",
+        GetChildren list => $"list {list.Path}",
+        Connect { Session: 0 } => "connect",
+        Connect connect => $"session {connect.Session}?",
+        WriteRequest write => Of(write),
+        Revalidated word => word.IsAlive ? "still alive" : "expired",
+        Connected connected => $"session {connected.Session}",
+        Expired => "session is over",
+        Notification { Kind: EventKind.ChildrenChanged } told => $"{Short(told.Path)}: new list",
+        Notification { Kind: EventKind.DataChanged } told => $"{Short(told.Path)} changed",
+        Notification told => $"{Short(told.Path)} {told.Kind.ToString().ToLowerInvariant()}",
+        WriteFile write => $"epoch {write.Epoch}: {write.Name}",
+        FileReply reply => reply.IsOk ? "ok" : "refused",
+        Forward forward => LabelOf(forward.Request),
+        ZooKeeperReply { IsOk: false } reply => $"{reply.Error}",
+        ZooKeeperReply { Path: { } path } => $"created {Short(path)}",
+        ZooKeeperReply { Data: { } data } => $"“{Short(data)}”",
+        ZooKeeperReply { Children: { } names } => names.Count == 0 ? "none" : $"{names.Count} children",
+        ZooKeeperReply => "ok",
+        _ => message.GetType().Name,
+    };
+}

@@ -1,0 +1,367 @@
+using Workbook.Check;
+using Workbook.Raft;
+using Workbook.Sim;
+using static Workbook.ZooKeeper.ZooKeeperCaptions;
+
+namespace Workbook.ZooKeeper;
+
+/// <summary>
+/// The lecture's and the paper's own examples, as scripts. s1 is the leader, c1 is connected to s2
+/// and c2 to s3, and a message takes about 5 ms. Each story depends only on its schedule, which may
+/// be just a seed, and on the precautions. The last three measure what recipes cost (§2.4).
+/// </summary>
+public static class ZooKeeperStories
+{
+    private static readonly NetworkOptions Steady = new()
+    {
+        Delay = Delay.Uniform(4.5.Milliseconds(), 5.5.Milliseconds()),
+    };
+
+    /// <summary>
+    /// Both clients create <c>/lock</c> in the same millisecond. The second request is checked
+    /// before the first is applied.
+    /// </summary>
+    public static SceneRun TwoCreates(Schedule schedule, ZooKeeperRules? rules = null) =>
+        Begin(schedule, rules).Play(cluster =>
+        {
+            foreach (var client in cluster.Clients)
+                cluster.Do(client, session => session.Create("/lock", client.Name, CreateFlags.Ephemeral));
+            cluster.Explain(Race).RunFor(100.Milliseconds());
+        });
+
+    /// <summary>
+    /// The paper's example (§4.3): s3 writes a snapshot that has <c>/goo</c> from before three
+    /// changes and <c>/foo</c> from after them. Then s3 boots from that snapshot.
+    /// </summary>
+    public static SceneRun FuzzySnapshot(Schedule schedule, ZooKeeperRules? rules = null)
+    {
+        var cluster = Begin(schedule, rules, options: new ZooKeeperOptions { SnapshotPause = 50.Milliseconds() });
+        return cluster.Play(_ =>
+        {
+            cluster.Create("/foo")
+                .Create("/goo")
+                .SetData("/foo", "f1")
+                .SetData("/goo", "g1")
+                .RunFor(50.Milliseconds())
+                .FromNow();
+            cluster.Tell<Replica>("s3", server => ((ZooKeeperServer)server.Service).BeginSnapshot())
+                .RunFor(55.Milliseconds());
+            cluster.Do("c1", session => Task.WhenAll(
+                session.SetData("/foo", "f2"), session.SetData("/goo", "g2"), session.SetData("/foo", "f3")))
+                .RunFor(200.Milliseconds());
+            cluster.Explain(ZooKeeperCaptions.Snapshot).Crash("s3").Restart("s3").RunFor(500.Milliseconds());
+        });
+    }
+
+    /// <summary>
+    /// c1 writes a configuration without waiting for replies, and the message with the second part
+    /// is delayed. c2 reads the configuration once <c>/ready</c> exists.
+    /// </summary>
+    public static SceneRun Ready(Schedule schedule, ZooKeeperRules? rules = null) =>
+        Begin(schedule, rules).Play(cluster =>
+        {
+            Configure(cluster);
+            cluster.Explain(record => ZooKeeperCaptions.Ready(record, cluster.Options.Rules.KeepClientOrder));
+            cluster.Run.Network.Hold(
+                held => held.Message is Packet { Content: Forward { Request: SetData { Path: "/f2" } } });
+            cluster.Do("c1", session => session.Publish("", [("f1", "new"), ("f2", "new")]))
+                .Do("c2", session => Use(session, cluster))
+                .RunFor(100.Milliseconds());
+            cluster.Run.Network.ReleaseAll();
+            cluster.RunFor(200.Milliseconds());
+        });
+
+    /// <summary>
+    /// The lecture's order of events: c2 sees <c>ready</c> and reads the first part of the
+    /// configuration; c1 deletes <c>ready</c> and changes both parts; c2 reads the second part.
+    /// </summary>
+    public static SceneRun LateEvent(Schedule schedule, ZooKeeperRules? rules = null) =>
+        Begin(schedule, rules).Play(cluster =>
+        {
+            Configure(cluster);
+            var commit = NextCommit(cluster, "c1 has deleted /ready. The new parts follow at once", "s3");
+            ClientsOnly(cluster.FromNow("s1", "s3", "c2"))
+                .Explain(record => commit(record) ?? NamedReads(cluster, record));
+            cluster.Do("c1", session => session.Publish("", [("f1", "new"), ("f2", "new")]))
+                .RunFor(5.Milliseconds())
+                .Do("c2", session => Use(session, cluster))
+                .RunFor(60.Milliseconds());
+        });
+
+    /// <summary>c1 sets x and reads it, without waiting in between.</summary>
+    public static SceneRun OwnWrite(Schedule schedule, ZooKeeperRules? rules = null) =>
+        Begin(schedule, rules).Play(cluster =>
+        {
+            cluster.Create("/x", "1")
+                .FromNow()
+                .Explain(record => Writes(record) ?? Reads(record))
+                .Do("c1", session => Task.WhenAll(session.SetData("/x", "2"), session.GetData("/x")))
+                .RunFor(100.Milliseconds());
+        });
+
+    /// <summary>
+    /// s3 receives no log entries for 100 ms. c3 sets x. c1 reads the new value at s2, switches to
+    /// s3, and reads again.
+    /// </summary>
+    public static SceneRun Move(Schedule schedule, ZooKeeperRules? rules = null) =>
+        Begin(schedule, rules, clients: 3).Play(cluster =>
+        {
+            cluster.Create("/x", "old").RunFor(50.Milliseconds()).FromNow("s1", "s2", "c1", "s3");
+            var commit = NextCommit(cluster, "/x is “new”", "s2", "s3");
+            var waits = cluster.Options.Rules.CatchUpBeforeServing;
+            ClientsOnly(cluster).Explain(record => commit(record) ?? Reads(record) ?? (waits ? Waits(record) : null));
+            cluster.Run.Network.Hold(held => held.To == "s3" && held.Message is AppendEntries);
+            cluster.SetData("/x", "new", client: "c3").RunFor(5.Milliseconds()).GetData("/x");
+            cluster.Tell<ZooKeeperClient>("c1", session => session.Move())
+                .Do("c1", session => session.GetData("/x"))
+                .RunFor(70.Milliseconds());
+            cluster.Run.Network.ReleaseAll();
+            cluster.RunFor(100.Milliseconds());
+        });
+
+    /// <summary>
+    /// c1's write to x completes, and then c2 reads x at a server that has not seen the write yet.
+    /// This is allowed: a client that needs a fresh value asks for a sync first. The run's history
+    /// says whether it is linearizable.
+    /// </summary>
+    /// <param name="sync">Whether c2 asks for a sync.</param>
+    /// <param name="seed">Decides the run.</param>
+    public static ZooKeeperCluster StaleRead(bool sync = false, ulong seed = 1)
+    {
+        var cluster = Begin(seed, null).Create("/x", "1").RunFor(50.Milliseconds())
+            .FromNow("c1", "s2", "s1", "s3", "c2");
+        cluster.Explain(Stale).Run.Network.Slow("s1", "s3", 30.Milliseconds());
+        cluster.SetData("/x", "2").GetData("/x", "c2", sync);
+        return cluster;
+    }
+
+    /// <summary>
+    /// s1, which leads, is cut off with s2 and c1. The others elect a new leader, and c2 sets x. c1
+    /// asks for a sync and reads x.
+    /// </summary>
+    public static SceneRun SyncAtOldLeader(Schedule schedule, ZooKeeperRules? rules = null) =>
+        Begin(schedule, rules, servers: 5).Play(cluster =>
+        {
+            cluster.Create("/x", "1")
+                .RunFor(50.Milliseconds())
+                .FromNow()
+                .Explain(record => record is { Kind: TraceKind.Fault, Node.Name: null }
+                    ? "s1, s2 and c1 are cut off. s1 still believes that it leads, while the others elect a leader."
+                    : record is { Node.Name: "c2", Message: Packet { Content: ZooKeeperReply { Stat: not null } } }
+                        ? "On the majority's side, c2 has set /x to “2”."
+                        : Reads(record))
+                .Partition("s1", "s2", "c1")
+                .RunFor(500.Milliseconds());
+
+            // An election may take longer, and then c2 loses its connection, or even its session.
+            ZooKeeperReply reply;
+            do
+            {
+                reply = cluster.Tell<ZooKeeperClient>("c2", session => session.BeginSession())
+                    .Ask("c2", session => session.SetData("/x", "2"));
+            }
+            while (!reply.IsOk);
+            cluster.Do("c1", session => Task.WhenAll(session.Sync(), session.GetData("/x"))).RunFor(100.Milliseconds());
+        });
+
+    /// <summary>
+    /// c1 sets x to 10 at s2, whose link to the leader is stuck. c1 moves to s3 and sets x to 20.
+    /// Then the old write arrives: lecture 2's late put.
+    /// </summary>
+    public static SceneRun LateWrite(Schedule schedule, ZooKeeperRules? rules = null) =>
+        Begin(schedule, rules).Play(cluster =>
+        {
+            cluster.Create("/x", "1").RunFor(50.Milliseconds()).FromNow();
+            cluster.Run.Network.Hold(
+                held => held is { From.Name: "s2", Message: Packet { Content: Forward or Heard } });
+            cluster.Explain(record => record is { Node.Name: "s2", Message: Packet { Content: SetData } }
+                ? "c1 asks s2 to set /x to “10”, but s2's link to the leader is stuck."
+                : Writes(record) ?? Reads(record));
+            cluster.Do("c1", session => session.SetData("/x", "10")).RunFor(8.Milliseconds());
+            cluster.Tell<ZooKeeperClient>("c1", session => session.Move());
+            cluster.SetData("/x", "20").Run.Network.ReleaseAll();
+            cluster.RunFor(200.Milliseconds());
+        });
+
+    /// <summary>
+    /// c1, the coordinator, is cut off from ZooKeeper but not from the files. When c1's session
+    /// ends, c2 takes over and writes. c1 is unaware of this and also writes: first to a file and
+    /// then, once it reconnects, to ZooKeeper.
+    /// </summary>
+    public static SceneRun Deposed(Schedule schedule, ZooKeeperRules? rules = null)
+    {
+        var cluster = Begin(schedule, rules);
+        cluster.Run.Add(CoordinatedJob.Files, () => new FileServer(cluster.Options.Rules.FenceOutsideStore));
+        cluster.Run.Always(() => cluster.Run.Process<FileServer>(CoordinatedJob.Files).Overwritten);
+        return cluster.Play(_ =>
+        {
+            cluster.Create("/mr").Create("/mr/state");
+            var epoch = cluster.Ask("c1", session => session.Win("/mr/c"));
+            cluster.Do("c2", async session => await Act(session, await session.Win("/mr/c"))).RunFor(50.Milliseconds());
+            ClientsOnly(cluster.FromNow("s1", "s3", "c2", CoordinatedJob.Files, "c1"))
+                .Explain(record => ZooKeeperCaptions.Deposed(record, cluster.Options.Rules.RefuseClosedSessions));
+            foreach (var server in cluster.Servers) cluster.Run.Network.Cut("c1", server);
+            cluster.RunFor(1.5.Seconds()).Do("c1", session => Act(session, epoch))
+                .RunFor(500.Milliseconds()).Heal().RunFor(500.Milliseconds());
+        });
+
+        static Task Act(ZooKeeperClient client, long epoch) => Task.WhenAll(
+            client.AskFiles(new WriteFile("state", [.. client.Self.Name.Select(letter => (byte)letter)], epoch)),
+            client.SetData("/mr/state", client.Self.Name));
+    }
+
+    /// <summary>
+    /// A word count with three workers and two candidates for coordinator
+    /// (<see cref="CoordinatedJob"/>). c1 is elected and crashes partway through, and c2 continues
+    /// where c1 stopped. The run fails if there is no answer, or if the answer differs from a
+    /// single machine's.
+    /// </summary>
+    public static SceneRun Coordinators(Schedule schedule, ZooKeeperRules? rules = null)
+    {
+        var cluster = Begin(schedule, rules, clients: 5);
+        cluster.Run.Add(CoordinatedJob.Files, () => new FileServer());
+        return cluster.Play(_ =>
+        {
+            CoordinatedJob.Submit(cluster);
+            cluster.Do("c1", CoordinatedJob.Coordinate).RunFor(50.Milliseconds()).Do("c2", CoordinatedJob.Coordinate);
+            foreach (var worker in cluster.Clients.Skip(2)) cluster.Do(worker, CoordinatedJob.Work);
+            cluster.RunFor(250.Milliseconds()).Crash("c1");
+            var files = cluster.Run.Process<FileServer>(CoordinatedJob.Files);
+            cluster.Run.Eventually(Promises.JobEnds, () => files["done"] == "c2", 5.Seconds()).RunToDeadlines();
+            cluster.Run.Judge(Promises.RightAnswer, CoordinatedJob.Difference(files));
+        });
+    }
+
+    /// <summary>
+    /// c1 holds the lock, c2 is next, and c3 waits behind c2. When c2 crashes, its znode is deleted
+    /// and c3 is woken. Is it c3's turn?
+    /// </summary>
+    public static SceneRun WaiterDies(Schedule schedule, ZooKeeperRules? rules = null) =>
+        Begin(schedule, rules, clients: 3).Play(cluster =>
+        {
+            var holders = new HashSet<NodeId>();
+            cluster.Create("/lock").Run.Always(() => holders.Count > 1
+                ? new(Promises.MutualExclusion, $"{string.Join(" and ", holders)} both believe they hold the lock.")
+                : null);
+            foreach (var client in cluster.Clients)
+            {
+                cluster.FromNow().Do(client, async session =>
+                {
+                    if (await session.Lock("/lock", rules) is not null) holders.Add(client);
+                }).RunFor(100.Milliseconds());
+            }
+
+            ClientsOnly(cluster).Explain(record => Waiter(record, cluster.Options.Rules.LookAgainAfterEvent));
+            cluster.Crash("c2").RunFor(1.5.Seconds());
+        });
+
+    /// <summary>
+    /// c1 joins the queue for a lock, but its server crashes and the reply is lost. c1 tries again.
+    /// With a marker in the znode's name, c1 finds its existing place. Without one, it waits behind
+    /// itself until its session ends.
+    /// </summary>
+    /// <param name="isMarked">Whether the znode's name has a random marker.</param>
+    /// <returns>The time that c1 waited. The story stops waiting after 3 s.</returns>
+    public static TimeSpan LostCreate(bool isMarked = true)
+    {
+        var cluster = Begin(1, null).Create("/lock").RunFor(50.Milliseconds());
+        var (began, isDone) = (cluster.Run.Now, false);
+        cluster.Run.Network.Hold(held => held.Message is Packet { Content: ZooKeeperReply { Path: not null } });
+        cluster.Do("c1", async session => isDone = await session.Lock("/lock", isMarked: isMarked) is not null)
+            .RunFor(30.Milliseconds())
+            .Crash("s2");
+        cluster.Run.Network.Hold(null);
+        cluster.Run.RunUntil(() => isDone, 3.Seconds());
+        return cluster.Run.Now - began;
+    }
+
+    /// <summary>One client holds a lock and others wait. Each releases it after 20 ms.</summary>
+    /// <param name="waiting">The number of waiting clients.</param>
+    /// <param name="rules">With <see cref="ZooKeeperRules.WatchOnlyPredecessor"/> everybody watches
+    /// the one before; without, all watch the lock.</param>
+    /// <returns>The number of notifications until every client has had the lock.</returns>
+    public static int Notifications(int waiting, ZooKeeperRules? rules = null)
+    {
+        var cluster = new ZooKeeperCluster(3, waiting + 1, 1, rules, trace: TraceLimit.Off).Create("/lock");
+        var held = cluster.Ask("c1", session => session.Lock("/lock", rules));
+        var done = 0;
+        foreach (var client in cluster.Clients.Skip(1))
+        {
+            cluster.Do(client, async session =>
+            {
+                var mine = await session.Lock("/lock", rules);
+                await session.Pause(20.Milliseconds());
+                await session.Leave(mine!);
+                done++;
+            });
+        }
+
+        cluster.RunFor(200.Milliseconds())
+            .Do("c1", session => session.Leave(held!)).Run
+            .RunUntil(() => done == waiting, 30.Seconds());
+        return cluster.Up.Sum(server => server.Notifications);
+    }
+
+    /// <summary>
+    /// Clients repeatedly add 1 to a number. Returns the sum, its version, and the number of tries.
+    /// </summary>
+    /// <param name="clients">The number of clients.</param>
+    /// <param name="additions">The number of additions per client.</param>
+    /// <param name="isVersioned">
+    /// If false, a client does not check whether another one wrote in between.
+    /// </param>
+    /// <param name="seed">Decides the run.</param>
+    public static (long Sum, int Version, int Tries) Counter(
+        int clients = 10, int additions = 10, bool isVersioned = true, ulong seed = 1)
+    {
+        var (tries, left) = (0, clients);
+        var cluster = new ZooKeeperCluster(3, clients, seed, trace: TraceLimit.Off).Create("/n", "0");
+        foreach (var client in cluster.Clients)
+        {
+            cluster.Do(client, async session =>
+            {
+                for (var time = 0; time < additions; time++)
+                {
+                    var (_, needed) = await session.Add("/n", isVersioned: isVersioned);
+                    tries += needed;
+                }
+
+                left--;
+            });
+        }
+
+        cluster.Run.RunUntil(() => left == 0, 60.Seconds());
+        var node = cluster.RunFor(100.Milliseconds()).Server("s1").Tree["/n"]!;
+        return (long.Parse(node.Data, System.Globalization.CultureInfo.InvariantCulture), node.Version, tries);
+    }
+
+    private static ZooKeeperCluster Begin(
+        Schedule schedule, ZooKeeperRules? rules, int servers = 3, int clients = 2, ZooKeeperOptions? options = null) =>
+        new(servers, clients, schedule, rules, options, Steady);
+
+    /// <summary>Draws replication only where a caption points at it.</summary>
+    private static ZooKeeperCluster ClientsOnly(ZooKeeperCluster cluster)
+    {
+        var shows = cluster.Run.View.Shows;
+        cluster.Run.View = cluster.Run.View with { Shows = message => message is not RaftMessage && shows(message) };
+        return cluster;
+    }
+
+    /// <summary>Creates a configuration of two parts.</summary>
+    private static void Configure(ZooKeeperCluster cluster) =>
+        cluster.Create("/f1", "old").Create("/f2", "old").Create("/ready").RunFor(20.Milliseconds()).FromNow();
+
+    /// <summary>
+    /// Reads the configuration again and again. The run fails if the client mixes two
+    /// configurations.
+    /// </summary>
+    private static async Task Use(ZooKeeperClient client, ZooKeeperCluster cluster)
+    {
+        IReadOnlyList<string>? used = null;
+        cluster.Run.Always(() => used?.Distinct().Count() > 1
+            ? new(Promises.WholeConfiguration, $"{client.Self} uses the {used[0]} /f1 with the {used[1]} /f2.")
+            : null);
+        while ((used = await client.ReadConfiguration("", "f1", "f2")) is not null)
+            await client.Pause(10.Milliseconds());
+    }
+}

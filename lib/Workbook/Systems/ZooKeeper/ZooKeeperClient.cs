@@ -1,0 +1,346 @@
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.ZooKeeper;
+
+/// <summary>The state of a client's session.</summary>
+public enum SessionState
+{
+    /// <summary>
+    /// The client is looking for a server. A client that leads something must stop acting as the
+    /// leader now, because <see cref="Expired"/> comes too late.
+    /// </summary>
+    Disconnected,
+
+    /// <summary>A server answers it.</summary>
+    Connected,
+
+    /// <summary>
+    /// The session is over; <see cref="ZooKeeperClient.BeginSession"/> begins another one.
+    /// </summary>
+    Expired,
+}
+
+/// <summary>
+/// Waits for one event. Give it to a read; it is used up when the event has come.
+/// </summary>
+public sealed class Watch
+{
+    private readonly TaskCompletionSource<Notification> _event = new();
+
+    /// <summary>
+    /// The event, when it comes. If the session ends first, it is
+    /// <see cref="EventKind.SessionExpired"/>.
+    /// </summary>
+    public Task<Notification> Event => _event.Task;
+
+    internal void Fire(Notification told) => _event.TrySetResult(told);
+}
+
+/// <summary>
+/// ZooKeeper's client library (§2, §4.4). Its session moves from server to server, and watches are
+/// set again after a move. Requests are sent without waiting and are answered in order. A request
+/// that was in flight when a connection ended is not resent, and its outcome is unknown.
+/// </summary>
+/// <param name="servers">The servers, in the order in which the client tries them.</param>
+/// <param name="options">Its session's timeout.</param>
+/// <param name="script">The script that it runs when it boots; none when left out.</param>
+public sealed class ZooKeeperClient(
+    IReadOnlyList<NodeId> servers, ZooKeeperOptions options, Func<ZooKeeperClient, Task>? script = null)
+    : ScriptedProcess<ZooKeeperClient>
+{
+    private const long WatchesXid = -8;
+
+    private readonly Queue<OpenRequest> _unsent = [];
+    private readonly List<OpenRequest> _open = [];
+    private readonly Dictionary<(WatchKind Kind, string Path), List<Watch>> _watches = [];
+    private ConnectionNumbers _numbers = null!;
+    private Channel? _channel;
+    private int _server = -1;
+    private long _password;
+    private long _lastXid;
+    private Instant _sentAt;
+    private Instant _heardAt;
+
+    private sealed record OpenRequest(Request Request, Watch? Watch, TaskCompletionSource<ZooKeeperReply> Reply);
+
+    /// <summary>The session's number; 0 while there is none.</summary>
+    public long Session { get; private set; }
+
+    /// <summary>Whether a server answers it.</summary>
+    public SessionState State { get; private set; }
+
+    /// <summary>The server that it is connected to, or tries to reach.</summary>
+    public NodeId Server => servers[Math.Max(0, _server)];
+
+    /// <summary>
+    /// The latest zxid that it has seen. A server that is behind this does not serve it.
+    /// </summary>
+    public long LastZxidSeen { get; private set; }
+
+    /// <summary>The number of requests that are waiting for a reply.</summary>
+    public int OpenRequests => _open.Count + _unsent.Count;
+
+    /// <summary>Hears of its requests and replies; null if nobody watches.</summary>
+    internal IZooKeeperObserver? Observer { get; init; }
+
+    /// <summary>Creates a znode; the reply has its path.</summary>
+    public Task<ZooKeeperReply> Create(string path, string data = "", CreateFlags flags = CreateFlags.None) =>
+        Ask(new Create(++_lastXid, path, data, flags));
+
+    /// <summary>Deletes a znode if it has the given version; −1 matches any version.</summary>
+    public Task<ZooKeeperReply> Delete(string path, int version = -1) => Ask(new Delete(++_lastXid, path, version));
+
+    /// <summary>Sets what a znode holds if it has that version; −1 is any.</summary>
+    public Task<ZooKeeperReply> SetData(string path, string data, int version = -1) =>
+        Ask(new SetData(++_lastXid, path, data, version));
+
+    /// <summary>Asks whether a znode exists. The watch is set even if it does not.</summary>
+    public Task<ZooKeeperReply> Exists(string path, Watch? watch = null) =>
+        Ask(new Exists(++_lastXid, path, watch is not null), watch);
+
+    /// <summary>Reads a znode's data.</summary>
+    public Task<ZooKeeperReply> GetData(string path, Watch? watch = null) =>
+        Ask(new GetData(++_lastXid, path, watch is not null), watch);
+
+    /// <summary>The names of a znode's children.</summary>
+    public Task<ZooKeeperReply> GetChildren(string path, Watch? watch = null) =>
+        Ask(new GetChildren(++_lastXid, path, watch is not null), watch);
+
+    /// <summary>Makes later reads see every write that finished before this call.</summary>
+    public Task<ZooKeeperReply> Sync(string path = "/") => Ask(new Sync(++_lastXid, path));
+
+    /// <summary>Ends the session; its ephemeral znodes go at once.</summary>
+    public Task<ZooKeeperReply> Close() => Ask(new CloseSession(++_lastXid));
+
+    /// <summary>
+    /// Starts a new session after the old one has ended. The new session owns none of the old one's
+    /// znodes.
+    /// </summary>
+    public void BeginSession()
+    {
+        if (State != SessionState.Expired) return;
+        (State, Session, _password) = (SessionState.Disconnected, 0, 0);
+        ConnectToNext();
+    }
+
+    /// <summary>Leaves its server for the next one, as if it were gone.</summary>
+    public void Move() => Disconnect();
+
+    /// <summary>
+    /// Sends a request to a machine outside ZooKeeper, and retries until it answers.
+    /// </summary>
+    public Task<TReply> CallOutside<TReply>(NodeId machine, Message request) where TReply : Message =>
+        Insist<TReply>(machine, request, 100.Milliseconds());
+
+    /// <inheritdoc/>
+    protected override void Start()
+    {
+        Observer?.Booted(this);
+        _numbers = new ConnectionNumbers(Incarnation);
+        ConnectToNext();
+        KeepAlive();
+        if (script is not null) Spawn(() => script(this));
+    }
+
+    /// <inheritdoc/>
+    protected override void Receive(Message message, Sender from)
+    {
+        if (message is Reset reset && reset.Connection == _channel?.Id) Disconnect();
+        if (message is not Packet packet || _channel is not { } channel || packet.Connection != channel.Id) return;
+        var content = channel.Take(packet);
+        if (!channel.IsOpen) Disconnect();
+        if (content is null) return;
+        _heardAt = Now;
+        switch (content)
+        {
+            case Connected connected:
+                GoOn(connected);
+                break;
+            case Expired:
+                Observer?.Expired(this);
+                End(SessionState.Expired);
+                break;
+            case Notification told:
+                Observer?.Told(this, told);
+                Fire(told);
+                break;
+            case ZooKeeperReply reply:
+                Complete(reply);
+                break;
+        }
+    }
+
+    private Task<ZooKeeperReply> Ask(Request request, Watch? watch = null)
+    {
+        var open = new OpenRequest(request, watch, new());
+        Observer?.Asked(this, request);
+        if (State == SessionState.Expired) Complete(open, new ZooKeeperReply(request.Xid, 0, ErrorCode.SessionExpired));
+        else if (State == SessionState.Connected) Send(open);
+        else _unsent.Enqueue(open);
+        return open.Reply.Task;
+    }
+
+    private void Send(OpenRequest open)
+    {
+        _open.Add(open);
+        Say(open.Request);
+    }
+
+    private void Say(Request request)
+    {
+        _sentAt = Now;
+        _channel!.Send(request);
+    }
+
+    private void Fail(List<OpenRequest> requests, ErrorCode error)
+    {
+        OpenRequest[] lost = [.. requests];
+        requests.Clear();
+        foreach (var open in lost) Complete(open, new ZooKeeperReply(open.Request.Xid, 0, error));
+    }
+
+    private void Complete(ZooKeeperReply reply)
+    {
+        LastZxidSeen = Math.Max(LastZxidSeen, reply.Zxid);
+        var index = _open.FindIndex(open => open.Request.Xid == reply.Xid);
+        if (index < 0) return;
+        var open = _open[index];
+        _open.RemoveAt(index);
+        Complete(open, reply);
+        if (open.Request is CloseSession) End(SessionState.Expired);
+    }
+
+    private void Complete(OpenRequest open, ZooKeeperReply reply)
+    {
+        if (open.Watch is { } watch && KindOf(open.Request, reply) is { } kind)
+        {
+            var key = (kind, PathOf(open.Request));
+            if (!_watches.TryGetValue(key, out var watches)) _watches.Add(key, watches = []);
+            watches.Add(watch);
+        }
+
+        Observer?.Answered(this, open.Request, reply);
+        open.Reply.TrySetResult(reply);
+
+        // No server will ever fire the watch of a session that is over.
+        if (reply.Error == ErrorCode.SessionExpired) open.Watch?.Fire(new Notification("", EventKind.SessionExpired));
+    }
+
+    /// <summary>The watch that a server has set with this answer; null for none.</summary>
+    internal static WatchKind? KindOf(Request request, ZooKeeperReply reply) => (request, reply.Error) switch
+    {
+        (Exists { Watch: true }, ErrorCode.NoNode) => WatchKind.Missing,
+        (Exists { Watch: true } or GetData { Watch: true }, ErrorCode.Ok) => WatchKind.Data,
+        (GetChildren { Watch: true }, ErrorCode.Ok) => WatchKind.Children,
+        _ => null,
+    };
+
+    /// <summary>The path that a request is about; the root if it has none.</summary>
+    internal static string PathOf(Request request) => request switch
+    {
+        Create create => create.Path,
+        Delete delete => delete.Path,
+        SetData set => set.Path,
+        Exists exists => exists.Path,
+        GetData get => get.Path,
+        GetChildren list => list.Path,
+        _ => "/",
+    };
+
+    private void Fire(Notification told)
+    {
+        WatchKind[] kinds = told.Kind switch
+        {
+            EventKind.ChildrenChanged => [WatchKind.Children],
+            EventKind.Deleted => [WatchKind.Data, WatchKind.Missing, WatchKind.Children],
+            _ => [WatchKind.Data, WatchKind.Missing],
+        };
+        foreach (var kind in kinds)
+        {
+            if (!_watches.Remove((kind, told.Path), out var watches)) continue;
+            foreach (var watch in watches) watch.Fire(told);
+        }
+    }
+
+    /// <summary>Tries the next server. The session lives on across connections (§4.4).</summary>
+    private void ConnectToNext()
+    {
+        _server = _server < 0 ? 0 : (_server + 1) % servers.Count;
+        var server = Server;
+        var channel = _channel = new Channel(_numbers.Next(), message => Send(server, message));
+        _heardAt = Now;
+        Say(new Connect(Session, _password, options.SessionTimeout, LastZxidSeen));
+        After(options.SessionTimeout / 3, () =>
+        {
+            if (_channel == channel && State == SessionState.Disconnected) Disconnect();
+        });
+    }
+
+    /// <summary>
+    /// A server has accepted the session. The client sets its watches again before it reads
+    /// anything (§4.4).
+    /// </summary>
+    private void GoOn(Connected connected)
+    {
+        (Session, _password, State) = (connected.Session, connected.Password, SessionState.Connected);
+        Became($"at {Server}");
+        Observer?.Connected(this);
+        if (_watches.Count > 0)
+            Say(new SetWatches(
+                WatchesXid, LastZxidSeen, Paths(WatchKind.Data), Paths(WatchKind.Missing), Paths(WatchKind.Children)));
+        while (State == SessionState.Connected && _unsent.TryDequeue(out var open)) Send(open);
+
+        List<string> Paths(WatchKind kind) =>
+            [.. _watches.Keys.Where(watch => watch.Kind == kind).Select(watch => watch.Path)];
+    }
+
+    /// <summary>
+    /// Ends the connection, and tries the next server after a short pause. The outcome of requests
+    /// in flight is unknown.
+    /// </summary>
+    private void Disconnect()
+    {
+        var channel = _channel!;
+        channel.Close();
+        if (State == SessionState.Expired) return;
+        if (State == SessionState.Connected) Became("disconnected");
+        State = SessionState.Disconnected;
+        Fail(_open, ErrorCode.ConnectionLoss);
+        After(Random.Next(1.Milliseconds(), 20.Milliseconds()), () =>
+        {
+            if (_channel == channel && State == SessionState.Disconnected) ConnectToNext();
+        });
+    }
+
+    private void End(SessionState state)
+    {
+        State = state;
+        Became("session over");
+        _channel!.Close();
+        OpenRequest[] all = [.. _open, .. _unsent];
+        _unsent.Clear();
+        Watch[] watches = [.. _watches.Values.SelectMany(watch => watch)];
+        _watches.Clear();
+        Observer?.Booted(this);
+        _open.Clear();
+        Fail([.. all], ErrorCode.SessionExpired);
+        foreach (var watch in watches) watch.Fire(new Notification("", EventKind.SessionExpired));
+    }
+
+    /// <summary>
+    /// Pings after sending nothing for a third of the timeout. Moves to another server after
+    /// hearing nothing for two thirds (§4.4).
+    /// </summary>
+    private void KeepAlive()
+    {
+        var timeout = options.SessionTimeout;
+        if (State == SessionState.Connected)
+        {
+            if (Now - _heardAt >= timeout * 2 / 3) Disconnect();
+            else if (Now - _sentAt >= timeout / 3) Say(new Ping(++_lastXid));
+        }
+
+        After(timeout / 12, KeepAlive);
+    }
+}
