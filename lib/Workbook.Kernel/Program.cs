@@ -9,7 +9,9 @@ using Microsoft.DotNet.Interactive.Formatting;
 // The standard streams carry commands and events, in UTF-8 whatever the locale says. A cell that
 // reads the console gets an empty input, so it cannot swallow a command.
 var output = TextWriter.Synchronized(new StreamWriter(Console.OpenStandardOutput()) { AutoFlush = true });
-var input = new StreamReader(Console.OpenStandardInput(), Encoding.UTF8);
+// The kernel expects a reader that blocks, as the console's does. With any other, it loses a long
+// command that follows a slow cell.
+var input = TextReader.Synchronized(new StreamReader(Console.OpenStandardInput(), Encoding.UTF8));
 Console.SetIn(TextReader.Null);
 
 // Show values as HTML, as VS Code does, and add plain text for terminals and screen readers.

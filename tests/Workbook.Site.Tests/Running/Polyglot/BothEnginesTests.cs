@@ -70,6 +70,18 @@ public sealed class BothEnginesTests
         Assert.Equal(["[above below]", "[below]", "[True]"], run.Cells.Skip(Cells.Length).Select(cell => cell.Text()));
     }
 
+    [Fact]
+    public async Task The_kernel_runs_a_long_cell_after_a_slow_one()
+    {
+        using var folder = new TemporaryFolder();
+        var sketch = Sketch.Of(folder.Path, "await Task.Delay(5000);", $"\"{new string('x', 3000)}\".Length");
+        var polyglot = await PolyglotAsync();
+
+        var run = await polyglot.Run(sketch, Options, null, TestContext.Current.CancellationToken);
+
+        Assert.Equal("[3000]", run.Cells[1].Text());
+    }
+
     internal static async Task<NotebookEngine> PolyglotAsync()
     {
         try
