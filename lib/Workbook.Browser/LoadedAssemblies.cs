@@ -4,21 +4,74 @@ using System.Runtime.Loader;
 namespace Workbook.Browser;
 
 /// <summary>
-/// The libraries and the compiled cells. The runtime asks for them when a cell calls another cell
-/// or a library. They have their own load context, so that a stack trace shows only their frames.
+/// The assemblies that came after .NET had started. The libraries and the compiled cells have their
+/// own load context, so that a stack trace shows only their frames.
 /// </summary>
 internal sealed class LoadedAssemblies
 {
     private readonly AssemblyLoadContext _context = new("cells");
     private readonly Dictionary<string, Assembly> _loaded = new(StringComparer.OrdinalIgnoreCase);
 
-    internal LoadedAssemblies() => _context.Resolving += (_, name) => Find(name.Name!);
+    /// <summary>The parts of this program that have arrived, but are not in use yet.</summary>
+    private readonly Dictionary<string, byte[]> _arrived = new(StringComparer.OrdinalIgnoreCase);
 
+    private bool _isOnlyLooking;
+
+    internal LoadedAssemblies()
+    {
+        _context.Resolving += (_, name) => Find(name.Name!) ?? Arrived(name.Name!);
+        AssemblyLoadContext.Default.Resolving += (_, name) => Arrived(name.Name!);
+    }
+
+    /// <summary>The number of parts of this program that have arrived so far.</summary>
+    internal int Arrivals { get; private set; }
+
+    /// <summary>
+    /// Keeps a part of this program until it is used. By then, the rest of its pack is here, too.
+    /// </summary>
+    internal void Add(string name, byte[] image)
+    {
+        _arrived[name] = image;
+        Arrivals++;
+    }
+
+    /// <summary>Loads a library or a compiled cell.</summary>
     internal Assembly Load(byte[] image)
     {
         var assembly = _context.LoadFromStream(new MemoryStream(image));
         return _loaded[assembly.GetName().Name!] = assembly;
     }
 
+    /// <summary>A library or a compiled cell.</summary>
     internal Assembly? Find(string name) => _loaded.GetValueOrDefault(name);
+
+    /// <summary>
+    /// Any assembly that is here. The compiler asks for all that the library refers to, which is no
+    /// reason to fetch them.
+    /// </summary>
+    /// <returns>Null if its pack has not arrived, or the trimmer has removed it.</returns>
+    internal Assembly? FindForCompiler(string name)
+    {
+        _isOnlyLooking = true;
+        try
+        {
+            return Find(name) ?? Assembly.Load(name);
+        }
+        catch (FileNotFoundException)
+        {
+            return null;
+        }
+        finally
+        {
+            _isOnlyLooking = false;
+        }
+    }
+
+    private Assembly? Arrived(string name)
+    {
+        if (_arrived.Remove(name, out var image))
+            return AssemblyLoadContext.Default.LoadFromStream(new MemoryStream(image));
+        if (!_isOnlyLooking) Program.Miss(name);
+        return null;
+    }
 }

@@ -175,11 +175,7 @@ public sealed partial class RunningCellsTests
         Assert.Empty(open.Complaints);
     }
 
-    private Task<OpenPage> OpenLabAsync()
-    {
-        SkipWithoutProgram();
-        return chromium.OpenFileAsync(Path.Combine(Folder!, "lab-2-raft.html"), "", 1280, 900, ColorScheme.Light, true);
-    }
+    private Task<OpenPage> OpenLabAsync() => OpenAsync("lab-2-raft.html");
 
     private static async Task<(CellOnPage Raft, CellOnPage Tests)> LabCellsAsync(IPage page) => (
         await CellOnPage.FindAsync(page, "class MyRaft("),

@@ -1,0 +1,118 @@
+using System.Text.RegularExpressions;
+using Microsoft.Playwright;
+using Xunit;
+using static Microsoft.Playwright.Assertions;
+
+namespace Workbook.Site.Tests.Pages;
+
+/// <summary>The packages beside the library work in a page, which fetches them on demand.</summary>
+public sealed partial class RunningCellsTests
+{
+    [Theory]
+    [InlineData("18-sundr.html", "library nbitcoin runtime")]
+    [InlineData("19-bitcoin.html", "library nbitcoin runtime")]
+    [InlineData("20-blockstack.html", "library nbitcoin runtime")]
+    [InlineData("21-ethereum.html", "library nbitcoin nethereum runtime")]
+    public async Task A_stage_with_keys_fetches_only_the_packages_that_it_calls(string page, string packs)
+    {
+        await using var open = await OpenAsync(page);
+
+        await open.Page.Locator(".sg-challenges button").First.ClickAsync();
+        await open.Page.WaitForFunctionAsync(
+            "document.querySelector('.wb-stage').stage.isLive", null, new() { Timeout = Patience.Timeout });
+
+        var fetched = await FetchedAsync(open.Page);
+        Assert.Equal(packs.Split(' '), PacksOf(fetched));
+        Assert.InRange(fetched.Sum(SizeOnTheLine), 1, 9_000_000);
+        Assert.Empty(open.Complaints);
+    }
+
+    [Theory]
+    [InlineData("01-mapreduce.html", 2)]
+    [InlineData("05-raft.html", 1)]
+    [InlineData("19-bitcoin.html", 2)]
+    [InlineData("20-blockstack.html", 1)]
+    [InlineData("21-ethereum.html", 1)]
+    public async Task A_published_cell_with_a_package_shows_the_same_when_it_runs(string page, int count)
+    {
+        await using var open = await OpenAsync(page);
+        var cells = await open.Page.Locator("section.cell:has(.run-bar)")
+            .Filter(new() { Has = open.Page.Locator("code", new() { HasTextRegex = PackageName() }) })
+            .EvaluateAllAsync<string[]>("cells => cells.map(cell => cell.id.slice('cell-'.length))");
+
+        Assert.Equal(count, cells.Length);
+        foreach (var cell in cells.Select(id => new CellOnPage(open.Page, id)))
+        {
+            await open.Page.EvaluateAsync($"location.hash = 'cell-{cell.Id}'");
+            await Expect(cell.Output).ToBeVisibleAsync();
+            var published = await WordsAsync(cell);
+            await cell.Run.ClickAsync();
+            await Expect(cell.Status).ToContainTextAsync("Ran in", Soon);
+            Assert.Equal(published, await WordsAsync(cell));
+        }
+
+        Assert.Empty(open.Complaints);
+        Assert.Empty(open.RequestsElsewhere);
+    }
+
+    /// <summary>One story, because each page takes seconds to start its compiler.</summary>
+    [Fact]
+    public async Task A_reader_gets_each_package_by_using_it_in_any_cell()
+    {
+        await using var open = await OpenAsync("05-raft.html");
+        var cell = await CellOnPage.FindAsync(open.Page, "new RaftCluster(servers: 5, seed: 7)");
+        string[] forCells = ["compiler", "data", "library", "runtime", "summaries"];
+
+        await ShowsAsync("\"no package\"", "no package");
+        await HasFetchedAsync();
+
+        // Only the library's own code says that this needs NBitcoin.
+        await ShowsAsync("Convert.ToHexStringLower(Workbook.Parts.Ripemd160.HashData([]))[..8]", "9c1185a5");
+        await HasFetchedAsync("nbitcoin");
+
+        await ShowsAsync("NBitcoin.Network.Main.GenesisHash.ToString()[..16]", "000000000019d668");
+        await HasFetchedAsync("nbitcoin", "newtonsoft");
+
+        await ShowsAsync(
+            "using Plotly.NET.CSharp;\nChart.Column<int, string, string>([3, 1], Keys: new[] { \"salt\", \"rope\" })",
+            "Bar chart. Data: salt 3, rope 1.");
+        await HasFetchedAsync("nbitcoin", "newtonsoft", "charts");
+        await cell.Run.ScrollIntoViewIfNeededAsync();
+        await Expect(open.Page.Locator($"#cell-{cell.Id} .bars .point path").First)
+            .ToHaveCSSAsync("fill", "rgb(43, 98, 222)", new() { Timeout = Patience.Timeout });
+
+        // The trimmer cuts BouncyCastle down to what Nethereum calls. No pairs multiply to 1.
+        await ShowsAsync("""
+            var point = new byte[64];
+            (point[31], point[63]) = (1, 2);
+            var sum = Nethereum.Signer.Crypto.BN128Curve.Add([.. point, .. point]);
+            $"{Convert.ToHexStringLower(sum)[..8]} {Nethereum.Signer.Crypto.BN128Curve.Pairing([])[31]}"
+            """, "030644e7 1");
+        Assert.InRange((await FetchedAsync(open.Page)).Sum(SizeOnTheLine), 1, 17_000_000);
+        Assert.Empty(open.Complaints);
+
+        async Task ShowsAsync(string code, string words)
+        {
+            await cell.WriteAsync(code);
+            await cell.Run.ClickAsync();
+            await Expect(cell.Status).ToContainTextAsync("Ran in", Soon);
+            Assert.Equal(words, await WordsAsync(cell));
+        }
+
+        async Task HasFetchedAsync(params string[] packages) =>
+            Assert.Equal(packages.Order(), PacksOf(await FetchedAsync(open.Page)).Except(forCells));
+    }
+
+    /// <summary>The text of a cell's first output, or the text alternative of its chart.</summary>
+    private static Task<string> WordsAsync(CellOnPage cell) => cell.Output.EvaluateAsync<string>(
+        "output => output.querySelector('.plot')?.getAttribute('aria-label') ?? output.innerText.trim()");
+
+    private Task<OpenPage> OpenAsync(string page)
+    {
+        SkipWithoutProgram();
+        return chromium.OpenFileAsync(Path.Combine(Folder!, page), "", 1280, 900, ColorScheme.Light, scripts: true);
+    }
+
+    [GeneratedRegex(@"(Plotly|NBitcoin|Nethereum)\.")]
+    private static partial Regex PackageName();
+}
