@@ -64,7 +64,7 @@ internal static class GradedLabs
     private static Assembly[] Assemblies => [typeof(Lab1).Assembly, typeof(Message).Assembly];
 
     internal static LabLibrary Library(int lab) => new(
-        [.. Assemblies.Distinct()],
+        Assemblies,
         [.. Imports(lab).Select(folder => $"Workbook.{folder}")],
         [
             .. Tools,

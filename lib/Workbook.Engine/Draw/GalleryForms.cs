@@ -15,7 +15,7 @@ internal static class GalleryForms
 
     /// <summary>A value's forms; null when its type offers none.</summary>
     public static MimeBundle? Of(object? value) =>
-        value is IDisplay display ? display.ToMimeBundle() : ByConvention(value);
+        value is IDisplay display ? display.ToMimeBundle() : ForeignChart.Of(value) ?? ByConvention(value);
 
     /// <summary>A value without forms of its own as text.</summary>
     public static string Text(object? value, int depth = 0) => value switch

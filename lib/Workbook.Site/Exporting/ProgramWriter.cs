@@ -13,7 +13,7 @@ internal static class ProgramWriter
         var folder = Path.GetDirectoryName(notebook.Path)!;
         var cells = ExportedCell.Of(notebook, options.WithEcosystem);
         var libraries = new LibraryProjects(folder, options.Root, cells);
-        await RestoreAsync(folder, cells);
+        await RestoreAsync(folder, cells, libraries);
         new CellChain(folder, cells).Bind();
         CellNames.Settle(cells);
         foreach (var cell in cells.Where(cell => cell.IsKept)) CellCode.Write(cell);
@@ -37,7 +37,7 @@ internal static class ProgramWriter
     /// Restores the packages, because a cell's names can't be resolved without them. A cell whose
     /// package is unavailable is left out.
     /// </summary>
-    private static async Task RestoreAsync(string folder, IReadOnlyList<ExportedCell> cells)
+    private static async Task RestoreAsync(string folder, IReadOnlyList<ExportedCell> cells, LibraryProjects libraries)
     {
         var kept = cells.Where(cell => cell.IsKept).ToList();
         if (!kept.Any(cell => cell.Packages.Count > 0)) return;
@@ -47,7 +47,7 @@ internal static class ProgramWriter
         {
             if (plan.For(cell.Cell) is not { } restore) continue;
             var result = await restore;
-            cell.PackageFiles = result.Packages?.Assemblies ?? [];
+            cell.PackageFiles = result.Packages?.Without(libraries.Files) ?? [];
             if (result.Problem is { } problem) cell.LeaveOut(problem);
         }
     }

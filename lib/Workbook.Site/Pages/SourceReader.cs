@@ -103,11 +103,12 @@ internal sealed partial class SourceReader
 
     private static CSharpCompilation Open(string folder, string? file)
     {
-        var project = CSharpCompilation.Create("Source", [Parse("", Imports)], AssemblyFiles.Runtime);
+        // Under its own name, the library sees the engine's internal members.
+        var name = Path.GetFileNameWithoutExtension(file) ?? "Source";
+        var project = CSharpCompilation.Create(name, [Parse("", Imports)], AssemblyFiles.Runtime);
         return file is null ? project : project
             .AddSyntaxTrees(Sources(folder).Select(source => Parse(source, File.ReadAllText(source))))
-            .AddReferences(OthersBeside(folder, Path.GetFileNameWithoutExtension(file) + ".dll")
-                .Select(library => MetadataReference.CreateFromFile(library)));
+            .AddReferences(OthersBeside(folder, $"{name}.dll").Select(library => MetadataReference.CreateFromFile(library)));
     }
 
     private static IEnumerable<string> Sources(string folder) =>

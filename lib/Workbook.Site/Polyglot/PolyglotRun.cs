@@ -22,6 +22,9 @@ internal sealed class PolyglotRun(
     private readonly Dictionary<string, (int Cell, int Place)> _shown = [];
     private readonly SkippedCells _skipped = new();
 
+    /// <summary>The files that came with the library, once a cell has named it.</summary>
+    private IReadOnlyList<string> _library = [];
+
     internal async Task<NotebookRun> ToEndAsync(CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -99,24 +102,32 @@ internal sealed class PolyglotRun(
         CancellationToken limit)
     {
         var source = cells[index].Source;
-        if (packages is not null)
+        if (Preparation(source, packages) is { Length: > 0 } preparation)
         {
-            var files = string.Join('\n', packages.Without(LibraryBefore(index)).Select(path => $"#r \"{path}\""));
-            await kernel.SubmitAsync(Token(index) + ".files", files, limit);
+            await kernel.SubmitAsync(Token(index) + ".files", preparation, limit);
             var ended = await FollowAsync(index, Token(index) + ".files", kernel, diagnostics, limit);
             if (ended?.Type != "CommandSucceeded") return ended;
-            source = PackageDirective.LeaveOut(source);
         }
 
+        if (packages is not null) source = PackageDirective.LeaveOut(source);
         await kernel.SubmitAsync(Token(index), source, limit);
         return await FollowAsync(index, Token(index), kernel, diagnostics, limit);
     }
 
-    /// <summary>The files that earlier cells have brought with the workbook's library.</summary>
-    private IEnumerable<string> LibraryBefore(int index) => cells.Take(index)
-        .SelectMany(cell => LibraryFiles.NamedIn(cell.Source, folder))
-        .Where(LibraryFiles.IsWorkbook)
-        .SelectMany(LibraryFiles.With);
+    /// <summary>
+    /// The code that goes before a cell: the files of its packages. If the cell is the first to
+    /// name the library, this code also starts the library, as our own engine does.
+    /// </summary>
+    private string Preparation(string source, RestoredPackages? packages)
+    {
+        var library = _library.Count > 0
+            ? null
+            : LibraryFiles.NamedIn(source, folder).FirstOrDefault(LibraryFiles.IsWorkbook);
+        if (library is not null) _library = LibraryFiles.With(library);
+        var files = (packages?.Without(_library) ?? []).Prepend(library).OfType<string>();
+        return string.Concat(files.Select(path => $"#r \"{path}\"\n"))
+            + (library is null ? "" : "Workbook.Parts.ChartPackages.Register();");
+    }
 
     /// <summary>
     /// Handles the kernel's events until a command ends; null when the kernel died or ran out of

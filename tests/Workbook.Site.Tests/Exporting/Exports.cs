@@ -46,7 +46,8 @@ internal static class Exports
 
     internal static async Task<string> RunProgramAsync(TemporaryFolder folder, string program)
     {
-        var file = Programs.Compile(Path.Combine(folder.Path, "run", "sketch.dll"), program, Library);
+        var file = Programs.Compile(
+            Path.Combine(folder.Path, "run", "sketch.dll"), program, [.. LibraryFiles.With(Library)]);
         var (exitCode, output, errors) = await Programs.DotNetAsync(folder.Path, "exec", file, "--no-browser");
         Assert.True(exitCode == 0, $"{errors}\n{program}");
         return output;

@@ -114,7 +114,7 @@ public sealed partial record Figure : IDisplay
     public MimeBundle ToMimeBundle()
     {
         var json = ToJson();
-        return new(FigureHtml.Of(this, json), Alt, json);
+        return new(FigureHtml.Of(json, Alt, moves: !Moments.IsEmpty), Alt, json);
     }
 
     public override string ToString() => Alt;

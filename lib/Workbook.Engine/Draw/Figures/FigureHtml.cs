@@ -24,14 +24,15 @@ internal static class FigureHtml
 
     private static readonly Lazy<string> Script = new(() => Resource.Text("figure.js"));
 
-    /// <param name="figure">The figure.</param>
     /// <param name="json">The figure's JSON, with every <c>&lt;</c> escaped.</param>
-    public static string Of(Figure figure, string json)
+    /// <param name="words">The text alternative.</param>
+    /// <param name="moves">Whether the figure is an animation.</param>
+    public static string Of(string json, string words, bool moves)
     {
         var hash = Hash(json);
-        var alt = WebUtility.HtmlEncode(figure.Alt);
+        var alt = WebUtility.HtmlEncode(words);
         // A figure that moves has controls, which `img` would hide from a screen reader.
-        var role = figure.Moments.IsEmpty ? "img" : "group";
+        var role = moves ? "group" : "img";
         return string.Create(CultureInfo.InvariantCulture, $"""
             <div class="wb-figure" data-figure="{hash}" role="{role}" aria-label="{alt}">{alt}</div>
             <script>
