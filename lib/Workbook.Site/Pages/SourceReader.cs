@@ -108,7 +108,8 @@ internal sealed partial class SourceReader
         var project = CSharpCompilation.Create(name, [Parse("", Imports)], AssemblyFiles.Runtime);
         return file is null ? project : project
             .AddSyntaxTrees(Sources(folder).Select(source => Parse(source, File.ReadAllText(source))))
-            .AddReferences(OthersBeside(folder, $"{name}.dll").Select(library => MetadataReference.CreateFromFile(library)));
+            .AddReferences(OthersBeside(folder, $"{name}.dll")
+                .Select(library => MetadataReference.CreateFromFile(library)));
     }
 
     private static IEnumerable<string> Sources(string folder) =>

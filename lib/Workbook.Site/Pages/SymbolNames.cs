@@ -24,7 +24,7 @@ internal sealed partial class SymbolNames
             .Select(
                 assembly => (Assembly: assembly, Library: SymbolTable.LibraryOf(assembly.GlobalNamespace, compilation)))
             .Where(loaded => loaded.Library is not null && !platform.Contains(loaded.Library))
-            // A package beside the library has no documentation, and a text does not mean its names.
+            // A package beside the library has no documentation, and no text means its names.
             .Where(loaded => named.Contains(loaded.Library) || File.Exists(Path.ChangeExtension(loaded.Library, "xml")))
             .SelectMany(loaded => TypesIn(loaded.Assembly.GlobalNamespace).Select(type => (type, loaded.Library!)))
             .ToLookup(entry => entry.type.Name, StringComparer.Ordinal);
