@@ -267,6 +267,12 @@ class Kernel(jupyter_kernel_test.KernelTests):
     def test_broken_json_is_shown_as_text(self):
         self.assertEqual({"application/json": "{"}, self.run_cell('"{".DisplayAs("application/json");')[1][0]["data"])
 
+    def test_a_chart_of_a_package_beside_the_library_is_drawn(self):
+        chart = '#r "Workbook.dll"\nPlotly.NET.CSharp.Chart.Point<int, int, string>([1], [2])'
+        forms = self.run_cell(chart)[1][0]["data"]
+        self.assertIn("Plotly.newPlot", forms["text/html"])
+        self.assertEqual("Scatter plot. Data: 1 point.", forms["text/plain"])
+
     def test_the_library_is_completed_and_explained(self):
         self.run_cell('#r "Workbook.dll"\nusing Workbook.Raft;\nvar raft = new RaftCluster(3);')
         found = self.complete("/* 🙂 */ raft.cras")
