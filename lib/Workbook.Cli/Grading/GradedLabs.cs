@@ -1,5 +1,6 @@
 using System.Linq.Expressions;
 using System.Reflection;
+using System.Security.Cryptography;
 using Workbook.Data;
 using Workbook.KeyValue;
 using Workbook.Labs;
@@ -32,6 +33,7 @@ internal static class GradedLabs
         typeof(AssertionException), typeof(RecordText), typeof(StableHash), typeof(LogEntry), typeof(RaftOptions),
         typeof(Session), typeof(KeyValueState), typeof(Group), typeof(GroupId), typeof(ControllerState),
         typeof(ShardServerState), typeof(StoredShard), typeof(KeptShard), typeof(ArrivedShard),
+        typeof(FollowerOfTerm), typeof(CandidateOfTerm), typeof(LeaderOfTerm),
     ];
 
     /// <summary>
@@ -39,7 +41,8 @@ internal static class GradedLabs
     /// </summary>
     internal static string[] Optional => [Clerk, Raft];
 
-    internal static Guid Build => typeof(Lab1).Module.ModuleVersionId;
+    internal static Guid Build => new(SHA256.HashData(
+        [.. Assemblies.SelectMany(assembly => assembly.ManifestModule.ModuleVersionId.ToByteArray())])[..16]);
 
     /// <summary>
     /// The parts of a lab that have these names, or all parts when there are no names.
@@ -59,12 +62,14 @@ internal static class GradedLabs
         static bool IsNamed(GradedPart part, string name) => part.Name.Equals(name, StringComparison.OrdinalIgnoreCase);
     }
 
+    private static Assembly[] Assemblies => [typeof(Lab1).Assembly, typeof(Message).Assembly];
+
     internal static LabLibrary Library(int lab) => new(
-        typeof(Lab1).Assembly,
+        Assemblies,
         [.. Imports(lab).Select(folder => $"Workbook.{folder}")],
         [
             .. Tools,
-            .. typeof(Lab1).Assembly.GetExportedTypes()
+            .. Assemblies.SelectMany(assembly => assembly.GetExportedTypes())
                 .Where(type => type.IsEnum || type.IsAssignableTo(typeof(Message))),
         ]);
 
