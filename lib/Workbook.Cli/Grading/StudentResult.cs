@@ -9,7 +9,7 @@ namespace Workbook.Cli.Grading;
 /// <param name="Passed">The number of seeds that passed.</param>
 internal sealed record TestResult(string Name, string Checks, int Passed)
 {
-    /// <summary>The smallest failing run; null when all seeds passed.</summary>
+    /// <summary>The counterexample; null when all seeds passed.</summary>
     public FailingRun? Counterexample { get; init; }
 }
 

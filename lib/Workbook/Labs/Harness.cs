@@ -28,7 +28,7 @@ public abstract class Harness
     /// </summary>
     private const long MostEventsInOneSecond = 100_000;
 
-    private readonly Script _script;
+    private readonly ScriptContext _context;
     private LabFailure? _failure;
     private long _second;
     private long _eventsBefore;
@@ -43,9 +43,9 @@ public abstract class Harness
         Setting = setting;
         Run = new Simulation(setting.Schedule, Reliable) { OwnThread = Environment.CurrentManagedThreadId };
         Random = Run.Random.Fork("test");
-        _script = new Script(Run);
+        _context = new ScriptContext(Run);
         Traffic = new Traffic(this);
-        setting.Stage?.Enter(this);
+        setting.Watchdog?.Enter(this);
     }
 
     /// <summary>The run underneath: network, disks, trace.</summary>
@@ -106,7 +106,7 @@ public abstract class Harness
     }
 
     /// <summary>Lets that much time pass.</summary>
-    public Task Sleep(TimeSpan length) => _script.Sleep(length);
+    public Task Sleep(TimeSpan length) => _context.Sleep(length);
 
     /// <summary>Several pieces of the test at once; completes with the last of them.</summary>
     public Task Together(IEnumerable<Func<Task>> pieces) => Task.WhenAll([.. pieces.Select(piece => piece())]);
@@ -165,7 +165,7 @@ public abstract class Harness
         {
             Begin();
             Task? script = null;
-            _script.Enter(() => script = Script());
+            _context.Enter(() => script = Script());
             while (!script!.IsCompleted && _failure is null) Step();
             if (_failure is null && script.Exception is { } wrong) ExceptionDispatchInfo.Throw(wrong.InnerException!);
         }
@@ -226,7 +226,7 @@ public abstract class Harness
 
     private void Step()
     {
-        Setting.Stage?.ThrowIfStopped();
+        Setting.Watchdog?.ThrowIfStopped();
         if (!Run.Step())
         {
             AtTheEnd();

@@ -55,7 +55,7 @@ public sealed record HarnessSetting
     public bool GuardMessages { get; init; } = true;
 
     /// <summary>Lets another thread watch the run; null if none does.</summary>
-    internal Stage? Stage { get; init; }
+    internal WatchdogHandle? Watchdog { get; init; }
 
     /// <summary>
     /// The search for a smaller run that this one belongs to; null for a run of its own.

@@ -39,7 +39,7 @@ internal sealed record LabFailure(string Kind, string Sentence, bool IsCertain)
         _ => Kind,
     };
 
-    /// <summary>The failure as pictures tell it. The promise is the test's own demand.</summary>
+    /// <summary>The failure as pictures tell it. The property is the test's own demand.</summary>
     public Violation ToViolation(LabTest test) => Verdict
         ?? new(new Property(test.Name, $"{Words.Capital(test.Asks)}.", Headline), Sentence)
         {

@@ -43,7 +43,7 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
     public IReadOnlyDictionary<string, int> Met { get; private init; } = new Dictionary<string, int>();
 
     /// <summary>
-    /// The line that repeats the smallest failing run, with all its steps; null when none failed.
+    /// The line that repeats the counterexample, with all its steps; null when none failed.
     /// </summary>
     public string? Repeat => Counterexample is { } run ? Test.Repeat(run.Seed) : null;
 

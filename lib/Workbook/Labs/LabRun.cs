@@ -33,7 +33,7 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
 
     internal LabFailure? Failure { get; init; }
 
-    /// <summary>A run counts as a scenario wherever scenarios are explored.</summary>
+    /// <summary>Lets you explore a lab's test like any other scenario.</summary>
     public static implicit operator ScenarioRun(LabRun run) => run.Scenario;
 
     /// <summary>

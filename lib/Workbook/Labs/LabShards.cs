@@ -41,7 +41,7 @@ public sealed record LabShards
     public Func<IReadOnlyList<NodeId>, RaftPeer> Raft { get; init; } =
         servers => new RaftServer(servers, RaftOptions.Lab);
 
-    /// <summary>The library's own parts, with the given precautions.</summary>
+    /// <summary>The library's own parts, with the given rules.</summary>
     public static LabShards On(ShardedKeyValueRules rules) => new()
     {
         Controller = () => new ShardController(rules),

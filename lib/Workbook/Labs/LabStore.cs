@@ -38,7 +38,7 @@ public sealed record LabStore
     public Func<IReadOnlyList<NodeId>, RaftPeer> Raft { get; init; } =
         servers => new RaftServer(servers, RaftOptions.Lab);
 
-    /// <summary>The library's three parts, with the given precautions and timing.</summary>
+    /// <summary>The library's three parts, with the given rules and timing.</summary>
     public static LabStore On(KeyValueOptions options) => new()
     {
         Server = most => new KeyValueServer(options with { MaxRaftState = most }),

@@ -65,7 +65,7 @@ public sealed class LabTest
         if (!shrinkage.Accepts(run)) return Nothing;
         if (!run.Failure!.IsCertain)
         {
-            var fair = _fair(setting with { Trace = Sim.TraceLimit.Off, Stage = null }).Play(this);
+            var fair = _fair(setting with { Trace = Sim.TraceLimit.Off, Watchdog = null }).Play(this);
             shrinkage.Played(fair);
             if (!fair.Passed) return Nothing;
         }

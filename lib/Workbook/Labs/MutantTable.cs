@@ -11,7 +11,7 @@ namespace Workbook.Labs;
 /// <param name="Seeds">The number of seeds per test.</param>
 /// <param name="Rows">One row per rule.</param>
 [TypeFormatterSource]
-public sealed record MutantTable(int Seeds, IReadOnlyList<Mutation> Rows) : IDisplay
+public sealed record MutantTable(int Seeds, IReadOnlyList<MutantResult> Rows) : IDisplay
 {
     /// <summary>Only this many failing tests are named, because their names are long.</summary>
     private const int MostTests = 2;
@@ -21,7 +21,7 @@ public sealed record MutantTable(int Seeds, IReadOnlyList<Mutation> Rows) : IDis
     /// <param name="rules">The names of the rules; all when left out.</param>
     /// <exception cref="ArgumentException">There is no such rule.</exception>
     public static MutantTable Explore(int seeds, IEnumerable<string>? rules = null) => seeds >= 1
-        ? new(seeds, [.. (rules?.Select(Rule) ?? RuleOff.All).Select(rule => Mutation.Of(rule, seeds))])
+        ? new(seeds, [.. (rules?.Select(Rule) ?? RuleOff.All).Select(rule => MutantResult.Of(rule, seeds))])
         : throw new ArgumentOutOfRangeException(nameof(seeds), seeds, "Run the tests from at least one seed.");
 
     /// <summary>
@@ -54,12 +54,12 @@ public sealed record MutantTable(int Seeds, IReadOnlyList<Mutation> Rows) : IDis
             CultureInfo.InvariantCulture, $"Which tests notice a missing rule? {Words.Count(Seeds, "seed")} each"),
         Rows,
         ("without", row => row.Rule),
-        ("first broken promise", row => row.Property is null
+        ("first broken property", row => row.Property is null
             ? "nothing seen"
             : $"{row.Property}, {Percent(row.Share)} of {row.Where}"),
         ("lab tests that fail", row => Tests(row)));
 
-    private static string Tests(Mutation row) => row.Caught.Count == 0
+    private static string Tests(MutantResult row) => row.Caught.Count == 0
         ? "none"
         : string.Join(", ", row.Caught.Take(MostTests).Select(caught => $"{caught.Test} {Percent(caught.Share)}"))
             + (row.Caught.Count > MostTests ? $", {row.Caught.Count - MostTests} more" : "");

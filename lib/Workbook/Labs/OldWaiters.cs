@@ -3,8 +3,8 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// A staged run for labs 3 and 4. Clients wait at a leader that is cut off. It loses its office and
-/// their entries, wins again, and fills the same indices with other requests.
+/// A scripted run for labs 3 and 4. Clients wait at a leader that is cut off. It loses its office
+/// and their entries, wins again, and fills the same indices with other requests.
 /// </summary>
 internal static class OldWaiters
 {
@@ -34,7 +34,7 @@ internal static class OldWaiters
     public static async Task Play(
         ClerkHarness harness, IReadOnlyList<NodeId> group, NodeId[] waiters, Func<Task> ask, Func<Task> write)
     {
-        var network = new StagedNetwork(harness, group);
+        var network = new ScriptedNetwork(harness, group);
         await write();
         var leader = group.MaxBy(server => harness.GetState(server) is (var term, true) ? term : 0);
         NodeId[] others = [.. group.Except([leader])];
@@ -50,7 +50,7 @@ internal static class OldWaiters
         await harness.Sleep(300.Milliseconds());
 
         // The old leader stores entries of the new one, and will apply them only when it leads.
-        network.Pass("stop all replies", sent => !StagedNetwork.IsAnswer(sent));
+        network.Pass("stop all replies", sent => !ScriptedNetwork.IsAnswer(sent));
         var pending = write();
         await harness.Sleep(250.Milliseconds());
         await network.Elect(leader, others, 4 * Harness.ElectionTimeout);

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using Workbook.Raft;
 using Workbook.Sim;
-using static Workbook.Labs.StagedNetwork;
+using static Workbook.Labs.ScriptedNetwork;
 
 namespace Workbook.Labs;
 

@@ -14,8 +14,8 @@ namespace Workbook.Labs;
 /// <param name="Name">The rule.</param>
 /// <param name="Source">The rule's place in the paper, lecture or lab.</param>
 /// <param name="Tests">The tests, on servers that do without it.</param>
-/// <param name="Scenario">The scenario, without it; null where nothing can break and only the number of
-/// requests shows.</param>
+/// <param name="Scenario">The scenario, without it; null where nothing can break and only the
+/// number of requests shows.</param>
 /// <param name="Broken">The property that a run of a test has broken; null when none.</param>
 internal sealed record RuleOff(
     string Name,

@@ -12,7 +12,7 @@ public sealed class StudentTests
     [InlineData(2, 2)]
     [InlineData(3, 1)]
     [InlineData(4, 1)]
-    public void The_solution_without_a_slip_passes(int lab, int seeds) => Assert.Empty(
+    public void The_solution_without_a_mistake_passes(int lab, int seeds) => Assert.Empty(
         from test in Solution.TestsOn(lab, Mutant.None)
         from seed in Enumerable.Range(0, Seeds.Count(seeds))
         let run = Solution.Play(test, (ulong)seed)
@@ -20,7 +20,7 @@ public sealed class StudentTests
         select run.ToString());
 
     [Fact]
-    public void Every_slip_is_in_the_collection() => Assert.Equal(
+    public void Every_mutant_is_in_the_collection() => Assert.Equal(
         Enum.GetNames<Mutant>().Skip(1).Order(), Solution.OfStudents.Select(solution => solution.Name).Order());
 
     [Theory]

@@ -1,6 +1,6 @@
 namespace Workbook.Tests.Labs.Students;
 
-/// <summary>A student's mistake. Each is a line or two in a solution here.</summary>
+/// <summary>A solution with one mistake that students make. Each takes a line or two.</summary>
 internal enum Mutant
 {
     None,

@@ -1,12 +1,12 @@
 namespace Workbook.Labs;
 
-/// <summary>The handle through which another thread watches a run, and stops it.</summary>
-internal sealed class Stage
+/// <summary>Lets a watchdog on another thread see a run, and stop it.</summary>
+internal sealed class WatchdogHandle
 {
     private volatile Harness? _harness;
     private volatile bool _isStopped;
 
-    /// <summary>The harness that is played on now.</summary>
+    /// <summary>The harness of the current run; null between runs.</summary>
     public Harness? Harness => _harness;
 
     public bool IsStopped => _isStopped;

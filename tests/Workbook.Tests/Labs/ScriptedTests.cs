@@ -5,8 +5,8 @@ using Workbook.Tests.Labs.Students;
 
 namespace Workbook.Tests.Labs;
 
-/// <summary>A staged test finds its mistake without luck, and blames no correct Raft.</summary>
-public sealed class StagedTests
+/// <summary>A scripted test finds its mistake without luck, and blames no correct Raft.</summary>
+public sealed class ScriptedTests
 {
     private static readonly Dictionary<string, RaftOptions> Variants = new()
     {
@@ -24,7 +24,7 @@ public sealed class StagedTests
         },
     };
 
-    private static readonly (Mutant Mutant, string Test)[] Staged =
+    private static readonly (Mutant Mutant, string Test)[] Scripted =
     [
         (Mutant.KeepsVotes, nameof(Lab2.TestEarlierVotes)),
         (Mutant.HeartbeatClearsVote, nameof(Lab2.TestLateCandidate)),
@@ -55,13 +55,13 @@ public sealed class StagedTests
         (Mutant.SnapshotLacksGiven, nameof(Lab4.TestSnapshotMidMove)),
     ];
 
-    public static TheoryData<string, string> Mistakes => [.. Staged.Select(row => ($"{row.Mutant}", row.Test))];
+    public static TheoryData<string, string> Mistakes => [.. Scripted.Select(row => ($"{row.Mutant}", row.Test))];
 
     public static TheoryData<string> CorrectRafts => [.. Variants.Keys];
 
     [Theory]
     [MemberData(nameof(Mistakes))]
-    public void A_staged_mistake_is_found_in_nine_of_ten_seeds(string mutant, string name)
+    public void A_scripted_test_finds_its_mutant_in_nine_of_ten_seeds(string mutant, string name)
     {
         var solution = Solution.OfStudents.Single(solution => solution.Name == mutant);
         var test = solution.Tests.Single(test => test.Name == name);
@@ -73,7 +73,7 @@ public sealed class StagedTests
     [MemberData(nameof(CorrectRafts))]
     public void A_correct_Raft_of_another_kind_passes(string variant) => Assert.Empty(
         from part in Lab2.Parts
-        from name in part.Tests.Intersect(Staged.Select(row => row.Test))
+        from name in part.Tests.Intersect(Scripted.Select(row => row.Test))
         from seed in Enumerable.Range(0, Seeds.Count(10))
         let run = Solution.Play(part.Test(name, servers => new RaftServer(servers, Variants[variant])), (ulong)seed)
         where !run.Passed

@@ -1,11 +1,11 @@
 using System.Runtime.CompilerServices;
 using Workbook.Raft;
 using Workbook.Sim;
-using static Workbook.Labs.StagedNetwork;
+using static Workbook.Labs.ScriptedNetwork;
 
 namespace Workbook.Labs;
 
-/// <summary>Staged tests of the border between the snapshot and the log.</summary>
+/// <summary>Scripted tests of the border between the snapshot and the log.</summary>
 public static partial class Lab2
 {
     /// <summary>A voter whose whole log is in its snapshot meets an outdated candidate.</summary>
@@ -68,7 +68,7 @@ public static partial class Lab2
 
     private static async Task SnapshotVote(RaftHarness harness)
     {
-        var network = new StagedNetwork(harness, harness.Servers);
+        var network = new ScriptedNetwork(harness, harness.Servers);
         foreach (var round in harness.Rounds(3))
         {
             await harness.One(harness.AnyCommand(), 3, retry: true);
@@ -90,7 +90,7 @@ public static partial class Lab2
 
     private static async Task SnapshotOverlap(RaftHarness harness)
     {
-        var network = new StagedNetwork(harness, harness.Servers);
+        var network = new ScriptedNetwork(harness, harness.Servers);
         var first = await harness.One(harness.AnyCommand(), 3, retry: true) + 1;
         var leader = await harness.CheckOneLeader();
         var follower = harness.After(leader, 1);
@@ -106,7 +106,7 @@ public static partial class Lab2
 
     private static async Task SnapshotBehind(RaftHarness harness, bool isApplied)
     {
-        var network = new StagedNetwork(harness, harness.Servers);
+        var network = new ScriptedNetwork(harness, harness.Servers);
         var border = await harness.FillUpToSnapshot(3, beyond: -1) + 1;
         var leader = await harness.CheckOneLeader();
         var (follower, other) = (harness.After(leader, 1), harness.After(leader, 2));
@@ -151,7 +151,7 @@ public static partial class Lab2
 
     private static async Task SnapshotRelay(RaftHarness harness)
     {
-        var network = new StagedNetwork(harness, harness.Servers);
+        var network = new ScriptedNetwork(harness, harness.Servers);
         foreach (var round in harness.Rounds(2))
         {
             await harness.One(harness.AnyCommand(), 5, retry: true);
@@ -171,7 +171,7 @@ public static partial class Lab2
 
     private static async Task SnapshotTerm(RaftHarness harness)
     {
-        var network = new StagedNetwork(harness, harness.Servers);
+        var network = new ScriptedNetwork(harness, harness.Servers);
         var first = await harness.One(harness.AnyCommand(), 3, retry: true) + 1;
         var leader = await harness.CheckOneLeader();
         var (follower, outdated, last) = (harness.After(leader, 1), harness.After(leader, 2), first + 10);
@@ -197,7 +197,7 @@ public static partial class Lab2
 
     private static async Task SnapshotLateReply(RaftHarness harness)
     {
-        var network = new StagedNetwork(harness, harness.Servers);
+        var network = new ScriptedNetwork(harness, harness.Servers);
         foreach (var round in harness.Rounds(2))
         {
             await harness.One(harness.AnyCommand(), 3, retry: true);
@@ -232,7 +232,7 @@ public static partial class Lab2
     /// <summary>Gives the leader eleven commands, and returns the requests that it sends.</summary>
     private static async Task<List<HeldMessage>> StopEntries(RaftHarness harness, NodeId leader, long last)
     {
-        var stopped = new StagedNetwork(harness, harness.Servers).Stop();
+        var stopped = new ScriptedNetwork(harness, harness.Servers).Stop();
         for (var count = 0; count < 11; count++) harness.Start(leader, harness.AnyCommand());
         await harness.Until(() => stopped.Exists(sent => Carries(sent, last)), Heartbeat);
         return stopped;
@@ -242,7 +242,7 @@ public static partial class Lab2
     private static async Task MustLose(RaftHarness harness, NodeId outdated, NodeId voter, string because)
     {
         var wins =
-            await new StagedNetwork(harness, harness.Servers).Elect(outdated, [voter], 3 * Harness.ElectionTimeout);
+            await new ScriptedNetwork(harness, harness.Servers).Elect(outdated, [voter], 3 * Harness.ElectionTimeout);
         if (!wins || !harness.TakesAllSteps) return;
         harness.Fail("Outdated leader",
             $"{outdated} lacks committed entries, but {voter} has elected it. {because}.", isCertain: true);

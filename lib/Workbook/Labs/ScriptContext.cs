@@ -3,10 +3,10 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// Runs a test's <c>async</c> code in virtual time, on the run's only thread. It is not a node, so
-/// it appears in no picture.
+/// The synchronization context of a test's script. It runs that <c>async</c> code in virtual time,
+/// on the run's only thread. It is not a node, so it appears in no picture.
 /// </summary>
-internal sealed class Script(Simulation run) : RunContext(run)
+internal sealed class ScriptContext(Simulation run) : RunContext(run)
 {
     protected override NodeId Owner => default;
 

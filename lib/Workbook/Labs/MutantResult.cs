@@ -4,7 +4,8 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// The results of the labs' tests when one rule of Raft, or of a store above it, is switched off.
+/// The results of the labs' tests on one mutant: Raft, or a store above it, with one rule switched
+/// off.
 /// </summary>
 /// <param name="Rule">The rule.</param>
 /// <param name="Source">The rule's place in the paper, lecture or lab.</param>
@@ -16,9 +17,9 @@ namespace Workbook.Labs;
 /// The largest fraction of seeds for which one test or scenario breaks that property.
 /// </param>
 /// <param name="Where">The test or scenario with that fraction.</param>
-/// <param name="Events">The events of the smallest run in which anything is caught; null when
-/// nothing is.</param>
-public sealed record Mutation(
+/// <param name="Events">The number of events in the smallest counterexample; null when no run
+/// fails.</param>
+public sealed record MutantResult(
     string Rule,
     string Source,
     IReadOnlyList<(string Test, double Share)> Caught,
@@ -28,12 +29,12 @@ public sealed record Mutation(
     long? Events)
 {
     /// <summary>Runs all the tests, and the rule's scenario, without the rule.</summary>
-    internal static Mutation Of(RuleOff rule, int seeds)
+    internal static MutantResult Of(RuleOff rule, int seeds)
     {
         List<Finding> findings = [.. rule.Tests.Select(test => Finding.Of(test, rule.Broken, seeds))];
         if (rule.Scenario is not null) findings.Add(Finding.Of(rule.Scenario, seeds));
         var seen = findings.Where(finding => finding.Property is not null).MaxBy(finding => finding.PropertyShare);
-        return new Mutation(
+        return new MutantResult(
             rule.Name, rule.Source,
             [.. findings.Where(finding => finding is { IsTest: true, Share: > 0 })
                 .OrderByDescending(finding => finding.Share)

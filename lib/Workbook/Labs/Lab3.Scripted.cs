@@ -4,7 +4,7 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// The tests that the course does not have. Each stages a run that chance hardly ever finds.
+/// The tests that the course does not have. Each scripts a run that chance hardly ever finds.
 /// </summary>
 public static partial class Lab3
 {

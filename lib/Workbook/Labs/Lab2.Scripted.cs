@@ -1,12 +1,12 @@
 using System.Runtime.CompilerServices;
 using Workbook.Raft;
 using Workbook.Sim;
-using static Workbook.Labs.StagedNetwork;
+using static Workbook.Labs.ScriptedNetwork;
 
 namespace Workbook.Labs;
 
 /// <summary>
-/// The tests that the course does not have. Each stages a run that chance hardly ever finds.
+/// The tests that the course does not have. Each scripts a run that chance hardly ever finds.
 /// </summary>
 public static partial class Lab2
 {
@@ -193,7 +193,7 @@ public static partial class Lab2
 
     private static async Task EarlierVotes(RaftHarness harness)
     {
-        var network = new StagedNetwork(harness, harness.Servers);
+        var network = new ScriptedNetwork(harness, harness.Servers);
         foreach (var _ in harness.Rounds(4))
         {
             var leader = await harness.CheckOneLeader();
@@ -226,7 +226,7 @@ public static partial class Lab2
 
     private static async Task LateCandidate(RaftHarness harness)
     {
-        var network = new StagedNetwork(harness, harness.Servers);
+        var network = new ScriptedNetwork(harness, harness.Servers);
         foreach (var _ in harness.Rounds(3))
         {
             var leader = await harness.CheckOneLeader();
@@ -259,7 +259,7 @@ public static partial class Lab2
 
     private static async Task LeadsAgain(RaftHarness harness, bool areRepliesLate)
     {
-        var network = new StagedNetwork(harness, harness.Servers);
+        var network = new ScriptedNetwork(harness, harness.Servers);
         await harness.One("101", 5, retry: true);
         var leader = await harness.CheckOneLeader();
         var (first, second, third) = (harness.After(leader, 1), harness.After(leader, 2), harness.After(leader, 3));

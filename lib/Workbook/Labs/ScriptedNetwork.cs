@@ -5,9 +5,9 @@ namespace Workbook.Labs;
 
 /// <summary>
 /// The network of one Raft group, while a test decides which messages arrive. It only loses and
-/// delays them, so a correct Raft is safe whether or not the staging works out.
+/// delays them, so a correct Raft is safe whether or not the run goes as planned.
 /// </summary>
-internal sealed class StagedNetwork(GroupHarness harness, IReadOnlyList<NodeId> group)
+internal sealed class ScriptedNetwork(GroupHarness harness, IReadOnlyList<NodeId> group)
 {
     /// <summary>Whether a message answers a request. It may be of a reader's own type.</summary>
     public static bool IsAnswer(HeldMessage sent) => sent.Delivery.IsAnswer
