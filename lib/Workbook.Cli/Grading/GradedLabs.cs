@@ -32,6 +32,8 @@ internal static class GradedLabs
         typeof(AssertionException), typeof(RecordText), typeof(StableHash), typeof(LogEntry), typeof(RaftOptions),
         typeof(Session), typeof(KeyValueState), typeof(Group), typeof(GroupId), typeof(ControllerState),
         typeof(ShardServerState), typeof(StoredShard), typeof(KeptShard), typeof(ArrivedShard),
+        typeof(TraceEvent), typeof(NodeHalted), typeof(RoleChange), typeof(FollowerOfTerm), typeof(CandidateOfTerm),
+        typeof(LeaderOfTerm),
     ];
 
     /// <summary>
