@@ -29,11 +29,10 @@ internal static class GradedLabs
         typeof(LabCoordinator), typeof(LabWorker), typeof(RaftPeer), typeof(ReplicatedService), typeof(Clerk),
         typeof(Process), typeof(Sender), typeof(Caller), typeof(NodeId), typeof(Instant), typeof(Durations),
         typeof(Rng), typeof(Delay), typeof(Alarm), typeof(Tries), typeof(NoteText), typeof(IDisk), typeof(Journal<>),
+        typeof(TraceEvent), typeof(NodeHalted), typeof(RoleChange),
         typeof(AssertionException), typeof(RecordText), typeof(StableHash), typeof(LogEntry), typeof(RaftOptions),
         typeof(Session), typeof(KeyValueState), typeof(Group), typeof(GroupId), typeof(ControllerState),
         typeof(ShardServerState), typeof(StoredShard), typeof(KeptShard), typeof(ArrivedShard),
-        typeof(TraceEvent), typeof(NodeHalted), typeof(RoleChange), typeof(FollowerOfTerm), typeof(CandidateOfTerm),
-        typeof(LeaderOfTerm),
     ];
 
     /// <summary>
