@@ -13,7 +13,7 @@ namespace Workbook.Cli.Grading;
 /// <param name="Assemblies">The library and its engine.</param>
 /// <param name="Imports">The namespaces that the lab's notebook imports.</param>
 /// <param name="Tools">The only types of the library that a submission may use.</param>
-public sealed record LabLibrary(
+internal sealed record LabLibrary(
     IReadOnlyList<Assembly> Assemblies, IReadOnlyList<string> Imports, IReadOnlyList<Type> Tools);
 
 /// <summary>
