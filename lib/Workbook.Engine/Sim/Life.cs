@@ -14,6 +14,7 @@ namespace Workbook.Sim;
 internal sealed class Life(Node node, Rng random, long incarnation) : RunContext(node.Simulation), IHost
 {
     private readonly OpenCalls<PendingCall> _calls = new();
+    private int _waitingOrders;
 
     public Process? Process { get; private set; }
 
@@ -63,6 +64,16 @@ internal sealed class Life(Node node, Rng random, long incarnation) : RunContext
         {
             Failed(exception);
         }
+    }
+
+    /// <summary>
+    /// Runs code that the script hands to this process. The code waits while the process is paused,
+    /// and never overtakes earlier code that waits.
+    /// </summary>
+    public void Order(Action code)
+    {
+        if (node.IsPaused || _waitingOrders > 0) Postpone(code);
+        else Enter(code);
     }
 
     public void Deliver(Delivery delivery)
@@ -127,7 +138,8 @@ internal sealed class Life(Node node, Rng random, long incarnation) : RunContext
     {
         if (IsAstray) return;
         Alive();
-        Enter(() => Observe(code));
+        if (Current == this) Enter(() => Observe(code));
+        else Order(() => Observe(code));
     }
 
     [DoesNotReturn]
@@ -157,6 +169,16 @@ internal sealed class Life(Node node, Rng random, long incarnation) : RunContext
     {
         _calls.GiveUp(call.Number, call);
         Enter(() => call.Complete(null));
+    }
+
+    private void Postpone(Action code)
+    {
+        _waitingOrders++;
+        Resume(() =>
+        {
+            _waitingOrders--;
+            code();
+        });
     }
 
     private async void Observe(Func<Task> code) => await code();

@@ -115,7 +115,7 @@ public sealed class Node
     /// </summary>
     internal void Resume()
     {
-        foreach (var simEvent in _held ?? []) _simulation.Plan(_simulation.Now, simEvent);
+        if (_held is { Count: > 0 }) _simulation.PlanFirst(this, _held);
         _held = null;
     }
 

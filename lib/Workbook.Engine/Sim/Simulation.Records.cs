@@ -9,6 +9,15 @@ public sealed partial class Simulation
 
     internal void Plan(Instant time, SimEvent simEvent) => _queue.Add(time, simEvent);
 
+    /// <summary>Plans a node's events for now, ahead of its other events that are due.</summary>
+    internal void PlanFirst(Node node, List<SimEvent> events)
+    {
+        List<SimEvent> due = [];
+        _queue.Collect(Now, due);
+        foreach (var simEvent in events) Plan(Now, simEvent);
+        foreach (var simEvent in due.Where(simEvent => simEvent.Node == node)) Replan(Now, simEvent);
+    }
+
     internal void Replan(Instant time, SimEvent simEvent) => _queue.Replan(time, simEvent);
 
     internal void Cancel(SimEvent simEvent) => _queue.Cancel(simEvent);

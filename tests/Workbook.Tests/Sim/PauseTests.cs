@@ -1,5 +1,6 @@
 using Workbook.Check;
 using Workbook.Sim;
+using Workbook.Tests.Parts.FirstSystem;
 
 namespace Workbook.Tests.Sim;
 
@@ -96,11 +97,76 @@ public sealed class PauseTests
         });
     }
 
+    [Fact]
+    public void A_message_that_arrives_as_the_pause_ends_does_not_overtake_one_that_waited()
+    {
+        _run.Plan([new PauseFault(TimeSpan.Zero, 10.Milliseconds(), "a")]);
+        _run.At(2.Milliseconds(), () => _run.Tell<Diary>("b", b => b.Write("a", "first")));
+        _run.At(9.Milliseconds(), () => _run.Tell<Diary>("b", b => b.Write("a", "second")));
+
+        _run.RunFor(20.Milliseconds());
+
+        Assert.Equal([("first", 10), ("second", 10)], A.Entries);
+    }
+
+    [Fact]
+    public void A_link_that_keeps_order_keeps_it_through_a_pause_in_every_order_of_events()
+    {
+        Explore.Everything(Scenario).AssertYes();
+        Explore.Priorities(50, Scenario).AssertYes();
+
+        static ScenarioRun Scenario(Schedule schedule) => ScenarioRun.Play(schedule, new() { InOrder = true }, run =>
+        {
+            foreach (var name in new[] { "a", "b" }) run.Add(name, () => new Diary());
+            var a = run.Process<Diary>("a");
+            run.Always("the first message comes first", () => a.Entries is [] or [("first", _), ..]);
+            run.Pause("a").Tell<Diary>("b", b => b.Write("a", "first")).RunFor(1.Seconds());
+            run.Tell<Diary>("b", b => b.Write("a", "second")).Resume("a");
+            run.Eventually("both messages arrive", () => a.Entries.Count == 2, 1.Seconds());
+        });
+    }
+
+    [Fact]
+    public void The_scripts_requests_keep_their_order_across_the_ends_of_pauses()
+    {
+        _run.Pause("a").Tell<Diary>("a", a => a.Enter("1")).RunFor(10.Milliseconds());
+        _run.Tell<Diary>("a", a => a.Enter("2")).Resume("a").Tell<Diary>("a", a => a.Enter("3"));
+        _run.Pause("a").Tell<Diary>("a", a => a.Enter("4")).RunFor(10.Milliseconds());
+
+        _run.Resume("a").RunFor(1.Milliseconds()).Tell<Diary>("a", a => a.Enter("5"));
+
+        Assert.Equal([("1", 20), ("2", 20), ("3", 20), ("4", 20), ("5", 21)], A.Entries);
+    }
+
+    [Fact]
+    public void A_paused_client_sends_nothing_until_it_resumes()
+    {
+        var pair = new PairCluster().Pause("c1").Ask("c1", "put x").Do("c1", client => client.Put("y", "1"));
+
+        pair.RunFor(1.Seconds());
+        Assert.DoesNotContain(pair.Run.Trace.Records, record => record.Kind == TraceKind.Sent);
+
+        pair.Resume("c1").RunFor(1.Seconds());
+        Assert.Null(pair.Run.Unanswered());
+        Assert.Equal("1", pair.Get("y", client: "c2"));
+    }
+
+    [Fact]
+    public void A_pause_in_the_middle_of_an_event_lets_that_event_finish()
+    {
+        _run.When(record => record.Kind == TraceKind.Delivered, () => _run.Pause("a"));
+
+        _run.Tell<Diary>("b", b => b.Write("a", Diary.Aside)).RunFor(10.Milliseconds());
+
+        Assert.Equal([("spawned", 1), (Diary.Aside, 1)], A.Entries);
+    }
+
     private sealed record Letter(string Text) : Message;
 
     private sealed class Diary : Process
     {
         public const string Cancel = "cancel";
+        public const string Aside = "aside";
 
         private Alarm? _reminder;
 
@@ -117,7 +183,14 @@ public sealed class PauseTests
         {
             var text = ((Letter)message).Text;
             if (text == Cancel) _reminder?.Cancel();
+            if (text == Aside) Spawn(EnterAside);
             Enter(text);
+        }
+
+        private Task EnterAside()
+        {
+            Enter("spawned");
+            return Task.CompletedTask;
         }
     }
 }
