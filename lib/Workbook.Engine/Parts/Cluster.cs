@@ -266,11 +266,12 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     /// the properties.
     /// </summary>
     /// <exception cref="InvalidOperationException">
-    /// The run does not keep its whole trace.
+    /// The cluster has no <see cref="Recorder"/>.
     /// </exception>
     public Replay Replay() => Recorder?.ToReplay(run.View.Title)
-        ?? throw new InvalidOperationException(
-            "This cluster does not keep its whole run; begin it without a trace limit.");
+        ?? throw new InvalidOperationException((run.Schedule.Trace ?? TraceLimit.Whole) == TraceLimit.Whole
+            ? $"{GetType().Name} has no replay, because its constructor sets no Recorder. Draw it with SpaceTime()."
+            : "This cluster does not keep its whole run; begin it without a trace limit.");
 
     /// <summary>
     /// Plays a story as a scenario: a process that throws and a property that does not hold are

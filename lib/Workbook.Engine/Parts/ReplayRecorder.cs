@@ -41,7 +41,8 @@ public sealed class ReplayRecorder
     public ReplayRecorder(Simulation run, Func<Process, IEnumerable<(string Field, ReplayView View)>> describe)
     {
         if (!run.Trace.IsOn)
-            throw new ArgumentException("A run without a trace cannot be replayed; begin it with TraceLimit.Whole.");
+            throw new ArgumentException(
+                "A run without a trace cannot be replayed. Record only if run.Trace.IsOn, or use TraceLimit.Whole.");
         (_run, _describe, _began) = (run, describe, run.Now);
         run.BeforeEach += Before;
         run.AfterEach += After;

@@ -156,7 +156,8 @@ public sealed class Trace
         }
     }
 
-    internal bool IsOn => _limit.Most > 0;
+    /// <summary>Whether records are kept. Most runs of an exploration keep none.</summary>
+    public bool IsOn => _limit.Most > 0;
 
     /// <summary>Adds the record whose index is <see cref="Total"/>.</summary>
     internal TraceRecord Add(in TraceRecord record)

@@ -52,6 +52,10 @@ public sealed partial class FirstSystemTests
             "no rule Copy; it has CopyFirst", Assert.Throws<ArgumentException>(() => PairRules.Table["Copy"]).Message);
     }
 
+    [Fact]
+    public void A_cluster_without_a_recorder_says_why_it_has_no_replay() => Assert.Contains(
+        "sets no Recorder", Assert.Throws<InvalidOperationException>(() => new PairCluster().Replay()).Message);
+
     [GeneratedRegex("```csharp\n(.*?)```", RegexOptions.Singleline)]
     private static partial Regex Code();
 }
