@@ -44,9 +44,8 @@ internal static class Explanations
     public static IEnumerable<TraceRecord> Crashes(this IEnumerable<TraceRecord> trace) =>
         trace.Where(record => record.Event is NodeCrashed);
 
-    /// <summary>The machines' remarks that begin with these words.</summary>
-    public static IEnumerable<TraceRecord> Remarks(this IEnumerable<TraceRecord> trace, string start = "") => trace
-        .Where(record => record.Kind == TraceKind.Note && record.Text!.StartsWith(start, StringComparison.Ordinal));
+    public static IEnumerable<TraceRecord> Remarks(this IEnumerable<TraceRecord> trace) =>
+        trace.Where(record => record.Kind == TraceKind.Note);
 
     /// <summary>
     /// The remarks that mention one of the subjects. Remarks come first if they mention more

@@ -29,7 +29,7 @@ internal static class Lab1View
             { Kind: TraceKind.Delivered, Message: { } request } when record.Node == MapReduceHarness.Coordinator
                 && !later.Any(other => other.Peer == record.Peer) =>
                 $"The coordinator does not answer {record.Peer}'s last message, {Label(request)}.",
-            { Text: "exits" } => $"{record.Node} exits, although the job is not done.",
+            { Event: LabWorkerExited } => $"{record.Node} exits, although the job is not done.",
             _ => null,
         };
     }

@@ -113,7 +113,7 @@ public abstract class LabWorker : Process
     {
         await Work();
         HasLeft = true;
-        Became("exits");
+        Became(new LabWorkerExited());
         Harness.Exit($"{Self}");
     });
 
@@ -129,4 +129,10 @@ public abstract class LabWorker : Process
         _harness = harness;
         return this;
     }
+}
+
+/// <summary>A worker's loop has returned.</summary>
+internal sealed record LabWorkerExited : TraceEvent
+{
+    public override string Text => "exits";
 }
