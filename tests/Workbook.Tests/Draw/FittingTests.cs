@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using Workbook.Draw;
+using Workbook.Spark;
 
 namespace Workbook.Tests.Draw;
 

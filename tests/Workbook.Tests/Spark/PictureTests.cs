@@ -1,4 +1,3 @@
-using Workbook.Draw;
 using Workbook.Spark;
 using Workbook.Spark.Apps;
 

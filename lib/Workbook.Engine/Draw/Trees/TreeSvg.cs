@@ -29,7 +29,7 @@ internal sealed class TreeSvg(TreeDiagram tree, double room)
         }
 
         var id = $"td-{FigureHtml.Hash($"{tree.ToText()}{width:0}")}";
-        return Svg.Drawing("wb-ln", id, "lineage.css", (width, y), tree.Title, tree.Alt, parts);
+        return Svg.Drawing("wb-ln", id, "graph.css", (width, y), tree.Title, tree.Alt, parts);
     }
 
     private LabelSpace.Box Place(TreeBox box) => _layout.Place(box, _top);

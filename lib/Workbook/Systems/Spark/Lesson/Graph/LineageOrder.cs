@@ -1,4 +1,4 @@
-namespace Workbook.Draw;
+namespace Workbook.Spark;
 
 /// <summary>
 /// Topological orders of a graph with numbered vertices. In a tie, the lower number goes first.

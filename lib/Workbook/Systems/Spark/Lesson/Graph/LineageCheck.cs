@@ -1,4 +1,6 @@
-namespace Workbook.Draw;
+using Workbook.Draw;
+
+namespace Workbook.Spark;
 
 /// <summary>Rejects an invalid lineage, with a sentence that says what to do.</summary>
 internal static class LineageCheck

@@ -1,6 +1,7 @@
 using System.Text;
+using Workbook.Draw;
 
-namespace Workbook.Draw;
+namespace Workbook.Spark;
 
 /// <summary>Says in words what a lineage graph shows.</summary>
 internal static class LineageAlt

@@ -1,8 +1,10 @@
 using Workbook.Draw;
 using Workbook.Sim;
+using Workbook.Spark;
+
 using Box = Workbook.Draw.LabelSpace.Box;
 
-namespace Workbook.Tests.Draw;
+namespace Workbook.Tests.Spark;
 
 /// <summary>The properties that the drawing of every lineage must have.</summary>
 public sealed class LineageLayoutTests

@@ -1,4 +1,4 @@
-namespace Workbook.Draw;
+namespace Workbook.Spark;
 
 /// <summary>
 /// Places items side by side in a given order, with minimum distances, and as near to their

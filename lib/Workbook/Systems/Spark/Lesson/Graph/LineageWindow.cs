@@ -1,4 +1,6 @@
-namespace Workbook.Draw;
+using Workbook.Draw;
+
+namespace Workbook.Spark;
 
 /// <summary>The part of a lineage that is drawn.</summary>
 /// <param name="Nodes">The datasets drawn, parents before children and each group in one

@@ -1,4 +1,6 @@
-namespace Workbook.Draw;
+using Workbook.Draw;
+
+namespace Workbook.Spark;
 
 /// <summary>
 /// Draws how datasets are derived from each other. Each dataset is a box below its parents. Narrow

@@ -1,4 +1,4 @@
-namespace Workbook.Draw;
+namespace Workbook.Spark;
 
 /// <summary>
 /// Orders each row so that few lines cross. Sweeps go down and up several times, and sort each row

@@ -1,7 +1,8 @@
 using System.Xml.Linq;
 using Workbook.Draw;
+using Workbook.Spark;
 
-namespace Workbook.Tests.Draw;
+namespace Workbook.Tests.Spark;
 
 public sealed class LineageGraphTests
 {

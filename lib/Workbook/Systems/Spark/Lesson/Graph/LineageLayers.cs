@@ -1,4 +1,4 @@
-namespace Workbook.Draw;
+namespace Workbook.Spark;
 
 /// <summary>
 /// Something that takes room in a row: a box, a heading, or a line on its way to a lower row.

@@ -1,7 +1,7 @@
-using Workbook.Draw;
 using Workbook.Sim;
+using Workbook.Spark;
 
-namespace Workbook.Tests.Draw;
+namespace Workbook.Tests.Spark;
 
 /// <summary>Lineages to draw: the paper's, a long one, and any at all.</summary>
 internal static class LineageSamples

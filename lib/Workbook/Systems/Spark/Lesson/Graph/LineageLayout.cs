@@ -1,4 +1,6 @@
-namespace Workbook.Draw;
+using Workbook.Draw;
+
+namespace Workbook.Spark;
 
 /// <summary>The positions of a lineage's boxes, regions and lines on the page.</summary>
 internal sealed class LineageLayout

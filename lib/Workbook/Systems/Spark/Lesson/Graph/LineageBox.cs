@@ -1,4 +1,6 @@
-namespace Workbook.Draw;
+using Workbook.Draw;
+
+namespace Workbook.Spark;
 
 /// <summary>The texts of a dataset's box, line by line, and the room they take.</summary>
 internal sealed record LineageBox(IReadOnlyList<List<LineageBox.Part>> Lines, double Width, double Height)

@@ -1,4 +1,4 @@
-namespace Workbook.Draw;
+namespace Workbook.Spark;
 
 /// <summary>
 /// Straightens a line that runs through several rows, where its neighbours leave room. Least

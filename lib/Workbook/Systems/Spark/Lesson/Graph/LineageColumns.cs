@@ -1,4 +1,6 @@
-namespace Workbook.Draw;
+using Workbook.Draw;
+
+namespace Workbook.Spark;
 
 /// <summary>
 /// Chooses each item's horizontal position, below its parents, so that lines are short and long

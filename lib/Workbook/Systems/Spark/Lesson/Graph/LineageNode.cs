@@ -1,4 +1,4 @@
-namespace Workbook.Draw;
+namespace Workbook.Spark;
 
 /// <summary>
 /// The place where a dataset is stored after it is computed. The picture fills and labels the boxes
