@@ -19,9 +19,9 @@ internal sealed class BackgroundErrors
     private static readonly TimeSpan ShortestPause = TimeSpan.FromSeconds(0.5);
 
     /// <summary>Handlers run outside the work's context, so each throw notes its cell.</summary>
-    private readonly ConditionalWeakTable<Exception, CellStage> _throwers = [];
+    private readonly ConditionalWeakTable<Exception, CellSink> _throwers = [];
 
-    private readonly ConcurrentQueue<(CellStage Stage, ErrorOutput Error)> _unobserved = [];
+    private readonly ConcurrentQueue<(CellSink Sink, ErrorOutput Error)> _unobserved = [];
     private readonly Lock _searching = new();
     private int _searchesPerThrow = 1;
     private volatile int _searchesLeft;
@@ -62,10 +62,10 @@ internal sealed class BackgroundErrors
                 finalizers.Join(TimeSpan.FromSeconds(5));
             }
 
-            var found = new List<(CellStage Stage, ErrorOutput Error)>();
+            var found = new List<(CellSink Sink, ErrorOutput Error)>();
             while (_unobserved.TryDequeue(out var failure)) found.Add(failure);
-            foreach (var (stage, error) in found.OrderBy(failure => $"{failure.Error}", StringComparer.Ordinal))
-                stage.Fail(error, isUncaught: false);
+            foreach (var (sink, error) in found.OrderBy(failure => $"{failure.Error}", StringComparer.Ordinal))
+                sink.Fail(error, isUncaught: false);
         }
     }
 
@@ -84,9 +84,9 @@ internal sealed class BackgroundErrors
     {
         // A simulation reports the exceptions of its nodes itself. Without memory, a note would
         // throw again.
-        if (SynchronizationContext.Current is not null || CurrentStage.Own is not { } stage) return;
+        if (SynchronizationContext.Current is not null || CurrentSink.Own is not { } sink) return;
         if (thrown is OutOfMemoryException) return;
-        _throwers.AddOrUpdate(thrown, stage);
+        _throwers.AddOrUpdate(thrown, sink);
         if (thrown is not OperationCanceledException) _searchesLeft = _searchesPerThrow;
     }
 
@@ -96,9 +96,9 @@ internal sealed class BackgroundErrors
         foreach (var thrown in lost.Flatten().InnerExceptions)
         {
             if (thrown is not OperationCanceledException
-                && _throwers.TryGetValue(thrown, out var stage) && CellErrors.PassedThroughCell(thrown))
+                && _throwers.TryGetValue(thrown, out var sink) && CellErrors.PassedThroughCell(thrown))
             {
-                _unobserved.Enqueue((stage, CellErrors.From(thrown)));
+                _unobserved.Enqueue((sink, CellErrors.From(thrown)));
             }
         }
     }
@@ -106,8 +106,8 @@ internal sealed class BackgroundErrors
     private bool ReportUncaught(Exception thrown)
     {
         if (Interruption.Caused(thrown)) return true;
-        var stage = _throwers.TryGetValue(thrown, out var thrower) ? thrower : CurrentStage.Latest;
-        stage?.Fail(CellErrors.From(thrown), isUncaught: true);
-        return stage is not null;
+        var sink = _throwers.TryGetValue(thrown, out var thrower) ? thrower : CurrentSink.Latest;
+        sink?.Fail(CellErrors.From(thrown), isUncaught: true);
+        return sink is not null;
     }
 }

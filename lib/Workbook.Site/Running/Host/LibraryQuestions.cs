@@ -17,7 +17,7 @@ internal sealed class LibraryQuestions
     private readonly ConcurrentDictionary<Guid, Topics> _busy = [];
 
     /// <summary>The cell that loaded each compilation. A stage's name ends in such a key.</summary>
-    private readonly ConcurrentDictionary<string, CellStage> _loaders = [];
+    private readonly ConcurrentDictionary<string, CellSink> _loaders = [];
 
     /// <summary>The library in a process that has replaced the one whose cells loaded it.</summary>
     private Assembly? _spare;
@@ -34,7 +34,7 @@ internal sealed class LibraryQuestions
     }
 
     /// <summary>The cell that is being compiled or run, or that ran last.</summary>
-    internal CellStage? LatestCell { get; set; }
+    internal CellSink? LatestCell { get; set; }
 
     internal void Start(AskLibrary asked)
     {
@@ -73,7 +73,7 @@ internal sealed class LibraryQuestions
         {
             // A reader's stage may print or read, which must not disturb the cell that runs now.
             var compilation = asked.Question.Split('\n', 2)[0].Split('@')[^1];
-            if (_loaders.TryGetValue(compilation, out var cell)) CurrentStage.Join(cell);
+            if (_loaders.TryGetValue(compilation, out var cell)) CurrentSink.Join(cell);
             Interruption.Obey(topics.Interrupt.Token);
             reply = new(asked.Id, topics.Answer(asked.Topic, asked.Question), IsRefusal: false);
         }

@@ -4,9 +4,9 @@ namespace Workbook.Site.Running.Host;
 /// Finds the cell to which the running code belongs. Tasks, threads and timers belong to the cell
 /// that started them, also after it has ended.
 /// </summary>
-internal static class CurrentStage
+internal static class CurrentSink
 {
-    private static readonly AsyncLocal<CellStage?> OfStarter = new(change =>
+    private static readonly AsyncLocal<CellSink?> OfStarter = new(change =>
     {
         if (SynchronizationContext.Current is null) _ofDriver = change.CurrentValue;
     });
@@ -16,32 +16,32 @@ internal static class CurrentStage
     /// and they belong to the cell that drives it now, whichever cell started them.
     /// </summary>
     [ThreadStatic]
-    private static CellStage? _ofDriver;
+    private static CellSink? _ofDriver;
 
-    /// <summary>The stage of the last cell that began.</summary>
-    internal static CellStage? Latest { get; private set; }
+    /// <summary>The sink of the last cell that began.</summary>
+    internal static CellSink? Latest { get; private set; }
 
-    /// <summary>The stage of the caller's cell; null for code that no cell started.</summary>
-    internal static CellStage? Own => SynchronizationContext.Current is null ? OfStarter.Value : _ofDriver;
+    /// <summary>The sink of the caller's cell; null for code that no cell started.</summary>
+    internal static CellSink? Own => SynchronizationContext.Current is null ? OfStarter.Value : _ofDriver;
 
-    /// <summary>The stage that takes the caller's output.</summary>
-    internal static CellStage Value => Own ?? Latest
+    /// <summary>The sink that takes the caller's output.</summary>
+    internal static CellSink Value => Own ?? Latest
         ?? throw new InvalidOperationException("Values can only be displayed while a notebook is running.");
 
     /// <summary>Makes the caller background work of a cell that has begun already.</summary>
-    internal static void Join(CellStage stage) => OfStarter.Value = stage;
+    internal static void Join(CellSink sink) => OfStarter.Value = sink;
 
     /// <summary>
     /// Gives the caller, and all work that it starts, to a cell. The console is set again, because
     /// an earlier cell may have redirected it.
     /// </summary>
-    internal static void Begin(CellStage stage)
+    internal static void Begin(CellSink sink)
     {
-        Latest = OfStarter.Value = stage;
-        Console.SetOut(new StageWriter(isError: false));
-        Console.SetError(new StageWriter(isError: true));
+        Latest = OfStarter.Value = sink;
+        Console.SetOut(new SinkWriter(isError: false));
+        Console.SetError(new SinkWriter(isError: true));
 #pragma warning disable CA1416 // A browser has no input of its own, but it can use ours.
-        Console.SetIn(new StageReader());
+        Console.SetIn(new SinkReader());
 #pragma warning restore CA1416
     }
 }

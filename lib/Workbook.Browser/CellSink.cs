@@ -11,7 +11,7 @@ namespace Workbook.Browser;
 /// Sends a cell's console text and displayed values to the page as HTML, in order. It is the
 /// browser's counterpart of the class that sends them to the rendering process.
 /// </summary>
-internal sealed class CellStage
+internal sealed class CellSink
 {
     private const int MostText = 1 << 20;
     private const int MostValues = 1000;
@@ -34,11 +34,11 @@ internal sealed class CellStage
     /// The cell's name, which prefixes its ids. It is null for a hidden cell that runs only because
     /// another needs it.
     /// </param>
-    internal CellStage(string? cell)
+    internal CellSink(string? cell)
     {
         _isSeen = cell is not null;
         _reader = new OutputReader(new PageIds($"run of {cell}"), text => $"<pre>{WebUtility.HtmlEncode(text)}</pre>");
-        CurrentStage.Begin(this);
+        CurrentSink.Begin(this);
     }
 
     /// <summary>Pictures use the plain text as their description.</summary>
@@ -120,7 +120,7 @@ internal sealed class CellStage
     private void Send(int place, CellOutput output)
     {
         // The page puts all output under the running cell, so late output of another is dropped.
-        if (!_isSeen || CurrentStage.Latest != this) return;
+        if (!_isSeen || CurrentSink.Latest != this) return;
         var html = OutputHtml.Of(_reader.Read(output));
         Program.Show(place, html);
         MarkThrown(html);

@@ -9,9 +9,9 @@ namespace Workbook.Site.Running.Host;
 /// nothing.
 /// </summary>
 /// <param name="cell">The cell's <see cref="RunCell.Id"/>.</param>
-/// <param name="all">The stages of all cells.</param>
+/// <param name="all">The sinks of all cells.</param>
 /// <param name="input">The cell's input.</param>
-internal sealed class CellStage(int cell, CellStages all, CellInput input)
+internal sealed class CellSink(int cell, CellSinks all, CellInput input)
 {
     // A crash loses buffered text, so text is buffered only when a cell prints a lot.
     private const int SentAtOnce = 16 << 10;
@@ -108,13 +108,13 @@ internal sealed class CellStage(int cell, CellStages all, CellInput input)
         }
     }
 
-    /// <summary>Changes a value of this stage. The caller may be a later cell.</summary>
+    /// <summary>Changes a value of this sink. The caller may be a later cell.</summary>
     internal void ShowAgain(long id, Dictionary<string, string> data)
     {
         lock (_lock)
         {
             if (_bytesShown.ContainsKey(id) && Fits(id, data))
-                all.Update(new ShownAgain(id, data) { Cell = CurrentStage.Value.Cell });
+                all.Update(new ShownAgain(id, data) { Cell = CurrentSink.Value.Cell });
         }
     }
 

@@ -4,24 +4,24 @@ using System.Diagnostics;
 namespace Workbook.Site.Running.Host;
 
 /// <summary>
-/// The stages of all cells that have run, and the updates of their values. A stage outlives its
+/// The sinks of all cells that have run, and the updates of their values. A sink outlives its
 /// cell, because background work may still use it.
 /// </summary>
-internal sealed class CellStages
+internal sealed class CellSinks
 {
     // An editor gets at most so much of a flood of updates. Only a value's latest update waits.
     private const double UpdatesPerSecond = 500;
     private const double UpdateBytesPerSecond = 4 << 20;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
-    private readonly ConcurrentDictionary<int, CellStage> _stages = [];
+    private readonly ConcurrentDictionary<int, CellSink> _sinks = [];
     private readonly Dictionary<long, ShownAgain> _updates = [];
     private readonly Lock _updating = new();
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private TimeSpan _updatesDue;
     private long _shown;
 
-    internal CellStages(Action<HostReport> send, StartNotebook limits)
+    internal CellSinks(Action<HostReport> send, StartNotebook limits)
     {
         (Send, Limits) = (send, limits);
         // Output can't start a timer itself: a simulation would take that for an escape.
@@ -32,11 +32,11 @@ internal sealed class CellStages
 
     internal StartNotebook Limits { get; }
 
-    /// <summary>Makes the stage of a cell that is about to run.</summary>
-    internal CellStage Add(RunCell cell, CancellationToken interrupt) =>
-        _stages[cell.Id] = new CellStage(cell.Id, this, new CellInput(cell.MayAsk, interrupt));
+    /// <summary>Makes the sink of a cell that is about to run.</summary>
+    internal CellSink Add(RunCell cell, CancellationToken interrupt) =>
+        _sinks[cell.Id] = new CellSink(cell.Id, this, new CellInput(cell.MayAsk, interrupt));
 
-    internal void Give(GiveLine given) => _stages.GetValueOrDefault(given.Cell)?.Input.Give(given.Line);
+    internal void Give(GiveLine given) => _sinks.GetValueOrDefault(given.Cell)?.Input.Give(given.Line);
 
     /// <summary>A new number for a shown value.</summary>
     internal long NextValue() => Interlocked.Increment(ref _shown);
@@ -71,7 +71,7 @@ internal sealed class CellStages
 
     private void Flush(bool evenIfEarly)
     {
-        foreach (var (_, stage) in _stages) stage.Flush();
+        foreach (var (_, sink) in _sinks) sink.Flush();
         lock (_updating) SendUpdates(evenIfEarly);
     }
 

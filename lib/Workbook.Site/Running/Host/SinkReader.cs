@@ -6,12 +6,12 @@ namespace Workbook.Site.Running.Host;
 /// The console's input while cells run. It asks the reader for one line at a time. Where nobody can
 /// answer, the input is at its end, and the cell's output says why.
 /// </summary>
-internal sealed class StageReader : TextReader
+internal sealed class SinkReader : TextReader
 {
     /// <summary>A loop that waits for "quit" would otherwise never end.</summary>
     private const int MostReadsAtEnd = 100;
 
-    private readonly Dictionary<CellStage, int> _readsAtEnd = [];
+    private readonly Dictionary<CellSink, int> _readsAtEnd = [];
     private StringReader _typed = new("");
 
     public override int Peek() => Typed().Peek();
@@ -46,11 +46,11 @@ internal sealed class StageReader : TextReader
 
     private string? Ask(string prompt)
     {
-        var stage = CurrentStage.Value;
-        if (stage.AskLine(prompt) is { } line) return line;
-        if (stage.WhyNoInput is not { } why) return null;
-        var reads = _readsAtEnd[stage] = _readsAtEnd.GetValueOrDefault(stage) + 1;
-        if (reads == 1) stage.Print(isError: true, why + "\n");
+        var sink = CurrentSink.Value;
+        if (sink.AskLine(prompt) is { } line) return line;
+        if (sink.WhyNoInput is not { } why) return null;
+        var reads = _readsAtEnd[sink] = _readsAtEnd.GetValueOrDefault(sink) + 1;
+        if (reads == 1) sink.Print(isError: true, why + "\n");
         return reads <= MostReadsAtEnd
             ? null
             : throw new EndOfStreamException("The cell keeps reading after the end of its input: stop at null.");
