@@ -68,8 +68,12 @@ internal sealed class GfsProperties(Simulation run, GfsRules rules) : IGfsObserv
     {
         Delete => BeginDelete(order.File),
         Snapshot snapshot => BeginSnapshot(snapshot.From, snapshot.To),
-        _ => _ => { },
+        _ => Ignore,
     };
+
+    private static void Ignore(Message reply)
+    {
+    }
 
     /// <summary>The file may vanish at any time, until the client has a final answer.</summary>
     private Action<Message> BeginDelete(string file)
