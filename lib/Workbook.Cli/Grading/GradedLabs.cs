@@ -144,7 +144,7 @@ internal static class GradedLabs
     {
         // The lab abandons such a run by the real clock, but its thread keeps running. Later
         // results would then depend on the machine.
-        if (outcome.Runs < seeds || outcome.Sentence.Contains(" s of real time", StringComparison.Ordinal))
+        if (outcome.Runs < seeds || outcome.Counterexample?.Failure is { IsAbandoned: true })
             throw new SubmissionException(
                 $"The submission never ends: in {outcome.Test.Name}, its code loops or blocks without awaiting.");
         var result = new TestResult(outcome.Test.Name, outcome.Test.Asks, outcome.Runs - outcome.Failed);

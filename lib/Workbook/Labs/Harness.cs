@@ -197,7 +197,7 @@ public abstract class Harness
                     $"At {Seconds(Run.Now)} s: the run has taken {LongPatience.TotalSeconds:0.#} s of real time so far. ")
                     + $"Servers sleep in real time (use await Sleep), or compute for long; the last one was {server}.",
                 IsCertain: true)
-            { CanBeRepeated = false });
+            { CanBeRepeated = false, IsAbandoned = true });
         }
 
         return Result(test, new LabFailure(
@@ -206,7 +206,7 @@ public abstract class Harness
                 $"At {Seconds(Run.Now)} s: {server} has not come back from its own code for {Patience.TotalSeconds:0.#} s of real time, and virtual time stands still meanwhile. ")
                 + "It loops without ever awaiting, or blocks the one thread there is (.Result, .Wait(), a thread put to sleep, a lock): use await, Sleep, After.",
             IsCertain: true)
-        { CanBeRepeated = false });
+        { CanBeRepeated = false, IsAbandoned = true });
     }
 
     /// <summary>

@@ -19,6 +19,9 @@ internal sealed record LabFailure(string Kind, string Sentence, bool IsCertain)
     /// </summary>
     public bool CanBeRepeated { get; init; } = true;
 
+    /// <summary>Whether the real clock ended the run. Its thread may still be running.</summary>
+    public bool IsAbandoned { get; init; }
+
     /// <summary>A checker's own verdict, with its evidence; null where the test judges.</summary>
     public Violation? Verdict { get; init; }
 
