@@ -11,7 +11,10 @@ internal static class Names
     public const string Page = "05-names";
 
     /// <summary>The library, with its PDB and documentation beside it.</summary>
-    public static string Library => typeof(Workbook.Draw.Table).Assembly.Location;
+    public static string Library => typeof(Workbook.Raft.RaftRules).Assembly.Location;
+
+    /// <summary>The engine, which lies beside the library.</summary>
+    public static string Engine => typeof(Workbook.Sim.Simulation).Assembly.Location;
 
     /// <summary>The repository that the library was built in.</summary>
     public static string Root { get; } = RepositoryRoot.Find(AppContext.BaseDirectory);
