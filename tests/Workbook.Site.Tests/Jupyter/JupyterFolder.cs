@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Net.Sockets;
 using System.Text;
 using System.Text.RegularExpressions;
 using Workbook.Site.Tests.Running;
@@ -55,6 +56,8 @@ internal sealed partial class JupyterFolder : IDisposable
             log.AppendLine(line);
             if (LabAddress().Match(line) is not { Success: true } address) continue;
             _ = _lab.StandardError.ReadToEndAsync();
+            // JupyterLab prints its address before it opens the port.
+            while (!_lab.HasExited && !await IsListeningAsync(new Uri(address.Value))) await Task.Delay(50);
             return $"{address.Value}/tree/notebook.ipynb?token={token}";
         }
 
@@ -67,6 +70,20 @@ internal sealed partial class JupyterFolder : IDisposable
         _lab?.WaitForExit();
         _lab?.Dispose();
         _folder.Dispose();
+    }
+
+    private static async Task<bool> IsListeningAsync(Uri address)
+    {
+        using var client = new TcpClient();
+        try
+        {
+            await client.ConnectAsync(address.Host, address.Port);
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
     }
 
     [GeneratedRegex(@"http://127\.0\.0\.1:\d+/lab")]
