@@ -26,8 +26,12 @@ public sealed class NamesBrowserTests(SiteInBrowser site)
     {
         await using var open = await site.OpenAsync(Names.Page + ".html");
         await open.Page.FocusAsync("#cell-load .permalink");
-        while (!await open.Page.EvaluateAsync<bool>("document.activeElement.matches('#cell-start a[data-s]')"))
+        for (var presses = 0; await open.Page.Locator("#cell-start a[data-s]:focus").CountAsync() == 0; presses++)
+        {
+            Assert.True(presses < 100, "The Tab key reaches no name.");
             await open.Page.Keyboard.PressAsync("Tab");
+        }
+
         await open.Page.WaitForSelectorAsync("[role=tooltip]");
         Assert.Equal(
             "symbol-tip",
