@@ -70,7 +70,8 @@ public sealed record CourseMap(IReadOnlyList<MapPart> Parts)
 
     /// <summary>
     /// Puts the lectures in reading order. A lecture from another year has that year instead of a
-    /// number, so it moves behind the lecture above it on the map.
+    /// number, so it moves behind the lecture above it on the map. So does the second half of a
+    /// lecture, whatever its file is called.
     /// </summary>
     internal static List<LectureCard> ReadingOrder(IReadOnlyList<LectureCard> lectures, CourseText text) =>
         MovedBehindThoseAbove(lectures, text, card => card.Number is { Length: 4 });
@@ -88,7 +89,8 @@ public sealed record CourseMap(IReadOnlyList<MapPart> Parts)
         var order = lectures.ToList();
         foreach (var (above, stop) in Of(lectures, text).Parts.SelectMany(part => part.Stops.Zip(part.Stops.Skip(1))))
         {
-            if (!moves(stop.Card)) continue;
+            var isSecondHalf = stop.Card.Number is { } number && number == above.Card.Number;
+            if (!moves(stop.Card) && !isSecondHalf) continue;
             order.Remove(stop.Card);
             order.Insert(order.IndexOf(above.Card) + 1, stop.Card);
         }

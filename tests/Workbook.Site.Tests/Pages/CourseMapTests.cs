@@ -29,10 +29,21 @@ public sealed class CourseMapTests
     }
 
     [Fact]
-    public void Only_a_lecture_from_another_year_moves_behind_the_one_above_it() => Assert.Equal(
+    public void A_lecture_from_another_year_moves_behind_the_one_above_it() => Assert.Equal(
         ["00-start", "01-mapreduce", "2020-craq", "05-raft", "lab-2-raft"],
         CourseMap.ReadingOrder(Lectures, CourseText.Parse("## One\n\n- 05\n- 01\n- 2020-craq\n- lab-2\n"))
             .Select(lecture => lecture.Name));
+
+    [Fact]
+    public void The_halves_of_a_lecture_come_in_the_order_of_the_map()
+    {
+        LectureCard[] lectures = [.. ((string[])["07-linearizability", "07-raft-logs", "08-questions"])
+            .Select(name => new LectureCard(name, name, "", 1, 0, false))];
+        var map = CourseText.Parse("## One\n\n- 07-raft\n- 07-linearizability\n- 08\n");
+
+        Assert.Equal([lectures[1], lectures[0], lectures[2]], CourseMap.ReadingOrder(lectures, map));
+        Assert.Equal([lectures[1], lectures[0], lectures[2]], CourseMap.StudyOrder(lectures, map));
+    }
 
     [Fact]
     public void A_student_needs_a_lab_right_behind_the_lecture_above_it() => Assert.Equal(

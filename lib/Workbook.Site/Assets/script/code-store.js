@@ -1,10 +1,11 @@
+import { nameToday } from "./renamed-lectures.js";
 import { keepInBrowser } from "./shared-storage.js";
 
 // The code that the reader has changed, by lecture and cell. The page hears "workbook:code" when a file or another tab changes it.
 export const keptCode = (function codeStore() {
   const key = "workbook.cells.v1";
   const entries = value => typeof value === "object" && value !== null ? Object.entries(value) : [];
-  const cellsOf = code => entries(code).flatMap(([page, cells]) => entries(cells).map(([cell, text]) => [page, cell, text]));
+  const cellsOf = code => entries(code).flatMap(([page, cells]) => entries(cells).map(([cell, text]) => [nameToday(page), cell, text]));
   const tell = () => dispatchEvent(new Event("workbook:code"));
 
   // Where storage is forbidden or full, the code lasts as long as the page.

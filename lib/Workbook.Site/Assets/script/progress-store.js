@@ -1,4 +1,5 @@
 import { keptCode } from "./code-store.js";
+import { nameToday } from "./renamed-lectures.js";
 import { keepInBrowser } from "./shared-storage.js";
 
 // The reader's progress: sections, predictions and exercises. Only this browser keeps it, under one
@@ -54,12 +55,12 @@ export const progress = (function progressStore() {
     state.showAll = raw.showAll === true;
     state.challenges = names(raw.challenges);
     const { lecture: name, section, title, at } = isObject(raw.last) ? raw.last : {};
-    if (isName(name)) state.last = { lecture: name, section: isName(section) ? section : null, title: isName(title) ? title : null, at: time(at) };
+    if (isName(name)) state.last = { lecture: nameToday(name), section: isName(section) ? section : null, title: isName(title) ? title : null, at: time(at) };
     for (const [name, from] of Object.entries(isObject(raw.lectures) ? raw.lectures : {})) {
       if (!isName(name) || !isObject(from)) continue;
-      const to = lecture(state, name);
-      to.sections = names(from.sections);
-      to.exercises = names(from.exercises);
+      const to = lecture(state, nameToday(name));
+      to.sections = names([...to.sections, ...names(from.sections)]);
+      to.exercises = names([...to.exercises, ...names(from.exercises)]);
       for (const [cell, prediction] of Object.entries(isObject(from.predictions) ? from.predictions : {}))
         if (isCell(cell) && isObject(prediction)) to.predictions[cell] = cleanPrediction(prediction);
     }
