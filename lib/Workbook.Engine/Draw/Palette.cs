@@ -1,18 +1,17 @@
 namespace Workbook.Draw;
 
 /// <summary>
-/// The colours of every picture. They start from the hues of Okabe and Ito's palette for
-/// colour-blind readers (<i>Color Universal Design</i>, 2008) and were then moved until each keeps
-/// a contrast of 3 : 1 both to a white page and to a dark one (#1e1e1e), and any two stay apart for
-/// protanopic, deuteranopic and tritanopic eyes (simulated after Machado and others, 2009). A test
-/// holds both.
+/// The colours of data in every picture. They are the hues of <c>kit.css</c>, in its order, and
+/// leave green and red to verdicts. Each was moved until it keeps a contrast of 3 : 1 both to a
+/// light page and to a dark one, and any two stay apart for protanopic, deuteranopic and tritanopic
+/// eyes (simulated after Machado and others, 2009). A test holds both.
 /// </summary>
 public static class Palette
 {
     private static readonly (string Name, string Hex)[] Colours =
     [
-        ("blue", "#2b62de"), ("gold", "#b88a00"), ("pink", "#e04fa8"), ("green", "#0f9a52"),
-        ("sky blue", "#1897fa"), ("red", "#c0361f"), ("grey", "#787878"),
+        ("blue", "#2f73bd"), ("orange", "#c16312"), ("purple", "#a178ed"), ("teal", "#139ca1"),
+        ("pink", "#e05998"), ("olive", "#819843"), ("grey", "#6f6e77"),
     ];
 
     /// <summary>The number of colours before they repeat.</summary>

@@ -14,7 +14,7 @@ internal sealed class PageIds(string opening = "")
     /// <summary>The ids that the page's own frame uses.</summary>
     internal static readonly string[] Reserved =
     [
-        "top", "main", "sidebar", "contents", "theme", "find", "symbols", "search", "keys", "progress",
+        "top", "main", "sidebar", "contents", "theme", "find", "fonts", "symbols", "search", "keys", "progress",
         "progress-title",
     ];
 

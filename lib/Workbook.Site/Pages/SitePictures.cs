@@ -9,7 +9,14 @@ internal static class SitePictures
     /// <summary>The icon on a phone's home screen, relative to the site's folder.</summary>
     public const string TouchIcon = "assets/touch-icon.png";
 
-    /// <summary>Writes both into a site that has its folder <c>assets</c>.</summary>
+    /// <summary>The crowned server, as an SVG element that a page can contain.</summary>
+    public static string Logo { get; } = ReadLogo();
+
+    /// <summary>The logo, as an address that holds the picture itself.</summary>
+    public static string Icon { get; } = "data:image/svg+xml,"
+        + Logo.Replace('"', '\'').Replace("#", "%23").Replace("<", "%3C").Replace(">", "%3E");
+
+    /// <summary>Writes the two PNG files into a site that has its folder <c>assets</c>.</summary>
     public static void Write(string site)
     {
         foreach (var picture in (string[])[Preview, TouchIcon])
@@ -18,5 +25,11 @@ internal static class SitePictures
             using var copy = File.Create(Path.Combine(site, picture));
             source.CopyTo(copy);
         }
+    }
+
+    private static string ReadLogo()
+    {
+        using var reader = new StreamReader(typeof(SitePictures).Assembly.GetManifestResourceStream("logo.svg")!);
+        return string.Concat(reader.ReadToEnd().Split('\n', StringSplitOptions.TrimEntries));
     }
 }

@@ -37,7 +37,7 @@ internal static class WaitingPage
             <script>{SiteAssets.ThemeScript}</script>
             <link rel="stylesheet" href="{up}{SiteAssets.Address("workbook.css")}">
             </head>
-            <body style="display:block;min-height:0">
+            <body>
             <div class="prose" role="main" style="max-width:40rem;margin:15vh auto;padding:0 1.25rem">
             <h1>{WebUtility.HtmlEncode(title)}</h1>
             <p>This page is not ready yet, because the notebooks are running for the first time.

@@ -13,13 +13,14 @@ internal static partial class AssetFiles
 {
     private const string Minified = "minified";
 
-    /// <summary>Writes our own styles and scripts, the storage page and the web manifest.</summary>
+    /// <summary>Writes styles, scripts, fonts, the storage page and the web manifest.</summary>
     /// <param name="site">The site's folder.</param>
     /// <param name="cache">Keeps the minified texts, which take most of a second to make.</param>
     public static void WriteOwn(string site, ContentCache? cache)
     {
         PageWriter.WriteFile(Path.Combine(site, SiteAssets.ManifestFile), SiteAssets.Manifest);
         PageWriter.WriteFile(Path.Combine(site, "assets", SiteAssets.StoragePage.Name), SiteAssets.StoragePage.Text);
+        SiteFonts.Write(site);
         foreach (var address in SiteAssets.Sources.Keys)
         {
             var key = TextHash.Of($"{typeof(SiteAssets).Module.ModuleVersionId} {address}");
@@ -57,6 +58,6 @@ internal static partial class AssetFiles
         }
     }
 
-    [GeneratedRegex(@"assets/(?:\w+/)?\w[\w.-]*\.(?:js|css)\b")]
+    [GeneratedRegex(@"assets/(?:\w+/)?\w[\w.-]*\.(?:js|css|woff2)\b")]
     private static partial Regex Address();
 }

@@ -79,7 +79,7 @@ public sealed partial class RunningCellsTests
         await HasFetchedAsync("nbitcoin", "newtonsoft", "charts");
         await cell.Run.ScrollIntoViewIfNeededAsync();
         await Expect(open.Page.Locator($"#cell-{cell.Id} .bars .point path").First)
-            .ToHaveCSSAsync("fill", "rgb(43, 98, 222)", new() { Timeout = Patience.Timeout });
+            .ToHaveCSSAsync("fill", "rgb(47, 115, 189)", new() { Timeout = Patience.Timeout });
 
         // The trimmer cuts BouncyCastle down to what Nethereum calls. No pairs multiply to 1.
         await ShowsAsync("""

@@ -7,7 +7,7 @@ public sealed class FigureTests
 {
     [Fact]
     public void A_line_is_a_scatter_trace_in_the_palettes_first_colour() => Assert.Equal(
-        """{"line":{"color":"#2b62de"},"mode":"lines","name":"reads","type":"scatter","x":[0,1,2],"y":[1,2.5,4]}""",
+        """{"line":{"color":"#2f73bd"},"mode":"lines","name":"reads","type":"scatter","x":[0,1,2],"y":[1,2.5,4]}""",
         Trace(new Figure("t").Line([0, 1, 2], [1, 2.5, 4], "reads")));
 
     [Fact]
@@ -18,12 +18,12 @@ public sealed class FigureTests
 
     [Fact]
     public void A_value_that_is_not_a_number_leaves_a_gap() => Assert.Equal(
-        """{"line":{"color":"#2b62de"},"mode":"lines","showlegend":false,"type":"scatter","x":[0,1,2],"y":[1,null,null]}""",
+        """{"line":{"color":"#2f73bd"},"mode":"lines","showlegend":false,"type":"scatter","x":[0,1,2],"y":[1,null,null]}""",
         Trace(new Figure("t").Line([0, 1, 2], [1, double.NaN, double.PositiveInfinity])));
 
     [Fact]
     public void Points_carry_their_labels() => Assert.Equal(
-        """{"marker":{"color":"#2b62de","size":8},"mode":"markers","name":"p","text":["a","b"],"type":"scatter","x":[1,2],"y":[3,4]}""",
+        """{"marker":{"color":"#2f73bd","size":8},"mode":"markers","name":"p","text":["a","b"],"type":"scatter","x":[1,2],"y":[3,4]}""",
         Trace(new Figure("t").Scatter([1, 2], [3, 4], "p", labels: ["a", "b"])));
 
     [Fact]
@@ -31,9 +31,9 @@ public sealed class FigureTests
     {
         var figure = new Figure("t").Bars(["map", "reduce"], [1, 2], "a").Bars(["map", "reduce"], [3, 4], "b");
         Assert.Equal(
-            """{"marker":{"color":"#2b62de"},"name":"a","type":"bar","x":["map","reduce"],"y":[1,2]}""", Trace(figure));
+            """{"marker":{"color":"#2f73bd"},"name":"a","type":"bar","x":["map","reduce"],"y":[1,2]}""", Trace(figure));
         Assert.Equal(
-            """{"marker":{"color":"#b88a00"},"name":"b","type":"bar","x":["map","reduce"],"y":[3,4]}""",
+            """{"marker":{"color":"#c16312"},"name":"b","type":"bar","x":["map","reduce"],"y":[3,4]}""",
             Trace(figure, 1));
         Assert.Null(Layout(figure)["barmode"]);
         Assert.Equal("stack", Text(figure.Stacked(), "barmode"));
@@ -44,7 +44,7 @@ public sealed class FigureTests
     {
         var figure = new Figure("t").Bars(new Dictionary<string, int> { ["one"] = 1 }, horizontal: true);
         Assert.Equal(
-            """{"marker":{"color":"#2b62de"},"orientation":"h","showlegend":false,"type":"bar","x":[1],"y":["one"]}""",
+            """{"marker":{"color":"#2f73bd"},"orientation":"h","showlegend":false,"type":"bar","x":[1],"y":["one"]}""",
             Trace(figure));
         Assert.Equal("reversed", Text(figure, "yaxis", "autorange"));
     }

@@ -17,14 +17,15 @@ public sealed class PaletteTests
         [1.255528, -0.076749, -0.178779, -0.078411, 0.930809, 0.147602, 0.004733, 0.691367, 0.303900],
     ];
 
-    [Fact]
-    public void Every_colour_stands_out_from_a_white_page_and_from_a_dark_one()
+    /// <summary>The pages of editors, and then the site's paper and its dark cells.</summary>
+    [Theory]
+    [InlineData("#ffffff")]
+    [InlineData("#1e1e1e")]
+    [InlineData("#fbf7ef")]
+    [InlineData("#1a2030")]
+    public void Every_colour_stands_out_from_light_pages_and_from_dark_ones(string page)
     {
-        for (var i = 0; i < Palette.Count; i++)
-        {
-            Assert.True(Contrast(Palette.Colour(i), "#ffffff") >= 3, Palette.Name(i));
-            Assert.True(Contrast(Palette.Colour(i), "#1e1e1e") >= 3, Palette.Name(i));
-        }
+        for (var i = 0; i < Palette.Count; i++) Assert.True(Contrast(Palette.Colour(i), page) >= 3, Palette.Name(i));
     }
 
     [Fact]

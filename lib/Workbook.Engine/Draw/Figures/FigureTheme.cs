@@ -13,13 +13,14 @@ internal static class FigureTheme
 
     public static readonly Members Template = Members.None
         .With("layout.font", Members.None.With("color", Text).With("size", 13)
-            .With("family", "system-ui, -apple-system, 'Segoe UI', Roboto, 'Noto Sans', sans-serif"))
+            .With("family", "Inter, system-ui, -apple-system, 'Segoe UI', Roboto, 'Noto Sans', sans-serif"))
         .With("layout.paper_bgcolor", "rgba(0,0,0,0)")
         .With("layout.plot_bgcolor", "rgba(0,0,0,0)")
         .With("layout.colorway", Enumerable.Range(0, Palette.Count).Select(Palette.Colour))
         .With("layout.title", Members.None.With("x", 0).With("xref", "container").With("xanchor", "left")
-            .With("y", 1).With("yref", "container").With("yanchor", "top").With("pad.t", 14).With("pad.l", 12).With(
-                "font.size", 17))
+            .With("y", 1).With("yref", "container").With("yanchor", "top").With("pad.t", 14).With("pad.l", 12)
+            .With("font", Members.None.With("size", 17).With("weight", 700)
+                .With("family", "'Noto Serif', Charter, Georgia, serif")))
         .With(
             "layout.legend",
             Members.None.With("orientation", "h").With("traceorder", "normal").With("x", 0).With("xanchor", "left")

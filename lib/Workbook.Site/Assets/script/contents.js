@@ -1,3 +1,4 @@
+import { closeWhenLeft } from "./dismissal.js";
 import { idIn, isRendered } from "./element.js";
 
 (function contents() {
@@ -5,10 +6,10 @@ import { idIn, isRendered } from "./element.js";
   const headings = [...links.values()].map(link => document.getElementById(idIn(link.hash))).filter(Boolean);
   if (headings.length === 0) return;
   const fold = document.querySelector(".contents details");
-  const wide = matchMedia("(min-width: 97.01rem)");
-  const unfold = () => { fold.open = wide.matches; };
-  wide.addEventListener("change", unfold);
-  unfold();
+  const list = fold.querySelector("ol");
+  const close = () => { fold.open = false; };
+  closeWhenLeft({ button: fold.querySelector("summary"), list, isOpen: () => fold.open, close });
+  list.addEventListener("click", close);
   let marked = null;
   let waiting = false;
   const mark = () => {

@@ -28,12 +28,12 @@ function drawer() {
 
   // For figures that bring no template of their own, such as those of other libraries.
   function template() {
-    const axis = { gridcolor: color("figure-grid"), linecolor: color("figure-axis"), tickcolor: color("figure-axis"), zerolinecolor: color("figure-axis"), automargin: true };
+    const axis = { gridcolor: color("line"), linecolor: color("wire"), tickcolor: color("wire"), zerolinecolor: color("wire"), automargin: true };
     return {
       layout: {
         xaxis: axis, yaxis: axis, paper_bgcolor: clear, plot_bgcolor: clear, legend: { bgcolor: clear }, margin: { l: 60, r: 24, t: 48, b: 48 },
         font: { family: getComputedStyle(document.body).fontFamily },
-        colorway: ["#2b62de", "#b88a00", "#e04fa8", "#0f9a52", "#1897fa", "#c0361f", "#787878"],
+        colorway: ["blue", "orange", "purple", "teal", "pink", "olive", "muted"].map(color),
       },
     };
   }

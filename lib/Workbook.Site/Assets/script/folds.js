@@ -20,7 +20,7 @@ import { idIn } from "./element.js";
   });
   addEventListener("beforeprint", () => {
     // Paper cannot be unfolded. Solutions, a picture's code and a rule's story are printed only if the reader has opened them.
-    for (const fold of document.querySelectorAll("details:not(.solution, .input, .wb-rule, .rule)")) fold.open = true;
+    for (const fold of document.querySelectorAll("main details:not(.solution, .input, .wb-rule, .rule)")) fold.open = true;
     if (location.protocol !== "file:") return;
     // In a PDF, a link to another file would reveal the author's folders, and no student could follow it.
     for (const link of document.querySelectorAll("a[href]:not([href^='#'], [href*='://'])")) {

@@ -32,7 +32,8 @@ export const offline = (function offline() {
     const later = document.body.matches(".lecture") && !navigator.connection?.saveData
       ? [...all("[data-later]", "data-later"), ...all("a[data-script]", "data-script"), ownScripts.editor]
       : [];
-    return [...new Set([...seen.map(address => new URL(address, document.baseURI).href), ...later.map(whole)])]
+    const fonts = namedIn(document.getElementById("fonts").textContent);
+    return [...new Set([...seen.map(address => new URL(address, document.baseURI).href), ...fonts, ...later.map(whole)])]
       .filter(url => url.startsWith(siteFolder) && /\/assets\/|\?v=/.test(url));
   }
 

@@ -14,3 +14,9 @@
   addEventListener("workbook:output", () => requestAnimationFrame(mark));
   mark();
 })();
+
+(function edgeOfBar() {
+  const mark = () => document.querySelector(".bar").classList.toggle("over-page", scrollY > 0);
+  addEventListener("scroll", mark, { passive: true });
+  mark();
+})();

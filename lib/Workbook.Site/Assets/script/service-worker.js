@@ -14,7 +14,7 @@ addEventListener("fetch", event => {
   const { method, mode, destination, url } = event.request;
   if (method !== "GET" || !url.startsWith(folder)) return;
   if (mode === "navigate") event.respondWith(page(event.request));
-  else if (["script", "style", "image"].includes(destination)) event.respondWith(part(event.request));
+  else if (["script", "style", "image", "font"].includes(destination)) event.respondWith(part(event.request));
 });
 
 async function page(request) {

@@ -6,7 +6,7 @@ namespace Workbook.CertificateTransparency;
 /// <summary>The lecture's stage: the reader plays a thief, and a log that cheats (§5).</summary>
 public sealed class TransparencyStage() : SystemStage<TransparencyCluster, TransparencyRules>(TransparencyRules.Table)
 {
-    private const int Red = 5;
+    private const int Pink = 4;
 
     private readonly HashSet<string> _explained = [];
     private TransparencyJudge _judge = null!;
@@ -126,7 +126,7 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
         LogWatcher watcher => Status(watcher)
             .With("saw", $"{_judge.SeenBy(watcher.Self).Count} entries", Text(_judge.SeenBy(watcher.Self).Root)),
         _ => new MachineLook("thief", Emphasis.Alarm)
-            .With("has", _judge.HasThiefPromise ? [new("fake", Red), "promise"] : [new("fake", Red)]),
+            .With("has", _judge.HasThiefPromise ? [new("fake", Pink), "promise"] : [new("fake", Pink)]),
     };
 
     protected internal override string? Label(Message message) => message switch
@@ -186,7 +186,7 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
     private static string Text(TreeHash hash) => $"#{hash.ToString()[..4]}";
 
     private static Chip ChipOf(LogEntry entry) =>
-        TransparencyLog.IsForged(entry) ? new("fake", Red) : new(entry.Certificate.Name.Split('.')[0]);
+        TransparencyLog.IsForged(entry) ? new("fake", Pink) : new(entry.Certificate.Name.Split('.')[0]);
 
     private static MachineLook Status(LogWatcher watcher) => watcher switch
     {

@@ -9,8 +9,6 @@ namespace Workbook.VirtualMachineFt;
 /// </summary>
 public static class FtPictures
 {
-    private const int Red = 5;
-
     /// <summary>
     /// Draws both processors side by side after the same instruction: around two inputs, and at the
     /// end. Cells that differ are red.
@@ -130,7 +128,7 @@ public static class FtPictures
     {
         var rows = Fields(sides[0].Play().To(instruction)).Zip(Fields(sides[1].Play().To(instruction)), (left, right) =>
         {
-            var cell = left == right ? new StripCell(0, 10, left.Value) : new(0, 10, left.Value, Red, Accent.Culprit);
+            var cell = new StripCell(0, 10, left.Value, Accent: left == right ? Accent.Normal : Accent.Culprit);
             return new Strip(left.Name, [cell, cell with { From = 10.5, To = 20.5, Label = right.Value }]);
         });
         Strip names = new("", [new(0, 10, sides[0].Node.Name, 1), new(10.5, 20.5, sides[1].Node.Name, 2)]);
