@@ -16,12 +16,13 @@ internal static class CourseLayout
         var mentions = lectures.ConvertAll(lecture => (lecture.First, lecture.Second.Mentions));
         if (asked.Page == CoursePage.First)
         {
-            var opening = facts.Where(each => each.fact.Kind == CourseFact.Opening)
-                .Select(each => ((string, PlaceInLecture)?)(each.fact.Json, new(each.First, each.fact.Cell)))
-                .FirstOrDefault();
-            // The atlas writes the scripts that hold its pictures.
-            var (map, atlas) = (CourseMap.Of(site.Lectures, text), RulesPage.Of(facts, asked.Mistakes));
-            return new LaidOutPage(await PageRenderer.RenderIndexAsync(site, map, opening, atlas), [], []);
+            var more = asked.First!;
+            var first = FirstPage.Of(CourseMap.Of(site.Lectures, more.Map), text, [.. facts], more.Notebooks) with
+            {
+                Atlas = RulesPage.Of(facts, more.Mistakes),
+                Pictures = more.Pictures,
+            };
+            return new LaidOutPage(await PageRenderer.RenderAsync(site, first), [], []) { Scripts = first.Scripts };
         }
 
         if (asked.Page == CoursePage.Rules)

@@ -46,9 +46,17 @@ internal sealed record LayOutCoursePage(
     CoursePage Page, SiteMap Site, IReadOnlyList<LectureFacts> Lectures, CourseText Text, Glossary? Glossary)
     : PageRequest
 {
-    /// <summary>The kinds of mistakes, for the pictures on the first page.</summary>
-    public CourseText? Mistakes { get; init; }
+    /// <summary>The first page's other inputs; null for all other pages.</summary>
+    public FirstPageInputs? First { get; init; }
 }
+
+/// <summary>The inputs that the first page needs besides its own text.</summary>
+/// <param name="Map">The parts of the course.</param>
+/// <param name="Mistakes">The kinds of mistakes.</param>
+/// <param name="Pictures">The small pictures, by their file names without extension.</param>
+/// <param name="Notebooks">The full path of the notebooks' folder.</param>
+internal sealed record FirstPageInputs(
+    CourseText Map, CourseText Mistakes, IReadOnlyDictionary<string, Thumbnail> Pictures, string Notebooks);
 
 /// <summary>Lay out the page of a source file.</summary>
 /// <param name="Path">The file, from the repository's folder on.</param>

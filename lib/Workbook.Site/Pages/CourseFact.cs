@@ -16,6 +16,9 @@ public sealed record CourseFact(string Kind, string Cell, string? Plot, string J
     /// <summary>The same in words.</summary>
     public string DrawingInWords { get; init; } = "";
 
+    /// <summary>The code behind an <see cref="Opening"/>; null when there is none.</summary>
+    public OpeningCode? Code { get; init; }
+
     /// <summary>The findings for each rule of a system, when that rule is off.</summary>
     public const string Rules = "application/vnd.workbook.rules+json";
 
@@ -51,8 +54,22 @@ public sealed record CourseFact(string Kind, string Cell, string? Plot, string J
                {
                    Drawing = drawn?.GetValueOrDefault("application/vnd.plotly.v1+json"),
                    DrawingInWords = drawn?.GetValueOrDefault("text/plain") ?? "",
+                   Code = kind == Opening ? CodeAfter(cells[at].Id) : null,
                },
         ];
+
+        // A cell with a tag is hidden, or an exercise, so it would not explain the stage.
+        OpeningCode? CodeAfter(string id)
+        {
+            var code = notebook.CellsToRun();
+            var next = code.FindIndex(code.FindIndex(cell => cell.Id == id) + 1, IsPlainCode);
+            return next < 0 || runs.GetValueOrDefault(code[next].Id) is not { Outcome: CellOutcome.Succeeded } ran
+                ? null
+                : new OpeningCode(
+                    PageIds.OfCell(code[next].Id), [.. code[..(next + 1)].Select(cell => cell.Source)], ran.Outputs);
+        }
+
+        static bool IsPlainCode(Cell cell) => cell.Tags.Count == 0 && !SetupLines.AreAll(cell.Source);
 
         // The cell itself, or the one whose figure has the title that the facts name.
         int Plot(int at, string json)
@@ -71,6 +88,12 @@ public sealed record CourseFact(string Kind, string Cell, string? Plot, string J
     private static IReadOnlyList<IReadOnlyDictionary<string, string>> Shown(CellRun? run) =>
         [.. (run?.Outputs ?? []).OfType<DisplayOutput>().Select(output => output.Data)];
 }
+
+/// <summary>The cell that follows the first page's stage, and does the same in code.</summary>
+/// <param name="Cell">The id of the cell's element in the lecture's page.</param>
+/// <param name="Sources">Its code, after that of all earlier cells, whose names it may use.</param>
+/// <param name="Outputs">Its outputs.</param>
+public sealed record OpeningCode(string Cell, IReadOnlyList<string> Sources, IReadOnlyList<CellOutput> Outputs);
 
 /// <summary>A place of a lecture's page.</summary>
 /// <param name="Lecture">The lecture.</param>

@@ -50,7 +50,7 @@ public static class CourseMapPicture
     /// </summary>
     private static string Label(LectureCard card)
     {
-        var title = card.Title.Split(card.Name.StartsWith("lab-", StringComparison.Ordinal) ? '\n' : ':')[0];
+        var title = card.Title.Split(card.IsLab ? '\n' : ':')[0];
         var text = card.Number is { Length: < 4 } ? $"{card.Short} {title}" : title;
         return text.Length <= LongestTitle + 1 ? text : text[..LongestTitle].TrimEnd() + "…";
     }

@@ -1,6 +1,7 @@
 using Markdig;
 using Markdig.Renderers;
 using Markdig.Syntax;
+using Markdig.Syntax.Inlines;
 using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Pages;
@@ -8,7 +9,14 @@ namespace Workbook.Site.Pages;
 /// <summary>An item of a list in one of the course's own texts.</summary>
 /// <param name="Name">The text before its colon, or all of it.</param>
 /// <param name="Text">The text after the colon; empty when there is none.</param>
-public sealed record CourseItem(string Name, string Text);
+public sealed record CourseItem(string Name, string Text)
+{
+    /// <summary>The address of its first link, as written; empty when it has none.</summary>
+    public string Address { get; init; } = "";
+
+    /// <summary>That link's title; empty when it has none.</summary>
+    public string LinkTitle { get; init; } = "";
+}
 
 /// <summary>A part of one of the course's own texts.</summary>
 /// <param name="Name">Its heading.</param>
@@ -19,12 +27,16 @@ public sealed record CoursePart(string Name, string Html, string Plain, IReadOnl
 {
     /// <summary>The line of its heading, from 1.</summary>
     public int Line { get; init; }
+
+    /// <summary>The first sentence of its text.</summary>
+    internal string FirstSentence =>
+        Plain.IndexOf(". ", StringComparison.Ordinal) is var end and >= 0 ? Plain[..(end + 1)] : Plain;
 }
 
 /// <summary>
 /// A text about the whole course: headings of level 2, each with paragraphs and a list of <c>name:
-/// rest</c> items. The map, the kinds of mistakes, the threads and the glossary are such texts.
-/// Pages ignore everything else in them.
+/// rest</c> items. The first page's words, the map, the kinds of mistakes, the threads and the
+/// glossary are such texts. Pages ignore everything else in them.
 /// </summary>
 /// <param name="Parts">Its parts, in order.</param>
 /// <param name="Version">Changes whenever the text does.</param>
@@ -52,7 +64,6 @@ public sealed record CourseText(IReadOnlyList<CoursePart> Parts, string Version)
                         string.Join(' ', paragraphs.Select(MarkdownText.PlainText)),
                         [.. below.OfType<ListBlock>()
                             .SelectMany(list => list.Descendants<ParagraphBlock>())
-                            .Select(MarkdownText.PlainText)
                             .Select(Item)])
                     {
                         Line = blocks[at].Line + 1,
@@ -60,10 +71,15 @@ public sealed record CourseText(IReadOnlyList<CoursePart> Parts, string Version)
         return new CourseText([.. parts], TextHash.Of(text));
     }
 
-    private static CourseItem Item(string text)
+    private static CourseItem Item(ParagraphBlock item)
     {
-        var parts = text.Split(':', 2, StringSplitOptions.TrimEntries);
-        return new CourseItem(parts[0], parts.Length > 1 ? parts[1] : "");
+        var parts = MarkdownText.PlainText(item).Split(':', 2, StringSplitOptions.TrimEntries);
+        var link = item.Inline?.Descendants<LinkInline>().FirstOrDefault();
+        return new CourseItem(parts[0], parts.Length > 1 ? parts[1] : "")
+        {
+            Address = link?.Url ?? "",
+            LinkTitle = link?.Title ?? "",
+        };
     }
 
     private static string Html(IEnumerable<ParagraphBlock> paragraphs)

@@ -26,8 +26,11 @@ public sealed record LectureCard(string Name, string Title, string Summary, int 
     /// <summary>The part after that colon; null when there is none.</summary>
     public string? About => Title.Split(':', 2) is [_, var about] ? about.Trim() : null;
 
+    /// <summary>Whether it is a lab.</summary>
+    internal bool IsLab => Name.StartsWith("lab-", StringComparison.Ordinal);
+
     /// <summary>Its short name: <c>5</c>, <c>lab 2</c>, or its topic.</summary>
-    public string Short => Name.StartsWith("lab-", StringComparison.Ordinal) ? string.Join(' ', Name.Split('-').Take(2))
+    public string Short => IsLab ? string.Join(' ', Name.Split('-').Take(2))
         : Number is { Length: < 4 } number ? (number.TrimStart('0') is { Length: > 0 } digits ? digits : "0") : Topic;
 
     /// <summary>The page's address, relative to the site's folder.</summary>
@@ -101,6 +104,12 @@ public sealed record SiteMap(IReadOnlyList<LectureCard> Lectures, string AssetVe
 
     /// <summary>The threads through the course.</summary>
     public IReadOnlyList<CourseThread> Threads { get; init; } = [];
+
+    /// <summary>The examples that the first page and the top bar lead to.</summary>
+    public IReadOnlyList<CourseLink> Examples { get; init; } = [];
+
+    /// <summary>The first page's link for each kind of reader.</summary>
+    public IReadOnlyList<CourseLink> Readers { get; init; } = [];
 
     internal LectureCard? Before(LectureCard lecture) => Beside(lecture, -1);
 

@@ -17,23 +17,9 @@ public static class PageRenderer
 
     /// <summary>The HTML document of the first page.</summary>
     /// <param name="site">The lectures and pages that it lists.</param>
-    /// <param name="map">The map of the course; null puts all lectures into one part.</param>
-    /// <param name="opening">
-    /// The HTML at its top, and the cell that made it; null when no cell did.
-    /// </param>
-    /// <param name="atlas">The atlas whose first mistakes it shows; null for none.</param>
-    public static Task<string> RenderIndexAsync(
-        SiteMap site,
-        CourseMap? map = null,
-        (string Html, PlaceInLecture Place)? opening = null,
-        RulesPage? atlas = null) =>
-        RenderAsync<IndexDocument>(new()
-        {
-            [nameof(IndexDocument.Site)] = site,
-            [nameof(IndexDocument.Map)] = map ?? CourseMap.Of(site.Lectures, CourseText.None),
-            [nameof(IndexDocument.Opening)] = opening,
-            [nameof(IndexDocument.Atlas)] = atlas,
-        });
+    /// <param name="page">The page's content.</param>
+    public static Task<string> RenderAsync(SiteMap site, FirstPage page) =>
+        RenderAsync<IndexDocument>(new() { [nameof(IndexDocument.Site)] = site, [nameof(IndexDocument.Page)] = page });
 
     /// <summary>The HTML document of one source file.</summary>
     /// <param name="site">The information about the whole site.</param>

@@ -77,7 +77,7 @@ public sealed record SystemRules(
 /// <param name="Complaints">One sentence for each cell whose facts cannot be read.</param>
 public sealed record RulesPage(IReadOnlyList<SystemRules> Systems, IReadOnlyList<string> Complaints)
 {
-    internal const int ExamplesInARow = 3;
+    private const int ExamplesInARow = 3;
 
     /// <summary>The kinds of mistakes, each with its rules.</summary>
     public IReadOnlyList<MistakeEntry> Mistakes { get; init; } = [];

@@ -55,12 +55,13 @@ internal sealed class CourseWriter(IReadOnlyList<RenderedLecture> lectures, Cour
         {
             var (kinds, text) = MadeOf(page);
             var glossary = page == CoursePage.Threads || page == CoursePage.Glossary ? texts.Glossary : null;
-            var mistakes = page == CoursePage.First ? texts.Mistakes : null;
+            var first = page == CoursePage.First ? texts.ForFirstPage : null;
             var facts = lectures.Zip(mentions, (lecture, used) => new LectureFacts(
                 [.. lecture.Facts.Where(fact => kinds.Contains(fact.Kind))], glossary is null ? [] : used)).ToList();
-            var content = $"{page.Name} {key} {cards} {text.Version} {glossary?.Version} {mistakes?.Version} "
-                + $"{Shown(kinds)} {Mentioned(facts)}";
-            var asked = new LayOutCoursePage(page, site, facts, text, glossary) { Mistakes = mistakes };
+            var content = $"{page.Name} {key} {cards} {text.Version} {glossary?.Version} "
+                + $"{Shown(kinds)} {Mentioned(facts)} "
+                + (first is null ? "" : $"{texts.Version} {string.Concat(site.Readers)}");
+            var asked = new LayOutCoursePage(page, site, facts, text, glossary) { First = first };
             var written = await write(page.Href, content, () => LayOutAsync(asked, cancellationToken));
             found.AddRange(written.Search);
             IsWhole &= written.IsWhole;
@@ -71,7 +72,7 @@ internal sealed class CourseWriter(IReadOnlyList<RenderedLecture> lectures, Cour
 
     /// <summary>The facts and the text that a page is made of.</summary>
     private (string[] Facts, CourseText Text) MadeOf(CoursePage page) =>
-        page == CoursePage.First ? ([CourseFact.Opening, CourseFact.Rules], texts.Map)
+        page == CoursePage.First ? ([CourseFact.Opening, CourseFact.Rules], texts.First)
         : page == CoursePage.Rules ? ([CourseFact.Rules], texts.Mistakes)
         : page == CoursePage.Figures ? ([CourseFact.Comparison], CourseText.None)
         : ([], page == CoursePage.Threads ? texts.Threads : CourseText.None);
@@ -100,7 +101,10 @@ internal sealed class CourseWriter(IReadOnlyList<RenderedLecture> lectures, Cour
         from lecture in lectures
         from fact in lecture.Facts
         where kinds.Contains(fact.Kind)
-        select $"{lecture.Card.Name} {fact.Cell} {fact.Plot} {lecture.Key ?? $"{fact.Drawing} {fact.Json}"}");
+        select $"{lecture.Card.Name} {fact.Cell} {fact.Plot} {lecture.Key ?? Whole(fact)}");
+
+    private static string Whole(CourseFact fact) =>
+        JsonSerializer.Serialize(new LectureFacts([fact], []), CacheJson.Default.LectureFacts);
 
     private static string Mentioned(IEnumerable<LectureFacts> facts) =>
         string.Join(

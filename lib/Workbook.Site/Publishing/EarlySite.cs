@@ -68,6 +68,7 @@ internal sealed class EarlySite
         var (_, page) = await _writer.WriteAsync(site, lecture, cancellationToken);
         var sources = new SourcePages(_writer.Sources, _writer.Process);
         sources.Use(lecture.Card, page.Html);
+        if (place == 0) sources.UseForFirstPage(site);
         lock (_lock)
         {
             // The whole site reports broken links. Here, their targets may still come.
@@ -113,7 +114,10 @@ internal sealed class EarlySite
     {
         var facts = lectures.Select(lecture =>
             new LectureFacts([.. lecture.Facts.Where(fact => fact.Kind == CourseFact.Opening)], []));
-        var asked = new LayOutCoursePage(CoursePage.First, site, [.. facts], _writer.Texts.Map, null);
+        var asked = new LayOutCoursePage(CoursePage.First, site, [.. facts], _writer.Texts.First, null)
+        {
+            First = _writer.Texts.ForFirstPage,
+        };
         if (await _writer.Process.AskAsync(asked, cancellationToken) is not PageIsLaidOut { Page: var page }) return;
         await _writer.WriteAsync(CoursePage.First.Href, null, () => Task.FromResult(page));
         Written(CoursePage.First.Href);

@@ -45,8 +45,11 @@ internal sealed record PageWriter(
         var course = new CourseWriter(lectures, Texts, Process);
         var hasFigures = lectures.Any(lecture => lecture.Card.HasFigure);
         var plotly = !hasFigures ? null : hasPlotly ? PlotlyScript.Local : PlotlyScript.Remote;
-        return new SiteMap([.. lectures.Select(lecture => lecture.Card)], SiteAssets.Version, plotly)
+        LectureCard[] cards = [.. lectures.Select(lecture => lecture.Card)];
+        return new SiteMap(cards, SiteAssets.Version, plotly)
         {
+            Examples = Texts.Links(CourseLink.Examples, cards),
+            Readers = Texts.Links(CourseLink.Readers, cards),
             Course = course.Pages,
             Threads = course.Threads,
             Runner = runsCells ? [Blank] : [],
@@ -114,6 +117,7 @@ internal sealed record PageWriter(
         + string.Join(' ', site.Runner)
         + string.Join(' ', site.Course.Select(page => page.Name)
             .Concat(site.Threads.Select(thread => $"{thread.Name} {string.Join(' ', thread.Lectures)}")))
+        + string.Concat(site.Examples)
         + site.AssetVersion
         + site.Plotly;
 

@@ -28,23 +28,28 @@ internal static partial class SearchIndex
     /// <summary>Writes the index, and the script that names it.</summary>
     /// <param name="site">The site's folder.</param>
     /// <param name="records">The searchable places.</param>
+    /// <param name="examples">The places that rank above other sections.</param>
     /// <param name="engine">The script that finds; null when the site has none, and pages look for
     /// themselves.</param>
-    public static void Write(string site, IEnumerable<SearchRecord> records, PinnedScript? engine)
+    public static void Write(
+        string site, IEnumerable<SearchRecord> records, IEnumerable<CourseLink> examples, PinnedScript? engine)
     {
-        var index = AssetFiles.WriteScript(site, "search-index", Format(records));
+        var index = AssetFiles.WriteScript(site, "search-index", Format(records, examples));
         var more = engine is null ? "" : $", \"assets/{engine.Name}#{engine.Bytes}\"";
         PageWriter.WriteFile(Path.Combine(site, File), $"document.currentScript.files = [\"{index}\"{more}];\n");
     }
 
     /// <summary>The index's text: each page's address and title once, then the records.</summary>
-    private static string Format(IEnumerable<SearchRecord> records)
+    private static string Format(IEnumerable<SearchRecord> records, IEnumerable<CourseLink> examples)
     {
         var pages = records.GroupBy(record => record.Page, StringComparer.Ordinal).ToArray();
         using var stream = new MemoryStream();
         using (var json = new Utf8JsonWriter(stream, Plain))
         {
             json.WriteStartObject();
+            json.WriteStartArray("examples");
+            foreach (var example in examples) json.WriteStringValue(example.Href);
+            json.WriteEndArray();
             json.WriteStartArray("pages");
             foreach (var page in pages) WriteRow(json, page.Key, page.First().Title);
             json.WriteEndArray();

@@ -58,6 +58,7 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
         });
         foreach (var (_, page) in lectures.Zip(pages).Where(pair => pair.First.KeepsPage))
             AssetFiles.CopyFor(page.Html, folder);
+        sources.UseForFirstPage(site);
         IReadOnlyList<Mention>[] mentions = [.. pages.Select(page => page.Mentions)];
         var others = await Task.WhenAll(
             course.WriteAsync(site, PageWriter.KeyOf(site), mentions, whole.WriteAsync, cancellationToken),
@@ -65,6 +66,7 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
         SearchIndex.Write(
             folder.Staging,
             pages.SelectMany(page => page.Search).Concat(others.SelectMany(found => found)),
+            site.Examples,
             scripts.MiniSearch is null ? null : PinnedScript.MiniSearch);
         HasFormula = pages.Any(page => page.Html.Contains(PinnedScript.MathJax.Meta, StringComparison.Ordinal));
         written = [.. written.Zip(pages, (lecture, page) => lecture.And(Links.Follow(lecture.Card.Name, page)))];

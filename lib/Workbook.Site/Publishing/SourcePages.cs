@@ -35,6 +35,13 @@ internal sealed partial class SourcePages(SourceTree sources, PageProcess proces
             _users.GetOrAdd(path, _ => new(StringComparer.Ordinal))[card.Name] = card;
     }
 
+    /// <summary>Adds the guides that the first page links to.</summary>
+    public void UseForFirstPage(SiteMap site)
+    {
+        var links = string.Concat(site.Examples.Concat(site.Readers).Select(link => $"<a href=\"{link.Href}\">"));
+        foreach (var path in LinkedBy(links).Where(IsSource)) _users.TryAdd(path, new(StringComparer.Ordinal));
+    }
+
     /// <summary>The source files that a page links to, relative to the repository.</summary>
     public static IEnumerable<string> LinkedBy(string html) =>
         Links().Matches(html).Select(match => Uri.UnescapeDataString(match.Groups[1].Value)).Distinct();

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Workbook.Site.Tests.Pages;
 
-/// <summary>The map on the first page: parts, lectures, and the lines between them.</summary>
+/// <summary>The map of the course: parts, lectures, and the lines between them.</summary>
 public sealed class CourseMapTests
 {
     private static readonly LectureCard[] Lectures =
@@ -56,20 +56,26 @@ public sealed class CourseMapTests
     {
         var site = new SiteMap([.. Lectures.Select(lecture => lecture with { Minutes = 45 })], "", null);
 
-        var html = await PageRenderer.RenderIndexAsync(site, Map("## One\n\nHow to agree\n\n- 05\n"));
+        var html = await PageRenderer.RenderAsync(site, new FirstPage(Map("## One\n\nHow to agree\n\n- 05\n")));
 
         Assert.Contains("<p>How to agree</p>", html);
         Assert.Contains("about 3 hours", html);
     }
 
     [Fact]
+    public void The_first_page_gathers_the_labs_at_the_end() => Assert.Equal(
+        ["One: 0, 1", "Also here: 5, Title of 2020-craq", "The labs: lab 2"],
+        new FirstPage(Map("## One\n\n- 00\n- 01\n\n## Two\n\n- lab-2\n")).Parts
+            .Select(part => $"{part.Name}: {string.Join(", ", part.Stops.Select(stop => stop.Card.Short))}"));
+
+    [Fact]
     public async Task A_course_without_a_map_is_one_part()
     {
         var map = Map("");
-        var html = await PageRenderer.RenderIndexAsync(new SiteMap(Lectures, "", null), map);
+        var html = await PageRenderer.RenderAsync(new SiteMap(Lectures, "", null), new FirstPage(map));
 
         Assert.Equal(Lectures, Assert.Single(map.Parts).Stops.Select(stop => stop.Card));
-        Assert.All(Lectures, lecture => Assert.Contains($"<a href=\"{lecture.Href}\" id=\"stop-", html));
+        Assert.All(Lectures, lecture => Assert.Contains($"<a class=\"tile\" href=\"{lecture.Href}\"", html));
         Assert.DoesNotContain("Also here", html);
     }
 

@@ -44,7 +44,7 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
     public async Task The_first_page_leads_back_to_where_the_reader_stopped()
     {
         await using var open = await site.OpenAsync("index.html");
-        Assert.Equal("Begin with Start here", await open.Page.TextContentAsync(".go-on"));
+        Assert.False(await open.Page.IsVisibleAsync(".resume"));
         await open.Page.GotoAsync(new Uri(new Uri(open.Page.Url), Study).AbsoluteUri);
         await open.Page.CheckAsync("[data-exercise=write]");
 
@@ -71,7 +71,8 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
 
         await open.Page.EvaluateAsync("progress.update(state => { state.last = { lecture: '05-studying' }; })");
 
-        Assert.StartsWith("Continue", await open.Page.TextContentAsync(".go-on"));
+        Assert.True(await open.Page.IsVisibleAsync(".resume"));
+        Assert.StartsWith("Continue where", await open.Page.TextContentAsync(".go-on"));
         Assert.Equal("You have completed 0 % of the course.", await open.Page.TextContentAsync(".course-said"));
     }
 

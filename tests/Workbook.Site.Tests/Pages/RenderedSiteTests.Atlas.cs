@@ -14,9 +14,11 @@ public sealed partial class RenderedSiteTests
     {
         await using var open = await VisitAsync("index.html");
         await open.Page.SetViewportSizeAsync(width, 900);
-        Assert.Equal(3, await open.Page.Locator(".example svg").CountAsync());
+        Assert.Equal(6, await open.Page.Locator(".mistakes svg").CountAsync());
 
-        await open.FollowAsync(".example:last-child a");
+        await open.FollowAsync(".mistakes a:has-text('Two leaders at once')");
+        await Assertions.Expect(open.Page.Locator("h2:target")).ToBeInViewportAsync(new() { Timeout = Patience });
+        await open.Page.Locator(".mistake:has(:target) .example > a").First.ClickAsync();
 
         await Assertions.Expect(open.Page.Locator(":target .wb-story svg").First)
             .ToBeInViewportAsync(new() { Timeout = Patience });
@@ -70,17 +72,6 @@ public sealed partial class RenderedSiteTests
 
         Assert.NotEmpty(files);
         Assert.All(files, file => Assert.True(File.Exists(Path.Combine(Rendered, file.Value))));
-    }
-
-    [Fact]
-    public async Task The_map_has_its_lines_and_fits_its_titles_on_a_small_laptop()
-    {
-        await using var open = await VisitAsync("index.html");
-        await open.Page.SetViewportSizeAsync(1100, 900);
-
-        Assert.True(await open.Page.IsVisibleAsync(".map > svg"));
-        Assert.Empty(await open.Page.Locator(".map a, .map header").EvaluateAllAsync<string[]>(
-            "boxes => boxes.filter(box => box.scrollHeight > box.clientHeight).map(box => box.innerText)"));
     }
 
     [Fact]

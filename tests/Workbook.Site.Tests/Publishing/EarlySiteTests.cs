@@ -127,7 +127,8 @@ public sealed class EarlySiteTests : IDisposable
         using var folder = SiteFolder.Open(_repository.Site);
         EarlySite.Begin(folder);
         var cache = new ContentCache(Path.Combine(_repository.Root, "cache"), ignoresOldEntries: false);
-        var texts = new CourseTexts(CourseText.None, CourseText.None, CourseText.None, null);
+        var texts = new CourseTexts(
+            _repository.Root, CourseText.None, CourseText.None, CourseText.None, CourseText.None, null);
         var writer = new PageWriter(
             folder.Path, cache, new(TimeSpan.FromMinutes(1)), new(_repository.Root, Guid.NewGuid()), texts);
         var lectures = Array.ConvertAll(Names, name => new RenderedLecture(

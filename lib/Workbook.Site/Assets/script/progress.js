@@ -52,15 +52,16 @@ import { progress } from "./progress-store.js";
   }
 
   function paintFirstPage(state, done, percent) {
-    const course = document.querySelector(".course");
-    if (!course) return;
-    course.querySelector(".course-bar").value = percent;
+    const resume = document.querySelector(".resume");
+    if (!resume) return;
     const lecture = lectures.find(lecture => lecture.name === state.last?.lecture);
-    course.querySelector(".course-said").textContent = done > 0 || lecture ? `You have completed ${percent} % of the course.` : "You haven't started yet.";
-    const link = course.querySelector(".go-on");
+    resume.hidden = done === 0 && !lecture;
+    resume.querySelector(".course-bar").value = percent;
+    resume.querySelector(".course-said").textContent = `You have completed ${percent} % of the course.`;
+    const link = resume.querySelector(".go-on");
     const { section, title } = lecture ? state.last : {};
-    link.href = (lecture ?? lectures[0]).link.getAttribute("href") + (section ? `#${encodeURIComponent(section)}` : "");
-    link.textContent = !lecture ? `Begin with ${titleOf(lectures[0])}` : `Continue where you left off: ${titleOf(lecture)}${title ? `, “${title}”` : ""}`;
+    link.href = lecture ? lecture.link.getAttribute("href") + (section ? `#${encodeURIComponent(section)}` : "") : "#map";
+    link.textContent = lecture ? `Continue where you left off: ${titleOf(lecture)}${title ? `, “${title}”` : ""}` : "Continue";
   }
 
   addEventListener("workbook:progress", paint);

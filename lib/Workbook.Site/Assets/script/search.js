@@ -61,10 +61,17 @@ import { element, siteFolder } from "./element.js";
 
   // The index changes with every page, so pages don't name it. A small script does (SearchIndex.cs).
   async function load(tell) {
-    const [{ index: { pages, records } }] = await downloads.load((await downloads.loadNewest("assets/search.js")).files, tell);
+    const [{ index: { examples, pages, records } }] = await downloads.load((await downloads.loadNewest("assets/search.js")).files, tell);
     const documents = records.map(([page, section, id, text, code], number) => ({ id: number, title: pages[page][1], section, text, code, href: pages[page][0] + (id && "#" + encodeURIComponent(id)) }));
+    for (const place of documents) place.isExample = examples.includes(place.href);
     const engine = window.MiniSearch ? ranked(documents) : plain(documents);
-    return words => engine(words).map(found => ({ ...documents[found.id], terms: found.terms }));
+    return words => lecturesFirst(engine(words).map(found => ({ ...documents[found.id], terms: found.terms })), words);
+  }
+
+  // The library's sources come last, except for a type whose exact name the reader has typed.
+  function lecturesFirst(places, words) {
+    const isLate = ({ href, section }) => href.startsWith("source/") && !section.endsWith(` ${words}`);
+    return [...places.filter(place => !isLate(place)), ...places.filter(isLate)];
   }
 
   function ranked(documents) {
@@ -81,10 +88,11 @@ import { element, siteFolder } from "./element.js";
     return words => index.search(words);
   }
 
-  // Ranks a lecture before its sections, a prefix match before other matches, text before code, and
-  // the library's sources last.
-  function weight({ title, section, code, href }, word) {
+  // Ranks a lecture before the first page's examples, and those before other sections. A prefix
+  // match comes before other matches, and text before code.
+  function weight({ title, section, code, href, isExample }, word) {
     if (href.startsWith("source/")) return 0.4;
+    if (isExample && section.toLowerCase().includes(word)) return 5;
     return (code ? 0.5 : section === title ? 4 : 1) * (section.toLowerCase().startsWith(word) ? 2 : 1);
   }
 

@@ -1,0 +1,44 @@
+using Workbook.Site.Sources;
+
+namespace Workbook.Site.Pages;
+
+/// <summary>A link that the first page offers: an example, or a way in for one reader.</summary>
+/// <param name="Name">Its name: <c>Word count</c>.</param>
+/// <param name="Text">A sentence or two about it.</param>
+/// <param name="Href">Its address, relative to the site's folder.</param>
+/// <param name="Invitation">The words to click on; empty when those are its name.</param>
+public sealed record CourseLink(string Name, string Text, string Href, string Invitation)
+{
+    /// <summary>The headings of the two lists in the first page's text.</summary>
+    internal const string Examples = "Examples", Readers = "Readers";
+
+    /// <summary>The id of the section that it leads to; empty for a whole page.</summary>
+    internal string Section => Href.Split('#') is [_, var section] ? Uri.UnescapeDataString(section) : "";
+
+    /// <summary>The links of one list, without those whose target the site lacks.</summary>
+    /// <param name="text">The first page's text.</param>
+    /// <param name="list">The list's heading.</param>
+    /// <param name="lectures">The lectures of the site.</param>
+    /// <param name="canPublish">Whether a file of the repository can get a page.</param>
+    internal static IReadOnlyList<CourseLink> Of(
+        CourseText text, string list, IEnumerable<LectureCard> lectures, Func<string, bool> canPublish)
+    {
+        var names = lectures.Select(lecture => lecture.Name).ToHashSet(StringComparer.Ordinal);
+        return
+        [
+            .. from part in text.Parts
+               where part.Name == list
+               from item in part.Items
+               let href = Resolve(item.Address)
+               where href.Length > 0
+               select new CourseLink(item.Name, item.Text, href, item.LinkTitle),
+        ];
+
+        string Resolve(string address)
+        {
+            var links = new PageLinks(names) { Folder = "data/course" };
+            var href = links.Rewrite(address);
+            return links.All is [{ File: { } file }] && !(SourcePlace.IsGuide(file) && canPublish(file)) ? "" : href;
+        }
+    }
+}

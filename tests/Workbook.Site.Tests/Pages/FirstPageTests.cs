@@ -1,0 +1,140 @@
+using System.Net;
+using System.Text.RegularExpressions;
+using Workbook.Site.Notebooks;
+using Workbook.Site.Pages;
+using Workbook.Site.Tests.Publishing;
+using Xunit;
+using static Workbook.Site.Tests.Pages.Samples;
+
+namespace Workbook.Site.Tests.Pages;
+
+/// <summary>The first page is made of the notebooks and texts that a repository has.</summary>
+public sealed class FirstPageTests : IDisposable
+{
+    private const string Words = """
+        ## Examples
+
+        - [Counting](../../notebooks/01-one.ipynb#counting): Count some words.
+        - [Gone](../../notebooks/09-gone.ipynb#gone): Its notebook was removed.
+
+        ## It happened
+
+        To *somebody*.
+
+        ## Readers
+
+        - [Teachers](../../guide.md#teaching "Teach with it"): Publish a copy.
+        - [Lost](../../lost.md): Its guide was removed.
+        """;
+
+    private static readonly string Root = RepositoryRoot.Find(AppContext.BaseDirectory);
+
+    private readonly SmallRepository _repository = new();
+
+    public FirstPageTests()
+    {
+        _repository.Write("data/course/first-page.md", Words);
+        _repository.Write("guide.md", "# A guide\n\n## Teaching\n");
+        _repository.Add("01-one", (Text("# One: the first\n\n## Counting"), null));
+    }
+
+    public void Dispose() => _repository.Dispose();
+
+    [Fact]
+    public async Task A_link_whose_notebook_or_guide_is_missing_is_left_out()
+    {
+        var html = await RenderAsync();
+
+        Assert.Contains("Count some words.", html);
+        Assert.Contains("""href="source/guide.md.html#teaching">Teach with it</a>""", html);
+        Assert.Contains("id=\"teaching\"", _repository.ReadSite("source/guide.md.html"));
+        Assert.DoesNotContain("was removed", html);
+    }
+
+    [Fact]
+    public async Task The_bar_of_a_cached_lecture_follows_the_list_of_examples()
+    {
+        await RenderAsync();
+        Assert.Contains("""<a href="01-one.html#counting">Counting</a>""", _repository.ReadSite("01-one.html"));
+        _repository.Write("data/course/first-page.md", "");
+
+        await RenderAsync();
+
+        Assert.DoesNotContain("01-one.html#counting", _repository.ReadSite("01-one.html"));
+    }
+
+    [Fact]
+    public async Task The_code_behind_the_story_is_the_next_plain_cell_with_its_result()
+    {
+        _repository.Add(
+            "00-start",
+            (Code("stage", "Play()", "first-page"), Ran("stage", Shown(("text/html", "<p>The stage</p>")))),
+            (Code("setup", "using System.Text;"), Ran("setup")),
+            (Code("hidden", "var secret = 1;", "hide-input"), Ran("hidden")),
+            (Code("sale", "using System.IO;\n\nnew StringBuilder()"), Ran("sale", Shown(("text/plain", "2 sold")))),
+            (Code("later", "var later = 2;"), Ran("later")));
+
+        var html = await RenderAsync();
+
+        Assert.Contains("<p>The stage</p>", html);
+        Assert.Matches("""<code><span class="k">new</span> <span class="t">StringBuilder</span>\(\)</code>""", html);
+        Assert.Contains("2 sold", html);
+        Assert.Contains("href=\"00-start.html#cell-sale\"", html);
+        Assert.Contains("<h2>It happened</h2><p>To <em>somebody</em>.</p>", html);
+    }
+
+    [Fact]
+    public async Task Without_a_story_the_words_about_it_are_left_out() =>
+        Assert.DoesNotContain("It happened", await RenderAsync());
+
+    [Fact]
+    public async Task A_lecture_shows_a_server_until_it_gets_a_picture()
+    {
+        var before = await RenderAsync();
+        _repository.Write("data/course/pictures/01-one.svg", "<svg><title>Add &amp; count</title><circle/></svg>");
+
+        var after = await RenderAsync();
+
+        Assert.Contains(Thumbnail.Default.Svg, before.Split("class=\"map\"")[1]);
+        Assert.Contains(">The first<", before);
+        Assert.Contains("<svg><circle/></svg>", after);
+        Assert.Contains(">Add & count<", after);
+    }
+
+    [Fact]
+    public async Task A_year_is_not_shown_as_the_number_of_a_lecture()
+    {
+        _repository.Add("2020-old", (Text("# Old"), null));
+
+        var html = await RenderAsync();
+
+        Assert.Contains("Lecture 1 ·", html);
+        Assert.DoesNotMatch(">2020<|Lecture 2020", html);
+    }
+
+    /// <summary>A picture whose notebook or section has a new name would just vanish.</summary>
+    [Fact]
+    public void Every_picture_of_the_repository_belongs_to_something_and_draws_only_with_the_cast()
+    {
+        var examples = Parts("first-page.md").Single(part => part.Name == CourseLink.Examples).Items;
+        var wanted = Directory.EnumerateFiles(Path.Combine(Root, "notebooks"), "*.ipynb")
+            .Select(Path.GetFileNameWithoutExtension)
+            .Concat(examples.Select(example => example.Address.Split('#')[1]))
+            .Concat(Parts("mistakes.md").Select(mistake => PageIds.Slug(mistake.Name)));
+        var files = Directory.GetFiles(Path.Combine(Root, "data/course/pictures"), "*.svg");
+
+        Assert.Empty(files.Select(Path.GetFileNameWithoutExtension).Except(wanted));
+        Assert.All(
+            files.SelectMany(file => Regex.Matches(File.ReadAllText(file), "(?<=href=\"#)[^\"]*")),
+            symbol => Assert.Contains($"id=\"{symbol.Value}\"", SiteAssets.Cast));
+    }
+
+    private static IReadOnlyList<CoursePart> Parts(string file) =>
+        CourseText.Parse(File.ReadAllText(Path.Combine(Root, "data/course", file))).Parts;
+
+    private async Task<string> RenderAsync()
+    {
+        Assert.Equal(0, (await _repository.RenderAsync()).Failed);
+        return WebUtility.HtmlDecode(_repository.ReadSite("index.html"));
+    }
+}

@@ -1,0 +1,131 @@
+using System.Text.RegularExpressions;
+using Microsoft.Playwright;
+using Xunit;
+
+namespace Workbook.Site.Tests.Pages;
+
+// The first page: its story, the five examples, and the ways into the course.
+public sealed partial class RenderedSiteTests
+{
+    /// <summary>Each example's name, its address, and the words that a reader looks for.</summary>
+    private static readonly (string Name, string Href, string Words)[] Five =
+    [
+        ("Word count", "01-mapreduce.html#word-count", "word count"),
+        ("Raft scenarios", "07-raft-logs.html#raft-scenarios", "raft scenarios"),
+        ("Linearizability", "07-linearizability.html#linearizability-examples", "linearizability"),
+        ("PageRank", "15-spark.html#pagerank", "pagerank"),
+        ("Bitcoin mining", "19-bitcoin.html#bitcoin-mining", "mining"),
+    ];
+
+    [Theory]
+    [InlineData(1366, 650)]
+    [InlineData(390, 750)]
+    public async Task The_first_screen_has_the_whole_story_and_needs_no_dotnet(int width, int height)
+    {
+        await using var open = await VisitFirstPageAsync(width, height);
+
+        foreach (var part in (string[])["h1", ".opening .sg-board", ".opening .sg-primary"])
+            await Assertions.Expect(open.Page.Locator(part)).ToBeInViewportAsync(new() { Ratio = 1 });
+        if (width > 1000) await Assertions.Expect(open.Page.Locator(".showcase .thumb").Last).ToBeInViewportAsync();
+        Assert.Equal(0, await open.Page.Locator("script[src*='assets/run/']").CountAsync());
+        Assert.Empty(open.Page.Workers);
+        Assert.Empty(open.Complaints);
+    }
+
+    [Theory]
+    [InlineData(320)]
+    [InlineData(390)]
+    [InlineData(768)]
+    [InlineData(1024)]
+    [InlineData(1366)]
+    public async Task The_first_page_fits_its_window_and_cuts_off_no_words(int width)
+    {
+        await using var open = await VisitFirstPageAsync(width, 700);
+
+        Assert.Equal(0, await open.Page.EvaluateAsync<int>("document.documentElement.scrollWidth - innerWidth"));
+        Assert.Empty(await open.Page.Locator("h1, .tile-name, .tile-line, .map header").EvaluateAllAsync<string[]>(
+            "boxes => boxes.filter(box => box.scrollWidth > box.clientWidth).map(box => box.innerText)"));
+    }
+
+    [Theory]
+    [InlineData(1366, 650, ".showcase")]
+    [InlineData(1366, 650, ".bar")]
+    [InlineData(390, 750, ".showcase")]
+    public async Task Each_of_the_five_examples_is_one_click_away_and_lands_on_its_stage(
+        int width, int height, string place)
+    {
+        foreach (var (name, href, _) in Five)
+        {
+            await using var open = await VisitFirstPageAsync(width, height);
+
+            await open.FollowAsync($"{place} a:has-text('{name}')");
+
+            Assert.EndsWith(href, open.Page.Url);
+            await Assertions.Expect(open.Page.Locator(":has(> :target) ~ .cell .wb-stage").First)
+                .ToBeInViewportAsync(new() { Ratio = 0.5f, Timeout = Patience });
+        }
+    }
+
+    [Fact]
+    public async Task The_keyboard_passes_the_story_and_reaches_the_five_examples_in_order()
+    {
+        await using var open = await VisitFirstPageAsync(1366, 650);
+        await open.Page.FocusAsync(".opening .sg-primary");
+        var first = open.Page.Locator(".showcase a:focus");
+        for (var presses = 0; presses < 30 && await first.CountAsync() == 0; presses++)
+            await open.Page.Keyboard.PressAsync("Tab");
+
+        foreach (var (_, href, _) in Five)
+        {
+            Assert.Equal(href, await open.Page.EvaluateAsync<string>("document.activeElement.getAttribute('href')"));
+            await open.Page.Keyboard.PressAsync("Tab");
+        }
+    }
+
+    [Fact]
+    public async Task The_search_finds_each_of_the_five_examples_first()
+    {
+        await using var open = await VisitFirstPageAsync(1366, 650);
+        await open.Page.ClickAsync("#find");
+
+        foreach (var (_, href, words) in Five)
+        {
+            await open.Page.FillAsync("#search input", words);
+
+            // A lecture that has the example's name comes before its sections.
+            await Assertions.Expect(open.Page.Locator("#search-option-0")).ToHaveAttributeAsync(
+                "href", new Regex($"/{href.Split('#')[0]}#({href.Split('#')[1]}|{words})$"),
+                new() { Timeout = Patience });
+        }
+    }
+
+    [Fact]
+    public async Task The_code_on_the_first_page_is_a_cell_of_the_first_lecture()
+    {
+        await using var open = await VisitFirstPageAsync(1366, 650);
+        var code = await open.Page.TextContentAsync(".behind code");
+        var result = await open.Page.Locator(".behind .output").First.TextContentAsync();
+
+        await open.FollowAsync(".behind .cell > a");
+
+        await Assertions.Expect(open.Page.Locator(":target code").First).ToContainTextAsync(code!);
+        await Assertions.Expect(open.Page.Locator(":target .output").First).ToHaveTextAsync(result!);
+    }
+
+    [Theory]
+    [InlineData("Students", "Start here")]
+    [InlineData("Instructors", "Teaching")]
+    [InlineData(".NET developers", "Workbook.Engine")]
+    public async Task Each_kind_of_reader_has_a_link_to_begin_with(string reader, string heading)
+    {
+        await using var open = await VisitFirstPageAsync(1366, 650);
+
+        await open.FollowAsync($".readers li:has-text('{reader}') a");
+
+        await Assertions.Expect(open.Page.Locator($"main :is(h1, h2):has-text('{heading}')").First)
+            .ToBeInViewportAsync();
+    }
+
+    private Task<OpenPage> VisitFirstPageAsync(int width, int height) =>
+        site.OpenFileAsync(Path.Combine(Rendered, "index.html"), "", width, height, ColorScheme.Light, scripts: true);
+}
