@@ -40,19 +40,22 @@ internal static class MissingPage
             <meta name="description" content="{{page.Summary}}">
             <meta name="robots" content="noindex">
             <meta name="color-scheme" content="light dark">
-            <link rel="icon" href="data:,">
+            <link rel="icon" href="{{SitePictures.Icon}}">
             <script>{{SiteAssets.ThemeScript}}</script>
             <style>
-            [data-theme=light] { color-scheme: light; }
-            [data-theme=dark] { color-scheme: dark; }
-            body { max-width: 40rem; margin: 15vh auto; padding: 0 1.25rem; background: Canvas; color: CanvasText; }
-            body { font: 1.06rem/1.65 system-ui, sans-serif; }
-            footer { margin-top: 4rem; font-size: 0.85rem; }
+            {{SiteAssets.Colours}}
+            body { max-width: 40rem; margin: 12vh auto; padding: 0 1.25rem; background: var(--ground); }
+            body { color: var(--text); font: 1.06rem/1.65 var(--sans); }
+            svg { width: 96px; margin-left: -16px; }
+            h1 { margin: 0.5rem 0; font: 700 2.4rem/1.15 var(--serif); }
+            a { color: var(--accent); }
+            footer { margin-top: 4rem; color: var(--muted); font-size: 0.85rem; }
             a + a { margin-left: 1rem; }
             </style>
             </head>
             <body>
             <main>
+            <div aria-hidden="true">{{SitePictures.Logo}}</div>
             <h1>{{page.Title}}</h1>
             <p>{{page.Summary}} The link may be old, or it may have a typo.</p>
             <p><a href="{{site}}{{CoursePage.First.Href}}">Go to the first page of {{SiteMap.Title}}</a></p>
