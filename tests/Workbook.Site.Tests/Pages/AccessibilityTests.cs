@@ -38,8 +38,7 @@ public sealed class AccessibilityTests(SiteInBrowser site)
         Assert.Empty(await PageAccess.ViolationsAsync(open.Page));
         Assert.Empty(await open.Page.EvaluateAsync<string[]>(Contrast.Script));
 
-        if (width < 800) await open.Page.ClickAsync(".menu");
-        await open.Page.ClickAsync(".sidebar .open-progress");
+        await open.OpenProgressAsync();
         await open.Page.ClickAsync("#progress .forget");
         Assert.Empty(await PageAccess.ViolationsAsync(open.Page));
         Assert.Empty(await open.Page.EvaluateAsync<string[]>(Contrast.Script));
@@ -63,6 +62,7 @@ public sealed class AccessibilityTests(SiteInBrowser site)
     public async Task The_dialog_keeps_the_keyboard_and_gives_it_back()
     {
         await using var open = await site.OpenAsync("05-studying.html");
+        await open.Page.ClickAsync(".menu");
         await open.Page.FocusAsync(".sidebar .open-progress");
         await open.Page.Keyboard.PressAsync("Enter");
         Assert.Equal("progress-title", await open.Page.EvaluateAsync<string>("document.activeElement.id"));

@@ -54,7 +54,7 @@ public sealed class BrowserTests(SiteInBrowser site)
 
         var title = open.Page.Locator(".plot .gtitle");
         var light = await title.EvaluateAsync<string>("text => getComputedStyle(text).fill");
-        await open.Page.ClickAsync("[data-theme-choice=dark]");
+        await open.Page.ClickAsync("#theme");
         await open.Page.WaitForFunctionAsync(
             "before => getComputedStyle(document.querySelector('.plot .gtitle')).fill !== before", light);
         var background = await open.Page.Locator(".plot .main-svg").First
@@ -69,7 +69,10 @@ public sealed class BrowserTests(SiteInBrowser site)
     [InlineData(390)]
     public async Task Nothing_moves_while_a_page_loads(int width)
     {
+        // Fonts may come later, and a line may then break elsewhere. Nothing else may move.
         await using var open = await site.OpenAsync(Everything, width, height: 6000);
+        await open.Page.RouteAsync("**/*.woff2", route => route.AbortAsync());
+        await open.Page.ReloadAsync();
         if (site.HasPlotly) await open.Page.WaitForSelectorAsync("figure.figure .plot[data-drawn]");
         var moved = await open.Page.EvaluateAsync<string[]>("""
             () => new Promise(done => {
@@ -91,14 +94,29 @@ public sealed class BrowserTests(SiteInBrowser site)
     {
         await using var open = await site.OpenAsync("00-start.html");
         var light = await Ground(open.Page);
-        await open.Page.ClickAsync("[data-theme-choice=dark]");
+        await open.Page.ClickAsync("#theme");
         var dark = await Ground(open.Page);
         await open.FollowAsync(".beside [rel=next]");
 
         Assert.NotEqual(light, dark);
         Assert.Equal("MapReduce · The 6.824 Workbook", await open.Page.TitleAsync());
         Assert.Equal(dark, await Ground(open.Page));
-        await open.Page.WaitForSelectorAsync("[data-theme-choice=dark][aria-pressed=true]");
+        await open.Page.WaitForSelectorAsync("#theme[aria-pressed=true]");
+    }
+
+    [Fact]
+    public async Task A_reader_who_goes_back_to_the_colours_of_the_system_follows_the_system_again()
+    {
+        await using var open = await site.OpenAsync("00-start.html");
+        await open.Page.ClickAsync("#theme");
+        var dark = await Ground(open.Page);
+        await open.Page.ClickAsync("#theme");
+        Assert.NotEqual(dark, await Ground(open.Page));
+
+        await open.Page.EmulateMediaAsync(new() { ColorScheme = ColorScheme.Dark });
+
+        await open.Page.WaitForSelectorAsync("#theme[aria-pressed=true]");
+        Assert.Equal(dark, await Ground(open.Page));
     }
 
     [Fact]
@@ -110,10 +128,12 @@ public sealed class BrowserTests(SiteInBrowser site)
         Assert.NotEqual(await Ground(light.Page), await Ground(dark.Page));
     }
 
-    [Fact]
-    public async Task On_a_phone_the_lectures_open_and_close_with_the_keyboard()
+    [Theory]
+    [InlineData(1366)]
+    [InlineData(390)]
+    public async Task The_lectures_open_and_close_with_the_keyboard(int width)
     {
-        await using var open = await site.OpenAsync(width: 390, height: 844);
+        await using var open = await site.OpenAsync(width: width);
         var list = open.Page.Locator("#sidebar");
         Assert.False(await list.IsVisibleAsync());
 
@@ -147,15 +167,14 @@ public sealed class BrowserTests(SiteInBrowser site)
     }
 
     [Fact]
-    public async Task Code_of_ninety_characters_is_seen_whole_beside_the_lectures_and_on_a_phone_no_button_lies_on_it()
+    public async Task Code_of_ninety_characters_is_seen_whole_and_on_a_phone_no_button_lies_on_it()
     {
         await using var open = await site.OpenAsync();
         var code = open.Page.Locator("#cell-words pre.code");
         Assert.Equal(90, (await code.TextContentAsync())!.Split('\n').Max(line => line.Length));
-        foreach (var width in new[] { 1280, 1560, 1920 })
+        foreach (var width in new[] { 900, 1280, 1920 })
         {
             await open.Page.SetViewportSizeAsync(width, 900);
-            Assert.True(await open.Page.Locator("#sidebar").IsVisibleAsync());
             Assert.Equal(0, await code.EvaluateAsync<int>("box => box.scrollWidth - box.clientWidth"));
         }
 
@@ -187,7 +206,7 @@ public sealed class BrowserTests(SiteInBrowser site)
     {
         await using var open = await site.OpenAsync(address);
         await open.Page.EvaluateAsync("location.hash = '#50%'");
-        await open.Page.Locator(".open-progress").First.ClickAsync();
+        await open.OpenProgressAsync();
 
         Assert.True(await open.Page.Locator("#progress").IsVisibleAsync());
         Assert.Empty(open.Complaints);
@@ -199,7 +218,66 @@ public sealed class BrowserTests(SiteInBrowser site)
         await using var open = await site.OpenAsync(width: 1600);
         await open.Page.EvaluateAsync("document.getElementById('broken-on-purpose').scrollIntoView()");
 
+        await open.Page.ClickAsync("#contents");
+
         await open.Page.WaitForSelectorAsync(".contents a[aria-current][href='#broken-on-purpose']");
+    }
+
+    [Fact]
+    public async Task The_contents_close_when_the_reader_follows_a_link_presses_Escape_or_goes_elsewhere()
+    {
+        await using var open = await site.OpenAsync();
+        var list = open.Page.Locator(".contents ol");
+        Func<Task>[] waysOut =
+        [
+            () => open.JumpAsync(".contents a[href='#broken-on-purpose']"),
+            () => open.Page.Keyboard.PressAsync("Escape"),
+            () => open.Page.FocusAsync("#find"),
+            () => open.Page.Mouse.ClickAsync(10, 400),
+        ];
+
+        foreach (var leave in waysOut)
+        {
+            await open.Page.ClickAsync("#contents");
+            await Assertions.Expect(list).ToBeVisibleAsync();
+            await leave();
+            await Assertions.Expect(list).ToBeHiddenAsync();
+        }
+    }
+
+    [Fact]
+    public async Task Without_scripts_the_lectures_follow_the_text()
+    {
+        await using var open = await site.OpenAsync(scripts: false);
+
+        var (text, lectures) = (
+            await open.Page.Locator("main").BoundingBoxAsync(), await open.Page.Locator("#sidebar").BoundingBoxAsync());
+
+        Assert.InRange(lectures!.Y - text!.Y - text.Height, -1, 1);
+    }
+
+    [Fact]
+    public async Task Text_predictions_and_cells_share_their_edges()
+    {
+        await using var open = await site.OpenAsync("05-studying.html", 1366);
+        await AccessibilityTests.ShowAllAsync(open);
+
+        var edges = await open.Page.EvaluateAsync<string[]>("""
+            () => [...document.querySelectorAll('h1, .prose:not(.aside) > p, .aside, .cell, .beside')]
+              .filter(block => !block.closest('.solution, .output') && block.checkVisibility())
+              .map(block => block.getBoundingClientRect()).map(box => `${box.left} to ${box.right}`)
+            """);
+
+        Assert.InRange(edges.Length, 10, int.MaxValue);
+        Assert.Single(edges.Distinct());
+    }
+
+    [Fact]
+    public async Task A_page_that_was_opened_from_a_file_has_its_fonts()
+    {
+        await using var open = await site.OpenAsync();
+
+        Assert.Equal(["Inter", "Noto Serif"], await open.LoadFontsAsync());
     }
 
     [Fact]

@@ -17,7 +17,7 @@ public sealed class OfflineTests(SiteInBrowser chromium, SiteForHost small) : IC
         """;
 
     [Fact]
-    public async Task A_lecture_opens_offline_after_one_visit_with_its_style_script_and_pictures()
+    public async Task A_lecture_opens_offline_after_one_visit_with_its_style_script_fonts_and_pictures()
     {
         await using var host = await StaticHost.StartAsync(small.Folder);
         await using var open = await VisitAsync(host.Address("03-drawing.html"));
@@ -29,6 +29,7 @@ public sealed class OfflineTests(SiteInBrowser chromium, SiteForHost small) : IC
         await open.Page.WaitForSelectorAsync(".wb-narrow > svg");
         Assert.Equal(9, await open.Page.EvaluateAsync<int>("document.images[0].naturalWidth"));
         Assert.False(await open.Page.IsVisibleAsync("#sidebar"));
+        Assert.Equal(["Inter", "Noto Serif"], await open.LoadFontsAsync());
         Assert.Equal(0, await open.Page.GetByRole(AriaRole.Alert).CountAsync());
     }
 

@@ -92,7 +92,7 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
             }
             """,
             refused);
-        await open.Page.ClickAsync(".sidebar .open-progress");
+        await open.OpenProgressAsync();
 
         await TakeAsync(open, """{"kind": "workbook progress", "version": 1, "code": {"page": {"cell": "1"}}}""");
 
@@ -105,7 +105,7 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
         await using var open = await site.OpenAsync(Study);
         await open.Page.ClickAsync("#cell-guess .choice:has([value='2'])");
         await open.Page.FillAsync("#cell-open textarea", "the rename");
-        await open.Page.ClickAsync(".sidebar .open-progress");
+        await open.OpenProgressAsync();
         var download = await open.Page.RunAndWaitForDownloadAsync(() => open.Page.ClickAsync("#progress .save"));
         var saved = await File.ReadAllTextAsync(await download.PathAsync());
 
@@ -131,7 +131,7 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
         await using var open = await site.OpenAsync(Study);
         await open.Page.FillAsync("#cell-open textarea", "mine");
         await open.Page.CheckAsync("[data-exercise=write]");
-        await open.Page.ClickAsync(".sidebar .open-progress");
+        await open.OpenProgressAsync();
         await TakeAsync(open, """
             { "kind": "workbook progress", "version": 1, "last": null, "lectures": { "05-studying": {
                 "sections": ["choices"], "exercises": [],
@@ -154,7 +154,7 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
     {
         await using var open = await site.OpenAsync(Study);
         await open.Page.CheckAsync("[data-exercise=write]");
-        await open.Page.ClickAsync(".sidebar .open-progress");
+        await open.OpenProgressAsync();
         await TakeAsync(open, text);
 
         Assert.Equal(sentence, await open.Page.TextContentAsync("#progress .said"));
@@ -201,7 +201,7 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
     {
         await using var open = await site.OpenAsync(Study);
         await open.Page.CheckAsync("[data-exercise=write]");
-        await open.Page.ClickAsync(".sidebar .open-progress");
+        await open.OpenProgressAsync();
         await open.Page.ClickAsync("#progress .forget");
         Assert.Equal("keep", await open.Page.EvaluateAsync<string>("document.activeElement.className"));
         await open.Page.ClickAsync("#progress .keep");

@@ -55,7 +55,7 @@ public sealed partial class RunningCellsTests
         await page.EvaluateAsync("Object.defineProperty(navigator.connection, 'saveData', { value: true })");
         await raft.WriteAsync("// saved class");
         await tests.WriteAsync("// saved tests");
-        await page.ClickAsync(".sidebar .open-progress");
+        await open.OpenProgressAsync();
         var download = await page.RunAndWaitForDownloadAsync(() => page.ClickAsync("#progress .save"));
         var saved = await File.ReadAllTextAsync(await download.PathAsync());
         await page.ClickAsync("#progress .forget");
@@ -64,7 +64,7 @@ public sealed partial class RunningCellsTests
         await Expect(raft.Code).ToContainTextAsync("class MyRaft(");
 
         await raft.WriteAsync("// newer class");
-        await page.ClickAsync(".sidebar .open-progress");
+        await open.OpenProgressAsync();
         await AddAsync("Keep my code");
         await Expect(tests.Code).ToHaveTextAsync("// saved tests");
         await Expect(raft.Code).ToHaveTextAsync("// newer class");

@@ -221,6 +221,21 @@ public sealed class OpenPage : IAsyncDisposable
     /// <summary>Clicks a link to another page, and waits until that page has been loaded.</summary>
     public Task FollowAsync(string link) => LeaveAsync(() => Page.ClickAsync(link));
 
+    /// <summary>Opens "Your progress" from the list of lectures.</summary>
+    public async Task OpenProgressAsync()
+    {
+        if (await Page.GetAttributeAsync(".menu", "aria-expanded") == "false") await Page.ClickAsync(".menu");
+        await Page.ClickAsync(".sidebar .open-progress");
+    }
+
+    /// <summary>Loads every font that the page names, and returns their families.</summary>
+    public Task<string[]> LoadFontsAsync() => Page.EvaluateAsync<string[]>("""
+        async () => {
+          const fonts = await Promise.all([...document.fonts].map(font => font.load()));
+          return [...new Set(fonts.map(font => font.family.replaceAll('"', '')))];
+        }
+        """);
+
     /// <summary>Clicks a link within the page, and waits until the page has reacted.</summary>
     public async Task JumpAsync(string link)
     {

@@ -191,14 +191,14 @@ public sealed class StudyBrowserTests(SiteInBrowser site)
     public async Task A_reader_who_reads_again_can_have_everything_shown()
     {
         await using var open = await site.OpenAsync(Study);
-        await open.Page.ClickAsync(".sidebar .open-progress");
+        await open.OpenProgressAsync();
         await open.Page.CheckAsync("#progress .show-all");
         await open.Page.ReloadAsync();
         Assert.Equal(
             [true, true, false],
             await VisibleAsync(open, "#cell-result .output.console", "#cell-missing .output", "#cell-guess .until"));
 
-        await open.Page.ClickAsync(".sidebar .open-progress");
+        await open.OpenProgressAsync();
         await open.Page.UncheckAsync("#progress .show-all");
         Assert.Equal([false, false], await VisibleAsync(open, "#cell-result .output.console", "#cell-missing .output"));
     }

@@ -41,6 +41,7 @@ internal static class FigureTheme
         .With("exponentformat", "SI")
         .With("automargin", true)
         .With("title.standoff", 10)
+        .With("title.font.size", 13)
         .With("minor.tickcolor", Frame);
 
     public static Members NoData(string x, string y) => Members.None.With("text", "no data").With("xref", $"{x} domain")

@@ -1,0 +1,42 @@
+using Microsoft.Playwright;
+using Xunit;
+
+namespace Workbook.Site.Tests.Pages;
+
+/// <summary>The room that a lecture gives to its stage.</summary>
+public sealed partial class RenderedSiteTests
+{
+    [Fact]
+    public async Task An_opening_stage_has_the_width_of_a_small_laptop_and_is_seen_whole_under_title_and_paper()
+    {
+        await using var open = await OpenRaftAsync(1366, 650);
+
+        var stage = await BoxAsync(open, ".wb-stage");
+
+        Assert.Equal((32, 1302), (stage.X, stage.Width));
+        Assert.InRange(stage.Y + stage.Height, 540, 650);
+        Assert.InRange((await BoxAsync(open, "h1 + p a[href$='.pdf']")).Y, 52, stage.Y);
+        Assert.InRange((await BoxAsync(open, ".cell:has(.wb-stage) > .input")).Y, stage.Y + stage.Height, 700);
+    }
+
+    [Fact]
+    public async Task On_a_phone_a_stage_reaches_both_edges()
+    {
+        await using var open = await OpenRaftAsync(390, 750);
+
+        var stage = await BoxAsync(open, ".wb-stage");
+
+        Assert.Equal((0, 390), (stage.X, stage.Width));
+    }
+
+    private static async Task<LocatorBoundingBoxResult> BoxAsync(OpenPage open, string selector) =>
+        (await open.Page.Locator(selector).First.BoundingBoxAsync())!;
+
+    private async Task<OpenPage> OpenRaftAsync(int width, int height)
+    {
+        var open = await site.OpenFileAsync(
+            Path.Combine(Rendered, "05-raft.html"), "", width, height, ColorScheme.Light, scripts: true);
+        await open.LoadFontsAsync();
+        return open;
+    }
+}
