@@ -54,7 +54,7 @@ public sealed partial record Table : IDisplay
             throw new ArgumentException($"{typeof(T).Name} has no properties to make columns of; "
                 + "name the columns: Table.Of(caption, rows, (\"name\", row => …)).");
         return Of(caption, rows, [.. properties.Select(property =>
-            (Spaced(property.Name), (Func<T, object?>)(row => property.GetValue(row))))]);
+            (Words.Spaced(property.Name), (Func<T, object?>)(row => property.GetValue(row))))]);
     }
 
     /// <summary>
@@ -166,20 +166,4 @@ public sealed partial record Table : IDisplay
         IFormattable formattable => formattable.ToString(null, CultureInfo.InvariantCulture),
         _ => value.ToString() ?? "",
     };
-
-    /// <summary>
-    /// <c>BytesRead</c> as <c>bytes read</c>; <c>IO</c> and <c>P99</c> stay as they are.
-    /// </summary>
-    private static string Spaced(string name)
-    {
-        var text = new StringBuilder();
-        for (var i = 0; i < name.Length; i++)
-        {
-            var starts = char.IsUpper(name[i]) && (i == 0 || !char.IsUpper(name[i - 1]));
-            var isWord = starts && i + 1 < name.Length && char.IsLower(name[i + 1]);
-            text.Append(isWord && i > 0 ? " " : "").Append(isWord ? char.ToLowerInvariant(name[i]) : name[i]);
-        }
-
-        return text.ToString();
-    }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 
 namespace Workbook.Draw;
 
@@ -61,6 +62,22 @@ internal static class Words
 
     /// <summary>The text with its first letter in upper case. An empty text stays empty.</summary>
     public static string Capital(string text) => text.Length == 0 ? text : char.ToUpperInvariant(text[0]) + text[1..];
+
+    /// <summary>
+    /// <c>BytesRead</c> as <c>bytes read</c>; <c>IO</c> and <c>P99</c> stay as they are.
+    /// </summary>
+    public static string Spaced(string name)
+    {
+        var text = new StringBuilder();
+        for (var i = 0; i < name.Length; i++)
+        {
+            var starts = char.IsUpper(name[i]) && (i == 0 || !char.IsUpper(name[i - 1]));
+            var isWord = starts && i + 1 < name.Length && char.IsLower(name[i + 1]);
+            text.Append(isWord && i > 0 ? " " : "").Append(isWord ? char.ToLowerInvariant(name[i]) : name[i]);
+        }
+
+        return text.ToString();
+    }
 
     /// <summary>At most so many letters; a longer text ends in an ellipsis.</summary>
     public static string Cut(string text, int most) => text.Length <= most ? text : text[..(most - 1)].TrimEnd() + "…";

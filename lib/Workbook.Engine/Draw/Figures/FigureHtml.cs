@@ -58,12 +58,17 @@ internal static class Resource
     /// <param name="name">The sheet's file.</param>
     /// <param name="cssClass">The class of the picture's outermost element.</param>
     public static string Style(string name, string cssClass) => Styles.GetOrAdd((name, cssClass), _ =>
-        ColourFallbacks.AddTo(Text("theme.css").Split("*/\n")[1].Replace("PICTURE", cssClass) + Text(name).TrimEnd()));
+        ColourFallbacks.AddTo((Text("theme.css").Split("*/\n")[1] + Text(name).TrimEnd()).Replace("PICTURE", cssClass)));
 
     /// <summary>A module and all that it imports, as one script.</summary>
     /// <param name="entry">The module's path from the folder Draw.</param>
     public static string Script(string entry) =>
         Scripts.GetOrAdd(entry, _ => new ScriptJoiner(path => Text(Path.GetFileName(path))).Join(entry));
+
+    /// <summary>The names of the files with this ending, in order.</summary>
+    public static IEnumerable<string> EndingIn(string ending) => typeof(Resource).Assembly.GetManifestResourceNames()
+        .Where(name => name.EndsWith(ending, StringComparison.Ordinal))
+        .Select(name => name["Workbook.Draw.".Length..]).Order(StringComparer.Ordinal);
 
     public static string Text(string name)
     {

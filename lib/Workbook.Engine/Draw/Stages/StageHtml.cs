@@ -8,15 +8,20 @@ namespace Workbook.Draw;
 /// </summary>
 internal static class StageHtml
 {
+    private static readonly string Style = Resource.Style("kit.css", "wb-stage") + ColourFallbacks.AddTo(
+        "\n" + string.Concat(Resource.EndingIn("-view.css").Prepend("stage.css").Select(Resource.Text)).TrimEnd());
+
+    private static readonly string Cast = StageJson.Of(Resource.Text("cast.svg")).Text;
+
     public static MimeBundle Of(string title, IReadOnlyList<string> lines, string json) => new($$"""
-        <style>{{Resource.Style("stage.css", "wb-stage")}}</style>
+        <style>{{Style}}</style>
         <div class="wb-stage" role="group" aria-label="{{WebUtility.HtmlEncode(title)}}">
         <ol>{{string.Concat(lines.Select(line => $"<li>{WebUtility.HtmlEncode(line)}</li>"))}}</ol>
         <script type="application/json">{{json}}</script>
         </div>
         <script data-shared="">
         window.workbookStages = (function () {
-        {{Resource.Script("Stages/stage.js")}}return openStages;
+        {{Resource.Script("Stages/stage.js")}}return () => openStages({{Cast}});
         })();
         </script>
         <script>workbookStages();</script>

@@ -6,34 +6,48 @@ using System.Text;
 namespace Workbook.Draw;
 
 /// <summary>
-/// A piece of a stage's JSON. Tuples and lists become arrays, times become ticks of 100 ns, and
-/// truth values become 1 and 0. A reader's first click waits for this code in a browser, so it
-/// avoids starting .NET's serializer.
+/// A piece of a stage's JSON. Tuples and lists become arrays, times become ticks of 100 ns,
+/// truth values become 1 and 0, and fractions keep four places. A reader's first click waits for
+/// this code in a browser, so it avoids starting .NET's serializer.
 /// </summary>
 /// <param name="Text">The JSON. It has no <c>&lt;</c>, so it is safe inside a script.</param>
 internal sealed record StageJson(string Text)
 {
-    public static StageJson Of(object? value) => new(Write(new StringBuilder(), value).ToString());
+    public static StageJson Of(object? value) => new(Write(new StringBuilder(), value, null).ToString());
 
-    public static StageJson Object(params (string Name, object? Value)[] members) =>
-        new($"{{{string.Join(',', members.Select(member => $"\"{member.Name}\":{Of(member.Value).Text}"))}}}");
+    public static StageJson Object(params (string Name, object? Value)[] members) => Object(members, null);
 
-    private static StringBuilder Write(StringBuilder json, object? value) => value switch
+    /// <param name="members">The names and values.</param>
+    /// <param name="views">The table that takes the views among the values.</param>
+    public static StageJson Object(IEnumerable<(string Name, object? Value)> members, ViewTable? views = null)
+    {
+        var json = new StringBuilder("{");
+        foreach (var (name, value) in members)
+            Write(Quote(json.Length == 1 ? json : json.Append(','), name).Append(':'), value, views);
+        return new(json.Append('}').ToString());
+    }
+
+    private static StringBuilder Write(StringBuilder json, object? value, ViewTable? views) => value switch
     {
         null => json.Append("null"),
-        int number => json.Append(number.ToString(CultureInfo.InvariantCulture)),
+        int or long => json.Append(CultureInfo.InvariantCulture, $"{value}"),
+        double number when !double.IsFinite(number) => json.Append("null"),
+        double number => json.Append(Math.Round(number, 4).ToString(CultureInfo.InvariantCulture)),
         TimeSpan time => json.Append(time.Ticks.ToString(CultureInfo.InvariantCulture)),
         bool truth => json.Append(truth ? '1' : '0'),
         StageJson written => json.Append(written.Text),
         string text => Quote(json, text),
-        ITuple tuple => List(json, Enumerable.Range(0, tuple.Length).Select(place => tuple[place])),
-        _ => List(json, (IEnumerable)value),
+        Hue hue => Quote(json, hue.Name ?? Hue.Grey.Name),
+        Enum choice => Quote(json, choice.ToString().ToLowerInvariant()),
+        StageView view => json.Append(CultureInfo.InvariantCulture, $"{{\"#\":{views!.Add(view)}}}"),
+        ITuple tuple => List(json, Enumerable.Range(0, tuple.Length).Select(place => tuple[place]), views),
+        _ => List(json, (IEnumerable)value, views),
     };
 
-    private static StringBuilder List(StringBuilder json, IEnumerable items)
+    private static StringBuilder List(StringBuilder json, IEnumerable items, ViewTable? views)
     {
         var start = json.Append('[').Length;
-        foreach (var item in items) Write(json.Length == start ? json : json.Append(','), item);
+        foreach (var item in items) Write(json.Length == start ? json : json.Append(','), item, views);
         return json.Append(']');
     }
 

@@ -1,43 +1,48 @@
+import { h, patch, tag } from "./markup.js";
 import { showButtons } from "./stage-controls.js";
-import { button, setText, tag } from "./stage-picture.js";
 /** @import { Stage } from "./stage.js" */
 /** @import { Ticks } from "./stage-data.js" */
 
 // "Can you…": the challenges, which of them the reader has met, and help with the chosen one.
+// The list of scenarios shares their place.
 export class Challenges {
   current = null;
 
   /** @param {Stage} stage */
   constructor(stage) {
     this.stage = stage;
-    this.all = stage.data.challenges.map(([goal, hint, lesson, solution], place) => ({
-      goal, hint, lesson, solution, isDone: false, button: button(goal, () => this.choose(this.all[place])),
-    }));
-    this.root = tag("div", { class: "sg-challenges" }, tag("span", { class: "sg-small" }, "Can you…"),
-      ...this.all.map(challenge => challenge.button));
+    this.all = stage.data.challenges.map(([goal, hint, lesson, solution, start]) =>
+      ({ goal, hint, lesson, solution, start, isDone: false }));
+    this.list = stage.guide.all.length > 1 ? "scenarios" : "challenges";
+    this.root = tag("div", { class: "sg-lists" });
     this.task = tag("span", {});
     this.help = tag("span", { class: "sg-help" });
     this.heading = tag("p", { class: "sg-invitation" }, this.task, this.help);
-    this.draw();
     // A win from another page or tab may arrive later.
     stage.channel.watch?.(() => { if (this.all.some(other => !other.isDone && this.isDone(other))) this.draw(); });
+  }
+
+  showList(list) {
+    this.list = list;
+    this.draw();
   }
 
   // A second click puts the challenge aside.
   choose(challenge) {
     this.current = challenge === this.current ? null : challenge;
+    if (this.current) this.attempt("");
     this.draw();
     if (!this.current) return;
-    this.stage.controls.play.focus({ preventScroll: true });
-    this.heading.scrollIntoView({ block: "start" });
-    this.attempt("");
+    this.stage.controls.say.focus({ preventScroll: true });
+    this.stage.root.querySelector(".sg-board").scrollIntoView({ block: "nearest" });
   }
 
   // The solution's first moves set up the scenario. At its first cue, the reader takes over.
   attempt(without) {
-    const { seed, moves } = this.current.solution, first = moves.findIndex(([, , cue]) => cue);
+    const { solution, start } = this.current, { moves } = solution, first = moves.findIndex(([, , cue]) => cue);
+    if (start) return this.stage.begin({ ...start, without });
     const until = Math.max(1, moves[first][0]);
-    this.stage.begin({ seed, without, until, moves: moves.slice(0, first) }, until - 1);
+    this.stage.begin({ ...solution, without, until, moves: moves.slice(0, first) }, until - 1);
   }
 
   // The moments at which the stage stops to say something, as [time, what to say].
@@ -53,7 +58,7 @@ export class Challenges {
     /** @type {[Ticks, () => object][]} */
     const refusals = stopped.filter(([, place]) => this.all[place] === this.current && stage.script.without !== rule)
       .map(([at, , sentence]) => [at, () => ({
-        small: `The rule ${rule} has stopped you.`,
+        small: `The rule “${stage.data.rules.find(([name]) => name === rule)[1]}” has stopped you.`,
         sentence,
         offers: [["Switch it off and repeat my moves", () => stage.switchOff(rule)], stage.goOn],
       })]);
@@ -78,18 +83,30 @@ export class Challenges {
   isDone(challenge) { return challenge.isDone ||= Boolean(this.stage.channel.remembers?.(this.keyOf(challenge))); }
 
   draw() {
-    const { stage, current } = this;
-    this.root.hidden = !stage.canLive || this.all.length === 0;
+    const { stage, current } = this, { guide } = stage;
+    const challenges = stage.canLive ? this.all : [], list = challenges.length ? this.list : "scenarios";
+    const item = (text, isChosen, onclick, isDone = false) => h("button", {
+      type: "button", class: isDone ? "sg-done" : null, "aria-pressed": String(isChosen), onclick,
+    }, isDone && h("span", { class: "sg-unseen" }, "✓ "), text);
+    const tabs = [
+      guide.all.length > 1 && item("Scenarios", list === "scenarios", () => this.showList("scenarios")),
+      challenges.length > 0 && item("Can you…", list === "challenges", () => this.showList("challenges")),
+    ];
+    patch(this.root, h("div", {},
+      h("div", { class: "sg-tabs" }, tabs,
+        guide.all.length === 1 && h("button", { type: "button", class: "sg-again", onclick: () => stage.publish() },
+          "Tell the story again")),
+      list === "challenges" && h("div", { class: "sg-challenges" }, challenges.map(challenge =>
+        item(`${challenge.goal}?`, challenge === current, () => this.choose(challenge), this.isDone(challenge)))),
+      list === "scenarios" && guide.all.length > 1 && h("div", { class: "sg-scenarios" }, guide.all.map(scenario =>
+        item(scenario.title, scenario === guide.latest, () => guide.go(scenario, 0))))).children);
+
     this.heading.classList.toggle("sg-chosen", Boolean(current));
-    for (const challenge of this.all) {
-      challenge.button.ariaPressed = challenge === current;
-      challenge.button.classList.toggle("sg-done", this.isDone(challenge));
-      setText(challenge.button, (this.isDone(challenge) ? "✓ " : "") + challenge.goal);
-    }
-    const invitation = stage.canLive ? stage.data.invitation
-      : `Press the blue button when the stage waits. This is a recording, because ${stage.channel.whyNot}`;
+    // A stage with scenarios invites its reader when free play begins.
+    this.heading.hidden = stage.canLive && !current && guide.all.length > 0;
+    const invitation = stage.canLive ? stage.data.invitation : `This is a recording, because ${stage.channel.whyNot}`;
     this.task.replaceChildren(
-      tag("b", {}, current ? `Can you ${current.goal}?` : "Try it"), ` ${current?.hint ?? invitation} `);
-    showButtons(this.help, current ? [["Show me", () => stage.begin(current.solution)]] : [], stage.controls.play);
+      ...current ? [tag("b", {}, `Can you ${current.goal}?`)] : [], ` ${current?.hint ?? invitation} `);
+    showButtons(this.help, current ? [["Show me", () => stage.begin(current.solution)]] : [], stage.controls.say);
   }
 }

@@ -1,8 +1,8 @@
-import { button, setText, tag } from "./stage-picture.js";
+import { button, h, patch, setText, tag, withBold } from "./markup.js";
 import { ticksPerMs, writeScript } from "./stage-recording.js";
 /** @import { Stage } from "./stage.js" */
 
-// Everything between the picture and the challenges: sentences, offers, and the row of controls.
+// The sentences with their offers, the switch of a rule, and the bar of controls under the picture.
 function clockText(ticks) {
   const ms = ticks / ticksPerMs;
   if (ms > 0 && ms < 0.9995) return `${(1000 * ms).toFixed(0)} µs`;
@@ -13,12 +13,14 @@ function clockText(ticks) {
 // Shows buttons for [text, action] pairs. It keeps them while the texts stay the same, and it
 // never drops the keyboard's focus.
 export function showButtons(place, offers, fallback) {
-  const texts = offers.map(([text]) => text).join("\n"), hadFocus = place.contains(document.activeElement);
+  const texts = offers.map(([text]) => text).join("\n"), focused = document.activeElement;
   place.offers = offers;
   if (place.texts === texts) return;
   place.texts = texts;
+  const hadFocus = place.contains(focused);
   place.replaceChildren(...offers.map(([text], at) => button(text, () => place.offers[at][1]())));
-  if (hadFocus) (place.firstChild ?? fallback).focus({ preventScroll: true });
+  const same = [...place.children].find(({ textContent }) => textContent === focused?.textContent);
+  if (hadFocus) (same ?? place.firstChild ?? fallback).focus({ preventScroll: true });
 }
 
 // A bar with the bytes of a download beside it. It is hidden while there is none.
@@ -38,67 +40,78 @@ export class Controls {
   /** @param {Stage} stage */
   constructor(stage) {
     this.stage = stage;
-    this.small = tag("p", { class: "sg-small" });
+    // A toy has no time, and hides these.
+    const timed = { class: "sg-timed" };
+    this.small = tag("p", { class: "sg-small sg-before" });
     this.sentence = tag("p", { class: "sg-sentence", "aria-live": "off" });
     this.meter = meter();
+    this.say = tag("div", { class: "sg-say", tabindex: -1 }, this.small, this.sentence, this.meter);
     this.offers = tag("div", { class: "sg-offers" });
-    this.play = button("", () => stage.play(!stage.isRunning), { class: "sg-play" });
+    this.play = button("", () => stage.play(!stage.isRunning), { class: "sg-play sg-timed" });
     this.slider = tag("input", {
       type: "range", min: 0, step: "any", "aria-label": "Time",
       oninput: () => stage.seek(stage.recording.toRun(+this.slider.value)),
     });
     this.marks = tag("span", { class: "sg-marks" });
-    this.clock = tag("span", { class: "sg-clock" });
+    this.clock = tag("span", { class: "sg-clock sg-timed" });
     this.rules = tag("select", { "aria-label": "Rules", onchange: () => stage.switchOff(this.rules.value) },
       tag("option", { value: "" }, "All rules on"),
-      ...stage.data.rules.map(([name]) => tag("option", { value: name }, `Without ${name}`)));
-    this.harm = tag("p", { class: "sg-small sg-harm" });
+      ...stage.data.rules.map(([name, words]) => tag("option", { value: name }, `Off: ${words}`)));
+    this.rule = tag("div", { class: "sg-rule" });
     this.moves = tag("div", { class: "sg-moves", role: "group", "aria-label": "Cables and messages" });
     this.drawer = tag("div", { class: "sg-drawer" });
     this.more = tag("div", { class: "sg-more", hidden: "" }, tag("div", { class: "sg-tools" },
-      button("Another seed", () => stage.begin({ ...stage.script, seed: `${BigInt(stage.script.seed) + 1n}` })),
+      button("Another seed", () => stage.begin({ ...stage.script, seed: `${BigInt(stage.script.seed) + 1n}` }), timed),
       button("Share this run", () => this.share()),
-      button("Replay step by step", () => this.showReplay())), this.drawer, this.moves);
+      button("Replay step by step", () => this.showReplay(), timed)), this.drawer, this.moves);
     this.opener = button("More", () => {
       if (!this.more.toggleAttribute("hidden")) stage.play(false);
       else stage.draw();
     });
-    this.parts = [
-      tag("div", { class: "sg-words" }, this.small, this.sentence, this.meter, this.offers),
-      tag("div", { class: "sg-controls" }, this.play, button("Step", () => stage.step(1)),
-        tag("span", { class: "sg-time" }, this.marks, this.slider), this.clock,
-        tag("span", { class: "sg-tools" }, button("Start over", () => stage.startOver()),
-          this.rules, this.opener)),
-      this.harm, this.more,
-    ];
+    this.bar = tag("div", { class: "sg-controls" }, this.play, button("Step", () => stage.step(1), timed),
+      tag("span", { class: "sg-time sg-timed" }, this.marks, this.slider), this.clock,
+      tag("span", { class: "sg-tools" }, button("Start over", () => stage.startOver()), this.rules, this.opener));
   }
 
   // The recording or the script has changed.
   load() {
-    const { recording, script, data } = this.stage, off = data.rules.find(([name]) => name === script.without);
+    const { recording, script } = this.stage;
     if (script !== this.script) this.drawer.replaceChildren();
     this.script = script;
     this.slider.max = recording.length;
     this.rules.value = script.without;
-    setText(this.harm, off ? `${off[0]} is off. Now this can happen: ${off[1]}.` : "");
+    this.showRule();
     this.marks.replaceChildren(...script.moves.filter(([at]) => at <= recording.end)
       .map(([at]) => tag("i", { style: `left:${100 * recording.toShown(at) / recording.length}%` })));
+  }
+
+  // One rule has a switch of its own: the one that is off, or was off last.
+  showRule() {
+    const { stage } = this, { without } = stage.script;
+    this.switched = stage.data.rules.find(([name]) => name === without) ?? this.switched;
+    const [name, words, harm] = this.switched ?? [];
+    patch(this.rule, name ? [h("label", {}, h("input", {
+      type: "checkbox", role: "switch", checked: !without,
+      onchange: () => stage.canLive ? stage.switchOff(without ? "" : name) : this.showRule(),
+    }), h("span", {}, words, without && h("small", {}, ` Now this can happen: ${harm}.`)))] : []);
   }
 
   draw({ small = "", sentence, offers = [], mood = "", download }) {
     const { stage } = this;
     if (stage.root.dataset.mood !== mood) stage.root.dataset.mood = mood;
-    // In a verdict, the first line is the headline. Otherwise it has been read out before.
+    // In a verdict or a step, the first line is the headline. Otherwise it has been read out before.
     this.small.ariaLive = mood ? this.sentence.ariaLive : "off";
-    setText(this.small, small);
-    setText(this.sentence, sentence);
+    if (small !== this.said?.small) patch(this.small, h("p", {}, withBold(small)).children);
+    if (sentence !== this.said?.sentence) patch(this.sentence, h("p", {}, withBold(sentence)).children);
+    this.said = { small, sentence };
     this.meter.show(download);
-    showButtons(this.offers, offers, this.play);
+    showButtons(this.offers, offers, this.say);
     setText(this.play, stage.isRunning ? "Pause" : "Play");
     setText(this.clock, this.slider.ariaValueText = clockText(stage.now));
     this.slider.value = stage.recording.toShown(stage.now);
-    if (!stage.canLive) this.more.hidden = true;
-    this.rules.hidden = this.opener.hidden = !stage.canLive;
+    if (!stage.canLive || stage.guide.step) this.more.hidden = true;
+    this.opener.hidden = !stage.canLive;
+    this.rules.hidden = !stage.canLive || !stage.data.rules.length;
     this.opener.ariaExpanded = !this.more.hidden;
     if (!this.more.hidden) showButtons(this.moves, this.allMoves().map(move => stage.offer(move)), this.play);
   }
@@ -106,7 +119,7 @@ export class Controls {
   key(event) {
     const direction = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
     if (!direction || event.defaultPrevented || event.altKey || event.ctrlKey || event.metaKey) return;
-    if (event.target.matches("select, [readonly]")) return;
+    if (event.target.matches("select, [readonly], .sg-field *") || this.stage.guide.step) return;
     event.preventDefault();
     event.stopPropagation();
     this.stage.step(direction);
@@ -115,7 +128,8 @@ export class Controls {
   // Cables and messages are hard to hit with a finger, and a keyboard can't reach them at all.
   allMoves() {
     const { stage } = this, flights = stage.isPlaying ? [] : stage.recording.underWay(stage.now);
-    return [...flights.flatMap(stage.movesFor, stage), ...[...stage.picture.cables.values()].map(({ move }) => move())];
+    const cables = [...stage.picture.network.cables.values()];
+    return [...flights.flatMap(stage.movesFor, stage), ...cables.map(({ move }) => move())];
   }
 
   // The run so far as a replay. The picture follows its steps.

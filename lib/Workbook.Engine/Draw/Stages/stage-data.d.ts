@@ -1,4 +1,4 @@
-// The data of a stage, as StageRecording.cs writes it. Only the type checker reads this file.
+// The data of a stage, as StagePage.cs and StageRecording.cs write it. Only the type checker reads this file.
 
 /** A time or a duration on the run's clock, in ticks of 100 ns. */
 export type Ticks = number;
@@ -6,28 +6,39 @@ export type Ticks = number;
 /** The data has no true and false. */
 export type Flag = 0 | 1;
 
-/** A place in `StageData.hues`, which repeat; -1 is no colour. */
-export type Hue = number;
+/** A colour, as kit.css names it. */
+export type Hue = string;
 
-/** A place in `StageData.machines`. */
+/** A place in `Segment.machines`. */
 export type Machine = number;
 
 /** All the data of a published stage. */
 export interface StageData {
   /** The stage's class in C#. */
   type: string;
+  title: string;
   invitation: string;
-  layout: string;
-  machines: string[];
-  cables: string;
-  /** The time that passes in one second of the reader, while nothing happens. */
+  /** The time that passes in one second of the reader, while nothing happens. A toy has 0. */
   pace: Ticks;
-  hues: string[];
-  buttons: [machine: string, text: string][];
-  rules: [name: string, harm: string][];
-  challenges: [goal: string, hint: string, lesson: string, solution: Script][];
-  script: Script;
-  segment: Segment;
+  rules: [name: string, words: string, harm: string][];
+  challenges: [goal: string, hint: string, lesson: string, solution: Script, start: Script | null][];
+  scenarios: Scenario[];
+  /** Without scenarios, there is one run, and it plays by itself. */
+  runs: [Script, Segment][];
+}
+
+export interface Scenario { title: string; steps: Step[] }
+
+/** A step plays a part of one of `StageData.runs`, in so many seconds at most. */
+export interface Step {
+  headline: string;
+  text: string;
+  button: string;
+  run: number;
+  since: Ticks;
+  until: Ticks;
+  seconds: number;
+  showsControls: Flag;
 }
 
 /** Everything that decides a run. */
@@ -36,6 +47,7 @@ export interface Script {
   seed: string;
   /** The rule that is off; empty if all are on. */
   without: string;
+  inputs: Record<string, string>;
   moves: Move[];
   /** The run is recorded at least up to this time. */
   until?: Ticks;
@@ -46,6 +58,12 @@ export type Move = [at: Ticks, move: string, cue?: string];
 
 /** The part of a run between two times. */
 export interface Segment {
+  machines: string[];
+  shapes: string[];
+  cables: string;
+  buttons: [machine: string, text: string][];
+  /** The operations that only views offer. */
+  pictureMoves: string[];
   from: Ticks;
   end: Ticks;
   /** The run can't go on after `end`. */
@@ -60,16 +78,23 @@ export interface Segment {
   values: TrackValues[keyof TrackValues][];
   /** `value` is a place in `values`. Each machine has one track of each kind. */
   changes: [at: Ticks, track: number, value: number][];
+  /** Views, in which `{ "#": place }` stands for an earlier one. Views/*.cs has their fields. */
+  views: object[];
+  /** The numbers are places in `views`; -1 is none. */
+  frames: [at: Ticks, [score: number, picture: number, controls: number]][];
   labels: string[];
   flights: FlightRow[];
 }
+
+/** The three trees of views at one moment. */
+export interface Frame { score: object | undefined; picture: object; controls: object | undefined }
 
 export type Line = [at: Ticks, sentence: string];
 
 /** The values of each kind of track. */
 export interface TrackValues {
   /** Null while the machine is down. */
-  look: [status: string, emphasis: number, hue: Hue, rows: [title: string, chips: Chip[]][]] | null;
+  look: [status: string, emphasis: string, hue: Hue, rows: [title: string, chips: Chip[]][]] | null;
   countdown: [since: Ticks, length: Ticks] | null;
   requests: [open: string[], lastAnswer: string];
   /** One flag per machine: the cable to it is cut. */

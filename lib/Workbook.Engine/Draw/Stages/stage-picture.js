@@ -1,47 +1,35 @@
-import { interpolate, routineTime } from "./stage-recording.js";
+import { patch, svgTag, tag } from "./markup.js";
+import { Network } from "./stage-network.js";
+import { linkBetween } from "./Views/frame-view.js";
+import { Pen } from "./Views/pen.js";
+import "./Views/views.js";
 /** @import { Stage } from "./stage.js" */
-/** @import { Flight, TrackValues } from "./stage-data.js" */
 
-// The machines, their cables and the messages, at one moment of a recording.
-function fill(made, attributes, children) {
-  for (const [name, value] of Object.entries(attributes)) {
-    if (name.startsWith("on")) made[name] = value;
-    else made.setAttribute(name, value);
-  }
-  made.append(...children);
-  return made;
-}
-export const tag = (name, attributes, ...children) => fill(document.createElement(name), attributes, children);
-const svg = (name, attributes, ...children) =>
-  fill(document.createElementNS("http://www.w3.org/2000/svg", name), attributes, children);
-export const button = (text, onclick, attributes) => tag("button", { type: "button", onclick, ...attributes }, text);
-export const setText = (place, text) => { if (place.textContent !== text) place.textContent = text; };
-const cross = () => svg("path", { class: "sg-cross", d: "M-6 -6l12 12M-6 6l12 -12" });
-const scissors = () => svg("svg", { viewBox: "0 0 16 16", "aria-hidden": "true" }, svg("path", {
-  d: "M5.5 5.5L14 12M5.5 10.5L14 4M6 4.2a2 2 0 1 0 0 .1M6 11.7a2 2 0 1 0 0 .1",
-}));
+// A board that is narrower than this, in pixels, gets the layout for a phone.
+const narrowBoard = 560;
 
-// The values of `Emphasis` in C#, and one more for a machine that has crashed.
-const emphases = ["none", "active", "leader", "alarm", "down"];
-/** @type {TrackValues["look"]} */
-const crashedLook = ["crashed", emphases.indexOf("down"), -1, []];
-
+// One moment of a recording: the scoreboard, the picture, and the stage's own controls.
 export class Picture {
-  cables = new Map();
-  dots = new Map();
+  // The move that the stage waits for, or works on.
+  wanted = "";
+  // Each machine gets room for the most that it has shown, so that the picture stays still.
+  rooms = [];
+  // All that the last drawing depended on.
+  shown = [];
 
   /** @param {Stage} stage */
   constructor(stage) {
-    const { machines, layout } = stage.data;
     this.stage = stage;
-    this.machines = machines.map((name, place) => this.machine(name, place));
-    this.below = svg("svg", { class: "sg-cables", "aria-hidden": "true" });
-    this.above = svg("svg", { class: "sg-messages", "aria-hidden": "true" });
-    const rows = layout.split("/").map(row => tag("div", { class: "sg-row" }, ...row.split("|").map(this.zone, this)));
-    if (rows.length > 1) rows[0].classList.add("sg-top");
-    this.root = tag("div", { class: "sg-picture" }, this.below, ...rows, this.above);
+    this.score = new Pen(stage, tag("div", {}));
+    this.pen = new Pen(stage, tag("div", { class: "sg-views" }));
+    this.controls = new Pen(stage, tag("div", { class: "sg-own" }));
+    this.network = new Network(stage);
+    this.links = svgTag("svg", { class: "sg-links", "aria-hidden": "true" });
+    this.root = tag("div", { class: "sg-picture" }, this.network.cableLayer, this.pen.root, this.links,
+      this.network.messageLayer);
     // A later frame, because measuring may change the very size that is observed.
     new ResizeObserver(() => requestAnimationFrame(() => this.measure())).observe(this.root);
+    document.fonts.addEventListener("loadingdone", () => this.measure());
     // No observer runs while a page is printed, so the picture gets a width that fits the paper.
     const fit = width => () => {
       stage.root.style.width = width;
@@ -51,188 +39,91 @@ export class Picture {
     addEventListener("afterprint", fit(""));
   }
 
-  zone(text) {
-    const [names, title] = text.split(":").reverse(), places = names.trim().split(/ +/);
-    const members = places.map(name => this.machines.find(machine => machine.name === name)?.root
-      ?? tag("div", { class: "sg-gap" }));
-    return tag("div", { class: title ? "sg-zone sg-named" : "sg-zone", style: `flex:${places.length}` },
-      ...title ? [tag("span", { class: "sg-title" }, title)] : [], ...members);
+  // Another run has begun, which may have other machines.
+  load() {
+    const cast = this.stage.recording.machines.join();
+    if (cast !== this.cast) this.width = 0;
+    this.cast = cast;
+    this.shown = [];
+    this.network.clear();
   }
 
-  machine(name, place) {
-    const { stage } = this;
-    const disc = button(name, () => stage.move(`${stage.valueOf(place, "look") ? "crash" : "restart"} ${name}`),
-      { class: "sg-disc", style: `--letters:${name.length}` });
-    const plug = button(scissors(), () => stage.move(`${this.isAlone(place) ? "reconnect" : "isolate"} ${name}`),
-      { class: "sg-plug" });
-    const buttons = stage.data.buttons.filter(([owner]) => owner === name).map(([, text]) =>
-      button(text, ({ target }) => target.ariaDisabled === "true" || stage.move(`${name} ${text}`),
-        { "data-move": `${name} ${text}` }));
-    const state = tag("div", { class: "sg-state" }), asks = tag("div", { class: "sg-asks" }, ...buttons);
-    const root = tag("div", { class: "sg-machine", role: "group", "aria-label": name },
-      tag("div", { class: "sg-body" }, disc, plug), asks, state);
-    return { name, root, disc, plug, buttons, state, room: 0 };
+  stateOf(place) {
+    const { stage } = this, cuts = stage.valueOf(place, "cuts");
+    return {
+      look: stage.valueOf(place, "look"), requests: stage.valueOf(place, "requests"), room: this.rooms[place],
+      isAlone: cuts.length > 1 && cuts.every((isCut, other) => isCut || other === place),
+      ...this.rehearsal?.[place],
+    };
   }
 
-  isAlone(place) { return this.stage.valueOf(place, "cuts").every((isCut, other) => isCut || other === place); }
-
-  hue(number) { return number < 0 ? "var(--soft)" : this.stage.data.hues[number % this.stage.data.hues.length]; }
-
-  // Each machine gets room for the most that it will show, so the picture stays still as it plays.
   measure() {
-    const width = this.root.clientWidth, { recording } = this.stage;
-    if (!width) return;
-    const longest = (place, kind) => recording.track(place, kind).map(([, value]) => [`${value}`.length, value])
-      .reduce((most, next) => next[0] > most[0] ? next : most)[1];
-    if (width !== this.width) {
-      this.machines.forEach((machine, place) => {
-        machine.state.style.minHeight = machine.room = 0;
-        const answers = recording.track(place, "requests").map(([, [, answer]]) => answer);
-        this.show(machine, longest(place, "look"), [[], answers.sort((one, other) => other.length - one.length)[0]]);
-      });
-    }
-    this.width = width;
-    const frame = this.root.getBoundingClientRect();
-    this.centres = this.machines.map(({ disc }) => {
-      const { x, y, width, height } = disc.getBoundingClientRect();
-      return [x + width / 2 - frame.x, y + height / 2 - frame.y];
-    });
-    this.cables.clear();
-    this.below.replaceChildren();
-    this.wire();
+    this.shown = [];
+    this.isResized = true;
     this.stage.draw();
   }
 
-  wire() {
-    if (!this.centres) return;
-    const { data, recording } = this.stage;
-    for (const group of data.cables.split(",")) {
-      const places = group.trim().split(" ").map(name => data.machines.indexOf(name));
-      for (const one of places) for (const other of places) if (one < other) this.cable(one, other);
-    }
-    for (const { sender, receiver } of recording.flights.values()) this.cable(sender, receiver);
+  redraw() {
+    this.shown = [];
+    this.stage.draw();
   }
 
-  cable(...ends) {
-    const [one, other] = ends.sort((left, right) => left - right), key = `${one} ${other}`;
-    if (this.cables.has(key)) return this.cables.get(key);
-    const [[x1, y1], [x2, y2]] = [this.centres[one], this.centres[other]], length = Math.hypot(x2 - x1, y2 - y1);
-    const [normalX, normalY] = [(y2 - y1) / length, (x1 - x2) / length];
-    // A cable bends around a machine that is in its way.
-    /** @param {number[]} centre */
-    const blocks = ([x, y], place) => place !== one && place !== other
-      && Math.abs((x - x1) * normalX + (y - y1) * normalY) < 24 && (x - x1) * (x - x2) + (y - y1) * (y - y2) < 0;
-    const isOnTop = [one, other].every(place => this.machines[place].root.closest(".sg-top"));
-    const bend = !this.centres.some(blocks) ? 0
-      : isOnTop || Math.min(x1, x2) > this.width * 0.6 && y1 !== y2 ? -88 : 88;
-    const point = (share, aside = 0) => {
-      const off = 2 * share * (1 - share) * bend + aside;
-      return [x1 + (x2 - x1) * share + normalX * off, y1 + (y2 - y1) * share + normalY * off];
-    };
-    const d = `M${x1} ${y1}Q${point(0.5, bend / 2)} ${x2} ${y2}`;
-    const names = `${this.machines[one].name} ${this.machines[other].name}`;
-    const isCut = () => Boolean(this.stage.valueOf(one, "cuts")[other] || this.stage.valueOf(other, "cuts")[one]);
-    const move = () => `${isCut() ? "mend" : "cut"} ${names}`;
-    const root = svg("g", { class: "sg-cable", "data-ends": names, onclick: () => this.stage.move(move()) },
-      svg("path", { class: "sg-wire", d }), svg("path", { class: "sg-reach", d }),
-      svg("g", { transform: `translate(${point(0.5)})` }, cross()));
-    this.below.append(root);
-    this.cables.set(key, { root, point, length, isCut, move });
-    return this.cables.get(key);
+  // Draws each machine once with the longest state in the recording, to find the room for it.
+  rehearse(picture) {
+    const { recording } = this.stage;
+    const longest = values => values.reduce((most, next) => `${next}`.length > `${most}`.length ? next : most);
+    this.rooms = [];
+    this.rehearsal = recording.machines.map((_, place) => ({
+      look: longest(recording.track(place, "look").map(([, look]) => look)),
+      requests: [[], longest(recording.track(place, "requests").map(([, [, answer]]) => answer))],
+    }));
+    this.pen.show(picture, false);
+    this.rehearsal = null;
+    this.findMachines();
   }
 
-  // `wanted` is the move that the stage waits for, or works on.
+  findMachines() {
+    const drawn = [...this.pen.root.querySelectorAll(".sg-machine")];
+    const machines = this.stage.recording.machines.map(name => drawn.find(({ dataset }) => dataset.key === name));
+    this.rooms = machines.map((machine, place) =>
+      machine?.querySelector(".sg-state").offsetHeight ?? this.rooms[place]);
+    this.discs = machines.map(machine => machine?.querySelector(".sg-disc"));
+  }
+
   draw(wanted) {
-    if (!this.centres) return;
-    const { stage } = this;
-    this.machines.forEach((machine, place) => {
-      const { name, disc, plug, buttons } = machine, [since, length] = stage.valueOf(place, "countdown") ?? [0, 0];
-      const look = stage.valueOf(place, "look"), requests = stage.valueOf(place, "requests");
-      if (look !== machine.look || requests !== machine.requests) this.show(machine, look, requests);
-      disc.style.setProperty("--left", length && Math.max(0, 1 - (stage.now - since) / length).toFixed(3));
-      const unplugs = `${this.isAlone(place) ? "reconnect" : "isolate"} ${name}`;
-      if (plug.dataset.move !== unplugs) plug.title = plug.ariaLabel = stage.describe(plug.dataset.move = unplugs);
-      for (const control of [disc, plug, ...buttons])
-        control.classList.toggle("sg-wanted", control.dataset.move === wanted);
+    const { stage } = this, { recording, now } = stage;
+    this.wanted = wanted;
+    const frame = recording.frameAt(now), machines = recording.machines.map((_, place) => this.stateOf(place));
+    const shown = [frame, wanted, stage.newest.inputs, stage.isStale, stage.root.dataset.mode,
+      ...machines.flatMap(({ look, requests, isAlone }) => [look, requests, isAlone])];
+    if (shown.some((part, place) => part !== this.shown[place]) && this.show(frame)) this.shown = shown;
+    if (!this.width) return;
+    this.discs.forEach((disc, place) => {
+      const [since, length] = stage.valueOf(place, "countdown") ?? [0, 0];
+      disc?.style.setProperty("--left", String(length && Math.max(0, 1 - (now - since) / length).toFixed(3)));
     });
-    for (const { root, isCut, move } of this.cables.values()) {
-      root.classList.toggle("sg-cut", isCut());
-      root.classList.toggle("sg-wanted", isSameMove(move(), wanted));
-    }
-    this.drawMessages(wanted);
+    this.network.draw(wanted);
   }
 
-  /** @param {TrackValues["look"]} look @param {TrackValues["requests"]} requests */
-  show(machine, look, requests) {
-    const { name, root, disc, state, buttons } = Object.assign(machine, { look, requests });
-    const [status, emphasis, hue, rows] = look ?? crashedLook, [open, answer] = requests;
-    root.dataset.emphasis = emphases[emphasis];
-    root.style.setProperty("--hue", this.hue(hue));
-    disc.title = disc.ariaLabel = this.stage.describe(disc.dataset.move = `${look ? "crash" : "restart"} ${name}`);
-    for (const control of buttons) control.ariaDisabled = !look || open.includes(control.textContent);
-    const chip = ([text, hue, isTentative]) =>
-      tag("i", { class: isTentative ? "sg-tentative" : "", style: `--hue:${this.hue(hue)}` }, text);
-    const asked = open.length ? `${open.at(-1)}: waiting…` : answer;
-    state.replaceChildren(
-      ...status ? [tag("b", {}, status)] : [],
-      ...rows.map(([title, chips]) => tag("div", {}, `${title} `, ...chips.map(chip))),
-      ...look && asked ? [tag("div", { class: "sg-answer" }, asked)] : []);
-    if (state.offsetHeight > machine.room) state.style.minHeight = `${machine.room = state.offsetHeight}px`;
-  }
-
-  drawMessages(wanted) {
-    const { recording, now, chosen } = this.stage;
-    const shown = recording.toShown(now), recent = recording.toRun(shown - 2 * routineTime);
-    const gone = new Set(this.dots.keys()), labels = [];
-    for (const flight of recording.flights.values()) {
-      if (flight.sent > now || flight.ended < recent) continue;
-      const age = (shown - recording.toShown(flight.sent)) / routineTime;
-      const isAtCut = flight.isLost && flight.ended === flight.sent;
-      let share = interpolate(flight.path, now, 0, 1);
-      if (isAtCut) share = Math.min(1, age) / 2;
-      else if (!flight.label && flight.path.length === 2) share = Math.min(share, age);
-      if (share >= 1 && !flight.isLost) continue;
-      gone.delete(flight);
-      const dot = this.dots.get(flight) ?? this.dot(flight);
-      const { point, length } = this.cable(flight.sender, flight.receiver);
-      const rim = Math.min(0.35, 36 / length), far = rim + (1 - 2 * rim) * share;
-      const [x, y] = flight.sender < flight.receiver ? point(far, 4) : point(1 - far, -4);
-      dot.setAttribute("transform", `translate(${x.toFixed(1)} ${y.toFixed(1)})`);
-      dot.classList.toggle("sg-lost", flight.isLost && (isAtCut ? age >= 1 : now >= flight.ended));
-      dot.classList.toggle("sg-held", recording.isHeld(flight, now));
-      dot.classList.toggle("sg-wanted", flight.key === chosen?.key || wanted.endsWith(this.stage.nameOf(flight)));
-      if (flight.label) this.placeLabel(dot.lastChild, x, y, labels);
-    }
-    for (const flight of gone) {
-      this.dots.get(flight).remove();
-      this.dots.delete(flight);
-    }
-  }
-
-  // A label stays inside the picture, and gives way to the labels that are there already.
-  placeLabel(label, x, y, taken) {
-    const half = 3.6 * label.textContent.length + 2, middle = Math.max(half, Math.min(this.width - half, x));
-    const isFree = rise => taken.every(([otherX, otherY, otherHalf]) =>
-      Math.abs(otherX - middle) > half + otherHalf || Math.abs(otherY - y - rise) > 14);
-    const rise = [22, -12].find(isFree);
-    fill(label, { x: middle - x, y: rise ?? 0, visibility: rise ? "visible" : "hidden" }, []);
-    if (rise) taken.push([middle, y + rise, half]);
-  }
-
-  /** @param {Flight} flight */
-  dot(flight) {
-    const dot = svg("g", {
-      class: flight.label ? "sg-message" : "sg-message sg-routine",
-      style: `--hue:${this.hue(flight.hue)}`,
-      // Not a click: the message would have moved on before the finger lifts.
-      onpointerdown: () => this.stage.choose(flight),
-    }, svg("circle", { class: "sg-reach", r: 16 }), svg("circle", { class: "sg-dot", r: flight.label ? 7 : 3.5 }),
-    cross(), svg("text", {}, flight.label));
-    this.above.append(dot);
-    this.dots.set(flight, dot);
-    return dot;
+  // Says whether the picture is on the page, and so could be drawn.
+  show({ score, picture, controls }) {
+    const { pen, stage } = this, width = this.root.clientWidth;
+    if (!width) return false;
+    const isMoving = !stage.isStill && !this.isResized && width === this.width;
+    pen.isNarrow = width < narrowBoard;
+    this.root.classList.toggle("sg-narrow", pen.isNarrow);
+    this.score.show(score, false);
+    this.controls.show(controls, false);
+    if (width !== this.width) this.rehearse(picture);
+    Object.assign(this, { width, isResized: false });
+    pen.show(picture, isMoving);
+    this.findMachines();
+    // A link to a machine ends at its shape, and not at its words.
+    const centres = this.discs.map(disc => disc && pen.boxOf(disc));
+    const boxOf = key => centres[stage.recording.machines.indexOf(key)] ?? pen.boxes.get(key);
+    patch(this.links, pen.links.filter(({ start, end }) => boxOf(start) && boxOf(end))
+      .map(link => linkBetween(link, boxOf(link.start), boxOf(link.end), pen.isNarrow)));
+    this.network.wire(centres, width);
+    return true;
   }
 }
-
-// A cable can be named from either end.
-export const isSameMove = (one, other) => one === other || one.replace(/^(cut|mend) (\S+) (\S+)$/, "$1 $3 $2") === other;

@@ -1,4 +1,4 @@
-/** @import { Flight, Line, Machine, Move, Segment, Script, StageData, Ticks, TrackValues } from "./stage-data.js" */
+/** @import { Flight, Frame, Line, Machine, Move, Segment, Script, Ticks, TrackValues } from "./stage-data.js" */
 
 // A recording is a run as the page knows it, spliced from segments. stage-data.d.ts describes them.
 // There are two clocks: the run's, in ticks of 100 ns, and the reader's, in milliseconds.
@@ -34,9 +34,24 @@ export function interpolate(points, value, from, to) {
   return left[to] + (right[to] - left[to]) * (value - left[from]) / (right[from] - left[from]);
 }
 
+// A view names its members by their places in the segment's table, and they come before it.
+/** @param {Segment} segment @returns {[Ticks, Frame][]} */
+function framesOf({ views, frames }) {
+  /** @type {object[]} */
+  const whole = [];
+  /** @param {any} value @returns {any} */
+  const resolve = value => Array.isArray(value) ? value.map(resolve) : whole[value?.["#"]] ?? value;
+  for (const view of views)
+    whole.push(Object.fromEntries(Object.entries(view).map(([name, value]) => [name, resolve(value)])));
+  return frames.map(([at, [score, picture, controls]]) =>
+    [at, { score: whole[score], picture: whole[picture], controls: whole[controls] }]);
+}
+
 export class Recording {
   /** @type {[at: Ticks, value: any][][]} */
   tracks = [];
+  /** @type {[at: Ticks, frame: Frame][]} */
+  frames = [];
   /** @type {Line[]} */
   lines = [];
   /** @type {Map<string, Flight>} */
@@ -59,6 +74,10 @@ export class Recording {
     const { from } = segment;
     /** @param {[Ticks, unknown]} row */
     const isPast = ([at]) => at < from;
+    this.machines = segment.machines;
+    this.shapes = segment.shapes;
+    this.cables = segment.cables;
+    this.buttons = segment.buttons;
     this.end = segment.end;
     this.isOver = segment.isOver;
     this.broken = segment.broken;
@@ -66,6 +85,7 @@ export class Recording {
     this.met = segment.met;
     this.stopped = segment.stopped;
     this.lines = [...this.lines.filter(isPast), ...segment.lines];
+    this.frames = [...this.frames.filter(isPast), ...framesOf(segment)];
     this.tracks = this.tracks.map(track => track.filter(isPast));
     for (const [at, track, value] of segment.changes) (this.tracks[track] ??= []).push([at, segment.values[value]]);
     for (const [key, flight] of this.flights) if (flight.sent >= from) this.flights.delete(key);
@@ -80,6 +100,16 @@ export class Recording {
       });
     }
     this.stretch();
+  }
+
+  // A copy that ends at this time.
+  /** @param {Ticks} time @returns {Recording} */
+  upTo(time) {
+    const copy = Object.assign(Object.create(Recording.prototype), this, { flights: new Map(this.flights) });
+    const ending = time < this.end ? { isOver: 0, broken: null } : {};
+    const nothing = { lines: [], views: [], frames: [], changes: [], flights: [] };
+    copy.splice({ ...this, ...ending, ...nothing, from: time + 1, end: time });
+    return copy;
   }
 
   // Messages take a millisecond and timeouts take hundreds. So the run slows down while a labelled
@@ -134,6 +164,9 @@ export class Recording {
     return track[lastAtOrBefore(track, time)]?.[1];
   }
 
+  /** @param {Ticks} time */
+  frameAt(time) { return this.frames[lastAtOrBefore(this.frames, time)][1]; }
+
   // The sentence before the latest, and the latest.
   /** @param {Ticks} time */
   linesAt(time) {
@@ -160,30 +193,45 @@ export class Recording {
 
 // A script as text, as Parts/Stages/StageScript.cs reads it.
 /** @param {Script} script @param {Ticks} [until] */
-export function writeScript({ seed, without, moves }, until) {
+export function writeScript({ seed, without, inputs, moves }, until) {
   const end = until === undefined ? ""
     : ` until ${(Math.ceil(until) / ticksPerMs / 1000).toFixed(7).replace(/\.?0+$/, "")}s`;
   const rule = without ? [`without ${without}`] : [];
-  return [`seed ${seed}${end}`, ...rule, ...moves.map(([at, move]) => `${at / ticksPerMs}ms ${move}`)].join("; ");
+  /** @param {string} value */
+  const escaped = value => value.replace(/[^ -\uffff]|[%;"\\]|^ | $/g, encodeURIComponent);
+  return [
+    `seed ${seed}${end}`, ...rule, ...Object.entries(inputs).map(([name, value]) => `set ${name} ${escaped(value)}`),
+    ...moves.map(([at, move]) => `${at / ticksPerMs}ms ${move}`),
+  ].join("; ");
 }
 
 // The script in a link; null unless the stage knows its rule and each of its moves.
-/** @param {string} text @param {StageData} data @returns {Script | null} */
-export function readScript(text, { machines, buttons, rules }) {
+/**
+ * @param {string} text @param {{ machines: string[], operations: string[], rules: string[] }} known
+ * @returns {Script | null}
+ */
+export function readScript(text, { machines, operations, rules }) {
   const [head, ...parts] = text.split("; "), seed = /^seed (\d{1,18})( until [\d.]+s)?$/.exec(head)?.[1];
-  const without = rules.find(([name]) => parts[0] === `without ${name}`)?.[0] ?? "";
+  const without = rules.find(name => parts[0] === `without ${name}`) ?? "";
   const fault =
     /^(?:(?:crash|restart|isolate|reconnect) (\S+)|(?:cut|mend) (\S+) (\S+)|(?:lose|hold|release) message \d{1,9} from (\S+) to (\S+))$/;
   /** @param {string} move */
-  const isKnown = move => buttons.some(button => button.join(" ") === move)
+  const isKnown = move => operations.includes(move)
     || fault.exec(move)?.slice(1).every(name => !name || machines.includes(name));
   if (!seed) return null;
   /** @type {Move[]} */
   const moves = [];
+  /** @type {Record<string, string>} */
+  const inputs = {};
   for (const part of parts.slice(without ? 1 : 0)) {
+    const [, name, value] = /^set ([a-z]{1,20}) ([^;\n]*)$/.exec(part) ?? [];
+    if (name) {
+      inputs[name] = value.replace(/%[0-7][\dA-F]/g, decodeURIComponent);
+      continue;
+    }
     const [, at, move] = /^(\d{1,11}(?:\.\d{1,4})?)ms (.+)$/.exec(part) ?? [];
     if (!move || !isKnown(move)) return null;
     moves.push([Math.round(Number(at) * ticksPerMs), move]);
   }
-  return { seed, without, moves: moves.sort((one, other) => one[0] - other[0]) };
+  return { seed, without, inputs, moves: moves.sort((one, other) => one[0] - other[0]) };
 }

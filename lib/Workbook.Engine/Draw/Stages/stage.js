@@ -1,12 +1,15 @@
+import { tag } from "./markup.js";
 import { Challenges } from "./stage-challenges.js";
 import { Controls } from "./stage-controls.js";
-import { isSameMove, Picture } from "./stage-picture.js";
+import { Guide } from "./stage-guide.js";
+import { isSameMove } from "./stage-network.js";
+import { Picture } from "./stage-picture.js";
 import { readScript, Recording, writeScript } from "./stage-recording.js";
 import { openChannel } from "../channel.js";
 /** @import { Flight, Machine, Move, Script, StageData, Ticks, TrackValues } from "./stage-data.js" */
 
 // The player. It plays a recording, and turns each move of its reader into a new script, which
-// it sends through its channel (../channel.js). While nobody answers, only the published run plays.
+// it sends through its channel (../channel.js). While nobody answers, only the published runs play.
 const prefetchTime = 3000;
 const restAfter = 12000;
 
@@ -16,6 +19,8 @@ export class Stage {
   turn = 0;
   /** @type {Script} */
   script;
+  /** @type {Recording} */
+  recording;
   // The recording comes from the channel, and not from the page.
   isLive = false;
   isPlaying = false;
@@ -24,6 +29,13 @@ export class Stage {
   resumed = 0;
   // Cues up to this time don't wait for the reader.
   allowed = 0;
+  // The time at which free play took over from a scenario.
+  freeSince = -1;
+  // Moves that wait for a new run to begin.
+  waiting = [];
+  // The script with the reader's newest inputs, while an older one is being answered.
+  /** @type {Script | null} */
+  wanted = null;
 
   /** @param {HTMLElement} root @param {StageData} data */
   constructor(root, data) {
@@ -35,12 +47,14 @@ export class Stage {
     this.channel = openChannel(root, data.type.includes("@"));
     this.address = `#stage-${this.name}:`;
     this.isStill = matchMedia("(prefers-reduced-motion: reduce)").matches;
+    this.guide = new Guide(this);
     this.picture = new Picture(this);
     this.controls = new Controls(this);
     this.challenges = new Challenges(this);
-    root.replaceChildren(this.challenges.heading, this.picture.root, ...this.controls.parts, this.challenges.root);
+    this.assemble();
     this.publish();
-    this.picture.measure();
+    // .NET loads from the first touch on, while the published runs play.
+    for (const touch of ["pointerdown", "input", "click"]) root.addEventListener(touch, () => this.warmUp());
     root.addEventListener("keydown", event => this.controls.key(event));
     // A screen reader hears the sentences only while its user is at the stage.
     root.addEventListener("focusin", () => { this.controls.sentence.ariaLive = "polite"; });
@@ -54,12 +68,28 @@ export class Stage {
     this.reach();
   }
 
+  assemble() {
+    const { root, data, guide, picture, controls, challenges } = this;
+    root.classList.toggle("sg-toy", !data.pace);
+    root.replaceChildren(tag("div", { class: "sg-frame" },
+      tag("div", { class: "sg-words" },
+        tag("p", { class: "sg-title" }, data.title), guide.progress, challenges.heading, controls.say, controls.offers,
+        picture.controls.root, controls.rule, challenges.root),
+      tag("div", { class: "sg-show" },
+        tag("div", { class: "sg-board" }, picture.score.root, picture.root), controls.bar)), controls.more);
+  }
+
   get canLive() { return !this.channel.whyNot; }
 
   get broken() { return this.now >= this.recording.end ? this.recording.broken : null; }
 
   // The next move that the script leaves to the reader.
   get cue() { return this.script.moves.find(([at, , cue]) => cue && at > this.now && at > this.allowed); }
+
+  // The script with all that the reader has asked for, answered or not.
+  get newest() { return this.wanted ?? this.pending?.script ?? this.script; }
+
+  get isStale() { return this.newest.inputs !== this.script.inputs; }
 
   get isRunning() { return this.isPlaying && !this.notice; }
 
@@ -73,7 +103,7 @@ export class Stage {
 
   /** @param {Ticks} time @returns {Script} */
   scriptUntil(time) {
-    const script = this.pending?.script ?? this.script;
+    const script = this.newest;
     return { ...script, moves: script.moves.filter(([at]) => at <= time).map(([at, move]) => [at, move]) };
   }
 
@@ -99,38 +129,80 @@ export class Stage {
     return ++this.turn;
   }
 
-  // Goes back to the run that the page came with.
+  // Goes back to what the page came with.
   publish() {
-    this.nextTurn();
-    this.recording = new Recording(this.data.pace, this.data.segment);
-    Object.assign(this, { script: this.data.script, isLive: false, pending: null, now: 0, allowed: 0, handOver: null });
-    this.load();
+    if (this.guide.all.length) return this.guide.go(this.guide.latest ?? this.guide.all[0], 0);
+    this.showRun(0);
+    this.challenges.draw();
     this.play(!this.isStill);
+  }
+
+  showRun(place) {
+    const [script, segment] = this.data.runs[place];
+    this.nextTurn();
+    Object.assign(this, {
+      script, isLive: false, pending: null, wanted: null, waiting: [], now: 0, allowed: 0, handOver: null,
+      recording: new Recording(this.data.pace, segment),
+    });
+    this.load();
   }
 
   startOver() {
     if (this.challenges.current) this.challenges.attempt(this.script.without);
-    else if (this.script.without !== this.data.script.without) this.begin({ ...this.script, moves: [] });
+    else if (this.guide.all.length || this.script.without !== this.data.runs[0][0].without)
+      this.begin({ ...this.script, moves: [], until: undefined });
     else this.publish();
   }
 
-  switchOff(rule) { this.begin({ ...this.script, without: rule }); }
+  switchOff(rule) {
+    this.guide.close();
+    this.begin({ ...this.newest, without: rule });
+  }
 
   // Starts a live run from its beginning. At the time `handOver`, it pauses for the reader.
   /** @param {Script} script */
   async begin(script, handOver = null) {
-    if (!await this.ask(script, 0, 0)) return;
-    this.handOver = handOver;
-    this.play(!this.isStill);
+    this.guide.close();
+    const hasBegun = await this.ask(script, 0, 0);
+    if (!hasBegun) return;
+    Object.assign(this, { handOver, freeSince: -1, isPlaying: !this.isStill, resumed: 0 });
+    for (const move of this.waiting.splice(0)) this.move(move);
+    this.draw();
+    this.animate();
+  }
+
+  // A new input starts a new run. While one is being answered, only the newest of the rest waits.
+  async set(input, value, keepsMoves) {
+    if (!this.canLive) return this.tell({ sentence: `Nothing is live here, because ${this.channel.whyNot}` });
+    this.guide.close();
+    const script = this.scriptUntil(keepsMoves ? Infinity : -1);
+    this.wanted = { ...script, inputs: { ...script.inputs, [input]: value }, until: undefined };
+    if (this.isSetting) return this.draw();
+    this.isSetting = true;
+    while (this.wanted) {
+      const next = this.wanted;
+      this.wanted = null;
+      await this.begin(next);
+    }
+    this.isSetting = false;
+  }
+
+  // The real system takes over where the recording ends.
+  async goLive() {
+    const { now, recording } = this;
+    if (!this.data.pace || recording.isOver) return this.play(this.isPlaying);
+    if (await this.ask(this.script, now + 1, now)) this.play(this.isPlaying);
   }
 
   move(move) {
     const { cue } = this;
     if (cue && !this.pending && isSameMove(move, cue[1]) && (this.waitsForCue || !this.canLive)) return this.obey(cue);
     if (!this.canLive) return this.refuse(move);
+    this.guide.close();
+    if (this.pending?.from === 0) return void this.waiting.push(move);
     // A hasty move must not spoil the scenario that a challenge is still setting up.
     if (this.handOver) this.seek(this.handOver);
-    if (this.handOver || this.pending?.from === 0 || (this.recording.isOver && this.now >= this.recording.end)) return;
+    if (this.handOver || (this.recording.isOver && this.now >= this.recording.end)) return this.draw();
     const at = (this.pending?.at ?? Math.floor(this.now)) + 1, script = this.scriptUntil(at - 1);
     script.moves.push([at, move]);
     this.handOver = null;
@@ -145,16 +217,17 @@ export class Stage {
     if (this.canLive && this.notice === notice) this.move(move);
   }
 
+  warmUp() {
+    if (!this.canLive || this.isLive || this.isWarm || navigator.connection?.saveData) return;
+    this.isWarm = true;
+    this.channel.ask("segment", this.question(this.script, 0), () => {}).catch(() => {
+      this.isWarm = false;
+      this.challenges.draw();
+    });
+  }
+
   /** @param {Move} cue */
   obey([at]) {
-    // The reader has begun to touch things, so .NET loads while the published run goes on.
-    if (this.canLive && !this.isLive && !this.isWarm && !navigator.connection?.saveData) {
-      this.isWarm = true;
-      this.channel.ask("segment", this.question(this.script, 0), () => {}).catch(() => {
-        this.isWarm = false;
-        this.challenges.draw();
-      });
-    }
     this.allowed = at;
     if (!this.isStill) return this.play(true);
     this.notice = this.chosen = null;
@@ -177,7 +250,8 @@ export class Stage {
     Object.assign(this, { script, pending: null, isLive: true, allowed: 0, now: from && before });
     this.recording.splice(segment);
     this.load();
-    this.advance(at);
+    // A toy has no time, so its challenges are met at the very start.
+    this.advance(at, from ? this.now : -1);
     this.animate();
     return true;
   }
@@ -225,7 +299,7 @@ export class Stage {
 
   load() {
     this.steps = this.recording.steps();
-    this.picture.wire();
+    this.picture.load();
     this.controls.load();
   }
 
@@ -242,29 +316,31 @@ export class Stage {
   }
 
   animate() {
-    const isOver = this.now >= this.recording.end && (this.recording.isOver || !this.isLive);
+    const isOver = this.guide.isWaiting || !this.data.pace
+      || this.now >= this.recording.end && (this.recording.isOver || !this.isLive);
     if (this.frame || !this.isRunning || !this.isSeen || this.pending || this.waitsForCue || isOver) return;
     const before = Number(document.timeline.currentTime);
     this.frame = requestAnimationFrame(time => {
       this.frame = 0;
       if (!this.isRunning || this.pending) return;
-      this.advance(this.recording.toRun(this.recording.toShown(this.now) + Math.min(100, time - before)));
+      const passed = Math.min(100, time - before) * this.guide.speed;
+      this.advance(this.recording.toRun(this.recording.toShown(this.now) + passed));
       this.restIfQuiet();
       this.animate();
     });
   }
 
   // Goes forward to a time, or to the first thing before it that needs the reader.
-  advance(time) {
+  advance(time, since = this.now) {
     const { recording } = this;
     const limit = Math.max(this.now,
-      Math.min(time, recording.end, (this.cue?.[0] ?? Infinity) - 1, this.handOver ?? Infinity));
-    const [at, news] = this.challenges.news().filter(([at]) => at > this.now && at <= limit)
+      Math.min(time, recording.end, (this.cue?.[0] ?? Infinity) - 1, this.handOver ?? Infinity, this.guide.until));
+    const [at, news] = this.challenges.news().filter(([at]) => at > since && at <= limit)
       .sort((one, other) => one[0] - other[0])[0] ?? [limit];
     this.now = at;
     if (news) this.notice = news();
     else if (at === this.handOver) Object.assign(this, { handOver: null, isPlaying: false });
-    if (recording.length - recording.toShown(at) < prefetchTime) this.extend();
+    if (this.data.pace && recording.length - recording.toShown(at) < prefetchTime) this.extend();
     this.draw();
   }
 
@@ -294,7 +370,8 @@ export class Stage {
 
   /** @param {Flight} flight */
   nameOf({ number, sender, receiver }) {
-    return `message ${number} from ${this.data.machines[sender]} to ${this.data.machines[receiver]}`;
+    const { machines } = this.recording;
+    return `message ${number} from ${machines[sender]} to ${machines[receiver]}`;
   }
 
   movesFor(flight) {
@@ -316,7 +393,7 @@ export class Stage {
 
   // A move in the words of a button.
   describe(move) {
-    const { machines, buttons } = this.data;
+    const { machines, buttons } = this.recording;
     if (buttons.some(known => known.join(" ") === move)) return move.replace(" ", ": ");
     const words = move.replace(/^(cut|mend) (\S+) /, "$1 the cable $2 – ").replace(/^isolate/, "cut off")
       .replace(/message (\d+)(?= from (\S+) to (\S+))/, (plain, number, from, to) => {
@@ -327,8 +404,12 @@ export class Stage {
   }
 
   draw() {
-    this.picture.draw(this.pending?.move ?? (this.waitsForCue ? this.cue[1] : ""));
+    const { step } = this.guide, mode = !step ? "free" : step.showsControls ? "guided controls" : "guided";
+    if (this.root.dataset.mode !== mode) this.root.dataset.mode = mode;
+    this.root.classList.toggle("sg-stale", this.isStale);
+    this.guide.draw();
     this.controls.draw(this.words());
+    this.picture.draw(this.pending?.move ?? (this.waitsForCue ? this.cue[1] : ""));
   }
 
   words() {
@@ -337,12 +418,14 @@ export class Stage {
     if (this.stop && (pending || isAtEnd))
       return { small: sentence, sentence: "The stage is still working on this run…", offers: [["Stop", this.stop]] };
     if (pending && !this.isLive) {
-      return { mood: pending.move ? undefined : "loading", small: pending.move && this.describe(pending.move),
-        sentence: this.channel.starting, download: pending.download };
+      return { small: pending.move && this.describe(pending.move), sentence: this.channel.starting,
+        download: pending.download };
     }
-    const resume = this.isPlaying || !this.isLive ? [] : [["Time is paused: let it run", () => this.play(true)]];
+    const resume = this.isPlaying || !this.isLive || !this.data.pace ? [] : [["Time is paused: let it run", () => this.play(true)]];
     if (pending) return { small, sentence, offers: pending.move ? resume : [] };
     if (this.notice) return this.notice;
+    if (this.guide.step) return this.guide.words();
+    if (!this.data.pace) return { sentence };
     if (broken) {
       const property = broken[1] && ` Broken property: ${broken[1]}.`;
       return { mood: "broken", small: broken[0], sentence: sentence + property, offers: [this.again] };
@@ -354,9 +437,14 @@ export class Stage {
     if (isAtEnd && recording.isOver)
       return { sentence: "This run has become too long to repeat.", offers: [this.again] };
     if (isAtEnd && !this.isLive) {
-      const live = ["Go on, live", async () => await this.ask(this.script, now + 1, now) && this.play(true)];
+      const live = ["Go on, live", () => {
+        this.isPlaying = true;
+        this.goLive();
+      }];
       return { small, sentence, offers: [this.canLive ? live : this.again] };
     }
+    if (recording.lines.findLast(([at]) => at <= now)[0] <= this.freeSince)
+      return { sentence: this.data.invitation, offers: resume };
     const skip = ["Setting up: skip to my turn", () => this.seek(this.handOver)];
     return { small, sentence, offers: this.handOver ? [skip] : resume };
   }
@@ -365,7 +453,11 @@ export class Stage {
   readAddress() {
     if (!this.canLive || !this.channel.hasLinks || !location.hash.startsWith(this.address)) return;
     const text = new URLSearchParams(`run=${location.hash.slice(this.address.length)}`).get("run");
-    const script = readScript(text, this.data);
+    const segments = this.data.runs.map(([, segment]) => segment);
+    const script = readScript(text, {
+      machines: segments.flatMap(({ machines }) => machines), rules: this.data.rules.map(([name]) => name),
+      operations: segments.flatMap(segment => [...segment.buttons.map(pair => pair.join(" ")), ...segment.pictureMoves]),
+    });
     this.publish();
     this.root.scrollIntoView();
     this.tell(script
@@ -375,9 +467,11 @@ export class Stage {
   }
 }
 
-export function openStages() {
-  if (document.readyState === "loading") return addEventListener("DOMContentLoaded", openStages);
+// `cast` is the text of cast.svg. A page needs it once.
+export function openStages(cast) {
+  if (document.readyState === "loading") return addEventListener("DOMContentLoaded", () => openStages(cast));
   for (const data of document.querySelectorAll(".wb-stage > script")) {
+    if (!document.getElementById("cast-server")) document.body.insertAdjacentHTML("beforeend", cast);
     const root = data.parentElement;
     Object.assign(root, { stage: new Stage(root, JSON.parse(data.textContent)) });
   }

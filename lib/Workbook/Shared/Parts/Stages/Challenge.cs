@@ -21,6 +21,12 @@ public sealed record Challenge(string Goal, Func<bool> IsMet)
     public required string Solution { get; init; }
 
     /// <summary>
+    /// The script from which the reader starts, where the solution is a change of the inputs. By
+    /// default, the reader starts from the solution's inputs and its moves before the first cue.
+    /// </summary>
+    public string? Start { get; init; }
+
+    /// <summary>
     /// While that rule is on, this recognises the moment at which it stops the reader, and says
     /// how. It returns null for all other records.
     /// </summary>

@@ -3,25 +3,44 @@ using Workbook.Sim;
 
 namespace Workbook.Parts;
 
+/// <summary>The outline with which a stage draws a machine.</summary>
+public enum Shape
+{
+    /// <summary>A computer with a face.</summary>
+    Server,
+
+    /// <summary>A user, who stands for a client.</summary>
+    Person,
+
+    /// <summary>A disk or a database.</summary>
+    Disk,
+
+    /// <summary>A memory chip.</summary>
+    Cache,
+}
+
 /// <summary>The emphasis with which a stage draws a machine.</summary>
 public enum Emphasis
 {
-    /// <summary>A plain ring.</summary>
+    /// <summary>A calm face.</summary>
     None,
 
-    /// <summary>A thick ring: the machine wants something, or holds something for now.</summary>
+    /// <summary>A busy face: the machine works, or holds something for now.</summary>
     Active,
 
-    /// <summary>A filled disc: the machine is a leader, primary or coordinator.</summary>
+    /// <summary>A crown: the machine is a leader or a primary.</summary>
     Leader,
 
     /// <summary>A red ring: the machine is blocked, or it cheats.</summary>
     Alarm,
+
+    /// <summary>A raised sign: the machine asks for votes.</summary>
+    Candidate,
 }
 
 /// <summary>One small thing that a machine holds: a log entry, a version, a lock.</summary>
 /// <param name="Text">A word or two.</param>
-/// <param name="Hue">A colour of the palette; null for grey.</param>
+/// <param name="Hue">The number of its colour; null for grey.</param>
 /// <param name="IsTentative">Draws it dashed: not committed yet, or not on disk yet.</param>
 public readonly record struct Chip(string Text, int? Hue = null, bool IsTentative = false)
 {
@@ -34,7 +53,7 @@ public readonly record struct Chip(string Text, int? Hue = null, bool IsTentativ
 /// <summary>The state that a stage shows beside a machine.</summary>
 /// <param name="Status">Its role or its work, in a few plain words: <c>leads term 3</c>.</param>
 /// <param name="Emphasis">The emphasis with which it is drawn.</param>
-/// <param name="Hue">The palette's colour for that emphasis.</param>
+/// <param name="Hue">The number of the colour for that emphasis.</param>
 public sealed record MachineLook(string Status, Emphasis Emphasis = Emphasis.None, int Hue = 0)
 {
     private const int MostChips = 6;

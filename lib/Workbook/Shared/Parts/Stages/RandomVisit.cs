@@ -123,7 +123,7 @@ internal sealed class RandomVisit
         {
             clicks();
             violation = End();
-            _recording.ToJson();
+            _recording.TakeSegment();
         }
         catch (Exception error)
         {

@@ -4,8 +4,8 @@ using Workbook.Sim;
 namespace Workbook.Parts;
 
 /// <summary>
-/// Records what a page draws of a run: the machines' looks, cut cables, and messages. The page's
-/// side of this format is <c>Draw/Stages/stage-data.d.ts</c>.
+/// Records what a page draws of a run: its pictures, the machines' looks, cut cables, and messages.
+/// The page's side of this format is <c>Draw/Stages/stage-data.d.ts</c>.
 /// </summary>
 internal sealed class StageRecording
 {
@@ -17,6 +17,8 @@ internal sealed class StageRecording
     private readonly List<StageFlight> _underWay = [];
     private readonly List<(TimeSpan At, int Track, string Json)> _changes = [];
     private readonly Dictionary<int, string> _latest = [];
+    private readonly List<(TimeSpan At, (int Score, int Picture, int Controls) Views)> _frames = [];
+    private ViewTable _views = new();
     private TimeSpan _from;
     private Node? _touched;
     private long _read;
@@ -50,31 +52,14 @@ internal sealed class StageRecording
 
     private Simulation Simulation => Stage.Run;
 
-    /// <summary>
-    /// The player with this recording, and the run in words where no script runs.
-    /// </summary>
-    public MimeBundle ToMimeBundle()
+    /// <summary>Plays a script to its end, and records it.</summary>
+    /// <exception cref="FormatException">The script does not fit the stage.</exception>
+    public static StageRecording Of(Type stage, StageScript script)
     {
-        var lines = Run.Lines.Select(line => $"{Words.Time(line.At)}: {line.Text}");
-        if (Stage.Broken is { } broken) lines = lines.Append($"{Words.Time(Run.Now)}: {broken.Sentence}");
-        return StageHtml.Of(Simulation.View.Title, [.. lines], ToJson());
+        var recording = new StageRecording(new StageRun(stage, script));
+        recording.Run.PlayTo(recording.Run.End);
+        return recording;
     }
-
-    /// <summary>All the data of a published stage.</summary>
-    public string ToJson() => StageJson.Object(
-        ("type", StageName.Of(Stage.GetType())),
-        ("invitation", Stage.Invitation),
-        ("layout", Stage.Layout),
-        ("machines", Machines.Select(machine => machine.Id.Name)),
-        ("cables", Stage.Cables),
-        ("pace", Stage.Pace),
-        ("hues", Enumerable.Range(0, Palette.Count).Select(Palette.Colour)),
-        ("buttons", Simulation.Operations.Select(button => (button.Client.Name, button.Name))),
-        ("rules", Stage.Rules),
-        ("challenges", Run.Challenges.Select(challenge =>
-            (challenge.Goal, challenge.Hint, challenge.Lesson, Json(StageScript.Read(challenge.Solution))))),
-        ("script", Json(Run.Script)),
-        ("segment", TakeSegment())).Text;
 
     /// <summary>Hands over the part of the run since the last segment, and forgets it.</summary>
     public StageJson TakeSegment()
@@ -82,6 +67,11 @@ internal sealed class StageRecording
         var values = _changes.Select(change => change.Json).Distinct().ToList();
         var labels = _flights.Select(flight => flight.Label).Distinct().ToList();
         var segment = StageJson.Object(
+            ("machines", Machines.Select(machine => machine.Id.Name)),
+            ("shapes", Machines.Select(machine => Stage.ShapeOf(machine.Id))),
+            ("cables", Stage.Cables),
+            ("buttons", Run.Buttons.Select(button => (button.Client.Name, button.Name))),
+            ("pictureMoves", Simulation.Operations.Skip(Run.Buttons.Count).Select(move => $"{move}")),
             ("from", _from),
             ("end", Run.Now),
             ("isOver", Run.IsOver),
@@ -92,18 +82,17 @@ internal sealed class StageRecording
             ("stopped", Run.Stopped.Select(stop => (stop.Value.At, stop.Key, stop.Value.Text))),
             ("values", values.Select(value => new StageJson(value))),
             ("changes", _changes.Select(change => (change.At, change.Track, values.IndexOf(change.Json)))),
+            ("views", _views.Views),
+            ("frames", _frames),
             ("labels", labels),
             ("flights", _flights.Select(flight => Row(flight, labels))));
         _from = Run.Now + TimeSpan.FromTicks(1);
         _changes.Clear();
+        _frames.Clear();
+        _views = new();
         _flights.RemoveAll(flight => flight.Ended is not null);
         return segment;
     }
-
-    private static StageJson Json(StageScript script) => StageJson.Object(
-        ("seed", $"{script.Seed}"),
-        ("without", script.Without),
-        ("moves", script.Moves.Select(move => (move.Fault.At, FaultText.Words(move.Fault), move.Cue))));
 
     private object?[] Row(StageFlight flight, List<string> labels) =>
     [
@@ -111,7 +100,7 @@ internal sealed class StageRecording
         Machines.IndexOf(flight.Delivery.To),
         flight.Delivery.Number,
         labels.IndexOf(flight.Label),
-        Simulation.View.ColourOf(flight.Delivery.Message).Hue ?? -1,
+        (Hue)(Simulation.View.ColourOf(flight.Delivery.Message).Hue ?? -1),
         flight.IsLost ? Lost : flight.IsHeld ? Held : Arrives,
         .. flight.Path.SelectMany(point => new object[] { Run.OnClock(point.At), point.Percent }),
     ];
@@ -137,10 +126,19 @@ internal sealed class StageRecording
         (_read, _lines) = (Simulation.Trace.Total, Run.Lines.Count);
         foreach (var flight in _underWay) flight.Follow(Simulation.Now);
         if (Run.Now < _from) return;
+        Draw();
         for (var place = 0; place < Machines.Count; place++)
         {
             if (isAnywhere || Machines[place] == _touched) Look(place, isAnywhere);
         }
+    }
+
+    /// <summary>Of several pictures at one time, only the last can be seen.</summary>
+    private void Draw()
+    {
+        var views = (_views.Add(Stage.Score), _views.Add(Stage.Picture), _views.Add(Stage.Controls));
+        if (_frames is [.., var last] && last.At == Run.Now) _frames.RemoveAt(_frames.Count - 1);
+        if (_frames is [] || _frames[^1].Views != views) _frames.Add((Run.Now, views));
     }
 
     private void Land(TraceRecord record)
@@ -158,8 +156,8 @@ internal sealed class StageRecording
     {
         var machine = Machines[place];
         var look = machine.Process is { } process ? Stage.Look(process) : null;
-        Note(LookTrack, look is null ? null : (look.Status, (int)look.Emphasis, look.Hue, look.Rows.Select(
-            row => (row.Name, row.Chips.Select(chip => (chip.Text, chip.Hue ?? -1, chip.IsTentative))))));
+        Note(LookTrack, look is null ? null : (look.Status, look.Emphasis, (Hue)look.Hue, look.Rows.Select(
+            row => (row.Name, row.Chips.Select(chip => (chip.Text, (Hue)(chip.Hue ?? -1), chip.IsTentative))))));
         Note(CountdownTrack, look?.Countdown is var (since, length) ? (Run.OnClock(since), length) : null);
         var last = Run.Answered.GetValueOrDefault(machine.Id);
         Note(RequestsTrack, (

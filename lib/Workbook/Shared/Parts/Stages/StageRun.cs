@@ -31,11 +31,13 @@ internal sealed class StageRun
     {
         (Stage, Script) = ((SystemStage)Activator.CreateInstance(stage)!, script);
         if (script.Without != "") Demand(script.Without, Stage.Rules.Select(rule => rule.Name), "rule");
-        Stage.Without = script.Without;
+        (Stage.Without, Stage.Inputs) = (script.Without, script.Inputs);
         if (schedule is null || schedule.Trace == TraceLimit.Off)
             schedule = (schedule ?? script.Seed) with { Trace = RecentTrace };
         Stage.Booted = Stage.Boot(schedule);
-        Run.Operations = [.. Stage.Buttons];
+        foreach (var input in script.Inputs.Keys) Demand(input, Stage.InputsRead, "input");
+        Buttons = [.. Stage.Buttons];
+        Run.Operations = [.. Buttons, .. Stage.PictureMoves];
         Challenges = [.. Stage.Challenges];
         (_begins, _lastEvent) = (Run.Now, Run.Events + MostEvents);
         (_read, _requests) = (Run.Trace.Total, Run.Requests.Count);
@@ -43,6 +45,7 @@ internal sealed class StageRun
         foreach (var (fault, _) in script.Moves) Run.Plan(Checked(fault) with { At = _begins.SinceStart + fault.At });
         Run.Applying += fault => _move = fault;
         Run.AfterEach += Follow;
+        if (Stage is Toy) CheckChallenges();
     }
 
     public SystemStage Stage { get; }
@@ -50,6 +53,9 @@ internal sealed class StageRun
     public StageScript Script { get; }
 
     public IReadOnlyList<Challenge> Challenges { get; }
+
+    /// <summary>The operations that have a button under their machine.</summary>
+    public IReadOnlyList<ClientOperation> Buttons { get; }
 
     /// <summary>The sentences so far.</summary>
     public List<(TimeSpan At, string Text)> Lines { get; } = [];
@@ -134,6 +140,11 @@ internal sealed class StageRun
 
         if (Stage.Said.Count > 0) Lines.Add((Now, string.Join(' ', Stage.Said.Distinct())));
         Stage.Said.Clear();
+        CheckChallenges();
+    }
+
+    private void CheckChallenges()
+    {
         for (var place = 0; place < Challenges.Count; place++)
         {
             if (Challenges[place].IsMet()) Met.TryAdd(place, Now);
@@ -203,6 +214,7 @@ internal sealed class StageRun
     private static void Demand(string name, IEnumerable<string> known, string kind)
     {
         if (known.Contains(name)) return;
-        throw new FormatException($"This stage has no {kind} “{name}”: choose from {Words.List(known)}.");
+        var advice = known.Any() ? $"choose from {Words.List(known)}" : "leave it out";
+        throw new FormatException($"This stage has no {kind} “{name}”: {advice}.");
     }
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Workbook.Check;
 using Workbook.Draw;
 using Workbook.Sim;
@@ -21,24 +22,46 @@ public abstract class SystemStage : IDisplay
 
     /// <summary>
     /// The run to show, as the stage's <em>Share</em> button writes it: a schedule, a rule that is
-    /// off, and moves. Null shows the run with which the lecture opens.
+    /// off, inputs, and moves. Null shows the run with which the lecture opens.
     /// </summary>
     /// <example>
     /// <c>seed 7 until 0.02s; without ReplyFromTail; 1ms c1 put x; 3ms crash s2</c>
     /// </example>
     public string? Script { get; init; }
 
-    /// <summary>A sentence or two above the stage that say what to try.</summary>
+    /// <summary>The stage's heading, best as a question: <c>When is an entry safe?</c></summary>
+    protected internal virtual string Title => Run.View.Title;
+
+    /// <summary>A sentence or two that say what to try in free play.</summary>
     protected internal abstract string Invitation { get; }
 
-    /// <summary>The sentence under the stage when a run begins: who these machines are.</summary>
+    /// <summary>The sentence with which a run begins: who these machines are.</summary>
     protected internal abstract string Introduction { get; }
 
     /// <summary>
-    /// The script of the recording. A move that is followed by “ — ” and a sentence is a cue: the
-    /// stage shows the sentence and waits for the reader to make that move.
+    /// The stories with which the stage opens, before free play. Several are shown as a list. The
+    /// stage is asked before it has booted.
     /// </summary>
-    protected internal abstract string Opening { get; }
+    protected internal virtual IEnumerable<StageScenario> Scenarios => [];
+
+    /// <summary>
+    /// The script of the recording, for a stage without scenarios. A move that is followed by “ — ”
+    /// and a sentence is a cue: the stage shows the sentence and waits for the reader to make that
+    /// move. By default, this is the last run of the first scenario.
+    /// </summary>
+    protected internal virtual string Opening => $"{Scenarios.FirstOrDefault()?.Unfold().Last().Script}";
+
+    /// <summary>The property that the stage watches, as it stands now; null for none.</summary>
+    protected internal virtual Scoreboard? Score => null;
+
+    /// <summary>
+    /// The picture as it is now. The stage asks after each event, so this must be quick and change
+    /// nothing. By default it shows only the machines.
+    /// </summary>
+    protected internal virtual StageView Picture => Network;
+
+    /// <summary>Buttons and inputs that stand with the words, beside the picture.</summary>
+    protected internal virtual StageView? Controls => null;
 
     /// <summary>
     /// The machines, row by row: <c>c1 . c2 / East: e1 e2 | West: w1 w2</c>. A dot is an empty
@@ -62,6 +85,9 @@ public abstract class SystemStage : IDisplay
     /// <summary>The buttons under the machines. An empty answer is not shown.</summary>
     protected internal virtual IEnumerable<ClientOperation> Buttons => Run.Operations;
 
+    /// <summary>More operations, which only views offer, by <see cref="StageView.Move"/>.</summary>
+    protected internal virtual IEnumerable<ClientOperation> PictureMoves => [];
+
     /// <summary>Three or four things for the reader to bring about, the easiest first.</summary>
     protected internal virtual IEnumerable<Challenge> Challenges => [];
 
@@ -77,7 +103,17 @@ public abstract class SystemStage : IDisplay
     /// <summary>The run on this stage, once the system has booted.</summary>
     protected internal Simulation Run => Booted.Run;
 
+    /// <summary>The machines as <see cref="Layout"/> places them.</summary>
+    protected StageView Network => field ??= StackView.Column(Layout.Split('/').Select((row, place) =>
+        StackView.Row(row.Split('|').Select(zone =>
+            Zone(zone.Split(':'), place == 0 && Layout.Contains('/') ? Side.Above : Side.Below)))));
+
     internal ICluster Booted { get; set; } = null!;
+
+    internal IReadOnlyDictionary<string, string> Inputs { get; set; } = new Dictionary<string, string>();
+
+    /// <summary>The names of the inputs that the stage has asked for.</summary>
+    internal HashSet<string> InputsRead { get; } = [];
 
     /// <summary>The sentences about the current event.</summary>
     internal List<string> Said { get; } = [];
@@ -121,21 +157,22 @@ public abstract class SystemStage : IDisplay
 
     /// <inheritdoc/>
     /// <exception cref="FormatException">The script does not fit this stage.</exception>
-    public MimeBundle ToMimeBundle() => Record().ToMimeBundle();
+    public MimeBundle ToMimeBundle() => new StagePage(this).ToMimeBundle();
 
-    /// <summary>Plays the script to its end, and records it.</summary>
-    internal StageRecording Record()
-    {
-        var recording = new StageRecording(new StageRun(GetType(), StageScript.Read(Script ?? Opening)));
-        recording.Run.PlayTo(recording.Run.End);
-        return recording;
-    }
+    /// <summary>
+    /// The outline of a machine. By default, c1, c2 and so on are people, and all others servers.
+    /// </summary>
+    protected internal virtual Shape ShapeOf(NodeId machine) =>
+        machine.Name is ['c', >= '0' and <= '9'] ? Shape.Person : Shape.Server;
+
+    /// <summary>A rule's name for the reader. By default, these are the words in its name.</summary>
+    protected internal virtual string NameOfRule(string rule) => Words.Capital(Words.Spaced(rule));
 
     /// <summary>
     /// The state that matters under a machine. The stage asks after each event on that machine, and
     /// after each sentence. Looking must change nothing, not even the stage's own fields.
     /// </summary>
-    protected internal abstract MachineLook Look(Process process);
+    protected internal virtual MachineLook Look(Process process) => new("");
 
     /// <summary>
     /// A sentence that says what just happened and why; null for most records. The stage asks once
@@ -154,6 +191,26 @@ public abstract class SystemStage : IDisplay
     /// checker does that. The properties that the run itself watches stop the stage, too.
     /// </summary>
     protected internal virtual Violation? Judge() => StageRun.ViolationOf(Booted.Verdict());
+
+    /// <summary>
+    /// The reader's input of this name, which a script gives as <c>set name value</c>. Ask for each
+    /// input while the system boots. The text may come from a stranger's link.
+    /// </summary>
+    /// <param name="name">One word.</param>
+    /// <param name="usual">The value while the script gives none.</param>
+    protected string Input(string name, string usual)
+    {
+        InputsRead.Add(name);
+        return Inputs.GetValueOrDefault(name, usual);
+    }
+
+    /// <summary>An input that is a whole number in a range, both ends included.</summary>
+    /// <exception cref="FormatException">The script gives something else.</exception>
+    protected int Input(string name, int usual, int least, int most) =>
+        int.TryParse(Input(name, $"{usual}"), CultureInfo.InvariantCulture, out var value)
+        && least <= value && value <= most
+            ? value
+            : throw new FormatException($"Set {name} to a whole number from {least} to {most}.");
 
     /// <summary>Says a sentence now, for a button whose work leaves no record to explain.</summary>
     protected void Say(string sentence) => Said.Add(sentence);
@@ -176,6 +233,15 @@ public abstract class SystemStage : IDisplay
         });
 
     internal abstract ICluster Boot(Schedule schedule);
+
+    private static StageView Zone(string[] titleAndNames, Side words)
+    {
+        var names = titleAndNames[^1].Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        StageView row = StackView.Row(names.Select(name =>
+            (name == "." ? (StageView)StackView.Row() : new MachineView(name, words)) with { Weight = 1 }));
+        if (titleAndNames is [var title, _]) row = new PanelView(title.Trim(), row) { IsZone = true };
+        return row with { Weight = names.Length };
+    }
 }
 
 /// <summary>The stage of one system. A system derives from this class.</summary>

@@ -1,0 +1,29 @@
+namespace Workbook.Draw;
+
+/// <summary>
+/// The views of a recording as JSON. Each is stored once, and names its members by their places in
+/// this table. So a picture in which one tile has changed costs only the views around that tile.
+/// </summary>
+internal sealed class ViewTable
+{
+    private readonly Dictionary<string, int> _places = [];
+    private readonly List<StageJson> _views = [];
+
+    /// <summary>All views so far. A view comes after its members.</summary>
+    public IReadOnlyList<StageJson> Views => _views;
+
+    /// <summary>Adds a view and its members, unless they are there already.</summary>
+    /// <returns>Its place; -1 for no view.</returns>
+    public int Add(StageView? view)
+    {
+        if (view is null) return -1;
+        (string Name, object? Value)[] fields =
+        [
+            ("kind", view.Kind), ("key", view.Key), ("from", view.From), ("hue", view.Hue), ("weight", view.Weight),
+            ("move", view.Move), ("description", view.Description), .. view.Fields,
+        ];
+        var json = StageJson.Object(fields.Where(field => field.Value is not (null or false)), this);
+        if (_places.TryAdd(json.Text, _views.Count)) _views.Add(json);
+        return _places[json.Text];
+    }
+}

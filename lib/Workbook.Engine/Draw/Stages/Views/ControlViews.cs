@@ -1,0 +1,45 @@
+namespace Workbook.Draw;
+
+/// <summary>A button for the view's <see cref="StageView.Move"/>. Without one, it is off.</summary>
+/// <param name="Text">A verb, and what it acts on.</param>
+public sealed record ButtonView(string Text) : StageView
+{
+    /// <summary>Fills it with colour. A stage has one such button at most.</summary>
+    public bool IsPrimary { get; init; }
+
+    internal override string Kind => "button";
+
+    internal override (string, object?)[] Fields => [("text", Text), ("isPrimary", IsPrimary)];
+}
+
+/// <summary>A box in which the reader types an input. Each change starts a new run.</summary>
+/// <param name="Input">The input's name in a script.</param>
+/// <param name="Label">The words above the box.</param>
+/// <param name="Value">The input's value in this run.</param>
+public sealed record TextInputView(string Input, string Label, string Value) : StageView
+{
+    internal override string Kind => "textInput";
+
+    internal override (string, object?)[] Fields => [("input", Input), ("label", Label), ("value", Value)];
+}
+
+/// <summary>A slider for an input that is a whole number. Each change starts a new run.</summary>
+/// <param name="Input">The input's name in a script.</param>
+/// <param name="Label">The words above the slider.</param>
+/// <param name="Value">The input's value in this run.</param>
+/// <param name="Least">The value at the left end.</param>
+/// <param name="Choices">The words for each value, from the left end on.</param>
+public sealed record SliderView(string Input, string Label, int Value, int Least, IReadOnlyList<string> Choices)
+    : StageView
+{
+    /// <summary>Repeats the reader's moves in the new run.</summary>
+    public bool KeepsMoves { get; init; }
+
+    internal override string Kind => "slider";
+
+    internal override (string, object?)[] Fields =>
+    [
+        ("input", Input), ("label", Label), ("value", Value), ("least", Least), ("choices", Choices),
+        ("keepsMoves", KeepsMoves),
+    ];
+}

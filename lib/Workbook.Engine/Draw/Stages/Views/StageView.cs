@@ -1,0 +1,68 @@
+namespace Workbook.Draw;
+
+/// <summary>
+/// A part of a stage's picture, as plain data. A stage describes its picture after each event. The
+/// player draws it, and moves what has changed.
+/// </summary>
+public abstract record StageView
+{
+    private protected StageView()
+    {
+    }
+
+    /// <summary>
+    /// A name that is unique in the picture, and that stays while the thing exists. A view with a
+    /// key slides when its place changes, and other views can refer to it.
+    /// </summary>
+    public string? Key { get; init; }
+
+    /// <summary>When this view first appears, it flies in from the view with that key.</summary>
+    public string? From { get; init; }
+
+    /// <summary>Its colour; null takes the colour of the view around it.</summary>
+    public Hue? Hue { get; init; }
+
+    /// <summary>Its share of the free room in a stack; 0 makes it as small as its content.</summary>
+    public double? Weight { get; init; }
+
+    /// <summary>Makes the view a button for this move: <c>crash s1</c>, <c>c1 put x</c>.</summary>
+    public string? Move { get; init; }
+
+    /// <summary>The words for a screen reader, where the view's own text is not enough.</summary>
+    public string? Description { get; init; }
+
+    /// <summary>The name under which <c>pen.js</c> finds the function that draws it.</summary>
+    internal abstract string Kind { get; }
+
+    /// <summary>The fields of this kind. Null and false are left out of the data.</summary>
+    internal abstract (string Name, object? Value)[] Fields { get; }
+}
+
+/// <summary>
+/// A colour of a stage. A number picks one of six colours for data, which then repeat. Green and
+/// red are kept for verdicts.
+/// </summary>
+public readonly record struct Hue
+{
+    private const int DataColours = 6;
+
+    private Hue(string name) => Name = name;
+
+    /// <summary>The colour of something unimportant or unknown.</summary>
+    public static Hue Grey { get; } = new("grey");
+
+    /// <summary>The colour of a prize, such as a coin or a target.</summary>
+    public static Hue Gold { get; } = new("gold");
+
+    /// <summary>Green: a property holds.</summary>
+    public static Hue Good { get; } = new("good");
+
+    /// <summary>Red: a property is broken, or a check has failed.</summary>
+    public static Hue Bad { get; } = new("bad");
+
+    /// <summary>Its name in <c>kit.css</c>.</summary>
+    internal string Name { get; }
+
+    /// <summary>Blue, orange, violet, teal, pink and olive, from 0 on. Below 0 is grey.</summary>
+    public static implicit operator Hue(int number) => number < 0 ? Grey : new($"{number % DataColours}");
+}

@@ -1,0 +1,50 @@
+import { h, withBold } from "../markup.js";
+import { symbol, views } from "./pen.js";
+
+// The views of FrameViews.cs. Only the machine has a file of its own.
+views.stack = ({ isRow, turns, wraps, members }, pen) => {
+  const direction = Boolean(isRow) !== Boolean(turns && pen.isNarrow) ? "sg-row" : "sg-column";
+  return h("div", { class: `${direction}${wraps ? " sg-wraps" : ""}` }, members.map(member => pen.draw(member)));
+};
+
+const outline = ({ finality, isRinged }, more) => `sg-${finality} ${more}${isRinged ? " sg-ringed" : ""}`;
+
+views.panel = (view, pen) => h("div", { class: outline(view, view.isZone ? "sg-zone" : "sg-panel") },
+  (view.title || view.note) && h("div", { class: "sg-head" },
+    h("b", {}, view.title), view.note && h("span", {}, view.note)),
+  pen.draw(view.content));
+
+views.tile = view => h("div", { class: outline(view, view.isSmall ? "sg-tile sg-tiny" : "sg-tile") },
+  view.finality === "lost" && [
+    h("svg", { viewBox: "-19 -22 38 43", preserveAspectRatio: "none", "aria-hidden": "true" }, symbol("ghost")),
+    h("span", { class: "sg-unseen" }, "lost: "),
+  ],
+  h("b", {}, view.text), view.note && h("small", {}, view.note));
+
+views.text = ({ text, style }) => h("p", { class: `sg-${style}` }, withBold(text));
+
+views.link = (view, pen) => void pen.links.push(view);
+
+// A curve between the sides of two boxes that face each other. On a phone, things flow downwards.
+export function linkBetween({ style, width, hue }, start, end, isNarrow) {
+  const gapX = Math.abs(end.x - start.x) - (start.width + end.width) / 2;
+  const gapY = Math.abs(end.y - start.y) - (start.height + end.height) / 2;
+  const [alongX, alongY] = gapY > 0 && (gapX <= 0 || isNarrow)
+    ? [0, Math.sign(end.y - start.y)] : [Math.sign(end.x - start.x), 0];
+  const [x1, y1] = [start.x + alongX * start.width / 2, start.y + alongY * start.height / 2];
+  const [x2, y2] = [end.x - alongX * end.width / 2, end.y - alongY * end.height / 2];
+  const [pullX, pullY] = [Math.abs(alongX) * (x2 - x1) / 2, Math.abs(alongY) * (y2 - y1) / 2];
+  const tip = style === "arrow" ? `m${-8 * alongX - 5 * alongY} ${-8 * alongY - 5 * alongX}L${x2} ${y2}`
+    + `l${-8 * alongX + 5 * alongY} ${-8 * alongY + 5 * alongX}` : "";
+  return h("path", {
+    class: `sg-link sg-${style}`, "data-hue": hue, "stroke-width": width,
+    d: `M${x1} ${y1}C${x1 + pullX} ${y1 + pullY} ${x2 - pullX} ${y2 - pullY} ${x2} ${y2}${tip}`,
+  });
+}
+
+views.scoreboard = ({ property, holds, figures }) => h("div", { class: holds ? "sg-score" : "sg-score sg-broken" },
+  h("span", { class: "sg-verdict" },
+    h("svg", { viewBox: "-15 -15 30 30", "aria-hidden": "true" }, symbol(holds ? "holds" : "broken")),
+    holds ? "Holds" : "Broken"),
+  h("span", { class: "sg-property" }, property),
+  figures.map(([number, meaning]) => h("span", { class: "sg-figure" }, h("b", {}, number), " ", meaning)));

@@ -1,0 +1,140 @@
+import { svgTag } from "./markup.js";
+import { interpolate, routineTime } from "./stage-recording.js";
+/** @import { Stage } from "./stage.js" */
+/** @import { Flight } from "./stage-data.js" */
+
+// The cables between the machines of a picture, and the messages on them.
+const cross = () => svgTag("path", { class: "sg-cross", d: "M-6 -6l12 12M-6 6l12 -12" });
+
+// A cable can be named from either end.
+export const isSameMove = (one, other) => one === other || one.replace(/^(cut|mend) (\S+) (\S+)$/, "$1 $3 $2") === other;
+
+export class Network {
+  centres = [];
+  width = 0;
+  cables = new Map();
+  dots = new Map();
+  cableLayer = svgTag("svg", { class: "sg-cables", "aria-hidden": "true" });
+  messageLayer = svgTag("svg", { class: "sg-messages", "aria-hidden": "true" });
+
+  /** @param {Stage} stage */
+  constructor(stage) { this.stage = stage; }
+
+  clear() { this.layout = ""; }
+
+  // `centres` has the box of each machine, and nothing for one that the picture leaves out.
+  wire(centres, width) {
+    const layout = JSON.stringify([centres, width]), { machines, cables, flights } = this.stage.recording;
+    if (layout === this.layout) return;
+    Object.assign(this, { centres, width, layout });
+    this.cables.clear();
+    this.cableLayer.replaceChildren();
+    for (const group of cables.split(",")) {
+      const places = group.trim().split(" ").map(name => machines.indexOf(name));
+      for (const one of places) for (const other of places) if (one < other) this.cable(one, other);
+    }
+    for (const { sender, receiver } of flights.values()) this.cable(sender, receiver);
+  }
+
+  // The distance by which a cable bends around the machines in its way, and to which side.
+  bend(one, other) {
+    const { x: x1, y: y1 } = this.centres[one], { x: x2, y: y2 } = this.centres[other];
+    const length = Math.hypot(x2 - x1, y2 - y1);
+    const blocking = this.centres.filter((box, place) => box && place !== one && place !== other
+      && Math.abs((box.x - x1) * (y2 - y1) + (box.y - y1) * (x1 - x2)) < 24 * length
+      && (box.x - x1) * (box.x - x2) + (box.y - y1) * (box.y - y2) < 0);
+    if (!blocking.length) return 0;
+    const isOnTop = [one, other].every(place => this.stage.picture.discs[place].closest(".sg-above"));
+    const bendsLeft = y1 !== y2 && (Math.min(x1, x2) > this.width * 0.6 || x1 === x2 && x1 < this.width * 0.3);
+    return (isOnTop || bendsLeft ? -1 : 1) * (64 + 24 * blocking.length);
+  }
+
+  cable(...ends) {
+    const [one, other] = ends.sort((left, right) => left - right), key = `${one} ${other}`;
+    if (this.cables.has(key) || !this.centres[one] || !this.centres[other]) return this.cables.get(key);
+    const { stage } = this, { x: x1, y: y1 } = this.centres[one], { x: x2, y: y2 } = this.centres[other];
+    const length = Math.hypot(x2 - x1, y2 - y1) || 1, bend = this.bend(one, other);
+    const point = (share, aside = 0) => {
+      const off = (2 * share * (1 - share) * bend + aside) / length;
+      return [x1 + (x2 - x1) * share + (y2 - y1) * off, y1 + (y2 - y1) * share + (x1 - x2) * off];
+    };
+    const d = `M${x1} ${y1}Q${point(0.5, bend / 2)} ${x2} ${y2}`;
+    const names = `${stage.recording.machines[one]} ${stage.recording.machines[other]}`;
+    const isCut = () => Boolean(stage.valueOf(one, "cuts")[other] || stage.valueOf(other, "cuts")[one]);
+    const move = () => `${isCut() ? "mend" : "cut"} ${names}`;
+    const root = svgTag("g", { class: "sg-cable", "data-ends": names, onclick: () => stage.move(move()) },
+      svgTag("path", { class: "sg-wire", d }), svgTag("path", { class: "sg-reach", d }),
+      svgTag("g", { transform: `translate(${point(0.5)})` }, cross()));
+    this.cableLayer.append(root);
+    this.cables.set(key, { root, point, length, isCut, move });
+    return this.cables.get(key);
+  }
+
+  draw(wanted) {
+    const busy = this.drawMessages(wanted);
+    for (const cable of this.cables.values()) {
+      cable.root.classList.toggle("sg-cut", cable.isCut());
+      cable.root.classList.toggle("sg-busy", busy.has(cable));
+      cable.root.classList.toggle("sg-wanted", isSameMove(cable.move(), wanted));
+    }
+  }
+
+  // Gives the cables that carry a message.
+  drawMessages(wanted) {
+    const { recording, now, chosen, guide } = this.stage;
+    const shown = recording.toShown(now), recent = recording.toRun(shown - 2 * routineTime);
+    const gone = new Set(this.dots.keys()), labels = [], busy = new Set();
+    for (const flight of recording.flights.values()) {
+      // A step that waits is a still picture, in which routine would be clutter.
+      if (flight.sent > now || flight.ended < recent || guide.isWaiting && !flight.label) continue;
+      const age = (shown - recording.toShown(flight.sent)) / routineTime;
+      const isAtCut = flight.isLost && flight.ended === flight.sent;
+      let share = interpolate(flight.path, now, 0, 1);
+      if (isAtCut) share = Math.min(1, age) / 2;
+      else if (!flight.label && flight.path.length === 2) share = Math.min(share, age);
+      const cable = this.cable(flight.sender, flight.receiver);
+      if (!cable || share >= 1 && !flight.isLost) continue;
+      gone.delete(flight);
+      busy.add(cable);
+      const dot = this.dots.get(flight) ?? this.dot(flight);
+      const rim = Math.min(0.35, 36 / cable.length), far = rim + (1 - 2 * rim) * share;
+      const [x, y] = flight.sender < flight.receiver ? cable.point(far, 4) : cable.point(1 - far, -4);
+      dot.setAttribute("transform", `translate(${x.toFixed(1)} ${y.toFixed(1)})`);
+      dot.classList.toggle("sg-dropped", flight.isLost && (isAtCut ? age >= 1 : now >= flight.ended));
+      dot.classList.toggle("sg-held", recording.isHeld(flight, now));
+      dot.classList.toggle("sg-wanted", flight.key === chosen?.key || wanted.endsWith(this.stage.nameOf(flight)));
+      if (flight.label) this.placeLabel(dot.lastChild, x, y, labels);
+    }
+    for (const flight of gone) {
+      this.dots.get(flight).remove();
+      this.dots.delete(flight);
+    }
+    return busy;
+  }
+
+  // A label stays inside the picture, and gives way to the labels that are there already.
+  placeLabel(label, x, y, taken) {
+    const half = 3.6 * label.textContent.length + 4, middle = Math.max(half, Math.min(this.width - half, x));
+    const isFree = rise => taken.every(([otherX, otherY, otherHalf]) =>
+      Math.abs(otherX - middle) > half + otherHalf || Math.abs(otherY - y - rise) > 14);
+    const rise = [24, -14].find(isFree);
+    label.setAttribute("transform", `translate(${middle - x} ${rise ?? 0})`);
+    label.setAttribute("visibility", rise ? "visible" : "hidden");
+    if (rise) taken.push([middle, y + rise, half]);
+  }
+
+  /** @param {Flight} flight */
+  dot(flight) {
+    const dot = svgTag("g", {
+      class: flight.label ? "sg-message" : "sg-message sg-routine", "data-hue": flight.hue,
+      // Not a click: the message would have moved on before the finger lifts.
+      onpointerdown: () => this.stage.choose(flight),
+    }, svgTag("circle", { class: "sg-reach", r: 16 }),
+    flight.label ? svgTag("path", { class: "sg-letter", d: "M-10 -7h20v14h-20zM-10 -7L0 1L10 -7" })
+      : svgTag("circle", { class: "sg-dot", r: 3.5 }),
+    cross(), svgTag("text", {}, flight.label));
+    this.messageLayer.append(dot);
+    this.dots.set(flight, dot);
+    return dot;
+  }
+}

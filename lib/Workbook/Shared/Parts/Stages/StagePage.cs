@@ -1,0 +1,72 @@
+using Workbook.Draw;
+using Workbook.Sim;
+
+namespace Workbook.Parts;
+
+/// <summary>
+/// All that a page gets of a stage: its words, its rules and challenges, and the recorded runs.
+/// The page's side of this format is <c>Draw/Stages/stage-data.d.ts</c>.
+/// </summary>
+internal sealed class StagePage
+{
+    private readonly List<StageJson> _scenarios = [];
+    private readonly List<string> _words = [];
+
+    /// <exception cref="FormatException">A script does not fit the stage.</exception>
+    public StagePage(SystemStage stage)
+    {
+        List<StageScript> scripts = [];
+        if (stage.Script is null) _scenarios.AddRange(stage.Scenarios.Select(scenario => Add(scenario, scripts)));
+        if (scripts.Count == 0) scripts.Add(StageScript.Read(stage.Script ?? stage.Opening));
+        Recordings = [.. scripts.Select(script => StageRecording.Of(stage.GetType(), script))];
+        if (_scenarios.Count > 0) return;
+
+        _words.AddRange(First.Lines.Select(line => $"{Words.Time(line.At)}: {line.Text}"));
+        if (First.Stage.Broken is { } broken) _words.Add($"{Words.Time(First.Now)}: {broken.Sentence}");
+    }
+
+    public IReadOnlyList<StageRecording> Recordings { get; }
+
+    private StageRun First => Recordings[0].Run;
+
+    /// <summary>The player with the recordings, and the story in words where no script runs.</summary>
+    public MimeBundle ToMimeBundle() => StageHtml.Of(
+        First.Stage.Title, [.. _words.Select(words => words.Replace("**", "", StringComparison.Ordinal))], ToJson());
+
+    /// <summary>Hands over the data. The recordings are empty afterwards.</summary>
+    public string ToJson() => StageJson.Object(
+        ("type", StageName.Of(First.Stage.GetType())),
+        ("title", First.Stage.Title),
+        ("invitation", First.Stage.Invitation),
+        ("pace", First.Stage.Pace),
+        ("rules", First.Stage.Rules.Select(rule => (rule.Name, First.Stage.NameOfRule(rule.Name), rule.Prevents))),
+        ("challenges", First.Challenges.Select(challenge => (
+            challenge.Goal, challenge.Hint, challenge.Lesson, Json(StageScript.Read(challenge.Solution)),
+            challenge.Start is { } start ? Json(StageScript.Read(start)) : null))),
+        ("scenarios", _scenarios),
+        ("runs", Recordings.Select(recording => (Json(recording.Run.Script), recording.TakeSegment())))).Text;
+
+    private static StageJson Json(StageScript script) => StageJson.Object(
+        ("seed", $"{script.Seed}"),
+        ("without", script.Without),
+        ("inputs", StageJson.Object(script.Inputs.Select(input => (input.Key, (object?)input.Value)))),
+        ("moves", script.Moves.Select(move => (move.Fault.At, FaultText.Words(move.Fault), move.Cue))));
+
+    /// <summary>Steps that continue each other share one recording, of the last one's script.</summary>
+    private StageJson Add(StageScenario scenario, List<StageScript> scripts)
+    {
+        List<StageJson> steps = [];
+        foreach (var (step, script, since) in scenario.Unfold())
+        {
+            if (step.StartsRun || steps.Count == 0) scripts.Add(script);
+            else scripts[^1] = script;
+            _words.Add($"{step.Headline} {step.Text}");
+            steps.Add(StageJson.Object(
+                ("headline", step.Headline), ("text", step.Text), ("button", step.Button), ("run", scripts.Count - 1),
+                ("since", since), ("until", step.Until), ("seconds", step.Seconds),
+                ("showsControls", step.ShowsControls)));
+        }
+
+        return StageJson.Object(("title", scenario.Title), ("steps", steps));
+    }
+}

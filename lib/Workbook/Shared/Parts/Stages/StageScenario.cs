@@ -1,0 +1,52 @@
+namespace Workbook.Parts;
+
+/// <summary>
+/// A story that a stage tells in steps. Its runs are recorded with the page, so it needs no .NET.
+/// </summary>
+/// <param name="Title">Its name in the list of scenarios.</param>
+/// <param name="Steps">The steps. The first one starts a run, and is shown as a still.</param>
+public sealed record StageScenario(string Title, params GuidedStep[] Steps)
+{
+    /// <summary>Each step with the script of its run so far, and the time at which it begins.</summary>
+    /// <exception cref="FormatException">A script makes no sense.</exception>
+    internal IEnumerable<(GuidedStep Step, StageScript Script, TimeSpan Since)> Unfold()
+    {
+        var (text, since) = ("", TimeSpan.Zero);
+        foreach (var step in Steps)
+        {
+            if (step.StartsRun) (text, since) = ("", TimeSpan.Zero);
+            text += $"\n{step.Script}";
+            yield return (step, StageScript.Read(text) with { Until = step.Until }, step.Since ?? since);
+            since = step.Until;
+        }
+    }
+}
+
+/// <summary>One step of a scenario: a piece of a run plays, and then the stage waits.</summary>
+/// <param name="Headline">What has happened, in a few words.</param>
+/// <param name="Text">At most 40 words. A part between two <c>**</c> is bold.</param>
+public sealed record GuidedStep(string Headline, string Text)
+{
+    /// <summary>The words on the button that leads to this step. The first step has none.</summary>
+    public string Button { get; init; } = "";
+
+    /// <summary>
+    /// The step's moves, which are added to the run of the step before. A script that begins with
+    /// <c>seed</c> starts a new run.
+    /// </summary>
+    public string Script { get; init; } = "";
+
+    /// <summary>The time on the run's clock at which the step waits.</summary>
+    public TimeSpan Until { get; init; }
+
+    /// <summary>A later time for the step's first frame, to skip a part of the run.</summary>
+    public TimeSpan? Since { get; init; }
+
+    /// <summary>The most seconds that the reader has to watch. A longer step plays faster.</summary>
+    public double Seconds { get; init; } = 5;
+
+    /// <summary>Shows the stage's own controls already, and not only in free play.</summary>
+    public bool ShowsControls { get; init; }
+
+    internal bool StartsRun => Script.TrimStart().StartsWith("seed ", StringComparison.Ordinal);
+}
