@@ -12,7 +12,7 @@ const [routine, labelled] = [0, 1];
 
 const segment = parts => ({
   from: 0, end: ms(1000), isOver: 0, broken: null, death: null, lines: [], met: [], stopped: [],
-  values: [], changes: [], labels: ["", "vote?"], flights: [], ...parts,
+  values: [], changes: [], views: [], frames: [], labels: ["", "vote?"], flights: [], ...parts,
 });
 
 // At this pace, the reader's clock keeps up with the run's while nothing happens.
@@ -155,16 +155,47 @@ test("A new segment keeps the past, and replaces everything from its first momen
   assert.deepEqual([run.end, run.broken], [ms(2000), null]);
 });
 
-const stage = { machines: ["s1", "s2", "c1"], buttons: [["c1", "put x"]], rules: [["OneVote", "two leaders"]] };
+test("A picture gets its members from the table of views, and equal members are one object", () => {
+  const run = recording({
+    views: [{ text: "a" }, { members: [{ "#": 0 }] }, { members: [{ "#": 0 }, { "#": 0 }], note: null }],
+    frames: [[0, [-1, 1, -1]], [ms(10), [0, 2, -1]]],
+  });
+
+  assert.deepEqual(run.frameAt(ms(9)), { score: undefined, picture: { members: [{ text: "a" }] }, controls: undefined });
+  assert.equal(run.frameAt(ms(10)).picture.members[1], run.frameAt(0).picture.members[0]);
+});
+
+test("A copy that ends earlier has no future, and leaves the original whole", () => {
+  const whole = recording({
+    isOver: 1, broken: ["Nobody leads.", ""], lines: [[ms(10), "past"], [ms(50), "future"]],
+    flights: [message(1, labelled, arrives, [50, 0], [60, 100])],
+  });
+
+  const copy = whole.upTo(ms(20));
+
+  assert.deepEqual([copy.end, copy.broken, copy.lines.length, copy.flights.size], [ms(20), null, 1, 0]);
+  assert.deepEqual([whole.end, whole.lines.length, whole.flights.size], [ms(1000), 2, 1]);
+  assert.deepEqual(whole.upTo(whole.end).broken, whole.broken);
+});
+
+const stage = { machines: ["s1", "s2", "c1"], operations: ["c1 put x"], rules: ["OneVote"] };
+
+test("An input is written as StageScript.cs reads it, and a link gives it back", () => {
+  const script = { seed: "7", without: "", inputs: { text: ' 100%; "你好"\n😀 ', none: "" }, moves: [] };
+
+  assert.equal(writeScript(script), "seed 7; set text %20100%25%3B %22你好%22%0A😀%20; set none ");
+  assert.deepEqual(readScript(writeScript(script), stage), script);
+});
 
 test("A script is written as StageScript.cs reads it", () => {
-  const script = { seed: "7", without: "OneVote", moves: [[1, "crash s1", "Crash s1."], [ms(250), "c1 put x"]] };
+  const moves = [[1, "crash s1", "Crash s1."], [ms(250), "c1 put x"]];
+  const script = { seed: "7", without: "OneVote", inputs: {}, moves };
 
   assert.equal(writeScript(script, ms(1500)), "seed 7 until 1.5s; without OneVote; 0.0001ms crash s1; 250ms c1 put x");
 });
 
 test("A script's end keeps its whole seconds, and is rounded up to a tick", () => {
-  const endOf = until => writeScript({ seed: "7", without: "", moves: [] }, until);
+  const endOf = until => writeScript({ seed: "7", without: "", inputs: {}, moves: [] }, until);
 
   assert.deepEqual(
     [undefined, 0, 0.2, ms(100_000)].map(endOf),
@@ -175,7 +206,8 @@ test("A link gives back the seed, the rule, and each move at its tick", () => {
   const moves = ["crash s1", "restart s1", "isolate s2", "reconnect s2", "cut s1 s2", "mend s2 s1", "c1 put x",
     ...["lose", "hold", "release"].map(verb => `${verb} message 12 from s1 to c1`)];
   const script = {
-    seed: "123456789012345678", without: "OneVote", moves: moves.map((move, place) => [1 + 1_234_567 * place, move]),
+    seed: "123456789012345678", without: "OneVote", inputs: {},
+    moves: moves.map((move, place) => [1 + 1_234_567 * place, move]),
   };
 
   assert.deepEqual(readScript(writeScript(script, ms(2000)), stage), script);

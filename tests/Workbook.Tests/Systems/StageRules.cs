@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Text;
 using Workbook.Parts;
 using Workbook.Sim;
@@ -7,63 +8,98 @@ namespace Workbook.Tests.Systems;
 /// <summary>The rules that every stage keeps. Each method lists a stage's offences.</summary>
 internal static class StageRules
 {
-    private const int MostBytes = 15_000;
+    private const int MostBytes = 40_000;
+    private const int MostWords = 40;
     private const int LongestSentence = 220;
     private const int LongestLabel = 26;
 
-    public static StageRecording Record(Type stage, StageScript script)
-    {
-        var recording = new StageRecording(new StageRun(stage, script));
-        recording.Run.PlayTo(recording.Run.End);
-        return recording;
-    }
-
-    public static StageRecording Opening(Type stage) => ((SystemStage)Activator.CreateInstance(stage)!).Record();
+    public static StageRecording Opening(Type stage) => New(stage).Record();
 
     public static IEnumerable<string> OfOpening(Type stage)
     {
-        var recording = Opening(stage);
-        var run = recording.Run;
-        foreach (var offence in OfAnyScript(recording)) yield return offence;
-        if (run.IsOver) yield return $"The opening ends early: {run.Stage.Broken}";
-        if (run.Met.Count > 0) yield return $"The opening already meets “{run.Challenges[run.Met.Keys.First()].Goal}”.";
-        if (run.Lines.Count < 5) yield return "The opening explains fewer than four things.";
-        var firstCue = run.Script.Moves.FirstOrDefault(move => move.Cue != "")?.Fault.At;
-        if (!recording.Flights.Any(flight => run.OnClock(flight.Path.First().At) < firstCue))
-            yield return "Nothing moves before the opening's first cue.";
-        foreach (var button in run.Stage.Run.Operations.Where(button => !IsShown(recording, button.Client)))
-            yield return $"The button “{button}” belongs to a machine that is not shown.";
-        if (Encoding.UTF8.GetByteCount(recording.ToJson()) is > MostBytes and var bytes)
-            yield return $"The stage has {bytes} bytes of data; {MostBytes} is the most.";
+        var page = new StagePage(New(stage));
+        var scenarios = New(stage).Scenarios.ToList();
+        var offences = scenarios.Count == 0
+            ? OfRecordingWithCues(page.Recordings[0])
+            : scenarios.SelectMany(scenario => OfScenario(stage, scenario));
+        foreach (var offence in offences.Concat(page.Recordings.SelectMany(OfAnyScript))) yield return offence;
+        foreach (var recording in page.Recordings)
+        {
+            foreach (var button in recording.Run.Buttons.Where(button => !IsShown(recording, button.Client)))
+                yield return $"The button “{button}” belongs to a machine that is not shown.";
+        }
+
+        if (CompressedSize(page.ToJson()) is > MostBytes and var bytes)
+            yield return $"The stage has {bytes} bytes of compressed data; {MostBytes} is the most.";
     }
 
     public static IEnumerable<string> OfChallenges(Type stage)
     {
         var challenges = Opening(stage).Run.Challenges;
         if (challenges.Count is not (3 or 4)) yield return "A stage has three or four challenges.";
-        if (challenges.All(challenge => challenge.Stopped is null)) yield return "No challenge needs a rule to be off.";
+        if (New(stage).Rules.Any() && challenges.All(challenge => challenge.Stopped is null))
+            yield return "No challenge needs a rule to be off.";
         foreach (var (place, challenge) in challenges.Index())
         {
-            foreach (var offence in OfChallenge(stage, place, StageScript.Read(challenge.Solution)))
+            foreach (var offence in OfChallenge(stage, place, challenge))
                 yield return $"“{challenge.Goal}”: {offence}";
         }
     }
 
-    private static IEnumerable<string> OfChallenge(Type stage, int place, StageScript solution)
+    private static SystemStage New(Type stage) => (SystemStage)Activator.CreateInstance(stage)!;
+
+    private static IEnumerable<string> OfRecordingWithCues(StageRecording recording)
     {
-        var solved = Record(stage, solution);
+        var run = recording.Run;
+        if (run.IsOver) yield return $"The opening ends early: {run.Stage.Broken}";
+        if (run.Met.Count > 0) yield return $"The opening already meets “{run.Challenges[run.Met.Keys.First()].Goal}”.";
+        if (run.Lines.Count < 5) yield return "The opening explains fewer than four things.";
+        var firstCue = run.Script.Moves.FirstOrDefault(move => move.Cue != "")?.Fault.At;
+        if (!recording.Flights.Any(flight => run.OnClock(flight.Path.First().At) < firstCue))
+            yield return "Nothing moves before the opening's first cue.";
+    }
+
+    private static IEnumerable<string> OfScenario(Type stage, StageScenario scenario)
+    {
+        var before = TimeSpan.Zero;
+        foreach (var (place, (step, script, since)) in scenario.Unfold().Index())
+        {
+            var name = $"“{step.Headline}”";
+            if (place == 0 && !step.StartsRun) yield return $"{name} is a first step, but starts no run.";
+            if ((place == 0) != (step.Button == "")) yield return $"{name}: all steps but the first need a button.";
+            if (step.Text.Split(' ').Length > MostWords) yield return $"{name} has more than {MostWords} words.";
+            if (since > step.Until) yield return $"{name} ends before it begins.";
+            // The step before shares this recording, and would show such a move too early.
+            if (!step.StartsRun && StageScript.Read(step.Script).Moves.Any(move => move.Fault.At <= before))
+                yield return $"{name} has a move at a time that the step before has shown already.";
+            if (script.Moves.Any(move => move.Cue != "")) yield return $"{name} has a cue, but its button asks.";
+            if (StageRecording.Of(stage, script).Run is { Stage.Broken: { } broken, Stage.Score.Holds: true })
+                yield return $"{name}: the scoreboard says “holds”, but the run has ended: {broken.Sentence}";
+            before = step.Until;
+        }
+    }
+
+    private static IEnumerable<string> OfChallenge(Type stage, int place, Challenge challenge)
+    {
+        var solution = StageScript.Read(challenge.Solution);
+        if (challenge.Start is null && solution.Moves.All(move => move.Cue == ""))
+            yield return "Its solution needs a cue, or the challenge needs a start.";
+        var solved = StageRecording.Of(stage, solution);
         foreach (var offence in OfAnyScript(solved)) yield return offence;
         if (!solved.Run.Met.TryGetValue(place, out var met)) yield return "Its solution does not meet it.";
-        else if (met < solution.Moves[^1].Fault.At) yield return "It is met before the solution's last move.";
-        var setting =
-            solution with { Moves = [.. solution.Moves.TakeWhile(move => move.Cue == "")], Until = solved.Run.End };
-        if (Record(stage, setting).Run.Met.ContainsKey(place))
+        else if (solution.Moves is [.., var last] && met < last.Fault.At)
+            yield return "It is met before the solution's last move.";
+        var setting = challenge.Start is { } start
+            ? StageScript.Read(start)
+            : solution with { Moves = [.. solution.Moves.TakeWhile(move => move.Cue == "")] };
+        setting = setting with { Until = solved.Run.End };
+        if (StageRecording.Of(stage, setting).Run.Met.ContainsKey(place))
             yield return "It is met without any move of the reader's.";
         if (solution.Without == "") yield break;
-        var guarded = Record(stage, solution with { Without = "" }).Run;
+        var guarded = StageRecording.Of(stage, solution with { Without = "" }).Run;
         if (guarded.Met.ContainsKey(place)) yield return $"It is met although {solution.Without} is on.";
         if (!guarded.Stopped.ContainsKey(place)) yield return $"Nothing says how {solution.Without} stops the reader.";
-        if (Record(stage, setting with { Without = "" }).Run.Stopped.ContainsKey(place))
+        if (StageRecording.Of(stage, setting with { Without = "" }).Run.Stopped.ContainsKey(place))
             yield return "The reader is told to have been stopped without having moved.";
     }
 
@@ -71,8 +107,8 @@ internal static class StageRules
     {
         var run = recording.Run;
         var cues = run.Script.Moves.Where(move => move.Cue != "").Select(move => move.Fault.At).ToList();
-        if (cues.Count == 0 || cues.Prepend(TimeSpan.Zero).Distinct().Count() <= cues.Count)
-            yield return "A script needs cues, each at a time of its own after 0.";
+        if (cues.Prepend(TimeSpan.Zero).Distinct().Count() <= cues.Count)
+            yield return "Each cue needs a time of its own after 0.";
         foreach (var (_, text) in run.Lines.Where(line => line.Text.Length > LongestSentence))
             yield return $"This takes too long to read: {text}";
         foreach (var label in recording.Flights.Select(flight => flight.Label).Distinct())
@@ -88,6 +124,14 @@ internal static class StageRules
                 && flight.Path.Any(point => run.OnClock(point.At) == fault.At));
             if (!isHit) yield return $"No labelled message is under way for “{fault}”.";
         }
+    }
+
+    private static long CompressedSize(string text)
+    {
+        using var packed = new MemoryStream();
+        using (var packer = new GZipStream(packed, CompressionLevel.Optimal, leaveOpen: true))
+            packer.Write(Encoding.UTF8.GetBytes(text));
+        return packed.Length;
     }
 
     private static bool IsShown(StageRecording recording, NodeId node) =>

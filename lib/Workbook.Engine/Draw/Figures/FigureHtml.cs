@@ -58,7 +58,8 @@ internal static class Resource
     /// <param name="name">The sheet's file.</param>
     /// <param name="cssClass">The class of the picture's outermost element.</param>
     public static string Style(string name, string cssClass) => Styles.GetOrAdd((name, cssClass), _ =>
-        ColourFallbacks.AddTo((Text("theme.css").Split("*/\n")[1] + Text(name).TrimEnd()).Replace("PICTURE", cssClass)));
+        ColourFallbacks.AddTo(
+            (Text("theme.css").Split("*/\n")[1] + Text(name).TrimEnd()).Replace("PICTURE", cssClass)));
 
     /// <summary>A module and all that it imports, as one script.</summary>
     /// <param name="entry">The module's path from the folder Draw.</param>

@@ -29,7 +29,7 @@ internal sealed class StagePage
 
     private StageRun First => Recordings[0].Run;
 
-    /// <summary>The player with the recordings, and the story in words where no script runs.</summary>
+    /// <summary>The player with the recordings, and words for where no script runs.</summary>
     public MimeBundle ToMimeBundle() => StageHtml.Of(
         First.Stage.Title, [.. _words.Select(words => words.Replace("**", "", StringComparison.Ordinal))], ToJson());
 
@@ -52,7 +52,7 @@ internal sealed class StagePage
         ("inputs", StageJson.Object(script.Inputs.Select(input => (input.Key, (object?)input.Value)))),
         ("moves", script.Moves.Select(move => (move.Fault.At, FaultText.Words(move.Fault), move.Cue))));
 
-    /// <summary>Steps that continue each other share one recording, of the last one's script.</summary>
+    /// <summary>Steps that continue each other share the recording of the last one.</summary>
     private StageJson Add(StageScenario scenario, List<StageScript> scripts)
     {
         List<StageJson> steps = [];

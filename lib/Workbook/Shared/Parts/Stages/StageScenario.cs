@@ -7,7 +7,7 @@ namespace Workbook.Parts;
 /// <param name="Steps">The steps. The first one starts a run, and is shown as a still.</param>
 public sealed record StageScenario(string Title, params GuidedStep[] Steps)
 {
-    /// <summary>Each step with the script of its run so far, and the time at which it begins.</summary>
+    /// <summary>Each step with the script of its run so far, and the time of its start.</summary>
     /// <exception cref="FormatException">A script makes no sense.</exception>
     internal IEnumerable<(GuidedStep Step, StageScript Script, TimeSpan Since)> Unfold()
     {
@@ -42,7 +42,7 @@ public sealed record GuidedStep(string Headline, string Text)
     /// <summary>A later time for the step's first frame, to skip a part of the run.</summary>
     public TimeSpan? Since { get; init; }
 
-    /// <summary>The most seconds that the reader has to watch. A longer step plays faster.</summary>
+    /// <summary>The most seconds that the step takes. A longer one plays faster.</summary>
     public double Seconds { get; init; } = 5;
 
     /// <summary>Shows the stage's own controls already, and not only in free play.</summary>

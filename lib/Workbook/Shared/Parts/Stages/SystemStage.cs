@@ -159,13 +159,16 @@ public abstract class SystemStage : IDisplay
     /// <exception cref="FormatException">The script does not fit this stage.</exception>
     public MimeBundle ToMimeBundle() => new StagePage(this).ToMimeBundle();
 
+    /// <summary>Plays the script to its end, and records it.</summary>
+    internal StageRecording Record() => StageRecording.Of(GetType(), StageScript.Read(Script ?? Opening));
+
     /// <summary>
     /// The outline of a machine. By default, c1, c2 and so on are people, and all others servers.
     /// </summary>
     protected internal virtual Shape ShapeOf(NodeId machine) =>
         machine.Name is ['c', >= '0' and <= '9'] ? Shape.Person : Shape.Server;
 
-    /// <summary>A rule's name for the reader. By default, these are the words in its name.</summary>
+    /// <summary>A rule's name for the reader; by default, the words in its C# name.</summary>
     protected internal virtual string NameOfRule(string rule) => Words.Capital(Words.Spaced(rule));
 
     /// <summary>
