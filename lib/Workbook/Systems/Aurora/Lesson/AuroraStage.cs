@@ -18,6 +18,8 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
     private int _quorum;
     private AuroraStageExplanation _explanation = null!;
 
+    protected internal override string Title => "How many copies are enough?";
+
     protected internal override string Invitation =>
         "Click storage nodes to crash them, then put x. How many can the database do without? Crash db1, too.";
 
@@ -129,6 +131,9 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
             : null);
         return aurora;
     }
+
+    protected internal override Shape ShapeOf(NodeId machine) =>
+        machine.Name is ['A' or 'B' or 'C', _] ? Shape.Disk : base.ShapeOf(machine);
 
     protected internal override MachineLook Look(Process process) => process switch
     {

@@ -14,6 +14,8 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
     private CoinLedger _coin = null!;
     private BitcoinStageExplanation _explanation = null!;
 
+    protected internal override string Title => "Can one coin be spent twice?";
+
     protected internal override string Invitation =>
         "Mining is a lottery, and here you pick the winners. Can you help eve spend her coin twice?";
 
@@ -122,6 +124,9 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
         return cluster;
     }
 
+    protected internal override Shape ShapeOf(NodeId machine) =>
+        machine.Name == "eve" ? Shape.Person : Shape.Server;
+
     protected internal override MachineLook Look(Process process)
     {
         var (peer, name) = ((BitcoinPeer)process, process.Self.Name);
@@ -129,7 +134,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
         var depth = _coin.Payments.TryGetValue(name, out var payment) ? peer.Chain.Confirmations(payment.Txid) : 0;
         var look = secret is not null ? new MachineLook("mines in secret", Emphasis.Alarm)
             : name == Eve ? new("buyer")
-            : _coin.Sales.Contains(name) ? new("has delivered", Emphasis.Leader, Hue(name))
+            : _coin.Sales.Contains(name) ? new("has delivered", Emphasis.Active, Hue(name))
             : depth > 0 || _coin.Waiting(peer).Contains(name) ? new($"{depth} of 2 blocks", Emphasis.Active, Hue(name))
             : new("seller");
         return look.With("chain", Chips(peer.Chain).DefaultIfEmpty("…"))

@@ -17,6 +17,8 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
 
     private NameContest _contest = null!;
 
+    protected internal override string Title => "Who owns a name?";
+
     protected internal override string Invitation =>
         "Claim the name pizza.id for ann or for eve, and mine the blocks yourself. Who gets it, and who decides?";
 
@@ -112,12 +114,14 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
         return cluster;
     }
 
+    protected internal override Shape ShapeOf(NodeId machine) => Shape.Person;
+
     protected internal override MachineLook Look(Process process)
     {
         var (peer, names) = ((BitcoinPeer)process, Cluster.Server(process.Self).Names);
         var owner = _contest.Owner(peer);
         var look = new MachineLook(
-            $"{Name}: {owner ?? "free"}", owner == peer.Self.Name ? Emphasis.Leader : Emphasis.None, Hue(peer.Self));
+            $"{Name}: {owner ?? "free"}", owner == peer.Self.Name ? Emphasis.Active : Emphasis.None, Hue(peer.Self));
         foreach (var block in peer.Chain.Blocks.Skip(Cluster.Bitcoin.HistoryLength).TakeLast(3))
         {
             var claims = block.Block!.Transactions.Skip(1).Select(claim => ChipOf(claim, block.Height > names.Height));

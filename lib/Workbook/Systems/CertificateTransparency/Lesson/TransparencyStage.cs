@@ -11,6 +11,8 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
     private readonly HashSet<string> _explained = [];
     private TransparencyJudge _judge = null!;
 
+    protected internal override string Title => "Can a fake certificate hide?";
+
     protected internal override string Invitation =>
         "Play the thief M, and a log that helps M. Can you fool the browser so that the shop's owner never finds out?";
 
@@ -116,6 +118,9 @@ public sealed class TransparencyStage() : SystemStage<TransparencyCluster, Trans
         _judge = new(web, Without);
         return web;
     }
+
+    protected internal override Shape ShapeOf(NodeId machine) =>
+        machine.Name == "log" ? Shape.Server : Shape.Person;
 
     protected internal override MachineLook Look(Process process) => process switch
     {

@@ -33,8 +33,8 @@ internal sealed class ChainExplanation
         ChainMaster master => new MachineLook("picks the chain")
             .With("", master.Configuration.Servers.Select(server => new Chip(server.Name))),
         ChainServer { IsMember: false } server => new(server.Configuration is null ? "not in the chain" : "joins"),
-        ChainServer { Configuration.Servers.Count: 1 } => new("head and tail", Emphasis.Leader),
-        ChainServer { IsTail: true } => new("tail", Emphasis.Leader),
+        ChainServer { Configuration.Servers.Count: 1 } => new("head and tail", Emphasis.Active),
+        ChainServer { IsTail: true } => new("tail", Emphasis.Active),
         ChainServer server => new(server.Configuration?.Head == server.Self ? "head" : "middle"),
         _ => new("client"),
     };

@@ -11,6 +11,8 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
     private readonly HashSet<(NodeId Server, string? Value)> _applied = [];
     private bool _isDoneAlone;
 
+    protected internal override string Title => "Which copy may answer?";
+
     protected internal override string Invitation =>
         "Put x, and follow it down the chain. Click a server to crash it, or a message to hold it. "
         + "Can you make c2 read an old value?";

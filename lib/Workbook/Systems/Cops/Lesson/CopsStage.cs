@@ -17,6 +17,8 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
     private bool _hasSeenOldAlbum;
     private int _taken;
 
+    protected internal override string Title => "Can an effect come before its cause?";
+
     protected internal override string Invitation =>
         "Add a photo in America, and view the album in Europe. Can you make it point to a photo that isn't there?";
 

@@ -14,6 +14,8 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
     private long _newestAsked;
     private long _committed;
 
+    protected internal override string Title => "Can every copy answer?";
+
     protected internal override string Invitation =>
         "Put x, and click the update to hold it halfway. Then get x at s1 and at s3. Do they ever disagree?";
 

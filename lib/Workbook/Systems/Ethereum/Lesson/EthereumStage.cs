@@ -19,6 +19,8 @@ public sealed class EthereumStage() : SystemStage<World, EthereumRules>(Ethereum
     private EthereumStageExplanation _explanation = null!;
     private bool _hasPaidForFailure;
 
+    protected internal override string Title => "Can a contract be robbed?";
+
     protected internal override string Invitation =>
         "Call the bank's program, and mine the call into a block. Then help mallory attack the bank and the nodes.";
 
@@ -125,6 +127,9 @@ public sealed class EthereumStage() : SystemStage<World, EthereumRules>(Ethereum
         world.RunFor(1.Seconds()).Run.Always(() => world.Nodes.Select(Harm).OfType<Violation>().FirstOrDefault());
         return world;
     }
+
+    protected internal override Shape ShapeOf(NodeId machine) =>
+        machine.Name is "m1" or "m2" ? Shape.Server : Shape.Person;
 
     protected internal override MachineLook Look(Process process)
     {

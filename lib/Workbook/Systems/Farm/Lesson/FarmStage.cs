@@ -9,6 +9,8 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
     private readonly FarmAnomalies _anomalies = new();
     private FarmStageExplanation _explanation = null!;
 
+    protected internal override string Title => "Did somebody change it meanwhile?";
+
     protected internal override string Invitation =>
         "Start transactions on C1 and C2 at once. Nobody locks while reading: can you slip a conflict through?";
 

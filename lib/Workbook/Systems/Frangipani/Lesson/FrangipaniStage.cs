@@ -15,6 +15,8 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
     private DirectoryJudge _judge = null!;
     private FrangipaniStageExplanation _explanation = null!;
 
+    protected internal override string Title => "Who may change the file?";
+
     protected internal override string Invitation =>
         "Create a file on one workstation, and list the directory on the other. Then crash the one that has the lock.";
 
@@ -118,6 +120,9 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
         return fs.RunFor(100.Milliseconds());
     }
 
+    protected internal override Shape ShapeOf(NodeId machine) =>
+        machine.Name switch { "petal" => Shape.Disk, "locks" => Shape.Server, _ => Shape.Person };
+
     protected internal override MachineLook Look(Process process) => process switch
     {
         Workstation { IsLost: true } => new("lost its lease", Emphasis.Alarm),
@@ -177,7 +182,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
         var (mode, copy, isDirty) = workstation.Peek(Shared);
         MachineLook look = mode switch
         {
-            LockMode.Write => new("has the write lock", Emphasis.Leader),
+            LockMode.Write => new("has the write lock", Emphasis.Active),
             LockMode.Read => new("has a read lock", Emphasis.Active),
             _ => new("has no lock"),
         };

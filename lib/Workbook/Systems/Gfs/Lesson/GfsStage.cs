@@ -27,6 +27,8 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
     private bool _hasAppendedAlone;
     private bool _hasReadStale;
 
+    protected internal override string Title => "Do all copies agree?";
+
     protected internal override string Invitation =>
         "Append records, and lose a message or crash a server on the way. Do the three copies stay the same?";
 

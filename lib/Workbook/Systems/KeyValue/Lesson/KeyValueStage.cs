@@ -23,6 +23,8 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
 
     private KeyValueStageExplanation Explanation => field ??= new(Cluster, Without);
 
+    protected internal override string Title => "Does a retry count twice?";
+
     protected internal override string Invitation =>
         "Append letters to x and read it, while you crash servers and lose messages. Can you get a wrong answer?";
 
@@ -136,7 +138,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
         MachineLook look = raft.Role switch
         {
             Role.Leader => new("leader", Emphasis.Leader, (int)raft.CurrentTerm),
-            Role.Candidate => new("candidate", Emphasis.Active, (int)raft.CurrentTerm),
+            Role.Candidate => new("candidate", Emphasis.Candidate, (int)raft.CurrentTerm),
             _ => new("follower"),
         };
         return (look with { Countdown = raft.Role == Role.Leader ? null : raft.ElectionTimer })

@@ -26,6 +26,8 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
     private int _writes;
     private bool _hasReadOld;
 
+    protected internal override string Title => "Is the cached value still true?";
+
     protected internal override string Invitation =>
         "Read and write k, and click a message to hold it back. Can you leave an old value in a cache?";
 
@@ -124,9 +126,12 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
         return site;
     }
 
+    protected internal override Shape ShapeOf(NodeId machine) =>
+        machine.Name switch { "X" or "Y" => Shape.Cache, "west" => Shape.Disk, _ => Shape.Server };
+
     protected internal override MachineLook Look(Process process) => process switch
     {
-        Database database => new MachineLook("database", Emphasis.Leader).With("k =", ChipOf(database["k"])),
+        Database database => new MachineLook("database").With("k =", ChipOf(database["k"])),
         MemcachedServer when Cached(process.Self) is { } row => new MachineLook("cache").With("k =", ChipOf(row)),
         MemcachedServer cache when cache.LeasedAt("k") is { } since =>
             new MachineLook("cache, empty") { Countdown = (since, Options.LeaseFor) }

@@ -10,6 +10,8 @@ public sealed class DebuggingStage : ThreeServerStage
     private readonly Dictionary<NodeId, RaftServer> _running = [];
     private readonly Dictionary<NodeId, RaftServer> _crashed = [];
 
+    protected internal override string Title => "Can you make the bug show?";
+
     protected internal override string Invitation =>
         "A Raft with a bug works almost every time. Crash servers and cut cables: can you make it fail?";
 

@@ -10,6 +10,8 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
 
     private ElectionStageExplanation Explanation => field ??= new(Cluster);
 
+    protected internal override string Title => "Who leads?";
+
     protected internal override string Invitation =>
         "Click a server to crash it, a cable to cut it, or a message to catch it. Can the others still find a leader?";
 
@@ -110,7 +112,7 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
         var votes = server.Votes.Select(voter => new Chip(voter.Name, term))
             .Concat(Enumerable.Repeat(new Chip("?", term, IsTentative: true), Majority)).Take(Majority);
         var look = server.Role == Role.Candidate
-            ? new MachineLook($"wants term {term}", Emphasis.Active, term).With("votes", votes)
+            ? new MachineLook($"wants term {term}", Emphasis.Candidate, term).With("votes", votes)
             : new MachineLook($"term {term}")
                 .With("voted for", server.VotedFor is { } vote ? [new(vote.Name, term)] : []);
         return look with { Countdown = server.ElectionTimer };

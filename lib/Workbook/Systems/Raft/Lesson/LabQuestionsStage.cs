@@ -11,6 +11,8 @@ public sealed class LabQuestionsStage : ThreeServerStage
     private readonly Dictionary<RaftServer, Instant> _refusedAt = [];
     private bool _isOldLeaderRefused;
 
+    protected internal override string Title => "Can a late message be believed?";
+
     protected internal override string Invitation =>
         "Add entries, click a message to hold it, and release it much later. Would your own Raft survive that?";
 

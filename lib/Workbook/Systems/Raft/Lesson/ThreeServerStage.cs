@@ -65,7 +65,7 @@ public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
         MachineLook look = server.Role switch
         {
             Role.Leader => new($"leads term {term}", Emphasis.Leader, term),
-            Role.Candidate => new($"wants term {term}", Emphasis.Active, term) { Countdown = server.ElectionTimer },
+            Role.Candidate => new($"wants term {term}", Emphasis.Candidate, term) { Countdown = server.ElectionTimer },
             _ => new($"term {term}") { Countdown = server.ElectionTimer },
         };
         return look.With("log", server.Log.Entries.Select(

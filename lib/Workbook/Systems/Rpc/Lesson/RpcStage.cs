@@ -10,6 +10,8 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
 
     private RpcStageExplanation Explanation => field ??= new(this);
 
+    protected internal override string Title => "Was the call carried out?";
+
     protected internal override string Invitation =>
         "Make a call, then click its request or its reply to lose it. Can the client tell which one was lost?";
 
@@ -109,7 +111,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
 
     protected internal override MachineLook Look(Process process) => process switch
     {
-        RpcServer server => new MachineLook($"x is {Explanation.Value}", Emphasis.Leader).With(
+        RpcServer server => new MachineLook($"x is {Explanation.Value}").With(
             "saved replies", server.Remembered.Select(call => new Chip($"{call.Client} #{call.Xid}", (int)call.Xid))),
         RpcClient { IsWaiting: true } when Explanation.LatestCalls.TryGetValue(process.Self, out var last) =>
             new($"call #{last.Call.Sequence}, try {last.Tries}", Emphasis.Active, (int)last.Call.Sequence)

@@ -22,6 +22,8 @@ public sealed class ShardStage()
     private readonly AppendedLetters _letters = new();
     private ShardStageExplanation _explanation = null!;
 
+    protected internal override string Title => "Which group has the key?";
+
     protected internal override string Invitation =>
         "Move x from one group to the other while c1 appends letters to it. Can you lose a letter, or double one?";
 
@@ -138,11 +140,14 @@ public sealed class ShardStage()
 
     protected internal override Violation? Judge() => _letters.Missed ?? base.Judge();
 
+    protected internal override Shape ShapeOf(NodeId machine) =>
+        machine.Name == "admin" ? Shape.Person : base.ShapeOf(machine);
+
     protected internal override MachineLook Look(Process process) => process switch
     {
         Replica { Service: ShardServer server } => LookOf(server),
         Replica { Service: ShardController { Configurations: [.., var latest] } } =>
-            new MachineLook("controller", Emphasis.Leader, 2)
+            new MachineLook("controller")
                 .With($"config {latest.Num}", [new($"x: {Owner(latest, X)}", 0), new($"y: {Owner(latest, Y)}", 1)]),
         StoreClient client => new("client", client.IsWaiting ? Emphasis.Active : Emphasis.None),
         _ => new("moves shards"),

@@ -19,6 +19,8 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
     private bool _isStampTooEarly;
     private bool _isDoneWithoutParis;
 
+    protected internal override string Title => "What time is it?";
+
     protected internal override string Invitation =>
         "Write x in Paris, and read it in London. The clocks disagree: can you make the reader miss a finished write?";
 

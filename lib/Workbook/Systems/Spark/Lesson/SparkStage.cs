@@ -37,6 +37,8 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
     private bool _hasReadAllAgain;
     private bool _hasShuffledAgain;
 
+    protected internal override string Title => "What if a worker loses its memory?";
+
     protected internal override string Invitation =>
         "Ask the driver a question, crash a worker, and ask again. How much work has to be repeated?";
 
@@ -152,7 +154,7 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
 
     protected internal override MachineLook Look(Process process)
     {
-        if (process is not SparkWorker worker) return new("log → errors → counts", Emphasis.Leader);
+        if (process is not SparkWorker worker) return new("log → errors → counts");
         var tasks = _explanation.Running.Where(task => task.Session == worker.Session).ToList();
         var look = tasks.Count == 0
             ? new MachineLook("idle")

@@ -16,6 +16,8 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
     private readonly List<string> _readByC = [];
     private bool _isStale, _isBlocked;
 
+    protected internal override string Title => "Can the server lie?";
+
     protected internal override string Invitation =>
         "You have broken into the server. Use its buttons to lie to C. Which lies does C notice?";
 
@@ -111,6 +113,9 @@ public sealed class SundrStage() : SystemStage<SundrCluster, SundrRules>(SundrRu
         seed: schedule,
         rules: rules,
         network: new NetworkOptions { Delay = Delay.Constant(20.Milliseconds()) });
+
+    protected internal override Shape ShapeOf(NodeId machine) =>
+        machine.Name == "server" ? Shape.Server : Shape.Person;
 
     protected internal override MachineLook Look(Process process)
     {

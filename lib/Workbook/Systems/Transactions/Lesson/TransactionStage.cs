@@ -17,6 +17,8 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
     private TransactionStageExplanation _explanation = null!;
     private Violation? _wrongAudit;
 
+    protected internal override string Title => "Both accounts, or neither?";
+
     protected internal override string Invitation =>
         "Start a transfer, then crash a machine or lose a message at the worst moment. Do x and y still add up to 20?";
 
@@ -134,7 +136,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
             .With(server.Records.Keys.First(), [$"{Balance(server)}", .. server.Copies.Select(CopyOf)])
             .With("locked by", server.Held.Select(held => Owner(held.Holder)))
             .With("waiting", server.Waiting.Select(Owner)),
-        TransactionCoordinator coordinator => new MachineLook("coordinator", Emphasis.Leader)
+        TransactionCoordinator coordinator => new MachineLook("coordinator")
             .With("votes", coordinator.IsCollecting ? Cluster.Servers.Select(VoteOf) : [])
             .With("decided", coordinator.Unfinished.Select(name => Owner(name) with { Text = "commit" })),
         _ => new("client"),

@@ -21,6 +21,8 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
     private readonly HashSet<NodeId> _crashed = [];
     private readonly Dictionary<Process, int> _repeated = [];
 
+    protected internal override string Title => "Can the backup take over?";
+
     protected internal override string Invitation =>
         "Add 1 a few times, then click the primary to crash it. Do the clients notice?";
 
@@ -118,6 +120,9 @@ public sealed class VirtualMachineStage() : SystemStage<FtCluster, FtRules>(FtRu
         rules,
         Options,
         network: new NetworkOptions { InOrder = true, Delay = Delay.Constant(10.Milliseconds()) });
+
+    protected internal override Shape ShapeOf(NodeId machine) =>
+        machine.Name == "disk" ? Shape.Disk : base.ShapeOf(machine);
 
     protected internal override MachineLook Look(Process process) => process switch
     {

@@ -32,6 +32,8 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
     private int _lastDone = 1;
     private bool _hasReadStale;
 
+    protected internal override string Title => "Who holds the lock?";
+
     protected internal override string Invitation =>
         "Take the lock and crash its holder. Or cut a cable, write x at one server, and read it at another.";
 
