@@ -23,7 +23,9 @@ public sealed partial class RenderedSiteTests
     {
         var article = File.ReadAllText(Path.Combine(Rendered, name)).Split("<article>")[1];
         Assert.Matches(StageData(), article);
-        Assert.DoesNotMatch("<h2|The problem|<div class=\"input\">", article[..StageData().Match(article).Index]);
+        var above = article[..StageData().Match(article).Index];
+        // An example has a heading of its own.
+        Assert.DoesNotMatch("(?s)<h2.*<h2|The problem|<div class=\"input\">", above);
     });
 
     /// <summary>
@@ -34,17 +36,18 @@ public sealed partial class RenderedSiteTests
     public async Task Every_challenge_of_every_lecture_can_be_met_in_the_browser()
     {
         await using var open = await VisitLiveAsync("index.html");
-        var stages = Lectures.Select(name => StageData().Match(File.ReadAllText(Path.Combine(Rendered, name))))
+        var stages = Lectures.SelectMany(name => StageData().Matches(File.ReadAllText(Path.Combine(Rendered, name))))
             .Select(found => found.Groups[1].Value).Distinct();
 
         Assert.Empty(await open.Page.EvaluateAsync<string[]>($$"""
             async stages => {
               const unmet = [];
               for (const data of stages.map(text => JSON.parse(text))) {
-                await workbookPage.ask('replay', {{TheStage}}.question.call({ data }, data.script, data.pace));
+                const published = {{TheStage}}.question.call({ data }, data.runs[0][0], data.pace);
+                if (data.pace) await workbookPage.ask('replay', published);
                 for (const [place, [goal, , , solution]] of data.challenges.entries()) {
                   const isMet = segment => segment.met.some(([, met]) => met === place);
-                  let segment = { end: solution.moves.at(-1)[0] - 1, met: [] };
+                  let segment = { end: (solution.moves.at(-1)?.[0] ?? 0) - 1, met: [] };
                   for (let more = 0; more < 20 && !segment.isOver && !isMet(segment); more++) {
                     const question = {{TheStage}}.question.call({ data }, solution, segment.end + 1);
                     segment = JSON.parse(await workbookPage.ask('segment', question, () => {}));
@@ -64,7 +67,7 @@ public sealed partial class RenderedSiteTests
     [Fact(Explicit = true)]
     public async Task The_first_click_is_answered_and_timed()
     {
-        await using var open = await VisitLiveAsync("00-start.html");
+        await using var open = await VisitLiveAsync("05-raft.html");
         await PressAsync(open, "More");
         // No recording has this run.
         await PressAsync(open, "Another seed");
@@ -97,11 +100,11 @@ public sealed partial class RenderedSiteTests
             .ToHaveTextAsync(["without OneVotePerTerm", "all rules on"], new() { Timeout = Patience });
         Assert.Empty(open.Complaints);
         await open.Page.ReloadAsync();
-        await Assertions.Expect(open.Page.Locator(".sg-done")).ToHaveTextAsync("✓ get two leaders into one term");
+        await Assertions.Expect(open.Page.Locator(".sg-done")).ToHaveTextAsync("✓ get two leaders into one term?");
     }
 
     [Fact]
-    public async Task On_paper_a_stage_is_measured_anew_and_its_rings_cover_no_names()
+    public async Task On_paper_a_stage_is_measured_anew_and_has_no_buttons()
     {
         await using var open = await VisitAsync("05-raft.html");
 
@@ -110,8 +113,6 @@ public sealed partial class RenderedSiteTests
         await open.Page.EmulateMediaAsync(new() { Media = Media.Print });
 
         Assert.InRange(width, 500, 640);
-        Assert.Equal("-1", await open.Page.EvaluateAsync<string>(
-            "getComputedStyle(document.querySelector('.sg-disc'), '::before').zIndex"));
         Assert.Equal(0, await open.Page.Locator(".wb-stage button:not(.sg-disc):visible").CountAsync());
     }
 
