@@ -1,3 +1,4 @@
+using Microsoft.Playwright;
 using Xunit;
 
 namespace Workbook.Site.Tests.Pages;
@@ -27,7 +28,7 @@ public sealed class FirstPageBrowserTests(SiteInBrowser site)
     public async Task With_reduced_motion_the_stage_waits_for_play()
     {
         await using var open = await site.OpenAsync("00-start.html");
-        await open.Page.EmulateMediaAsync(new() { ReducedMotion = Microsoft.Playwright.ReducedMotion.Reduce });
+        await open.Page.EmulateMediaAsync(new() { ReducedMotion = ReducedMotion.Reduce });
         await open.Page.ReloadAsync();
         Assert.Equal("Play", await open.Page.TextContentAsync(".sg-play"));
         await open.Page.ClickAsync(".sg-play");
@@ -52,15 +53,32 @@ public sealed class FirstPageBrowserTests(SiteInBrowser site)
     {
         await using var open = await site.OpenAsync("index.html", 390, 844);
 
-        var covered = await open.Page.EvaluateAsync<bool[]>("""
-            () => [...document.querySelectorAll('.sg-disc')].map(disc =>
-              disc.getBoundingClientRect().bottom > document.querySelector('.sg-words').getBoundingClientRect().top)
-            """);
+        var servers = await open.Page.Locator(".sg-disc").AllAsync();
 
-        Assert.NotEmpty(covered);
-        Assert.DoesNotContain(true, covered);
-        Assert.True(await open.Page.EvaluateAsync<bool>(
-            "document.querySelector('.course').offsetTop > document.querySelector('.show').offsetTop"));
+        Assert.NotEmpty(servers);
+        foreach (var part in servers.Append(open.Page.Locator("h1")))
+            await Assertions.Expect(part).ToBeInViewportAsync(new() { Ratio = 1 });
+    }
+
+    [Theory]
+    [InlineData(390)]
+    [InlineData(860)]
+    [InlineData(1024)]
+    [InlineData(1366)]
+    public async Task The_heading_covers_nothing_of_the_stage(int width)
+    {
+        await using var open = await site.OpenAsync("index.html", width, 650);
+
+        Assert.Empty(await open.Page.EvaluateAsync<string[]>("""
+            async () => {
+              await document.fonts.ready;
+              const heading = document.querySelector('.opening header').getBoundingClientRect();
+              return [...document.querySelectorAll('.sg-board, .sg-words > *')].filter(part => {
+                const box = part.getBoundingClientRect();
+                return box.height > 0 && box.top < heading.bottom && box.left < heading.right;
+              }).map(part => part.className);
+            }
+            """));
     }
 
     [Fact]
@@ -99,7 +117,7 @@ public sealed class FirstPageBrowserTests(SiteInBrowser site)
         await open.Page.EvaluateAsync(
             "async () => { await window.workbookPlotly; await new Promise(done => setTimeout(done)); }");
         await open.Page.SetViewportSizeAsync(680, 1000);
-        await open.Page.EmulateMediaAsync(new() { Media = Microsoft.Playwright.Media.Print });
+        await open.Page.EmulateMediaAsync(new() { Media = Media.Print });
         await open.Page.EvaluateAsync("dispatchEvent(new Event('beforeprint'))");
         await open.Page.WaitForFunctionAsync("""
             [...document.querySelectorAll('.figure .plot')].every(plot => plot.dataset.drawn && plot.querySelector('.main-svg').getBoundingClientRect().width <= 640)

@@ -24,7 +24,7 @@ public sealed partial class RenderedSiteTests
     {
         await using var open = await VisitFirstPageAsync(width, height);
 
-        foreach (var part in (string[])["h1", ".opening .sg-board", ".opening .sg-primary"])
+        foreach (var part in (string[])["h1", ".opening .sg-board", ".opening .sg-offers > :first-child"])
             await Assertions.Expect(open.Page.Locator(part)).ToBeInViewportAsync(new() { Ratio = 1 });
         if (width > 1000) await Assertions.Expect(open.Page.Locator(".showcase .thumb").Last).ToBeInViewportAsync();
         Assert.Equal(0, await open.Page.Locator("script[src*='assets/run/']").CountAsync());
@@ -70,7 +70,7 @@ public sealed partial class RenderedSiteTests
     public async Task The_keyboard_passes_the_story_and_reaches_the_five_examples_in_order()
     {
         await using var open = await VisitFirstPageAsync(1366, 650);
-        await open.Page.FocusAsync(".opening .sg-primary");
+        await open.Page.FocusAsync(".opening .sg-offers > :first-child");
         var first = open.Page.Locator(".showcase a:focus");
         for (var presses = 0; presses < 30 && await first.CountAsync() == 0; presses++)
             await open.Page.Keyboard.PressAsync("Tab");

@@ -26,6 +26,17 @@ public sealed class SearchBrowserTests(SiteInBrowser site)
         Assert.Empty(open.RequestsElsewhere);
     }
 
+    [Theory]
+    [InlineData("raft rules", "05-names.html")]
+    [InlineData("RaftRules", "RaftRules.cs.html")]
+    public async Task A_lecture_comes_before_a_type_unless_the_reader_types_its_exact_name(string words, string page)
+    {
+        await using var open = await SearchAsync(words);
+        Assert.SkipUnless(site.HasMiniSearch, "npm could not fetch MiniSearch, which ranks the places.");
+
+        Assert.Contains(page, await open.Page.GetAttributeAsync("#search-option-0", "href"));
+    }
+
     [Fact]
     public async Task A_misspelt_word_and_a_part_of_a_name_are_found()
     {
