@@ -216,11 +216,15 @@ public sealed class BrowserTests(SiteInBrowser site)
     public async Task The_heading_one_reads_is_marked_in_the_contents()
     {
         await using var open = await site.OpenAsync(width: 1600);
-        await open.Page.EvaluateAsync("document.getElementById('broken-on-purpose').scrollIntoView()");
+        await open.Page.EvaluateAsync(
+            "document.getElementById('broken-on-purpose').scrollIntoView({ behavior: 'instant' })");
+        await open.Page.EmulateMediaAsync(new() { ReducedMotion = ReducedMotion.Reduce });
+        var place = await open.Page.EvaluateAsync<double>("scrollY");
 
-        await open.Page.ClickAsync("#contents");
+        await open.Page.PressAsync("#contents", "Enter");
 
         await open.Page.WaitForSelectorAsync(".contents a[aria-current][href='#broken-on-purpose']");
+        Assert.Equal(place, await open.Page.EvaluateAsync<double>("scrollY"));
     }
 
     [Fact]

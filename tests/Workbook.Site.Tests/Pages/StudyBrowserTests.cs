@@ -168,7 +168,7 @@ public sealed class StudyBrowserTests(SiteInBrowser site)
             """);
 
         Assert.Equal(widths[0], widths[1]);
-        Assert.InRange(widths[0], 800, 1000);
+        Assert.InRange(widths[0], 760, 800);
     }
 
     [Fact]

@@ -12,6 +12,7 @@ import { idIn, isRendered } from "./element.js";
   list.addEventListener("click", close);
   let marked = null;
   let waiting = false;
+  fold.addEventListener("toggle", () => { list.scrollTop = marked.offsetTop - list.clientHeight / 2; });
   const mark = () => {
     waiting = false;
     let current = headings[0];
