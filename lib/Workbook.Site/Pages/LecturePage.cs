@@ -51,6 +51,24 @@ public sealed record LecturePage(
     /// </summary>
     public bool HasHeading => Contents.Any(heading => heading.Level == 1);
 
+    /// <summary>
+    /// The number of blocks above the stage that opens the page; 0 if no stage opens it. They hold
+    /// the title, the paper, perhaps the stage's heading, and nothing else that a reader sees.
+    /// </summary>
+    internal int TitleBlocks
+    {
+        get
+        {
+            var above = Blocks
+                .TakeWhile(block =>
+                    block is TextBlock { Kind: null } or CodeCellBlock { IsInputRemoved: true, Outputs.Count: 0 })
+                .ToList();
+            var paragraphs = above.OfType<TextBlock>().Sum(text => text.Html.AsSpan().Count("<p>"));
+            var isStageNext = Blocks.ElementAtOrDefault(above.Count) is CodeCellBlock { HasStage: true };
+            return HasHeading && isStageNext && paragraphs <= 1 ? above.Count : 0;
+        }
+    }
+
     private static IEnumerable<PageBlock> All(IEnumerable<PageBlock> blocks) => blocks.SelectMany(block => block switch
     {
         CoverBlock cover => All(cover.Blocks),
@@ -127,6 +145,10 @@ public sealed record CodeCellBlock(
     string Id, string Html, int Lines, bool Hidden, string? Kind, CellOutcome Outcome, string? Reason, string? Elapsed,
     IReadOnlyList<OutputBlock> Outputs) : PageBlock
 {
+    /// <summary>Whether it shows a stage, which needs the width of the window.</summary>
+    internal bool HasStage => Outputs.OfType<MarkupOutput>()
+        .Any(output => output.Html.Contains("<div class=\"wb-stage\"", StringComparison.Ordinal));
+
     /// <summary>
     /// Whether it can run in the page: it needs no package or server, not even through other cells.
     /// </summary>

@@ -16,7 +16,7 @@ public sealed partial class RenderedSiteTests
         Assert.Equal((32, 1302), (stage.X, stage.Width));
         Assert.InRange(stage.Y + stage.Height, 540, 650);
         Assert.InRange((await BoxAsync(open, "h1 + p a[href$='.pdf']")).Y, 52, stage.Y);
-        Assert.InRange((await BoxAsync(open, ".cell:has(.wb-stage) > .input")).Y, stage.Y + stage.Height, 700);
+        Assert.InRange((await BoxAsync(open, ".has-stage > .input")).Y, stage.Y + stage.Height, 700);
     }
 
     [Fact]
