@@ -24,10 +24,10 @@ internal static class VerdictPage
             <title>{{title}}</title>
             <style>
             :root { color-scheme: light dark; }
-            body { margin: 24px auto; padding: 0 16px; max-width: 1400px; background: #ffffff; color: #1f2328;
+            body { margin: 24px auto; padding: 0 16px; max-width: 1400px; background: #fbf7ef; color: #1d2433;
               font: 15px/1.5 system-ui, -apple-system, 'Segoe UI', Roboto, 'Noto Sans', sans-serif; overflow-wrap: anywhere; }
             pre { white-space: pre-wrap; font-size: 13px; }
-            @media (prefers-color-scheme: dark) { body { background: #16181d; color: #e6edf3; } }
+            @media (prefers-color-scheme: dark) { body { background: #12161f; color: #f0eee8; } }
             </style>
             </head>
             <body>

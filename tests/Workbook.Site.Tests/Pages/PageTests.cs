@@ -52,6 +52,23 @@ public sealed partial class PageTests
             "<script src=\"assets/shared/[0-9a-f]{12}.js\"></script>"));
     }
 
+    [Theory]
+    [InlineData("## Word count", true)]
+    [InlineData("A paragraph that needs the column.", false)]
+    public async Task Above_an_opening_stage_only_title_paper_and_heading_share_a_row(string text, bool isRow)
+    {
+        var html = await Rendering.HtmlAsync(Notebook(
+            "01-sample",
+            (Text("# MapReduce\n\n*Lecture 1.*"), null),
+            (Code("setup", "using System;", "remove-cell"), Ran("setup")),
+            (Text(text), null),
+            (Code("stage", "stage"), Ran("stage", Shown(("text/html", "<div class=\"wb-stage\"></div>"))))));
+
+        Assert.Contains(" has-stage\" id=\"cell-stage\"", html);
+        Assert.Equal(
+            isRow, Regex.IsMatch(html, "(?s)<header class=\"title-row\">.*<h1.*<h2.*</header>\\s*<section"));
+    }
+
     [Fact]
     public async Task A_name_with_quotes_and_tags_stays_inside_its_attributes()
     {

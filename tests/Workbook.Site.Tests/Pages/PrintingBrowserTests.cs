@@ -22,6 +22,21 @@ public sealed class PrintingBrowserTests(SiteInBrowser site)
         Assert.Equal(0, await open.Page.Locator(".notice").CountAsync());
     }
 
+    [Fact]
+    public async Task A_figure_that_was_first_drawn_for_the_paper_fills_its_place_again_afterwards()
+    {
+        await using var open = await site.OpenAsync("04-covered-figure.html");
+        Assert.SkipUnless(site.HasPlotly, "npm could not fetch plotly.js.");
+        await open.Page.EvaluateAsync("dispatchEvent(new Event('beforeprint'))");
+        await open.Page.WaitForSelectorAsync(".plot[data-drawn]", new() { State = WaitForSelectorState.Attached });
+        await AccessibilityTests.ShowAllAsync(open);
+
+        await open.Page.EvaluateAsync("dispatchEvent(new Event('afterprint'))");
+
+        await Assertions.Expect(open.Page.Locator(".main-svg").First).ToHaveAttributeAsync("width", "780");
+        Assert.Empty(open.Complaints);
+    }
+
     [Theory]
     [InlineData("p")]
     [InlineData("k")]

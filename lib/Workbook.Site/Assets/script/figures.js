@@ -126,7 +126,7 @@ function drawer() {
       const plot = figure.querySelector(".plot");
       if (!plot.dataset.drawn || plot.layout.width === paperWidth) return;
       plot.querySelectorAll(".main-svg").forEach(svg => svg.removeAttribute("viewBox"));
-      await Plotly.relayout(plot, { width: paperWidth ?? null, autosize: !paperWidth });
+      await Plotly.relayout(plot, paperWidth ? { width: paperWidth, autosize: false } : { autosize: true });
     }));
   }
   addEventListener("beforeprint", event => {
