@@ -37,7 +37,7 @@ function notStored() {
   const html = `<!DOCTYPE html>
 <html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark"><title>This page is not on your device</title>
-<body style="background:light-dark(#fbf7ef,#12161f)">
+<style>body { background: #fbf7ef } @media (prefers-color-scheme: dark) { body { background: #12161f } }</style>
 <main style="max-width:36rem;margin:15vh auto;padding:0 1.25rem;font:17px/1.6 system-ui,sans-serif">
 <h1 style="line-height:1.2;font-family:Georgia,serif">This page is not on your device</h1>
 <p>The site can't be reached, and only the pages that you have visited open offline.
