@@ -87,6 +87,7 @@ function drawer() {
     for (const [path, value] of Object.entries(themed())) set(own, path.split("."), value);
     await Plotly.newPlot(plot, { data, layout: own, frames, config: { displaylogo: false, responsive: true, ...(narrow && { displayModeBar: false }), ...config } });
     plot.dataset.drawn = "true";
+    dispatchEvent(new Event("workbook:figure"));
 
     // A drawn figure is a picture with buttons: the description stays its name, the buttons can be
     // reached, and screen readers skip the shapes.

@@ -28,7 +28,7 @@ import { element, isCommand } from "./element.js";
   // A plot that could not be drawn anew for the paper is scaled to fit it.
   addEventListener("beforeprint", fit);
   function fit() {
-    for (const svg of document.querySelectorAll(".main-svg"))
+    for (const svg of document.querySelectorAll(".main-svg[width]"))
       svg.setAttribute("viewBox", `0 0 ${svg.getAttribute("width")} ${svg.getAttribute("height")}`);
   }
   addEventListener("afterprint", () => document.querySelectorAll(".main-svg").forEach(svg => svg.removeAttribute("viewBox")));

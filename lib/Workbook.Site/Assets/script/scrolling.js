@@ -12,6 +12,7 @@
   addEventListener("resize", () => requestAnimationFrame(mark));
   document.addEventListener("toggle", mark, true);
   addEventListener("workbook:output", () => requestAnimationFrame(mark));
+  addEventListener("workbook:figure", mark);
   mark();
 })();
 
