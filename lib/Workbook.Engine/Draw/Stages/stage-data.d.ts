@@ -27,13 +27,15 @@ export interface StageData {
   runs: [Script, Segment][];
 }
 
-export interface Scenario { title: string; steps: Step[] }
+export interface Scenario { title: string; steps: Step[]; hidesChallenges: Flag }
 
 /** A step plays a part of one of `StageData.runs`, in so many seconds at most. */
 export interface Step {
   headline: string;
   text: string;
   button: string;
+  /** A move in the picture that does the same as the button; empty for none. */
+  move: string;
   run: number;
   since: Ticks;
   until: Ticks;

@@ -27,6 +27,9 @@ export class Guide {
 
   get isWaiting() { return this.stage.now >= this.until; }
 
+  // The move in the picture that leads to the next step; empty for none.
+  get wanted() { return this.isWaiting && this.scenario.steps[this.place + 1]?.move || ""; }
+
   // The factor by which the step plays faster than free play would.
   get speed() {
     const { step, stage: { recording } } = this;
@@ -80,6 +83,7 @@ export class Guide {
 
   draw() {
     const steps = this.scenario?.steps ?? [], label = `Step ${this.place + 1} of ${steps.length}`;
+    this.stage.challenges.root.hidden = Boolean(this.scenario?.hidesChallenges);
     this.progress.hidden = steps.length < 2;
     if (this.progress.getAttribute("aria-label") === label) return;
     this.progress.setAttribute("aria-label", label);

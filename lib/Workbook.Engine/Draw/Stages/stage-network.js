@@ -51,6 +51,7 @@ export class Network {
 
   cable(...ends) {
     const [one, other] = ends.sort((left, right) => left - right), key = `${one} ${other}`;
+    if (this.stage.picture.pen.route) return undefined;
     if (this.cables.has(key) || !this.centres[one] || !this.centres[other]) return this.cables.get(key);
     const { stage } = this, { x: x1, y: y1 } = this.centres[one], { x: x2, y: y2 } = this.centres[other];
     const length = Math.hypot(x2 - x1, y2 - y1) || 1, bend = this.bend(one, other);
@@ -92,13 +93,12 @@ export class Network {
       let share = interpolate(flight.path, now, 0, 1);
       if (isAtCut) share = Math.min(1, age) / 2;
       else if (!flight.label && flight.path.length === 2) share = Math.min(share, age);
-      const cable = this.cable(flight.sender, flight.receiver);
-      if (!cable || share >= 1 && !flight.isLost) continue;
+      const cable = this.cable(flight.sender, flight.receiver), place = this.placeOf(flight, cable, share);
+      if (!place || share >= 1 && !flight.isLost) continue;
       gone.delete(flight);
       busy.add(cable);
       const dot = this.dots.get(flight) ?? this.dot(flight);
-      const rim = Math.min(0.35, 36 / cable.length), far = rim + (1 - 2 * rim) * share;
-      const [x, y] = flight.sender < flight.receiver ? cable.point(far, 4) : cable.point(1 - far, -4);
+      const [x, y] = place;
       dot.setAttribute("transform", `translate(${x.toFixed(1)} ${y.toFixed(1)})`);
       dot.classList.toggle("sg-dropped", flight.isLost && (isAtCut ? age >= 1 : now >= flight.ended));
       dot.classList.toggle("sg-held", recording.isHeld(flight, now));
@@ -112,15 +112,25 @@ export class Network {
     return busy;
   }
 
+  /** @param {Flight} flight */
+  placeOf({ sender, receiver }, cable, share) {
+    const { recording: { machines }, picture: { pen } } = this.stage;
+    if (!cable) return pen.route?.(machines[sender], machines[receiver], share);
+    const rim = Math.min(0.35, 36 / cable.length), far = rim + (1 - 2 * rim) * share;
+    return sender < receiver ? cable.point(far, 4) : cable.point(1 - far, -4);
+  }
+
   // A label stays inside the picture, and gives way to the labels that are there already.
   placeLabel(label, x, y, taken) {
     const half = 3.6 * label.textContent.length + 4, middle = Math.max(half, Math.min(this.width - half, x));
     const isFree = rise => taken.every(([otherX, otherY, otherHalf]) =>
       Math.abs(otherX - middle) > half + otherHalf || Math.abs(otherY - y - rise) > 14);
-    const rise = [24, -14].find(isFree);
+    // Messages that travel together need their label only once.
+    const isRepeated = !isFree(24) && taken.at(-1)[3] === label.textContent;
+    const rise = isRepeated ? undefined : [24, -14].find(isFree);
     label.setAttribute("transform", `translate(${middle - x} ${rise ?? 0})`);
     label.setAttribute("visibility", rise ? "visible" : "hidden");
-    if (rise) taken.push([middle, y + rise, half]);
+    if (rise) taken.push([middle, y + rise, half, label.textContent]);
   }
 
   /** @param {Flight} flight */

@@ -107,6 +107,7 @@ export class Picture {
 
   // Says whether the picture is on the page, and so could be drawn.
   show({ score, picture, controls }) {
+    this.stage.root.dataset.picture = picture.kind;
     const { pen, stage } = this, width = this.root.clientWidth;
     if (!width) return false;
     const isMoving = !stage.isStill && !this.isResized && width === this.width;

@@ -195,7 +195,8 @@ export class Stage {
   }
 
   move(move) {
-    const { cue } = this;
+    const { cue, guide } = this;
+    if (move === guide.wanted) return guide.go(guide.scenario, guide.place + 1, true);
     if (cue && !this.pending && isSameMove(move, cue[1]) && (this.waitsForCue || !this.canLive)) return this.obey(cue);
     if (!this.canLive) return this.refuse(move);
     this.guide.close();
@@ -409,7 +410,7 @@ export class Stage {
     this.root.classList.toggle("sg-stale", this.isStale);
     this.guide.draw();
     this.controls.draw(this.words());
-    this.picture.draw(this.pending?.move ?? (this.waitsForCue ? this.cue[1] : ""));
+    this.picture.draw(this.pending?.move ?? (this.waitsForCue ? this.cue[1] : this.guide.wanted));
   }
 
   words() {

@@ -22,7 +22,8 @@ function outlineOf(shapes, place, emphasis) {
   ];
 }
 
-views.machine = ({ name, words, size }, pen) => {
+// A view that places machines itself may give one another move than its crash: `press`.
+views.machine = ({ name, words, size, press = `crash ${name}` }, pen) => {
   const { stage } = pen, { machines, shapes, buttons } = stage.recording, place = machines.indexOf(name);
   if (place < 0) return null;
   const { look, requests: [open, answer], isAlone, room } = stage.picture.stateOf(place);
@@ -41,7 +42,7 @@ views.machine = ({ name, words, size }, pen) => {
     "data-hue": hue, "data-shape": shapes[place], style: `--size:${pen.isNarrow ? Math.round(0.8 * size) : size}px`,
   },
   h("div", { class: "sg-body" },
-    silent(`${look ? "crash" : "restart"} ${name}`, "sg-disc",
+    silent(look ? press : `restart ${name}`, "sg-disc",
       h("svg", { viewBox: "-52 -92 104 104", "aria-hidden": "true" }, outlineOf(shapes, place, emphasis))),
     silent(`${isAlone ? "reconnect" : "isolate"} ${name}`, "sg-plug", scissors)),
   h("div", { class: "sg-state", style: room && words !== "right" ? `min-height:${room}px` : null },

@@ -19,6 +19,9 @@ export class Pen {
   links = [];
   // The box of each view that has a key.
   boxes = new Map();
+  // A view that draws its own cables says here where a message is, at a share of its way.
+  /** @type {((sender: string, receiver: string, share: number) => number[]) | null} */
+  route = null;
   #states = new Map();
   #unsized = [];
 
@@ -75,6 +78,7 @@ export class Pen {
 
   show(view, isMoving) {
     this.links = [];
+    this.route = null;
     this.#unsized = [];
     patch(this.root, [this.draw(view)].filter(Boolean));
     for (const [number, content] of this.#unsized.entries()) {

@@ -147,6 +147,9 @@ internal sealed class RandomVisit
     {
         Run.Prolong();
         Make(Repairs(default));
+
+        // A stage's own move may have divided the network.
+        Simulation.Network.HealAll();
         var isAnswered = WaitForAnswers();
         if (Simulation.Failure is { Property: null } failure)
             return new("no process throws", $"{failure.Node} threw {failure.InnerException}");

@@ -64,9 +64,10 @@ internal sealed class StagePage
             steps.Add(StageJson.Object(
                 ("headline", step.Headline), ("text", step.Text), ("button", step.Button), ("run", scripts.Count - 1),
                 ("since", since), ("until", step.Until), ("seconds", step.Seconds),
-                ("showsControls", step.ShowsControls)));
+                ("showsControls", step.ShowsControls), ("move", step.Move)));
         }
 
-        return StageJson.Object(("title", scenario.Title), ("steps", steps));
+        return StageJson.Object(
+            ("title", scenario.Title), ("steps", steps), ("hidesChallenges", scenario.HidesChallenges));
     }
 }

@@ -7,6 +7,9 @@ namespace Workbook.Parts;
 /// <param name="Steps">The steps. The first one starts a run, and is shown as a still.</param>
 public sealed record StageScenario(string Title, params GuidedStep[] Steps)
 {
+    /// <summary>Hides the challenges until free play, so that they give nothing away.</summary>
+    public bool HidesChallenges { get; init; }
+
     /// <summary>Each step with the script of its run so far, and the time of its start.</summary>
     /// <exception cref="FormatException">A script makes no sense.</exception>
     internal IEnumerable<(GuidedStep Step, StageScript Script, TimeSpan Since)> Unfold()
@@ -29,6 +32,11 @@ public sealed record GuidedStep(string Headline, string Text)
 {
     /// <summary>The words on the button that leads to this step. The first step has none.</summary>
     public string Button { get; init; } = "";
+
+    /// <summary>
+    /// A move in the picture that does the same as the button, instead of beginning free play.
+    /// </summary>
+    public string Move { get; init; } = "";
 
     /// <summary>
     /// The step's moves, which are added to the run of the step before. A script that begins with
