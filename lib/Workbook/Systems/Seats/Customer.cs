@@ -1,0 +1,37 @@
+using Workbook.Sim;
+
+namespace Workbook.Seats;
+
+/// <summary>A person who wants the seat, and does not know which server leads.</summary>
+/// <param name="servers">The shop's servers.</param>
+public sealed class Customer(IReadOnlyList<NodeId> servers) : Process
+{
+    private static readonly TimeSpan Patience = 250.Milliseconds();
+
+    private TaskCompletionSource<NodeId>? _answer;
+
+    /// <summary>Whether the customer has had to ask again, and still has no answer.</summary>
+    public bool IsKeptWaiting { get; private set; }
+
+    /// <summary>Asks all servers, again and again, until a leader answers.</summary>
+    /// <returns>The customer who got the seat.</returns>
+    public async Task<NodeId> Buy()
+    {
+        var answer = (_answer ??= new()).Task;
+        while (!answer.IsCompleted)
+        {
+            foreach (var server in servers) Send(server, new Buy());
+            IsKeptWaiting = await Task.WhenAny(answer, Sleep(Patience)) != answer;
+        }
+
+        return await answer;
+    }
+
+    /// <inheritdoc/>
+    protected override void Receive(Message message, Sender from)
+    {
+        if (message is not SoldTo sold || _answer is not { } answer) return;
+        _answer = null;
+        answer.SetResult(sold.Buyer);
+    }
+}

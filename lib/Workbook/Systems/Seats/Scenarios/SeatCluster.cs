@@ -1,0 +1,132 @@
+using Workbook.Check;
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.Seats;
+
+/// <summary>
+/// A shop with one seat left, on two shores that one cable joins. Alice and the first half of the
+/// servers are in the west. Bob and the other servers are in the east. At first, s1 leads.
+/// </summary>
+public sealed class SeatCluster : Cluster<SeatCluster>
+{
+    private const int MostServers = 9;
+
+    private const string Buying = "buy";
+
+    private readonly List<NodeId> _ticketHolders = [];
+
+    /// <summary>Boots the shop, and gives it the time to elect s1.</summary>
+    /// <param name="servers">The number of servers, from 1 to 9.</param>
+    /// <param name="votes">The votes that a server needs to lead or sell; by default a majority.</param>
+    /// <param name="seed">The schedule of the run, or just a seed.</param>
+    /// <param name="rules">The rules; all by default.</param>
+    /// <exception cref="ArgumentException">A number is out of range.</exception>
+    public SeatCluster(int servers = 5, int? votes = null, Schedule? seed = null, SeatRules? rules = null)
+        : base(new Simulation(seed ?? 1UL, new() { Delay = Delay.Uniform(24.Milliseconds(), 26.Milliseconds()) }))
+    {
+        VotesNeeded = votes ?? servers / 2 + 1;
+        if (servers is < 1 or > MostServers || VotesNeeded < 1 || VotesNeeded > servers)
+            throw new ArgumentException($"Give 1 to {MostServers} servers, and from 1 vote to one per server.");
+        Servers = [.. Enumerable.Range(1, servers).Select(number => new NodeId($"s{number}"))];
+        West = [Alice, .. Servers.Take(Math.Max(1, servers / 2))];
+        East = [.. Servers.Except(West), Bob];
+
+        Run.View = SeatPictures.View;
+        foreach (var node in West.Concat(East)) Run.Add(node, () => Servers.Contains(node)
+            ? new SeatServer(Servers, VotesNeeded, rules ?? SeatRules.All)
+            : new Customer(Servers));
+        foreach (var (from, to) in Cable)
+            Run.Network.SetDelay(from, to, Delay.Uniform(79.Milliseconds(), 81.Milliseconds()));
+        Run.Operations = [.. Customers.Select(customer => new ClientOperation(customer, Buying, Purchase))];
+        Run.RunFor(190.Milliseconds());
+        FromNow();
+    }
+
+    /// <summary>The shop's promise.</summary>
+    public static Property SoldOnce { get; } =
+        new("One seat, one ticket", "A seat is sold only once.", "One seat is sold twice");
+
+    /// <summary>The servers: s1, s2 and so on.</summary>
+    public IReadOnlyList<NodeId> Servers { get; }
+
+    /// <summary>The votes that a server needs to lead or to sell.</summary>
+    public int VotesNeeded { get; }
+
+    /// <summary>The customers who have been told that the seat is theirs.</summary>
+    public IReadOnlyList<NodeId> TicketHolders => _ticketHolders;
+
+    /// <summary>The servers that run, and believe that they lead.</summary>
+    public IEnumerable<SeatServer> Leaders => Up.Where(server => server.Role == SeatRole.Leader);
+
+    internal static NodeId Alice => "Alice";
+
+    internal static NodeId Bob => "Bob";
+
+    internal static IReadOnlyList<NodeId> Customers => [Alice, Bob];
+
+    internal IReadOnlyList<NodeId> West { get; }
+
+    internal IReadOnlyList<NodeId> East { get; }
+
+    internal IEnumerable<SeatServer> Up => Servers.Select(server => Run[server].Process).OfType<SeatServer>();
+
+    internal bool IsCableCut => Cable.All(link => !Run.Network.Connects(link.From, link.To));
+
+    /// <summary>The links between the shores, in both directions.</summary>
+    private IEnumerable<(NodeId From, NodeId To)> Cable =>
+        West.SelectMany(west => East.SelectMany(east => new[] { (west, east), (east, west) }));
+
+    /// <summary>Lets Alice or Bob ask for the seat, and does not wait for the answer.</summary>
+    /// <exception cref="ArgumentException">There is no such customer.</exception>
+    public SeatCluster Buy(NodeId customer) => Ask(customer, Buying);
+
+    /// <summary>Cuts the cable between the shores. Nobody is told.</summary>
+    public SeatCluster CutCable()
+    {
+        Run.Network.Partition(nameof(Cable), [.. West]);
+        return this;
+    }
+
+    /// <summary>Mends the cable between the shores.</summary>
+    public SeatCluster MendCable()
+    {
+        Run.Network.Heal(nameof(Cable));
+        return this;
+    }
+
+    /// <summary>
+    /// Mends everything, and waits for the answers. Then the customers without a ticket try again,
+    /// to reveal a sale that the servers have forgotten.
+    /// </summary>
+    public override SeatCluster Quiesce()
+    {
+        if (base.Quiesce().Run.IsCutOff) return this;
+        foreach (var customer in Customers.Except(_ticketHolders).ToList()) Buy(customer);
+        return base.Quiesce();
+    }
+
+    /// <summary><c>Alice has no answer. Bob has a ticket.</c></summary>
+    public override string ToString() => string.Join(' ', Customers.Select(customer =>
+        _ticketHolders.Contains(customer) ? $"{customer} has a ticket."
+        : LastRequest(customer) is { Answer: null } ? $"{customer} has no answer."
+        : $"{customer} has no ticket."));
+
+    internal ClientRequest? LastRequest(NodeId customer) =>
+        Run.Requests.LastOrDefault(request => request.Operation is { Name: Buying } buy && buy.Client == customer);
+
+    internal Violation? SoldTwice() => _ticketHolders is [var first, var second]
+        ? new(SoldOnce, $"{first} and {second} both have a ticket for the same seat.")
+        : null;
+
+    /// <inheritdoc/>
+    protected override ScenarioRun Judged(ScenarioRun played) =>
+        played.Violation is null ? played.Breaking(SoldTwice()) : played;
+
+    private async Task<string> Purchase(Process customer)
+    {
+        if (await ((Customer)customer).Buy() != customer.Self) return "sold out";
+        if (!_ticketHolders.Contains(customer.Self)) _ticketHolders.Add(customer.Self);
+        return "a ticket";
+    }
+}

@@ -1,0 +1,80 @@
+using Workbook.Check;
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.Seats;
+
+/// <summary>The ways to sell one seat twice: three scripts, and two random mixes of faults.</summary>
+public static class SeatScenarios
+{
+    private static readonly TimeSpan Takeover = 700.Milliseconds();
+
+    /// <summary>The cable breaks, and then a customer on each shore asks for the seat.</summary>
+    /// <param name="schedule">The schedule of the run, or just a seed.</param>
+    /// <param name="needsMajority">Whether a server needs both votes, or just its own.</param>
+    public static ScenarioRun CableBreaks(Schedule schedule, bool needsMajority = true) => Script(
+        new(servers: 2, votes: needsMajority ? 2 : 1, schedule),
+        shop => shop.CutCable().Buy("Alice").RunFor(Takeover).Buy("Bob"));
+
+    /// <summary>
+    /// Alice buys the seat while s3 is down. Then s1 crashes, and s3 runs for leader.
+    /// </summary>
+    /// <param name="schedule">The schedule of the run, or just a seed.</param>
+    /// <param name="rules">The rules.</param>
+    public static ScenarioRun NewLeaderMissedTheSale(Schedule schedule, SeatRules? rules = null) => Script(
+        new(servers: 3, seed: schedule, rules: rules),
+        shop => SellWithoutS3(shop).Crash("s2").Restart("s3").RunFor(Takeover).Restart("s2"));
+
+    /// <summary>
+    /// Alice buys the seat while s3 is down. Then s1 crashes, and its only voter restarts.
+    /// </summary>
+    /// <inheritdoc cref="NewLeaderMissedTheSale" path="/param"/>
+    public static ScenarioRun VoterRestarts(Schedule schedule, SeatRules? rules = null) => Script(
+        new(servers: 3, seed: schedule, rules: rules),
+        shop => SellWithoutS3(shop).Crash("s2").Restart("s2").Restart("s3"));
+
+    /// <summary>
+    /// Both customers ask while the cable is cut, so each shore may begin a sale. Meanwhile five
+    /// servers crash, restart and lose touch all the time.
+    /// </summary>
+    /// <param name="schedule">The schedule of the run, or just a seed.</param>
+    /// <param name="votes">The votes that a server needs to lead or to sell.</param>
+    public static ScenarioRun Storm(Schedule schedule, int votes = 3)
+    {
+        var shop = new SeatCluster(servers: 5, votes, schedule);
+        var faults = new FaultProfile
+        {
+            Until = 4.Seconds(),
+            CrashEvery = 1.Seconds(),
+            RestartAfter = 200.Milliseconds(),
+            PartitionEvery = 1.Seconds(),
+            LossEvery = 500.Milliseconds(),
+        };
+        var random = new Rng(schedule.Seed).Fork("storm");
+        PlannedFault[] plan =
+        [
+            new PartitionFault(TimeSpan.Zero, random.Next(TimeSpan.Zero, 2.Seconds()), shop.West),
+            .. shop.Run.Operations.Select(
+                buy => new PlannedOperation(random.Next(TimeSpan.Zero, 200.Milliseconds()), buy.Client, buy.Name)),
+            .. faults.Draw(schedule.Seed, shop.Servers),
+        ];
+        shop.Run.Always(shop.SoldTwice)
+            .Plan(plan.Select(fault => fault with { At = shop.Run.Now.SinceStart + fault.At }));
+        return shop.Play(_ => shop.Quiesce());
+    }
+
+    /// <summary>The <see cref="HardScenario"/>, for a shop whose sales need a majority.</summary>
+    /// <inheritdoc cref="NewLeaderMissedTheSale" path="/param"/>
+    public static ScenarioRun Hard(Schedule schedule, SeatRules? rules = null) => HardScenario.Play(
+        new SeatCluster(new Rng(schedule.Seed).Fork("cluster").Next(1, 6), seed: schedule, rules: rules),
+        new Swarm(Request: 50.Milliseconds(), Timeout: 400.Milliseconds()));
+
+    private static SeatCluster SellWithoutS3(SeatCluster shop) =>
+        shop.Crash("s3").Buy("Alice").RunFor(220.Milliseconds()).Crash("s1").RunFor(100.Milliseconds()).Buy("Bob");
+
+    private static ScenarioRun Script(SeatCluster shop, Func<SeatCluster, SeatCluster> story)
+    {
+        shop.Explain(SeatPictures.Explain).Run.Always(shop.SoldTwice);
+        return shop.Play(_ => story(shop).RunFor(2 * Takeover));
+    }
+}
