@@ -60,27 +60,6 @@ public sealed class FirstPageBrowserTests(SiteInBrowser site)
             await Assertions.Expect(part).ToBeInViewportAsync(new() { Ratio = 1 });
     }
 
-    [Theory]
-    [InlineData(390)]
-    [InlineData(860)]
-    [InlineData(1024)]
-    [InlineData(1366)]
-    public async Task The_heading_covers_nothing_of_the_stage(int width)
-    {
-        await using var open = await site.OpenAsync("index.html", width, 650);
-
-        Assert.Empty(await open.Page.EvaluateAsync<string[]>("""
-            async () => {
-              await document.fonts.ready;
-              const heading = document.querySelector('.opening header').getBoundingClientRect();
-              return [...document.querySelectorAll('.sg-board, .sg-words > *')].filter(part => {
-                const box = part.getBoundingClientRect();
-                return box.height > 0 && box.top < heading.bottom && box.left < heading.right;
-              }).map(part => part.className);
-            }
-            """));
-    }
-
     [Fact]
     public async Task The_link_to_a_cell_is_large_enough_for_a_finger()
     {

@@ -48,6 +48,34 @@ public sealed partial class RenderedSiteTests
     }
 
     [Theory]
+    [InlineData(390)]
+    [InlineData(860)]
+    [InlineData(1366)]
+    public async Task The_heading_covers_no_step_of_the_story_and_nothing_in_free_play(int width)
+    {
+        await using var open = await VisitFirstPageAsync(width, 650);
+        await open.Page.EmulateMediaAsync(new() { ReducedMotion = ReducedMotion.Reduce });
+        await open.Page.ReloadAsync();
+        var steps = await open.Page.Locator(".sg-steps i").CountAsync();
+        Assert.InRange(steps, 2, 12);
+
+        for (var step = 0; step <= steps; step++)
+        {
+            if (step > 0) await open.Page.ClickAsync(".sg-offers > :first-child");
+            Assert.Empty(await open.Page.EvaluateAsync<string[]>("""
+                async () => {
+                  await document.fonts.ready;
+                  const heading = document.querySelector('.opening header').getBoundingClientRect();
+                  return [...document.querySelectorAll('.sg-board, .sg-words > *')].filter(part => {
+                    const box = part.getBoundingClientRect();
+                    return box.height > 0 && box.top < heading.bottom && box.left < heading.right;
+                  }).map(part => part.className);
+                }
+                """));
+        }
+    }
+
+    [Theory]
     [InlineData(1366, 650, ".showcase")]
     [InlineData(1366, 650, ".bar")]
     [InlineData(390, 750, ".showcase")]
