@@ -89,7 +89,7 @@ public sealed partial class RenderedSiteTests
             await open.FollowAsync($"{place} a:has-text('{name}')");
 
             Assert.EndsWith(href, open.Page.Url);
-            await Assertions.Expect(open.Page.Locator(":has(> :target) ~ .cell .wb-stage").First)
+            await Assertions.Expect(open.Page.Locator(":target").Locator("xpath=following::*[@class='sg-board'][1]"))
                 .ToBeInViewportAsync(new() { Ratio = 0.5f, Timeout = Patience });
         }
     }
