@@ -121,9 +121,9 @@ public sealed partial class RenderedSiteTests
             await open.Page.FillAsync("#search input", words);
 
             // A lecture that has the example's name comes before its sections.
-            await Assertions.Expect(open.Page.Locator("#search-option-0")).ToHaveAttributeAsync(
-                "href", new Regex($"/{href.Split('#')[0]}#({href.Split('#')[1]}|{words})$"),
-                new() { Timeout = Patience });
+            var wanted = href.Contains($"-{words}.html") ? href.Split('#')[0] : href + "$";
+            await Assertions.Expect(open.Page.Locator("#search-option-0"))
+                .ToHaveAttributeAsync("href", new Regex(wanted), new() { Timeout = Patience });
         }
     }
 
