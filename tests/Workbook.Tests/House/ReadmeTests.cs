@@ -1,7 +1,5 @@
 using System.Text.RegularExpressions;
 using Workbook.MapReduce.Cluster;
-using Workbook.Parts;
-using Workbook.Raft;
 using Workbook.Sim;
 
 namespace Workbook.Tests.House;
@@ -13,15 +11,6 @@ public sealed partial class ReadmeTests
     {
         var cluster = new MapReduceCluster(MapReduceScenarios.Count, MapReduceScenarios.ThreeInputs, seed: 7);
         AssertPicture("one-crash.svg", cluster.RunFor(0.5.Seconds()).Crash("w2").RunToEnd().SpaceTime().ToSvg());
-    }
-
-    [Fact]
-    public void The_picture_that_moves_is_the_election_on_the_first_page()
-    {
-        var svg = RecordingSvg.Of(new ElectionStage());
-
-        Assert.Matches("leads term 1.* crashes .* leads term 2", svg);
-        AssertPicture("election.svg", svg);
     }
 
     [Fact]

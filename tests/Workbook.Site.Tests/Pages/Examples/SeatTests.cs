@@ -1,0 +1,149 @@
+using Microsoft.Playwright;
+using Workbook.Site.Notebooks;
+using Xunit;
+using static Microsoft.Playwright.Assertions;
+
+namespace Workbook.Site.Tests.Pages.Examples;
+
+/// <summary>The story of the last seat, in the rendered site that WORKBOOK_SITE names.</summary>
+public sealed class SeatTests(SiteInBrowser site)
+{
+    /// <summary>The first move has to start .NET, perhaps on a busy machine.</summary>
+    private const float Patience = 120_000;
+
+    private const string SoldTwice = "You sold one seat twice.", SoldOnce = "The same attack fails.";
+
+    /// <summary>The share of two pictures that differs. Small copies hide smoothed edges.</summary>
+    private const string Difference = """
+        async pictures => {
+          const [one, other] = await Promise.all(pictures.map(async picture => {
+            const image = Object.assign(new Image(), { src: `data:image/png;base64,${picture}` });
+            await image.decode();
+            const canvas = new OffscreenCanvas(160, 120).getContext('2d');
+            canvas.imageSmoothingQuality = 'high';
+            canvas.drawImage(image, 0, 0, 160, 120);
+            return canvas.getImageData(0, 0, 160, 120).data;
+          }));
+          return one.filter((value, place) => Math.abs(value - other[place]) > 24).length / one.length;
+        }
+        """;
+
+    private static string? Folder => Environment.GetEnvironmentVariable("WORKBOOK_SITE");
+
+    [Theory]
+    [InlineData(1366, 650)]
+    [InlineData(390, 750)]
+    public async Task The_keyboard_tells_the_whole_story_with_picture_and_button_in_sight(int width, int height)
+    {
+        await using var open = await OpenAsync("index.html", width, height);
+        var (page, button) = (open.Page, open.Page.Locator(".sg-offers button").First);
+        await button.FocusAsync();
+
+        foreach (var (headline, verdict, crowns) in ((string, string, int)[])[
+            ("The shop is shut.", "Holds", 0), ("A spare stands by.", "Holds", 1), ("The shop stays open.", "Holds", 1),
+            ("Now break only the cable.", "Holds", 1), (SoldTwice, "Broken", 2), ("Let the servers vote.", "Holds", 1),
+            (SoldOnce, "Holds", 2)])
+        {
+            await page.Keyboard.PressAsync("Enter");
+
+            await SaysAsync(page, headline);
+            await Expect(page.Locator(".sg-verdict")).ToHaveTextAsync(verdict);
+            await Expect(page.Locator("[data-emphasis=leader]")).ToHaveCountAsync(crowns);
+            await Expect(page.Locator(".sg-board")).ToBeInViewportAsync(new() { Ratio = 1 });
+            await Expect(button).ToBeInViewportAsync(new() { Ratio = 1 });
+        }
+
+        await Expect(page.Locator(".sg-ballot b")).ToHaveTextAsync(["2 of 5: too few", "3 of 5: enough"]);
+        Assert.False(await page.EvaluateAsync<bool>("document.querySelector('.wb-stage').stage.isLive"));
+        Assert.Empty(open.Complaints);
+    }
+
+    [Fact]
+    public async Task A_click_on_the_ship_goes_on_with_the_story_and_a_heartbeat_follows_the_cable()
+    {
+        await using var open = await OpenAsync("00-start.html", 1366, 650);
+        await GoToAsync(open.Page, "Now break only the cable.");
+        var heartbeat = (await open.Page.Locator(".sg-message .sg-letter").BoundingBoxAsync())!;
+        Assert.True(await open.Page.Locator(".sg-sheath").First.EvaluateAsync<bool>(
+            "(cable, [x, y]) => "
+            + "cable.isPointInStroke(new DOMPoint(x, y).matrixTransform(cable.getScreenCTM().inverse()))",
+            new double[] { heartbeat.X + heartbeat.Width / 2, heartbeat.Y + heartbeat.Height / 2 }));
+
+        await open.Page.ClickAsync(".sg-ship");
+
+        await SaysAsync(open.Page, SoldTwice);
+        await Expect(open.Page.Locator(".sg-ticket .sg-ringed")).ToHaveCountAsync(2);
+    }
+
+    [Fact]
+    public async Task Two_votes_sell_the_seat_twice_and_a_mended_cable_leaves_one_leader()
+    {
+        await using var open = await OpenAsync("00-start.html", 1366, 650);
+        var (page, patiently) = (open.Page, new LocatorAssertionsToHaveCountOptions { Timeout = Patience });
+        Assert.SkipUnless(Directory.Exists(Path.Combine(Folder!, "assets", "run")), "The site can't run cells.");
+        await GoToAsync(page, "Does it have to be three?");
+
+        await page.GetByRole(AriaRole.Slider, new() { Name = "Votes" }).PressAsync("ArrowLeft");
+        await Expect(page.Locator(".sg-broken")).ToHaveCountAsync(1, patiently);
+        await page.Keyboard.PressAsync("ArrowRight");
+        await Expect(page.Locator(".sg-says:has-text('No answer')")).ToHaveCountAsync(1, patiently);
+        await page.PressAsync(".sg-ship", "Enter");
+
+        await Expect(page.Locator(".sg-says:has-text('Sold out.')")).ToHaveCountAsync(1, patiently);
+        await Expect(page.Locator("[data-emphasis=leader]")).ToHaveCountAsync(1);
+        await Expect(page.Locator(".sg-verdict")).ToHaveTextAsync("Holds");
+        Assert.Empty(open.Complaints);
+    }
+
+    [Theory]
+    [InlineData(SoldTwice, "sold-twice.png", ColorScheme.Light)]
+    [InlineData(SoldTwice, "sold-twice-dark.png", ColorScheme.Dark)]
+    [InlineData(SoldOnce, "sold-once.png", ColorScheme.Light)]
+    [InlineData(SoldOnce, "sold-once-dark.png", ColorScheme.Dark)]
+    public async Task The_picture_in_the_README_is_a_step_of_the_story(string headline, string name, ColorScheme scheme)
+    {
+        await using var open = await OpenAsync("00-start.html", 1366, 650);
+        await using var sharp = await open.Page.Context.Browser!.NewContextAsync(new()
+        {
+            ViewportSize = new() { Width = 460, Height = 800 },
+            DeviceScaleFactor = 1.5f,
+            ColorScheme = scheme,
+        });
+        var page = await sharp.NewPageAsync();
+        await page.GotoAsync(open.Page.Url);
+        await page.AddStyleTagAsync(new()
+        {
+            Content = "html, body { background: none } .sg-board { width: 420px; border-radius: 12px !important }",
+        });
+        await GoToAsync(page, headline);
+
+        var shown = await page.Locator(".sg-board")
+            .ScreenshotAsync(new() { OmitBackground = true, Animations = ScreenshotAnimations.Disabled });
+
+        var root = RepositoryRoot.Find(AppContext.BaseDirectory);
+        var file = Path.Combine(root, "data", "pictures", name);
+        if (Environment.GetEnvironmentVariable("WORKBOOK_ACCEPT") == "1") File.WriteAllBytes(file, shown);
+        string[] pictures = [Convert.ToBase64String(shown), Convert.ToBase64String(File.ReadAllBytes(file))];
+        Assert.True(await page.EvaluateAsync<double>(Difference, pictures) < 0.001,
+            $"data/pictures/{name} is not what the stage shows. The README of that folder says how to make it again.");
+        var readme = File.ReadAllText(Path.Combine(root, "README.md"));
+        Assert.Contains(headline, readme);
+        Assert.Contains($"data/pictures/{name}", readme);
+    }
+
+    /// <summary>Shows the end of a step, without playing the steps before it.</summary>
+    private static Task GoToAsync(IPage page, string headline) => page.Locator(".wb-stage").EvaluateAsync(
+        "({ stage: { guide } }, headline) => "
+        + "guide.go(guide.scenario, guide.scenario.steps.findIndex(step => step.headline === headline))",
+        headline);
+
+    private static Task SaysAsync(IPage page, string headline) =>
+        Expect(page.Locator(".sg-before")).ToHaveTextAsync(headline, new() { Timeout = Patience });
+
+    private Task<OpenPage> OpenAsync(string page, int width, int height)
+    {
+        Assert.SkipWhen(Folder is null, "WORKBOOK_SITE names no rendered site.");
+        var file = Path.GetFullPath(Path.Combine(Folder!, page));
+        return site.OpenFileAsync(file, "", width, height, ColorScheme.Light, scripts: true);
+    }
+}
