@@ -16,7 +16,8 @@ public sealed class SeatStageTests
     [InlineData("You sold one seat twice.", "Alice “My seat!” [14 A!], s1 leads | s2 leads, Bob “My seat!” [14 A!]")]
     [InlineData("Let the servers vote.", "Alice “I want it.”, s2, s1 leads [14 A] ~ s3, s4, s5, Bob “I want it.”")]
     [InlineData("The same attack fails.",
-        "Alice “No answer…”, s2, s1 leads (2 of 5: too few) | s3 leads, s4, s5, Bob “My seat!” [14 A] (3 of 5: enough)")]
+        "Alice “No answer…”, s2, s1 leads (2 of 5: too few) | "
+        + "s3 leads, s4, s5, Bob “My seat!” [14 A] (3 of 5: enough)")]
     public void Each_step_shows_what_its_headline_says(string headline, string picture)
     {
         var stage = Played(SeatStory.Scenario.Unfold().Single(step => step.Step.Headline == headline).Script);

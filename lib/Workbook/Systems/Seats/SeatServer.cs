@@ -41,13 +41,13 @@ public sealed class SeatServer(IReadOnlyList<NodeId> servers, int votesNeeded, S
     /// <summary>The newest sale that it knows of. A newer leader may replace it.</summary>
     public Sale? Sale => _promised.Sale;
 
-    /// <summary>The servers that have voted for this candidate, or for this leader's sale.</summary>
+    /// <summary>The servers that have voted for it as leader, or for its sale.</summary>
     public IReadOnlyList<NodeId> Votes => _votes;
 
     /// <summary>Whether it leads, and its sale has enough votes.</summary>
     public bool HasSold => Role == SeatRole.Leader && _votes.Count >= votesNeeded;
 
-    /// <summary>The time since which a spare has heard nothing, and how long it will wait.</summary>
+    /// <summary>When a spare last heard a leader, and how long it will wait.</summary>
     internal (Instant Since, TimeSpan Length) Patience { get; private set; }
 
     private Journal<Promises> Journal => new(Disk);

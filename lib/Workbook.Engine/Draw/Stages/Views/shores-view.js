@@ -54,7 +54,8 @@ function drawScenery({ width, height, middle, gulf, ground, sea, bed }) {
   const shape = (kind, d) => h("path", { class: `sg-${kind}`, d }), hill = Math.min(60, width / 12);
   const fade = (id, top, bottom) => h("linearGradient", { id, x2: 0, y2: 1 },
     h("stop", { "stop-color": `var(${top})` }), h("stop", { offset: 1, "stop-color": `var(${bottom})` }));
-  const layer = (kind, y, swell) => shape(kind, `M0 ${y}q${width / 4} ${swell} ${width / 2} 0t${width / 2} 0V${height}H0z`);
+  const layer = (kind, y, swell) =>
+    shape(kind, `M0 ${y}q${width / 4} ${swell} ${width / 2} 0t${width / 2} 0V${height}H0z`);
   const waves = Math.round(gulf / 18), wave = gulf / waves, floor = bed + 10;
   return [
     h("defs", {}, fade("sg-sky", "--sky", "--horizon"), fade("sg-sea", "--shallows", "--depths")),

@@ -24,11 +24,12 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
     protected internal override string Introduction =>
         $"The seat is for sale, and s1 leads. A server needs {Share(Cluster.VotesNeeded)} votes to lead or to sell.";
 
-    protected internal override IEnumerable<StageScenario> Scenarios => [SeatStory.Scenario with { HidesChallenges = true }];
+    protected internal override IEnumerable<StageScenario> Scenarios =>
+        [SeatStory.Scenario with { HidesChallenges = true }];
 
     protected internal override string Layout => string.Join(' ', Cluster.West.Concat(Cluster.East));
 
-    protected internal override TimeSpan Pace => 130.Milliseconds();
+    protected internal override TimeSpan Pace => 110.Milliseconds();
 
     protected internal override Scoreboard Score =>
         new(SeatCluster.SoldOnce.Definition, !IsSoldTwice, ("1", "seat"), ($"{Cluster.TicketHolders.Count}", "sold"));
@@ -126,6 +127,8 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
 
     private int Size => Cluster.Servers.Count;
 
+    private bool IsVoting => Cluster.VotesNeeded > 1;
+
     private bool IsSoldTwice => Cluster.TicketHolders.Count > 1;
 
     protected override SeatCluster Boot(Schedule schedule, SeatRules rules)
@@ -156,7 +159,7 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
     protected internal override string? Label(Message message) => message switch
     {
         Heartbeat when Size == 2 => "heartbeat",
-        Heartbeat { Sale: { } sale } when IsOpen(sale.Term) => $"sell to {sale.Buyer}?",
+        Heartbeat { Sale: { } sale } when IsOpen(sale.Term) => "sell?",
         Agree agree when Size > 2 && IsOpen(agree.Term) => "yes",
         _ => "",
     };
@@ -166,11 +169,9 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
         _hasCut |= record.Event is LinkCut or NetworkPartitioned;
         return record switch
         {
-            { Event: PatienceEnded } => Cluster.VotesNeeded > 1
-                ? $"{record.Node} has heard no heartbeat for too long, so it asks for votes."
-                : $"{record.Node} has heard no heartbeat for too long.",
+            { Event: PatienceEnded } => $"{record.Node} hears no leader{(IsVoting ? ", and asks for votes" : "")}.",
             { Event: TookOver } => Cluster.Leaders.FirstOrDefault(leader => leader.Self != record.Node) is { } old
-                ? $"{record.Node} takes over. {old.Self} has not heard of that, so it still wears its crown."
+                ? $"{record.Node} takes over. {old.Self} has not heard yet."
                 : $"{record.Node} takes over.",
             { Event: SteppedDown } => $"{record.Node} hears of a newer election, and gives up its crown.",
             { Kind: TraceKind.Delivered, Message: Buy } when Server(record.Node) is { Role: SeatRole.Leader } leader
@@ -193,7 +194,7 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
     private ShoreView Shore(NodeId[] inlandFirst) => new(
         [Person(inlandFirst[0]), .. inlandFirst[1..].Select(Seller)],
         Cluster.Up.Where(server => inlandFirst.Contains(server.Self) && server.Votes.Count > 0)
-            .MaxBy(server => server.Term) is { } asker && (Size > 2 || Cluster.VotesNeeded > 1) ? Ballot(asker) : null);
+            .MaxBy(server => server.Term) is { } asker && (Size > 2 || IsVoting) ? Ballot(asker) : null);
 
     private ResidentView Person(NodeId customer)
     {

@@ -3,7 +3,7 @@ using Workbook.Sim;
 
 namespace Workbook.Seats;
 
-/// <summary>The steps with which the course opens: each shop, and the attack that it faces.</summary>
+/// <summary>The steps with which the course opens: three shops, and their failures.</summary>
 internal static class SeatStory
 {
     private const string LeaderAndSpare = "seed 2; set servers 2; set votes 1";

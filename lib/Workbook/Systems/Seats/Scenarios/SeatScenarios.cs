@@ -4,7 +4,7 @@ using Workbook.Sim;
 
 namespace Workbook.Seats;
 
-/// <summary>The ways to sell one seat twice: three scripts, and two random mixes of faults.</summary>
+/// <summary>Attacks on the shop: three scripts, and two random mixes of faults.</summary>
 public static class SeatScenarios
 {
     private static readonly TimeSpan Takeover = 700.Milliseconds();
