@@ -19,7 +19,7 @@ function surveyShores({ shores, ship }, width, height, isNarrow) {
       number ? coast + side * (margin + (counts[place] - number - 0.5) * slot) : inland);
     return { ...shore, side, edge, coast, xs };
   });
-  const ground = Math.round(height * (isNarrow ? 0.56 : 0.6));
+  const ground = Math.round(Math.max(height * (isNarrow ? 0.56 : 0.6), height - 210));
   return {
     width, height, middle, gulf, slot, sides, ground,
     wire: ground + 9, sea: ground + 18, bed: height - 28, isCut: ship.hasCutCable,
@@ -106,7 +106,7 @@ function drawResident({ name, says, holds, move, hue }, x, { ground, slot, width
   const size = Math.round(1.4 * slot), half = says ? says.length * (pen.isNarrow ? 3.7 : 4.3) + 14 : 0;
   const aside = Math.max(0, half + 4 - x) - Math.max(0, x + half + 4 - width);
   return h("div", {
-    class: "sg-resident", "data-key": `resident ${name}`,
+    class: slot < 72 ? "sg-resident sg-crowded" : "sg-resident", "data-key": `resident ${name}`,
     style: `left:${x - slot / 2}px;top:${ground - 0.87 * size}px;width:${slot}px;--tall:${size}px`,
   },
   views.machine({ name, words: "below", size: pen.isNarrow ? size / 0.8 : size, press: move }, pen),
