@@ -19,7 +19,7 @@ function surveyShores({ shores, ship }, width, height, isNarrow) {
       number ? coast + side * (margin + (counts[place] - number - 0.5) * slot) : inland);
     return { ...shore, side, edge, coast, xs };
   });
-  const ground = Math.round(height * (isNarrow ? 0.56 : 0.6));
+  const ground = Math.round(Math.max(height * (isNarrow ? 0.56 : 0.6), height - 210));
   return {
     width, height, middle, gulf, slot, sides, ground,
     wire: ground + 9, sea: ground + 18, bed: height - 28, isCut: ship.hasCutCable,
@@ -54,7 +54,8 @@ function drawScenery({ width, height, middle, gulf, ground, sea, bed }) {
   const shape = (kind, d) => h("path", { class: `sg-${kind}`, d }), hill = Math.min(60, width / 12);
   const fade = (id, top, bottom) => h("linearGradient", { id, x2: 0, y2: 1 },
     h("stop", { "stop-color": `var(${top})` }), h("stop", { offset: 1, "stop-color": `var(${bottom})` }));
-  const layer = (kind, y, swell) => shape(kind, `M0 ${y}q${width / 4} ${swell} ${width / 2} 0t${width / 2} 0V${height}H0z`);
+  const layer = (kind, y, swell) =>
+    shape(kind, `M0 ${y}q${width / 4} ${swell} ${width / 2} 0t${width / 2} 0V${height}H0z`);
   const waves = Math.round(gulf / 18), wave = gulf / waves, floor = bed + 10;
   return [
     h("defs", {}, fade("sg-sky", "--sky", "--horizon"), fade("sg-sea", "--shallows", "--depths")),
@@ -105,7 +106,7 @@ function drawResident({ name, says, holds, move, hue }, x, { ground, slot, width
   const size = Math.round(1.4 * slot), half = says ? says.length * (pen.isNarrow ? 3.7 : 4.3) + 14 : 0;
   const aside = Math.max(0, half + 4 - x) - Math.max(0, x + half + 4 - width);
   return h("div", {
-    class: "sg-resident", "data-key": `resident ${name}`,
+    class: slot < 72 ? "sg-resident sg-crowded" : "sg-resident", "data-key": `resident ${name}`,
     style: `left:${x - slot / 2}px;top:${ground - 0.87 * size}px;width:${slot}px;--tall:${size}px`,
   },
   views.machine({ name, words: "below", size: pen.isNarrow ? size / 0.8 : size, press: move }, pen),
