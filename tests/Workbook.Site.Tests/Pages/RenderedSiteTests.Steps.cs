@@ -1,0 +1,59 @@
+using Microsoft.Playwright;
+using Xunit;
+
+namespace Workbook.Site.Tests.Pages;
+
+/// <summary>Every guided step of every stage, on a small laptop and on a phone.</summary>
+public sealed partial class RenderedSiteTests
+{
+    /// <summary>No step is reached by a touch here, so nothing may ask for .NET.</summary>
+    private const string FaultsOfSteps = """
+        async () => {
+          const faults = new Set(), bar = document.querySelector('.bar').offsetHeight;
+          for (const root of document.querySelectorAll('.wb-stage')) {
+            for (const fold of document.querySelectorAll('details')) fold.open ||= fold.contains(root);
+            await new Promise(requestAnimationFrame);
+            const { guide, name } = root.stage, box = part => root.querySelector(part).getBoundingClientRect();
+            for (const scenario of guide.all) for (const [place, step] of scenario.steps.entries()) {
+              guide.go(scenario, place);
+              const parts = ['.sg-board', '.sg-say', '.sg-offers > :first-child'].map(box);
+              const height = Math.max(...parts.map(part => part.bottom)) - Math.min(...parts.map(part => part.top));
+              if (height > innerHeight - bar) faults.add(`${name}, “${step.headline}”: it is ${height} px high`);
+              const texts = document.createTreeWalker(root, NodeFilter.SHOW_TEXT), range = new Range();
+              for (let text; text = texts.nextNode();) {
+                range.selectNode(text);
+                const { left, right, width } = range.getBoundingClientRect(), holder = text.parentElement;
+                if (!text.data.trim() || !width || holder.closest('.sg-unseen')) continue;
+                const { fontSize, overflow } = getComputedStyle(holder);
+                if (parseFloat(fontSize) < 13) faults.add(`${name}: “${text.data}” has only ${fontSize}`);
+                if (overflow === 'visible' && (left < 0 || right > innerWidth))
+                  faults.add(`${name}, “${step.headline}”: “${text.data}” leaves the window`);
+              }
+            }
+          }
+          return [...faults];
+        }
+        """;
+
+    [Theory]
+    [InlineData(1366, 650)]
+    [InlineData(390, 750)]
+    public async Task Each_step_shows_its_picture_its_words_and_its_button_at_once_and_needs_no_dotnet(
+        int width, int height)
+    {
+        List<string> faults = [];
+        foreach (var name in Lectures.Where(name => Words(name).Contains("\"scenarios\":[{")))
+        {
+            await using var open = await site.OpenFileAsync(
+                Path.Combine(Rendered, name), "", width, height, ColorScheme.Light, scripts: true);
+            await open.Page.EmulateMediaAsync(new() { ReducedMotion = ReducedMotion.Reduce });
+            await open.Page.ReloadAsync();
+            await open.LoadFontsAsync();
+
+            faults.AddRange([.. await open.Page.EvaluateAsync<string[]>(FaultsOfSteps), .. open.Complaints]);
+            Assert.Empty(open.Page.Workers);
+        }
+
+        Assert.True(faults.Count == 0, string.Join('\n', faults));
+    }
+}
