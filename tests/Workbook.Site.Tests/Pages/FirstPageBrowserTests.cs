@@ -19,7 +19,7 @@ public sealed class FirstPageBrowserTests(SiteInBrowser site)
         Assert.Equal(0, await open.Page.Locator("[data-emphasis=down]").CountAsync());
         await open.Page.ClickAsync("[data-emphasis=leader] .sg-disc");
 
-        Assert.Equal("s3", await open.Page.TextContentAsync("[data-emphasis=down] .sg-disc"));
+        Assert.Equal("s3", await open.Page.TextContentAsync("[data-emphasis=down] .sg-name"));
         Assert.Empty(open.Complaints);
         Assert.Empty(open.RequestsElsewhere);
     }

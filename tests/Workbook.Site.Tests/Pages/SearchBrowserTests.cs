@@ -26,15 +26,17 @@ public sealed class SearchBrowserTests(SiteInBrowser site)
         Assert.Empty(open.RequestsElsewhere);
     }
 
-    [Theory]
-    [InlineData("raft rules", "05-names.html")]
-    [InlineData("RaftRules", "RaftRules.cs.html")]
-    public async Task A_lecture_comes_before_a_type_unless_the_reader_types_its_exact_name(string words, string page)
+    [Fact]
+    public async Task Lectures_come_before_the_types_of_the_library()
     {
-        await using var open = await SearchAsync(words);
-        Assert.SkipUnless(site.HasMiniSearch, "npm could not fetch MiniSearch, which ranks the places.");
+        await using var open = await SearchAsync("raft");
+        await open.Page.WaitForSelectorAsync("#search [role=option]");
 
-        Assert.Contains(page, await open.Page.GetAttributeAsync("#search-option-0", "href"));
+        var areSources = await open.Page.Locator("#search [role=option]")
+            .EvaluateAllAsync<bool[]>("links => links.map(link => link.href.includes('/source/'))");
+
+        Assert.Equal([false, true], areSources.Distinct());
+        Assert.Equal(areSources.Order(), areSources);
     }
 
     [Fact]

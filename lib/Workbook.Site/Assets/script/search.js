@@ -68,7 +68,7 @@ import { element, siteFolder } from "./element.js";
     return words => lecturesFirst(engine(words).map(found => ({ ...documents[found.id], terms: found.terms })), words);
   }
 
-  // The library's sources come last, except for a type whose exact name the reader has typed.
+  // The library's sources come last. A type keeps its rank only if the reader typed its exact name.
   function lecturesFirst(places, words) {
     const isLate = ({ href, section }) => href.startsWith("source/") && !section.endsWith(` ${words}`);
     return [...places.filter(place => !isLate(place)), ...places.filter(isLate)];
