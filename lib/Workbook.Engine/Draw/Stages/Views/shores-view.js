@@ -19,7 +19,8 @@ function surveyShores({ shores, ship }, width, height, isNarrow) {
       number ? coast + side * (margin + (counts[place] - number - 0.5) * slot) : inland);
     return { ...shore, side, edge, coast, xs };
   });
-  const ground = Math.round(Math.max(height * (isNarrow ? 0.56 : 0.6), height - 210));
+  // The ground is deep enough for names and a card.
+  const ground = height - Math.round(Math.min(210, Math.max(154, 0.4 * height)));
   return {
     width, height, middle, gulf, slot, sides, ground,
     wire: ground + 9, sea: ground + 18, bed: height - 28, isCut: ship.hasCutCable,
