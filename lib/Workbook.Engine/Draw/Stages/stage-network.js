@@ -49,20 +49,39 @@ export class Network {
     return (isOnTop || bendsLeft ? -1 : 1) * (64 + 24 * blocking.length);
   }
 
-  cable(...ends) {
-    const [one, other] = ends.sort((left, right) => left - right), key = `${one} ${other}`;
-    if (this.cables.has(key) || !this.centres[one] || !this.centres[other]) return this.cables.get(key);
-    const { stage } = this, { x: x1, y: y1 } = this.centres[one], { x: x2, y: y2 } = this.centres[other];
+  // Between machines in one column, a cable is an arc in the room at their left. The more machines
+  // it passes, the wider it swings.
+  arc(one, other) {
+    const boxes = this.centres.filter(Boolean), [start, end] = [this.centres[one], this.centres[other]];
+    if (boxes.length < 3 || boxes.some(box => box.x !== start.x)) return null;
+    const edge = start.x - 0.3 * start.width, passed = boxes.filter(({ y }) => (y - start.y) * (y - end.y) < 0).length;
+    const swing = Math.min(130, edge - 6) * (passed + 1.6) / (boxes.length - 0.4), half = (end.y - start.y) / 2;
+    const point = (share, aside = 0) =>
+      [edge - (swing + aside) * Math.sin(share * Math.PI), start.y + half * (1 - Math.cos(share * Math.PI))];
+    const d = `M${edge} ${start.y}A${swing} ${Math.abs(half)} 0 0 ${half > 0 ? 0 : 1} ${edge} ${end.y}`;
+    return { d, point, length: 4 * (swing + Math.abs(half)), kind: "sg-cable sg-arc" };
+  }
+
+  // Any other cable is straight, or bends a little.
+  curve(one, other) {
+    const { x: x1, y: y1 } = this.centres[one], { x: x2, y: y2 } = this.centres[other];
     const length = Math.hypot(x2 - x1, y2 - y1) || 1, bend = this.bend(one, other);
     const point = (share, aside = 0) => {
       const off = (2 * share * (1 - share) * bend + aside) / length;
       return [x1 + (x2 - x1) * share + (y2 - y1) * off, y1 + (y2 - y1) * share + (x1 - x2) * off];
     };
     const d = `M${x1} ${y1}Q${point(0.5, bend / 2)} ${x2} ${y2}`;
+    return { d, point, length, kind: "sg-cable" };
+  }
+
+  cable(...ends) {
+    const [one, other] = ends.sort((left, right) => left - right), key = `${one} ${other}`;
+    if (this.cables.has(key) || !this.centres[one] || !this.centres[other]) return this.cables.get(key);
+    const { stage } = this, { d, point, length, kind } = this.arc(one, other) ?? this.curve(one, other);
     const names = `${stage.recording.machines[one]} ${stage.recording.machines[other]}`;
     const isCut = () => Boolean(stage.valueOf(one, "cuts")[other] || stage.valueOf(other, "cuts")[one]);
     const move = () => `${isCut() ? "mend" : "cut"} ${names}`;
-    const root = svgTag("g", { class: "sg-cable", "data-ends": names, onclick: () => stage.move(move()) },
+    const root = svgTag("g", { class: kind, "data-ends": names, onclick: () => stage.move(move()) },
       svgTag("path", { class: "sg-wire", d }), svgTag("path", { class: "sg-reach", d }),
       svgTag("g", { transform: `translate(${point(0.5)})` }, cross()));
     this.cableLayer.append(root);
