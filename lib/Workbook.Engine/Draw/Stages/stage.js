@@ -393,8 +393,8 @@ export class Stage {
 
   // A move in the words of a button.
   describe(move) {
-    const { machines, buttons } = this.recording;
-    if (buttons.some(known => known.join(" ") === move)) return move.replace(" ", ": ");
+    const { machines } = this.recording;
+    if (machines.includes(move.split(" ")[0])) return move.replace(" ", ": ");
     const words = move.replace(/^(cut|mend) (\S+) /, "$1 the cable $2 – ").replace(/^isolate/, "cut off")
       .replace(/message (\d+)(?= from (\S+) to (\S+))/, (plain, number, from, to) => {
         const label = this.recording.flights.get(`${machines.indexOf(from)} ${machines.indexOf(to)} ${number}`)?.label;
