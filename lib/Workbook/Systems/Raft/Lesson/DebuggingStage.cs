@@ -4,7 +4,7 @@ using Workbook.Sim;
 namespace Workbook.Raft;
 
 /// <summary>Lecture 6's stage: the reader hunts bugs that most runs never show.</summary>
-public sealed class DebuggingStage : ThreeServerStage
+public sealed class DebuggingStage : ReplicationStage
 {
     /// <summary>Each machine's latest process, and the one that its last crash ended.</summary>
     private readonly Dictionary<NodeId, RaftServer> _running = [];
@@ -59,7 +59,7 @@ public sealed class DebuggingStage : ThreeServerStage
                 """,
             Stopped = record => Rebooted(record) is { Log.LastIndex: > 0 } server
                 && _crashed[server.Self].Log.Entries.SequenceEqual(server.Log.Entries)
-                    ? $"{server.Self} still has {Letters(server.Log.Entries)}: it wrote to disk before it told anybody."
+                    ? $"{server.Self} still has {Commands(server.Log.Entries)}: it wrote to disk before it told anybody."
                     : null,
         },
         new("use a reboot to get two leaders into one term", () => Broken?.Property == RaftProperties.ElectionSafety)

@@ -4,7 +4,7 @@ using Workbook.Sim;
 namespace Workbook.Raft;
 
 /// <summary>Lecture 8's stage: late messages and timers, which students often get wrong.</summary>
-public sealed class LabQuestionsStage : ThreeServerStage
+public sealed class LabQuestionsStage : ReplicationStage
 {
     /// <summary>When each election timer last started for a reason that Figure 2 allows.</summary>
     private readonly Dictionary<RaftServer, Instant> _waitsSince = [];
@@ -61,7 +61,7 @@ public sealed class LabQuestionsStage : ThreeServerStage
                 180ms release message 3 from s1 to s2 — Now the short, old message arrives.
                 """,
             Stopped = record => Kept(record) is [_, ..] kept
-                ? $"{record.Node} keeps {Letters(kept)}. It erases entries only when a message contradicts them."
+                ? $"{record.Node} keeps {Commands(kept)}. It erases entries only when a message contradicts them."
                 : null,
         },
         new(
@@ -119,8 +119,8 @@ public sealed class LabQuestionsStage : ThreeServerStage
             return null;
         if (Kept(record) is [_, ..] kept)
         {
-            return $"{server.Self} already has {Letters(request.Entries)}. Nothing in this late message contradicts "
-                + $"its log, so it keeps {Letters(kept)}. Many students' Rafts cut the log off here.";
+            return $"{server.Self} already has {Commands(request.Entries)}. Nothing in this late message contradicts "
+                + $"its log, so it keeps {Commands(kept)}. Many students' Rafts cut the log off here.";
         }
 
         if (request.Term == server.CurrentTerm) return null;

@@ -1,28 +1,65 @@
+using Workbook.Draw;
 using Workbook.Parts;
 using Workbook.Sim;
 
 namespace Workbook.Raft;
 
-/// <summary>Lecture 7's first stage: a leader copies and commits entries (§5.3, §5.4).</summary>
-public sealed class LogStage : ThreeServerStage
+/// <summary>
+/// The Raft scenarios of lecture 7: a leader copies, commits and repairs logs (§5.3, §5.4). The
+/// input <c>start</c> chooses the servers that a run begins with: <c>set start figure-7</c> boots
+/// the seven of that figure, and <c>set start term-2</c> begins where Figure 8 does.
+/// </summary>
+public sealed class LogStage : ReplicationStage
 {
-    /// <summary>The entries that have been in two logs at once.</summary>
-    private readonly HashSet<LogEntry> _copied = [];
+    /// <summary>So slow that no server times out by itself while a scenario is told.</summary>
+    private static readonly RaftOptions Patient = new()
+    {
+        HeartbeatInterval = 200.Milliseconds(),
+        ElectionTimeoutMin = 1000.Milliseconds(),
+        ElectionTimeoutMax = 1500.Milliseconds(),
+    };
+
+    /// <summary>All messages take equally long, so that a scenario needs no lucky seed.</summary>
+    private static readonly NetworkOptions Even = new() { Delay = Delay.Constant(10.Milliseconds()) };
+
+    /// <summary>The entries that have been in a majority of the logs at once.</summary>
+    private readonly HashSet<LogEntry> _widespread = [];
     private bool _isStuck;
+    private bool _hasThreeRivals;
+
+    protected internal override string Title => "When is an entry safe?";
 
     protected internal override string Invitation =>
         "Press “add entry” on the leader. Crash servers or cut cables until the logs differ. Which entries survive?";
 
     protected internal override string Introduction =>
-        "Three servers keep one log of commands. Each entry is a letter, in the colour of its term.";
+        "Each row is one server's log. An entry holds a command, and the term of the leader that added it.";
 
-    protected internal override string Opening => """
-        seed 1 until 0.55s
-        1ms s1 add entry
-        200ms crash s3 — All three logs agree. Let one server miss something.
-        210ms s1 add entry — Can two servers commit without the third?
-        320ms restart s3 — s3 has missed B. How does the leader find out?
-        """;
+    protected internal override IEnumerable<StageScenario> Scenarios => LogStageScenarios.All;
+
+    protected internal override string Layout => string.Join(" / ", Cluster.Servers);
+
+    protected internal override string Cables => string.Join(' ', Cluster.Servers);
+
+    protected internal override TimeSpan Pace => 250.Milliseconds();
+
+    protected internal override StageView Picture => Logs.Draw(Broken is not null);
+
+    protected internal override Scoreboard Score
+    {
+        get
+        {
+            var (committed, lost) = (($"{Cluster.Safety.Committed}", "committed"), Logs.Lost(Broken is not null).Count);
+            return Broken is not null && lost == 0
+                ? new(Broken.Property.Definition, false)
+                : new("A committed entry is never lost.", lost == 0, committed, ($"{lost}", "lost"));
+        }
+    }
+
+    /// <summary>Each row of the picture offers the one button that fits its server's role.</summary>
+    protected internal override IEnumerable<ClientOperation> PictureMoves => base.Buttons;
+
+    protected internal override IEnumerable<ClientOperation> Buttons => [];
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
         nameof(RaftRules.ElectionRestriction),
@@ -34,7 +71,7 @@ public sealed class LogStage : ThreeServerStage
     [
         new("give a leader an entry that it can't commit", () => _isStuck)
         {
-            Hint = "An entry needs two copies. The scissors cut a server off.",
+            Hint = "How many copies does an entry need? A leader does not notice when the others are gone.",
             Lesson = "The entry stays dashed: nobody executes it, and no client hears “done”. "
                 + "An entry in the leader's log is only a proposal until a majority has stored it.",
             Solution = """
@@ -43,32 +80,34 @@ public sealed class LogStage : ThreeServerStage
                 10ms s1 add entry — So it still accepts entries.
                 """,
         },
-        new("make a server erase an entry from its log", () => HasErased)
+        new("put three different entries at one index", () => _hasThreeRivals)
         {
-            Hint = "Cut the leader off and give it an entry. Give the next leader an entry, too. Then reconnect.",
-            Lesson = "Two leaders put different entries in the same place, and the later leader's log won. "
-                + "Raft erases only entries that were never committed, so no client has been promised anything.",
+            Hint = "Only a leader makes entries, and a leader overwrites every rival entry that it can reach.",
+            Lesson = "Three leaders each used the same index, and none of them reached a majority. "
+                + "At most one of these entries will be committed. Mend everything, and see which one.",
             Solution = """
-                seed 1 until 0.3s
-                1ms isolate s1 — Cut the leader off.
-                10ms s1 add entry — Only s1 will have this entry.
-                20ms s2 time out — The other two need a new leader.
-                70ms s2 add entry — This entry takes the same place in the log.
-                120ms reconnect s1 — Now the logs differ. Which one wins?
+                seed 1 until 0.2s
+                1ms isolate s1 — The first entry must stay on s1.
+                10ms s1 add entry — This is the entry of term 1.
+                20ms s2 time out — The other four elect a new leader.
+                65ms isolate s2 — Its entry must not spread either.
+                70ms s2 add entry — This is the entry of term 2.
+                85ms s3 time out — Three servers are still a majority.
+                130ms s3 add entry — s3 has seen neither entry, so it uses the same index.
                 """,
         },
         new("elect a leader that lacks a committed entry", () => IsEntryLost)
         {
-            Hint = "Cut the cable between s1 and s3, and add an entry. When it is committed, let s3 time out.",
+            Hint = "An entry can be committed while a server misses it. What if that server wants to lead?",
             Lesson = "Real Raft has the election restriction: nobody votes for a log that is less up to date than its "
                 + "own. A committed entry is on a majority, so every winner needs the vote of a server that has it.",
             Solution = """
                 seed 1 until 0.2s; without ElectionRestriction
-                1ms cut s1 s3 — Keep the next entry away from s3.
-                10ms s1 add entry — s1 and s2 are enough to commit it.
-                60ms s3 time out — Will s2 vote for a server with an empty log?
+                1ms cut s1 s5 — Keep the next entry away from s5.
+                10ms s1 add entry — The other four are enough to commit it.
+                60ms s5 time out — Will they vote for a server with a shorter log?
                 """,
-            Stopped = record => BetterVoter(record) is { } voter && Cluster.Safety.Committed > 0
+            Stopped = record => BetterVoter(record) is { } voter && Logs.MissingFrom(record.Peer).Any()
                 ? $"{voter.Self} compares the logs before it votes. {record.Peer}'s is behind, so the answer is no."
                 : null,
         },
@@ -76,39 +115,107 @@ public sealed class LogStage : ThreeServerStage
             "lose a committed entry although voters compare logs",
             () => IsEntryLost && Without != nameof(RaftRules.ElectionRestriction))
         {
-            Hint = "s1 has A from term 1, and the crashed s3 has B from term 2. "
-                + "Let s1 lead again and copy A to s2. Then crash s1, restart s3, and wait.",
+            Hint = "s1 has x=2 from term 1, and the crashed s5 has x=3 from term 2. Which of the two would voters "
+                + "prefer? Get the other one committed first.",
             Lesson = "This is the paper's Figure 8. Voters prefer the log that ends in the later term, so a majority "
                 + "of copies does not protect an old entry. A real leader counts only entries of its own term.",
             Solution = """
                 seed 1 until 0.45s; without CommitOnlyOwnTerm
-                1ms isolate s1; 2ms s1 add entry; 3ms s3 time out; 50ms cut s2 s3; 51ms s3 add entry
-                60ms crash s3; 61ms mend s2 s3; 62ms reconnect s1
-                160ms s1 time out — s1 has A from term 1, and the crashed s3 has B from term 2. Let s1 lead again.
-                250ms crash s1 — A is on two of three servers. Is it safe?
-                260ms restart s3 — s3's log ends in a later term than s2's.
-                270ms s3 time out — s3 tries term 3, but s2 has already voted in that term.
-                310ms s3 time out — In term 4, s2 is free to vote.
+                1ms isolate s1; 2ms s1 add entry; 3ms s5 time out; 45ms isolate s5; 46ms s5 add entry
+                60ms crash s5; 61ms reconnect s5; 62ms reconnect s1
+                180ms s1 time out — s1 has x=2 from term 1, and the crashed s5 has x=3 from term 2. Let s1 lead again.
+                250ms crash s1 — x=2 is on four of five servers. Is it safe?
+                260ms restart s5 — s5's log ends in a later term than the others.
+                270ms s5 time out — s5 tries term 3, but the others have already voted in that term.
+                310ms s5 time out — In term 4, they are free to vote.
                 """,
-            Stopped = record => record.Kind == TraceKind.State && Broken is null
-                && ServerOf(record) is { Role: Role.Leader } leader
-                && _copied.Except(leader.Log.Entries).FirstOrDefault() is { } entry
-                    ? $"{leader.Self} leads without {entry.Command}, which a majority had. But no property is broken: "
+            Stopped = record => record.Event is LeaderOfTerm && Cluster.Safety.Violation is null
+                && _widespread.Except(Cluster[record.Node].Log.Entries).FirstOrDefault() is { } entry
+                    ? $"{record.Node} leads without {entry.Command}, which a majority had. But no property is broken: "
                         + "the entry was from an earlier term, so its copies did not count as a commit."
                     : null,
         },
     ];
 
+    private LogStagePicture Logs => field ??= new(Cluster, Explanation);
+
     private bool IsEntryLost => Broken?.Property == RaftProperties.LeaderCompleteness;
+
+    protected internal override string NameOfRule(string rule) => rule switch
+    {
+        nameof(RaftRules.ElectionRestriction) => "Vote only for a log that is up to date",
+        nameof(RaftRules.CommitOnlyOwnTerm) => "Count copies only in the leader's own term",
+        nameof(RaftRules.ConsistencyCheck) => "Check the entry before the new ones",
+        _ => "Write an entry to disk before replying",
+    };
+
+    protected internal override MachineLook Look(Process process) => RoleOf(Cluster[process.Self]);
+
+    protected internal override string? Label(Message message) =>
+        message is AppendEntries { Entries: [_, ..] entries } ? Commands(entries) : base.Label(message);
 
     protected internal override string? Explain(TraceRecord record)
     {
-        if (record is { Kind: TraceKind.Delivered, Message: AppendEntries request })
-            _copied.UnionWith(request.Entries.Intersect(Cluster[record.Node].Log.Entries));
-        if (record is { Kind: TraceKind.Sent, Message: AppendEntries { Entries: [] } })
-            _isStuck |= IsStuck(Cluster[record.Node]);
-        return base.Explain(record);
+        var sentence = base.Explain(record);
+        switch (record.Kind, record.Message)
+        {
+            case (TraceKind.Delivered, RequestVote request):
+                Logs.Asked(record.Node, request);
+                break;
+            case (TraceKind.Delivered, AppendEntries request):
+                Logs.Received(record.Node, request);
+                _widespread.UnionWith(request.Entries.Where(
+                    (entry, offset) => Logs.Copies(request.PrevLogIndex + 1 + offset, entry) >= Majority));
+                break;
+            case (TraceKind.Sent, AppendEntries request):
+                var leader = Cluster[record.Node];
+                _isStuck |= request.Entries is [] && leader.Log.LastIndex > leader.CommitIndex && LacksMajority(leader);
+                _hasThreeRivals |= Logs.Rivals(leader.Log.LastIndex).Count() >= 3;
+                break;
+        }
+
+        // The checker objects as soon as the wrong server wins. The run goes on until its messages
+        // have arrived, so that the reader sees the damage.
+        if (Cluster.Safety.Violation is { } violation && Run.UnderWay() is []) Broken = InCommands(violation);
+        return sentence;
     }
 
-    private bool IsStuck(RaftServer server) => server.Log.LastIndex > server.CommitIndex && IsAlone(server);
+    private protected override string CommandAfter(int earlier) => $"x={earlier + 1}";
+
+    private protected override RaftCluster NewCluster(Schedule schedule, RaftRules rules)
+    {
+        var options = Patient with { Rules = rules };
+        var cluster = Input("start", "term-1") switch
+        {
+            "term-1" => FirstEntryFrom("s1"),
+            "term-2" => FirstEntryFrom("s2").Stand("s1").RunFor(50.Milliseconds()),
+            "figure-7" => RaftCluster.WithDisks(Figure7Disks(), schedule, options, Even),
+            var other => throw new FormatException(
+                $"This stage has no start “{other}”: choose from term-1, term-2 and figure-7."),
+        };
+        cluster.StopsWhenBroken = false;
+        return cluster;
+
+        RaftCluster FirstEntryFrom(NodeId leader) => new RaftCluster(5, schedule, rules, options, Even)
+            .Stand(leader).RunFor(40.Milliseconds()).Start(CommandAfter(0)).RunFor(30.Milliseconds());
+    }
+
+    /// <summary>The figure gives only terms. Here the commands count up from term to term.</summary>
+    private IEnumerable<RaftState> Figure7Disks()
+    {
+        var logs = RaftStories.Figure7Logs.Select(log => log.Split(' ').Select(long.Parse).Index().ToList()).ToList();
+        var made = logs.SelectMany(log => log).Distinct().OrderBy(entry => (entry.Item, entry.Index)).ToList();
+        foreach (var entries in logs)
+        {
+            var log = new RaftLog();
+            foreach (var entry in entries) log.Append(new LogEntry(entry.Item, CommandAfter(made.IndexOf(entry))));
+            yield return new RaftState(CurrentTerm: 7, VotedFor: null, log);
+        }
+    }
+
+    /// <summary>Names the lost entry by its command, as the picture does.</summary>
+    private Violation InCommands(Violation violation) =>
+        Logs.Lost(isOver: true) is [var entry, ..]
+            ? violation with { Sentence = $"{entry.Command} was committed, but {Logs.Winner} was elected without it." }
+            : violation;
 }

@@ -5,14 +5,14 @@ using Workbook.Sim;
 namespace Workbook.Raft;
 
 /// <summary>
-/// The common part of the stages of lectures 6 to 8: three servers whose log entries are letters.
+/// The common part of the stages of lectures 6 to 8: a leader copies entries to its followers.
+/// Unless a stage says otherwise, there are three servers, and the commands are letters.
 /// </summary>
-public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
+public abstract class ReplicationStage : SystemStage<RaftCluster, RaftRules>
 {
-    private readonly Dictionary<(long Index, long Term), string> _letters = [];
-    private ThreeServerStageExplanation _explanation = null!;
+    private readonly Dictionary<(long Index, long Term), string> _commands = [];
 
-    private protected ThreeServerStage()
+    private protected ReplicationStage()
         : base(RaftRules.Table)
     {
     }
@@ -40,35 +40,40 @@ public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
 
     private protected virtual bool StartsWithLeader => true;
 
-    /// <summary>Whether a running server has erased an entry from its log.</summary>
-    private protected bool HasErased => _explanation.HasErased;
+    private protected ReplicationStageExplanation Explanation { get; private set; } = null!;
+
+    internal int Majority => Cluster.Servers.Count / 2 + 1;
 
     /// <summary>Figure 2 alone, without the additions of §6 and §8.</summary>
-    protected override RaftCluster Boot(Schedule schedule, RaftRules rules)
+    protected sealed override RaftCluster Boot(Schedule schedule, RaftRules rules)
     {
-        var cluster = new RaftCluster(
-            3,
-            schedule,
-            rules with { DenyVotesWhileLeaderIsHeard = false, NoOpAtTermStart = false },
-            Timing,
-            new NetworkOptions { Delay = Delay.Uniform(9.Milliseconds(), 11.Milliseconds()) });
+        var cluster = NewCluster(schedule, rules with { DenyVotesWhileLeaderIsHeard = false, NoOpAtTermStart = false });
         foreach (var node in cluster.Run.Nodes) node.Disk.CrashLoss = CrashLoss.All;
-        if (StartsWithLeader) cluster.Stand("s1").RunFor(50.Milliseconds());
-        _explanation = new(this, cluster, Once);
+        foreach (var (place, entry) in cluster.Up.SelectMany(server => server.Log.Entries.Index()))
+            _commands[(place + 1, entry.Term)] = entry.Command;
+        Explanation = new(this, cluster, Once);
         return cluster;
     }
+
+    /// <summary>The servers, as they are when the stage begins.</summary>
+    private protected virtual RaftCluster NewCluster(Schedule schedule, RaftRules rules)
+    {
+        var network = new NetworkOptions { Delay = Delay.Uniform(9.Milliseconds(), 11.Milliseconds()) };
+        var cluster = new RaftCluster(3, schedule, rules, Timing, network);
+        return StartsWithLeader ? cluster.Stand("s1").RunFor(50.Milliseconds()) : cluster;
+    }
+
+    /// <summary>
+    /// The command that comes after so many others. A2 follows Z, because the sentences tell
+    /// entries apart by their commands.
+    /// </summary>
+    private protected virtual string CommandAfter(int earlier) =>
+        $"{(char)('A' + earlier % 26)}{(earlier < 26 ? "" : earlier / 26 + 1)}";
 
     protected internal override MachineLook Look(Process process)
     {
         var server = Cluster[process.Self];
-        var term = (int)server.CurrentTerm;
-        MachineLook look = server.Role switch
-        {
-            Role.Leader => new($"leads term {term}", Emphasis.Leader, term),
-            Role.Candidate => new($"wants term {term}", Emphasis.Active, term) { Countdown = server.ElectionTimer },
-            _ => new($"term {term}") { Countdown = server.ElectionTimer },
-        };
-        return look.With("log", server.Log.Entries.Select(
+        return RoleOf(server).With("log", server.Log.Entries.Select(
             (entry, place) => new Chip(entry.Command, (int)entry.Term, place >= server.CommitIndex)));
     }
 
@@ -77,8 +82,8 @@ public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
         RequestVote => "vote for me?",
         RequestVoteReply reply => reply.VoteGranted ? "yes" : "no",
         AppendEntries { Entries: [] } => "",
-        AppendEntries { PrevLogIndex: 0 } request => $"store {Letters(request.Entries)}",
-        AppendEntries request => $"{Letters(request.Entries)} after {Previous(request)}",
+        AppendEntries { PrevLogIndex: 0 } request => $"store {Commands(request.Entries)}",
+        AppendEntries request => $"{Commands(request.Entries)} after {Previous(request)}",
         AppendEntriesReply { Success: false } => "refused",
         AppendEntriesReply reply when reply.MatchIndex > reply.PrevLogIndex => "stored",
         _ => null,
@@ -87,25 +92,34 @@ public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
     protected internal override string? Explain(TraceRecord record)
     {
         if (ServerOf(record) is not { } server) return null;
-        var sentence = _explanation.Explain(server, record);
+        var sentence = Explanation.Explain(server, record);
         if (Broken is null || Broken.Property == RaftProperties.MatchIndex) Broken = Miscount() ?? Broken;
         if (Broken is not null) Broken = Broken with { Sentence = Harm(server) ?? Broken.Sentence };
         return sentence;
     }
 
-    internal static string Letters(IEnumerable<LogEntry> entries) =>
+    internal static string Commands(IEnumerable<LogEntry> entries) =>
         entries.Select(entry => entry.Command).ToList() switch
         {
             [var first, _, _, .., var last] => $"{first} to {last}",
             var few => Words.List(few),
         };
 
+    private protected static MachineLook RoleOf(RaftServer server) => (server.Role, (int)server.CurrentTerm) switch
+    {
+        (Role.Leader, var term) => new($"leads term {term}", Emphasis.Leader, term),
+        (Role.Candidate, var term) =>
+            new($"wants term {term}", Emphasis.Candidate, term) { Countdown = server.ElectionTimer },
+        (_, var term) => new($"term {term}") { Countdown = server.ElectionTimer },
+    };
+
     private protected RaftServer? ServerOf(TraceRecord record) => record.Node.Name is null ? null : IfUp(record.Node);
 
     private protected RaftServer? IfUp(NodeId server) => Run[server].IsUp ? Cluster[server] : null;
 
-    internal bool IsAlone(RaftServer server) =>
-        !Cluster.Up.Any(other => other != server && Run.Network.Connects(server.Self, other.Self));
+    /// <summary>Whether a server reaches too few running servers to win or to commit.</summary>
+    internal bool LacksMajority(RaftServer server) =>
+        Cluster.Up.Count(other => other == server || Run.Network.Connects(server.Self, other.Self)) < Majority;
 
     /// <summary>The server that has just refused a candidate because of its log, if any.</summary>
     internal RaftServer? BetterVoter(TraceRecord record) =>
@@ -123,15 +137,13 @@ public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
     private string AddEntry(RaftServer server)
     {
         if (server.Role != Role.Leader) return "only a leader may";
-
-        // A2 follows Z, because the sentences tell entries apart by their letters.
-        var letter = $"{(char)('A' + _letters.Count % 26)}{(_letters.Count < 26 ? "" : _letters.Count / 26 + 1)}";
-        server.Start(_letters[(server.Log.LastIndex + 1, server.CurrentTerm)] = letter);
+        var command = CommandAfter(_commands.Count);
+        server.Start(_commands[(server.Log.LastIndex + 1, server.CurrentTerm)] = command);
         return "";
     }
 
-    /// <summary>The letter of the entry that a message follows.</summary>
-    internal string Previous(AppendEntries request) => _letters[(request.PrevLogIndex, request.PrevLogTerm)];
+    /// <summary>The command of the entry that a message follows.</summary>
+    internal string Previous(AppendEntries request) => _commands[(request.PrevLogIndex, request.PrevLogTerm)];
 
     /// <summary>Finds a leader that counts a copy which does not exist.</summary>
     private Violation? Miscount()
@@ -139,27 +151,27 @@ public abstract class ThreeServerStage : SystemStage<RaftCluster, RaftRules>
         if (Cluster.Leader is not { } leader) return null;
         foreach (var follower in leader.Followers)
         {
-            var server = _explanation.LastSeen(follower.Id);
+            var server = Explanation.LastSeen(follower.Id);
             if (server.CurrentTerm > leader.CurrentTerm || server.Log.LastIndex >= follower.MatchIndex) continue;
-            var letter = leader.Log[follower.MatchIndex].Command;
+            var command = leader.Log[follower.MatchIndex].Command;
             return new(RaftProperties.MatchIndex,
-                $"{leader.Self} relies on {follower.Id}'s copy of {letter}, but there is none.");
+                $"{leader.Self} relies on {follower.Id}'s copy of {command}, but there is none.");
         }
 
         return null;
     }
 
-    /// <summary>Says in the stage's letters what has happened to a committed entry.</summary>
+    /// <summary>Says by its command what has happened to a committed entry.</summary>
     private string? Harm(RaftServer server)
     {
         var index = 1L;
         while (server.Log.Has(index) && server.Log[index] == Cluster.Safety.CommittedAt(index)) index++;
-        if (Cluster.Safety.CommittedAt(index) is not { Command: var letter }) return null;
+        if (Cluster.Safety.CommittedAt(index) is not { Command: var command }) return null;
         if (server.Role == Role.Leader && Broken?.Property == RaftProperties.LeaderCompleteness)
-            return $"{letter} was committed, but the new leader {server.Self} does not have it, and can overwrite it.";
+            return $"{command} was committed, but the new leader {server.Self} does not have it, and can overwrite it.";
         if (index > server.CommitIndex) return null;
         return server.Log.Has(index)
-            ? $"{server.Self} executes {server.Log[index].Command} as entry {index}, where others executed {letter}."
-            : $"{server.Self} has erased {letter}, which was committed.";
+            ? $"{server.Self} executes {server.Log[index].Command} as entry {index}, where others executed {command}."
+            : $"{server.Self} has erased {command}, which was committed.";
     }
 }
