@@ -34,7 +34,7 @@ public sealed class AppendedLettersTests
     public void The_entries_of_a_log_keep_different_letters()
     {
         var script = Clicks.Replace("c1 append", "s1 add entry", StringComparison.Ordinal) + "6000ms s1 add entry";
-        var run = new LogStage { Script = script }.Play().Run;
+        var run = new LabQuestionsStage { Script = script }.Play().Run;
 
         var log = ((RaftServer)run.Process<Replica>("s1").Raft).Log;
 

@@ -30,7 +30,8 @@ public sealed class LogStage : ReplicationStage
     protected internal override string Title => "When is an entry safe?";
 
     protected internal override string Invitation =>
-        "Press “add entry” on the leader. Crash servers or cut cables until the logs differ. Which entries survive?";
+        "Press “add entry” on the leader. Click a server to crash it, a cable to cut it, or a message to catch it. "
+        + "Which entries survive?";
 
     protected internal override string Introduction =>
         "Each row is one server's log. An entry holds a command, and the term of the leader that added it.";
@@ -43,7 +44,7 @@ public sealed class LogStage : ReplicationStage
 
     protected internal override TimeSpan Pace => 250.Milliseconds();
 
-    protected internal override StageView Picture => Logs.Draw(Broken is not null);
+    protected internal override StageView Picture => Logs.Current(Broken is not null);
 
     protected internal override Scoreboard Score
     {
@@ -56,7 +57,7 @@ public sealed class LogStage : ReplicationStage
         }
     }
 
-    /// <summary>Each row of the picture offers the one button that fits its server's role.</summary>
+    /// <summary>Each row offers the one button that fits its server's role.</summary>
     protected internal override IEnumerable<ClientOperation> PictureMoves => base.Buttons;
 
     protected internal override IEnumerable<ClientOperation> Buttons => [];
@@ -200,7 +201,7 @@ public sealed class LogStage : ReplicationStage
             .Stand(leader).RunFor(40.Milliseconds()).Start(CommandAfter(0)).RunFor(30.Milliseconds());
     }
 
-    /// <summary>The figure gives only terms. Here the commands count up from term to term.</summary>
+    /// <summary>The figure gives only terms. Our commands count up from term to term.</summary>
     private IEnumerable<RaftState> Figure7Disks()
     {
         var logs = RaftStories.Figure7Logs.Select(log => log.Split(' ').Select(long.Parse).Index().ToList()).ToList();

@@ -19,10 +19,11 @@ internal sealed class LogStagePicture(RaftCluster cluster, ReplicationStageExpla
     private readonly NodeId[] _servers = [.. cluster.Servers];
 
     /// <summary>Longer logs are folded. Figure 7 needs more columns than free play.</summary>
-    private readonly long _mostColumns = Math.Max(7, cluster.Up.Max(server => server.Log.LastIndex));
+    private readonly long _mostColumns = Math.Max(6, cluster.Up.Max(server => server.Log.LastIndex));
     private readonly HashSet<NodeId> _voters = [];
     private readonly Dictionary<(NodeId Follower, LogEntry Entry), NodeId> _senders = [];
     private RequestVote? _election;
+    private (object[] Facts, RowsView Picture)? _latest;
 
     private RaftSafety Safety => cluster.Safety;
 
@@ -55,14 +56,29 @@ internal sealed class LogStagePicture(RaftCluster cluster, ReplicationStageExpla
     public IEnumerable<LogEntry> MissingFrom(NodeId server) => Indexes(1, Safety.Committed)
         .Where(index => At(server, index) != Safety.CommittedAt(index)).Select(index => Safety.CommittedAt(index)!);
 
-    /// <summary>The committed entries that are lost, because the latest leader lacks them.</summary>
+    /// <summary>The committed entries that the latest leader has lost.</summary>
     /// <param name="isOver">While the run goes on, an entry counts only once it is erased.</param>
     public List<LogEntry> Lost(bool isOver) => Safety.Violation?.Property == RaftProperties.LeaderCompleteness
         ? [.. MissingFrom(Winner!.Value).Where(entry => isOver || history.Erased.ContainsValue(entry))]
         : [];
 
+    /// <summary>Most events are heartbeats, after which the picture is still the same.</summary>
     /// <param name="isOver">Whether a broken property has ended the run.</param>
-    public RowsView Draw(bool isOver)
+    public RowsView Current(bool isOver)
+    {
+        object[] facts = [(isOver, Safety.Committed), .. _servers.Select(FactsOf)];
+        if (_latest?.Facts.SequenceEqual(facts) != true) _latest = (facts, Draw(isOver));
+        return _latest.Value.Picture;
+
+        object FactsOf(NodeId name, int place)
+        {
+            var (server, isUp) = (history.LastSeen(name), cluster.Run[name].IsUp);
+            return (server, isUp, server.Role, server.Log.LastIndex, server.Log.Rewrites, VoteOf(name),
+                IsSplitAbove(place));
+        }
+    }
+
+    private RowsView Draw(bool isOver)
     {
         var (columns, lost) = (Columns(), Lost(isOver));
         var clash = new Clash(lost, isOver && lost is []);
@@ -92,7 +108,7 @@ internal sealed class LogStagePicture(RaftCluster cluster, ReplicationStageExpla
 
     private bool IsCommitted(long index, LogEntry? entry) => entry is not null && entry == Safety.CommittedAt(index);
 
-    /// <summary>One column per index. In long logs, the oldest ones that look alike share one.</summary>
+    /// <summary>One column per index. In long logs, old neighbours that look alike share one.</summary>
     private List<(long First, long Last)> Columns()
     {
         var longest = _servers.Select(server => history.LastSeen(server).Log.LastIndex)

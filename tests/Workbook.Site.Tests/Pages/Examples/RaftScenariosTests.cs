@@ -1,0 +1,73 @@
+using Microsoft.Playwright;
+using Xunit;
+using static Microsoft.Playwright.Assertions;
+
+namespace Workbook.Site.Tests.Pages.Examples;
+
+/// <summary>The Raft scenarios, in the rendered site that WORKBOOK_SITE names.</summary>
+public sealed class RaftScenariosTests(SiteInBrowser site)
+{
+    /// <summary>The first move has to start .NET, perhaps on a busy machine.</summary>
+    private const float Patience = 120_000;
+
+    private static string? Folder => Environment.GetEnvironmentVariable("WORKBOOK_SITE");
+
+    [Theory]
+    [InlineData(1366, 650)]
+    [InlineData(390, 750)]
+    public async Task Without_its_rule_Figure_8_loses_a_committed_entry(int width, int height)
+    {
+        await using var open = await OpenAsync(width, height);
+        var stage = open.Page.Locator(".wb-stage");
+        await Expect(stage.Locator(".sg-tiles").Last).ToBeInViewportAsync();
+        await Expect(Button(stage, "Send the command x=2")).ToBeInViewportAsync();
+
+        await Button(stage, "Figure 7").ClickAsync();
+        await Expect(stage.Locator(".sg-machine")).ToHaveCountAsync(7);
+        await Button(stage, "Figure 8 with the rule off").ClickAsync();
+        await Button(stage, "Crash s1, restart s5").PressAsync("Enter");
+        await Expect(Button(stage, "Let s5 copy its log")).ToBeFocusedAsync();
+        await Expect(stage.Locator(".sg-verdict")).ToHaveTextAsync("Holds");
+        await open.Page.Keyboard.PressAsync("Enter");
+
+        await Expect(stage.Locator(".sg-verdict")).ToHaveTextAsync("Broken");
+        await Expect(stage.Locator(".sg-lost.sg-ringed b")).ToHaveTextAsync(["x=2", "x=2", "x=2"]);
+        Assert.Empty(open.Complaints);
+    }
+
+    [Fact]
+    public async Task A_reader_crashes_a_server_cuts_a_cable_and_commits_an_entry_by_keyboard()
+    {
+        await using var open = await OpenAsync(1366, 650);
+        Assert.SkipUnless(Directory.Exists(Path.Combine(Folder!, "assets", "run")),
+            "The site has nothing that runs cells: `render` says why.");
+        var stage = open.Page.Locator(".wb-stage");
+
+        await Button(stage, "Crash s5").PressAsync("Enter");
+        await Expect(stage.Locator(".sg-faded")).ToHaveCountAsync(1, new() { Timeout = Patience });
+        await Button(stage, "More").PressAsync("Enter");
+        await Button(stage, "Cut the cable s1 – s4").PressAsync("Enter");
+        await Expect(stage.Locator(".sg-cut")).ToHaveCountAsync(1, new() { Timeout = Patience });
+        await Button(stage, "s1: add entry").PressAsync("Enter");
+        await Expect(stage.Locator(".sg-slot .sg-tentative")).ToHaveCountAsync(1, new() { Timeout = Patience });
+        await Button(stage, "let it run").PressAsync("Enter");
+
+        await Expect(stage.Locator(".sg-slot .sg-final", new() { HasText = "x=2" }))
+            .ToHaveCountAsync(3, new() { Timeout = Patience });
+        Assert.Empty(open.Complaints);
+    }
+
+    private static ILocator Button(ILocator stage, string name) =>
+        stage.GetByRole(AriaRole.Button, new() { Name = name });
+
+    /// <summary>With reduced motion, a step ends at once, and free play starts paused.</summary>
+    private async Task<OpenPage> OpenAsync(int width, int height)
+    {
+        Assert.SkipWhen(Folder is null, "WORKBOOK_SITE names no rendered site.");
+        var open = await site.OpenFileAsync(
+            Path.Combine(Folder!, "07-raft-logs.html"), "#raft-scenarios", width, height, ColorScheme.Light, true);
+        await open.Page.EmulateMediaAsync(new() { ReducedMotion = ReducedMotion.Reduce });
+        await open.Page.ReloadAsync();
+        return open;
+    }
+}
