@@ -1,6 +1,7 @@
 using Workbook.Draw;
 using Workbook.Parts;
 using Workbook.Raft;
+using Workbook.Tests.House;
 
 namespace Workbook.Tests.Raft;
 
@@ -9,13 +10,21 @@ public sealed class LogStageTests
 {
     /// <summary>
     /// The golden file has each step's words above its picture, so that a person can compare them.
+    /// <c>WORKBOOK_ACCEPT=1</c> accepts a change.
     /// </summary>
     [Fact]
-    public void Each_step_shows_the_published_picture() => Golden.Check("LogStageScenarios", string.Join("\n",
-        from scenario in LogStageScenarios.All
-        from unfolded in scenario.Unfold()
-        let stage = Play($"{unfolded.Script}")
-        select $"{scenario.Title}: {unfolded.Step.Headline}\n{unfolded.Step.Text}\n{Sketch(stage)}\n"));
+    public void Each_step_shows_the_picture_in_the_golden_file()
+    {
+        var told = string.Join("\n",
+            from scenario in LogStageScenarios.All
+            from unfolded in scenario.Unfold()
+            let picture = Sketch(Play($"{unfolded.Script}"))
+            select $"{scenario.Title}: {unfolded.Step.Headline}\n{unfolded.Step.Text}\n{picture}\n");
+
+        var file = Repository.FullPath("tests/Workbook.Tests/Raft/LogStageScenarios.txt");
+        if (Environment.GetEnvironmentVariable("WORKBOOK_ACCEPT") == "1") File.WriteAllText(file, told);
+        Assert.Equal(File.ReadAllText(file), told);
+    }
 
     [Fact]
     public void No_server_times_out_by_itself_in_a_scenario() => Assert.All(LogStageScenarios.All, scenario =>

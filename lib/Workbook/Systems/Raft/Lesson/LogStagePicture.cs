@@ -108,7 +108,7 @@ internal sealed class LogStagePicture(RaftCluster cluster, ReplicationStageExpla
 
     private bool IsCommitted(long index, LogEntry? entry) => entry is not null && entry == Safety.CommittedAt(index);
 
-    /// <summary>One column per index. In long logs, old neighbours that look alike share one.</summary>
+    /// <summary>One column per index. In long logs, similar neighbours share one.</summary>
     private List<(long First, long Last)> Columns()
     {
         var longest = _servers.Select(server => history.LastSeen(server).Log.LastIndex)
@@ -202,7 +202,7 @@ internal sealed class LogStagePicture(RaftCluster cluster, ReplicationStageExpla
     private static TileView Tile(NodeId server, long index, LogEntry entry, Finality finality) =>
         new(entry.Command, finality) { Key = KeyOf(server, index, entry), Hue = (int)entry.Term };
 
-    /// <summary>Several entries as one tile, which is grey if they are from several terms.</summary>
+    /// <summary>Several entries as one tile. It is grey if their terms differ.</summary>
     private SlotView Pile(NodeId server, long first, long last, bool isRinged)
     {
         var (oldest, newest) = (At(server, first) ?? GhostAt(server, first), At(server, last) ?? GhostAt(server, last));
