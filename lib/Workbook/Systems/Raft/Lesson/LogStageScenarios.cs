@@ -69,11 +69,11 @@ internal static class LogStageScenarios
     [
         Step("", "seed 1; 1ms cut s1 s4; 1ms cut s1 s5; 2ms s1 add entry; 4ms s1 add entry", 30,
             "s4 and s5 have missed two entries.",
-            "Both entries are committed. A leader forces its own log on everybody, so a leader s5 would destroy "
-            + "them. What stops it?"),
-        Step("Crash the leader", "40ms crash s1; 41ms s5 time out", 65, "s5 asks for votes, and s2 and s3 say no.",
-            "A voter refuses a log that is behind its own. It compares the terms of the last entries, and then the "
-            + "lengths. s5 gets two votes, but needs three."),
+            "Both entries are committed. A leader forces its own log on everybody, so s5 would destroy them "
+            + "if it led. What stops it?"),
+        Step("Crash the leader", "40ms crash s1; 41ms s5 time out", 65, "s2 and s3 refuse to vote for s5.",
+            "s5 times out first. But a voter refuses a log that is behind its own. It compares the terms of the last "
+            + "entries, and then the lengths. s5 gets two votes, and needs three."),
         Step("Let s2 time out", "70ms s2 time out", 91, "s2 wins term 3.",
             "Any three voters include a server that has the committed entries. So only a server that has them, too, "
             + "can win."),
@@ -84,8 +84,8 @@ internal static class LogStageScenarios
     private static StageScenario Figure7 => new("Figure 7: seven logs that differ",
     [
         Step("", "seed 1; set start figure-7", 0, "Many crashes have left a mess.",
-            "Compare each log with s1's. s2 and s3 miss entries, s4 and s5 have extra ones, and s6 and s7 do both. "
-            + "All have just rebooted, and forgotten what is committed."),
+            "Each entry shows its term. Compared with s1, the next two miss entries, s4 and s5 have extra ones, "
+            + "and the last two do both. All have just rebooted, and forgotten what is committed."),
         Step("Let s1 time out", "1ms s1 time out", 22, "s1 wins with five of seven votes.",
             "s4 refuses because its log is longer, and s5 because its log ends in a later term. "
             + "A leader needs every committed entry, but not the longest log."),
