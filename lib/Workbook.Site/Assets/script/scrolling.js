@@ -12,5 +12,12 @@
   addEventListener("resize", () => requestAnimationFrame(mark));
   document.addEventListener("toggle", mark, true);
   addEventListener("workbook:output", () => requestAnimationFrame(mark));
+  addEventListener("workbook:figure", mark);
+  mark();
+})();
+
+(function edgeOfBar() {
+  const mark = () => document.querySelector(".bar").classList.toggle("over-page", scrollY > 0);
+  addEventListener("scroll", mark, { passive: true });
   mark();
 })();
