@@ -19,7 +19,7 @@ public sealed class RaftScenariosTests(SiteInBrowser site)
     {
         await using var open = await OpenAsync(width, height);
         var stage = open.Page.Locator(".wb-stage");
-        await Expect(stage.Locator(".sg-tiles").Last).ToBeInViewportAsync();
+        await Expect(stage.Locator(".sg-rack").Last).ToBeInViewportAsync();
         await Expect(Button(stage, "Send the command x=2")).ToBeInViewportAsync();
 
         await Button(stage, "Figure 7").ClickAsync();

@@ -3,8 +3,8 @@ import { views } from "./pen.js";
 
 // The views of RowsView.cs. Every line has a head of the same width, and then equally wide slots.
 // So the columns line up, and the style sheet fits each tile's words to its slot.
-const line = (kind, head, slots, ...more) => h("div", { class: `sg-line ${kind}` },
-  h("div", { class: "sg-line-head" }, head), h("div", { class: "sg-shelf" }, slots), more);
+const line = (kind, head, slots, ...more) => h("div", { class: `sg-aligned ${kind}` },
+  h("div", { class: "sg-row-head" }, head), h("div", { class: "sg-shelf" }, slots), more);
 
 function count({ count: [some, all] = [], hue }) {
   const dots = Array.from({ length: all }, (_, place) => h("i", { class: place < some ? "sg-full" : null }));
@@ -28,10 +28,10 @@ legend.length > 0 && h("div", { class: "sg-legend" },
 views.column = ({ title }) => h("div", { class: "sg-slot" }, h("span", {}, title));
 
 views.row = ({ head, slots, badge, button, isFaded, divider }, pen) => line(
-  isFaded ? "sg-tiles sg-faded" : "sg-tiles",
+  isFaded ? "sg-rack sg-faded" : "sg-rack",
   [pen.draw(head), badge && h("span", { class: "sg-badge" }, pen.draw(badge))],
   slots.map(slot => pen.draw(slot) ?? h("div", { class: "sg-slot" })),
-  h("div", { class: "sg-line-end" }, pen.draw(button)),
+  h("div", { class: "sg-row-end" }, pen.draw(button)),
   divider && h("div", { class: "sg-divider" }, h("b", {}, divider)));
 
 views.slot = ({ tile, ghost, mark, ghostMark }, pen) => {
