@@ -147,7 +147,8 @@ internal static class LogStageScenarios
             "The logs of s2 and s3 now end in term 4, which beats s5's term 3. They say no, so s5 can never get "
             + "three votes."),
         Step("Let s2 time out", "660ms s2 time out", 745, "x=2 survives, and its rival goes.",
-            "s2 has every committed entry. It wins, and repairs the other logs. x=3 was never committed, so it may go."),
+            "s2 has every committed entry. It wins, and repairs the other logs. "
+            + "x=3 was never committed, so it may go."),
     ]);
 
     private static GuidedStep Step(string button, string script, int until, string headline, string text) =>
