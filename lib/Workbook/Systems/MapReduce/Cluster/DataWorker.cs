@@ -49,12 +49,6 @@ public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coor
     private IGlobalFiles _files = null!;
     private ulong _partitionSeed;
 
-    /// <summary>The segments that this worker's map tasks have left on its disk.</summary>
-    internal IEnumerable<ReadOnlyMemory<byte>> Stored =>
-        from map in _mapsDone.Order()
-        from reduce in Enumerable.Range(0, _description.Reducers)
-        select new ReadOnlyMemory<byte>(Segment(map, reduce));
-
     /// <summary>The input of the current reduce task; null if there is none.</summary>
     internal ReduceInput? Input { get; private set; }
 
@@ -62,6 +56,10 @@ public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coor
 
     /// <summary>The first timeout for fetching a segment. It doubles with each retry.</summary>
     protected virtual TimeSpan FetchPatience => 2.Seconds();
+
+    /// <summary>The segments that a map task has left on the disk, one per reduce task.</summary>
+    internal IEnumerable<byte[]> Stored(int map) =>
+        Enumerable.Range(0, _description.Reducers).Select(reduce => Segment(map, reduce) ?? []);
 
     /// <summary>
     /// Runs the job's function. A real worker uses another thread, so that it can still answer
@@ -166,7 +164,7 @@ public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coor
     {
         var final = $"mr-out-{order.Reduce}";
         var file = Rules.AtomicRename ? $"{final}.{Self.Name.Replace(':', '-')}.{Session}.{order.Attempt}" : final;
-        Note(new OutputBegun(order.Reduce, IsTemporary: Rules.AtomicRename));
+        Note(new OutputBegun(order.Reduce, file, IsTemporary: Rules.AtomicRename));
         _files.Create(file);
         var chunk = Math.Max(1, (output.Length + settings.Costs.Chunks - 1) / settings.Costs.Chunks);
         for (var from = 0; from < output.Length; from += chunk)

@@ -11,7 +11,7 @@ internal sealed record TaskDone(TaskKind Kind, int Task) : TraceEvent
 /// <summary>
 /// A reduce task starts to write its output, usually under a temporary name (§3.3).
 /// </summary>
-internal sealed record OutputBegun(int Reduce, bool IsTemporary) : TraceEvent
+internal sealed record OutputBegun(int Reduce, string File, bool IsTemporary) : TraceEvent
 {
     public override string Text => IsTemporary ? "writes a temporary file" : $"writes mr-out-{Reduce}";
 }

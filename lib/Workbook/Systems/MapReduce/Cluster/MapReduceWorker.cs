@@ -37,6 +37,9 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
     /// <summary>Called when the worker leaves.</summary>
     public Action? Left { get; init; }
 
+    /// <summary>The kinds of tasks that the worker asks for: usually both.</summary>
+    internal IReadOnlyList<TaskKind> Slots { get; init; } = [TaskKind.Map, TaskKind.Reduce];
+
     /// <summary>The task in each busy slot.</summary>
     internal IReadOnlyDictionary<TaskKind, int> Running => _running;
 
@@ -104,8 +107,7 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
     {
         if (await Ask<JobDescription>(new AskJob()) is not { } job) return;
         await Prepare(job);
-        Spawn(() => Serve(TaskKind.Map, job.Number));
-        Spawn(() => Serve(TaskKind.Reduce, job.Number));
+        foreach (var kind in Slots) Spawn(() => Serve(kind, job.Number));
     }
 
     private async Task Serve(TaskKind kind, int job)

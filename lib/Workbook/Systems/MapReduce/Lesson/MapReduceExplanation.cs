@@ -134,7 +134,7 @@ internal sealed class MapReduceExplanation(MapReduceCluster cluster)
     {
         var reduce = cluster.Sequential.Files.Zip(cluster.Output).ToList()
             .FindIndex(file => !file.First.SequenceEqual(file.Second ?? []));
-        var writes = _records.FindAll(record => record.Event is OutputBegun(var task, false) && task == reduce);
+        var writes = _records.FindAll(record => record.Event is OutputBegun(var task, _, false) && task == reduce);
         if (writes is not [.., var first, var second]) return;
         Tell(Arrivals<RunReduce>(order => order.Reduce == reduce).TakeLast(1),
             order => $"Reduce {reduce} is not done yet, so the coordinator gives it to {order.Node}, too.");

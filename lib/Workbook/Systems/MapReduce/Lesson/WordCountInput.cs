@@ -1,0 +1,43 @@
+using System.Text;
+
+namespace Workbook.MapReduce;
+
+/// <summary>A reader's text, cut into three splits with about the same number of words.</summary>
+internal sealed class WordCountInput
+{
+    public const int Splits = 3;
+
+    /// <summary>Each keystroke runs the whole job again, so a long text is cut short.</summary>
+    private const int MostWords = 150, MostCharacters = 3000;
+
+    public WordCountInput(string typed)
+    {
+        var text = typed[..Math.Min(typed.Length, MostCharacters)];
+        List<Range> places = [.. Prose.Places(text).Take(MostWords + 1)];
+        Count = Math.Min(places.Count, MostWords);
+        IsCutShort = places.Count > MostWords || typed.Length > MostCharacters;
+
+        // A piece is a word as it was typed, with the punctuation that follows it.
+        List<Index> starts = [.. places.Select(place => place.Start), text.Length];
+        List<string> pieces = [.. Enumerable.Range(0, Count).Select(word => text[starts[word]..starts[word + 1]])];
+        Pieces = [.. Enumerable.Range(0, Splits).Select(split => pieces[Border(split)..Border(split + 1)])];
+
+        int Border(int split) => (split * Count + Splits - 1) / Splits;
+    }
+
+    /// <summary>The number of words.</summary>
+    public int Count { get; }
+
+    /// <summary>Whether the end of the text is left out.</summary>
+    public bool IsCutShort { get; }
+
+    /// <summary>The text of each split, with one piece per word.</summary>
+    public IReadOnlyList<IReadOnlyList<string>> Pieces { get; }
+
+    /// <summary>One file per split. Each has a line, so even an empty split gets its task.</summary>
+    public IReadOnlyList<InputFile> Files =>
+    [
+        .. Pieces.Select((pieces, split) =>
+            new InputFile($"split{split}", Encoding.UTF8.GetBytes(string.Concat(pieces) + "\n"))),
+    ];
+}
