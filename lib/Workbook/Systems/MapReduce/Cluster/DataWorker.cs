@@ -57,6 +57,9 @@ public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coor
     /// <summary>The first timeout for fetching a segment. It doubles with each retry.</summary>
     protected virtual TimeSpan FetchPatience => 2.Seconds();
 
+    /// <summary>Whether this process has finished a map task.</summary>
+    internal bool HasMapped(int map) => _mapsDone.Contains(map);
+
     /// <summary>The segments that a map task has left on the disk, one per reduce task.</summary>
     internal IEnumerable<byte[]> Stored(int map) =>
         Enumerable.Range(0, _description.Reducers).Select(reduce => Segment(map, reduce) ?? []);

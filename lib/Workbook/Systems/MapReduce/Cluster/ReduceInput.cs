@@ -28,6 +28,9 @@ internal sealed class ReduceInput(TimeSpan firstPatience, TimeSpan mostPatience,
     /// <summary>The segments, in the order of the maps.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Segments => [.. _fetched.Values];
 
+    /// <summary>The number of segments from one map task. More than one is a mistake.</summary>
+    public int Copies(int map) => _fetched.Keys.Count(segment => segment.Map == map);
+
     /// <summary>Adds the next part of the coordinator's list.</summary>
     public void List(IReadOnlyList<MapOutput> outputs)
     {

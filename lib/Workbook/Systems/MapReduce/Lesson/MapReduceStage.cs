@@ -1,50 +1,67 @@
-using System.Text;
+using Workbook.Draw;
 using Workbook.MapReduce.Cluster;
-using Workbook.MapReduce.Tasks;
 using Workbook.Parts;
 using Workbook.Sim;
 
 namespace Workbook.MapReduce;
 
-/// <summary>Lecture 1's stage: three workers count the words in three files (§3).</summary>
+/// <summary>Lecture 1's stage: five workers count the words of the reader's text (§3).</summary>
+/// <remarks>
+/// In the paper, every worker takes both kinds of tasks. Here three only map and two only reduce,
+/// so that the words flow across the picture in one direction.
+/// </remarks>
 public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRules>(MapReduceRules.Table)
 {
-    private const string RightCounts = "a=2, b=2, c=1";
-
-    private static readonly string[] Files = ["a b", "b", "a c"];
-    private static readonly string[] WordsOfReduce = ["a", "b, c"];
+    internal static readonly NodeId[] Mappers = ["w1", "w2", "w3"], Reducers = ["w4", "w5"];
 
     private static readonly Job Count = Job
         .Map((Line line, Emit<string, int> emit) =>
         {
-            foreach (var word in line.Text.Split(' ')) emit(word, 1);
+            foreach (var word in Prose.Words(line.Text)) emit(word, 1);
         })
-        .PartitionBy((word, _) => ReduceOf(word))
         .Reduce((_, ones) => ones.Sum());
 
     private readonly HashSet<Process> _stalled = [];
+    private string _text = "";
+    private WordCountInput _input = null!;
+    private WordCountFlow _flow = null!;
     private MapReduceStageExplanation _explanation = null!;
+    private WordCountPicture? _picture;
     private int _survivors;
 
-    protected internal override string Invitation =>
-        "Click a worker to crash it, at the worst moment you can find. Do the counts still come out right?";
+    protected internal override string Title => "Count every word";
 
-    protected internal override string Introduction =>
-        "Three workers will count the words in three tiny files: “a b”, “b” and “a c”. A coordinator hands out tasks.";
+    protected internal override string Invitation => "Press a worker to crash it, at the worst moment you can find.";
 
-    protected internal override string Opening => """
-        seed 1 until 9s
-        1550ms crash w3 — w3 has finished its map task, but nobody has fetched the pairs yet. What if it dies now?
-        """;
+    protected internal override string Introduction => _input switch
+    {
+        { Count: 0 } => "This text has no words, so there is nothing to count. Type a few.",
+        { IsCutShort: true } => $"That is a long text, so the job counts only its first {Words.Count(_input.Count, "word")}.",
+        _ => "The text is cut into three splits. A coordinator hands out the tasks.",
+    };
 
-    protected internal override string Layout => "coordinator / w1 . w2 / w3";
+    protected internal override IEnumerable<StageScenario> Scenarios =>
+        [WordCountScenarios.Count, WordCountScenarios.Crash, WordCountScenarios.Twice];
 
-    protected internal override string Cables => "coordinator w1 w2 w3";
+    protected internal override string Layout => "coordinator / w1 w2 w3 / w4 w5";
 
     protected internal override TimeSpan Pace => 600.Milliseconds();
 
+    protected internal override Scoreboard Score => new(
+        "Each word counts exactly once.",
+        Broken is null && Moment.Wrong is null,
+        ($"{_input.Count}", _input.Count == 1 ? "word" : "words"),
+        ($"{Moment.Counted}", "counted"));
+
+    protected internal override StageView Picture => Moment.View;
+
+    protected internal override StageView Controls => new TextInputView(
+        "text", _input.IsCutShort ? $"Only the first {_input.Count} words count" : "Type your own text", _text);
+
     protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
         nameof(MapReduceRules.FirstCompletionOnly),
+        nameof(MapReduceRules.SamePartitionEverywhere),
+        nameof(MapReduceRules.AtomicRename),
         nameof(MapReduceRules.RerunCompletedMaps),
         nameof(MapReduceRules.ReduceWaitsForAllMaps),
         nameof(MapReduceRules.BackupTasks));
@@ -63,156 +80,153 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
     [
         new("ruin the job with a single crash", () => !Run[MapReduceCluster.CoordinatorId].IsUp && !Coordinator.IsDone)
         {
-            Hint = "Any worker can do another worker's tasks. Which machine knows something that no other knows?",
+            Hint = "A worker's task can run elsewhere. Which machine knows something that no other knows?",
             Lesson = "Only the coordinator knows which tasks are done, so the user must run the job again. The paper "
                 + "accepts that: among thousands of machines some always fail, but rarely this particular one.",
             Solution = "seed 1; 500ms crash coordinator — Workers can be replaced. Can the coordinator?",
         },
-        new("make one worker overtake another on the same task",
-            () => Coordinator.Attempts.Any(_explanation.HasOvertaken))
+        new("make one worker overtake another", () => Coordinator.Attempts.Any(_explanation.HasOvertaken))
         {
-            Hint = "Press “slow down” on a worker before it starts its task. Then watch the coordinator.",
+            Hint = "Two workers must have the same task, and both must be alive. When does a coordinator lose patience?",
             Lesson = "One slow machine, a straggler, would hold up the whole job. So near the end, idle workers run "
                 + "backup copies of the remaining tasks, and the first to finish counts.",
             Solution = "seed 1 until 6s; 1ms w3 slow down — w3 stays alive, but another program takes its processor.",
         },
-        new("get the right counts with only one worker left",
-            () => Coordinator.IsDone && Broken is null && _survivors == 1)
+        new("finish with only one worker left", () => Coordinator.IsDone && Broken is null && _survivors <= 1)
         {
-            Hint = "Crash two workers, and give the coordinator time to notice.",
-            Lesson = "The input is in a shared file system, and a task gives the same result wherever it runs. "
-                + "So the coordinator needs just one cure for a failed worker: run its tasks again.",
+            Hint = "A worker is needed only until its results are somewhere else. When is that, for each of them?",
+            Lesson = "A mapper is needed until every reducer has fetched its pairs. A reducer is needed until it has "
+                + "renamed its file. Before those moments, a crash means that the task must run again.",
             Solution = """
-                seed 1 until 12s
-                500ms crash w2 — w2 has a map task and a reduce task.
-                600ms crash w3 — Now w1 is alone.
+                seed 1 until 4s
+                1700ms crash w1 — The reducers have fetched all pairs. Who needs the mappers now?
+                1750ms crash w2 — The same goes for w2.
+                1800ms crash w3 — And for w3.
+                3100ms crash w4 — w4 has renamed its file, while w5 still writes.
                 """,
         },
-        new("make the job count a word twice", () => Broken is not null && Cluster.Lines.Sum(Number) > 5)
+        new("garble an output file", () => BreaksWithout(nameof(MapReduceRules.AtomicRename)))
         {
-            Hint = "Catch w3's message “map 2 done” and hold it. Another worker will run map 2, too. "
-                + "Pause when that worker reports, and release the message.",
-            Lesson = "A silent worker may only be slow, so a task can finish twice. "
-                + "The real coordinator accepts the first report for each task, and ignores all later ones.",
+            Hint = "A crashed reducer writes nothing more. Can you get two living ones to write the same output?",
+            Lesson = "A late worker may wake up and go on writing, even after the job is done. So each execution "
+                + "writes a file of its own, and only a whole file gets the real name.",
             Solution = """
-                seed 1 until 7s; without FirstCompletionOnly
-                1265ms hold message 5 from w3 to coordinator — Let the coordinator believe that map 2 is not done.
-                4300ms release message 5 from w3 to coordinator — Now two workers have the same pairs.
+                seed 1 until 9s; without AtomicRename
+                2700ms w5 slow down — w5 has begun to write. Make it so slow that w4 gets its task, too.
                 """,
-            Stopped = record => Cluster.Rules.FirstCompletionOnly && _explanation.SecondReport(record) is { } map
-                && !Coordinator.Attempts.Any(attempt => attempt.HasInput)
-                ? $"Map {map} has finished twice, but the coordinator tells the reduce tasks only of the first result."
+            Stopped = record => Cluster.Rules.AtomicRename && record.Event is TaskDone(TaskKind.Reduce, _)
+                && _flow.Reduces.LastOrDefault(work => work.Worker.Self == record.Node) is { HasRival: true }
+                ? "Two reducers wrote the same output at once, but each had a temporary file of its own."
                 : null,
         },
     ];
 
     private MapReduceCoordinator Coordinator => Cluster.Coordinator;
 
-    private IEnumerable<string> Counts => Cluster.Lines.Select(line => line.Replace(' ', '='));
+    /// <summary>The picture is made again only after an event that may have changed it.</summary>
+    private WordCountPicture Moment => _picture = _picture is { IsCurrent: true } ? _picture : new(Cluster, _input, _flow);
 
-    /// <summary>Maps end just after the reduce tasks poll, which leaves time to act.</summary>
+    /// <summary>
+    /// Maps end just after the reducers poll, which leaves time to act. The workers differ a little
+    /// in speed, so that one thing happens at a time.
+    /// </summary>
     protected override MapReduceCluster Boot(Schedule schedule, MapReduceRules rules)
     {
         var options = new ClusterOptions
         {
             Rules = rules,
+            Workers = Mappers.Length + Reducers.Length,
+            Slots = worker => [Mappers.Contains(worker) ? TaskKind.Map : TaskKind.Reduce],
+            Slowness = [0.88, 0.94, 1, 1, 1.25],
             Network = new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()) },
-            Costs = new(1220.Milliseconds(), 600.Milliseconds(), 100.Milliseconds(), Chunks: 1),
-            BackupAfter = 2.5.Seconds(),
+            Costs = new(1220.Milliseconds(), 600.Milliseconds(), 200.Milliseconds()),
+            BackupAfter = 3.5.Seconds(),
             LongestFetch = 4.Seconds(),
         };
-        var inputs = Files.Select((text, map) => new InputFile($"input{map}", Encoding.UTF8.GetBytes(text)));
-        var cluster = new MapReduceCluster(Count, [.. inputs], schedule, options);
-        _explanation = new(cluster, Files.Length);
+        _text = Input("text", WordCountScenarios.Text);
+        _input = new(_text);
+        var cluster = new MapReduceCluster(Count, _input.Files, schedule, options);
+        cluster.Run.View = cluster.Run.View with { ColourBy = message => (message as FetchedSegment)?.Reduce };
+        _flow = new(cluster);
+        _explanation = new(cluster, _flow);
         return cluster;
     }
 
+    protected internal override string NameOfRule(string rule) => rule switch
+    {
+        nameof(MapReduceRules.FirstCompletionOnly) => "Accept only the first report",
+        nameof(MapReduceRules.SamePartitionEverywhere) => "All mappers use the same hash",
+        nameof(MapReduceRules.AtomicRename) => "Write a temporary file first",
+        nameof(MapReduceRules.RerunCompletedMaps) => "Map lost pairs again",
+        nameof(MapReduceRules.ReduceWaitsForAllMaps) => "Wait for every split",
+        _ => "Back up slow tasks",
+    };
+
     protected internal override MachineLook Look(Process process) => process switch
     {
-        DataWorker worker => Work(worker)
-            .With("disk", worker.Stored.SelectMany(Pairs))
-            .With("got", (worker.Input?.Segments ?? []).SelectMany(Pairs)),
-        _ when Coordinator.IsDone => new MachineLook("coordinator: job done", Emphasis.Leader)
-            .With("output", Counts.Select(count => new Chip(count, 1 + ReduceOf(count)))),
-        _ => new MachineLook("coordinator", Emphasis.Leader)
-            .With("maps", Files.Select((_, map) => Progress(TaskKind.Map, map)))
-            .With("reduces", WordsOfReduce.Select((_, reduce) => Progress(TaskKind.Reduce, reduce))),
+        _ when _stalled.Contains(process) => new("is slow", Emphasis.Alarm),
+        DataWorker { HasLeft: false, Input: { } input } worker when worker.Running.TryGetValue(TaskKind.Reduce, out var task)
+            => input.Maps < WordCountInput.Splits ? new("waits") : new("adds up", Emphasis.Active, task),
+        DataWorker worker when worker.Running.TryGetValue(TaskKind.Map, out var map) && !worker.HasMapped(map) =>
+            new("maps", Emphasis.Active, -1),
+        DataWorker => new(""),
+        _ when Coordinator.IsDone => new("the job is done"),
+        _ => new($"{Coordinator.MapsDone + Coordinator.ReducesDone} of 5 tasks done"),
     };
 
     protected internal override string? Label(Message message) => message switch
     {
-        RunMap order => $"map {order.Map}: “{Files[order.Map]}”",
+        RunMap order => $"map {order.Map}",
         // The first reduce tasks travel with the map tasks, whose labels they would cover.
-        RunReduce order => order.Attempt < Files.Length + WordsOfReduce.Length ? "" : $"reduce {order.Reduce}",
+        RunReduce order => order.Attempt < Cluster.Workers.Count ? "" : $"reduce {order.Reduce}",
         MapFinished report => $"map {report.Map} done",
         ReduceFinished report => $"reduce {report.Reduce} done",
         FetchedSegment { Bytes: null } => "I have lost it",
-        FetchedSegment { Bytes: [] } => "none for you",
-        FetchedSegment segment => string.Join(' ', Pairs(segment.Bytes).Select(pair => pair.Text)),
+        FetchedSegment segment => Words.Count(WordCountFlow.Words(segment.Bytes).Length, "pair"),
         AskJob or JobDescription or RequestTask or Pong or FetchSegment => "",
         _ => null,
     };
 
-    protected internal override string? Explain(TraceRecord record) =>
-        record.Event is JobEnded { Failure: null } ? Finished() : _explanation.Explain(record);
-
-    private static int ReduceOf(string word) => word[0] == 'a' ? 0 : 1;
-
-    private static int Number(string line) => line[^1] - '0';
-
-    /// <summary>No file has a word twice, so each key of a segment stands for one pair.</summary>
-    private static IEnumerable<Chip> Pairs(ReadOnlyMemory<byte> segment)
+    protected internal override string? Explain(TraceRecord record)
     {
-        using var bytes = new MemoryStream(segment.ToArray());
-        var reader = new SegmentReader(bytes);
-        while (reader.NextKey())
-        {
-            var word = reader.Key.ToString();
-            yield return new($"{word},1", 1 + ReduceOf(word));
-        }
+        _flow.Follow(record);
+        if (record.Event is not null || record.Message is RunMap or RunReduce or FetchedSegment) _picture = null;
+        if (record.Event is JobEnded { Failure: null }) return Finished();
+
+        // A late reducer may still write after the job is done.
+        if (record.Event is TaskDone(TaskKind.Reduce, _) && Cluster.IsDone && IsOutputWrong())
+            return $"The job was done, but {record.Node} has gone on writing into the output file.";
+        return _input.Count > 0 ? _explanation.Explain(record) : null;
     }
 
     /// <summary>Another program takes the processor as soon as the current step is over.</summary>
     private async Task<string> Stall(Process worker)
     {
         if (!_stalled.Add(worker)) return "";
-        await worker.OwnHost.Work(6.Seconds());
+        await worker.OwnHost.Work(5.Seconds());
         _stalled.Remove(worker);
         return "";
     }
 
-    private MachineLook Work(DataWorker worker)
+    private string? Finished()
     {
-        var look = worker switch
-        {
-            _ when worker.Running.TryGetValue(TaskKind.Map, out var map) =>
-                new MachineLook($"maps “{Files[map]}”", Emphasis.Active),
-            { HasLeft: false, Input: { } input } when worker.Running.TryGetValue(TaskKind.Reduce, out var reduce) =>
-                input.Maps < Files.Length
-                    ? new($"collects {WordsOfReduce[reduce]}")
-                    : new($"adds up {WordsOfReduce[reduce]}", Emphasis.Active, 1 + reduce),
-            _ => new("idle"),
-        };
-        return _stalled.Contains(worker) ? new($"slow, {look.Status}", Emphasis.Alarm) : look;
-    }
-
-    private Chip Progress(TaskKind kind, int task)
-    {
-        var workers = _explanation.AttemptsAt(kind, task)
-            .ToLookup(attempt => attempt.Outcome, attempt => attempt.Worker.Name);
-        var hue = kind == TaskKind.Map ? 0 : 1 + task;
-        return workers[AttemptOutcome.Completed].FirstOrDefault() is { } worker
-            ? new($"{worker} ✓", hue)
-            : new(string.Join('+', workers[AttemptOutcome.Running].DefaultIfEmpty("?")), hue, IsTentative: true);
-    }
-
-    private string Finished()
-    {
-        var counts = string.Join(", ", Counts);
         _survivors = Cluster.Workers.Count(
             worker => Run[worker].IsUp && Run.Network.Connects(worker, MapReduceCluster.CoordinatorId));
-        if (counts == RightCounts) return $"The job is done: {counts}. A single machine would have counted the same.";
-        Broken ??= new(MapReduceProperties.SequentialOutput, $"The job counted {counts}, instead of {RightCounts}.");
-        return "The job is done, and nobody has reported an error.";
+        return IsOutputWrong() ? "The job is done, and nobody has reported an error."
+            : _input.Count > 0 ? "The job is done. A single machine would have counted the same."
+            : null;
+    }
+
+    /// <summary>Compares the output with the sequential program's, and ends a run that differs.</summary>
+    private bool IsOutputWrong()
+    {
+        if (Cluster.Difference() is not { } difference) return false;
+        Broken ??= new(MapReduceProperties.SequentialOutput, Moment.Wrong switch
+        {
+            null => difference,
+            { ShouldBe: 0 } => "An output file has a line that makes no sense.",
+            var pile => $"The count for “{Words.Cut(pile.Label, 20)}” is {pile.Count}, not {pile.ShouldBe}.",
+        });
+        return true;
     }
 }

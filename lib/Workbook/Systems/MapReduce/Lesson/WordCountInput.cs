@@ -17,9 +17,9 @@ internal sealed class WordCountInput
         Count = Math.Min(places.Count, MostWords);
         IsCutShort = places.Count > MostWords || typed.Length > MostCharacters;
 
-        // A piece is a word as it was typed, with the punctuation that follows it.
         List<Index> starts = [.. places.Select(place => place.Start), text.Length];
-        List<string> pieces = [.. Enumerable.Range(0, Count).Select(word => text[starts[word]..starts[word + 1]])];
+        List<(string, string)> pieces =
+            [.. Prose.Words(text).Take(Count).Select((word, place) => (word, text[starts[place]..starts[place + 1]]))];
         Pieces = [.. Enumerable.Range(0, Splits).Select(split => pieces[Border(split)..Border(split + 1)])];
 
         int Border(int split) => (split * Count + Splits - 1) / Splits;
@@ -31,13 +31,13 @@ internal sealed class WordCountInput
     /// <summary>Whether the end of the text is left out.</summary>
     public bool IsCutShort { get; }
 
-    /// <summary>The text of each split, with one piece per word.</summary>
-    public IReadOnlyList<IReadOnlyList<string>> Pieces { get; }
+    /// <summary>The words of each split, and how each was typed, with its punctuation.</summary>
+    public IReadOnlyList<IReadOnlyList<(string Word, string Text)>> Pieces { get; }
 
     /// <summary>One file per split. Each has a line, so even an empty split gets its task.</summary>
     public IReadOnlyList<InputFile> Files =>
     [
-        .. Pieces.Select((pieces, split) =>
-            new InputFile($"split{split}", Encoding.UTF8.GetBytes(string.Concat(pieces) + "\n"))),
+        .. Pieces.Select(pieces => string.Concat(pieces.Select(piece => piece.Text)))
+            .Select((text, split) => new InputFile($"split{split}", Encoding.UTF8.GetBytes($"{text}\n"))),
     ];
 }

@@ -1,0 +1,90 @@
+namespace Workbook.Draw;
+
+/// <summary>One bar of a <see cref="PilesView"/>.</summary>
+/// <param name="Label">The kind of thing that lies on it. No other pile in the view has it.</param>
+/// <param name="Count">The number of its tiles.</param>
+/// <param name="Finality">The outline of its tiles.</param>
+public sealed record Pile(string Label, int Count, Finality Finality = Finality.Plain)
+{
+    /// <summary>Writes the count beside the pile.</summary>
+    public bool IsCounted { get; init; }
+
+    /// <summary>
+    /// The right count, if the pile has another one. The pile is then ringed, its extra tiles are
+    /// crossed out, and its missing tiles are ghosts.
+    /// </summary>
+    public int? ShouldBe { get; init; }
+
+    /// <summary>For each tile, the key of the view from which it flies in.</summary>
+    public IReadOnlyList<string> Sources { get; init; } = [];
+}
+
+/// <summary>
+/// A bar chart whose bars are made of tiles. It shows as many piles as fit, and says how many more
+/// there are. Ringed piles are the last to be left out. It needs a key.
+/// </summary>
+/// <param name="Piles">The piles, from the top.</param>
+/// <param name="Longest">The number of tiles that fill a line. Equal numbers give equal scales.</param>
+public sealed record PilesView(IReadOnlyList<Pile> Piles, int Longest) : StageView
+{
+    internal override string Kind => "piles";
+
+    internal override (string, object?)[] Fields =>
+    [
+        ("longest", Longest),
+        ("piles", Piles.Select(pile =>
+            (pile.Label, pile.Count, pile.Finality, pile.IsCounted, pile.ShouldBe, pile.Sources))),
+    ];
+}
+
+/// <summary>One short text in a <see cref="TrayView"/>.</summary>
+/// <param name="Text">A word or two.</param>
+/// <param name="Key">A name that is unique in the picture.</param>
+public sealed record TrayItem(string Text, string Key)
+{
+    /// <summary>Its colour; null leaves it without one.</summary>
+    public Hue? Hue { get; init; }
+
+    /// <summary>When it first appears, it flies in from the view or item with that key.</summary>
+    public string? From { get; init; }
+}
+
+/// <summary>
+/// A box of short texts, whose size does not depend on their number. It shows as many as fit, and
+/// says how many more there are.
+/// </summary>
+/// <param name="Label">Its name; in a tray, only a number or a letter has room.</param>
+/// <param name="Items">The texts, in reading order.</param>
+public sealed record TrayView(string Label, IReadOnlyList<TrayItem> Items) : StageView
+{
+    /// <summary>Draws it as a sheet of paper, on which the items are running text.</summary>
+    public bool IsPaper { get; init; }
+
+    /// <summary>Draws it as a ghost.</summary>
+    public bool IsLost { get; init; }
+
+    /// <summary>Rings it in red, as one of the facts that clash.</summary>
+    public bool IsRinged { get; init; }
+
+    internal override string Kind => "tray";
+
+    internal override (string, object?)[] Fields =>
+    [
+        ("label", Label), ("isPaper", IsPaper), ("isLost", IsLost), ("isRinged", IsRinged),
+        ("items", Items.Select(item => (item.Text, item.Key, item.Hue, item.From))),
+    ];
+}
+
+/// <summary>
+/// One phase of a pipeline: a column with a heading, for a row that turns on a phone. There the
+/// title runs along the left edge, and only screen readers get the note.
+/// </summary>
+/// <param name="Title">One word.</param>
+/// <param name="Note">What happens here, in a few words.</param>
+/// <param name="Content">The view inside; null leaves room for links.</param>
+public sealed record PhaseView(string Title, string Note, StageView? Content) : StageView
+{
+    internal override string Kind => "phase";
+
+    internal override (string, object?)[] Fields => [("title", Title), ("note", Note), ("content", Content)];
+}

@@ -1,0 +1,190 @@
+using Workbook.Draw;
+using Workbook.MapReduce.Cluster;
+using Workbook.Sim;
+
+namespace Workbook.MapReduce;
+
+/// <summary>One moment of <see cref="MapReduceStage"/>: splits, trays of pairs, and piles.</summary>
+internal sealed class WordCountPicture
+{
+    private const int MachineSize = 54;
+
+    private readonly MapReduceCluster _cluster;
+    private readonly WordCountInput _input;
+    private readonly WordCountFlow _flow;
+    private readonly Output[] _outputs;
+    private readonly int _bytes;
+
+    public WordCountPicture(MapReduceCluster cluster, WordCountInput input, WordCountFlow flow)
+    {
+        (_cluster, _input, _flow) = (cluster, input, flow);
+        _outputs = [.. flow.Right.Select((_, reduce) => OutputOf(reduce))];
+        _bytes = BytesInFiles;
+    }
+
+    /// <summary>False once a file has grown, which leaves no record in the trace.</summary>
+    public bool IsCurrent => _bytes == BytesInFiles;
+
+    /// <summary>The first pile in the job's output whose count is wrong, if any.</summary>
+    public Pile? Wrong => Piles.FirstOrDefault(pile => pile.ShouldBe is not null);
+
+    /// <summary>The sum of the counts that the reducers have written.</summary>
+    public int Counted => Piles.Where(pile => pile.IsCounted).Sum(pile => pile.Count);
+
+    public StageView View => field ??= StackView.Row(
+        Phase("Split", "cut the text in three", 17, _input.Pieces.Select((_, split) => Sheet(split))),
+        Phase("Map", "hash(word) % 2 picks tray 0 or 1", 31, MapReduceStage.Mappers.Select(Mapper)),
+        new PhaseView("Shuffle", "like goes to like", StackView.Row(Links())) { Weight = 8 },
+        Phase("", "", 11, [Machine(MapReduceStage.Reducers[0]), Machine(MapReduceCluster.CoordinatorId),
+            Machine(MapReduceStage.Reducers[1])]),
+        Phase("Reduce", "add up each pile, and write a file", 29, _outputs.Select(Card))) with { TurnsOnPhone = true };
+
+    private int BytesInFiles => _cluster.Files.Names.Sum(name => _cluster.Files[name]!.Length);
+
+    private IEnumerable<Pile> Piles => _outputs.SelectMany(output => output.Piles);
+
+    private static PhaseView Phase(string title, string note, double weight, IEnumerable<StageView> members) =>
+        new(title, note, StackView.Column(members.Select(member => member with { Weight = 1 })) with
+        {
+            TurnsOnPhone = true,
+        }) { Weight = weight };
+
+    private static MachineView Machine(NodeId name) => new(name.Name) { Size = MachineSize };
+
+    private static string SplitKey(int split) => $"split {split}";
+
+    private static string TrayKey(NodeId mapper, int reduce) => $"{mapper} tray {reduce}";
+
+    /// <summary>Once a split is mapped, each of its words has the colour of its tray.</summary>
+    private TrayView Sheet(int split)
+    {
+        var trays = _flow.Maps.LastOrDefault(result => result.Map == split)?.Trays;
+        var words = _input.Pieces[split].Select((piece, place) =>
+            new TrayItem(piece.Text.Trim(), $"{SplitKey(split)} {place}")
+            {
+                Hue = trays is null ? default(Hue?) : trays[0].Contains(piece.Word) ? 0 : 1,
+            });
+        return new(SplitKey(split), [.. words]) { IsPaper = true, Key = SplitKey(split) };
+    }
+
+    private StageView Mapper(NodeId mapper) => StackView.Row(
+        Machine(mapper) with { Weight = 2 },
+        StackView.Column(_outputs.Select((_, reduce) => Tray(mapper, reduce))) with { Weight = 5 }) with
+    {
+        TurnsOnPhone = true,
+    };
+
+    /// <summary>The newest pairs come first, because a tray may be too small for all.</summary>
+    private TrayView Tray(NodeId mapper, int reduce)
+    {
+        var results = _flow.Maps.Where(result => result.Worker.Self == mapper).Reverse().ToList();
+        var pairs =
+            from result in results
+            from piece in _input.Pieces[result.Map].Index()
+            where result.Trays[reduce].Contains(piece.Item.Word)
+            let word = $"{SplitKey(result.Map)} {piece.Index}"
+            select new TrayItem($"({piece.Item.Word}, 1)", $"{mapper} {word}") { Hue = reduce, From = word };
+        return new($"{reduce}", [.. pairs])
+        {
+            Key = TrayKey(mapper, reduce),
+            Description = $"Tray {reduce} on {mapper}'s disk",
+            Hue = reduce,
+            Weight = 1,
+            IsLost = results.Exists(result => !_flow.IsAlive(result.Worker)),
+            IsRinged = _outputs[reduce].Piles.Any(pile => pile.Count > pile.ShouldBe)
+                && results.Exists(result => _outputs[reduce].Work?.Input.Copies(result.Map) > 1),
+        };
+    }
+
+    /// <summary>Arrows show who works on what. Bands show the pairs that have been fetched.</summary>
+    private IEnumerable<LinkView> Links()
+    {
+        foreach (var mapper in MapReduceStage.Mappers)
+        {
+            if (_cluster.Run[mapper].Process is not DataWorker worker) continue;
+            var maps = _flow.Maps.Where(result => result.Worker == worker).Select(result => result.Map);
+            foreach (var map in maps.Union(worker.Running.Values))
+                yield return new(SplitKey(map), mapper.Name, LinkStyle.Arrow) { Hue = Hue.Grey };
+        }
+
+        foreach (var (reduce, output) in _outputs.Index())
+        {
+            if (output.Work is not { } work || !(work.IsDone || _flow.IsAlive(work.Worker))) continue;
+            var reducer = work.Worker.Self.Name;
+            yield return new(reducer, $"output {reduce}", LinkStyle.Arrow) { Hue = reduce };
+            foreach (var (mapper, pairs) in _flow.Fetched(work).CountBy(pair => pair.Mapper))
+                yield return new(TrayKey(mapper, reduce), reducer, LinkStyle.Band)
+                {
+                    Hue = reduce,
+                    Width = Math.Min(3 + 2 * pairs, 22),
+                };
+        }
+    }
+
+    private PanelView Card(Output output, int reduce)
+    {
+        var longest = Piles.Select(pile => pile.Count).Concat(_flow.Right.SelectMany(file => file.Values));
+        var piles = new PilesView(output.Piles, longest.DefaultIfEmpty().Max()) { Key = $"piles {reduce}" };
+        return new(output.Title, piles)
+        {
+            Key = $"output {reduce}",
+            Note = output.Note,
+            Finality = output.Finality,
+            Hue = reduce,
+        };
+    }
+
+    /// <summary>
+    /// The output file, if it exists. It lies in the shared file system, so no crash can harm it.
+    /// Until then, the execution that has come furthest stands for the task.
+    /// </summary>
+    private Output OutputOf(int reduce)
+    {
+        var name = $"mr-out-{reduce}";
+        var work = _flow.Reduces.Where(work => work.Reduce == reduce).Reverse()
+            .MaxBy(work => (work.IsDone, _flow.IsAlive(work.Worker), work.File is not null, work.Input.Maps));
+        var (title, note, finality, file) = work switch
+        {
+            { IsDone: true } => (name, "the finished file, safely stored", Finality.Final, name),
+            _ when _cluster.Files[name] is not null => (name, "half done, under its real name", Finality.Final, name),
+            null => ($"Piles for tray {reduce}", "nothing has been fetched yet", Finality.Plain, null),
+            { File: { } temporary } => _flow.IsAlive(work.Worker)
+                ? (temporary, "a temporary file", Finality.Tentative, temporary)
+                : (temporary, "never renamed, so never read", Finality.Lost, null),
+            _ => _flow.IsAlive(work.Worker)
+                ? ($"{work.Worker.Self}'s memory", $"has tray {reduce} of {work.Input.Maps} splits", Finality.Plain, null)
+                : ($"{work.Worker.Self}'s memory", "lost in the crash", Finality.Lost, (string?)null),
+        };
+        var written = WordCountFlow.Counts(file is null ? null : _cluster.Files[file]);
+        return new(title, note, finality, work, PilesOf(reduce, work, written, finality));
+    }
+
+    /// <summary>A pile has the count that is written, or else the pairs that wait in memory.</summary>
+    private List<Pile> PilesOf(
+        int reduce, WordCountFlow.ReduceWork? work, Dictionary<string, int> written, Finality finality)
+    {
+        var sources = (work is null ? [] : _flow.Fetched(work))
+            .ToLookup(pair => pair.Word, pair => TrayKey(pair.Mapper, reduce));
+        var missing = _cluster.IsDone
+            ? _flow.Right[reduce].Keys.Except(_cluster.Output.SelectMany(file => WordCountFlow.Counts(file).Keys))
+            : [];
+        var words = written.Keys.Union(sources.Select(pile => pile.Key)).Union(missing);
+        return [.. words.OrderByDescending(_flow.RightCount).ThenBy(word => word, StringComparer.Ordinal).Select(Of)];
+
+        Pile Of(string word)
+        {
+            if (!written.TryGetValue(word, out var count) && !_cluster.IsDone)
+                return new(word, sources[word].Count(), finality == Finality.Lost ? finality : Finality.Plain)
+                {
+                    Sources = [.. sources[word]],
+                };
+            var right = _flow.RightCount(word);
+            var isWrong = finality == Finality.Final && (count != right || right == 0);
+            return new(word, count, finality) { IsCounted = true, ShouldBe = isWrong ? right : null };
+        }
+    }
+
+    /// <summary>The card of one reduce task.</summary>
+    private sealed record Output(
+        string Title, string Note, Finality Finality, WordCountFlow.ReduceWork? Work, IReadOnlyList<Pile> Piles);
+}
