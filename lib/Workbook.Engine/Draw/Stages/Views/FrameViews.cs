@@ -142,10 +142,13 @@ public sealed record LinkView(string Start, string End, LinkStyle Style = LinkSt
     /// <summary>The width of the curve in pixels.</summary>
     public double Width { get; init; } = 2;
 
+    /// <summary>Lets it run straight where its ends face each other, even off their middles.</summary>
+    public bool IsDirect { get; init; }
+
     internal override string Kind => "link";
 
     internal override (string, object?)[] Fields =>
-        [("start", Start), ("end", End), ("style", Style), ("width", Width)];
+        [("start", Start), ("end", End), ("style", Style), ("width", Width), ("isDirect", IsDirect)];
 }
 
 /// <summary>The side of a machine on which its name, state and buttons stand.</summary>

@@ -25,14 +25,24 @@ views.text = ({ text, style }) => h("p", { class: `sg-${style}` }, withBold(text
 
 views.link = (view, pen) => void pen.links.push(view);
 
+// The part of a box that lies closest to the middle of another box.
+function facing(box, other) {
+  const nearest = (axis, size) => box[axis] + Math.sign(other[axis] - box[axis])
+    * Math.min(Math.abs(other[axis] - box[axis]), Math.max(0, box[size] - other[size]) / 2);
+  return { x: nearest("x", "width"), y: nearest("y", "height") };
+}
+
 // A curve between the sides of two boxes that face each other. On a phone, things flow downwards.
-export function linkBetween({ style, width, hue }, start, end, isNarrow) {
+export function linkBetween({ style, width, hue, isDirect }, start, end, isNarrow) {
   const gapX = Math.abs(end.x - start.x) - (start.width + end.width) / 2;
   const gapY = Math.abs(end.y - start.y) - (start.height + end.height) / 2;
   const [alongX, alongY] = gapY > 0 && (gapX <= 0 || isNarrow)
     ? [0, Math.sign(end.y - start.y)] : [Math.sign(end.x - start.x), 0];
-  const [x1, y1] = [start.x + alongX * start.width / 2, start.y + alongY * start.height / 2];
-  const [x2, y2] = [end.x - alongX * end.width / 2, end.y - alongY * end.height / 2];
+  const edge = (box, other, side) => {
+    const { x, y } = isDirect ? facing(box, other) : box;
+    return alongX ? [box.x + side * alongX * box.width / 2, y] : [x, box.y + side * alongY * box.height / 2];
+  };
+  const [[x1, y1], [x2, y2]] = [edge(start, end, 1), edge(end, start, -1)];
   const [pullX, pullY] = [Math.abs(alongX) * (x2 - x1) / 2, Math.abs(alongY) * (y2 - y1) / 2];
   const tip = style === "arrow" ? `m${-8 * alongX - 5 * alongY} ${-8 * alongY - 5 * alongX}L${x2} ${y2}`
     + `l${-8 * alongX + 5 * alongY} ${-8 * alongY + 5 * alongX}` : "";
