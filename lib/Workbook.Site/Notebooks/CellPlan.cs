@@ -11,6 +11,9 @@ namespace Workbook.Site.Notebooks;
 /// </summary>
 internal sealed class CellPlan
 {
+    /// <summary>Both chart packages begin every chart with a class of this name.</summary>
+    private const string Chart = "Chart";
+
     private static readonly CSharpParseOptions Script = new(LanguageVersion.Latest, kind: SourceCodeKind.Script);
 
     private readonly List<CompilationUnitSyntax> _cells;
@@ -22,12 +25,13 @@ internal sealed class CellPlan
     {
         _cells = [.. sources.Select(source => earlier?._cells.Find(cell => cell.SyntaxTree.ToString() == source)
             ?? CSharpSyntaxTree.ParseText(source, Script).GetCompilationUnitRoot())];
-        var declared = _cells.SelectMany(Declared).ToHashSet();
+        var declared = _cells.SelectMany(cell => Declared(cell).Concat(ChartNames(cell))).ToHashSet();
 
         // A cell with a package counts only with the names that it declares. So only the cells that
         // use its results depend on the package.
         _names = [.. _cells.Select(
-            cell => (AsksForPackage(cell) ? Declared(cell) : Identifiers(cell)).Where(declared.Contains).ToHashSet())];
+            cell => (AsksForPackage(cell) ? Declared(cell) : Identifiers(cell).Concat(ChartNames(cell)))
+                .Where(declared.Contains).ToHashSet())];
     }
 
     /// <summary>The shared names that a cell itself uses.</summary>
@@ -71,7 +75,17 @@ internal sealed class CellPlan
     /// with a package is needed only by cells that use its names.
     /// </summary>
     private static bool IsForAll(CompilationUnitSyntax cell) =>
-        (cell.Usings.Count > 0 || cell.GetReferenceDirectives().Count > 0) && !AsksForPackage(cell);
+        (!cell.Usings.All(IsForCharts) || cell.GetReferenceDirectives().Count > 0) && !AsksForPackage(cell);
+
+    /// <summary>
+    /// The chart packages are a large download. So their usings count as declaring names, and only
+    /// the cells that draw a chart need them.
+    /// </summary>
+    private static IEnumerable<string> ChartNames(CompilationUnitSyntax cell) =>
+        cell.Usings.Where(IsForCharts).Select(line => line.Alias?.Name.Identifier.ValueText ?? Chart);
+
+    private static bool IsForCharts(UsingDirectiveSyntax line) =>
+        line.StaticKeyword.IsKind(SyntaxKind.None) && $"{line.NamespaceOrType}".Split('.')[0] is "Plotly" or "XPlot";
 
     private static IEnumerable<string> Identifiers(CompilationUnitSyntax cell) =>
         cell.DescendantTokens()
