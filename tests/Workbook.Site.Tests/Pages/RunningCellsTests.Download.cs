@@ -32,8 +32,10 @@ public sealed partial class RunningCellsTests
 
     /// <summary>The library uses reflection here, and the trimmer sees none of its calls.</summary>
     [Theory]
-    [InlineData("01-mapreduce.html", "count.Run(years, reducers: reducers)", """
-        count.Run(years, reducers: 2).Lines().Any(line => line.StartsWith("salt ")) ? "salt is counted" : "no salt"
+    [InlineData("01-mapreduce.html", "Jobs.WordCount.Run(years, reducers: reducers)", """
+        var job = Job.Map((Line line, Emit<string, int> emit) => line.Words().ToList().ForEach(w => emit($"{w}", 1)))
+            .Reduce((word, ones) => ones.Sum());
+        job.Run(years, reducers: 2).Lines().Any(line => line.StartsWith("salt ")) ? "salt is counted" : "no salt"
         """, "salt is counted")]
     [InlineData("05-raft.html", "new RaftCluster(servers: 5, seed: 7)", """
         typeof(RaftCluster).Assembly.GetTypes().Contains(typeof(RaftCluster)) ? "all types load" : "no types"

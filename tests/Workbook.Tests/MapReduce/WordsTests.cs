@@ -15,6 +15,21 @@ public sealed class WordsTests
         Assert.Equal(["AZaz"], WordsOf("@AZaz["));
     }
 
+    [Theory]
+    [InlineData("Don't sail, DON’T!", "don't sail don't")]
+    [InlineData("'Twas 42 knots -- the sailors' x2", "twas 42 knots the sailors x2")]
+    [InlineData("ÉTÉ, Корабль", "été корабль")]
+    [InlineData("船在海上，ship船。𠮷", "船 在 海 上 ship 船 𠮷")]
+    [InlineData("私はパンです", "私 はパンです")]
+    [InlineData("हिन्दी भाषा", "हिन्दी भाषा")]
+    [InlineData("⛵😀 … a😀b", "a b")]
+    [InlineData("", "")]
+    public void Prose_has_words_in_any_language(string text, string words) =>
+        Assert.Equal(words, string.Join(' ', Prose.Words(text)));
+
+    [Fact]
+    public void Half_a_character_is_no_word() => Assert.Equal(["a", "b"], Prose.Words("\udc00a\ud83db\ud83d"));
+
     [Fact]
     public void A_word_of_any_length_is_found_at_any_offset()
     {

@@ -18,7 +18,7 @@ const leastLine = 19, mostLine = 28, mostTile = 28, leastTile = 5;
 
 const isWrong = ([, , , , shouldBe]) => shouldBe !== null;
 
-function drawPile(key, pile, unit) {
+function drawPile(key, pile, unit, isNarrow) {
   const [label, count, finality, isCounted, shouldBe, sources] = pile, right = shouldBe ?? count;
   const outline = place => place >= count ? "lost" : place >= right ? "extra" : finality;
   const tiles = Array.from({ length: Math.max(count, right) }, (_, place) => h("i", {
@@ -27,7 +27,7 @@ function drawPile(key, pile, unit) {
   return h("li", { class: isWrong(pile) ? "sg-ringed" : null, "data-key": `${key} ${label}` },
     h("b", {}, label), h("span", { class: unit < leastTile ? "sg-tiles sg-packed" : "sg-tiles" }, tiles),
     h("strong", { class: isCounted ? null : "sg-unseen" }, ` ${count}`),
-    isWrong(pile) ? h("em", {}, ` not ${shouldBe}`) : null);
+    isWrong(pile) ? h("em", { class: isNarrow ? "sg-unseen" : null }, ` not ${shouldBe}`) : null);
 }
 
 views.piles = ({ key, piles, longest }, pen) => pen.sized((width, height) => {
@@ -36,10 +36,10 @@ views.piles = ({ key, piles, longest }, pen) => pen.sized((width, height) => {
   const line = Math.min(mostLine, Math.floor(height / clamp(piles.length, 1, lines)));
   const widths = chosen.map(([label]) => widthOf(label, pen, `650 ${pen.isNarrow ? 13 : 15}px`, "--sans"));
   const labels = clamp(Math.max(0, ...widths) + 4, 0.24 * width, 0.4 * width);
-  const numbers = (piles.some(isWrong) ? 62 : 22) + (longest > 9 ? 14 : 0);
+  const numbers = (piles.some(isWrong) && !pen.isNarrow ? 62 : 22) + (longest > 9 ? 14 : 0);
   const unit = Math.min(mostTile, (width - labels - numbers - 8) / Math.max(1, longest));
   return h("ul", { style: `--line-height:${line}px;--labels:${labels}px;--unit:${unit.toFixed(2)}px` },
-    piles.filter(pile => chosen.includes(pile)).map(pile => drawPile(key, pile, unit)),
+    piles.filter(pile => chosen.includes(pile)).map(pile => drawPile(key, pile, unit, pen.isNarrow)),
     piles.length > room ? h("li", { class: "sg-rest" }, `and ${piles.length - room} more`) : null);
 }, { class: "sg-piles" });
 

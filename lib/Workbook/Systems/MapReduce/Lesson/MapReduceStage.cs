@@ -31,12 +31,13 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
 
     protected internal override string Title => "Count every word";
 
-    protected internal override string Invitation => "Press a worker to crash it, at the worst moment you can find.";
+    protected internal override string Invitation =>
+        "Type a text, or start over. Then press a worker to crash it, at the worst moment you can find.";
 
     protected internal override string Introduction => _input switch
     {
         { Count: 0 } => "This text has no words, so there is nothing to count. Type a few.",
-        { IsCutShort: true } => $"That is a long text, so the job counts only its first {Words.Count(_input.Count, "word")}.",
+        { IsCutShort: true } => "That is a long text, so the job counts only its beginning.",
         _ => "The text is cut into three splits. A coordinator hands out the tasks.",
     };
 
@@ -56,7 +57,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
     protected internal override StageView Picture => Moment.View;
 
     protected internal override StageView Controls => new TextInputView(
-        "text", _input.IsCutShort ? $"Only the first {_input.Count} words count" : "Type your own text", _text);
+        "text", _input.IsCutShort ? "Only the beginning is counted" : "Type your own text", _text);
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
         nameof(MapReduceRules.FirstCompletionOnly),
@@ -124,7 +125,8 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
     private MapReduceCoordinator Coordinator => Cluster.Coordinator;
 
     /// <summary>The picture is made again only after an event that may have changed it.</summary>
-    private WordCountPicture Moment => _picture = _picture is { IsCurrent: true } ? _picture : new(Cluster, _input, _flow);
+    private WordCountPicture Moment =>
+        _picture = _picture is { IsCurrent: true } ? _picture : new(Cluster, _input, _flow);
 
     /// <summary>
     /// Maps end just after the reducers poll, which leaves time to act. The workers differ a little
@@ -165,13 +167,14 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
     protected internal override MachineLook Look(Process process) => process switch
     {
         _ when _stalled.Contains(process) => new("is slow", Emphasis.Alarm),
-        DataWorker { HasLeft: false, Input: { } input } worker when worker.Running.TryGetValue(TaskKind.Reduce, out var task)
-            => input.Maps < WordCountInput.Splits ? new("waits") : new("adds up", Emphasis.Active, task),
+        DataWorker { HasLeft: false, Input.Maps: < WordCountInput.Splits } => new("waits"),
+        DataWorker { HasLeft: false, Input: not null } worker =>
+            new("adds up", Emphasis.Active, worker.Running[TaskKind.Reduce]),
         DataWorker worker when worker.Running.TryGetValue(TaskKind.Map, out var map) && !worker.HasMapped(map) =>
             new("maps", Emphasis.Active, -1),
         DataWorker => new(""),
-        _ when Coordinator.IsDone => new("the job is done"),
-        _ => new($"{Coordinator.MapsDone + Coordinator.ReducesDone} of 5 tasks done"),
+        _ when Coordinator.IsDone => new("is finished"),
+        _ => new($"has {Words.Count(Coordinator.MapsDone + Coordinator.ReducesDone, "report")}"),
     };
 
     protected internal override string? Label(Message message) => message switch

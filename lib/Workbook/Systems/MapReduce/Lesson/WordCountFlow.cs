@@ -47,10 +47,8 @@ internal sealed class WordCountFlow(MapReduceCluster cluster)
         var counts = new Dictionary<string, int>();
         foreach (var line in Encoding.UTF8.GetString(file ?? []).Split('\n')[..^1])
         {
-            var (word, count) =
-                line.Split(' ') is [var key, var text] && int.TryParse(text, CultureInfo.InvariantCulture, out var number)
-                    ? (key, number)
-                    : (line, 0);
+            var (word, count) = line.Split(' ') is [var key, var digits]
+                && int.TryParse(digits, CultureInfo.InvariantCulture, out var number) ? (key, number) : (line, 0);
             counts[word] = counts.GetValueOrDefault(word) + count;
         }
 

@@ -7,8 +7,6 @@ namespace Workbook.MapReduce;
 /// <summary>One moment of <see cref="MapReduceStage"/>: splits, trays of pairs, and piles.</summary>
 internal sealed class WordCountPicture
 {
-    private const int MachineSize = 54;
-
     private readonly MapReduceCluster _cluster;
     private readonly WordCountInput _input;
     private readonly WordCountFlow _flow;
@@ -33,23 +31,30 @@ internal sealed class WordCountPicture
 
     public StageView View => field ??= StackView.Row(
         Phase("Split", "cut the text in three", 17, _input.Pieces.Select((_, split) => Sheet(split))),
-        Phase("Map", "hash(word) % 2 picks tray 0 or 1", 31, MapReduceStage.Mappers.Select(Mapper)),
-        new PhaseView("Shuffle", "like goes to like", StackView.Row(Links())) { Weight = 8 },
-        Phase("", "", 11, [Machine(MapReduceStage.Reducers[0]), Machine(MapReduceCluster.CoordinatorId),
-            Machine(MapReduceStage.Reducers[1])]),
-        Phase("Reduce", "add up each pile, and write a file", 29, _outputs.Select(Card))) with { TurnsOnPhone = true };
+        Phase("Map", "hash(word) % 2 picks tray 0 or 1", 33, MapReduceStage.Mappers.Select(Mapper)),
+        new PhaseView("Shuffle", "like to like", StackView.Row(Links())) { Weight = 7 },
+        Phase("Reduce", "add up each pile", 12, Reducers),
+        Phase("Output", "each pile becomes a line of a file", 27, _outputs.Select(Card))) with { TurnsOnPhone = true };
+
+    /// <summary>The coordinator is between them, where its cables cross no other machine.</summary>
+    private static StageView[] Reducers =>
+    [
+        Machine(MapReduceStage.Reducers[0]),
+        Machine(MapReduceCluster.CoordinatorId) with { Weight = 1.4 },
+        Machine(MapReduceStage.Reducers[1]),
+    ];
 
     private int BytesInFiles => _cluster.Files.Names.Sum(name => _cluster.Files[name]!.Length);
 
     private IEnumerable<Pile> Piles => _outputs.SelectMany(output => output.Piles);
 
     private static PhaseView Phase(string title, string note, double weight, IEnumerable<StageView> members) =>
-        new(title, note, StackView.Column(members.Select(member => member with { Weight = 1 })) with
-        {
-            TurnsOnPhone = true,
-        }) { Weight = weight };
+        new(title, note, StackView.Column(members) with { TurnsOnPhone = true }) { Weight = weight };
 
-    private static MachineView Machine(NodeId name) => new(name.Name) { Size = MachineSize };
+    private static LinkView Arrow(string start, string end, Hue hue) =>
+        new(start, end, LinkStyle.Arrow) { Hue = hue, IsDirect = true };
+
+    private static MachineView Machine(NodeId name) => new(name.Name) { Weight = 1 };
 
     private static string SplitKey(int split) => $"split {split}";
 
@@ -64,15 +69,13 @@ internal sealed class WordCountPicture
             {
                 Hue = trays is null ? default(Hue?) : trays[0].Contains(piece.Word) ? 0 : 1,
             });
-        return new(SplitKey(split), [.. words]) { IsPaper = true, Key = SplitKey(split) };
+        return new(SplitKey(split), [.. words]) { IsPaper = true, Key = SplitKey(split), Weight = 1 };
     }
 
     private StageView Mapper(NodeId mapper) => StackView.Row(
-        Machine(mapper) with { Weight = 2 },
-        StackView.Column(_outputs.Select((_, reduce) => Tray(mapper, reduce))) with { Weight = 5 }) with
-    {
-        TurnsOnPhone = true,
-    };
+        Machine(mapper),
+        StackView.Column(_outputs.Select((_, reduce) => Tray(mapper, reduce))) with { Weight = 1.8 })
+        with { TurnsOnPhone = true, Weight = 1 };
 
     /// <summary>The newest pairs come first, because a tray may be too small for all.</summary>
     private TrayView Tray(NodeId mapper, int reduce)
@@ -104,20 +107,19 @@ internal sealed class WordCountPicture
             if (_cluster.Run[mapper].Process is not DataWorker worker) continue;
             var maps = _flow.Maps.Where(result => result.Worker == worker).Select(result => result.Map);
             foreach (var map in maps.Union(worker.Running.Values))
-                yield return new(SplitKey(map), mapper.Name, LinkStyle.Arrow) { Hue = Hue.Grey };
+                yield return Arrow(SplitKey(map), mapper.Name, Hue.Grey);
         }
 
         foreach (var (reduce, output) in _outputs.Index())
         {
-            if (output.Work is not { } work || !(work.IsDone || _flow.IsAlive(work.Worker))) continue;
+            if (output.Work is not { } work || !_flow.IsAlive(work.Worker)) continue;
             var reducer = work.Worker.Self.Name;
-            yield return new(reducer, $"output {reduce}", LinkStyle.Arrow) { Hue = reduce };
+            yield return Arrow(reducer, $"output {reduce}", reduce);
             foreach (var (mapper, pairs) in _flow.Fetched(work).CountBy(pair => pair.Mapper))
-                yield return new(TrayKey(mapper, reduce), reducer, LinkStyle.Band)
-                {
-                    Hue = reduce,
-                    Width = Math.Min(3 + 2 * pairs, 22),
-                };
+            {
+                var width = Math.Min(3 + 2 * pairs, 22);
+                yield return new(TrayKey(mapper, reduce), reducer, LinkStyle.Band) { Hue = reduce, Width = width };
+            }
         }
     }
 
@@ -131,6 +133,7 @@ internal sealed class WordCountPicture
             Note = output.Note,
             Finality = output.Finality,
             Hue = reduce,
+            Weight = 1,
         };
     }
 
@@ -141,19 +144,19 @@ internal sealed class WordCountPicture
     private Output OutputOf(int reduce)
     {
         var name = $"mr-out-{reduce}";
-        var work = _flow.Reduces.Where(work => work.Reduce == reduce).Reverse()
+        var work = _flow.Reduces.Where(work => work.Reduce == reduce)
             .MaxBy(work => (work.IsDone, _flow.IsAlive(work.Worker), work.File is not null, work.Input.Maps));
+        var isLost = work is not null && !_flow.IsAlive(work.Worker);
+        var memory = $"{work?.Worker.Self}'s memory";
         var (title, note, finality, file) = work switch
         {
-            { IsDone: true } => (name, "the finished file, safely stored", Finality.Final, name),
-            _ when _cluster.Files[name] is not null => (name, "half done, under its real name", Finality.Final, name),
-            null => ($"Piles for tray {reduce}", "nothing has been fetched yet", Finality.Plain, null),
-            { File: { } temporary } => _flow.IsAlive(work.Worker)
-                ? (temporary, "a temporary file", Finality.Tentative, temporary)
-                : (temporary, "never renamed, so never read", Finality.Lost, null),
-            _ => _flow.IsAlive(work.Worker)
-                ? ($"{work.Worker.Self}'s memory", $"has tray {reduce} of {work.Input.Maps} splits", Finality.Plain, null)
-                : ($"{work.Worker.Self}'s memory", "lost in the crash", Finality.Lost, (string?)null),
+            { IsDone: true } => (name, "the finished file", Finality.Final, name),
+            _ when _cluster.Files[name] is not null => (name, "only a part of the file", Finality.Final, name),
+            { File: { } temporary } when isLost => (temporary, "abandoned, never read", Finality.Lost, null),
+            { File: { } temporary } => (temporary, "a temporary file", Finality.Tentative, temporary),
+            null or { Input.Maps: 0 } => ($"Words of tray {reduce}", "nothing has arrived yet", Finality.Plain, null),
+            _ when isLost => (memory, "lost in the crash", Finality.Lost, null),
+            _ => (memory, $"pairs of {work.Input.Maps} of the 3 splits", Finality.Plain, (string?)null),
         };
         var written = WordCountFlow.Counts(file is null ? null : _cluster.Files[file]);
         return new(title, note, finality, work, PilesOf(reduce, work, written, finality));
@@ -174,10 +177,11 @@ internal sealed class WordCountPicture
         Pile Of(string word)
         {
             if (!written.TryGetValue(word, out var count) && !_cluster.IsDone)
-                return new(word, sources[word].Count(), finality == Finality.Lost ? finality : Finality.Plain)
-                {
-                    Sources = [.. sources[word]],
-                };
+            {
+                var outline = finality == Finality.Lost ? Finality.Lost : Finality.Plain;
+                return new(word, sources[word].Count(), outline) { Sources = [.. sources[word]] };
+            }
+
             var right = _flow.RightCount(word);
             var isWrong = finality == Finality.Final && (count != right || right == 0);
             return new(word, count, finality) { IsCounted = true, ShouldBe = isWrong ? right : null };

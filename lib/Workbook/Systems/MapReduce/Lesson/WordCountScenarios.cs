@@ -7,10 +7,10 @@ namespace Workbook.MapReduce;
 internal static class WordCountScenarios
 {
     /// <summary>Each split has eight words, four for each tray.</summary>
-    public const string Text =
-        "The ship is small, the sea is cold. The wind is strong, and the ship sails. The sea is wide, and the ship sails.";
+    public const string Text = "The ship is small, the sea is cold. The wind is strong, and the ship sails. "
+        + "The sea is wide, and the ship sails.";
 
-    private const string LateReport = "1265ms hold message 4 from w3 to coordinator";
+    private const string LateReport = "1268ms hold message 4 from w3 to coordinator";
     private const string ReportArrives = "5150ms release message 4 from w3 to coordinator";
 
     private static readonly TimeSpan HalfWritten = 2950.Milliseconds();
@@ -77,7 +77,7 @@ internal static class WordCountScenarios
                 Button = "Switch the rule on",
                 Script = $"seed 1; {LateReport}; {ReportArrives}",
                 Since = 5140.Milliseconds(),
-                Until = 7500.Milliseconds(),
+                Until = 8700.Milliseconds(),
             });
 
     /// <summary>The box for the reader's own text is there from the first step on.</summary>

@@ -1,0 +1,152 @@
+using System.Collections;
+using Workbook.Draw;
+using Workbook.MapReduce;
+using Workbook.Parts;
+
+namespace Workbook.Tests.MapReduce.Cluster;
+
+/// <summary>Lecture 1's picture shows what its steps claim, for any text.</summary>
+public sealed class WordCountStageTests
+{
+    private const string RightCounts =
+        "is 4, ship 3, and 2, small 1, strong 1, wide 1, the 6, sails 2, sea 2, cold 1, wind 1";
+
+    [Fact]
+    public void Every_mapper_puts_ship_into_tray_0()
+    {
+        var (split, mapped) = (At(WordCountScenarios.Count, 0), At(WordCountScenarios.Count, 1));
+
+        Assert.All(Views<TrayView>(split).Where(tray => tray.IsPaper),
+            sheet => Assert.Contains(sheet.Items, word => word.Text == "ship"));
+        Assert.Equal(
+            ["w1 tray 0", "w2 tray 0", "w3 tray 0"],
+            Views<TrayView>(mapped).Where(tray => tray.Items.Any(pair => pair.Text == "(ship, 1)"))
+                .Select(tray => tray.Key));
+        Assert.Empty(Piles(mapped));
+    }
+
+    [Fact]
+    public void The_piles_are_in_memory_and_then_in_temporary_files_and_then_renamed()
+    {
+        var steps = Enumerable.Range(2, 3).Select(step => At(WordCountScenarios.Count, step)).ToList();
+
+        Assert.All(steps, step => Assert.Equal(RightCounts, Counts(step)));
+        Assert.Equal(["w4's memory", "w5's memory"], Titles(steps[0]));
+        Assert.Equal(["mr-out-0.w4.1.3", "mr-out-1.w5.1.4"], Titles(steps[1]));
+        Assert.Equal(["mr-out-0", "mr-out-1"], Titles(steps[2]));
+        Assert.Equal(["0", "13", "24"], steps.Select(step => step.Score!.Figures[1].Number));
+    }
+
+    [Fact]
+    public void A_crashed_reducers_file_is_abandoned_and_finished_files_survive()
+    {
+        var steps = Enumerable.Range(1, 3).Select(step => At(WordCountScenarios.Crash, step)).ToList();
+
+        Assert.Equal([Finality.Final, Finality.Lost], Views<PanelView>(steps[0]).Select(card => card.Finality));
+        Assert.Contains(Views<LinkView>(steps[1]), link => (link.Start, link.End) == ("w4", "output 1"));
+        Assert.False(steps[2].Run["w4"].IsUp || steps[2].Run["w5"].IsUp);
+        Assert.All(steps[1..], IsRight);
+    }
+
+    [Fact]
+    public void A_second_report_counts_split_2_twice_unless_the_rule_is_on()
+    {
+        var steps = Enumerable.Range(1, 3).Select(step => At(WordCountScenarios.Twice, step)).ToList();
+
+        Assert.Contains(Views<LinkView>(steps[0]), link => (link.Start, link.End) == ("split 2", "w1"));
+        Assert.Contains(Piles(steps[1]), pile => pile is { Label: "ship", Count: 4, ShouldBe: 3 });
+        Assert.Equal(
+            ["w1 tray 0", "w1 tray 1", "w3 tray 0", "w3 tray 1"],
+            Views<TrayView>(steps[1]).Where(tray => tray.IsRinged).Select(tray => tray.Key));
+        Assert.False(steps[1].Score!.Holds);
+        IsRight(steps[2]);
+    }
+
+    [Fact]
+    public void A_crashed_mappers_pairs_are_ghosts_and_another_mapper_makes_them_again()
+    {
+        var stage = Play("seed 1 until 12s; 1550ms crash w3");
+
+        Assert.Equal(
+            ["w3 tray 0", "w3 tray 1"], Views<TrayView>(stage).Where(tray => tray.IsLost).Select(tray => tray.Key));
+        IsRight(stage);
+    }
+
+    [Fact]
+    public void A_new_job_begins_with_empty_trays_and_piles()
+    {
+        var stage = Play("seed 1 until 4.5s; 4000ms coordinator new job");
+
+        Assert.Empty(Piles(stage));
+        Assert.Empty(Views<TrayView>(stage).Where(tray => !tray.IsPaper).SelectMany(tray => tray.Items));
+    }
+
+    [Theory]
+    [InlineData("without SamePartitionEverywhere")]
+    [InlineData("without ReduceWaitsForAllMaps; 1ms w3 slow down")]
+    [InlineData("without AtomicRename; 2700ms w5 slow down")]
+    public void A_wrong_output_has_a_ringed_pile(string moves)
+    {
+        var stage = Play($"seed 1 until 10s; {moves}");
+
+        Assert.NotNull(stage.Broken);
+        Assert.Contains(Piles(stage), pile => pile.ShouldBe is not null);
+    }
+
+    [Theory]
+    [InlineData("", "")]
+    [InlineData("?! 😀", "")]
+    [InlineData("Ahoy", "ahoy 1")]
+    [InlineData("a%0Ab%3B A", "a 2, b 1")]
+    [InlineData("人人为我，我为人人。", "为 2, 人 4, 我 2")]
+    public void Any_text_is_counted(string text, string counts)
+    {
+        var stage = Play($"seed 1 until 4s; set text {text}");
+
+        Assert.True(stage.Score!.Holds);
+        Assert.Equal(["mr-out-0", "mr-out-1"], Titles(stage));
+        Assert.Equal(counts, string.Join(", ", Counts(stage).Split(", ").Order(StringComparer.Ordinal)));
+        Assert.Equal(counts == "", stage.Introduction.Contains("no words", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("ship ", 150)]
+    [InlineData("o", 1)]
+    [InlineData("a𠮷", 150)]
+    public void Of_a_huge_text_only_the_beginning_is_counted_and_the_stage_says_so(string part, int words)
+    {
+        var stage = Play($"seed 1 until 4s; set text {string.Concat(Enumerable.Repeat(part, 100_000))}");
+
+        Assert.Equal([$"{words}", $"{words}"], stage.Score!.Figures.Select(figure => figure.Number));
+        Assert.Contains("only its beginning", stage.Introduction);
+    }
+
+    private static void IsRight(SystemStage stage)
+    {
+        Assert.Equal(RightCounts, Counts(stage));
+        Assert.Equal(["mr-out-0", "mr-out-1"], Titles(stage));
+        Assert.True(stage.Score!.Holds);
+    }
+
+    private static SystemStage At(StageScenario scenario, int step) =>
+        Play($"{scenario.Unfold().ElementAt(step).Script}");
+
+    private static SystemStage Play(string script) =>
+        StageRecording.Of(typeof(MapReduceStage), StageScript.Read(script)).Run.Stage;
+
+    private static IEnumerable<Pile> Piles(SystemStage stage) => Views<PilesView>(stage).SelectMany(view => view.Piles);
+
+    private static string Counts(SystemStage stage) =>
+        string.Join(", ", Piles(stage).Select(pile => $"{pile.Label} {pile.Count}"));
+
+    private static IEnumerable<string> Titles(SystemStage stage) => Views<PanelView>(stage).Select(card => card.Title);
+
+    private static IEnumerable<T> Views<T>(SystemStage stage) => Within(stage.Picture).OfType<T>();
+
+    private static IEnumerable<StageView> Within(object? part) => part switch
+    {
+        StageView view => view.Fields.SelectMany(field => Within(field.Value)).Prepend(view),
+        IEnumerable members and not string => members.Cast<object>().SelectMany(Within),
+        _ => [],
+    };
+}
