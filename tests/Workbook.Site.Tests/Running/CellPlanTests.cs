@@ -25,10 +25,12 @@ public sealed class CellPlanTests
     [InlineData("1 + 1", false)]
     [InlineData("Chart.Point<int, int, string>([1], [2])", true)]
     [InlineData("Style.Mode.Lines", true)]
-    public void The_usings_of_a_chart_package_are_needed_only_by_cells_that_draw(string cell, bool needsThem) =>
-        Assert.Equal(
-            needsThem,
-            new CellPlan(["using Plotly.NET.CSharp;\nusing Style = Plotly.NET.StyleParam;", cell]).For(1).Before is [0]);
+    public void The_usings_of_a_chart_package_are_needed_only_by_cells_that_draw(string cell, bool needsThem)
+    {
+        var plan = new CellPlan(["using Plotly.NET.CSharp;\nusing Style = Plotly.NET.StyleParam;", cell]);
+
+        Assert.Equal(needsThem, plan.For(1).Before is [0]);
+    }
 
     [Fact]
     public void Names_declared_in_a_lambda_are_not_shared_between_cells()

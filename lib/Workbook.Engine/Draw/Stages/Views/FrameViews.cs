@@ -142,7 +142,7 @@ public sealed record LinkView(string Start, string End, LinkStyle Style = LinkSt
     /// <summary>The width of the curve in pixels.</summary>
     public double Width { get; init; } = 2;
 
-    /// <summary>Lets it run straight where its ends face each other, even off their middles.</summary>
+    /// <summary>Lets it run straight wherever its ends face each other.</summary>
     public bool IsDirect { get; init; }
 
     internal override string Kind => "link";

@@ -24,7 +24,7 @@ public sealed record Pile(string Label, int Count, Finality Finality = Finality.
 /// there are. Ringed piles are the last to be left out. It needs a key.
 /// </summary>
 /// <param name="Piles">The piles, from the top.</param>
-/// <param name="Longest">The number of tiles that fill a line. Equal numbers give equal scales.</param>
+/// <param name="Longest">The number of tiles that fill a line, which sets the scale.</param>
 public sealed record PilesView(IReadOnlyList<Pile> Piles, int Longest) : StageView
 {
     internal override string Kind => "piles";

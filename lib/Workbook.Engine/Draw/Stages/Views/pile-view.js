@@ -14,7 +14,7 @@ function widthOf(text, pen, size, family) {
 const clamp = (value, least, most) => Math.max(least, Math.min(most, value));
 
 // ---------- Piles ----------
-const leastLine = 19, mostLine = 28, mostTile = 28, leastTile = 5;
+const leastLine = 19, mostLine = 26, mostTile = 28, leastTile = 5;
 
 const isWrong = ([, , , , shouldBe]) => shouldBe !== null;
 

@@ -88,7 +88,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
         },
         new("make one worker overtake another", () => Coordinator.Attempts.Any(_explanation.HasOvertaken))
         {
-            Hint = "Two workers must have the same task, and both must be alive. When does a coordinator lose patience?",
+            Hint = "Two living workers must have the same task. When does the coordinator lose patience?",
             Lesson = "One slow machine, a straggler, would hold up the whole job. So near the end, idle workers run "
                 + "backup copies of the remaining tasks, and the first to finish counts.",
             Solution = "seed 1 until 6s; 1ms w3 slow down — w3 stays alive, but another program takes its processor.",
@@ -173,8 +173,8 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
         DataWorker worker when worker.Running.TryGetValue(TaskKind.Map, out var map) && !worker.HasMapped(map) =>
             new("maps", Emphasis.Active, -1),
         DataWorker => new(""),
-        _ when Coordinator.IsDone => new("is finished"),
-        _ => new($"has {Words.Count(Coordinator.MapsDone + Coordinator.ReducesDone, "report")}"),
+        _ when Coordinator.IsDone => new("job is done"),
+        _ => new($"{Coordinator.MapsDone + Coordinator.ReducesDone} of 5 done"),
     };
 
     protected internal override string? Label(Message message) => message switch
@@ -220,7 +220,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
             : null;
     }
 
-    /// <summary>Compares the output with the sequential program's, and ends a run that differs.</summary>
+    /// <summary>Ends the run if its output differs from the sequential program's.</summary>
     private bool IsOutputWrong()
     {
         if (Cluster.Difference() is not { } difference) return false;

@@ -123,7 +123,7 @@ internal sealed class WordCountFlow(MapReduceCluster cluster)
         /// <summary>The file that it writes; null until it has begun to.</summary>
         public string? File { get; set; }
 
-        /// <summary>Whether another execution of the task began to write while this one did.</summary>
+        /// <summary>Whether another execution began to write while this one did.</summary>
         public bool HasRival { get; set; }
 
         public bool IsDone { get; set; }

@@ -34,7 +34,7 @@ internal sealed class WordCountInput
     /// <summary>The words of each split, and how each was typed, with its punctuation.</summary>
     public IReadOnlyList<IReadOnlyList<(string Word, string Text)>> Pieces { get; }
 
-    /// <summary>One file per split. Each has a line, so even an empty split gets its task.</summary>
+    /// <summary>One file per split. Each has a line, so an empty split gets a task too.</summary>
     public IReadOnlyList<InputFile> Files =>
     [
         .. Pieces.Select(pieces => string.Concat(pieces.Select(piece => piece.Text)))

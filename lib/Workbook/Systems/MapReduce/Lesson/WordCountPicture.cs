@@ -30,11 +30,11 @@ internal sealed class WordCountPicture
     public int Counted => Piles.Where(pile => pile.IsCounted).Sum(pile => pile.Count);
 
     public StageView View => field ??= StackView.Row(
-        Phase("Split", "cut the text in three", 17, _input.Pieces.Select((_, split) => Sheet(split))),
-        Phase("Map", "hash(word) % 2 picks tray 0 or 1", 33, MapReduceStage.Mappers.Select(Mapper)),
-        new PhaseView("Shuffle", "like to like", StackView.Row(Links())) { Weight = 7 },
+        Phase("Split", "cut the text in three", 16, _input.Pieces.Select((_, split) => Sheet(split))),
+        Phase("Map", "hash(word) % 2 picks tray 0 or 1", 31, MapReduceStage.Mappers.Select(Mapper)),
+        new PhaseView("Shuffle", "equal words meet", StackView.Row(Links())) { Weight = 12 },
         Phase("Reduce", "add up each pile", 12, Reducers),
-        Phase("Output", "each pile becomes a line of a file", 27, _outputs.Select(Card))) with { TurnsOnPhone = true };
+        Phase("Output", "one line for each word", 26, _outputs.Select(Card))) with { TurnsOnPhone = true };
 
     /// <summary>The coordinator is between them, where its cables cross no other machine.</summary>
     private static StageView[] Reducers =>
@@ -74,7 +74,7 @@ internal sealed class WordCountPicture
 
     private StageView Mapper(NodeId mapper) => StackView.Row(
         Machine(mapper),
-        StackView.Column(_outputs.Select((_, reduce) => Tray(mapper, reduce))) with { Weight = 1.8 })
+        StackView.Column(_outputs.Select((_, reduce) => Tray(mapper, reduce))) with { Weight = 2.2 })
         with { TurnsOnPhone = true, Weight = 1 };
 
     /// <summary>The newest pairs come first, because a tray may be too small for all.</summary>
@@ -99,7 +99,7 @@ internal sealed class WordCountPicture
         };
     }
 
-    /// <summary>Arrows show who works on what. Bands show the pairs that have been fetched.</summary>
+    /// <summary>Arrows show who works on what, and bands show the fetched pairs.</summary>
     private IEnumerable<LinkView> Links()
     {
         foreach (var mapper in MapReduceStage.Mappers)
@@ -162,7 +162,7 @@ internal sealed class WordCountPicture
         return new(title, note, finality, work, PilesOf(reduce, work, written, finality));
     }
 
-    /// <summary>A pile has the count that is written, or else the pairs that wait in memory.</summary>
+    /// <summary>A pile shows its written count, or else the pairs that wait in memory.</summary>
     private List<Pile> PilesOf(
         int reduce, WordCountFlow.ReduceWork? work, Dictionary<string, int> written, Finality finality)
     {

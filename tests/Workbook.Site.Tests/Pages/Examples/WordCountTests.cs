@@ -1,0 +1,84 @@
+using Microsoft.Playwright;
+using Xunit;
+using static Microsoft.Playwright.Assertions;
+
+namespace Workbook.Site.Tests.Pages.Examples;
+
+/// <summary>Lecture 1's word count, on the rendered site that WORKBOOK_SITE names.</summary>
+public sealed class WordCountTests(SiteInBrowser site)
+{
+    private const float Patience = 120_000;
+
+    [Fact]
+    public async Task A_keyboard_leads_through_all_steps_without_dotnet()
+    {
+        await using var open = await OpenAsync(390);
+        var page = open.Page;
+        await page.EvaluateAsync(
+            "() => { document.querySelector('.wb-stage').stage.channel.ask = () => new Promise(() => {}); }");
+
+        await PressAsync(page, "Map the splits");
+        await ShowsAsync(page, "[data-key='w1 tray 0']", "(ship, 1)");
+        await PressAsync(page, "Shuffle the pairs", "Reduce the piles");
+        await ShowsAsync(page, "[data-key='output 1']", "a temporary file");
+        await PressAsync(page, "Finish the files", "Next scenario", "Crash w5");
+        await ShowsAsync(page, "[data-key='output 1']", "abandoned");
+        await PressAsync(page, "Let the job go on", "Crash w4, too");
+        await ShowsAsync(page, ".sg-score", "24 counted");
+        await PressAsync(page, "Next scenario", "Wait for w3", "Deliver the late report");
+        await ShowsAsync(page, ".sg-score", "Broken");
+        await ShowsAsync(page, ".sg-ringed[data-key='piles 0 ship']", "4 not 3");
+        await PressAsync(page, "Switch the rule on");
+        await ShowsAsync(page, ".sg-score", "Holds");
+
+        Assert.Equal(0, await page.EvaluateAsync<int>("document.documentElement.scrollWidth - innerWidth"));
+        Assert.Empty(open.Complaints);
+    }
+
+    [Fact]
+    public async Task A_readers_text_is_counted_although_a_worker_crashes()
+    {
+        await using var open = await OpenAsync(1366);
+        var (page, text) = (open.Page, open.Page.GetByLabel("Type your own text"));
+        await Expect(page.Locator(".sg-offers button").First).ToBeInViewportAsync();
+        await Expect(page.Locator("[data-key='output 1']")).ToBeInViewportAsync(new() { Ratio = 1 });
+
+        await text.FillAsync("");
+        await ShowsAsync(page, ".sg-say", "no words");
+        await text.FillAsync("人人为我，我为人人。Été été");
+        await ShowsAsync(page, ".sg-score", "10 words");
+        await Expect(text).ToBeFocusedAsync();
+        await page.PressAsync("button[data-move='crash w2']", "Enter");
+        await ShowsAsync(page, ".sg-machine[data-key=w2]", "crashed");
+        await PressAsync(page, "let it run");
+
+        await ShowsAsync(page, ".sg-say", "A single machine would have counted the same.");
+        await ShowsAsync(page, ".sg-score", "10 counted");
+        Assert.Equal(
+            ["été 2", "为 2", "人 4", "我 2"],
+            (await page.Locator(".sg-piles li").AllTextContentsAsync()).Order(StringComparer.Ordinal));
+        Assert.Empty(open.Complaints);
+    }
+
+    private static async Task PressAsync(IPage page, params string[] buttons)
+    {
+        foreach (var button in buttons) await page.PressAsync($".sg-offers button:has-text('{button}')", "Enter");
+    }
+
+    private static Task ShowsAsync(IPage page, string part, string words) =>
+        Expect(page.Locator(part)).ToContainTextAsync(words, new() { Timeout = Patience });
+
+    /// <summary>With reduced motion, a step ends at once, and a new run waits.</summary>
+    private async Task<OpenPage> OpenAsync(int width)
+    {
+        var folder = Environment.GetEnvironmentVariable("WORKBOOK_SITE");
+        Assert.SkipWhen(folder is null, "WORKBOOK_SITE names no rendered site.");
+        Assert.SkipUnless(Directory.Exists(Path.Combine(folder!, "assets", "run")),
+            "The site has nothing that runs cells: `render` says why.");
+        var open = await site.OpenFileAsync(
+            Path.Combine(folder!, "01-mapreduce.html"), "#word-count", width, 650, ColorScheme.Light, scripts: true);
+        await open.Page.EmulateMediaAsync(new() { ReducedMotion = ReducedMotion.Reduce });
+        await open.Page.ReloadAsync();
+        return open;
+    }
+}
