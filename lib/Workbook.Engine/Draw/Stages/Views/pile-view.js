@@ -46,6 +46,8 @@ views.piles = ({ key, piles, longest }, pen) => pen.sized((width, height) => {
 // ---------- Trays ----------
 // An item's padding and the gap after it, and the room for "+12". The style sheet has the same.
 const itemSpace = 8, restWidth = 30;
+// A page may set a text a little wider than a canvas does.
+const slack = 3;
 
 // How many items of these widths fit into the lines. If not all do, there is room to say so.
 function fitting(widths, width, lines) {
@@ -59,21 +61,26 @@ function fitting(widths, width, lines) {
   return widths.length;
 }
 
+// Sizes of type, each with its line's height. The first with which all items fit is taken.
+const paperSizes = [[16, 24], [13, 18]], traySizes = [[13, 21]];
+
 views.tray = ({ label, items, isPaper, isLost, isRinged }, pen) => {
-  const [size, line] = !isPaper ? [13, 21] : pen.isNarrow ? [13, 18] : [16, 24];
   const content = (width, height) => {
-    const widths = items.map(([text]) =>
-      itemSpace + widthOf(text, pen, `${size}px`, isPaper ? "--serif" : "--sans"));
-    const shown = fitting(widths, width, Math.max(1, Math.floor(height / line)));
+    const layouts = (isPaper ? paperSizes : traySizes).map(([size, line]) => {
+      const widths = items.map(([text]) =>
+        itemSpace + widthOf(text, pen, `${size}px`, isPaper ? "--serif" : "--sans"));
+      const shown = fitting(widths, width - slack, Math.max(1, Math.floor(height / line)));
+      return { shown, style: `font-size:${size}px;line-height:${line - 2}px` };
+    }).slice(pen.isNarrow ? -1 : 0);
+    const { shown, style } = layouts.find(layout => layout.shown === items.length) ?? layouts.at(-1);
     return [
       items.slice(0, shown).map(([text, key, hue, from]) =>
-        h("span", { "data-key": key, "data-hue": hue, "data-from": from }, text, " ")),
+        h("span", { style, "data-key": key, "data-hue": hue, "data-from": from }, text, " ")),
       shown < items.length ? h("small", {}, `+${items.length - shown}`) : null,
     ];
   };
   return h("div", {
     class: `${isPaper ? "sg-paper" : "sg-tray"}${isLost ? " sg-lost" : ""}${isRinged ? " sg-ringed" : ""}`,
-    style: `font-size:${size}px;--line-height:${line}px`,
   }, h("b", {}, label), isLost ? h("span", { class: "sg-unseen" }, "lost: ") : null, pen.sized(content));
 };
 
