@@ -30,11 +30,11 @@ internal sealed class WordCountPicture
     public int Counted => Piles.Where(pile => pile.IsCounted).Sum(pile => pile.Count);
 
     public StageView View => field ??= StackView.Row(
-        Phase("Split", "cut the text in three", 16, _input.Pieces.Select((_, split) => Sheet(split))),
+        Phase("Split", "cut the text in three", 15.5, _input.Pieces.Select((_, split) => Sheet(split))),
         Phase("Map", "hash(word) % 2 picks tray 0 or 1", 31, MapReduceStage.Mappers.Select(Mapper)),
-        new PhaseView("Shuffle", "equal words meet", StackView.Row(Links())) { Weight = 12 },
+        new PhaseView("Shuffle", "equal words meet", StackView.Row(Links())) { Weight = 13 },
         Phase("Reduce", "add up each pile", 12, Reducers),
-        Phase("Output", "one line for each word", 26, _outputs.Select(Card))) with { TurnsOnPhone = true };
+        Phase("Output", "one line for each word", 25.5, _outputs.Select(Card))) with { TurnsOnPhone = true };
 
     /// <summary>The coordinator is between them, where its cables cross no other machine.</summary>
     private static StageView[] Reducers =>
