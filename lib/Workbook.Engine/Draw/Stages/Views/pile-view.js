@@ -14,7 +14,11 @@ function widthOf(text, pen, size, family) {
 const clamp = (value, least, most) => Math.max(least, Math.min(most, value));
 
 // ---------- Piles ----------
-const leastLine = 19, mostLine = 26, mostTile = 28, leastTile = 5;
+// The height of a line, and the width of a tile, in pixels.
+const leastLine = 19;
+const mostLine = 26;
+const leastTile = 5;
+const mostTile = 28;
 
 const isWrong = ([, , , , shouldBe]) => shouldBe !== null;
 
@@ -45,7 +49,8 @@ views.piles = ({ key, piles, longest }, pen) => pen.sized((width, height) => {
 
 // ---------- Trays ----------
 // An item's padding and the gap after it, and the room for "+12". The style sheet has the same.
-const itemSpace = 8, restWidth = 30;
+const itemSpace = 8;
+const restWidth = 30;
 // A page may set a text a little wider than a canvas does.
 const slack = 3;
 
@@ -62,7 +67,8 @@ function fitting(widths, width, lines) {
 }
 
 // Sizes of type, each with its line's height. The first with which all items fit is taken.
-const paperSizes = [[16, 24], [13, 18]], traySizes = [[13, 21]];
+const paperSizes = [[16, 24], [13, 18]];
+const traySizes = [[13, 21]];
 
 views.tray = ({ label, items, isPaper, isLost, isRinged }, pen) => {
   const content = (width, height) => {
