@@ -53,7 +53,7 @@ public sealed record TrayItem(string Text, string Key)
 /// A box of short texts, whose size does not depend on their number. It shows as many as fit, and
 /// says how many more there are.
 /// </summary>
-/// <param name="Label">Its name; in a tray, only a number or a letter has room.</param>
+/// <param name="Label">Its name: a number or a letter, or a word on a sheet of paper.</param>
 /// <param name="Items">The texts, in reading order.</param>
 public sealed record TrayView(string Label, IReadOnlyList<TrayItem> Items) : StageView
 {

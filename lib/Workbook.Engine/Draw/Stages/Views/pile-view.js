@@ -87,7 +87,8 @@ views.tray = ({ label, items, isPaper, isLost, isRinged }, pen) => {
   };
   return h("div", {
     class: `${isPaper ? "sg-paper" : "sg-tray"}${isLost ? " sg-lost" : ""}${isRinged ? " sg-ringed" : ""}`,
-  }, h("b", {}, label), isLost ? h("span", { class: "sg-unseen" }, "lost: ") : null, pen.sized(content));
+  }, h("b", { class: isPaper && pen.isNarrow ? "sg-unseen" : null }, label),
+  isLost ? h("span", { class: "sg-unseen" }, "lost: ") : null, pen.sized(content));
 };
 
 // ---------- Phases ----------
