@@ -82,14 +82,14 @@ public sealed class WordCountStageTests
     }
 
     [Theory]
-    [InlineData("without SamePartitionEverywhere")]
-    [InlineData("without ReduceWaitsForAllMaps; 1ms w3 slow down")]
-    [InlineData("without AtomicRename; 2700ms w5 slow down")]
-    public void A_wrong_output_has_a_ringed_pile(string moves)
+    [InlineData("without SamePartitionEverywhere", "“the” has two counts")]
+    [InlineData("without ReduceWaitsForAllMaps; 1ms w3 slow down", "“is” is 3, not 4")]
+    [InlineData("without AtomicRename; 2700ms w5 slow down", "“the” is 12, not 6")]
+    public void A_wrong_output_has_a_ringed_pile(string moves, string sentence)
     {
         var stage = Play($"seed 1 until 10s; {moves}");
 
-        Assert.NotNull(stage.Broken);
+        Assert.Contains(sentence, stage.Broken?.Sentence);
         Assert.Contains(Piles(stage), pile => pile.ShouldBe is not null);
     }
 

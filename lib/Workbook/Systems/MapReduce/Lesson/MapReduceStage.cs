@@ -74,7 +74,7 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
             Run.At(Run.Now.SinceStart, () => Run.Crash(process.Self).Restart(process.Self));
             return Task.FromResult("");
         }),
-        .. Cluster.Workers.Select(worker => new ClientOperation(worker, "slow down", Stall)),
+        .. Cluster.Workers.Select(worker => Button<Process>(worker, "slow down", Stall)),
     ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
@@ -203,12 +203,15 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
     }
 
     /// <summary>Another program takes the processor as soon as the current step is over.</summary>
-    private async Task<string> Stall(Process worker)
+    private string? Stall(Process worker)
     {
-        if (!_stalled.Add(worker)) return "";
-        await worker.OwnHost.Work(5.Seconds());
-        _stalled.Remove(worker);
-        return "";
+        if (!_stalled.Add(worker)) return null;
+        worker.OwnHost.Spawn(async () =>
+        {
+            await worker.OwnHost.Work(5.Seconds());
+            _stalled.Remove(worker);
+        });
+        return $"Another program takes {worker.Self}'s processor for five seconds.";
     }
 
     private string? Finished()
@@ -228,6 +231,8 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
         {
             null => difference,
             { ShouldBe: 0 } => "An output file has a line that makes no sense.",
+            var pile when Cluster.Output.All(file => WordCountFlow.Counts(file).ContainsKey(pile.Label)) =>
+                $"“{Words.Cut(pile.Label, 20)}” has two counts, one in each file.",
             var pile => $"The count for “{Words.Cut(pile.Label, 20)}” is {pile.Count}, not {pile.ShouldBe}.",
         });
         return true;
