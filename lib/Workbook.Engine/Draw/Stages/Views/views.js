@@ -2,5 +2,6 @@
 import "./control-view.js";
 import "./frame-view.js";
 import "./machine-view.js";
+import "./pile-view.js";
 import "./rows-view.js";
 import "./shores-view.js";
