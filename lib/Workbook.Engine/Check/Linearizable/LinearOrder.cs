@@ -1,10 +1,11 @@
 namespace Workbook.Check;
 
-/// <summary>
-/// Combines orders of operations, by giving each operation a linearization point.
-/// </summary>
+/// <summary>Gives each operation of an order a linearization point.</summary>
 internal static class LinearOrder
 {
+    /// <summary>After this many rounds, the points no longer move visibly.</summary>
+    private const int Rounds = 16;
+
     /// <summary>
     /// Merges the orders of all objects into one (Herlihy and Wing 1990, theorem 1). Each operation
     /// gets the earliest time that its object's order allows, which is before its return. All are
@@ -22,5 +23,29 @@ internal static class LinearOrder
         }
 
         return [.. points.OrderBy(point => point.At).Select(point => point.Operation)];
+    }
+
+    /// <summary>
+    /// Spreads the points of an order. Each begins as early as it can be, and then moves to the
+    /// middle of the room that its operation and its two neighbours leave.
+    /// </summary>
+    public static IReadOnlyList<double> Points(IReadOnlyList<Operation> order)
+    {
+        var points = new double[order.Count];
+        var earliest = double.MinValue;
+        for (var at = 0; at < order.Count; at++) points[at] = earliest = Math.Max(earliest, order[at].Invoked);
+        for (var round = 0; round < Rounds; round++)
+        {
+            for (var at = order.Count - 1; at >= 0; at--)
+            {
+                // An operation without an answer may take effect at any later time.
+                var returned = order[at].Outcome == Outcome.Ok ? order[at].Returned : earliest + 1;
+                var from = Math.Max(order[at].Invoked, at > 0 ? points[at - 1] : double.MinValue);
+                var to = Math.Min(returned, at + 1 < order.Count ? points[at + 1] : double.MaxValue);
+                points[at] = (from + Math.Max(from, to)) / 2;
+            }
+        }
+
+        return points;
     }
 }

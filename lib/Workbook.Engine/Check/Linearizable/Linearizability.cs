@@ -134,6 +134,12 @@ public sealed record Linearizability : IDisplay
     internal string? Nowhere { get; init; }
 
     /// <summary>
+    /// Yes: for each operation of <see cref="Order"/>, an instant between its call and its return
+    /// at which it may have taken effect. These <em>linearization points</em> never decrease.
+    /// </summary>
+    public IReadOnlyList<double> Points() => LinearOrder.Points(Order);
+
+    /// <summary>
     /// No: the fewest operations that show the problem to others. They are one that no order gets
     /// past, and those needed for that. <see cref="History.Excerpt"/> prints them.
     /// </summary>

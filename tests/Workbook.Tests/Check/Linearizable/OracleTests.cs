@@ -104,10 +104,23 @@ public sealed class OracleTests
             Assert.True(found.Verdict == (has ? Verdict.Yes : Verdict.No),
                 $"seed {seed}: {found}, but {(has ? "there is an order" : "there is none")} of {Told(history)}");
             if (has) OrderIsOne(history, found.Order, initial, specification, seed);
+            if (has) PointsFit(found, seed);
             yes += has ? 1 : 0;
         }
 
         Assert.InRange(yes, count / 10, count * 9 / 10);
+    }
+
+    /// <summary>The points keep the order, and each lies within its operation.</summary>
+    private static void PointsFit(Linearizability found, ulong seed)
+    {
+        var points = found.Points();
+        Assert.Equal(found.Order.Count, points.Count);
+        Assert.Equal(points.Order(), points);
+        Assert.True(
+            found.Order.Zip(points, (operation, point) => point >= operation.Invoked
+                && (point <= operation.Returned || operation.Outcome == Outcome.Unknown)).All(fits => fits),
+            $"seed {seed}");
     }
 
     /// <summary>
