@@ -2,3 +2,4 @@
 import "./control-view.js";
 import "./frame-view.js";
 import "./machine-view.js";
+import "./timeline-view.js";

@@ -1,0 +1,164 @@
+import { h } from "../markup.js";
+import { symbol, views } from "./pen.js";
+import { TimeBars } from "./timeline-bars.js";
+
+// The view of TimelineView.cs. Bars are HTML, between two SVGs with all the rest.
+// Sizes in pixels, on a wide board and on a phone.
+const timelineSizes = {
+  wide: { left: 112, right: 22, top: 18, lane: 76, card: 100, bar: 44, letter: 8, label: 56 },
+  narrow: { left: 50, right: 10, top: 16, lane: 68, card: 88, bar: 38, letter: 6.6, label: 38 },
+};
+
+// Turns times and lanes into pixels, and keeps labels apart.
+class TimelineLayout {
+  #taken = [];
+
+  constructor(view, isNarrow, width, height) {
+    const sizes = timelineSizes[isNarrow ? "narrow" : "wide"], cards = view.lanes.filter(lane => lane.caption).length;
+    const share = (height - sizes.top - cards * sizes.card) / (view.lanes.length - cards);
+    let bottom = sizes.top;
+    this.rows = view.lanes.map(({ name, caption }) => {
+      const top = bottom;
+      bottom += caption ? sizes.card : share;
+      const [middle, half] = caption ? [top + sizes.card / 2 - 10, sizes.card / 2 - 19] : [top + share / 2, sizes.bar / 2];
+      return { name, top, bottom, middle, half };
+    });
+    this.sizes = sizes;
+    this.width = width;
+    this.isNarrow = isNarrow;
+    this.pixelsPerUnit = (width - sizes.left - sizes.right) / view.end;
+  }
+
+  x(time) { return this.sizes.left + time * this.pixelsPerUnit; }
+
+  row(name) { return this.rows.find(row => row.name === name); }
+
+  widthOf(text) { return text.length * this.sizes.letter; }
+
+  boxOfBar({ start, end }, lane) {
+    const { middle, half } = this.rows[lane];
+    return { left: this.x(start), right: this.x(end), top: middle - half, bottom: middle + half };
+  }
+
+  // A label that is too long for its bar stands above it, and stays inside the picture.
+  labelOfBar(bar, lane) {
+    const { left, right, top } = this.boxOfBar(bar, lane), width = this.widthOf(bar.text) + this.sizes.label;
+    if (right - left >= width) return { isAbove: false, shift: 0 };
+    const middle = (left + right) / 2;
+    return { isAbove: true, shift: this.place(width, top - 14, [middle - width / 2]) + width / 2 - middle };
+  }
+
+  // The first of some left edges at which a label is free; otherwise the nearest in the picture.
+  place(width, y, lefts) {
+    const inside = left => Math.max(this.sizes.left - 10, Math.min(this.width - width, left));
+    const isFree = left => this.#taken.every(box => Math.abs(box.y - y) > 22 || box.right < left || box.left > left + width);
+    const beside = this.#taken.flatMap(box => [box.right + 4, box.left - width - 4])
+      .sort((one, other) => Math.abs(one - lefts[0]) - Math.abs(other - lefts[0]));
+    const left = [...lefts.filter(edge => edge === inside(edge)), inside(lefts[0]), ...beside.map(inside)].find(isFree)
+      ?? inside(lefts[0]);
+    this.#taken.push({ left, right: left + width, y });
+    return left;
+  }
+}
+
+const arrowTip = (x, y, direction) => h("path", { class: "sg-tip", d: `M${x} ${y}l-6 ${-11 * direction}h12z` });
+
+function drawLane({ name, symbol: shape, caption }, { top, bottom, middle }, layout) {
+  const { isNarrow, width, sizes } = layout, [x, scale] = isNarrow ? [22, 0.5] : [36, 0.72];
+  return h("g", {},
+    caption ? h("rect", { class: "sg-lane-card", y: top, width, height: bottom - top, rx: 13 })
+      : h("path", { class: "sg-lane-line", d: `M${sizes.left} ${middle}H${width - sizes.right}` }),
+    symbol(shape, x, middle + (isNarrow ? 14 : 30) + (caption ? 8 : 0), scale),
+    h("text", isNarrow ? { class: "sg-lane-small", x, y: middle + (caption ? 38 : 28), "text-anchor": "middle" }
+      : { class: "sg-lane-name", x: x + 28, y: middle + 5 }, name));
+}
+
+function drawBands({ bands, caption, badge }, { middle, half, bottom }, layout) {
+  const rows = Math.max(0, ...bands.map(band => band.row)) + 1, pitch = rows > 1 ? (2 * half + 4) / rows : 44;
+  const top = middle - (rows * pitch - 4) / 2;
+  return h("g", {}, bands.map(band => {
+    const [left, right, y] = [layout.x(band.start), layout.x(band.end), top + band.row * pitch];
+    const fits = (text, room) => layout.widthOf(text) + 8 <= room;
+    const isAlone = bands.every(other => other === band || other.row !== band.row);
+    const places = text => [
+      fits(text, right - left) && [text, (left + right) / 2, "middle"],
+      isAlone && fits(text, layout.width - right - 8) && [text, right + 8, "start"],
+      isAlone && fits(text, left - layout.sizes.left) && [text, left - 8, "end"],
+    ];
+    const [text, x, anchor] = [band.text, band.shortText].flatMap(places).find(Boolean) ?? [];
+    return h("g", { class: "sg-time-band", "data-hue": band.hue },
+      h("rect", { x: left, y, width: Math.max(2, right - left - 1), height: pitch - 4, rx: 6 }),
+      text && h("text", { x, y: y + pitch / 2 + 3, "text-anchor": anchor }, text));
+  }),
+  caption && h("text", { class: "sg-lane-small", x: layout.sizes.left, y: bottom - 9 }, caption),
+  badge && symbol(badge, layout.isNarrow ? 35 : 57, middle - (layout.isNarrow ? 18 : 20), layout.isNarrow ? 0.6 : 0.8));
+}
+
+// Each mark has a part behind the bars, a part in front of them, or both.
+const timeMarks = {
+  timeShade({ start, end }, layout) {
+    const { middle, half } = layout.rows.at(-1), [x, y] = [layout.x(start), layout.sizes.top];
+    const width = Math.max(2, layout.x(end) - x);
+    return { behind: h("rect", { class: "sg-time-shade", x, y, width, height: middle + half - y }) };
+  },
+
+  timePoint({ lane, at, target, isChange }, layout) {
+    const x = layout.x(at), y = layout.row(lane).middle + layout.row(lane).half, end = layout.row(target)?.middle - 20;
+    return {
+      behind: target && [
+        h("path", { class: isChange ? "sg-stroke" : "sg-stroke sg-dotted", d: `M${x} ${y}V${end - 4}` }),
+        isChange ? arrowTip(x, end, 1) : h("circle", { class: "sg-stroke sg-eye", cx: x, cy: end, r: 4.5 }),
+      ],
+      front: h("path", { class: "sg-diamond", d: `M${x} ${y - 7}l10 10l-10 10l-10-10z` }),
+    };
+  },
+
+  // An arrow leaves and meets the edges of bars. Within one lane, it makes a bow above them.
+  timeArrow({ tail, tip, text }, layout) {
+    const [from, to] = [layout.row(tail[0]), layout.row(tip[0])], direction = to.middle < from.middle ? -1 : 1;
+    const [x1, x2] = [layout.x(tail[1]) - 3, layout.x(tip[1]) + 3];
+    const y1 = from.middle + (from === to ? -1 : direction) * (from.half + 4), y2 = to.middle - direction * (to.half + 4);
+    const bend = from === to ? y1 - 24 : (y1 + y2) / 2, d = `M${x1} ${y1}C${x1} ${bend} ${x2} ${bend} ${x2} ${y2 - 8 * direction}`;
+    const width = text.length * 7 + 16, y = y2 - direction * 12;
+    const left = layout.place(width, y, [x2 + 12, Math.min(x1, x2) - 12 - width]);
+    return {
+      front: [h("path", { class: "sg-halo", d }), h("path", { class: "sg-stroke", d }), arrowTip(x2, y2, direction)],
+      label: [
+        h("rect", { class: "sg-tip", x: left, y: y - 10, width, height: 20, rx: 10 }),
+        h("text", { class: "sg-arrow-text", x: left + width / 2, y: y + 4.5 }, text),
+      ],
+    };
+  },
+
+  timeNote({ lane, at, text }, layout) {
+    const x = layout.x(at), y = layout.row(lane).middle - layout.row(lane).half - 3, width = text.length * 7;
+    const side = x + 24 + width < layout.width ? 1 : -1;
+    return {
+      label: [
+        h("path", { class: "sg-pointer", d: `M${x + 20 * side} ${y - 15}Q${x} ${y - 17} ${x} ${y}m-4-6l4 6l4-6` }),
+        h("text", { class: "sg-note", x: x + 24 * side, y: y - 10, "text-anchor": side > 0 ? "start" : "end" }, text),
+      ],
+    };
+  },
+};
+
+views.timeline = (view, pen) => {
+  const sizes = timelineSizes[pen.isNarrow ? "narrow" : "wide"];
+  const least = view.lanes.reduce((sum, lane) => sum + (lane.caption ? sizes.card : sizes.lane), sizes.top);
+  return pen.sized((width, height) => {
+    const layout = new TimelineLayout(view, pen.isNarrow, width, height), bars = new TimeBars(view, pen).draw(layout);
+    const marks = view.marks.map(mark => ({ hue: mark.hue, ...timeMarks[mark.kind](mark, layout) }));
+    const layer = part => marks.map(mark => mark[part] && h("g", { "data-hue": mark.hue }, mark[part]));
+    // A new key lets the findings appear again, once the bars have slid to their places.
+    const key = view.lanes.flatMap(lane => lane.bars.map(bar => [bar.start, bar.end, bar.value])).join();
+    const findings = (name, ...parts) => h("g", { class: "sg-findings", "data-key": `${name} ${key}` }, parts);
+    return [
+      h("svg", { "aria-hidden": "true" },
+        h("text", { class: "sg-lane-small", x: width - sizes.right, y: 10, "text-anchor": "end" }, "time →"),
+        view.lanes.map((lane, place) => drawLane(lane, layout.rows[place], layout)),
+        findings("behind", view.lanes.map((lane, place) => drawBands(lane, layout.rows[place], layout)), layer("behind"))),
+      bars,
+      h("svg", { "aria-hidden": "true" }, findings("front", layer("front"), layer("label"))),
+    ];
+  }, { class: "sg-timeline", style: `min-height:${least}px` });
+};

@@ -1,0 +1,158 @@
+using Workbook.Check;
+using Workbook.Draw;
+using Workbook.Parts;
+
+namespace Workbook.KeyValue;
+
+/// <summary>
+/// A history to drag. After each change, <see cref="History.IsLinearizable"/> judges it again, and
+/// the picture shows the order or the contradiction.
+/// </summary>
+public sealed class LinearizabilityToy : Toy
+{
+    private const string InputName = "history";
+    private const string AllIsWell = "Ann write 1 8-64, Bo write 2 76-176, Cy read 1 44-108, Di read 2 128-192";
+    private const string BackInTime = "Ann write 1 4-60, Bo write 2 28-188, Cy read 2 72-128, Di read 1 140-196";
+
+    private Linearizability _verdict = null!;
+    private VerdictPicture _picture = null!;
+    private bool _isUntouched;
+
+    /// <inheritdoc/>
+    protected internal override string Title => "Could a single server do this?";
+
+    /// <inheritdoc/>
+    protected internal override string Invitation => "Drag a bar or one of its ends, or press a number.";
+
+    /// <inheritdoc/>
+    protected internal override string Introduction => _picture.Sentence;
+
+    /// <inheritdoc/>
+    protected internal override Scoreboard Score => new(
+        "Linearizable: many servers look like one.", IsLegal,
+        ("", IsLegal ? "A legal order exists" : "No legal order exists"));
+
+    /// <inheritdoc/>
+    protected internal override StageView Picture => _isUntouched
+        ? _picture.View with
+        {
+            Input = InputName,
+            Marks = [.. _picture.View.Marks, new TimeNote("Ann", 64, "drag an end"), new TimeNote("Di", 166, "press a number")],
+        }
+        : _picture.View with { Input = InputName };
+
+    /// <inheritdoc/>
+    protected internal override StageView Controls => new TextView(Invitation);
+
+    /// <inheritdoc/>
+    protected internal override IEnumerable<StageScenario> Scenarios =>
+    [
+        new("All is well",
+            Step("", AllIsWell, "Four clients share x, which starts at 0.",
+                "Each bar is a request, from its call to its answer. The answers are right if each bar can shrink "
+                + "to **one instant ◆**, so that every read sees the latest write."),
+            Step("Let Cy read 2", AllIsWell.Replace("Cy read 1", "Cy read 2"), "That answer is right, too.",
+                "Cy’s read overlaps Bo’s write, so either may go first. However many servers keep x, the clients "
+                + "can’t tell them from a single one. Such a history of requests is **linearizable**.")),
+        new("A stale read",
+            Step("", "Ann write 1 4-60, Bo write 2 72-128, Cy read 1 12-68, Di read 1 140-196",
+                "Di gets an old value.",
+                "Bo’s write of 2 ends before Di even asks, but Di reads 1. Perhaps Di’s server has missed the "
+                + "write. **A single server would never do that.**"),
+            Step("Let Di ask sooner", "Ann write 1 4-60, Bo write 2 72-128, Cy read 1 12-68, Di read 1 100-196",
+                "Now the same answer is right.",
+                "Di’s read overlaps Bo’s write, so it may take effect first. Its answer was just slow. "
+                + "Drag the start of Di’s read, and find where the verdict flips.")),
+        new("Back in time",
+            Step("", BackInTime, "Cy sees 2, and later Di sees 1.",
+                "Each read alone is fine, because Bo’s write is still under way. But **once anybody has seen the "
+                + "new value, no later read may return the old one.**")),
+        new("From the future",
+            Step("", "Ann write 1 4-60, Bo write 2 124-180, Cy read 2 48-104, Di read 2 140-196",
+                "Cy reads 2 before Bo writes it.",
+                "Cy’s read ends before Bo’s write begins. **Nobody can read a value before it is written.** "
+                + "Drag either bar until they overlap.")),
+        new("Two opinions",
+            Step("",
+                "Ann write 1 4-150, Bo write 2 24-190, Cy read 2 30-86, Cy read 1 116-172, Di read 1 50-106, "
+                + "Di read 2 136-192",
+                "Cy and Di disagree.",
+                "The writes overlap, so either may go first. But Cy sees 2 and then 1, and Di sees 1 and then 2. "
+                + "**All clients must see the same order.** No dragging can repair this.")),
+        new("The same value twice",
+            Step("", "Ann write 1 4-60, Bo write 2 72-128, Cy write 1 116-172, Di read 1 140-196",
+                "This read only looks stale.",
+                "Di reads 1 after Bo has written 2. That is fine, because **Cy writes 1 again.** "
+                + "Press Cy’s number, and Di’s read has no excuse left.")),
+    ];
+
+    /// <inheritdoc/>
+    protected internal override IEnumerable<Challenge> Challenges =>
+    [
+        new("legally read 0 after both writes begin", ReadsZeroLate)
+        {
+            Start = ScriptOf(AllIsWell),
+            Hint = "A write need not take effect when it begins. How late can it be? Nobody may write 0.",
+            Lesson = "A write may take effect at any instant until its answer. Until then, a client can’t count on it.",
+            Solution = ScriptOf("Ann write 1 8-120, Bo write 2 76-176, Cy read 0 84-140, Di read 2 128-192"),
+        },
+        new("legally let the later write lose", LaterWriteLoses)
+        {
+            Start = ScriptOf(AllIsWell),
+            Hint = "One write begins later and ends later. Yet a read after both must return the other’s value.",
+            Lesson = "Writes that overlap may take effect in either order. Only a gap between two bars fixes theirs.",
+            Solution = ScriptOf("Ann write 1 8-100, Bo write 2 60-128, Cy read 2 44-108, Di read 1 140-196"),
+        },
+        new("repair “Back in time” by moving writes", RepairsBackInTime)
+        {
+            Start = ScriptOf(BackInTime),
+            Hint = "Leave the reads and all numbers alone. In which order must the writes take effect?",
+            Lesson = "Ann’s write now takes effect between the two reads. So 1 is not the old value: it is the new one.",
+            Solution = ScriptOf(BackInTime.Replace("4-60", "4-150")),
+        },
+        new("break it while both reads overlap both writes", BreaksDespiteOverlaps)
+        {
+            Start = ScriptOf("Ann write 1 8-180, Bo write 2 20-192, Cy read 1 40-120, Di read 2 90-170"),
+            Hint = "Read only values that x can have. Must the two reads overlap each other?",
+            Lesson = "Each read alone is fine. But the first shows that x has left 0, and the second says that it "
+                + "hasn’t. Two replicas, one of them behind, can do that.",
+            Solution = ScriptOf("Ann write 1 8-180, Bo write 2 20-192, Cy read 1 40-96, Di read 0 114-170"),
+        },
+    ];
+
+    private bool IsLegal => _verdict.Verdict == Verdict.Yes;
+
+    private List<Operation> Writes => [.. _verdict.History.Operations.Where(operation => operation.IsWrite)];
+
+    private List<Operation> Reads => [.. _verdict.History.Operations.Where(operation => !operation.IsWrite)];
+
+    /// <inheritdoc/>
+    protected override void Compute()
+    {
+        var text = Input(InputName, AllIsWell);
+        _isUntouched = text == AllIsWell;
+        _verdict = SharedX.Parse(text).IsLinearizable(SharedX.Register);
+        _picture = new(_verdict);
+    }
+
+    private static string ScriptOf(string history) => $"seed 1; set {InputName} {history}";
+
+    private static GuidedStep Step(string button, string history, string headline, string text) =>
+        new(headline, text) { Button = button, Script = ScriptOf(history) };
+
+    private bool ReadsZeroLate() => IsLegal && Writes.Count == 2 && Reads.Exists(read => read.Value == SharedX.Initial
+        && Writes.TrueForAll(write => write.Value != read.Value && write.Invoked < read.Invoked));
+
+    private bool LaterWriteLoses() => IsLegal
+        && Writes.OrderBy(write => write.Invoked).ToList() is [var first, var later]
+        && first.Invoked < later.Invoked && first.Returned < later.Returned && first.Value != later.Value
+        && Reads.Exists(read => later.Precedes(read) && read.Value == first.Value);
+
+    private bool RepairsBackInTime() => IsLegal
+        && Writes is [{ Client: "Ann", Argument: "1" }, { Client: "Bo", Argument: "2" }]
+        && Reads.SequenceEqual(SharedX.Parse(BackInTime).Operations.Where(operation => !operation.IsWrite));
+
+    private bool BreaksDespiteOverlaps() => !IsLegal && (Reads.Count, Writes.Count) == (2, 2)
+        && Reads.TrueForAll(read => Writes.TrueForAll(write => !write.Precedes(read) && !read.Precedes(write))
+            && (read.Value == SharedX.Initial || Writes.Exists(write => write.Value == read.Value)));
+}
