@@ -7,6 +7,8 @@ import { showButtons } from "./stage-controls.js";
 // The list of scenarios shares their place.
 export class Challenges {
   current = null;
+  // The challenge that was just won in a toy. Its lesson stays while the drag goes on.
+  won = null;
 
   /** @param {Stage} stage */
   constructor(stage) {
@@ -52,8 +54,10 @@ export class Challenges {
     if (!stage.isLive) return [];
     /** @type {[Ticks, () => object][]} */
     const successes = met.map(([at, place]) => ({ at, challenge: this.all[place] }))
-      .filter(({ challenge }) => this.current ? challenge === this.current : !this.isDone(challenge))
+      .filter(({ challenge }) => this.current ? challenge === this.current
+        : challenge === this.won || !this.isDone(challenge))
       .map(({ at, challenge }) => [at, () => this.succeed(challenge)]);
+    if (!successes.length) this.won = null;
     const rule = this.current?.solution.without;
     /** @type {[Ticks, () => object][]} */
     const refusals = stopped.filter(([, place]) => this.all[place] === this.current && stage.script.without !== rule)
@@ -68,6 +72,7 @@ export class Challenges {
   succeed(challenge) {
     const { stage } = this, next = this.all.find(other => other !== challenge && !this.isDone(other));
     challenge.isDone = true;
+    if (!stage.data.pace) this.won = challenge;
     stage.channel.remember(this.keyOf(challenge));
     this.draw();
     return {

@@ -12,6 +12,7 @@ import { openChannel } from "../channel.js";
 // it sends through its channel (../channel.js). While nobody answers, only the published runs play.
 const prefetchTime = 3000;
 const restAfter = 12000;
+const overdueAfter = 200;
 
 export class Stage {
   goOn = ["Go on", () => this.play(true)];
@@ -149,6 +150,7 @@ export class Stage {
 
   startOver() {
     if (this.challenges.current) this.challenges.attempt(this.script.without);
+    else if (!this.data.pace) this.publish();
     else if (this.guide.all.length || this.script.without !== this.data.runs[0][0].without)
       this.begin({ ...this.script, moves: [], until: undefined });
     else this.publish();
@@ -407,9 +409,23 @@ export class Stage {
     const { step } = this.guide, mode = !step ? "free" : step.showsControls ? "guided controls" : "guided";
     if (this.root.dataset.mode !== mode) this.root.dataset.mode = mode;
     this.root.classList.toggle("sg-stale", this.isStale);
+    this.watchAnswer();
     this.guide.draw();
-    this.controls.draw(this.words());
+    // A toy keeps its words until the answer comes, so that they don't flicker during a drag.
+    const keepsWords = Boolean(this.pending && this.isLive && !this.data.pace && !this.stop);
+    this.controls.say.classList.toggle("sg-outdated", keepsWords);
+    if (!keepsWords) this.controls.draw(this.words());
     this.picture.draw(this.pending?.move ?? (this.waitsForCue ? this.cue[1] : ""));
+  }
+
+  // A verdict that is out of date fades when the next one is overdue. Each answer restarts that wait.
+  watchAnswer() {
+    const outdated = this.isStale ? this.script.inputs : null;
+    if (outdated === this.outdated) return;
+    this.outdated = outdated;
+    clearTimeout(this.overdue);
+    this.root.classList.remove("sg-overdue");
+    if (outdated) this.overdue = setTimeout(() => this.root.classList.add("sg-overdue"), overdueAfter);
   }
 
   words() {
