@@ -36,7 +36,7 @@ public sealed record TimeLane(string Name, string Symbol) : StageView
     /// <summary>Its bands.</summary>
     public IReadOnlyList<TimeBand> Bands { get; init; } = [];
 
-    /// <summary>A line under the bands, which also puts the lane on a card.</summary>
+    /// <summary>A line under the bands. The lane is then a card, and shows no name.</summary>
     public string? Caption { get; init; }
 
     /// <summary>A tick or a cross on its symbol; null for neither.</summary>

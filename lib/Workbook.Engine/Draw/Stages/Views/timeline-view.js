@@ -5,7 +5,7 @@ import { TimeBars } from "./timeline-bars.js";
 // The view of TimelineView.cs. Bars are HTML, between two SVGs with all the rest.
 // Sizes in pixels, on a wide board and on a phone.
 const timelineSizes = {
-  wide: { left: 112, right: 22, top: 18, lane: 76, card: 100, bar: 44, letter: 8, label: 56 },
+  wide: { left: 112, right: 22, top: 18, lane: 76, card: 100, bar: 44, letter: 7.4, label: 60 },
   narrow: { left: 50, right: 10, top: 16, lane: 68, card: 88, bar: 38, letter: 6.6, label: 38 },
 };
 
@@ -20,7 +20,8 @@ class TimelineLayout {
     this.rows = view.lanes.map(({ name, caption }) => {
       const top = bottom;
       bottom += caption ? sizes.card : share;
-      const [middle, half] = caption ? [top + sizes.card / 2 - 10, sizes.card / 2 - 19] : [top + share / 2, sizes.bar / 2];
+      const [middle, half] = caption
+        ? [top + sizes.card / 2 - 10, sizes.card / 2 - 19] : [top + share / 2, sizes.bar / 2];
       return { name, top, bottom, middle, half };
     });
     this.sizes = sizes;
@@ -40,18 +41,21 @@ class TimelineLayout {
     return { left: this.x(start), right: this.x(end), top: middle - half, bottom: middle + half };
   }
 
-  // A label that is too long for its bar stands above it, and stays inside the picture.
-  labelOfBar(bar, lane) {
+  // A label that is too long for its bar goes beside it. Where other bars may need that room, it
+  // goes above. `shift` is its distance from the bar's middle.
+  labelOfBar(bar, lane, isAlone) {
     const { left, right, top } = this.boxOfBar(bar, lane), width = this.widthOf(bar.text) + this.sizes.label;
-    if (right - left >= width) return { isAbove: false, shift: 0 };
-    const middle = (left + right) / 2;
-    return { isAbove: true, shift: this.place(width, top - 14, [middle - width / 2]) + width / 2 - middle };
+    if (right - left >= width) return { side: "inside", shift: 0 };
+    const middle = (left + right) / 2, beside = (right - left + width) / 2 + 8;
+    if (isAlone) return { side: "beside", shift: right + 8 + width <= this.width ? beside : -beside };
+    return { side: "above", shift: this.place(width, top - 14, [middle - width / 2]) + width / 2 - middle };
   }
 
   // The first of some left edges at which a label is free; otherwise the nearest in the picture.
   place(width, y, lefts) {
     const inside = left => Math.max(this.sizes.left - 10, Math.min(this.width - width, left));
-    const isFree = left => this.#taken.every(box => Math.abs(box.y - y) > 22 || box.right < left || box.left > left + width);
+    const isFree = left =>
+      this.#taken.every(box => Math.abs(box.y - y) > 22 || box.right < left || box.left > left + width);
     const beside = this.#taken.flatMap(box => [box.right + 4, box.left - width - 4])
       .sort((one, other) => Math.abs(one - lefts[0]) - Math.abs(other - lefts[0]));
     const left = [...lefts.filter(edge => edge === inside(edge)), inside(lefts[0]), ...beside.map(inside)].find(isFree)
@@ -68,8 +72,8 @@ function drawLane({ name, symbol: shape, caption }, { top, bottom, middle }, lay
   return h("g", {},
     caption ? h("rect", { class: "sg-lane-card", y: top, width, height: bottom - top, rx: 13 })
       : h("path", { class: "sg-lane-line", d: `M${sizes.left} ${middle}H${width - sizes.right}` }),
-    symbol(shape, x, middle + (isNarrow ? 14 : 30) + (caption ? 8 : 0), scale),
-    h("text", isNarrow ? { class: "sg-lane-small", x, y: middle + (caption ? 38 : 28), "text-anchor": "middle" }
+    symbol(shape, x, middle + (isNarrow ? 14 : 30) + (caption ? 10 : 0), scale),
+    !caption && h("text", isNarrow ? { class: "sg-lane-small", x, y: middle + 28, "text-anchor": "middle" }
       : { class: "sg-lane-name", x: x + 28, y: middle + 5 }, name));
 }
 
@@ -94,12 +98,13 @@ function drawBands({ bands, caption, badge }, { middle, half, bottom }, layout) 
   badge && symbol(badge, layout.isNarrow ? 35 : 57, middle - (layout.isNarrow ? 18 : 20), layout.isNarrow ? 0.6 : 0.8));
 }
 
-// Each mark has a part behind the bars, a part in front of them, or both.
+// The parts of a mark lie in layers: `ground` under the bands, `behind` the bars, in `front` of
+// them, and the `label` on top.
 const timeMarks = {
   timeShade({ start, end }, layout) {
     const { middle, half } = layout.rows.at(-1), [x, y] = [layout.x(start), layout.sizes.top];
     const width = Math.max(2, layout.x(end) - x);
-    return { behind: h("rect", { class: "sg-time-shade", x, y, width, height: middle + half - y }) };
+    return { ground: h("rect", { class: "sg-time-shade", x, y, width, height: middle + half - y }) };
   },
 
   timePoint({ lane, at, target, isChange }, layout) {
@@ -117,8 +122,10 @@ const timeMarks = {
   timeArrow({ tail, tip, text }, layout) {
     const [from, to] = [layout.row(tail[0]), layout.row(tip[0])], direction = to.middle < from.middle ? -1 : 1;
     const [x1, x2] = [layout.x(tail[1]) - 3, layout.x(tip[1]) + 3];
-    const y1 = from.middle + (from === to ? -1 : direction) * (from.half + 4), y2 = to.middle - direction * (to.half + 4);
-    const bend = from === to ? y1 - 24 : (y1 + y2) / 2, d = `M${x1} ${y1}C${x1} ${bend} ${x2} ${bend} ${x2} ${y2 - 8 * direction}`;
+    const y1 = from.middle + (from === to ? -1 : direction) * (from.half + 4);
+    const y2 = to.middle - direction * (to.half + 4);
+    const bend = from === to ? y1 - 24 : (y1 + y2) / 2;
+    const d = `M${x1} ${y1}C${x1} ${bend} ${x2} ${bend} ${x2} ${y2 - 8 * direction}`;
     const width = text.length * 7 + 16, y = y2 - direction * 12;
     const left = layout.place(width, y, [x2 + 12, Math.min(x1, x2) - 12 - width]);
     return {
@@ -148,6 +155,7 @@ views.timeline = (view, pen) => {
   return pen.sized((width, height) => {
     const layout = new TimelineLayout(view, pen.isNarrow, width, height), bars = new TimeBars(view, pen).draw(layout);
     const marks = view.marks.map(mark => ({ hue: mark.hue, ...timeMarks[mark.kind](mark, layout) }));
+    const bands = view.lanes.map((lane, place) => drawBands(lane, layout.rows[place], layout));
     const layer = part => marks.map(mark => mark[part] && h("g", { "data-hue": mark.hue }, mark[part]));
     // A new key lets the findings appear again, once the bars have slid to their places.
     const key = view.lanes.flatMap(lane => lane.bars.map(bar => [bar.start, bar.end, bar.value])).join();
@@ -156,7 +164,7 @@ views.timeline = (view, pen) => {
       h("svg", { "aria-hidden": "true" },
         h("text", { class: "sg-lane-small", x: width - sizes.right, y: 10, "text-anchor": "end" }, "time →"),
         view.lanes.map((lane, place) => drawLane(lane, layout.rows[place], layout)),
-        findings("behind", view.lanes.map((lane, place) => drawBands(lane, layout.rows[place], layout)), layer("behind"))),
+        findings("behind", layer("ground"), bands, layer("behind"))),
       bars,
       h("svg", { "aria-hidden": "true" }, findings("front", layer("front"), layer("label"))),
     ];

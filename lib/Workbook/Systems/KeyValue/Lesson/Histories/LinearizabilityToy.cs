@@ -16,7 +16,7 @@ public sealed class LinearizabilityToy : Toy
 
     private Linearizability _verdict = null!;
     private VerdictPicture _picture = null!;
-    private bool _isUntouched;
+    private TimeNote[] _notes = [];
 
     /// <inheritdoc/>
     protected internal override string Title => "Could a single server do this?";
@@ -33,13 +33,8 @@ public sealed class LinearizabilityToy : Toy
         ("", IsLegal ? "A legal order exists" : "No legal order exists"));
 
     /// <inheritdoc/>
-    protected internal override StageView Picture => _isUntouched
-        ? _picture.View with
-        {
-            Input = InputName,
-            Marks = [.. _picture.View.Marks, new TimeNote("Ann", 64, "drag an end"), new TimeNote("Di", 166, "press a number")],
-        }
-        : _picture.View with { Input = InputName };
+    protected internal override StageView Picture =>
+        new TimelineView(SharedX.End, _picture.Lanes) { Input = InputName, Marks = [.. _picture.Marks, .. _notes] };
 
     /// <inheritdoc/>
     protected internal override StageView Controls => new TextView(Invitation);
@@ -49,8 +44,8 @@ public sealed class LinearizabilityToy : Toy
     [
         new("All is well",
             Step("", AllIsWell, "Four clients share x, which starts at 0.",
-                "Each bar is a request, from its call to its answer. The answers are right if each bar can shrink "
-                + "to **one instant ◆**, so that every read sees the latest write."),
+                "Several servers keep copies of x. Each bar is a request, from call to answer. The answers are right "
+                + "if each bar can shrink to **one instant ◆**, so that every read sees the latest write."),
             Step("Let Cy read 2", AllIsWell.Replace("Cy read 1", "Cy read 2"), "That answer is right, too.",
                 "Cy’s read overlaps Bo’s write, so either may go first. However many servers keep x, the clients "
                 + "can’t tell them from a single one. Such a history of requests is **linearizable**.")),
@@ -130,7 +125,7 @@ public sealed class LinearizabilityToy : Toy
     protected override void Compute()
     {
         var text = Input(InputName, AllIsWell);
-        _isUntouched = text == AllIsWell;
+        if (text == AllIsWell) _notes = [new("Ann", 64, "drag an end"), new("Bo", 134, "press a number")];
         _verdict = SharedX.Parse(text).IsLinearizable(SharedX.Register);
         _picture = new(_verdict);
     }

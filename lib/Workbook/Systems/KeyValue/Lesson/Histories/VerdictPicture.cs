@@ -10,7 +10,7 @@ namespace Workbook.KeyValue;
 /// </summary>
 internal sealed class VerdictPicture
 {
-    private const string Server = "x";
+    private const string Server = "server";
 
     private static readonly (string, Hue)[] Choices = [.. SharedX.Values.Select(value => (value, HueOf(value)))];
 
@@ -35,17 +35,17 @@ internal sealed class VerdictPicture
     /// <summary>Says yes with the order, or no with the reason.</summary>
     public string Sentence { get; }
 
-    public TimelineView View => new(SharedX.End, [
+    public IReadOnlyList<TimeLane> Lanes =>
+    [
         .. SharedX.Clients.Select((client, place) =>
             new TimeLane(client, place == 0 ? "person" : $"person-{place + 1}")
             {
                 Bars = [.. Operations.Where(operation => operation.Client == client).Select(Bar)],
             }),
         new TimeLane(Server, "server") { Bands = _bands, Caption = Caption, Holds = _verdict.Verdict == Verdict.Yes },
-    ])
-    {
-        Marks = _marks,
-    };
+    ];
+
+    public IReadOnlyList<TimeMark> Marks => _marks;
 
     private string Caption { get; }
 
@@ -86,7 +86,7 @@ internal sealed class VerdictPicture
         var steps = _verdict.Order.Select(step => $"{step.Client} {step.Function}s {step.Value}");
         var touch = Operations.Any(one => Operations.Any(other => one != other && one.Returned == other.Invoked));
         return (
-            $"**Yes.** Each bar can shrink to **one instant ◆**, so that every read sees the latest write: "
+            "**Yes.** Each bar can shrink to **one instant ◆**, so that every read sees the latest write: "
                 + $"{string.Join(", ", steps)}.{(touch ? " Bars that touch count as overlapping." : "")}",
             "The value of x on a single server");
 
@@ -100,13 +100,13 @@ internal sealed class VerdictPicture
         Demand(read.Value, read.Returned, read.Invoked);
         return (
             $"**No.** {read.Client} reads {read.Value}, but x starts at 0, and **nobody writes {read.Value}.**",
-            $"No write makes x {read.Value}.");
+            $"No write sets x to {read.Value}.");
     }
 
     private (string, string) Show(ReadTooEarly early)
     {
         var (read, write) = early;
-        Point(new(read, write), "read, then written");
+        Point(new(read, write), "read too early");
         Demand(read.Value, read.Returned, read.Invoked);
         _bands.Add(new(0, write.Invoked, $"x can’t be {read.Value} yet", $"not {read.Value}")
         {
