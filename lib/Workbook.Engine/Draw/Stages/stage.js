@@ -418,7 +418,7 @@ export class Stage {
     this.picture.draw(this.pending?.move ?? (this.waitsForCue ? this.cue[1] : ""));
   }
 
-  // A verdict that is out of date fades when the next one is overdue. Each answer restarts that wait.
+  // A verdict that is out of date fades when the next one is overdue. An answer restarts that wait.
   watchAnswer() {
     const outdated = this.isStale ? this.script.inputs : null;
     if (outdated === this.outdated) return;

@@ -9,7 +9,9 @@ const slideKeys = { ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1, Hom
 
 export class TimeBars {
   constructor(view, pen) {
-    Object.assign(this, { view, pen, state: pen.state(`timeline ${view.input}`) });
+    this.view = view;
+    this.pen = pen;
+    this.state = pen.state(`timeline ${view.input}`);
     this.stride = Math.max(1, Math.round(view.end / stridesPerLine));
   }
 
@@ -66,7 +68,7 @@ export class TimeBars {
     this.change(lane, place, this.mover(lane, place, part)(direction * (event.shiftKey ? 1 : this.stride)));
   }
 
-  // A drag that began on the value ends with a click, which is no press. A key's click has no count.
+  // A drag that began on the value ends with a click, which is no press. A key has no `detail`.
   press(event, lane, place) {
     if (event.detail && this.state.hasDragged) return;
     const bar = this.all[lane][place], { choices } = bar;
@@ -101,11 +103,10 @@ export class TimeBars {
       slider("both", `Move ${name}`, start), slider("start", `Start of ${name}`, start),
       slider("end", `End of ${name}`, end),
     ] : null,
-    h("span", { class: `sg-bar-label sg-label-${label.side}`, style: `margin-left:${label.shift}px` }, text, " ", bar.choices.length
-      ? h("button", {
+    h("span", { class: `sg-bar-label sg-label-${label.side}`, style: `margin-left:${label.shift}px` },
+      text, " ", bar.choices.length ? h("button", {
         type: "button", "aria-label": `Value of ${name}: ${value}. Change it`,
         onclick: event => this.press(event, lane, place),
-      }, value)
-      : h("b", {}, value)));
+      }, value) : h("b", {}, value)));
   }
 }

@@ -102,7 +102,7 @@ public sealed class LinearizabilityToy : Toy
         {
             Start = ScriptOf(BackInTime),
             Hint = "Leave the reads and all numbers alone. In which order must the writes take effect?",
-            Lesson = "Ann’s write now takes effect between the two reads. So 1 is not the old value: it is the new one.",
+            Lesson = "Ann’s write now takes effect between the two reads. So 2 is the old value, and 1 the new one.",
             Solution = ScriptOf(BackInTime.Replace("4-60", "4-150")),
         },
         new("break it while both reads overlap both writes", BreaksDespiteOverlaps)
