@@ -82,6 +82,20 @@ public sealed class LinearizabilityTests(SiteInBrowser site)
         Assert.Empty(open.Complaints);
     }
 
+    [Fact]
+    public async Task The_chart_shows_the_verdict_on_a_history_that_the_reader_has_changed()
+    {
+        await using var open = await OpenAsync(1366);
+        var (check, chart) = (new CellOnPage(open.Page, "check"), new CellOnPage(open.Page, "chart"));
+        await check.ReplaceAsync("Rx2", "Rx0");
+
+        await chart.Run.ClickAsync();
+
+        await Assertions.Expect(chart.Output.Locator(".gtitle"))
+            .ToHaveTextAsync("Is this history linearizable? No.", new() { Timeout = Patience });
+        Assert.Empty(open.Complaints);
+    }
+
     private static Task ShowsAsync(ILocator toy, string part, string words) =>
         Assertions.Expect(toy.Locator(part)).ToContainTextAsync(words, new() { Timeout = Patience });
 

@@ -125,7 +125,7 @@ public sealed class LinearizabilityToy : Toy
     protected override void Compute()
     {
         var text = Input(InputName, AllIsWell);
-        if (text == AllIsWell) _notes = [new("Ann", 64, "drag an end"), new("Bo", 134, "press a number")];
+        if (text == AllIsWell) _notes = [new("Ann", 64, "drag an end"), new("Bo", 134, "press this")];
         _verdict = SharedX.Parse(text).IsLinearizable(SharedX.Register);
         _picture = new(_verdict);
     }
