@@ -2,4 +2,5 @@
 import "./control-view.js";
 import "./frame-view.js";
 import "./machine-view.js";
+import "./rows-view.js";
 import "./timeline-view.js";
