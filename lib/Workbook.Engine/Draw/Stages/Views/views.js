@@ -5,3 +5,4 @@ import "./machine-view.js";
 import "./pile-view.js";
 import "./rows-view.js";
 import "./shores-view.js";
+import "./timeline-view.js";
