@@ -65,7 +65,7 @@ internal sealed class JoinedRdd<TKey, TLeft, TRight, TResult>(
     {
         private readonly Outbox<(TKey Key, TResult Value)> _made = new();
         private readonly Stack<int> _chain = new();
-        private readonly (TKey Key, TLeft Value)[] _lefts = new (TKey Key, TLeft Value)[Reader.BatchSize];
+        private (TKey Key, TLeft Value)[] _lefts = [];
         private int _count;
         private int _at;
 
@@ -96,6 +96,7 @@ internal sealed class JoinedRdd<TKey, TLeft, TRight, TResult>(
                 return false;
             }
 
+            if (_lefts.Length < records.Length) _lefts = new (TKey, TLeft)[records.Length];
             records.CopyTo(_lefts);
             _count = records.Length;
             site.Had(_count);

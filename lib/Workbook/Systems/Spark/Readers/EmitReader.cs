@@ -11,7 +11,7 @@ internal sealed class EmitReader<T, TResult> : Reader<TResult>
     private readonly Site _site;
     private readonly Outbox<TResult> _emitted = new();
     private readonly Action<TResult> _emit;
-    private readonly T[] _records = new T[Reader.BatchSize];
+    private T[] _records = [];
     private int _count;
     private int _at;
 
@@ -45,6 +45,7 @@ internal sealed class EmitReader<T, TResult> : Reader<TResult>
             return false;
         }
 
+        if (_records.Length < records.Length) _records = new T[records.Length];
         records.CopyTo(_records);
         _count = records.Length;
         return true;

@@ -5,7 +5,7 @@ namespace Workbook.Spark.Readers;
 /// </summary>
 internal sealed class Outbox<T>
 {
-    private T[] _records = new T[Reader.BatchSize];
+    private T[] _records = new T[16];
     private int _count;
     private int _handed;
 

@@ -10,7 +10,7 @@ namespace Workbook.Spark.Shuffle;
 /// <param name="site">Counts the records, and explains failures.</param>
 internal sealed class Placer<TKey, TValue>(Partitioner partitioner, Site site)
 {
-    private readonly int[] _places = new int[Reader.BatchSize];
+    private int[] _places = [];
 
     public int Partitions => partitioner.Partitions;
 
@@ -20,6 +20,7 @@ internal sealed class Placer<TKey, TValue>(Partitioner partitioner, Site site)
     /// </exception>
     public ReadOnlySpan<int> Place(ReadOnlySpan<(TKey Key, TValue Value)> batch)
     {
+        if (_places.Length < batch.Length) _places = new int[batch.Length];
         try
         {
             partitioner.Place(batch, _places);
