@@ -49,6 +49,27 @@ public static class PageRank
         return new(ranks, costs.Iterations);
     }
 
+    /// <summary>
+    /// Each page divides its rank among its links. The result has the sum that each page receives.
+    /// </summary>
+    internal static Rdd<(TPage Key, double Value)> Received<TPage>(
+        Rdd<(TPage Key, ImmutableArray<TPage> Value)> links,
+        Rdd<(TPage Key, double Value)> ranks,
+        Partitioner? partitioner = null)
+    {
+        var contribs = links.Join(ranks).Values().FlatMap<(TPage Key, double Value)>((page, give) =>
+        {
+            var share = page.Right / page.Left.Length;
+            foreach (var to in page.Left) give((to, share));
+        });
+        return partitioner is null
+            ? contribs.ReduceByKey((a, b) => a + b)
+            : contribs.ReduceByKey((a, b) => a + b, partitioner);
+    }
+
+    /// <summary>A surfer follows a link 85% of the time, and else jumps to a random page.</summary>
+    internal static double NewRank(double received) => 0.15 + (0.85 * received);
+
     private static Rdd<(TPage Key, double Value)> AsInTheNotes<TPage>(
         Rdd<(TPage Key, ImmutableArray<TPage> Value)> links,
         int iterations,
@@ -59,12 +80,7 @@ public static class PageRank
         var ranks = links.MapValues(_ => 1.0);
         for (var i = 1; i <= iterations; i++)
         {
-            var contribs = links.Join(ranks).Values().FlatMap<(TPage Key, double Value)>((page, give) =>
-            {
-                var share = page.Right / page.Left.Length;
-                foreach (var to in page.Left) give((to, share));
-            });
-            ranks = contribs.ReduceByKey((a, b) => a + b).MapValues(sum => 0.15 + (0.85 * sum)).Named($"ranks {i}");
+            ranks = Received(links, ranks).MapValues(NewRank).Named($"ranks {i}");
             if (rules.ChecksAt(i, iterations)) ranks.Checkpoint();
             if (!eachIteration) continue;
             _ = ranks.Cache().Count();
@@ -95,7 +111,7 @@ public static class PageRank
                 foreach (var to in page.Value.Left) give((to, share));
             });
             ranks = contribs.ReduceByKey((a, b) => a + b)
-                .MapValues(sum => 0.15 + (0.85 * (sum + toAll)))
+                .MapValues(sum => NewRank(sum + toAll))
                 .Named($"ranks {i}")
                 .Cache();
             if (rules.ChecksAt(i, iterations)) ranks.Checkpoint();

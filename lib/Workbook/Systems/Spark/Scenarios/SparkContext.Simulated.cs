@@ -32,6 +32,9 @@ public sealed partial class SparkContext
         var job = new SparkJob<T, T[]>("collect", rdd, all, (reader, _) => reader.Drain());
         var (results, report) = await ((ClusterEngine)_engine).RunInside(job);
         _jobs = _jobs.Add(report);
+
+        // The job has read every partition, so it has written the dataset's whole checkpoint.
+        if (rdd.IsToBeCheckpointed) rdd.ForgetLineage();
         return [.. results.SelectMany(part => (T[])part!)];
     }
 }
