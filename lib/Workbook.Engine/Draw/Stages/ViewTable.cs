@@ -7,6 +7,7 @@ namespace Workbook.Draw;
 internal sealed class ViewTable
 {
     private readonly Dictionary<string, int> _places = [];
+    private readonly Dictionary<StageView, int> _known = new(ReferenceEqualityComparer.Instance);
     private readonly List<StageJson> _views = [];
 
     /// <summary>All views so far. A view comes after its members.</summary>
@@ -17,6 +18,7 @@ internal sealed class ViewTable
     public int Add(StageView? view)
     {
         if (view is null) return -1;
+        if (_known.TryGetValue(view, out var place)) return place;
         (string Name, object? Value)[] fields =
         [
             ("kind", view.Kind), ("key", view.Key), ("from", view.From), ("hue", view.Hue), ("weight", view.Weight),
@@ -24,6 +26,6 @@ internal sealed class ViewTable
         ];
         var json = StageJson.Object(fields.Where(field => field.Value is not (null or false)), this);
         if (_places.TryAdd(json.Text, _views.Count)) _views.Add(json);
-        return _places[json.Text];
+        return _known[view] = _places[json.Text];
     }
 }

@@ -71,6 +71,12 @@ export class Pen {
   // An object in which a view keeps what is not data, such as the thing that is being dragged.
   state(key) { return this.#states.get(key) ?? this.#states.set(key, {}).get(key); }
 
+  // The reader's milliseconds for a span of the run's clock that begins now.
+  timeOf(ticks) {
+    const { recording, now, guide } = this.stage;
+    return (recording.toShown(now + ticks) - recording.toShown(now)) / guide.speed;
+  }
+
   redraw() { this.stage.picture.redraw(); }
 
   show(view, isMoving) {

@@ -1,4 +1,7 @@
 // Each of these modules adds its views to the table in pen.js.
 import "./control-view.js";
 import "./frame-view.js";
+import "./graph-view.js";
+import "./line-chart-view.js";
 import "./machine-view.js";
+import "./tabs-view.js";

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Workbook.Sim;
 using Workbook.Spark.Apps;
 
 namespace Workbook.Spark;
@@ -25,11 +26,15 @@ internal sealed class RankProgram
 {
     public const int Partitions = 3;
 
+    /// <summary>The time that a simulated worker needs for a page's new rank.</summary>
+    public static readonly TimeSpan TimePerPage = 50.Milliseconds();
+
     private static readonly Partitioner ByPage = Partitioner.By<string>(Partitions, PartitionOf);
 
     private readonly SparkContext _spark;
     private readonly PageRankRules _rules;
     private readonly List<RankRound> _rounds = [];
+    private (SmallWeb Web, Rdd<(string Key, double Value)> Ranks)? _next;
     private SmallWeb _web;
     private Rdd<(string Key, ImmutableArray<string> Value)> _links;
 
@@ -56,23 +61,33 @@ internal sealed class RankProgram
     public static IEnumerable<string> PagesOf(int partition) =>
         SmallWeb.Pages.Where(page => PartitionOf(page) == partition);
 
-    /// <summary>Runs one more round, along the links of this web.</summary>
+    /// <summary>The round whose ranks are in a dataset; null if the lineage has no such round.</summary>
+    public int? RoundOf(Rdd dataset) => dataset == _next?.Ranks ? Round + 1
+        : _rounds.FindLastIndex(round => round.Dataset == dataset) is var found && found >= FirstRound ? found
+        : null;
+
+    /// <summary>Runs one more round along the links of a web, or repeats one that has failed.</summary>
     public async Task RunRound(SmallWeb web)
+    {
+        var next = _next ??= (web, NextRanks(web));
+        _rounds.Add(new(next.Web, next.Ranks, (await _spark.CollectInside(next.Ranks)).ToDictionary()));
+        _next = null;
+        while (Latest.Dataset.IsCheckpointed && FirstRound < Round) _rounds[FirstRound++].Dataset.Unpersist();
+    }
+
+    /// <summary>Asks the workers for the latest ranks. Spark rebuilds those that are lost.</summary>
+    public Task ReadRanks() => _spark.CollectInside(Latest.Dataset);
+
+    private Rdd<(string Key, double Value)> NextRanks(SmallWeb web)
     {
         if (web != _web) (_web, _links) = (web, Table(web));
 
         // The outer join gives a rank to a page that receives nothing. It also draws each task to
         // the worker that has its links, so a partition stays on one worker from round to round.
         var ranks = _links.LeftOuterJoin(PageRank.Received(_links, Latest.Dataset, ByPage))
-            .MapValues(page => PageRank.NewRank(page.Right)).Cache();
-        if (_rules.ChecksAt(Round + 1, int.MaxValue)) ranks.Checkpoint();
-        _rounds.Add(new(web, ranks, (await _spark.CollectInside(ranks)).ToDictionary()));
-        while (ranks.IsCheckpointed && FirstRound < Round) _rounds[FirstRound++].Dataset.Unpersist();
+            .MapValues(page => PageRank.NewRank(page.Right)).Costing(TimePerPage).Cache();
+        return _rules.ChecksAt(Round + 1, int.MaxValue) ? ranks.Checkpoint() : ranks;
     }
-
-    /// <summary>Asks the workers for the latest ranks. Spark rebuilds those that are lost.</summary>
-    public async Task<IReadOnlyDictionary<string, double>> ReadRanks() =>
-        (await _spark.CollectInside(Latest.Dataset)).ToDictionary();
 
     /// <summary>
     /// Each page with the pages that get its rank. With <see cref="PageRankRules.KeepAllMass"/>, a

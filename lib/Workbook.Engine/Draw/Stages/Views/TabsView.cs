@@ -1,0 +1,13 @@
+namespace Workbook.Draw;
+
+/// <summary>Panels above each other. A phone has room for one, and shows the titles as tabs.</summary>
+/// <param name="Shown">
+/// The place of the panel that matters now. The reader's own choice holds until this changes.
+/// </param>
+/// <param name="Panels">The panels.</param>
+public sealed record TabsView(int Shown, params IReadOnlyList<PanelView> Panels) : StageView
+{
+    internal override string Kind => "tabs";
+
+    internal override (string, object?)[] Fields => [("shown", Shown), ("panels", Panels)];
+}

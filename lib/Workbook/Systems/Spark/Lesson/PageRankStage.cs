@@ -1,0 +1,376 @@
+using Workbook.Draw;
+using Workbook.Parts;
+using Workbook.Sim;
+using Workbook.Spark.Apps;
+using Workbook.Spark.Cluster;
+
+namespace Workbook.Spark;
+
+/// <summary>
+/// Lecture 15's opening stage: Spark ranks eight pages on three workers (§3.2.2). The reader
+/// changes links and crashes workers.
+/// </summary>
+public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(SparkRules.Table)
+{
+    internal static readonly string[] Workers = ["w1", "w2", "w3"];
+
+    private const string KeepAllMass = nameof(PageRankRules.KeepAllMass);
+    private const string Checkpoints = "Checkpoints";
+    private const string RunOne = "run a round", RunFive = "run five rounds", Read = "ask for the ranks";
+    private const int Batch = 5;
+
+    private static readonly ClusterOptions Options = new()
+    {
+        Cores = RankProgram.Partitions,
+        TaskStartup = 20.Milliseconds(),
+        HeartbeatEvery = 400.Milliseconds(),
+        LostAfter = 700.Milliseconds(),
+        Patience = 300.Milliseconds(),
+        Network = new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()) },
+    };
+
+    private static readonly StageView RoundButtons = StackView.Row(
+        new ButtonView("Run a round") { Move = $"driver {RunOne}", IsPrimary = true, Weight = 1.3 },
+        new ButtonView("Run five") { Move = $"driver {RunFive}" });
+
+    private static readonly TextView HowToLink =
+        new("**To add or remove a link,** press one page, and then another. To crash a worker, press it.");
+
+    private static readonly StageView UsualControls = StackView.Column(RoundButtons, HowToLink);
+
+    private static readonly StageView ControlsAfterLoss = StackView.Column(
+        RoundButtons, new ButtonView("Ask for the lost ranks") { Move = $"driver {Read}" });
+
+    private static readonly StageView ControlsWithoutDriver =
+        new ButtonView("Restart the driver") { Move = "restart driver", IsPrimary = true };
+
+    private SparkContext _spark = null!;
+    private SparkDriver _driver = null!;
+    private RankProgram _program = null!;
+    private RankWatcher _watcher = null!;
+    private RankPicture _picture = null!;
+    private SmallWeb _web = SmallWeb.Original;
+    private Scoreboard? _score;
+    private int _wantedRounds;
+    private int _openRequests;
+    private bool _isAboutWorkers;
+
+    protected internal override string Title => "Which page matters most?";
+
+    protected internal override string Invitation =>
+        "**The web is yours.** Which links would make your page the largest? And can a crash change a rank?";
+
+    protected internal override string Introduction =>
+        "Every page starts with rank 1. In each round, it **shares its rank among the pages that it links to.**";
+
+    protected internal override IEnumerable<StageScenario> Scenarios =>
+    [
+        new("PageRank",
+            new("A link is a vote",
+                "A search engine must put the best page first. PageRank lets the links decide. Every page starts "
+                + "with **rank** 1, and **shares it among the pages that it links to.** Which page will grow largest?")
+            {
+                Script = "seed 1",
+            },
+            new("Rank has flowed along the links",
+                "Picture a surfer who follows a link 85% of the time, and otherwise **jumps to a random page.** "
+                + "So each page gets 85% of what flows in, plus 0.15 for the jumps.")
+            {
+                Button = "Run a round",
+                Script = $"1ms driver {RunOne}",
+                Until = 400.Milliseconds(),
+            },
+            new("News catches up, with two links",
+                "Seven pages link to Wiki, and only two to News. But one of the two is Wiki, which passes on all "
+                + "its rank. **One link from a large page beats many from small ones.**")
+            {
+                Button = "Run five more",
+                Script = $"401ms driver {RunFive}",
+                Until = 1800.Milliseconds(),
+            },
+            new("Spark splits the work",
+                "The real web is too large for one machine. So each **worker** keeps some of the pages, a "
+                + "**partition**, and the **driver** hands out the tasks. The ranks stay in memory: that is fast, "
+                + "but risky.")
+            {
+                Button = "Who computes this?",
+                Script = $"1801ms driver {Read}",
+                Until = 1900.Milliseconds(),
+                Seconds = 1,
+            },
+            new("Three ranks are gone",
+                "Only w2 had the partition with News, Yours and Maps. No worker has a copy. But the driver "
+                + "remembers the recipe that made it: the links, and then six rounds. This recipe is its **lineage**.")
+            {
+                Button = "Crash worker w2",
+                Script = "1901ms crash w2",
+                Until = 2900.Milliseconds(),
+                Seconds = 0.6,
+            },
+            new("The same ranks are back",
+                "Spark followed the lineage, and w1 **computed the lost partition again**, round by round. The same "
+                + "steps on the same input give the same numbers. So Spark needs no copies.")
+            {
+                Button = "Ask for the ranks",
+                Script = $"2901ms driver {Read}",
+                Until = 4500.Milliseconds(),
+                Seconds = 6,
+            },
+            new("One link doubles your rank",
+                "Yours has grown from 0.41 to 0.97, and the others have paid for it: the total is still 8. Now try "
+                + "your own links. **Press one page, and then another.**")
+            {
+                Button = "Link News to Yours",
+                Script = $"4501ms driver {Toggle("News", "Yours")}",
+                Until = 6000.Milliseconds(),
+            }),
+    ];
+
+    /// <summary>The verdict depends on the total alone, also after a leak has been closed.</summary>
+    protected internal override Scoreboard Score => _score ??= new(
+        "The 8 ranks always add up to 8.",
+        _program.Latest.Total == SmallWeb.Pages.Length,
+        ($"{_program.Round}", _program.Round == 1 ? "round" : "rounds"),
+        ($"{_program.Latest.Total:0.00}", "in all"));
+
+    protected internal override StageView Picture => _picture.Draw(_web, IsIdle, _isAboutWorkers);
+
+    protected internal override StageView Controls =>
+        !Run[SparkMachines.Driver].IsUp ? ControlsWithoutDriver
+        : IsIdle && !_watcher.LostPages.IsEmpty ? ControlsAfterLoss
+        : UsualControls;
+
+    protected internal override string Layout => "driver / w1 w2 w3";
+
+    protected internal override string Cables => "driver w1 w2 w3";
+
+    protected internal override TimeSpan Pace => 350.Milliseconds();
+
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
+    [
+        (KeepAllMass, "rank leaks away at a page without links"),
+        (Checkpoints, "one crash repeats all rounds since the start"),
+    ];
+
+    protected internal override IEnumerable<ClientOperation> Buttons => [];
+
+    protected internal override IEnumerable<ClientOperation> PictureMoves =>
+    [
+        Request(RunOne, () => AddRounds(1)),
+        Request(RunFive, () => AddRounds(Batch)),
+        Request(Read, AskForRanks) with { IsRead = true },
+        .. from start in SmallWeb.Pages
+           from end in SmallWeb.Pages
+           where start != end
+           select Request(Toggle(start, end), () => ChangeLink(start, end)),
+    ];
+
+    protected internal override IEnumerable<Challenge> Challenges =>
+    [
+        new("lift two pages above 3, by changing one link",
+            () => IsIdle && _web.Changes == 1 && Lasts(round => round.Ranks.Values.Count(rank => rank > 3) >= 2))
+        {
+            Hint = "A page grows if the rank that it gives away comes back. Where does the largest pair lose rank?",
+            Lesson = "Wiki and News now link only to each other, so rank flows in and never out. Without the random "
+                + "jump, this trap would swallow everything. With it, every page keeps at least 0.15.",
+            Solution = $"seed 1; 1ms driver {Toggle("News", "Video")} — This link is the only way out of the pair.",
+        },
+        new("make Yours the largest, by changing three links",
+            () => IsIdle && _web.Changes <= 3 && Lasts(round => round.Leader == "Yours"))
+        {
+            Hint = "Links to your page are half of the job. Where does your own rank go?",
+            Lesson = "You took rank from a large page, and stopped feeding your rival. Spammers build such link "
+                + "farms, so real search engines look at much more than links.",
+            Solution = $"""
+                seed 1
+                1ms driver {Toggle("Wiki", "Yours")} — Get a link from the largest page.
+                1500ms driver {Toggle("Wiki", "News")} — Get all of its rank.
+                3000ms driver {Toggle("Yours", "Wiki")} — Don't give half of it straight back.
+                """,
+        },
+        new("lose half of all rank", () => _program.Latest.Total <= SmallWeb.Pages.Length / 2.0)
+        {
+            Hint = "A page passes its rank on through its links. Which page has the most to lose?",
+            Lesson = "A page without links passes its rank to nobody. The lecture's short program has this leak. "
+                + "A full PageRank lets the surfer jump from such a page, so all pages share its rank.",
+            Solution = $"""
+                seed 1; without {KeepAllMass}
+                1ms driver {Toggle("Wiki", "News")} — This is the only link that Wiki has.
+                """,
+            Stopped = record => record.Message is TaskFinished && _program.Latest.Web.DeadEnds.Any()
+                && Without != KeepAllMass
+                    ? "The surfer can't follow a link from that page, and jumps. So all pages share its rank."
+                    : null,
+        },
+        new("make one crash repeat more than ten rounds", () => _watcher.RepeatedRounds > 10)
+        {
+            Hint = "The lineage grows with every round. And Spark repairs nothing until somebody needs it.",
+            Lesson = "Each round needs the one before, so a lost partition goes back to the very start. A long job "
+                + "therefore saves a round to disk now and then. The lineage begins again at this checkpoint.",
+            Solution = $"""
+                seed 1 until 9s; without {Checkpoints}
+                1ms driver {RunFive} — Make the lineage long.
+                1400ms driver {RunFive} — Make it longer.
+                2800ms driver {RunOne} — That makes eleven rounds.
+                3200ms crash w2 — w2 has a partition of each of them.
+                4400ms driver {Read} — How far back must Spark go?
+                """,
+            Stopped = record => record is { Kind: TraceKind.Delivered, Message: LaunchTask { Inputs.Checkpoints: [_, ..] } }
+                && !_watcher.LostPages.IsEmpty
+                    ? $"Round {_program.FirstRound} is saved on disk, so the repair begins there."
+                    : null,
+        },
+    ];
+
+    /// <summary>The program in the driver, for tests.</summary>
+    internal RankProgram Program => _program;
+
+    private bool IsIdle => _openRequests == 0;
+
+    /// <summary>The move that adds a link, or removes it if it is there.</summary>
+    internal static string Toggle(string start, string end) => $"toggle {start} → {end}";
+
+    protected override SparkCluster Boot(Schedule schedule, SparkRules rules)
+    {
+        var cluster = new SparkCluster(Workers.Length, schedule, Options);
+        _spark = new SparkContext(cluster, new SparkOptions { Threads = 1, Rules = rules });
+        cluster.RunFor(20.Milliseconds());
+        StartProgram(cluster.Run);
+
+        // The stage opens with the links and round 0 on the workers.
+        cluster.Tell<SparkDriver>(SparkMachines.Driver, driver => _ = _program.ReadRanks()).RunFor(200.Milliseconds());
+        foreach (var record in cluster.Run.Trace.Since(0)) _watcher.Follow(record);
+        return cluster;
+    }
+
+    protected internal override string NameOfRule(string rule) =>
+        rule == KeepAllMass ? "A page without links shares its rank with all" : "Save every tenth round to disk";
+
+    protected internal override MachineLook Look(Process process) =>
+        new("", process is SparkWorker worker && _watcher.IsBusy(worker) ? Emphasis.Active : Emphasis.None);
+
+    protected internal override string? Label(Message message) =>
+        message is LaunchTask or Blocks or TaskFinished or FetchFailed ? "" : null;
+
+    protected internal override string? Explain(TraceRecord record)
+    {
+        _isAboutWorkers |= record.Kind == TraceKind.Fault;
+        if (record.Kind == TraceKind.Fault && record.Node == SparkMachines.Driver) return ExplainDriver();
+        var sentence = _watcher.Follow(record);
+        Broken ??= _watcher.Difference;
+        if (record.Event is not WorkerLost { Worker: var worker }) return sentence;
+        return Workers.Any(name => Run[name].IsUp)
+            ? IsIdle ? null : $"The driver has lost touch with {worker}, and gives its tasks to the others."
+            : "All workers are down, but the driver still has the lineage. **Press a worker to restart it.**";
+    }
+
+    private string? ExplainDriver()
+    {
+        if (Run[SparkMachines.Driver].Process is not { } driver)
+        {
+            _openRequests = 0;
+            _watcher.EndJob();
+            return "The driver has crashed, and **the lineage was in its memory.** Spark can't repair that.";
+        }
+
+        if (driver == _driver) return null;
+        StartProgram(Run);
+        return "A new driver starts the program again, from round 0.";
+    }
+
+    private void StartProgram(Simulation run)
+    {
+        var rules = new PageRankRules
+        {
+            KeepAllMass = Without != KeepAllMass,
+            CheckpointEvery = Without == Checkpoints ? 0 : 10,
+        };
+        _driver = run.Process<SparkDriver>(SparkMachines.Driver);
+        _program = new(_spark, _web, rules);
+        _watcher = new(run, _program);
+        _picture = new(_program, _watcher, rules.KeepAllMass);
+        (_wantedRounds, _score) = (0, null);
+    }
+
+    /// <summary>Whether the last two rounds agree, so that a passing swing wins nothing.</summary>
+    private bool Lasts(Func<RankRound, bool> holds) =>
+        _program.Rounds is [.., var before, var last] && before.Web == _web && holds(before) && holds(last);
+
+    private Task AddRounds(int rounds)
+    {
+        _wantedRounds = Math.Min(_wantedRounds + rounds, _program.Round + (2 * Batch));
+        return RunRounds("Each page divides its rank equally among its links.");
+    }
+
+    private Task ChangeLink(string start, string end)
+    {
+        _web = _web.Toggle(start, end);
+
+        // A round that is under way still has the old links.
+        _wantedRounds = Math.Max(_wantedRounds, _program.Round + Batch + (_wantedRounds > _program.Round ? 1 : 0));
+        return RunRounds($"**{start} {(_web.Has(start, end) ? "now" : "no longer")} links to {end}.** Five rounds follow.");
+    }
+
+    private Task RunRounds(string sentence)
+    {
+        Say(sentence);
+        _isAboutWorkers = !_watcher.LostPages.IsEmpty;
+        return InTurn(async () =>
+        {
+            while (_program.Round < _wantedRounds)
+            {
+                await _program.RunRound(_web);
+                _watcher.EndJob();
+                _score = null;
+                if (_program.Round == _wantedRounds) Say(Outcome());
+            }
+        });
+    }
+
+    private Task AskForRanks()
+    {
+        Say("The driver asks the workers for the ranks.");
+        _isAboutWorkers = true;
+        return InTurn(_program.ReadRanks);
+    }
+
+    private Task<bool> InTurn(Func<Task> jobs) => _driver.InTurn(async () =>
+    {
+        try
+        {
+            await jobs();
+        }
+        catch (SparkException exception)
+        {
+            _wantedRounds = _program.Round;
+            Say($"The driver gives up: {exception.Message}");
+        }
+
+        _watcher.EndJob();
+        return true;
+    });
+
+    private ClientOperation Request(string name, Func<Task> work) => new(SparkMachines.Driver, name, async _ =>
+    {
+        _openRequests++;
+        await work();
+        _openRequests--;
+        return "";
+    });
+
+    /// <summary>The state of the web after the last round that the reader has asked for.</summary>
+    private string Outcome()
+    {
+        var (latest, deadEnds) = (_program.Latest, _program.Latest.Web.DeadEnds.ToList());
+        var subject = $"**{Words.List(deadEnds)} {(deadEnds.Count == 1 ? "links" : "link")} to nothing.**";
+        if (deadEnds.Count > 0 && Without == KeepAllMass)
+            return $"{subject} The rank that arrives there goes nowhere, so only {latest.Total:0.00} of 8 is left.";
+        if (deadEnds.Count > 0) return $"{subject} A surfer who is stuck jumps to a random page, so all pages share that rank.";
+        if (latest.Total < SmallWeb.Pages.Length)
+            return "The leak is closed. Each round gives every page 0.15, so **the total climbs back to 8.**";
+        var yours = latest.Leader == "Yours" ? "" : $" Yours has {latest.Ranks["Yours"]:0.00}.";
+        var hasSettled = SmallWeb.Pages.All(page => Math.Abs(latest.Ranks[page] - _program.Rounds[^2].Ranks[page]) < 0.01);
+        return $"**{latest.Leader} leads with {latest.Ranks[latest.Leader]:0.00}.**{yours}"
+            + (hasSettled ? " The ranks have settled: none has moved by 0.01." : "");
+    }
+}

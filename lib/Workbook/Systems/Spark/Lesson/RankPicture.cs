@@ -1,0 +1,156 @@
+using System.Collections.Immutable;
+using Workbook.Draw;
+using Workbook.Spark.Cluster;
+
+namespace Workbook.Spark;
+
+/// <summary>
+/// The picture of <see cref="PageRankStage"/>: the web, the ranks by round, and the workers. Most
+/// events change none of them, so each part is made again only when its facts have changed.
+/// </summary>
+internal sealed class RankPicture(RankProgram program, RankWatcher watcher, bool keepsAllRank)
+{
+    private const int MostChartRounds = 30, MostTiles = 7, MostLinksOfAnOutsider = 2;
+
+    private static readonly (double X, double Y, string Icon, Hue Hue)[] Looks =
+    [
+        (0.45, 0.50, "book", 0), (0.85, 0.19, "paper", 4), (0.90, 0.70, "play", 2), (0.62, 0.91, "bag", 3),
+        (0.27, 0.90, "house", Hue.Gold), (0.05, 0.54, "bowl", 1), (0.11, 0.13, "talk", Hue.Grey),
+        (0.44, 0.06, "pin", 5),
+    ];
+
+    private readonly Dictionary<string, (object Facts, StageView View)> _parts = [];
+
+    /// <param name="web">The links as the reader has set them. The next round will use them.</param>
+    /// <param name="isIdle">Whether the driver has no more work.</param>
+    /// <param name="isAboutWorkers">Whether the workers matter more than the chart just now.</param>
+    public StageView Draw(SmallWeb web, bool isIdle, bool isAboutWorkers)
+    {
+        var graph = Part("graph", (program.Round, web, watcher.LostPages, watcher.Wave, isIdle), () => Graph(web, isIdle));
+        var chart = Part("chart", program.Round, Chart);
+        var workers = Part("workers", watcher.Cached, Workers);
+        return Part("all", (graph, chart, workers, isAboutWorkers), () =>
+            StackView.Row(graph, new TabsView(isAboutWorkers ? 1 : 0, chart, workers)) with { TurnsOnPhone = true });
+    }
+
+    private TView Part<TView>(string name, object facts, Func<TView> make)
+        where TView : StageView
+    {
+        if (!_parts.TryGetValue(name, out var part) || !part.Facts.Equals(facts)) _parts[name] = part = (facts, make());
+        return (TView)part.View;
+    }
+
+    private GraphView Graph(SmallWeb web, bool isIdle)
+    {
+        var outsider = isIdle ? Outsider() : null;
+        return new([.. SmallWeb.Pages.Select((page, place) => Node(page, place, outsider))], [.. Edges(web)])
+        {
+            Wave = watcher.Wave,
+            PairMove = $"{SparkMachines.Driver} {PageRankStage.Toggle("{0}", "{1}")}",
+            Weight = 1.3,
+            Description = "The web. Each page is as large as its rank.",
+        };
+    }
+
+    /// <summary>The largest page that has a high rank although few pages link to it.</summary>
+    private string? Outsider() => program.Round < 4 ? null : SmallWeb.Pages
+        .Where(page => program.Latest.Ranks[page] > 2)
+        .Where(page => program.Latest.Web.Sources(page).Length <= MostLinksOfAnOutsider)
+        .MaxBy(page => program.Latest.Ranks[page]);
+
+    private NodeView Node(string page, int place, string? outsider)
+    {
+        var ((x, y, icon, hue), (web, _, ranks)) = (Looks[place], program.Latest);
+        var (isLost, isDeadEnd) = (watcher.LostPages.Contains(page), web.Targets(page).IsEmpty);
+        return new(page, Math.Round(ranks[page], 2), x, y)
+        {
+            Icon = icon,
+            Hue = hue,
+            IsLost = isLost,
+            IsRinged = isDeadEnd && !keepsAllRank,
+            Note = isLost ? null
+                : isDeadEnd ? keepsAllRank ? "shares with all" : "rank leaks here"
+                : page == outsider ? $"only {Words.Count(web.Sources(page).Length, "link")} to it"
+                : null,
+        };
+    }
+
+    /// <summary>A new link is dashed, and a removed one faint, until a round has used the change.</summary>
+    private IEnumerable<GraphEdge> Edges(SmallWeb web)
+    {
+        var (used, _, ranks) = program.Latest;
+        double Share(SmallWeb links, string page) => Math.Round(ranks[page] / links.Targets(page).Length, 2);
+        foreach (var (from, to) in web.Links)
+            yield return new(from, to, Share(web, from), used.Has(from, to) ? Finality.Plain : Finality.Tentative);
+        foreach (var (from, to) in used.Links.Except(web.Links)) yield return new(from, to, 0, Finality.Lost);
+        if (!keepsAllRank) yield break;
+        foreach (var from in used.DeadEnds.Intersect(web.DeadEnds))
+        {
+            foreach (var to in SmallWeb.Pages.Remove(from))
+                yield return new(from, to, Math.Round(ranks[from] / SmallWeb.Pages.Length, 2), Finality.Lost);
+        }
+    }
+
+    private PanelView Chart()
+    {
+        var first = Math.Max(0, program.Round - MostChartRounds);
+        var rounds = program.Rounds.Skip(first).ToList();
+        var lines = SmallWeb.Pages.Select((page, place) => new ChartLine(
+            page, Looks[place].Hue, [.. rounds.Select(round => Math.Round(round.Ranks[page], 2))], page == "Yours"));
+        var changes = from step in Enumerable.Range(0, rounds.Count - 1)
+                      let before = rounds[step].Web
+                      let after = rounds[step + 1].Web
+                      where before != after
+                      select (first + step, (after.Links.Length - before.Links.Length) switch
+                      {
+                          1 => "link added",
+                          -1 => "link removed",
+                          _ => "links changed",
+                      });
+        return new("Rank by round", new LineChartView("round", first, [.. lines]) { Marks = [.. changes] })
+        {
+            Weight = 1,
+        };
+    }
+
+    private PanelView Workers()
+    {
+        // A long lineage shows the rounds up to the one that was computed last.
+        var last = watcher.Cached is [.., var newest] ? Math.Max(newest.Round, program.FirstRound + MostTiles - 1) : 0;
+        var shown = watcher.Cached.RemoveAll(ranks => ranks.Round > last || ranks.Round <= last - MostTiles);
+        var rows = PageRankStage.Workers.Select(worker => StackView.Row(
+            new MachineView(worker, Side.Right) { Size = 36, Weight = 1 }, Shelves(worker, shown) with { Weight = 2.2 }));
+        var driver = StackView.Column(
+            StackView.Row(), new MachineView(SparkMachines.Driver.Name) { Size = 36 }, StackView.Row());
+        return new("Spark's workers", StackView.Row(driver with { Weight = 0 }, StackView.Column(rows)))
+        {
+            Note = "each keeps its pages' ranks, by round",
+            IsZone = true,
+        };
+    }
+
+    private StackView Shelves(string worker, ImmutableArray<CachedRanks> shown) => StackView.Column(
+        from ranks in shown
+        where ranks.Worker.Name == worker
+        orderby ranks.Round
+        group Tile(ranks) by ranks.Partition into shelf
+        orderby shelf.Key
+        from line in new StageView[]
+        {
+            new TextView(string.Join(", ", RankProgram.PagesOf(shelf.Key))),
+            StackView.Row(shelf) with { Wraps = true },
+        }
+        select line) with
+    { Wraps = true };
+
+    private TileView Tile(CachedRanks ranks)
+    {
+        var isSaved = ranks.Round > 0 && ranks.Round == program.FirstRound;
+        var finality = ranks.IsLost ? Finality.Lost : isSaved ? Finality.Final : Finality.Plain;
+        return new(isSaved ? $"{ranks.Round}: on disk, too" : $"{ranks.Round}", finality)
+        {
+            IsSmall = true,
+            Hue = ranks.IsLost ? Hue.Grey : ranks.IsRebuilt ? 1 : 0,
+        };
+    }
+}
