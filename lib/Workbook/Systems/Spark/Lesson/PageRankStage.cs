@@ -178,14 +178,14 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
         new("make Yours the largest, by changing three links",
             () => IsIdle && _web.Changes <= 3 && Lasts(round => round.Leader == "Yours"))
         {
-            Hint = "Links to your page are half of the job. Where does your own rank go?",
-            Lesson = "You took rank from a large page, and stopped feeding your rival. Spammers build such link "
-                + "farms, so real search engines look at much more than links.",
+            Hint = "A link is worth more if its page has no other. And where does your own rank go?",
+            Lesson = "You took all the rank of a large page, and made more of it come back to you. Spammers build "
+                + "such link farms, so real search engines look at much more than links.",
             Solution = $"""
                 seed 1
                 1ms driver {Toggle("Wiki", "Yours")} — Get a link from the largest page.
                 1500ms driver {Toggle("Wiki", "News")} — Get all of its rank.
-                3000ms driver {Toggle("Yours", "Wiki")} — Don't give half of it straight back.
+                3000ms driver {Toggle("Food", "Yours")} — Win back some of what you give to Food.
                 """,
         },
         new("lose half of all rank", () => _program.Latest.Total <= SmallWeb.Pages.Length / 2.0)
