@@ -172,9 +172,13 @@ public sealed record MachineView(string Name, Side Words = Side.Below) : StageVi
     /// <summary>Its size in pixels on a wide screen. A phone takes a fifth off.</summary>
     public int Size { get; init; } = 60;
 
+    /// <summary>Leaves out its open requests and its answers, where the picture shows them.</summary>
+    public bool IsQuiet { get; init; }
+
     internal override string Kind => "machine";
 
-    internal override (string, object?)[] Fields => [("name", Name), ("words", Words), ("size", Size)];
+    internal override (string, object?)[] Fields =>
+        [("name", Name), ("words", Words), ("size", Size), ("isQuiet", IsQuiet)];
 }
 
 /// <summary>The one property that a stage watches, with its numbers.</summary>

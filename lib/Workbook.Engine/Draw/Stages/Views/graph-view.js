@@ -29,7 +29,8 @@ function arrowCurve(start, end, boxes, isMutual) {
   return curves.find(isClear) ?? curves[0];
 }
 
-const isInBox = ([x, y], box) => Math.abs(x - box.x) < box.wide / 2 + 4 && Math.abs(y - box.y) < box.tall / 2 + 4;
+const isInBox = ([x, y], box, margin = 4) =>
+  Math.abs(x - box.x) < box.wide / 2 + margin && Math.abs(y - box.y) < box.tall / 2 + margin;
 
 // The shaft of an arrow ends where its tip begins, just outside the node.
 function arrowShapes(curve, start, end, tipLength) {
@@ -42,22 +43,23 @@ function arrowShapes(curve, start, end, tipLength) {
   const angle = Math.atan2(tipY - y2, tipX - x2) * 180 / Math.PI;
   return {
     shaft: `M${x0} ${y0}Q${2 * x1 - (x0 + x2) / 2} ${2 * y1 - (y0 + y2) / 2} ${x2} ${y2}`,
+    length: Math.max(1, Math.hypot(x2 - x0, y2 - y0)),
+    points: Array.from({ length: 25 }, (_, step) => curve(from + (last - from) * step / 24)),
     tip: `translate(${tipX} ${tipY}) rotate(${angle}) scale(${tipLength / 9})`,
   };
 }
 
-// The drops are the round ends of dashes that have no length, on a path that is 100 long.
-function dropsAlong(shaft, amount) {
-  const count = within(1, Math.round(amount / amountPerDrop), 16), gap = Math.min(14, 70 / count);
+// The drops are the round ends of dashes that have no length, on a path that counts as 100 long.
+function dropsAlong({ shaft, length, amount }) {
+  const count = within(1, Math.round(amount / amountPerDrop), 14), gap = 100 * within(10, 60 / count, 18) / length;
   const dashes = {
-    d: shaft, pathLength: 100, "stroke-dasharray": `${`0.01 ${gap} `.repeat(count - 1)}0.01 300`,
+    d: shaft, pathLength: 100, "stroke-dasharray": `${`0.01 ${gap} `.repeat(count - 1)}0.01 999`,
     style: `--train:${gap * (count - 1) + 1}px`,
   };
   return [h("path", dashes), h("path", dashes)];
 }
 
-// A node's name stands inside its card if there is room, and else on the side with fewer arrows.
-const hasRoomForName = box => box.tall > 56 && box.wide > 76;
+const hasRoomForName = box => box.tall > 56 && box.wide > 84;
 
 const nodeCaption = ({ name, value, isLost }, attributes) =>
   h("text", attributes, `${name} `, h("tspan", {}, isLost ? "?" : value.toFixed(2)));
@@ -77,28 +79,52 @@ function nodeCard(box) {
   ];
 }
 
-// The words around a card are drawn last, so that nothing covers them.
-function nodeWords(box, width, height, sign) {
-  const { node, x, y, wide, tall } = box, isInside = hasRoomForName(box), isAbove = node.y < 0.3;
-  const row = line => isAbove ? y - tall / 2 - 8 - 17 * line : y + tall / 2 + 17 + 17 * line;
-  const place = (line, half) => ({ x: within(half, x, width - half), y: within(11, row(line), height + 6) });
-  return h("g", { "data-hue": node.hue },
-    !isInside && nodeCaption(node, place(0, 34)),
-    node.note && h("text", {
-      class: node.isRinged ? "sg-node-note sg-node-alarm" : "sg-node-note", ...place(isInside ? 0 : 1, 3.7 * node.note.length),
-    }, node.note),
-    sign && h("g", { class: "sg-node-sign", transform: `translate(${x + wide / 2} ${y - tall / 2})` },
-      h("circle", { r: 10 }), h("path", { d: sign === "remove" ? "M-5 0H5" : "M-5 0H5M0 -5V5" })));
+// The centre for some lines of words beside a card: inside the picture, and off the arrows and cards.
+function placeBeside(box, letters, lines, { width, height, obstacles, boxes }) {
+  const words = { wide: 7.4 * letters, tall: 17 * lines };
+  const [across, down] = [(box.wide + words.wide) / 2 + 7, (box.tall + words.tall) / 2 + 4];
+  const outward = box.node.y < 0.3 ? -down : down, aside = (box.node.x < 0.5 ? -0.4 : 0.4) * words.wide;
+  const places = [[0, outward], [aside, outward], [0, -outward], [aside, -outward], [-across, 0], [across, 0]]
+    .map(([dx, dy]) => ({ ...words, x: within(words.wide / 2 - 6, box.x + dx, width - words.wide / 2 + 6), y: box.y + dy }));
+  const covers = (place, other) => Math.abs(place.x - other.x) < (place.wide + other.wide) / 2
+    && Math.abs(place.y - other.y) < (place.tall + other.tall) / 2;
+  const cost = place => obstacles.filter(point => isInBox(point, place, 1)).length
+    + 50 * boxes.filter(other => covers(place, other)).length
+    + (place.y < words.tall / 2 - 9 || place.y > height + 9 - words.tall / 2 ? 100 : 0);
+  return places.reduce((best, place) => cost(place) < cost(best) ? place : best);
 }
 
-function graphPicture({ key, nodes, edges, wave, pairMove }, pen, width, height) {
+// The words around a card are drawn last, so that nothing covers them.
+function nodeWords(box, room, change) {
+  const { node } = box, lines = [];
+  if (!hasRoomForName(box)) lines.push(at => nodeCaption(node, at));
+  if (node.note) lines.push(at => h("text", { class: node.isRinged ? "sg-node-alarm" : "sg-node-note", ...at }, node.note));
+  const { x, y, tall } = placeBeside(box, node.note?.length ?? node.name.length + 5, lines.length, room);
+  return h("g", { "data-hue": node.hue },
+    lines.map((line, place) => line({ x, y: y - tall / 2 + 13 + 17 * place })),
+    change && h("g", { class: "sg-node-sign", transform: `translate(${box.x + box.wide / 2} ${box.y})` },
+      h("circle", { r: 10 }), h("path", { d: change === "remove" ? "M-5 0H5" : "M-5 0H5M0 -5V5" })));
+}
+
+const moveOfPair = (pairMove, start, end) => pairMove.replace("{0}", start).replace("{1}", end);
+
+// The change that the reader has asked for shows at once, while the run is still being repeated.
+function edgesWith(wanted, { nodes, edges, pairMove }) {
+  const pair = wanted && pairMove && nodes.flatMap(start => nodes.map(end => [start.name, end.name]))
+    .find(([start, end]) => moveOfPair(pairMove, start, end) === wanted);
+  if (!pair) return edges;
+  const old = edges.find(([start, end]) => start === pair[0] && end === pair[1]);
+  return [...edges.filter(edge => edge !== old), [...pair, 0.2, old && old[3] !== "lost" ? "lost" : "tentative"]];
+}
+
+function graphPicture(view, pen, width, height) {
+  const { key, nodes, wave, pairMove } = view, edges = edgesWith(pen.stage.pending?.move, view);
   const state = pen.state(`graph ${key}`), { picked } = state;
   const values = glide(pen, `graph ${key}`, nodes.map(({ value }) => value));
   const boxes = nodeBoxes(nodes, values, width, height);
   // The arrows take their ways from the final sizes, so that none flips while the nodes grow.
   const finalBoxes = nodeBoxes(nodes, nodes.map(({ value }) => value), width, height);
   const placeOf = name => nodes.findIndex(node => node.name === name);
-  const moveOf = (start, end) => pairMove.replace("{0}", start).replace("{1}", end);
   const targetsOf = name => edges.filter(([start, , , finality]) => start === name && finality !== "lost")
     .map(([, end]) => end);
 
@@ -119,8 +145,7 @@ function graphPicture({ key, nodes, edges, wave, pairMove }, pen, width, height)
   state.waveName = waveName;
   const drops = wave && h("g", {
     class: "sg-drops", "data-key": `wave ${waveName}`, style: `--time:${state.waveTime}ms`,
-  }, arrows.filter(({ end, amount }) => amount && waveEnds.includes(end))
-    .map(({ shaft, amount }) => dropsAlong(shaft, amount)));
+  }, arrows.filter(({ end, amount }) => amount && waveEnds.includes(end)).map(dropsAlong));
 
   const pick = name => {
     state.picked = name;
@@ -131,7 +156,7 @@ function graphPicture({ key, nodes, edges, wave, pairMove }, pen, width, height)
     if (event.type === "keydown" && event.key !== "Enter" && event.key !== " ") return;
     event.preventDefault();
     pick(picked ? null : name);
-    if (picked && picked !== name) pen.move(moveOf(picked, name));
+    if (picked && picked !== name) pen.move(moveOfPair(pairMove, picked, name));
   };
   const changeAt = name => picked && picked !== name && (targetsOf(picked).includes(name) ? "remove" : "add");
   const card = box => {
@@ -145,11 +170,12 @@ function graphPicture({ key, nodes, edges, wave, pairMove }, pen, width, height)
     }, nodeCard(box));
   };
 
+  const room = { width, height, boxes, obstacles: arrows.flatMap(({ points }) => points) };
   return [
     h("svg", {}, h("g", { "aria-hidden": "true" }, arrows.map(arrow), drops), h("g", {}, boxes.map(card)),
       h("g", { class: "sg-node-words", "aria-hidden": "true" },
-        boxes.map(box => nodeWords(box, width, height, changeAt(box.node.name))))),
-    h("p", { class: "sg-graph-help", role: "status" }, picked && `Link ${picked} to…? Press + to add, − to remove.`),
+        boxes.map(box => nodeWords(box, room, changeAt(box.node.name))))),
+    h("p", { class: "sg-graph-help", role: "status" }, picked && `Where should ${picked} link? Press + or −.`),
   ];
 }
 

@@ -5,14 +5,15 @@ import { views } from "./pen.js";
 // LineChartView.cs
 const chartMargin = { left: 18, top: 8, right: 104, bottom: 20 };
 
-// Moves heights, from the top one down, just so far that their labels don't touch.
+// Spreads heights, from the top one down, so that their labels don't touch. Pushing them down and
+// pushing them up both do that, and so does the middle between the two.
 function labelHeights(heights, bottom) {
-  const gap = Math.min(18, (bottom - chartMargin.top) / Math.max(1, heights.length - 1)), spread = [...heights];
-  for (let place = spread.length - 1; place >= 0; place--)
-    spread[place] = Math.min(spread[place] + gap / 2, (spread[place + 1] ?? bottom + gap) - gap);
-  for (let place = 0; place < spread.length; place++)
-    spread[place] = Math.max(spread[place], (spread[place - 1] ?? chartMargin.top - gap) + gap);
-  return spread;
+  const { top } = chartMargin, last = heights.length - 1, gap = Math.min(18, (bottom - top) / Math.max(1, last));
+  const starts = heights.map((height, place) => height - gap * place);
+  return heights.map((_, place) => {
+    const middle = (Math.max(...starts.slice(0, place + 1)) + Math.min(...starts.slice(place))) / 2;
+    return gap * place + Math.max(top, Math.min(bottom - gap * last, middle));
+  });
 }
 
 function lineChart({ key, stepName, firstStep, lines, marks }, pen, width, height) {

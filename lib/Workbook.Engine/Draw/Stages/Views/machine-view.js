@@ -22,7 +22,7 @@ function outlineOf(shapes, place, emphasis) {
   ];
 }
 
-views.machine = ({ name, words, size }, pen) => {
+views.machine = ({ name, words, size, isQuiet }, pen) => {
   const { stage } = pen, { machines, shapes, buttons } = stage.recording, place = machines.indexOf(name);
   if (place < 0) return null;
   const { look, requests: [open, answer], isAlone, room } = stage.picture.stateOf(place);
@@ -47,7 +47,7 @@ views.machine = ({ name, words, size }, pen) => {
   h("div", { class: "sg-state", style: room && words !== "right" ? `min-height:${room}px` : null },
     h("div", { class: "sg-who" }, h("b", { class: "sg-name" }, name), " ", h("span", {}, status)),
     rows.map(([title, chips]) => h("div", {}, `${title} `, chips.map(chip))),
-    look && asked && h("div", { class: "sg-answer" }, asked)),
+    look && !isQuiet && asked && h("div", { class: "sg-answer" }, asked)),
   h("div", { class: "sg-asks" }, buttons.filter(([owner]) => owner === name).map(([, text]) =>
     control(`${name} ${text}`, "", { "aria-disabled": (!look || open.includes(text)) && "true" }, text))));
 };

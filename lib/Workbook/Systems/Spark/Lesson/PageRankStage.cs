@@ -67,8 +67,8 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
     [
         new("PageRank",
             new("A link is a vote",
-                "A search engine must put the best page first. PageRank lets the links decide. Every page starts "
-                + "with **rank** 1, and **shares it among the pages that it links to.** Which page will grow largest?")
+                "A search engine must put the best page first. So each page starts with **rank** 1, and **shares it "
+                + "among the pages that it links to.** Which will grow largest?")
             {
                 Script = "seed 1",
             },
@@ -78,20 +78,20 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
             {
                 Button = "Run a round",
                 Script = $"1ms driver {RunOne}",
+                Since = 1.Milliseconds(),
                 Until = 400.Milliseconds(),
             },
             new("News catches up, with two links",
                 "Seven pages link to Wiki, and only two to News. But one of the two is Wiki, which passes on all "
-                + "its rank. **One link from a large page beats many from small ones.**")
+                + "its rank. **One link from a large page is worth many from small ones.**")
             {
                 Button = "Run five more",
                 Script = $"401ms driver {RunFive}",
                 Until = 1800.Milliseconds(),
             },
             new("Spark splits the work",
-                "The real web is too large for one machine. So each **worker** keeps some of the pages, a "
-                + "**partition**, and the **driver** hands out the tasks. The ranks stay in memory: that is fast, "
-                + "but risky.")
+                "The real web is too large for one machine. So a **driver** gives each **worker** a share of the "
+                + "pages, a **partition**. Their ranks stay in memory: fast, but risky.")
             {
                 Button = "Who computes this?",
                 Script = $"1801ms driver {Read}",
@@ -99,8 +99,8 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
                 Seconds = 1,
             },
             new("Three ranks are gone",
-                "Only w2 had the partition with News, Yours and Maps. No worker has a copy. But the driver "
-                + "remembers the recipe that made it: the links, and then six rounds. This recipe is its **lineage**.")
+                "No other worker has a copy of w2's partition. But the driver remembers the recipe: read the links, "
+                + "and run six rounds. This recipe is the partition's **lineage**.")
             {
                 Button = "Crash worker w2",
                 Script = "1901ms crash w2",
@@ -108,8 +108,8 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
                 Seconds = 0.6,
             },
             new("The same ranks are back",
-                "Spark followed the lineage, and w1 **computed the lost partition again**, round by round. The same "
-                + "steps on the same input give the same numbers. So Spark needs no copies.")
+                "w3 followed the lineage, and **computed the lost partition again**, round by round. The same steps "
+                + "give the same numbers, so a recipe can replace a copy.")
             {
                 Button = "Ask for the ranks",
                 Script = $"2901ms driver {Read}",
@@ -128,7 +128,7 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
 
     /// <summary>The verdict depends on the total alone, also after a leak has been closed.</summary>
     protected internal override Scoreboard Score => _score ??= new(
-        "The 8 ranks always add up to 8.",
+        "The ranks add up to 8.",
         _program.Latest.Total == SmallWeb.Pages.Length,
         ($"{_program.Round}", _program.Round == 1 ? "round" : "rounds"),
         ($"{_program.Latest.Total:0.00}", "in all"));
@@ -175,7 +175,7 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
                 + "jump, this trap would swallow everything. With it, every page keeps at least 0.15.",
             Solution = $"seed 1; 1ms driver {Toggle("News", "Video")} — This link is the only way out of the pair.",
         },
-        new("make Yours the largest, by changing three links",
+        new("make Yours win, by changing three links",
             () => IsIdle && _web.Changes <= 3 && Lasts(round => round.Leader == "Yours"))
         {
             Hint = "A link is worth more if its page has no other. And where does your own rank go?",
@@ -368,9 +368,9 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
         if (deadEnds.Count > 0) return $"{subject} A surfer who is stuck jumps to a random page, so all pages share that rank.";
         if (latest.Total < SmallWeb.Pages.Length)
             return "The leak is closed. Each round gives every page 0.15, so **the total climbs back to 8.**";
-        var yours = latest.Leader == "Yours" ? "" : $" Yours has {latest.Ranks["Yours"]:0.00}.";
+        var yours = latest.Leader == "Yours" ? "" : $" Yours has {latest["Yours"]:0.00}.";
         var hasSettled = SmallWeb.Pages.All(page => Math.Abs(latest.Ranks[page] - _program.Rounds[^2].Ranks[page]) < 0.01);
-        return $"**{latest.Leader} leads with {latest.Ranks[latest.Leader]:0.00}.**{yours}"
+        return $"**{latest.Leader} leads with {latest[latest.Leader]:0.00}.**{yours}"
             + (hasSettled ? " The ranks have settled: none has moved by 0.01." : "");
     }
 }

@@ -10,12 +10,18 @@ namespace Workbook.Spark;
 /// </summary>
 internal sealed class RankPicture(RankProgram program, RankWatcher watcher, bool keepsAllRank)
 {
-    private const int MostChartRounds = 30, MostTiles = 7, MostLinksOfAnOutsider = 2;
+    private const int MostChartRounds = 30, MostTiles = 7, MostLinksOfAnOutsider = 2, MachineSize = 36;
+
+    private static readonly StackView Gap = StackView.Row() with { Weight = 0 };
+
+    private static readonly StackView Driver = StackView.Column(
+        Gap, new MachineView(SparkMachines.Driver.Name) { Size = MachineSize, IsQuiet = true }, Gap) with
+    { Weight = 0 };
 
     private static readonly (double X, double Y, string Icon, Hue Hue)[] Looks =
     [
-        (0.45, 0.50, "book", 0), (0.85, 0.19, "paper", 4), (0.90, 0.70, "play", 2), (0.62, 0.91, "bag", 3),
-        (0.27, 0.90, "house", Hue.Gold), (0.05, 0.54, "bowl", 1), (0.11, 0.13, "talk", Hue.Grey),
+        (0.45, 0.50, "book", 0), (0.85, 0.19, "paper", 4), (0.93, 0.67, "play", 2), (0.65, 0.92, "bag", 3),
+        (0.32, 0.92, "house", Hue.Gold), (0.04, 0.60, "bowl", 1), (0.11, 0.13, "talk", Hue.Grey),
         (0.44, 0.06, "pin", 5),
     ];
 
@@ -26,9 +32,10 @@ internal sealed class RankPicture(RankProgram program, RankWatcher watcher, bool
     /// <param name="isAboutWorkers">Whether the workers matter more than the chart just now.</param>
     public StageView Draw(SmallWeb web, bool isIdle, bool isAboutWorkers)
     {
-        var graph = Part("graph", (program.Round, web, watcher.LostPages, watcher.Wave, isIdle), () => Graph(web, isIdle));
+        var facts = (program.Round, web, watcher.LostPages, watcher.Wave, isIdle);
+        var graph = Part("graph", facts, () => Graph(web, isIdle));
         var chart = Part("chart", program.Round, Chart);
-        var workers = Part("workers", watcher.Cached, Workers);
+        var workers = Part("workers", (watcher.Cached, program.FirstRound), Workers);
         return Part("all", (graph, chart, workers, isAboutWorkers), () =>
             StackView.Row(graph, new TabsView(isAboutWorkers ? 1 : 0, chart, workers)) with { TurnsOnPhone = true });
     }
@@ -60,9 +67,9 @@ internal sealed class RankPicture(RankProgram program, RankWatcher watcher, bool
 
     private NodeView Node(string page, int place, string? outsider)
     {
-        var ((x, y, icon, hue), (web, _, ranks)) = (Looks[place], program.Latest);
+        var ((x, y, icon, hue), web) = (Looks[place], program.Latest.Web);
         var (isLost, isDeadEnd) = (watcher.LostPages.Contains(page), web.Targets(page).IsEmpty);
-        return new(page, Math.Round(ranks[page], 2), x, y)
+        return new(page, program.Latest[page], x, y)
         {
             Icon = icon,
             Hue = hue,
@@ -96,7 +103,7 @@ internal sealed class RankPicture(RankProgram program, RankWatcher watcher, bool
         var first = Math.Max(0, program.Round - MostChartRounds);
         var rounds = program.Rounds.Skip(first).ToList();
         var lines = SmallWeb.Pages.Select((page, place) => new ChartLine(
-            page, Looks[place].Hue, [.. rounds.Select(round => Math.Round(round.Ranks[page], 2))], page == "Yours"));
+            page, Looks[place].Hue, [.. rounds.Select(round => round[page])], page == "Yours"));
         var changes = from step in Enumerable.Range(0, rounds.Count - 1)
                       let before = rounds[step].Web
                       let after = rounds[step + 1].Web
@@ -116,38 +123,40 @@ internal sealed class RankPicture(RankProgram program, RankWatcher watcher, bool
     private PanelView Workers()
     {
         // A long lineage shows the rounds up to the one that was computed last.
-        var last = watcher.Cached is [.., var newest] ? Math.Max(newest.Round, program.FirstRound + MostTiles - 1) : 0;
+        var last = Math.Max(watcher.Cached.LastOrDefault()?.Round ?? 0, program.FirstRound + MostTiles - 1);
         var shown = watcher.Cached.RemoveAll(ranks => ranks.Round > last || ranks.Round <= last - MostTiles);
-        var rows = PageRankStage.Workers.Select(worker => StackView.Row(
-            new MachineView(worker, Side.Right) { Size = 36, Weight = 1 }, Shelves(worker, shown) with { Weight = 2.2 }));
-        var driver = StackView.Column(
-            StackView.Row(), new MachineView(SparkMachines.Driver.Name) { Size = 36 }, StackView.Row());
-        return new("Spark's workers", StackView.Row(driver with { Weight = 0 }, StackView.Column(rows)))
+        var workers = StackView.Column(PageRankStage.Workers.Select(worker => Worker(worker, shown)));
+        return new("Spark's workers", StackView.Row(Gap, Driver, workers with { Wraps = true }, Gap))
         {
-            Note = "each keeps its pages' ranks, by round",
+            Note = program.FirstRound > 0 ? $"round {program.FirstRound} is also on disk" : "ranks in memory, by round",
             IsZone = true,
         };
     }
 
-    private StackView Shelves(string worker, ImmutableArray<CachedRanks> shown) => StackView.Column(
-        from ranks in shown
-        where ranks.Worker.Name == worker
-        orderby ranks.Round
-        group Tile(ranks) by ranks.Partition into shelf
-        orderby shelf.Key
-        from line in new StageView[]
+    private PanelView Worker(string name, ImmutableArray<CachedRanks> shown)
+    {
+        var shelves = shown.Where(ranks => ranks.Worker.Name == name).GroupBy(ranks => ranks.Partition)
+            .OrderBy(shelf => shelf.Key).SelectMany(Shelf);
+        var machine = new MachineView(name, Side.Right) { Size = MachineSize, Weight = 1 };
+        return new("", StackView.Row(machine, StackView.Column(shelves) with { Wraps = true, Weight = 1.9 }))
         {
-            new TextView(string.Join(", ", RankProgram.PagesOf(shelf.Key))),
-            StackView.Row(shelf) with { Wraps = true },
-        }
-        select line) with
-    { Wraps = true };
+            IsZone = true,
+        };
+    }
+
+    private StageView[] Shelf(IGrouping<int, CachedRanks> shelf)
+    {
+        var fate = shelf.All(ranks => ranks.IsLost) ? ": **lost**"
+            : shelf.Any(ranks => ranks.IsRebuilt) ? ": **rebuilt**"
+            : "";
+        var tiles = StackView.Row(shelf.OrderBy(ranks => ranks.Round).Select(Tile)) with { Wraps = true };
+        return [new TextView(string.Join(", ", RankProgram.PagesOf(shelf.Key)) + fate), tiles];
+    }
 
     private TileView Tile(CachedRanks ranks)
     {
         var isSaved = ranks.Round > 0 && ranks.Round == program.FirstRound;
-        var finality = ranks.IsLost ? Finality.Lost : isSaved ? Finality.Final : Finality.Plain;
-        return new(isSaved ? $"{ranks.Round}: on disk, too" : $"{ranks.Round}", finality)
+        return new($"{ranks.Round}", ranks.IsLost ? Finality.Lost : isSaved ? Finality.Final : Finality.Plain)
         {
             IsSmall = true,
             Hue = ranks.IsLost ? Hue.Grey : ranks.IsRebuilt ? 1 : 0,

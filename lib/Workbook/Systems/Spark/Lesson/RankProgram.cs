@@ -14,6 +14,9 @@ internal sealed record RankRound(
     /// <summary>The sum of all ranks, to the two places that a reader sees.</summary>
     public double Total { get; } = Math.Round(Ranks.Values.Sum(), 2);
 
+    /// <summary>A page's rank, to those two places.</summary>
+    public double this[string page] => Math.Round(Ranks[page], 2, MidpointRounding.AwayFromZero);
+
     /// <summary>The page with the highest rank.</summary>
     public string Leader => SmallWeb.Pages.MaxBy(page => Ranks[page])!;
 }

@@ -101,7 +101,7 @@ internal sealed class RankWatcher(Simulation run, RankProgram program)
             else if (round < program.Round && !lostBefore.IsEmpty) sentence = Rebuilding(worker, round);
         }
 
-        var back = lostBefore.Except(LostPages).Select(page => $"{page} {program.Latest.Ranks[page]:0.00}").ToList();
+        var back = lostBefore.Except(LostPages).Select(page => $"{page} {program.Latest[page]:0.00}").ToList();
         return back.Count > 0 ? $"{worker} has **the same ranks as before**: {Words.List(back)}." : sentence;
     }
 
