@@ -222,9 +222,6 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
         },
     ];
 
-    /// <summary>The program in the driver, for tests.</summary>
-    internal RankProgram Program => _program;
-
     private bool IsIdle => _openRequests == 0;
 
     /// <summary>The move that adds a link, or removes it if it is there.</summary>

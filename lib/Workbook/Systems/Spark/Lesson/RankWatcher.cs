@@ -40,7 +40,7 @@ internal sealed class RankWatcher(Simulation run, RankProgram program)
     /// <summary>The shares of rank that are on their way to the pages.</summary>
     public GraphWave? Wave { get; private set; }
 
-    /// <summary>The number of rounds that were computed again since the last loss.</summary>
+    /// <summary>The number of rounds that the current job has computed again.</summary>
     public int RepeatedRounds => _repeatedRounds.Count;
 
     /// <summary>A rebuilt partition that differs from the lost one; null while there is none.</summary>
@@ -71,6 +71,7 @@ internal sealed class RankWatcher(Simulation run, RankProgram program)
     public void EndJob()
     {
         Wave = null;
+        _repeatedRounds.Clear();
         Set(Cached.RemoveAll(ranks => ranks.Round < program.FirstRound));
     }
 
@@ -125,7 +126,6 @@ internal sealed class RankWatcher(Simulation run, RankProgram program)
         if (!Cached.Any(IsGone)) return null;
         var lostBefore = LostPages;
         Set([.. Cached.Select(ranks => IsGone(ranks) ? ranks with { IsLost = true } : ranks)]);
-        _repeatedRounds.Clear();
         Wave = null;
         return LostPages.Except(lostBefore).ToList() is [_, ..] lost
             ? $"{worker} has lost its memory, and with it **the ranks of {Words.List(lost)}**."
