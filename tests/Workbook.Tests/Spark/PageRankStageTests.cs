@@ -5,7 +5,7 @@ using Workbook.Spark.Apps;
 
 namespace Workbook.Tests.Spark;
 
-/// <summary>Lecture 15's opening stage, judged by the pictures and words that a reader gets.</summary>
+/// <summary>Lecture 15's opening stage, judged by its pictures and words.</summary>
 public sealed class PageRankStageTests
 {
     private const string Eleven = "1ms driver run five rounds; 2ms driver run five rounds; 3s driver run a round";
@@ -31,7 +31,8 @@ public sealed class PageRankStageTests
         var stage = Step("News catches up");
 
         var graph = Find<GraphView>(stage).Single();
-        Assert.Equal((7, 2), (graph.Edges.Count(edge => edge.End == "Wiki"), graph.Edges.Count(edge => edge.End == "News")));
+        var linksTo = graph.Edges.CountBy(edge => edge.End).ToDictionary();
+        Assert.Equal((7, 2), (linksTo["Wiki"], linksTo["News"]));
         Assert.Equal((2.48, 2.40), (Ranks(stage)["Wiki"], Ranks(stage)["News"]));
         Assert.Equal("News", Assert.Single(graph.Nodes, node => node.Note is not null).Name);
     }
@@ -129,7 +130,8 @@ public sealed class PageRankStageTests
         Assert.Equal(Ranks(Step("Rank has flowed")), Ranks(stage));
     }
 
-    private static StageRun Run(string script) => StageRecording.Of(typeof(PageRankStage), StageScript.Read(script)).Run;
+    private static StageRun Run(string script) =>
+        StageRecording.Of(typeof(PageRankStage), StageScript.Read(script)).Run;
 
     private static SystemStage Play(string script) => Run(script).Stage;
 
@@ -146,7 +148,8 @@ public sealed class PageRankStageTests
 
     private static IEnumerable<TView> Inside<TView>(object? part) => part switch
     {
-        StageView view => new[] { view }.OfType<TView>().Concat(view.Fields.SelectMany(field => Inside<TView>(field.Value))),
+        StageView view =>
+            new[] { view }.OfType<TView>().Concat(view.Fields.SelectMany(field => Inside<TView>(field.Value))),
         IEnumerable<StageView> views => views.SelectMany(Inside<TView>),
         _ => [],
     };

@@ -57,7 +57,7 @@ public sealed class PageRankTests(SiteInBrowser site)
         var folder = Environment.GetEnvironmentVariable("WORKBOOK_SITE");
         Assert.SkipWhen(folder is null, "WORKBOOK_SITE names no rendered site.");
         return site.OpenFileAsync(
-            Path.Combine(folder, "15-spark.html"), "#pagerank", width, 750, ColorScheme.Light, scripts: true);
+            Path.Combine(folder!, "15-spark.html"), "#pagerank", width, 750, ColorScheme.Light, scripts: true);
     }
 
     private static async Task PressAsync(ILocator stage, params string[] buttons)

@@ -172,7 +172,7 @@ public sealed record MachineView(string Name, Side Words = Side.Below) : StageVi
     /// <summary>Its size in pixels on a wide screen. A phone takes a fifth off.</summary>
     public int Size { get; init; } = 60;
 
-    /// <summary>Leaves out its open requests and its answers, where the picture shows them.</summary>
+    /// <summary>Leaves out its requests and answers, where the picture shows them.</summary>
     public bool IsQuiet { get; init; }
 
     internal override string Kind => "machine";

@@ -1,6 +1,6 @@
 namespace Workbook.Draw;
 
-/// <summary>Panels above each other. A phone has room for one, and shows the titles as tabs.</summary>
+/// <summary>Panels above each other. A phone shows one, with the titles as tabs.</summary>
 /// <param name="Shown">
 /// The place of the panel that matters now. The reader's own choice holds until this changes.
 /// </param>

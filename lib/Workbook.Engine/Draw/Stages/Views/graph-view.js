@@ -68,7 +68,8 @@ function nodeCard(box) {
   const { node, x, y, wide, tall } = box, [left, top] = [x - wide / 2, y - tall / 2], bar = within(6, 0.2 * tall, 20);
   const caption = hasRoomForName(box) ? 22 : 0, body = tall - bar - caption;
   const frame = (kind, grow, more) => h("rect", {
-    class: kind, x: left - grow, y: top - grow, width: wide + 2 * grow, height: tall + 2 * grow, rx: 0.6 * bar + grow, ...more,
+    class: kind, x: left - grow, y: top - grow, width: wide + 2 * grow, height: tall + 2 * grow,
+    rx: 0.6 * bar + grow, ...more,
   });
   return [
     frame("sg-node-reach", Math.max(0, 22 - tall / 2), { rx: 0 }), frame("sg-node-ring", 5), frame("sg-node-frame", 0),
@@ -79,13 +80,14 @@ function nodeCard(box) {
   ];
 }
 
-// The centre for some lines of words beside a card: inside the picture, and off the arrows and cards.
+// The centre for lines of words beside a card: inside the picture, and off the arrows and cards.
 function placeBeside(box, letters, lines, { width, height, obstacles, boxes }) {
   const words = { wide: 7.4 * letters, tall: 17 * lines };
   const [across, down] = [(box.wide + words.wide) / 2 + 7, (box.tall + words.tall) / 2 + 4];
   const outward = box.node.y < 0.3 ? -down : down, aside = (box.node.x < 0.5 ? -0.4 : 0.4) * words.wide;
+  const edge = words.wide / 2 - 6;
   const places = [[0, outward], [aside, outward], [0, -outward], [aside, -outward], [-across, 0], [across, 0]]
-    .map(([dx, dy]) => ({ ...words, x: within(words.wide / 2 - 6, box.x + dx, width - words.wide / 2 + 6), y: box.y + dy }));
+    .map(([dx, dy]) => ({ ...words, x: within(edge, box.x + dx, width - edge), y: box.y + dy }));
   const covers = (place, other) => Math.abs(place.x - other.x) < (place.wide + other.wide) / 2
     && Math.abs(place.y - other.y) < (place.tall + other.tall) / 2;
   const cost = place => obstacles.filter(point => isInBox(point, place, 1)).length
@@ -96,9 +98,9 @@ function placeBeside(box, letters, lines, { width, height, obstacles, boxes }) {
 
 // The words around a card are drawn last, so that nothing covers them.
 function nodeWords(box, room, change) {
-  const { node } = box, lines = [];
+  const { node } = box, lines = [], kind = node.isRinged ? "sg-node-alarm" : "sg-node-note";
   if (!hasRoomForName(box)) lines.push(at => nodeCaption(node, at));
-  if (node.note) lines.push(at => h("text", { class: node.isRinged ? "sg-node-alarm" : "sg-node-note", ...at }, node.note));
+  if (node.note) lines.push(at => h("text", { class: kind, ...at }, node.note));
   const { x, y, tall } = placeBeside(box, node.note?.length ?? node.name.length + 5, lines.length, room);
   return h("g", { "data-hue": node.hue },
     lines.map((line, place) => line({ x, y: y - tall / 2 + 13 + 17 * place })),
@@ -129,7 +131,8 @@ function graphPicture(view, pen, width, height) {
     .map(([, end]) => end);
 
   const arrows = edges.map(([start, end, amount, finality]) => {
-    const [from, to] = [placeOf(start), placeOf(end)], isMutual = edges.some(edge => edge[0] === end && edge[1] === start);
+    const [from, to] = [placeOf(start), placeOf(end)];
+    const isMutual = edges.some(edge => edge[0] === end && edge[1] === start);
     const thickness = 1.5 + amount * Math.min(7, width / 80);
     const curve = arrowCurve(finalBoxes[from], finalBoxes[to], finalBoxes, isMutual);
     const shapes = arrowShapes(curve, boxes[from], boxes[to], 8 + 0.9 * thickness);
@@ -138,7 +141,9 @@ function graphPicture(view, pen, width, height) {
   const arrow = ({ start, end, finality, thickness, hue, shaft, tip }) => h("g", {
     class: `sg-edge sg-edge-${picked && picked !== start ? "lost" : finality}`, "data-hue": hue,
     "data-key": `${start} → ${end}`,
-  }, h("path", { d: shaft, style: `stroke-width:${thickness}px` }), h("path", { d: "M1 0l-11-6l2 6l-2 6z", transform: tip }));
+  },
+  h("path", { d: shaft, style: `stroke-width:${thickness}px` }),
+  h("path", { d: "M1 0l-11-6l2 6l-2 6z", transform: tip }));
 
   const [waveName, waveEnds, waveLength] = wave ?? [];
   if (wave && waveName !== state.waveName) state.waveTime = pen.timeOf(waveLength);
@@ -166,7 +171,9 @@ function graphPicture(view, pen, width, height) {
       class: `sg-node${isLost ? " sg-node-lost" : ""}${isRinged ? " sg-node-ringed" : ""}`, "data-hue": hue,
       "data-name": name, role: pairMove ? "button" : "img",
       "aria-label": change ? `${name}: ${change} the link from ${picked}` : note ? `${facts}: ${note}` : facts,
-      ...pairMove && { tabindex: 0, "aria-pressed": String(name === picked), onclick: press(name), onkeydown: press(name) },
+      ...pairMove && {
+        tabindex: 0, "aria-pressed": String(name === picked), onclick: press(name), onkeydown: press(name),
+      },
     }, nodeCard(box));
   };
 
@@ -179,4 +186,5 @@ function graphPicture(view, pen, width, height) {
   ];
 }
 
-views.graph = (view, pen) => pen.sized((width, height) => graphPicture(view, pen, width, height), { class: "sg-graph" });
+views.graph = (view, pen) =>
+  pen.sized((width, height) => graphPicture(view, pen, width, height), { class: "sg-graph" });

@@ -12,11 +12,12 @@ namespace Workbook.Spark;
 /// </summary>
 public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(SparkRules.Table)
 {
+    internal const string RunOne = "run a round", RunFive = "run five rounds", Read = "ask for the ranks";
+
     internal static readonly string[] Workers = ["w1", "w2", "w3"];
 
     private const string KeepAllMass = nameof(PageRankRules.KeepAllMass);
     private const string Checkpoints = "Checkpoints";
-    private const string RunOne = "run a round", RunFive = "run five rounds", Read = "ask for the ranks";
     private const int Batch = 5;
 
     private static readonly ClusterOptions Options = new()
@@ -63,70 +64,9 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
     protected internal override string Introduction =>
         "Every page starts with rank 1. In each round, it **shares its rank among the pages that it links to.**";
 
-    protected internal override IEnumerable<StageScenario> Scenarios =>
-    [
-        new("PageRank",
-            new("A link is a vote",
-                "A search engine must put the best page first. So each page starts with **rank** 1, and **shares it "
-                + "among the pages that it links to.** Which will grow largest?")
-            {
-                Script = "seed 1",
-            },
-            new("Rank has flowed along the links",
-                "Picture a surfer who follows a link 85% of the time, and otherwise **jumps to a random page.** "
-                + "So each page gets 85% of what flows in, plus 0.15 for the jumps.")
-            {
-                Button = "Run a round",
-                Script = $"1ms driver {RunOne}",
-                Since = 1.Milliseconds(),
-                Until = 400.Milliseconds(),
-            },
-            new("News catches up, with two links",
-                "Seven pages link to Wiki, and only two to News. But one of the two is Wiki, which passes on all "
-                + "its rank. **One link from a large page is worth many from small ones.**")
-            {
-                Button = "Run five more",
-                Script = $"401ms driver {RunFive}",
-                Until = 1800.Milliseconds(),
-            },
-            new("Spark splits the work",
-                "The real web is too large for one machine. So a **driver** gives each **worker** a share of the "
-                + "pages, a **partition**. Their ranks stay in memory: fast, but risky.")
-            {
-                Button = "Who computes this?",
-                Script = $"1801ms driver {Read}",
-                Until = 1900.Milliseconds(),
-                Seconds = 1,
-            },
-            new("Three ranks are gone",
-                "No other worker has a copy of w2's partition. But the driver remembers the recipe: read the links, "
-                + "and run six rounds. This recipe is the partition's **lineage**.")
-            {
-                Button = "Crash worker w2",
-                Script = "1901ms crash w2",
-                Until = 2900.Milliseconds(),
-                Seconds = 0.6,
-            },
-            new("The same ranks are back",
-                "w3 followed the lineage, and **computed the lost partition again**, round by round. The same steps "
-                + "give the same numbers, so a recipe can replace a copy.")
-            {
-                Button = "Ask for the ranks",
-                Script = $"2901ms driver {Read}",
-                Until = 4500.Milliseconds(),
-                Seconds = 6,
-            },
-            new("One link doubles your rank",
-                "Yours has grown from 0.41 to 0.97, and the others have paid for it: the total is still 8. Now try "
-                + "your own links. **Press one page, and then another.**")
-            {
-                Button = "Link News to Yours",
-                Script = $"4501ms driver {Toggle("News", "Yours")}",
-                Until = 6000.Milliseconds(),
-            }),
-    ];
+    protected internal override IEnumerable<StageScenario> Scenarios => [RankStory.Opening];
 
-    /// <summary>The verdict depends on the total alone, also after a leak has been closed.</summary>
+    /// <summary>The total alone decides, also after a leak has been closed.</summary>
     protected internal override Scoreboard Score => _score ??= new(
         "The ranks add up to 8.",
         _program.Latest.Total == SmallWeb.Pages.Length,
@@ -215,7 +155,7 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
                 3200ms crash w2 — w2 has a partition of each of them.
                 4400ms driver {Read} — How far back must Spark go?
                 """,
-            Stopped = record => record is { Kind: TraceKind.Delivered, Message: LaunchTask { Inputs.Checkpoints: [_, ..] } }
+            Stopped = record => record.Message is LaunchTask { Inputs.Checkpoints: [_, ..] }
                 && !_watcher.LostPages.IsEmpty
                     ? $"Round {_program.FirstRound} is saved on disk, so the repair begins there."
                     : null,
@@ -305,7 +245,8 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
 
         // A round that is under way still has the old links.
         _wantedRounds = Math.Max(_wantedRounds, _program.Round + Batch + (_wantedRounds > _program.Round ? 1 : 0));
-        return RunRounds($"**{start} {(_web.Has(start, end) ? "now" : "no longer")} links to {end}.** Five rounds follow.");
+        var change = _web.Has(start, end) ? "now" : "no longer";
+        return RunRounds($"**{start} {change} links to {end}.** Five rounds follow.");
     }
 
     private Task RunRounds(string sentence)
@@ -362,11 +303,12 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
         var subject = $"**{Words.List(deadEnds)} {(deadEnds.Count == 1 ? "links" : "link")} to nothing.**";
         if (deadEnds.Count > 0 && Without == KeepAllMass)
             return $"{subject} The rank that arrives there goes nowhere, so only {latest.Total:0.00} of 8 is left.";
-        if (deadEnds.Count > 0) return $"{subject} A surfer who is stuck jumps to a random page, so all pages share that rank.";
+        if (deadEnds.Count > 0)
+            return $"{subject} A surfer who is stuck jumps to a random page, so all pages share that rank.";
         if (latest.Total < SmallWeb.Pages.Length)
             return "The leak is closed. Each round gives every page 0.15, so **the total climbs back to 8.**";
         var yours = latest.Leader == "Yours" ? "" : $" Yours has {latest["Yours"]:0.00}.";
-        var hasSettled = SmallWeb.Pages.All(page => Math.Abs(latest.Ranks[page] - _program.Rounds[^2].Ranks[page]) < 0.01);
+        var hasSettled = _program.Rounds[^2].Ranks.All(old => Math.Abs(latest.Ranks[old.Key] - old.Value) < 0.01);
         return $"**{latest.Leader} leads with {latest[latest.Leader]:0.00}.**{yours}"
             + (hasSettled ? " The ranks have settled: none has moved by 0.01." : "");
     }

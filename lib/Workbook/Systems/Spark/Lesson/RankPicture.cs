@@ -27,9 +27,9 @@ internal sealed class RankPicture(RankProgram program, RankWatcher watcher, bool
 
     private readonly Dictionary<string, (object Facts, StageView View)> _parts = [];
 
-    /// <param name="web">The links as the reader has set them. The next round will use them.</param>
+    /// <param name="web">The reader's links, which the next round will use.</param>
     /// <param name="isIdle">Whether the driver has no more work.</param>
-    /// <param name="isAboutWorkers">Whether the workers matter more than the chart just now.</param>
+    /// <param name="isAboutWorkers">Whether the workers matter more than the chart now.</param>
     public StageView Draw(SmallWeb web, bool isIdle, bool isAboutWorkers)
     {
         var facts = (program.Round, web, watcher.LostPages, watcher.Wave, isIdle);
@@ -82,7 +82,7 @@ internal sealed class RankPicture(RankProgram program, RankWatcher watcher, bool
         };
     }
 
-    /// <summary>A new link is dashed, and a removed one faint, until a round has used the change.</summary>
+    /// <summary>A new link is dashed, and a removed one faint, until a round has run.</summary>
     private IEnumerable<GraphEdge> Edges(SmallWeb web)
     {
         var (used, _, ranks) = program.Latest;

@@ -64,12 +64,12 @@ internal sealed class RankProgram
     public static IEnumerable<string> PagesOf(int partition) =>
         SmallWeb.Pages.Where(page => PartitionOf(page) == partition);
 
-    /// <summary>The round whose ranks are in a dataset; null if the lineage has no such round.</summary>
+    /// <summary>The round whose ranks are in a dataset; null if the lineage has none.</summary>
     public int? RoundOf(Rdd dataset) => dataset == _next?.Ranks ? Round + 1
         : _rounds.FindLastIndex(round => round.Dataset == dataset) is var found && found >= FirstRound ? found
         : null;
 
-    /// <summary>Runs one more round along the links of a web, or repeats one that has failed.</summary>
+    /// <summary>Runs one more round on a web, or repeats a round that has failed.</summary>
     public async Task RunRound(SmallWeb web)
     {
         var next = _next ??= (web, NextRanks(web));
@@ -78,7 +78,7 @@ internal sealed class RankProgram
         while (Latest.Dataset.IsCheckpointed && FirstRound < Round) _rounds[FirstRound++].Dataset.Unpersist();
     }
 
-    /// <summary>Asks the workers for the latest ranks. Spark rebuilds those that are lost.</summary>
+    /// <summary>Asks the workers for the latest ranks. Spark rebuilds lost ones.</summary>
     public Task ReadRanks() => _spark.CollectInside(Latest.Dataset);
 
     private Rdd<(string Key, double Value)> NextRanks(SmallWeb web)

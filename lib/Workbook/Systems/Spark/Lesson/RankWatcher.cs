@@ -43,7 +43,7 @@ internal sealed class RankWatcher(Simulation run, RankProgram program)
     /// <summary>The number of rounds that the current job has computed again.</summary>
     public int RepeatedRounds => _repeatedRounds.Count;
 
-    /// <summary>A rebuilt partition that differs from the lost one; null while there is none.</summary>
+    /// <summary>The first rebuilt rank that differs from the lost one, if any.</summary>
     public Violation? Difference { get; private set; }
 
     public bool IsBusy(SparkWorker worker) => _sessionsOfTasks.ContainsValue(worker.Session);

@@ -11,7 +11,7 @@ public sealed class SmallWeb
     public static ImmutableArray<string> Pages { get; } =
         ["Wiki", "News", "Video", "Shop", "Yours", "Food", "Forum", "Maps"];
 
-    /// <summary>The web before any change. All pages link to Wiki, and Wiki links to News.</summary>
+    /// <summary>The web before any change. All other pages link to Wiki.</summary>
     public static SmallWeb Original { get; } = new(
     [
         ("Wiki", "News"),
