@@ -8,7 +8,7 @@ namespace Workbook.Tests.Spark;
 /// <summary>Lecture 15's opening stage, judged by its pictures and words.</summary>
 public sealed class PageRankStageTests
 {
-    private const string Eleven = "1ms driver run five rounds; 2ms driver run five rounds; 3s driver run a round";
+    private const string Eleven = "1ms driver run five rounds; 2ms driver run five rounds; 3000ms driver run a round";
 
     [Fact]
     public void The_stage_has_the_ranks_of_the_lectures_program_in_every_round()
@@ -67,7 +67,7 @@ public sealed class PageRankStageTests
     [Fact]
     public void The_scoreboard_judges_by_the_total_also_after_a_leak_is_closed()
     {
-        const string Leak = "without KeepAllMass; 1ms driver toggle Wiki → News; 2s driver toggle Wiki → Maps";
+        const string Leak = "without KeepAllMass; 1ms driver toggle Wiki → News; 2000ms driver toggle Wiki → Maps";
 
         var (leaking, closed) = (Play($"seed 1 until 1.9s; {Leak}"), Play($"seed 1 until 4s; {Leak}"));
 
@@ -98,11 +98,11 @@ public sealed class PageRankStageTests
     [Theory]
     [InlineData("3500ms crash w1")]
     [InlineData("100ms crash w2")]
-    [InlineData("700ms crash w1; 710ms crash w2; 720ms crash w3; 2s restart w3")]
+    [InlineData("700ms crash w1; 710ms crash w2; 720ms crash w3; 2000ms restart w3")]
     [InlineData("900ms isolate w3; 2500ms reconnect w3")]
     public void No_fault_of_a_worker_changes_a_rank(string faults)
     {
-        const string Work = "seed 1 until 20s; 1ms driver run five rounds; 10s driver toggle Wiki → Yours";
+        const string Work = "seed 1 until 20s; 1ms driver run five rounds; 10000ms driver toggle Wiki → Yours";
 
         var (calm, hurt) = (Play(Work), Play($"{Work}; {faults}"));
 
@@ -114,7 +114,7 @@ public sealed class PageRankStageTests
     [Fact]
     public void A_repair_begins_at_the_checkpoint()
     {
-        var run = Run($"seed 1 until 7s; {Eleven}; 3500ms crash w2; 5s driver ask for the ranks");
+        var run = Run($"seed 1 until 7s; {Eleven}; 3500ms crash w2; 5000ms driver ask for the ranks");
 
         Assert.Contains(run.Lines, line => line.Text.Contains("reads round 10 from the **checkpoint**"));
         Assert.Equal(["10", "11"], Find<TileView>(run.Stage).Select(tile => tile.Text).Distinct());
@@ -124,8 +124,10 @@ public sealed class PageRankStageTests
     [Fact]
     public void A_new_driver_has_no_lineage_and_starts_from_round_0()
     {
-        var stage = Play(
-            "seed 1 until 6s; 1ms driver run five rounds; 1s crash driver; 2s restart driver; 3s driver run a round");
+        var stage = Play("""
+            seed 1 until 6s; 1ms driver run five rounds
+            1000ms crash driver; 2000ms restart driver; 3000ms driver run a round
+            """);
 
         Assert.Equal(Ranks(Step("Rank has flowed")), Ranks(stage));
     }

@@ -113,7 +113,10 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
             Hint = "A page grows if the rank that it gives away comes back. Where does the largest pair lose rank?",
             Lesson = "Wiki and News now link only to each other, so rank flows in and never out. Without the random "
                 + "jump, this trap would swallow everything. With it, every page keeps at least 0.15.",
-            Solution = $"seed 1; 1ms driver {Toggle("News", "Video")} — This link is the only way out of the pair.",
+            Solution = $"""
+                seed 1; 0ms driver {RunFive}
+                1300ms driver {Toggle("News", "Video")} — This link is the only way out of the pair.
+                """,
         },
         new("make Yours win, by changing three links",
             () => IsIdle && _web.Changes <= 3 && Lasts(round => round.Leader == "Yours"))
@@ -122,10 +125,10 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
             Lesson = "You took all the rank of a large page, and made more of it come back to you. Spammers build "
                 + "such link farms, so real search engines look at much more than links.",
             Solution = $"""
-                seed 1
-                1ms driver {Toggle("Wiki", "Yours")} — Get a link from the largest page.
-                1500ms driver {Toggle("Wiki", "News")} — Get all of its rank.
-                3000ms driver {Toggle("Food", "Yours")} — Win back some of what you give to Food.
+                seed 1; 0ms driver {RunFive}
+                1300ms driver {Toggle("Wiki", "Yours")} — Get a link from the largest page.
+                2700ms driver {Toggle("Wiki", "News")} — Get all of its rank.
+                4100ms driver {Toggle("Food", "Yours")} — Win back some of what you give to Food.
                 """,
         },
         new("lose half of all rank", () => _program.Latest.Total <= SmallWeb.Pages.Length / 2.0)
@@ -134,8 +137,8 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
             Lesson = "A page without links passes its rank to nobody. The lecture's short program has this leak. "
                 + "A full PageRank lets the surfer jump from such a page, so all pages share its rank.",
             Solution = $"""
-                seed 1; without {KeepAllMass}
-                1ms driver {Toggle("Wiki", "News")} — This is the only link that Wiki has.
+                seed 1; without {KeepAllMass}; 0ms driver {RunFive}
+                1300ms driver {Toggle("Wiki", "News")} — This is the only link that Wiki has.
                 """,
             Stopped = record => record.Message is TaskFinished && _program.Latest.Web.DeadEnds.Any()
                 && Without != KeepAllMass
@@ -308,8 +311,12 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
         if (latest.Total < SmallWeb.Pages.Length)
             return "The leak is closed. Each round gives every page 0.15, so **the total climbs back to 8.**";
         var yours = latest.Leader == "Yours" ? "" : $" Yours has {latest["Yours"]:0.00}.";
-        var hasSettled = _program.Rounds[^2].Ranks.All(old => Math.Abs(latest.Ranks[old.Key] - old.Value) < 0.01);
-        return $"**{latest.Leader} leads with {latest[latest.Leader]:0.00}.**{yours}"
-            + (hasSettled ? " The ranks have settled: none has moved by 0.01." : "");
+        var trend = _program.Rounds[^2].Ranks.Max(old => Math.Abs(latest.Ranks[old.Key] - old.Value)) switch
+        {
+            < 0.01 => " The ranks have settled: none has moved by 0.01.",
+            > 0.1 => " The ranks are still moving, so run more rounds.",
+            _ => "",
+        };
+        return $"**{latest.Leader} leads with {latest[latest.Leader]:0.00}.**{yours}{trend}";
     }
 }
