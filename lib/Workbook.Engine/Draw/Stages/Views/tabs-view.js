@@ -3,7 +3,7 @@ import { views } from "./pen.js";
 
 // TabsView.cs
 views.tabs = ({ key, shown, panels }, pen) => {
-  if (!pen.isNarrow) return h("div", { class: "sg-column" }, panels.map(panel => pen.draw(panel)));
+  if (!pen.isNarrow) return h("div", { class: "sg-column sg-panels" }, panels.map(panel => pen.draw(panel)));
   const state = pen.state(`tabs ${key}`);
   if (state.shown !== shown) Object.assign(state, { shown, chosen: shown });
   const choose = place => () => {

@@ -140,7 +140,7 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
                 seed 1; without {KeepAllMass}; 0ms driver {RunFive}
                 1300ms driver {Toggle("Wiki", "News")} — This is the only link that Wiki has.
                 """,
-            Stopped = record => record.Message is TaskFinished && _program.Latest.Web.DeadEnds.Any()
+            Stopped = record => record.Message is TaskFinished && _program.Latest.Web.DeadEnds.Count > 0
                 && Without != KeepAllMass
                     ? "The surfer can't follow a link from that page, and jumps. So all pages share its rank."
                     : null,
@@ -302,7 +302,7 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
     /// <summary>The state of the web after the last round that the reader has asked for.</summary>
     private string Outcome()
     {
-        var (latest, deadEnds) = (_program.Latest, _program.Latest.Web.DeadEnds.ToList());
+        var (latest, deadEnds) = (_program.Latest, _program.Latest.Web.DeadEnds);
         var subject = $"**{Words.List(deadEnds)} {(deadEnds.Count == 1 ? "links" : "link")} to nothing.**";
         if (deadEnds.Count > 0 && Without == KeepAllMass)
             return $"{subject} The rank that arrives there goes nowhere, so only {latest.Total:0.00} of 8 is left.";

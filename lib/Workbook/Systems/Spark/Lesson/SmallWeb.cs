@@ -31,7 +31,7 @@ public sealed class SmallWeb
     internal int Changes => Links.Except(Original.Links).Count() + Original.Links.Except(Links).Count();
 
     /// <summary>The pages that link to nothing.</summary>
-    internal IEnumerable<string> DeadEnds => Pages.Where(page => Targets(page).IsEmpty);
+    internal IReadOnlyList<string> DeadEnds => field ??= [.. Pages.Where(page => Targets(page).IsEmpty)];
 
     internal bool Has(string from, string to) => Links.Contains((from, to));
 
