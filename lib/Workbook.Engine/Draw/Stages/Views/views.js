@@ -4,4 +4,5 @@ import "./frame-view.js";
 import "./graph-view.js";
 import "./line-chart-view.js";
 import "./machine-view.js";
+import "./rows-view.js";
 import "./tabs-view.js";
