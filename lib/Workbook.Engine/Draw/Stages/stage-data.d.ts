@@ -20,6 +20,8 @@ export interface StageData {
   invitation: string;
   /** The time that passes in one second of the reader, while nothing happens. A toy has 0. */
   pace: Ticks;
+  /** A move also ends a pause. */
+  playsAfterMove: 0 | 1;
   rules: [name: string, words: string, harm: string][];
   challenges: [goal: string, hint: string, lesson: string, solution: Script, start: Script | null][];
   scenarios: Scenario[];

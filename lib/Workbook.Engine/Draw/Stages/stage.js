@@ -206,6 +206,7 @@ export class Stage {
     const at = (this.pending?.at ?? Math.floor(this.now)) + 1, script = this.scriptUntil(at - 1);
     script.moves.push([at, move]);
     this.handOver = null;
+    if (this.data.playsAfterMove) this.isPlaying = true;
     this.ask(script, this.pending?.from ?? at, at, move);
   }
 

@@ -12,7 +12,7 @@ function nodeBoxes(nodes, values, width, height) {
     const side = unit * Math.sqrt(values[place]), [wide, tall] = [1.1 * side, 0.9 * side];
     const x = within(wide / 2 + 4, 26 + node.x * (width - 52), width - wide / 2 - 4);
     const y = within(tall / 2 + 4, 24 + node.y * (height - 48), height - tall / 2 - 4);
-    return { node, x, y, wide, tall };
+    return { node, x, y, wide, tall, holdsName: wide > Math.max(72, 1.2 * unit) };
   });
 }
 
@@ -59,14 +59,12 @@ function dropsAlong({ shaft, length, amount }) {
   return [h("path", dashes), h("path", dashes)];
 }
 
-const hasRoomForName = box => box.tall > 56 && box.wide > 84;
-
 const nodeCaption = ({ name, value, isLost }, attributes) =>
   h("text", attributes, `${name} `, h("tspan", {}, isLost ? "?" : value.toFixed(2)));
 
 function nodeCard(box) {
   const { node, x, y, wide, tall } = box, [left, top] = [x - wide / 2, y - tall / 2], bar = within(6, 0.2 * tall, 20);
-  const caption = hasRoomForName(box) ? 22 : 0, body = tall - bar - caption;
+  const caption = box.holdsName ? 22 : 0, body = tall - bar - caption;
   const frame = (kind, grow, more) => h("rect", {
     class: kind, x: left - grow, y: top - grow, width: wide + 2 * grow, height: tall + 2 * grow,
     rx: 0.6 * bar + grow, ...more,
@@ -99,7 +97,7 @@ function placeBeside(box, letters, lines, { width, height, obstacles, boxes }) {
 // The words around a card are drawn last, so that nothing covers them.
 function nodeWords(box, room, change) {
   const { node } = box, lines = [], kind = node.isRinged ? "sg-node-alarm" : "sg-node-note";
-  if (!hasRoomForName(box)) lines.push(at => nodeCaption(node, at));
+  if (!box.holdsName) lines.push(at => nodeCaption(node, at));
   if (node.note) lines.push(at => h("text", { class: kind, ...at }, node.note));
   const { x, y, tall } = placeBeside(box, node.note?.length ?? node.name.length + 5, lines.length, room);
   return h("g", { "data-hue": node.hue },

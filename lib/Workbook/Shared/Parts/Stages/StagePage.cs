@@ -39,6 +39,7 @@ internal sealed class StagePage
         ("title", First.Stage.Title),
         ("invitation", First.Stage.Invitation),
         ("pace", First.Stage.Pace),
+        ("playsAfterMove", First.Stage.PlaysAfterMove),
         ("rules", First.Stage.Rules.Select(rule => (rule.Name, First.Stage.NameOfRule(rule.Name), rule.Prevents))),
         ("challenges", First.Challenges.Select(challenge => (
             challenge.Goal, challenge.Hint, challenge.Lesson, Json(StageScript.Read(challenge.Solution)),

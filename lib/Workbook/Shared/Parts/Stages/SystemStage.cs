@@ -82,6 +82,12 @@ public abstract class SystemStage : IDisplay
     /// </summary>
     protected internal abstract TimeSpan Pace { get; }
 
+    /// <summary>
+    /// Makes a move end a pause. This suits a system that rests between moves, so that no reader
+    /// needs to stop time.
+    /// </summary>
+    protected internal virtual bool PlaysAfterMove => false;
+
     /// <summary>The buttons under the machines. An empty answer is not shown.</summary>
     protected internal virtual IEnumerable<ClientOperation> Buttons => Run.Operations;
 

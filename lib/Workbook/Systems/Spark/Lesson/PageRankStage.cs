@@ -86,6 +86,8 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
 
     protected internal override TimeSpan Pace => 350.Milliseconds();
 
+    protected internal override bool PlaysAfterMove => true;
+
     protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
     [
         (KeepAllMass, "rank leaks away at a page without links"),

@@ -21,7 +21,7 @@ internal sealed class RankPicture(RankProgram program, RankWatcher watcher, bool
     private static readonly (double X, double Y, string Icon, Hue Hue)[] Looks =
     [
         (0.45, 0.50, "book", 0), (0.85, 0.19, "paper", 4), (0.93, 0.67, "play", 2), (0.65, 0.92, "bag", 3),
-        (0.32, 0.92, "house", Hue.Gold), (0.04, 0.60, "bowl", 1), (0.11, 0.13, "talk", Hue.Grey),
+        (0.32, 0.92, "house", Hue.Gold), (0.08, 0.60, "bowl", 1), (0.11, 0.13, "talk", Hue.Grey),
         (0.44, 0.06, "pin", 5),
     ];
 
@@ -126,7 +126,7 @@ internal sealed class RankPicture(RankProgram program, RankWatcher watcher, bool
         var last = Math.Max(watcher.Cached.LastOrDefault()?.Round ?? 0, program.FirstRound + MostTiles - 1);
         var shown = watcher.Cached.RemoveAll(ranks => ranks.Round > last || ranks.Round <= last - MostTiles);
         var workers = StackView.Column(PageRankStage.Workers.Select(worker => Worker(worker, shown)));
-        return new("Spark's workers", StackView.Row(Gap, Driver, workers with { Wraps = true }, Gap))
+        return new("Spark's workers", StackView.Row(Gap, Driver, Gap, workers with { Wraps = true }, Gap))
         {
             Note = program.FirstRound > 0 ? $"round {program.FirstRound} is also on disk" : "ranks in memory, by round",
             IsZone = true,

@@ -51,8 +51,8 @@ internal static class RankStory
             Seconds = 0.6,
         },
         new("The same ranks are back",
-            "w3 followed the lineage, and **computed the lost partition again**, round by round. The same steps "
-            + "give the same numbers, so a recipe can replace a copy.")
+            "w3 followed the lineage, and **computed the lost partition again**, round by round. So a recipe can "
+            + "replace a copy.")
         {
             Button = "Ask for the ranks",
             Script = $"2901ms driver {Read}",
