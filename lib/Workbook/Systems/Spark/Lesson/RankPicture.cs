@@ -14,9 +14,7 @@ internal sealed class RankPicture(RankProgram program, RankWatcher watcher, bool
 
     private static readonly StackView Gap = StackView.Row() with { Weight = 0 };
 
-    private static readonly StackView Driver = StackView.Column(
-        Gap, new MachineView(SparkMachines.Driver.Name) { Size = MachineSize, IsQuiet = true }, Gap) with
-    { Weight = 0 };
+    private static readonly MachineView Driver = new(SparkMachines.Driver.Name) { Size = MachineSize, IsQuiet = true };
 
     private static readonly (double X, double Y, string Icon, Hue Hue)[] Looks =
     [
@@ -126,7 +124,8 @@ internal sealed class RankPicture(RankProgram program, RankWatcher watcher, bool
         var last = Math.Max(watcher.Cached.LastOrDefault()?.Round ?? 0, program.FirstRound + MostTiles - 1);
         var shown = watcher.Cached.RemoveAll(ranks => ranks.Round > last || ranks.Round <= last - MostTiles);
         var workers = StackView.Column(PageRankStage.Workers.Select(worker => Worker(worker, shown)));
-        return new("Spark's workers", StackView.Row(Gap, Driver, Gap, workers with { Wraps = true }, Gap))
+        var driver = StackView.Column(Gap, Driver, Gap) with { Weight = 0 };
+        return new("Spark's workers", StackView.Row(Gap, driver, Gap, workers with { Wraps = true }, Gap))
         {
             Note = program.FirstRound > 0 ? $"round {program.FirstRound} is also on disk" : "ranks in memory, by round",
             IsZone = true,
