@@ -23,7 +23,7 @@ function outlineOf(shapes, place, emphasis) {
 }
 
 // A view that places machines itself may give one another move than its crash: `press`.
-views.machine = ({ name, words, size, press = `crash ${name}` }, pen) => {
+views.machine = ({ name, words, size, isQuiet, press = `crash ${name}` }, pen) => {
   const { stage } = pen, { machines, shapes, buttons } = stage.recording, place = machines.indexOf(name);
   if (place < 0) return null;
   const { look, requests: [open, answer], isAlone, room } = stage.picture.stateOf(place);
@@ -48,7 +48,7 @@ views.machine = ({ name, words, size, press = `crash ${name}` }, pen) => {
   h("div", { class: "sg-state", style: room && words !== "right" ? `min-height:${room}px` : null },
     h("div", { class: "sg-who" }, h("b", { class: "sg-name" }, name), " ", h("span", {}, status)),
     rows.map(([title, chips]) => h("div", {}, `${title} `, chips.map(chip))),
-    look && asked && h("div", { class: "sg-answer" }, asked)),
+    look && !isQuiet && asked && h("div", { class: "sg-answer" }, asked)),
   h("div", { class: "sg-asks" }, buttons.filter(([owner]) => owner === name).map(([, text]) =>
     control(`${name} ${text}`, "", { "aria-disabled": (!look || open.includes(text)) && "true" }, text))));
 };
