@@ -1,5 +1,7 @@
 // Each of these modules adds its views to the table in pen.js.
+import "./chain-view.js";
 import "./control-view.js";
 import "./frame-view.js";
 import "./machine-view.js";
+import "./scale-view.js";
 import "./rows-view.js";

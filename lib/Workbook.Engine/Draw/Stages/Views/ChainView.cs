@@ -1,0 +1,65 @@
+namespace Workbook.Draw;
+
+/// <summary>
+/// Blocks that name their predecessors by hash, from left to right, with one lane per branch. The
+/// most interesting columns show their fields. The others shrink, and open on a click.
+/// </summary>
+/// <param name="Lanes">The branches. After the first two, a lane shows only small blocks.</param>
+public sealed record ChainView(IReadOnlyList<ChainLane> Lanes) : StageView
+{
+    internal override string Kind => "chain";
+
+    internal override (string, object?)[] Fields => [("lanes", Lanes)];
+}
+
+/// <summary>One branch of a <see cref="ChainView"/>.</summary>
+/// <param name="Name">The words above it.</param>
+/// <param name="Blocks">Its own blocks, from left to right. Each needs a key.</param>
+public sealed record ChainLane(string Name, IReadOnlyList<BlockView> Blocks) : StageView
+{
+    internal override string Kind => "lane";
+
+    internal override (string, object?)[] Fields => [("name", Name), ("blocks", Blocks)];
+}
+
+/// <summary>A card in a <see cref="ChainView"/>.</summary>
+/// <param name="Height">Its number, which is its column.</param>
+/// <param name="Previous">The first digits of the hash that it names as its predecessor's.</param>
+/// <param name="Contents">What it says, in two or three words.</param>
+/// <param name="Nonce">Its nonce.</param>
+/// <param name="Hash">The first digits of its own hash.</param>
+public sealed record BlockView(int Height, string Previous, string Contents, string Nonce, string Hash) : StageView
+{
+    /// <summary>
+    /// The key of the block that it stands on. If that block has another hash than
+    /// <see cref="Previous"/>, their link is drawn broken.
+    /// </summary>
+    public string? Parent { get; init; }
+
+    /// <summary>A word or two beside its number.</summary>
+    public string? Note { get; init; }
+
+    /// <summary>Its outline.</summary>
+    public Finality Finality { get; init; }
+
+    /// <summary>Marks its own hash as one that fails a check.</summary>
+    public bool HasBadHash { get; init; }
+
+    /// <summary>Makes its contents stand out, because the story is about them.</summary>
+    public bool IsMarked { get; init; }
+
+    /// <summary>Rings its contents in red, as one of the facts that clash.</summary>
+    public bool IsRinged { get; init; }
+
+    /// <summary>Where room is short, the columns with the highest interest stay open.</summary>
+    public int Interest { get; init; }
+
+    internal override string Kind => "block";
+
+    internal override (string, object?)[] Fields =>
+    [
+        ("height", Height), ("previous", Previous), ("contents", Contents), ("nonce", Nonce), ("hash", Hash),
+        ("parent", Parent), ("note", Note), ("finality", Finality), ("hasBadHash", HasBadHash),
+        ("isMarked", IsMarked), ("isRinged", IsRinged), ("interest", Interest),
+    ];
+}
