@@ -29,7 +29,7 @@ public sealed class DownloadTests(SiteInBrowser chromium, SiteForHost small) : I
         ["cell"] = new(Lecture, "/compiler-2.", Click(".run:visible"), "/Ran in \\d/.test($('main').textContent)"),
         ["stage"] = new("05-raft.html", "/library-2.", Click(".sg-challenges button"), "$('.wb-stage').stage.isLive"),
         ["package"] =
-            new("19-bitcoin.html", "/nbitcoin-1.", Click(".sg-challenges button"), "$('.wb-stage').stage.isLive"),
+            new("18-sundr.html", "/nbitcoin-1.", Click(".sg-challenges button"), "$('.wb-stage').stage.isLive"),
     };
 
     public static TheoryData<string> Names => [.. Parts.Keys];

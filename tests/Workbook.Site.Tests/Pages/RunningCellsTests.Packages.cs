@@ -10,10 +10,10 @@ public sealed partial class RunningCellsTests
 {
     [Theory]
     [InlineData("18-sundr.html", "library nbitcoin runtime")]
-    [InlineData("19-bitcoin.html", "library nbitcoin runtime")]
+    [InlineData("19-bitcoin.html", "library runtime")]
     [InlineData("20-blockstack.html", "library nbitcoin runtime")]
     [InlineData("21-ethereum.html", "library nbitcoin nethereum runtime")]
-    public async Task A_stage_with_keys_fetches_only_the_packages_that_it_calls(string page, string packs)
+    public async Task A_stage_fetches_only_the_packages_that_it_calls(string page, string packs)
     {
         await using var open = await OpenAsync(page);
 
@@ -30,7 +30,7 @@ public sealed partial class RunningCellsTests
     [Theory]
     [InlineData("01-mapreduce.html", 2)]
     [InlineData("05-raft.html", 1)]
-    [InlineData("19-bitcoin.html", 2)]
+    [InlineData("19-bitcoin.html", 3)]
     [InlineData("20-blockstack.html", 1)]
     [InlineData("21-ethereum.html", 1)]
     public async Task A_published_cell_with_a_package_shows_the_same_when_it_runs(string page, int count)

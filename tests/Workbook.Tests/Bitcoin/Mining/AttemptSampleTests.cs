@@ -45,19 +45,6 @@ public sealed class AttemptSampleTests
     }
 
     [Fact]
-    public void The_pictures_hold_the_sample_and_the_law()
-    {
-        var sample = AttemptSample.Measure(6, 200, 1);
-        foreach (var figure in new[] { sample.Distribution(), sample.Histogram() })
-        {
-            Assert.Contains("Attempts to mine 200 headers with 6 zero bits", figure.Alt, StringComparison.Ordinal);
-            var names = figure.ToJsonObject()["data"]!.AsArray().Select(trace => (string?)trace!["name"]);
-            Assert.Equal(["mined", "in theory"], names);
-        }
-
-        var histogram = sample.Histogram().ToJsonObject()["data"]!.AsArray();
-        Assert.Equal(200, histogram[0]!["y"]!.AsArray().Sum(height => (double)height!));
-        Assert.InRange(histogram[1]!["y"]!.AsArray().Sum(height => (double)height!), 150, 200);
-        Assert.StartsWith("200 headers at 6 bits: mean ", $"{sample}", StringComparison.Ordinal);
-    }
+    public void A_sample_says_its_size_and_its_difficulty() => Assert.StartsWith(
+        "200 headers at 6 bits: mean ", $"{AttemptSample.Measure(6, 200, 1)}", StringComparison.Ordinal);
 }

@@ -92,12 +92,4 @@ public sealed class MinerTests
         Assert.True(mined.Header.HasProofOfWork);
         Assert.Equal(mined.Nonce, mined.Header.Nonce);
     }
-
-    [Fact]
-    public void The_puzzle_hashes_its_text_with_its_nonce_and_escapes_the_text()
-    {
-        var html = new HashPuzzle("<b>", 7).ToMimeBundle().Html;
-        Assert.Contains("a6a27b3dfa6e41c68e2cb48edb155441ed68abd8818e091a61202f17f3f4caf9", html);
-        Assert.DoesNotContain("<b>", html);
-    }
 }

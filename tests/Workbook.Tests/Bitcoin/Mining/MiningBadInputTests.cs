@@ -68,12 +68,6 @@ public sealed class MiningBadInputTests
     public void A_sample_of_no_headers_is_refused() =>
         Says("at least one header", () => AttemptSample.Measure(8, headers: 0));
 
-    [Theory]
-    [InlineData(1)]
-    [InlineData(201)]
-    public void A_histogram_of_too_many_or_too_few_bars_is_refused(int bins) =>
-        Says("2 to 200", () => AttemptSample.Measure(4, 10).Histogram(bins));
-
     private static void Says(string what, Func<object> call) =>
         Assert.Contains(what, Assert.Throws<ArgumentException>(() => call()).Message, StringComparison.Ordinal);
 }

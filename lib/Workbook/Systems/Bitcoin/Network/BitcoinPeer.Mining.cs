@@ -14,6 +14,7 @@ public partial class BitcoinPeer
 
     private double _hashRate;
     private Alarm? _clock;
+    private NonceByNonce? _search;
 
     /// <summary>The hashes per second of virtual time, or 0 if the peer does not mine.</summary>
     public double HashRate
@@ -30,8 +31,8 @@ public partial class BitcoinPeer
     /// <summary>Whether this peer keeps a block secret.</summary>
     private protected virtual bool IsSecret(Hash256 hash) => false;
 
-    /// <summary>The target of the block that it mines.</summary>
-    private protected virtual CompactTarget MiningTarget => Chain.Tree.NextTarget(Chain.Tip);
+    /// <summary>The chain that it tries to extend.</summary>
+    internal virtual BlockChain MiningChain => Chain;
 
     /// <summary>The block that it mines.</summary>
     private protected virtual BlockTemplate MiningTemplate() => Pool.Template(Wallet.Script, Clock, Self.Name);
@@ -56,20 +57,30 @@ public partial class BitcoinPeer
             return;
         }
 
-        var wait = TimeSpan.FromSeconds(Math.Min(1e9, Random.NextExponential((double)MiningTarget.Work / _hashRate)));
+        var target = MiningChain.Tree.NextTarget(MiningChain.Tip);
+        var wait = TimeSpan.FromSeconds(Math.Min(1e9, Random.NextExponential((double)target.Work / _hashRate)));
         if (_clock is null) _clock = After(wait, Mine);
         else _clock.Restart(wait);
     }
 
     /// <summary>Finds a block now, as if it were lucky.</summary>
-    internal void Mine()
+    internal void Mine() => Win(MiningTemplate().Mine(OneCore));
+
+    /// <summary>Hashes its next block with one more nonce, and keeps a block that wins.</summary>
+    internal MiningAttempt TryNonce()
     {
-        var block = MiningTemplate().Mine(OneCore);
-        Note(new BlockMined(MiningHeight + 1));
+        if (_search is null || _search.Previous != MiningChain.Tip.Hash)
+            _search = new NonceByNonce(Self, MiningTemplate(), extraNonce: Random.Next(int.MaxValue));
+        var attempt = _search.TryNext();
+        if (attempt.Wins) Win(_search.Block());
+        return attempt;
+    }
+
+    private protected void Win(Block block)
+    {
+        Note(new BlockMined(MiningChain.Height + 1));
         _settings.OnFound?.Invoke(Self, block);
         Found(block);
         StartClock();
     }
-
-    private protected virtual int MiningHeight => Chain.Height;
 }

@@ -42,7 +42,7 @@ public partial class BitcoinPeer : Process
         _hashRate = settings.HashRate;
         Chain = new BlockChain(settings.Chain, settings.Rules, settings.Checked);
         Pool = new MemoryPool(Chain);
-        Wallet = new BitcoinWallet(settings.Name.Name, settings.Confirmations, Chain, Pool);
+        Wallet = new BitcoinWallet(settings.Name.Name, settings.Script, settings.Confirmations, Chain, Pool);
     }
 
     /// <summary>The chain, with all branches that the peer knows.</summary>
@@ -148,7 +148,7 @@ public partial class BitcoinPeer : Process
                 if (from is { } sender) AskFor(new Inventory([block.Hash], []), sender);
                 return;
             case BlockOutcome.Refused:
-                Note($"refuses a block: {change.Fault!.Message}");
+                Note(new BlockRefused(change.Fault!.Message));
                 return;
         }
 

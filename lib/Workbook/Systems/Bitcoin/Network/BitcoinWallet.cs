@@ -21,18 +21,15 @@ public sealed class BitcoinWallet
 
     private readonly Dictionary<Hash256, long> _pending = [];
     private readonly List<Acceptance> _accepted = [];
+    private readonly string _name;
     private readonly BlockChain _chain;
     private readonly MemoryPool _pool;
 
-    internal BitcoinWallet(string name, int confirmations, BlockChain chain, MemoryPool pool)
-    {
-        Key = PrivateKey.FromText(name);
-        Script = StandardOutput.ToWitnessOf(Key.PublicKey);
-        (Confirmations, _chain, _pool) = (confirmations, chain, pool);
-    }
+    internal BitcoinWallet(string name, Script script, int confirmations, BlockChain chain, MemoryPool pool) =>
+        (_name, Script, Confirmations, _chain, _pool) = (name, script, confirmations, chain, pool);
 
-    /// <summary>The key that signs.</summary>
-    public PrivateKey Key { get; }
+    /// <summary>The key that signs. It is derived on first use, because that is slow.</summary>
+    public PrivateKey Key => field ??= PrivateKey.FromText(_name);
 
     /// <summary>The output script that pays this wallet.</summary>
     public Script Script { get; }

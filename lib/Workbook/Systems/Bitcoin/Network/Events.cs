@@ -13,3 +13,9 @@ internal sealed record BranchAbandoned(int Blocks) : TraceEvent
 {
     public override string Text => $"leaves {Blocks} blocks";
 }
+
+/// <summary>A peer has found a block to be invalid.</summary>
+internal sealed record BlockRefused(string Reason) : TraceEvent
+{
+    public override string Text => $"refuses a block: {Reason}";
+}

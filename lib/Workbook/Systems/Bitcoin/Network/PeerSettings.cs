@@ -3,7 +3,8 @@ using Workbook.Sim;
 namespace Workbook.Bitcoin;
 
 /// <summary>A peer's configuration.</summary>
-internal sealed record PeerSettings(NodeId Name, ChainRules Chain, BitcoinRules Rules, CheckedScripts Checked)
+internal sealed record PeerSettings(
+    NodeId Name, Script Script, ChainRules Chain, BitcoinRules Rules, CheckedScripts Checked)
 {
     /// <summary>Its initial neighbours.</summary>
     public IReadOnlyList<NodeId> Neighbours { get; init; } = [];

@@ -21,6 +21,9 @@ public enum PeerStrategy
     /// when it looks better.
     /// </summary>
     TimeWarp,
+
+    /// <summary>Edits an old block, and mines it and all later blocks again (§4).</summary>
+    Forge,
 }
 
 /// <summary>The configuration of a <see cref="BitcoinCluster"/>.</summary>
@@ -66,4 +69,10 @@ public sealed record BitcoinClusterOptions
 
     /// <summary>Other names for the peers, the attacker's last; empty for the usual ones.</summary>
     internal IReadOnlyList<string> Names { get; init; } = [];
+
+    /// <summary>The output script that pays a peer. The usual one asks for a signature.</summary>
+    internal Func<NodeId, Script> ScriptOf { get; init; } = BitcoinCluster.ScriptOf;
+
+    /// <summary>The blocks that all peers start with; null for a coin per peer.</summary>
+    internal IReadOnlyList<Block>? History { get; init; }
 }

@@ -21,10 +21,7 @@ internal abstract class PrivateBranchPeer(PeerSettings settings) : BitcoinPeer(s
     protected bool IsAhead => Branch is not null
         && (Settings.Rules.MostWorkWins ? Branch.Tip.Work > Chain.Tip.Work : Branch.Height > Chain.Height);
 
-    private protected override CompactTarget MiningTarget =>
-        Branch is null ? base.MiningTarget : Branch.Tree.NextTarget(Branch.Tip);
-
-    private protected override int MiningHeight => Branch?.Height ?? base.MiningHeight;
+    internal override BlockChain MiningChain => Branch ?? Chain;
 
     /// <summary>Begins a private chain with the blocks given, which all know.</summary>
     protected void Begin(IEnumerable<Block> known)
@@ -123,6 +120,46 @@ internal sealed class DoubleSpender(PeerSettings settings) : PrivateBranchPeer(s
     {
         if (_isDelivered() && IsAhead) ShowBranch();
         else if (Chain.Height - Branch!.Height > Hopeless) End();
+    }
+}
+
+/// <summary>A forger has changed a block of its own copy of the chain.</summary>
+internal sealed record BlockEdited(int Height) : TraceEvent
+{
+    public override string Text => $"edits block {Height}";
+}
+
+/// <summary>
+/// The attacker of §4, who edits an old block. It must then "redo the proof-of-work of the block
+/// and all blocks after it and then catch up with and surpass the work of the honest nodes".
+/// </summary>
+internal sealed class Forger(PeerSettings settings) : PrivateBranchPeer(settings)
+{
+    /// <summary>The edited block, and the blocks that followed it at that time.</summary>
+    public IReadOnlyList<Block> Copy { get; private set; } = [];
+
+    /// <summary>Replaces the payments of an old block, and offers the result to all.</summary>
+    /// <param name="height">The block's height.</param>
+    /// <param name="payment">The payment that takes their place. Its fee must be the same.</param>
+    public void Edit(int height, Transaction payment)
+    {
+        List<Block> blocks = [.. Chain.Blocks.Select(known => known.Block!)];
+        Transaction[] contents = [blocks[height].Transactions[0], payment];
+        var edited = new Block(blocks[height].Header with { MerkleRoot = MerkleTree.Of(contents).Root }, contents);
+        Copy = [edited, .. blocks.Skip(height + 1)];
+        Begin(blocks.Take(height));
+        BranchPool!.Add(payment);
+        Note(new BlockEdited(height));
+        foreach (var neighbour in Neighbours) Send(neighbour, new BlockMessage(edited));
+
+        // The new hash may meet the target by luck. And if nobody checks, any hash will do.
+        if (Branch!.Tree.Fault(edited.Header) is null) Win(edited);
+        while (Branch is not null && !Settings.Chain.ProofOfWork) Win(MiningTemplate().Build());
+    }
+
+    protected override void Consider()
+    {
+        if (IsAhead) ShowBranch();
     }
 }
 

@@ -1,0 +1,277 @@
+using System.Buffers.Binary;
+using Workbook.Draw;
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.Bitcoin;
+
+/// <summary>
+/// Lecture 19's first stage. Three peers mine real blocks, hash by hash. One of them, eve, edits
+/// an old block to take back her payment, and then has to outrun the other two.
+/// </summary>
+public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(BitcoinRules.Table)
+{
+    internal const string EditMove = "edit block 2";
+
+    internal static readonly NodeId Eve = "eve";
+    internal static readonly NodeId[] Miners = ["ann", "bob", Eve];
+
+    /// <summary>The hidden machine whose buttons start all miners.</summary>
+    private const string Everybody = "miners";
+
+    /// <summary>The name of <see cref="ChainRules.ProofOfWork"/> as a rule.</summary>
+    private const string CheckProofOfWork = nameof(CheckProofOfWork);
+
+    private ShopPayment _payment = null!;
+    private StageView _sliders = null!;
+    private int _zeros;
+    private int _evesPercent;
+    private bool _hasAnybodyCrashed;
+    private int _mostAbandoned;
+
+    internal MiningLottery Lottery { get; private set; } = null!;
+
+    internal MinedBlocks Blocks { get; private set; } = null!;
+
+    protected internal override string Title => "Why does Bitcoin need mining?";
+
+    protected internal override string Invitation =>
+        "Mine some blocks, or let eve edit block 2 and race the others. Click a miner to crash it.";
+
+    protected internal override string Introduction =>
+        "ann, bob and eve mine, and each keeps a copy of the chain. Block 2 says that eve has paid a shop.";
+
+    protected internal override IEnumerable<StageScenario> Scenarios => [MiningStory.Steps];
+
+    protected internal override string Layout => "ann bob eve";
+
+    protected internal override string Cables => Layout;
+
+    protected internal override TimeSpan Pace => 4 * MiningLottery.RoundTime;
+
+    protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
+        [(CheckProofOfWork, "a forger rewrites the past for free")];
+
+    protected internal override IEnumerable<ClientOperation> Buttons => [];
+
+    protected internal override IEnumerable<ClientOperation> PictureMoves =>
+    [
+        Start("try one nonce", Lottery.TryOneNonce), Start("mine a block", () => Lottery.Mine(1)),
+        Start("mine ten blocks", () => Lottery.Mine(10)), Button<Forger>(Eve, EditMove, Edit),
+    ];
+
+    protected internal override IEnumerable<Challenge> Challenges =>
+    [
+        new("let eve win without any mining", () => BreaksWithout(CheckProofOfWork))
+        {
+            Hint = "Edit block 2, and read why the others refuse it. What if they did not look?",
+            Lesson = "Hash links alone protect nothing, because anybody can compute new ones in an instant. "
+                + "Only the proof of work makes a forged chain expensive.",
+            Solution = """
+                seed 123 until 5s; without CheckProofOfWork
+                1ms eve edit block 2 — Nobody compares hashes with the target now. Let eve edit her block.
+                """,
+            Stopped = record => Refuses(record)
+                ? $"{record.Node} hashes the edited block once, and refuses it: the hash is above the target."
+                : null,
+        },
+        new("make an honest miner drop two blocks", () => _mostAbandoned >= 2 && Broken is null)
+        {
+            Hint = "A miner builds on the longest chain that it has heard of. What if it hears nothing for a while?",
+            Lesson = "Nobody cheated. Two groups built on the same block, and the longer branch won. "
+                + "The work and the rewards in the other branch are lost.",
+            Solution = """
+                seed 123 until 35s; set difficulty 4
+                1ms isolate ann — Cut ann off from the others.
+                1000ms miners mine ten blocks — Let both sides mine.
+                18000ms reconnect ann — Each side has built its own branch. Reconnect ann.
+                20000ms miners mine a block — The branches are equally long, so nobody switches. Break the tie.
+                """,
+        },
+        new("let eve win with under half of the power", () => IsWonByMinority)
+        {
+            Hint = "eve has to be faster than the honest miners that are mining. Must they all be mining?",
+            Lesson = "Only the power that is at work counts, so eve gains whenever honest miners stop. "
+                + "She can also win a short race by luck. That is why sellers wait for several blocks.",
+            Solution = """
+                seed 123 until 45s; set difficulty 4
+                1ms eve edit block 2 — Let eve edit her block.
+                2000ms crash ann — Stop one honest miner.
+                3000ms crash bob — Stop the other one.
+                4000ms miners mine ten blocks — Now eve mines alone.
+                40000ms restart bob — bob comes back, and asks for news.
+                """,
+        },
+        new("do that without crashing anybody", () => IsWonByMinority && !_hasAnybodyCrashed)
+        {
+            Hint = "eve has to convince only one miner. Whose work does that miner hear of?",
+            Lesson = "Honest work protects only the peers that hear of it. If eve splits the honest miners, she "
+                + "has to beat only one part. Cutting a peer off like this is called an eclipse attack.",
+            Start = "seed 123",
+            Solution = """
+                seed 123 until 120s; set power 4
+                1ms isolate ann — eve has 40% of the power, and bob has 30%. Cut ann off.
+                1000ms eve edit block 2 — Let eve edit her block.
+                2000ms miners mine ten blocks — Now she races against bob alone.
+                """,
+        },
+    ];
+
+    protected internal override Scoreboard Score => new(
+        "A payment stays in the chain.",
+        Broken is null,
+        ($"{Blocks.Honest.Height}", Blocks.Forged is null ? "blocks" : "honest blocks"),
+        (Blocks.Honest.Height - Blocks.Forged?.Height) switch
+        {
+            null => ($"{Lottery.Tries}", Lottery.Tries == 1 ? "attempt" : "attempts"),
+            < 0 and var lead => ($"{-lead}", "behind eve"),
+            var lead => ($"{lead}", "ahead of eve"),
+        });
+
+    protected internal override StageView Picture => StackView.Column(Scale with { Weight = 1 }, Blocks.View);
+
+    protected internal override StageView Controls => StackView.Column(
+        StackView.Row(
+            new ButtonView("Mine a block") { Move = $"{Everybody} mine a block", IsPrimary = true },
+            new ButtonView("Try a nonce") { Move = $"{Everybody} try one nonce" }),
+        StackView.Row(
+            new ButtonView("Mine ten") { Move = $"{Everybody} mine ten blocks" },
+            new ButtonView("Edit block 2") { Move = MayEdit ? $"{Eve} {EditMove}" : null }),
+        _sliders);
+
+    private bool IsWonByMinority => Broken is not null && Without == "" && _evesPercent < 50;
+
+    private bool MayEdit =>
+        Run[Eve].Process is Forger { Branch: null } eve && !_payment.IsUndoneIn(eve.Chain);
+
+    private ScaleView Scale => new(
+        0x1000,
+        0x1000 >> _zeros,
+        ["0000…", "4000…", "8000…", "c000…", "ffff…"],
+        [.. Miners.Select(miner => new MachineView(miner.Name, Side.Above) { Hue = HueOf(miner), Size = 60 })],
+        [.. Lottery.Rounds.Select(round => new ScaleShower([.. round.Select(OnScale)]))])
+    {
+        Flag = "target",
+        Note = $"A hash left of this line wins: 1 in {1 << _zeros}.",
+        Series = Lottery.Search,
+        Reading = Spelled(Lottery.Last!),
+    };
+
+    internal static int HueOf(NodeId miner) => Array.IndexOf(Miners, miner);
+
+    protected override BitcoinCluster Boot(Schedule schedule, BitcoinRules rules)
+    {
+        var difficulty = Slider("difficulty", "The network’s difficulty", 6, 2, 8, zeros => $"1 in {1 << zeros} wins");
+        var power = Slider("power", "eve’s power", 3, 1, 9, tenths => $"{10 * tenths}% of all attempts");
+        (_zeros, _evesPercent, _sliders) = (difficulty.Value, 10 * power.Value, StackView.Column(difficulty, power));
+
+        // The short interval makes the peers compare their chains soon after a cable is mended.
+        var chain = ChainRules.OfTarget(CompactTarget.ForWork(1 << _zeros))
+            with { BlockSeconds = 12, CoinbaseMaturity = 1, ProofOfWork = Without != CheckProofOfWork };
+        _payment = new ShopPayment(chain, Eve, Miners[1]);
+        var cluster = new BitcoinCluster(schedule, BitcoinStage.MinedByHand with
+        {
+            Peers = 2,
+            Names = [.. Miners.Select(miner => miner.Name)],
+            Attacker = PeerStrategy.Forge,
+            AttackerShare = _evesPercent / 100.0,
+            Chain = chain,
+            History = [.. _payment.History.Select(found => found.Block)],
+            ScriptOf = ShopPayment.ScriptOf,
+            Network = new NetworkOptions { Delay = Delay.Constant(MiningLottery.RoundTime / 10) },
+        });
+        cluster.Run.Add(Everybody, () => new Starter());
+        Lottery = new MiningLottery(cluster.Run, Miners.Select(miner => (miner, PercentOf(miner))));
+        cluster.RunFor(MiningLottery.RoundTime);
+        Lottery.Mine(1);
+        while (Lottery.IsRunning) cluster.RunFor(MiningLottery.RoundTime);
+        Blocks = new MinedBlocks(cluster.RunFor(MiningLottery.RoundTime), chain, _payment);
+        cluster.Run.Always(() => Deceived(cluster) is { } victim
+            ? new Violation(BitcoinProperties.Final, $"{victim}’s chain now says that eve never paid the shop.")
+            : null);
+        return cluster;
+    }
+
+    protected internal override string NameOfRule(string rule) => "Check the proof of work";
+
+    protected internal override MachineLook Look(Process process) =>
+        new($"{PercentOf(process.Self)}%", Emphasis.Active, HueOf(process.Self));
+
+    /// <summary>While the miners race, a block is a small dot that doesn't hold them up.</summary>
+    protected internal override string? Label(Message message) => message is BlockMessage sent
+        ? Lottery.IsRunning ? "" : $"block {sent.Block.CoinbaseHeight}"
+        : null;
+
+    protected internal override string? Explain(TraceRecord record)
+    {
+        _hasAnybodyCrashed |= Cluster.Peers.Count() < Miners.Length;
+        if (record.Kind is not (TraceKind.Sent or TraceKind.Delivered or TraceKind.Dropped))
+            Blocks.Update(Deceived(Cluster));
+        if (Refuses(record))
+            return Once("The others refuse it, because its new hash is above the target. eve must mine it again.");
+        switch (record.Event)
+        {
+            case BlockEdited when Without == CheckProofOfWork:
+                return "eve edits block 2. Nobody checks her work, so she rebuilds the chain with any nonces at all.";
+            case BlockEdited:
+                return "eve edits her copy of block 2, so that she keeps her coin. She offers it to the others.";
+            case BlockMined when Cluster[record.Node] is Forger { Copy: [var edited, ..] }
+                && Lottery.Last is { Wins: true } lucky && lucky.Hash == edited.Hash:
+                return "By luck, its new hash is below the target. But block 3 still names the old hash.";
+            case BlockMined mined when Lottery.Last is { Wins: true } last && last.Height == mined.Height:
+                return $"{last.Miner} finds block {last.Height} after {Words.Count(Lottery.Tries, "attempt")}.";
+            case BranchRevealed:
+                return "Now eve’s copy is the longest chain that she knows, so she publishes it.";
+            case BranchAbandoned abandoned when record.Node != Eve:
+                _mostAbandoned = Math.Max(_mostAbandoned, abandoned.Blocks);
+                return $"{record.Node} switches to a longer chain, and drops {Words.Count(abandoned.Blocks, "block")}.";
+            default:
+                return null;
+        }
+    }
+
+    private static ScaleReading Spelled(MiningAttempt attempt) => new(
+        $"{attempt.Miner} tries nonce **{attempt.Nonce}** in block {attempt.Height}",
+        $"{attempt.Hash}",
+        attempt.Wins ? "Below the target: it wins." : "Above the target: it loses.",
+        attempt.Wins);
+
+    /// <summary>A hash's place on the scale is given by its first three digits.</summary>
+    private static (int Value, int Source) OnScale(MiningAttempt attempt) =>
+        (BinaryPrimitives.ReadUInt16LittleEndian(attempt.Hash.ToBytes().AsSpan(^2)) >> 4, HueOf(attempt.Miner));
+
+    private static ClientOperation Start(string name, Action start) => new(Everybody, name, _ =>
+    {
+        start();
+        return Task.FromResult("");
+    });
+
+    private SliderView Slider(string input, string label, int usual, int least, int most, Func<int, string> words) =>
+        new(input, label, Input(input, usual, least, most), least,
+            [.. Enumerable.Range(least, most - least + 1).Select(words)]);
+
+    private int PercentOf(NodeId miner) => miner == Eve ? _evesPercent : (100 - _evesPercent) / 2;
+
+    private NodeId? Deceived(BitcoinCluster cluster) =>
+        cluster.HonestPeers.FirstOrDefault(peer => _payment.IsUndoneIn(peer.Chain))?.Self;
+
+    /// <summary>Whether an honest peer has just refused a block.</summary>
+    private static bool Refuses(TraceRecord record) => record.Event is BlockRefused && record.Node != Eve;
+
+    private string? Edit(Forger eve)
+    {
+        if (!MayEdit) return "eve has edited block 2 already.";
+        eve.Edit(ShopPayment.Height, _payment.Refund);
+        var edited = eve.Copy[0].Header;
+        Lottery.StartWith(new(Eve, ShopPayment.Height, edited.Nonce, edited.Hash, edited.HasProofOfWork));
+        return null;
+    }
+
+    /// <summary>A button needs a machine, and this one has nothing else to do.</summary>
+    private sealed class Starter : Process
+    {
+        protected override void Receive(Message message, Sender from)
+        {
+        }
+    }
+}

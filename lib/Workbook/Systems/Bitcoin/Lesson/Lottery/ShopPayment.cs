@@ -1,0 +1,51 @@
+using System.Text;
+using Workbook.Sim;
+
+namespace Workbook.Bitcoin;
+
+/// <summary>
+/// The past with which the mining stage begins. eve earns a coin in block 1, and pays the shop with
+/// it in block 2.
+/// </summary>
+/// <remarks>
+/// A coin here asks for its owner's name instead of a signature. Every move repeats the run, and
+/// keys would take longer than all the mining. The stage lets eve spend only her own coin.
+/// </remarks>
+internal sealed class ShopPayment
+{
+    /// <summary>The height of the block that holds the payment.</summary>
+    public const int Height = 2;
+
+    public ShopPayment(ChainRules rules, NodeId buyer, NodeId miner)
+    {
+        var tree = new BlockTree(rules);
+        var earned = Mine(tree.First, buyer, []);
+        var coin = new TxInput(new OutPoint(earned.Transactions[0].Txid, 0), Script.Of(NameOf(buyer)));
+        var payment = new Transaction([coin], [new TxOutput(rules.Subsidy, ScriptOf("shop"))]);
+        Refund = new Transaction([coin], [new TxOutput(rules.Subsidy, ScriptOf(buyer))]);
+        RefundId = Refund.Txid;
+        History = [new(earned, buyer, default), new(Mine(tree.Add(earned.Header), miner, [payment]), miner, default)];
+
+        Block Mine(KnownBlock parent, NodeId by, Transaction[] payments)
+        {
+            var empty = tree.Template(parent, ScriptOf(by), parent.Header.Time + rules.BlockSeconds, by.Name);
+            return (empty with { Transactions = payments }).Mine(new MiningOptions { Threads = 1 });
+        }
+    }
+
+    /// <summary>Blocks 1 and 2.</summary>
+    public IReadOnlyList<FoundBlock> History { get; }
+
+    /// <summary>The payment that eve would rather have made: the same coin, to herself.</summary>
+    public Transaction Refund { get; }
+
+    public Hash256 RefundId { get; }
+
+    /// <summary>The output script that pays somebody.</summary>
+    public static Script ScriptOf(NodeId owner) => Script.Of(NameOf(owner), Opcode.OP_EQUAL);
+
+    /// <summary>Whether a chain says that eve has kept her coin.</summary>
+    public bool IsUndoneIn(BlockChain chain) => chain.Confirmations(RefundId) > 0;
+
+    private static byte[] NameOf(NodeId owner) => Encoding.UTF8.GetBytes(owner.Name);
+}

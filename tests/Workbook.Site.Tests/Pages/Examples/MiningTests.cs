@@ -1,0 +1,80 @@
+using Microsoft.Playwright;
+using Xunit;
+using static Microsoft.Playwright.Assertions;
+
+namespace Workbook.Site.Tests.Pages.Examples;
+
+/// <summary>Bitcoin mining, in the rendered site that WORKBOOK_SITE names.</summary>
+public sealed class MiningTests(SiteInBrowser site)
+{
+    /// <summary>The first move has to start .NET, perhaps on a busy machine.</summary>
+    private const float Patience = 120_000;
+
+    private static string? Folder => Environment.GetEnvironmentVariable("WORKBOOK_SITE");
+
+    [Theory]
+    [InlineData(1366, 650)]
+    [InlineData(390, 750)]
+    public async Task The_keyboard_tells_the_story_and_only_the_majority_breaks_the_property(int width, int height)
+    {
+        await using var open = await OpenAsync(width, height);
+        var stage = open.Page.Locator(".wb-stage").First;
+        await open.Page.EmulateMediaAsync(new() { ReducedMotion = ReducedMotion.Reduce });
+        await open.Page.ReloadAsync();
+        await stage.Locator(".sg-offers button").First.FocusAsync();
+        await Expect(stage.Locator(".sg-drop")).ToHaveCountAsync(179);
+
+        foreach (var (headline, verdict, brokenLinks) in ((string, string, int)[])[
+            ("Nobody can aim a hash", "Holds", 0), ("Hard to find, easy to check", "Holds", 0),
+            ("The edit gives itself away", "Holds", 1), ("The honest chain outgrows her", "Holds", 0),
+            ("A majority can rewrite the past", "Broken", 0)])
+        {
+            await open.Page.Keyboard.PressAsync("Enter");
+
+            await Expect(stage.Locator(".sg-before")).ToHaveTextAsync(headline);
+            await Expect(stage.Locator(".sg-verdict")).ToHaveTextAsync(verdict);
+            await Expect(stage.Locator(".sg-snapped")).ToHaveCountAsync(brokenLinks);
+            var board = (await stage.Locator(".sg-board").BoundingBoxAsync())!;
+            var button = (await stage.Locator(".sg-offers button").First.BoundingBoxAsync())!;
+            Assert.InRange(Math.Max(board.Height, button.Y + button.Height - board.Y), 0, height - 60);
+        }
+
+        await Expect(stage.Locator(".sg-ringed")).ToHaveTextAsync(["eve pays shop", "eve pays eve"]);
+        await stage.GetByRole(AriaRole.Button, new() { Name = "Block 5, by eve" }).PressAsync("Enter");
+        await Expect(stage.Locator(".sg-block-head:has-text('Block 5')")).ToHaveCountAsync(2);
+        Assert.Empty(open.Complaints);
+    }
+
+    [Fact]
+    public async Task A_reader_sets_the_difficulty_mines_and_forges_once_nobody_checks_the_work()
+    {
+        await using var open = await OpenAsync(1366, 650);
+        Assert.SkipUnless(Directory.Exists(Path.Combine(Folder!, "assets", "run")), "The site can't run cells.");
+        var stage = open.Page.Locator(".wb-stage").First;
+        await PressAsync("Free play");
+
+        await stage.GetByRole(AriaRole.Slider, new() { Name = "difficulty" }).PressAsync("ArrowLeft");
+        await ShowsAsync(".sg-scale .sg-note", "1 in 32");
+        await PressAsync("Mine a block");
+        await ShowsAsync(".sg-say", "finds block 4");
+        await PressAsync("Edit block 2");
+        await ShowsAsync(".sg-say", "The others refuse it");
+        await ShowsAsync(".sg-verdict", "Holds");
+        await stage.GetByLabel("Rules").SelectOptionAsync("CheckProofOfWork");
+
+        await ShowsAsync(".sg-verdict", "Broken");
+        Assert.Empty(open.Complaints);
+
+        Task PressAsync(string button) => stage.Locator($"button:text-is('{button}')").PressAsync("Enter");
+
+        Task ShowsAsync(string place, string words) =>
+            Expect(stage.Locator(place)).ToContainTextAsync(words, new() { Timeout = Patience });
+    }
+
+    private Task<OpenPage> OpenAsync(int width, int height)
+    {
+        Assert.SkipWhen(Folder is null, "WORKBOOK_SITE names no rendered site.");
+        var file = Path.GetFullPath(Path.Combine(Folder!, "19-bitcoin.html"));
+        return site.OpenFileAsync(file, "#bitcoin-mining", width, height, ColorScheme.Light, scripts: true);
+    }
+}
