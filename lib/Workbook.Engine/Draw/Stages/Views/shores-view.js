@@ -93,7 +93,7 @@ function drawSeaCable(land, isCut, press) {
 function drawShip({ middle, gulf, sea, bed, isCut }) {
   const scale = Math.min(1.1, gulf / 68), depth = isCut ? bed - sea - 30 * scale : 20 * scale;
   return h("g", { transform: `translate(${middle} ${sea})` },
-    h("path", { class: "sg-chain", d: "M0 0V100", style: `transform:scaleY(${depth / 100})` }),
+    h("path", { class: "sg-anchor-chain", d: "M0 0V100", style: `transform:scaleY(${depth / 100})` }),
     h("g", { class: "sg-anchor", style: `transform:translateY(${depth}px) scale(${scale})` },
       h("path", { d: "M0 0a4 4 0 1 0 .1 0M0 8v26M-8 15H8M-16 23q4 11 16 11t16-11M-16 23l-2 6M16 23l2 6" })),
     h("g", { transform: `scale(${scale})` },
