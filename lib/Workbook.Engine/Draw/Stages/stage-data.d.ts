@@ -20,6 +20,8 @@ export interface StageData {
   invitation: string;
   /** The time that passes in one second of the reader, while nothing happens. A toy has 0. */
   pace: Ticks;
+  /** A move also ends a pause. */
+  playsAfterMove: 0 | 1;
   rules: [name: string, words: string, harm: string][];
   challenges: [goal: string, hint: string, lesson: string, solution: Script, start: Script | null][];
   scenarios: Scenario[];
@@ -27,13 +29,15 @@ export interface StageData {
   runs: [Script, Segment][];
 }
 
-export interface Scenario { title: string; steps: Step[] }
+export interface Scenario { title: string; steps: Step[]; hidesChallenges: Flag }
 
 /** A step plays a part of one of `StageData.runs`, in so many seconds at most. */
 export interface Step {
   headline: string;
   text: string;
   button: string;
+  /** A move in the picture that does the same as the button; empty for none. */
+  move: string;
   run: number;
   since: Ticks;
   until: Ticks;

@@ -39,6 +39,7 @@ internal sealed class StagePage
         ("title", First.Stage.Title),
         ("invitation", First.Stage.Invitation),
         ("pace", First.Stage.Pace),
+        ("playsAfterMove", First.Stage.PlaysAfterMove),
         ("rules", First.Stage.Rules.Select(rule => (rule.Name, First.Stage.NameOfRule(rule.Name), rule.Prevents))),
         ("challenges", First.Challenges.Select(challenge => (
             challenge.Goal, challenge.Hint, challenge.Lesson, Json(StageScript.Read(challenge.Solution)),
@@ -64,9 +65,10 @@ internal sealed class StagePage
             steps.Add(StageJson.Object(
                 ("headline", step.Headline), ("text", step.Text), ("button", step.Button), ("run", scripts.Count - 1),
                 ("since", since), ("until", step.Until), ("seconds", step.Seconds),
-                ("showsControls", step.ShowsControls)));
+                ("showsControls", step.ShowsControls), ("move", step.Move)));
         }
 
-        return StageJson.Object(("title", scenario.Title), ("steps", steps));
+        return StageJson.Object(
+            ("title", scenario.Title), ("steps", steps), ("hidesChallenges", scenario.HidesChallenges));
     }
 }
