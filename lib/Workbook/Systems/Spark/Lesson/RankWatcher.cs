@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Workbook.Check;
 using Workbook.Draw;
 using Workbook.Sim;
 using Workbook.Spark.Cluster;
