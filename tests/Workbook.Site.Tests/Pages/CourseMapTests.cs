@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Workbook.Site.Tests.Pages;
 
-/// <summary>The map on the first page: parts, lectures, and the lines between them.</summary>
+/// <summary>The map of the course: parts, lectures, and the lines between them.</summary>
 public sealed class CourseMapTests
 {
     private static readonly LectureCard[] Lectures =
@@ -29,10 +29,21 @@ public sealed class CourseMapTests
     }
 
     [Fact]
-    public void Only_a_lecture_from_another_year_moves_behind_the_one_above_it() => Assert.Equal(
+    public void A_lecture_from_another_year_moves_behind_the_one_above_it() => Assert.Equal(
         ["00-start", "01-mapreduce", "2020-craq", "05-raft", "lab-2-raft"],
         CourseMap.ReadingOrder(Lectures, CourseText.Parse("## One\n\n- 05\n- 01\n- 2020-craq\n- lab-2\n"))
             .Select(lecture => lecture.Name));
+
+    [Fact]
+    public void The_halves_of_a_lecture_come_in_the_order_of_the_map()
+    {
+        LectureCard[] lectures = [.. ((string[])["07-linearizability", "07-raft-logs", "08-questions"])
+            .Select(name => new LectureCard(name, name, "", 1, 0, false))];
+        var map = CourseText.Parse("## One\n\n- 07-raft\n- 07-linearizability\n- 08\n");
+
+        Assert.Equal([lectures[1], lectures[0], lectures[2]], CourseMap.ReadingOrder(lectures, map));
+        Assert.Equal([lectures[1], lectures[0], lectures[2]], CourseMap.StudyOrder(lectures, map));
+    }
 
     [Fact]
     public void A_student_needs_a_lab_right_behind_the_lecture_above_it() => Assert.Equal(
@@ -45,20 +56,26 @@ public sealed class CourseMapTests
     {
         var site = new SiteMap([.. Lectures.Select(lecture => lecture with { Minutes = 45 })], "", null);
 
-        var html = await PageRenderer.RenderIndexAsync(site, Map("## One\n\nHow to agree\n\n- 05\n"));
+        var html = await PageRenderer.RenderAsync(site, new FirstPage(Map("## One\n\nHow to agree\n\n- 05\n")));
 
         Assert.Contains("<p>How to agree</p>", html);
         Assert.Contains("about 3 hours", html);
     }
 
     [Fact]
+    public void The_first_page_gathers_the_labs_at_the_end() => Assert.Equal(
+        ["One: 0, 1", "Also here: 5, Title of 2020-craq", "The labs: lab 2"],
+        new FirstPage(Map("## One\n\n- 00\n- 01\n\n## Two\n\n- lab-2\n")).Parts
+            .Select(part => $"{part.Name}: {string.Join(", ", part.Stops.Select(stop => stop.Card.Short))}"));
+
+    [Fact]
     public async Task A_course_without_a_map_is_one_part()
     {
         var map = Map("");
-        var html = await PageRenderer.RenderIndexAsync(new SiteMap(Lectures, "", null), map);
+        var html = await PageRenderer.RenderAsync(new SiteMap(Lectures, "", null), new FirstPage(map));
 
         Assert.Equal(Lectures, Assert.Single(map.Parts).Stops.Select(stop => stop.Card));
-        Assert.All(Lectures, lecture => Assert.Contains($"<a href=\"{lecture.Href}\" id=\"stop-", html));
+        Assert.All(Lectures, lecture => Assert.Contains($"<a class=\"tile\" href=\"{lecture.Href}\"", html));
         Assert.DoesNotContain("Also here", html);
     }
 

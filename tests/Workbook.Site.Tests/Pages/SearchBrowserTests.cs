@@ -27,6 +27,19 @@ public sealed class SearchBrowserTests(SiteInBrowser site)
     }
 
     [Fact]
+    public async Task Lectures_come_before_the_types_of_the_library()
+    {
+        await using var open = await SearchAsync("raft");
+        await open.Page.WaitForSelectorAsync("#search [role=option]");
+
+        var areSources = await open.Page.Locator("#search [role=option]")
+            .EvaluateAllAsync<bool[]>("links => links.map(link => link.href.includes('/source/'))");
+
+        Assert.Equal([false, true], areSources.Distinct());
+        Assert.Equal(areSources.Order(), areSources);
+    }
+
+    [Fact]
     public async Task A_misspelt_word_and_a_part_of_a_name_are_found()
     {
         await using var open = await SearchAsync("progamer");
