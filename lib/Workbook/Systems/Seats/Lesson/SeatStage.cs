@@ -64,7 +64,7 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
     [
         new("make five servers sell it twice", () => IsSoldTwice && Size == 5 && Without == "")
         {
-            Hint = "Count the servers on each shore. Then look at the slider for the votes.",
+            Hint = "Count the servers on each shore. Then think about the votes that a sale needs.",
             Lesson = "Two groups can each find two votes among five servers. "
                 + "Three is the smallest number that they can't both reach.",
             Start = "seed 2",
