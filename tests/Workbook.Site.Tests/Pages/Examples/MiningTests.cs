@@ -40,8 +40,8 @@ public sealed class MiningTests(SiteInBrowser site)
         }
 
         await Expect(stage.Locator(".sg-ringed")).ToHaveTextAsync(["eve pays shop", "eve pays eve"]);
-        await stage.GetByRole(AriaRole.Button, new() { Name = "Block 5, by eve" }).PressAsync("Enter");
-        await Expect(stage.Locator(".sg-block-head:has-text('Block 5')")).ToHaveCountAsync(2);
+        await stage.GetByRole(AriaRole.Button, new() { Name = "Block 3, by eve" }).PressAsync("Enter");
+        await Expect(stage.Locator(".sg-block-head:has-text('Block 3')")).ToHaveCountAsync(2);
         Assert.Empty(open.Complaints);
     }
 
