@@ -19,6 +19,9 @@ export class Pen {
   links = [];
   // The box of each view that has a key.
   boxes = new Map();
+  // A view that draws its own cables says here where a message is, at a share of its way.
+  /** @type {((sender: string, receiver: string, share: number) => number[]) | null} */
+  route = null;
   #states = new Map();
   #unsized = [];
 
@@ -71,10 +74,17 @@ export class Pen {
   // An object in which a view keeps what is not data, such as the thing that is being dragged.
   state(key) { return this.#states.get(key) ?? this.#states.set(key, {}).get(key); }
 
+  // The reader's milliseconds for a span of the run's clock that begins now.
+  timeOf(ticks) {
+    const { recording, now, guide } = this.stage;
+    return (recording.toShown(now + ticks) - recording.toShown(now)) / guide.speed;
+  }
+
   redraw() { this.stage.picture.redraw(); }
 
   show(view, isMoving) {
     this.links = [];
+    this.route = null;
     this.#unsized = [];
     patch(this.root, [this.draw(view)].filter(Boolean));
     for (const [number, content] of this.#unsized.entries()) {

@@ -2,6 +2,12 @@
 import "./chain-view.js";
 import "./control-view.js";
 import "./frame-view.js";
+import "./graph-view.js";
+import "./line-chart-view.js";
 import "./machine-view.js";
-import "./scale-view.js";
+import "./pile-view.js";
 import "./rows-view.js";
+import "./scale-view.js";
+import "./shores-view.js";
+import "./tabs-view.js";
+import "./timeline-view.js";
