@@ -90,6 +90,10 @@ public sealed class MiningStageTests
     }
 
     [Fact]
+    public void Without_the_check_a_forger_also_beats_a_block_that_is_on_its_way() => Assert.NotNull(Played(
+        "seed 123; without CheckProofOfWork; 1ms miners mine a block; 3100ms eve edit block 2").Broken);
+
+    [Fact]
     public void A_crash_loses_the_forgers_secret_blocks()
     {
         var stage = Played($"{StepScript(4) with { Until = 60.Seconds() }}; 50000ms crash eve; 51000ms restart eve");

@@ -154,7 +154,11 @@ internal sealed class Forger(PeerSettings settings) : PrivateBranchPeer(settings
 
         // The new hash may meet the target by luck. And if nobody checks, any hash will do.
         if (Branch!.Tree.Fault(edited.Header) is null) Win(edited);
-        while (Branch is not null && !Settings.Chain.ProofOfWork) Win(MiningTemplate().Build());
+        if (Settings.Chain.ProofOfWork) return;
+        while (Branch is not null) Win(MiningTemplate().Build());
+
+        // One more block is free, too, and beats an honest block that is still on its way.
+        Win(MiningTemplate().Build());
     }
 
     protected override void Consider()
