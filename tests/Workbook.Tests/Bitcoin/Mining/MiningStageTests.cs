@@ -91,7 +91,8 @@ public sealed class MiningStageTests
 
     [Fact]
     public void Without_the_check_a_forger_also_beats_a_block_that_is_on_its_way() => Assert.NotNull(Played(
-        "seed 123; without CheckProofOfWork; 1ms miners mine a block; 3100ms eve edit block 2").Broken);
+        "seed 123; without CheckProofOfWork; set difficulty 5; 3000ms miners mine a block; 4250ms eve edit block 2")
+        .Broken);
 
     [Fact]
     public void A_crash_loses_the_forgers_secret_blocks()
