@@ -25,9 +25,9 @@ public sealed class MiningTests(SiteInBrowser site)
         await Expect(stage.Locator(".sg-drop")).ToHaveCountAsync(179);
 
         foreach (var (headline, verdict, brokenLinks) in ((string, string, int)[])[
-            ("Nobody can aim a hash", "Holds", 0), ("Hard to find, easy to check", "Holds", 0),
-            ("The edit gives itself away", "Holds", 1), ("The honest chain outgrows her", "Holds", 0),
-            ("A majority can rewrite the past", "Broken", 0)])
+            ("Nobody can aim a hash.", "Holds", 0), ("Hard to find, easy to check.", "Holds", 0),
+            ("The edit gives itself away.", "Holds", 1), ("The honest chain outgrows her.", "Holds", 0),
+            ("A majority can rewrite the past.", "Broken", 0)])
         {
             await open.Page.Keyboard.PressAsync("Enter");
 

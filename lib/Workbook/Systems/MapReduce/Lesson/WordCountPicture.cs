@@ -34,7 +34,10 @@ internal sealed class WordCountPicture
         Phase("Map", "hash(word) % 2 picks tray 0 or 1", 31, MapReduceStage.Mappers.Select(Mapper)),
         new PhaseView("Shuffle", "equal words meet", StackView.Row(Links())) { Weight = 13 },
         Phase("Reduce", "add up each pile", 12, Reducers),
-        Phase("Output", "one line for each word", 25.5, _outputs.Select(Card))) with { TurnsOnPhone = true };
+        Phase("Output", "one line for each word", 25.5, _outputs.Select(Card))) with
+    {
+        TurnsOnPhone = true,
+    };
 
     /// <summary>The coordinator is between them, where its cables cross no other machine.</summary>
     private static StageView[] Reducers =>
@@ -74,8 +77,11 @@ internal sealed class WordCountPicture
 
     private StageView Mapper(NodeId mapper) => StackView.Row(
         Machine(mapper),
-        StackView.Column(_outputs.Select((_, reduce) => Tray(mapper, reduce))) with { Weight = 2.2 })
-        with { TurnsOnPhone = true, Weight = 1 };
+        StackView.Column(_outputs.Select((_, reduce) => Tray(mapper, reduce))) with { Weight = 2.2 }) with
+    {
+        TurnsOnPhone = true,
+        Weight = 1,
+    };
 
     /// <summary>The newest pairs come first, because a tray may be too small for all.</summary>
     private TrayView Tray(NodeId mapper, int reduce)

@@ -17,68 +17,114 @@ internal static class WordCountScenarios
 
     public static StageScenario Count => new(
         "Count the words",
-        Step("Too much for one machine",
+        Step("Too much for one machine.",
             "One machine needs nine hours to read a terabyte. So we cut the text into **splits**, one per worker. "
-            + "But “ship” is in all three splits. Who adds it up?") with { Script = "seed 1" },
-        Step("Each word becomes a pair",
+            + "But “ship” is in all three splits. Who adds it up?") with
+        {
+            Script = "seed 1",
+        },
+        Step("Each word becomes a pair.",
             "A **mapper** writes **(ship, 1)** for each “ship”. A hash turns the word into a number, and "
-            + "**hash(word) % 2** picks one of two trays. So every mapper puts “ship” into tray 0.")
-            with { Button = "Map the splits", Until = 1400.Milliseconds(), Seconds = 4 },
-        Step("Equal words meet",
+            + "**hash(word) % 2** picks one of two trays. So every mapper puts “ship” into tray 0.") with
+        {
+            Button = "Map the splits",
+            Until = 1400.Milliseconds(),
+            Seconds = 4,
+        },
+        Step("Equal words meet.",
             "w4 has fetched tray 0 from every mapper, and w5 tray 1. This is the **shuffle**. "
-            + "Now all copies of a word lie on one pile, on one machine.")
-            with { Button = "Shuffle the pairs", Until = 1800.Milliseconds(), Seconds = 3 },
-        Step("Each pile becomes a number",
+            + "Now all copies of a word lie on one pile, on one machine.") with
+        {
+            Button = "Shuffle the pairs",
+            Until = 1800.Milliseconds(),
+            Seconds = 3,
+        },
+        Step("Each pile becomes a number.",
             "w4 and w5 are the **reducers**. They add up the 1s, and write the sums into **temporary files**, "
-            + "line by line. Both are still writing.")
-            with { Button = "Reduce the piles", Until = HalfWritten, Seconds = 2.5 },
-        Step("The piles are the answer",
+            + "line by line. Both are still writing.") with
+        {
+            Button = "Reduce the piles",
+            Until = HalfWritten,
+            Seconds = 2.5,
+        },
+        Step("The piles are the answer.",
             "Each whole file got its real name in one step, an **atomic rename**. So nobody ever reads half a file. "
-            + "No machine has seen the whole text. Now try your own!")
-            with { Button = "Finish the files", Until = 3500.Milliseconds(), Seconds = 2 });
+            + "No machine has seen the whole text. Now try your own!") with
+        {
+            Button = "Finish the files",
+            Until = 3500.Milliseconds(),
+            Seconds = 2,
+        });
 
     public static StageScenario Crash => new(
         "A worker crashes",
-        Step("Some machine always fails",
+        Step("Some machine always fails.",
             "Among a thousand machines, one fails every day. Here w5 has written only a part of its file. "
-            + "What if it dies now?") with { Script = "seed 1", Until = HalfWritten },
-        Step("w5's work is lost",
+            + "What if it dies now?") with
+        {
+            Script = "seed 1",
+            Until = HalfWritten,
+        },
+        Step("w5's work is lost.",
             "Its half file keeps the temporary name, so nobody will read it. But the mappers' disks still hold "
-            + "every pair. The **coordinator**, which hands out the tasks, still waits for w5's report.")
-            with { Button = "Crash w5", Script = "2960ms crash w5", Until = 3500.Milliseconds(), Seconds = 1.5 },
-        Step("One crash, and the same answer",
+            + "every pair. The **coordinator**, which hands out the tasks, still waits for w5's report.") with
+        {
+            Button = "Crash w5",
+            Script = "2960ms crash w5",
+            Until = 3500.Milliseconds(),
+            Seconds = 1.5,
+        },
+        Step("One crash, and the same answer.",
             "The coordinator gave w5's task to w4, which fetched tray 1 again. A task gives the same result "
-            + "wherever it runs. So the cure for a crash is simple: **run the task again**.")
-            with { Button = "Let the job go on", Until = 5600.Milliseconds(), Seconds = 6 },
-        Step("Finished files survive",
+            + "wherever it runs. So the cure for a crash is simple: **run the task again**.") with
+        {
+            Button = "Let the job go on",
+            Until = 5600.Milliseconds(),
+            Seconds = 6,
+        },
+        Step("Finished files survive.",
             "Output goes to a **shared file system**, which keeps copies on other machines. "
-            + "So a finished reduce task never has to run again.")
-            with { Button = "Crash w4, too", Script = "5610ms crash w4", Until = 5700.Milliseconds(), Seconds = 0.5 });
+            + "So a finished reduce task never has to run again.") with
+        {
+            Button = "Crash w4, too",
+            Script = "5610ms crash w4",
+            Until = 5700.Milliseconds(),
+            Seconds = 0.5,
+        });
 
     public static StageScenario Twice => new(
         "A word is counted twice",
         Step("Dead, or only late?",
             "w3 has finished, but its report is stuck in the network. The coordinator can't tell that from a crash. "
-            + "Suppose that it simply accepts every report.")
-            with { Script = $"seed 1; without FirstCompletionOnly; {LateReport}", Until = 2.Seconds() },
-        Step("Split 2 is mapped twice",
+            + "Suppose that it simply accepts every report.") with
+        {
+            Script = $"seed 1; without FirstCompletionOnly; {LateReport}",
+            Until = 2.Seconds(),
+        },
+        Step("Split 2 is mapped twice.",
             "The coordinator gave w3's task to w1 as well. Now two disks hold the same pairs. "
-            + "And w3's old report is still on its way.")
-            with { Button = "Wait for w3", Until = 5140.Milliseconds() },
-        Step("“ship” is counted 4 times, not 3",
+            + "And w3's old report is still on its way.") with
+        {
+            Button = "Wait for w3",
+            Until = 5140.Milliseconds(),
+        },
+        Step("“ship” is counted 4 times, not 3.",
             "The coordinator accepted both reports, so the reducers fetched the pairs of split 2 from both disks. "
-            + "The crossed tiles are the copies. Nothing crashed, and nobody saw an error.")
-            with { Button = "Deliver the late report", Script = ReportArrives, Until = 7500.Milliseconds() },
-        Step("The first report wins",
+            + "The crossed tiles are the copies. Nothing crashed, and nobody saw an error.") with
+        {
+            Button = "Deliver the late report",
+            Script = ReportArrives,
+            Until = 7500.Milliseconds(),
+        },
+        Step("The first report wins.",
             "The same report is just as late. But the coordinator **accepts only the first report** for each task, "
-            + "so the reducers never hear of the second copy.")
-            with
-            {
-                Button = "Switch the rule on",
-                Script = $"seed 1; {LateReport}; {ReportArrives}",
-                Since = 5140.Milliseconds(),
-                Until = 8700.Milliseconds(),
-            });
+            + "so the reducers never hear of the second copy.") with
+        {
+            Button = "Switch the rule on",
+            Script = $"seed 1; {LateReport}; {ReportArrives}",
+            Since = 5140.Milliseconds(),
+            Until = 8700.Milliseconds(),
+        });
 
     /// <summary>The box for the reader's own text is there from the first step on.</summary>
     private static GuidedStep Step(string headline, string text) => new(headline, text) { ShowsControls = true };

@@ -9,13 +9,13 @@ internal static class RankStory
 {
     public static StageScenario Opening { get; } = new(
         "PageRank",
-        new("A link is a vote",
+        new("A link is a vote.",
             "A search engine must put the best page first. So each page starts with **rank** 1, and **shares it "
             + "among the pages that it links to.** Which will grow largest?")
         {
             Script = "seed 1",
         },
-        new("Rank has flowed along the links",
+        new("Rank has flowed along the links.",
             "Picture a surfer who follows a link 85% of the time, and otherwise **jumps to a random page.** "
             + "So each page gets 85% of what flows in, plus 0.15 for the jumps.")
         {
@@ -24,7 +24,7 @@ internal static class RankStory
             Since = 1.Milliseconds(),
             Until = 400.Milliseconds(),
         },
-        new("News catches up, with two links",
+        new("News catches up, with two links.",
             "Seven pages link to Wiki, and only two to News. But one of the two is Wiki, which passes on all "
             + "its rank. **One link from a large page is worth many from small ones.**")
         {
@@ -32,7 +32,7 @@ internal static class RankStory
             Script = $"401ms driver {RunFive}",
             Until = 1800.Milliseconds(),
         },
-        new("Spark splits the work",
+        new("Spark splits the work.",
             "The real web is too large for one machine. So a **driver** gives each **worker** a share of the "
             + "pages, a **partition**. Their ranks stay in memory: fast, but risky.")
         {
@@ -41,7 +41,7 @@ internal static class RankStory
             Until = 1900.Milliseconds(),
             Seconds = 1,
         },
-        new("Three ranks are gone",
+        new("Three ranks are gone.",
             "No other worker has a copy of w2's partition. But the driver remembers the recipe: read the links, "
             + "and run six rounds. This recipe is the partition's **lineage**.")
         {
@@ -50,7 +50,7 @@ internal static class RankStory
             Until = 2900.Milliseconds(),
             Seconds = 0.6,
         },
-        new("The same ranks are back",
+        new("The same ranks are back.",
             "w3 followed the lineage, and **computed the lost partition again**, round by round. So a recipe can "
             + "replace a copy.")
         {
@@ -59,7 +59,7 @@ internal static class RankStory
             Until = 4500.Milliseconds(),
             Seconds = 6,
         },
-        new("One link doubles your rank",
+        new("One link doubles your rank.",
             "Yours has grown from 0.41 to 0.97, and the others have paid for it: the total is still 8. Now try "
             + "your own links. **Press one page, and then another.**")
         {

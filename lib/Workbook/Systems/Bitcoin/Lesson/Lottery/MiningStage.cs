@@ -166,8 +166,12 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
         (_zeros, _evesPercent, _sliders) = (difficulty.Value, 10 * power.Value, StackView.Column(difficulty, power));
 
         // The short interval makes the peers compare their chains soon after a cable is mended.
-        var chain = ChainRules.OfTarget(CompactTarget.ForWork(1 << _zeros))
-            with { BlockSeconds = 12, CoinbaseMaturity = 1, ProofOfWork = Without != CheckProofOfWork };
+        var chain = ChainRules.OfTarget(CompactTarget.ForWork(1 << _zeros)) with
+        {
+            BlockSeconds = 12,
+            CoinbaseMaturity = 1,
+            ProofOfWork = Without != CheckProofOfWork,
+        };
         _payment = new ShopPayment(chain, Eve, Miners[1]);
         var cluster = new BitcoinCluster(schedule, BitcoinStage.MinedByHand with
         {
