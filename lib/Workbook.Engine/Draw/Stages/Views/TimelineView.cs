@@ -5,7 +5,7 @@ namespace Workbook.Draw;
 /// Bands, points, arrows and shades are what follows from that, so they fade while they are out of
 /// date.
 /// </summary>
-/// <param name="End">The time at the right edge. The left edge is 0.</param>
+/// <param name="End">The time at the right edge.</param>
 /// <param name="Lanes">The lanes from the top, each with a name of its own.</param>
 public sealed record TimelineView(double End, params IReadOnlyList<TimeLane> Lanes) : StageView
 {
@@ -16,13 +16,25 @@ public sealed record TimelineView(double End, params IReadOnlyList<TimeLane> Lan
     /// </summary>
     public string? Input { get; init; }
 
+    /// <summary>The time at the left edge. Whatever begins earlier is cut there.</summary>
+    public double Start { get; init; }
+
+    /// <summary>The labels of an axis below the lanes.</summary>
+    public IReadOnlyList<(double At, string Text)> Ticks { get; init; } = [];
+
+    /// <summary>Makes bars and bands lower, to leave room for arrows between the lanes.</summary>
+    public bool IsSlim { get; init; }
+
     /// <summary>The points, arrows, shades and notes.</summary>
     public IReadOnlyList<TimeMark> Marks { get; init; } = [];
 
     internal override string Kind => "timeline";
 
     internal override (string, object?)[] Fields =>
-        [("end", End), ("lanes", Lanes), ("input", Input), ("marks", Marks)];
+    [
+        ("start", Start), ("end", End), ("lanes", Lanes), ("input", Input), ("marks", Marks), ("ticks", Ticks),
+        ("isSlim", IsSlim),
+    ];
 }
 
 /// <summary>One lane of a <see cref="TimelineView"/>.</summary>
@@ -82,17 +94,26 @@ public sealed record TimeBar(double Start, double End, string Text, string Value
 /// <summary>Something that holds for a while, such as a value or a clock's uncertainty.</summary>
 /// <param name="Start">The time at which it begins.</param>
 /// <param name="End">The time at which it ends.</param>
-/// <param name="Text">Its words. They stand beside a short band that has its row to itself.</param>
+/// <param name="Text">Its words. They stand beside a short band, if there is room.</param>
 /// <param name="ShortText">The words where there is little room.</param>
 public sealed record TimeBand(double Start, double End, string Text, string ShortText) : StageView
 {
     /// <summary>Its row in the lane, from 0.</summary>
     public int Row { get; init; }
 
+    /// <summary>Its outline.</summary>
+    public Finality Finality { get; init; }
+
+    /// <summary>Rings it in red, as one of the facts that clash.</summary>
+    public bool IsRinged { get; init; }
+
     internal override string Kind => "timeBand";
 
     internal override (string, object?)[] Fields =>
-        [("start", Start), ("end", End), ("text", Text), ("shortText", ShortText), ("row", Row)];
+    [
+        ("start", Start), ("end", End), ("text", Text), ("shortText", ShortText), ("row", Row),
+        ("finality", Finality), ("isRinged", IsRinged),
+    ];
 }
 
 /// <summary>A mark on a <see cref="TimelineView"/>.</summary>
@@ -114,21 +135,33 @@ public sealed record TimePoint(string Lane, double At) : TimeMark
     /// <summary>The instant changes that lane. Its line is then an arrow, and not dotted.</summary>
     public bool IsChange { get; init; }
 
+    /// <summary>A word or a number on a tag, which takes the place of the diamond.</summary>
+    public string? Text { get; init; }
+
+    /// <summary>Rings the tag in red, as one of the facts that clash.</summary>
+    public bool IsRinged { get; init; }
+
     internal override string Kind => "timePoint";
 
     internal override (string, object?)[] Fields =>
-        [("lane", Lane), ("at", At), ("target", Target), ("isChange", IsChange)];
+    [
+        ("lane", Lane), ("at", At), ("target", Target), ("isChange", IsChange), ("text", Text),
+        ("isRinged", IsRinged),
+    ];
 }
 
 /// <summary>An arrow from a lane at one time to a lane at a later time.</summary>
 /// <param name="Tail">The lane and the time at which it begins.</param>
 /// <param name="Tip">The lane and the time at which it ends.</param>
-/// <param name="Text">A few words beside its tip.</param>
+/// <param name="Text">A few words beside its tip; empty for none.</param>
 public sealed record TimeArrow((string Lane, double At) Tail, (string Lane, double At) Tip, string Text) : TimeMark
 {
+    /// <summary>Lets it end halfway in a cross, like a message that never arrives.</summary>
+    public bool IsLost { get; init; }
+
     internal override string Kind => "timeArrow";
 
-    internal override (string, object?)[] Fields => [("tail", Tail), ("tip", Tip), ("text", Text)];
+    internal override (string, object?)[] Fields => [("tail", Tail), ("tip", Tip), ("text", Text), ("isLost", IsLost)];
 }
 
 /// <summary>A pale strip across all lanes, as for a fault or a clash.</summary>
@@ -139,6 +172,16 @@ public sealed record TimeShade(double Start, double End) : TimeMark
     internal override string Kind => "timeShade";
 
     internal override (string, object?)[] Fields => [("start", Start), ("end", End)];
+}
+
+/// <summary>A line across all lanes, as for the present.</summary>
+/// <param name="At">Its time.</param>
+/// <param name="Text">A word or two above it.</param>
+public sealed record TimeCursor(double At, string Text) : TimeMark
+{
+    internal override string Kind => "timeCursor";
+
+    internal override (string, object?)[] Fields => [("at", At), ("text", Text)];
 }
 
 /// <summary>A remark above a lane, which points at one time.</summary>
