@@ -1,3 +1,4 @@
+using Workbook.Draw;
 using Workbook.Parts;
 using Workbook.Raft;
 using Workbook.Sim;
@@ -12,9 +13,14 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
     /// <summary>About ten times the paper's ε, so that a reader can act within it.</summary>
     private static readonly TimeSpan Error = 50.Milliseconds();
 
+    /// <summary>An idle event comes this often, so that the clocks move in the picture.</summary>
+    private static readonly TimeSpan Tick = 5.Milliseconds();
+
     private SpannerStageExplanation _explanation = null!;
+    private SpannerStagePicture _picture = null!;
     private long _written = SpannerCluster.Initially;
     private long _done = SpannerCluster.Initially;
+    private long? _read;
     private Violation? _staleRead;
     private bool _isStampTooEarly;
     private bool _isDoneWithoutParis;
@@ -25,17 +31,75 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
         "Write x in Paris, and read it in London. The clocks disagree: can you make the reader miss a finished write?";
 
     protected internal override string Introduction =>
-        "Three cities keep copies of x. Each machine knows only that its clock is at most 50 ms wrong. "
-        + "“10@0” is the value 10, written at time 0.";
+        "Three cities keep copies of x. Each machine knows only that its clock is at most 50 ms wrong, "
+        + "so it reports a gold band, and not one time.";
 
-    protected internal override string Opening => """
-        seed 1 until 0.17s
-        0ms c1 write x
-        110ms c2 read x — c2's clock is slow, and it asks only the copy next door. Will it see the write?
-        150ms c2 read the past — Old versions are kept, too. Ask for x as it was at time 0.
-        """;
+    protected internal override IEnumerable<StageScenario> Scenarios =>
+    [
+        new(
+            "A read misses a write",
+            new GuidedStep(
+                "No clock knows the true time.",
+                "The clock for writes, in Paris, is fast. The clock for reads is slow. So each reports a gold band "
+                + "that surely contains the true time. Ours may be 50 ms wrong; Spanner's, 1 to 7 ms.")
+            {
+                Script = $"seed 1; without {nameof(SpannerRules.CommitWait)}",
+                Until = 106.Milliseconds(),
+            },
+            new GuidedStep(
+                "The write is dated in the future.",
+                "Each version of x gets a **timestamp**. The leader in Paris takes the late end of its band, 200. "
+                + "A majority stores the version, and the writer hears “done” at once.")
+            {
+                Button = "Write x = 11 in Paris",
+                Move = "c1 write x",
+                Script = "107ms c1 write x",
+                Until = 120.Milliseconds(),
+            },
+            new GuidedStep(
+                "The read misses the write.",
+                "A reader also takes the late end of its band, and gets the version of that time. It began **after** "
+                + "“done”. But its clock is slow, so its timestamp is **earlier**, and it gets the old value.")
+            {
+                Button = "Read x in London",
+                Move = "c2 read x",
+                Script = "136ms c2 read x",
+                Until = 140.Milliseconds(),
+            },
+            new GuidedStep(
+                "Paris waits until 200 is surely over.",
+                "The leader now holds “done” back until its **whole band** has passed the timestamp. Then the true "
+                + "time has passed it, too. This rule is called **commit wait**.")
+            {
+                Button = "Make Paris wait",
+                Script = "seed 1; 107ms c1 write x",
+                Since = 106.Milliseconds(),
+                Until = 210.Milliseconds(),
+                Seconds = 7,
+            },
+            new GuidedStep(
+                "The same read now sees the write.",
+                "The true time is past 200, and no band ends before the true time. So every read after “done” gets "
+                + "a later timestamp, even from a slow clock. The price is a wait in every write.")
+            {
+                Button = "Read x in London",
+                Move = "c2 read x",
+                Script = "211ms c2 read x",
+                Until = 255.Milliseconds(),
+            }),
+    ];
 
-    protected internal override string Layout => "c1 | Dublin: A3 | c2 / Paris: A1 | London: A2";
+    protected internal override Scoreboard Score => Broken is not null && _staleRead is null
+        ? new(Broken.Property.Definition, false)
+        : new(
+            "A read sees every finished write.",
+            _staleRead is null,
+            ($"x={_picture.Clash?.Write.Number ?? _done}", "written"),
+            (_read is null ? "–" : $"x={_read}", "read"));
+
+    protected internal override StageView Picture => _picture.Current;
+
+    protected internal override string Layout => "c1 A1 A3 A2 c2";
 
     protected internal override string Cables => "A1 A2 A3, c1 A1, c2 A2";
 
@@ -61,7 +125,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
     [
         new("finish a write without the server in Paris", () => _isDoneWithoutParis)
         {
-            Hint = "Crash A1, and write x. Give the other two cities time to notice.",
+            Hint = "How many copies does a write need, and who gives it a timestamp?",
             Lesson = "Two of three copies are a majority: they elect a leader and go on. "
                 + "Spanner survives the loss of a datacenter. In return, every write travels between cities.",
             Solution = """
@@ -72,7 +136,7 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
         },
         new("get an old value from a copy that lags", () => _staleRead is not null && !_isStampTooEarly)
         {
-            Hint = "Cut the cable between A1 and A2. Write x, wait for “done”, and read x.",
+            Hint = "c2 asks only the copy next door. Does a write need that copy in order to finish?",
             Lesson = "A write needs only a majority, so the nearest copy may have missed it. A real copy answers only "
                 + "up to its safe time: the timestamp up to which it is sure to have every write.",
             Solution = """
@@ -88,25 +152,28 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
                         + $"all writes only up to {Text(copy.SafeTime)}, its safe time."
                     : null,
         },
-        new("make a slow clock hide a finished write", () => _isStampTooEarly && !IsBroken("A1"))
+        new(
+            "miss a write although the leader waits",
+            () => _isStampTooEarly && !IsBroken("A1") && Without != nameof(SpannerRules.CommitWait))
         {
-            Hint = "A1's clock is fast, and c2's is slow. Write x, pause when A2 shows the new value, and read x.",
-            Lesson = "The read began later, but got the earlier timestamp. So Spanner says “done” only when the "
-                + "write's timestamp has surely passed. That takes twice the clocks' error, so good clocks matter.",
+            Hint = "Suppose that a reader takes the middle of its band. For how long is that still too early?",
+            Lesson = "Commit wait ensures only that the true time has passed the write's timestamp. A slow clock may "
+                + "not be there yet. So a real reader takes the late end of its band, which is never too early.",
             Solution = """
-                seed 1 until 0.06s; without CommitWait
-                1ms c1 write x — A1's fast clock will give this write a timestamp in the future.
-                25ms c2 read x — Read before that time has come.
+                seed 1 until 0.13s; without ReadAtLatest
+                1ms c1 write x — A1 will wait until the timestamp has surely passed.
+                110ms c2 read x — The write is done, but c2's slow clock has not reached its timestamp.
                 """,
-            Stopped = record => record is { Kind: TraceKind.Delivered, Message: SnapshotRead { At.Ticks: > 0 } read }
-                && _explanation.CommitWaits.Values.Any(wait => read.At < wait.Stamp) && !IsBroken("A1")
-                    ? "c2 gets the old value, but the write had not finished: commit wait held “done” back. "
-                        + "A read that begins after “done” always gets a later timestamp."
+            Stopped = record => record is { Kind: TraceKind.Sent, Message: SnapshotRead read }
+                && _explanation.Stamps[_done] is { Ticks: > 0 } stamp
+                && Cluster.Clock("c2").Reading < stamp && stamp <= read.At
+                    ? $"c2's clock has not reached {Text(stamp)} yet. But c2 asks for the late end of its band, "
+                        + $"{Text(read.At)}, so it will see the write."
                     : null,
         },
         new("miss a finished write with all rules on", () => _isStampTooEarly && IsBroken("A1") && Without == "")
         {
-            Hint = "Everybody trusts that no clock is more than 50 ms wrong. Break that, write, and read after “done”.",
+            Hint = "Commit wait trusts that the true time is inside the gold band. Must it be?",
             Lesson = "Commit wait is only as good as the bound on the clocks' error. So Google's time service, "
                 + "TrueTime, compares GPS receivers and atomic clocks, and evicts machines whose clocks go bad.",
             Solution = """
@@ -137,47 +204,56 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
         foreach (var node in world.Run.Nodes)
             world.Clock(node.Id).Ahead = node.Id.Name switch { "A1" => 0.8, "c2" => -0.8, _ => 0 };
         _explanation = new(world, rules);
+        _picture = new(world, _explanation, rules);
+        KeepTicking();
         return world;
+
+        void KeepTicking() => world.Run.At(world.Run.Now.SinceStart + Tick, KeepTicking);
     }
+
+    protected internal override string NameOfRule(string rule) => rule switch
+    {
+        nameof(SpannerRules.CommitWait) => "Say “done” only after the timestamp",
+        nameof(SpannerRules.ReadAtLatest) => "Read at the late end of the band",
+        _ => "A copy that lags makes readers wait",
+    };
 
     protected internal override Violation? Judge() => _staleRead ?? base.Judge();
 
     protected internal override MachineLook Look(Process process)
     {
-        var ahead = (Cluster.Clock(process.Self).Ahead * Error).TotalMilliseconds;
-        Chip[] clock = ahead == 0 ? [] : [new($"{ahead:+0;−0} ms", IsBroken(process.Self) ? 5 : null)];
-        if (Cluster.ServerOn(process.Self) is not { } server)
-            return new MachineLook(process.Self == "c1" ? "in Paris" : "in London").With("clock", clock);
-        var look = server.Life > 0
-            ? new MachineLook("leader", Emphasis.Leader)
-            : new($"safe up to {Text(server.SafeTime)}");
-        if (_explanation.CommitWaits.TryGetValue(server, out var wait)
-            && _explanation.Left(server, wait.Stamp) is { Ticks: >= 0 } left)
-        {
-            look = look with { Status = "commit wait", Countdown = (wait.Since, Run.Now + left - wait.Since) };
-        }
-
-        var versions = server.Versions(Key).TakeLast(2)
-            .Select(version => new Chip($"{version.Number}@{Text(version.At)}", (int)version.Number % 5));
-        return look.With(Key, versions).With("clock", clock);
+        if (Cluster.ServerOn(process.Self) is not { } server) return new(process.Self == "c1" ? "writer" : "reader");
+        var look = server.Life > 0 ? new MachineLook("leader", Emphasis.Leader) : new("copy");
+        return _explanation.CommitWaits.TryGetValue(server, out var wait)
+            && _explanation.Left(server, wait.Stamp) is { Ticks: >= 0 } left
+                ? look with { Status = "waits", Countdown = (wait.Since, Run.Now + left - wait.Since) }
+                : look;
     }
 
     protected internal override string? Label(Message message) => _explanation.Label(message);
 
-    protected internal override string? Explain(TraceRecord record) => _explanation.Explain(record);
+    protected internal override string? Explain(TraceRecord record)
+    {
+        var sentence = _explanation.Explain(record);
+        _picture.Follow(record);
+        return sentence;
+    }
 
     private static string Text(TimeSpan stamp) => SpannerStageExplanation.Text(stamp);
 
     private async Task<string> Write(SpannerClient client)
     {
         var number = ++_written;
+        var write = new StampedOperation(client, Run.Now.SinceStart) { Number = number };
+        _picture.Writes.Add(write);
         var outcome = await client.Run(transaction =>
         {
             transaction.Put(Key, number);
             return Task.CompletedTask;
         });
+        (write.Ended, write.IsDone) = (Run.Now.SinceStart, outcome == true);
         if (outcome != true) return outcome is null ? "outcome unknown" : "aborted";
-        if (_explanation.Stamps[number] > _explanation.Stamps[_done]) _done = number;
+        if (_explanation.Stamps[number] > _explanation.Stamps[_done]) (_done, _read) = (number, null);
         _isDoneWithoutParis |= Cluster.ServerOn("A1") is not { } paris
             || paris.Newest(Key).At < _explanation.Stamps[number];
         return "done";
@@ -187,9 +263,16 @@ public sealed class SpannerStage() : SystemStage<SpannerCluster, SpannerRules>(S
     {
         var (done, clock) = (_done, Cluster.Clock(client.Self));
         var at = Without == nameof(SpannerRules.ReadAtLatest) ? clock.Reading : clock.Now().Latest;
-        if (await client.Look([Key], replica: 2, past) is not [var number]) return "timed out";
+        var read = new StampedOperation(client, Run.Now.SinceStart) { Stamp = past ?? at };
+        _picture.Reads.Add(read);
+        var values = await client.Look([Key], replica: 2, past);
+        read.Ended = Run.Now.SinceStart;
+        if (values is not [var number]) return "timed out";
+        (read.Number, read.IsDone) = (number, true);
+        if (past is null && done == _done) _read = number;
         if (past is null && _explanation.Stamps[number] < _explanation.Stamps[done])
         {
+            (_read, _picture.Clash) = (number, (_picture.Writes.Find(write => write.Number == done)!, read));
             _isStampTooEarly = at < _explanation.Stamps[done];
             var sentence = $"c2 reads the old x = {number}, but x = {done} was done before it asked.";
             _staleRead =
