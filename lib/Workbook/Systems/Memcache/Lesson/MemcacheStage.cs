@@ -1,3 +1,4 @@
+using Workbook.Draw;
 using Workbook.Parts;
 using Workbook.Sim;
 
@@ -6,7 +7,11 @@ namespace Workbook.Memcache;
 /// <summary>Lecture 16's stage: web servers, two caches and a database (§2 to §4.1).</summary>
 public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(MemcacheRules.Table)
 {
-    private const int Hues = 5;
+    // The race of §3.2.1. Before it, c3 fills Y, which shows how a cache should work.
+    private const string FirstRead = "0ms c3 read k";
+    private const string SlowRead = "11ms c1 read k; 16.5ms hold message 2 from c1 to X";
+    private const string Update = "20ms c2 write k";
+    private const string LateSet = "70ms release message 2 from c1 to X";
 
     private static readonly NodeId[] Caches = ["X", "Y"];
 
@@ -22,11 +27,12 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
     };
 
     private MemcacheStageExplanation _explanation = null!;
+    private MemcacheStagePicture _picture = null!;
     private long _doneVersion;
     private int _writes;
     private bool _hasReadOld;
 
-    protected internal override string Title => "Is the cached value still true?";
+    protected internal override string Title => "Is the cache still right?";
 
     protected internal override string Invitation =>
         "Read and write k, and click a message to hold it back. Can you leave an old value in a cache?";
@@ -34,13 +40,76 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
     protected internal override string Introduction =>
         "Three web servers read k from a database, west. To save it work, c1 and c2 try cache X first, and c3 tries Y.";
 
-    protected internal override string Opening => """
-        seed 1 until 0.075s
-        0ms c1 read k
-        9ms c2 read k — Now X has k. Does the next read need the database?
-        12ms c3 read k
-        21ms c2 write k — What happens to the two cached copies when k changes?
-        """;
+    protected internal override IEnumerable<StageScenario> Scenarios =>
+    [
+        new(
+            "An old value comes late",
+            new GuidedStep(
+                "A cache spares the database.",
+                "The web server c3 did not find k in its cache, Y. So it read k from the database, and **set** it in "
+                + "Y for later readers. c1 and c2 use cache X, which is still empty.")
+            {
+                Script = $"seed 1; without {nameof(MemcacheRules.CheckTokenOnSet)}; {FirstRead}",
+                Until = 10.Milliseconds(),
+            },
+            new GuidedStep(
+                "c1's set is stuck in the network.",
+                "c1 finds X empty, too, and reads k = 0 from the database. It sends that value to X, but the message "
+                + "is slow. What if k changes meanwhile?")
+            {
+                Button = "Read k on c1",
+                Move = "c1 read k",
+                Script = SlowRead,
+                Until = 18.Milliseconds(),
+            },
+            new GuidedStep(
+                "The old value comes last.",
+                "A write changes the database, and **deletes** k from the caches. That works for Y. But at X, the "
+                + "old value arrives after the delete. It will stay until somebody writes k again.")
+            {
+                Button = "Write k on c2",
+                Move = "c2 write k",
+                Script = $"{Update}; {LateSet}",
+                Until = 75.Milliseconds(),
+                Seconds = 8,
+            },
+            new GuidedStep(
+                "The delete cancels c1's lease.",
+                "Now an empty cache gives the reader a **lease**: permission to set k. A delete cancels that lease. "
+                + "The race is the same as before, and c1's old value is still on its way.")
+            {
+                Button = "Add leases",
+                Script = $"seed 1; {FirstRead}; {SlowRead}; {Update}",
+                Since = 10.Milliseconds(),
+                Until = 68.Milliseconds(),
+                Seconds = 9,
+            },
+            new GuidedStep(
+                "X refuses the old value.",
+                "c1's lease is gone, so X knows that k may have changed since c1 read it. X stays empty, which is "
+                + "always safe: the next reader fetches the new value from the database.")
+            {
+                Button = "Let the old value arrive",
+                Script = LateSet,
+                Until = 75.Milliseconds(),
+            }),
+    ];
+
+    protected internal override Scoreboard Score
+    {
+        get
+        {
+            var cache = Stale ?? Caches.FirstOrDefault(cache => _picture.Cached(cache) is not null, Caches[0]);
+            var stored = ($"k={_picture.Truth.Value}", "database");
+            var cached = _picture.Cached(cache) is { } row ? ($"k={row.Value}", $"in {cache}") : ("–", "cached");
+            return Broken is not null && Broken.Property != MemcacheSite.Agree
+                ? new(Broken.Property.Definition, false)
+                : new("No old value stays cached forever.", Broken is null, stored, cached);
+        }
+    }
+
+    protected internal override StageView Picture =>
+        _picture.Current(Broken?.Property == MemcacheSite.Agree ? Stale : null);
 
     protected internal override string Layout => "c1 c2 c3 / X west Y";
 
@@ -66,7 +135,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
     [
         new("read the old k after a write is done", () => _hasReadOld)
         {
-            Hint = "Y has k. Write k on c1. When that is done, read k on c3 before any delete reaches Y.",
+            Hint = "A writer deletes k only from its own cache. When does the other cache hear of the write?",
             Lesson = "Memcache is not linearizable, and Facebook accepts that: a page may be a moment out of date. "
                 + "But writers must see their own writes, and no old value may stay forever.",
             Solution = """
@@ -78,14 +147,14 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
         },
         new("make a read bypass its cache", () => _explanation.HasBypassed)
         {
-            Hint = "Crash a cache. Then read k on a web server that uses it, and wait.",
+            Hint = "A web server always asks its cache first. What could make it give up?",
             Lesson = "No data is lost, but all of this cache's reads now hit the database and may overload it. "
                 + "Facebook keeps idle caches, called Gutter, that stand in for dead ones.",
             Solution = "seed 1 until 0.08s; 1ms crash X — Take the cache away.; 2ms c1 read k — Who answers now?",
         },
         new("make X send two readers to the database at once", () => _explanation.IsHerd)
         {
-            Hint = "X is empty. Press “read k” on c1, and then on c2 before c1 has filled the cache.",
+            Hint = "A miss does not fill the cache at once. What does X say to others in the meantime?",
             Lesson = "With a popular key, thousands would ask at once: a thundering herd. "
                 + "A real cache gives the lease to one web server, and tells the others to try again shortly.",
             Solution = """
@@ -97,31 +166,36 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
                 ? $"{record.Peer} gives out one lease on k at a time, so {record.Node} has to wait."
                 : null,
         },
-        new("leave an old value in a cache forever", () => Broken?.Property == MemcacheSite.Agree)
+        new("keep an old value cached despite leases",
+            () => Broken?.Property == MemcacheSite.Agree && HasLeases)
         {
-            Hint = "Read k on c1, and hold its “set k = 0”. Write k on c2. "
-                + "Wait until the database has sent its deletes, too. Then release the set.",
-            Lesson = "Only a delete removes an old value, so one must arrive after it. A set that comes too late is a "
-                + "stale set. Real memcache refuses it: a set needs a lease, and each delete cancels that lease.",
+            Hint = "A lease keeps an old value from getting in. But what gets one out that is already there?",
+            Lesson = "Only a delete removes an old value, and a network can lose it. So the database repeats each "
+                + "delete from its log until the cache has confirmed it.",
             Solution = """
-                seed 1; without CheckTokenOnSet
-                1ms c1 read k — c1 will fetch k from the database.
-                6.5ms hold message 2 from c1 to X — Delay this value until it is out of date.
-                10ms c2 write k — Change k meanwhile.
-                58ms release message 2 from c1 to X — All deletes are over. Now let the old value arrive.
+                seed 1 until 0.15s; without RepeatLostDeletes
+                0ms c3 read k
+                10ms cut west Y — Y has k. Only the database will tell it of a write on c1.
+                12ms c1 write k — The database will send its delete only once.
                 """,
-            Stopped = record => record is { Kind: TraceKind.Delivered, Message: Fill fill } && IsSettled()
-                && fill.Row != Cluster.Database["k"] && Cached(record.Node) != fill.Row
-                    ? $"{record.Node} refuses the old value. A set needs a lease, and a delete cancels that lease."
-                    : null,
+            Stopped = record => record == _explanation.RepeatedDelete && Stale == record.Peer
+                ? $"{record.Peer} has not confirmed the delete, so the database sends it again, until it gets through."
+                : null,
         },
     ];
+
+    private bool HasLeases => Without != nameof(MemcacheRules.CheckTokenOnSet);
+
+    /// <summary>A cache whose value is older than the database's, if there is one.</summary>
+    private NodeId? Stale => Caches.Where(cache => _picture.Cached(cache) is { } row && row != _picture.Truth)
+        .Cast<NodeId?>().FirstOrDefault();
 
     protected override MemcacheSite Boot(Schedule schedule, MemcacheRules rules)
     {
         var network = new NetworkOptions { Delay = Delay.Constant(1.Milliseconds()) };
         var site = new MemcacheSite(seed: schedule, rules: rules, options: Options, network: network);
-        _explanation = new(site, () => _writes);
+        _explanation = new(site, () => _writes, HasLeases);
+        _picture = new(site, HasLeases);
         site.Run.Always(StaleForever);
         return site;
     }
@@ -129,14 +203,21 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
     protected internal override Shape ShapeOf(NodeId machine) =>
         machine.Name switch { "X" or "Y" => Shape.Cache, "west" => Shape.Disk, _ => Shape.Server };
 
+    protected internal override string NameOfRule(string rule) => rule switch
+    {
+        nameof(MemcacheRules.CheckTokenOnSet) => "A set needs a valid lease",
+        nameof(MemcacheRules.LimitTokens) => "Give out one lease at a time",
+        nameof(MemcacheRules.DeleteInOwnCluster) => "A writer deletes from its own cache",
+        nameof(MemcacheRules.DeleteFromCommitLog) => "The database deletes from all caches",
+        _ => "Repeat a delete until it is confirmed",
+    };
+
     protected internal override MachineLook Look(Process process) => process switch
     {
-        Database database => new MachineLook("database").With("k =", ChipOf(database["k"])),
-        MemcachedServer when Cached(process.Self) is { } row => new MachineLook("cache").With("k =", ChipOf(row)),
-        MemcachedServer cache when cache.LeasedAt("k") is { } since =>
-            new MachineLook("cache, empty") { Countdown = (since, Options.LeaseFor) }
-                .With("lease for", _explanation.LeaseHolder(cache.Self).Name),
-        MemcachedServer => new("cache, empty"),
+        Database => new("database"),
+        MemcachedServer cache when HasLeases && cache.LeasedAt("k") is { } since =>
+            new("cache") { Countdown = (since, Options.LeaseFor) },
+        MemcachedServer => new("cache"),
         _ => new("web server"),
     };
 
@@ -144,7 +225,7 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
     {
         LeaseGet => "get k",
         Hit hit => $"hit: k = {hit.Row.Value}",
-        Miss => "miss, with lease",
+        Miss => HasLeases ? "miss, with lease" : "miss",
         Wait => "wait",
         Query => "read k",
         Answer answer => $"k = {answer.Row.Value}",
@@ -156,9 +237,11 @@ public sealed class MemcacheStage() : SystemStage<MemcacheSite, MemcacheRules>(M
         _ => "",
     };
 
-    protected internal override string? Explain(TraceRecord record) => _explanation.Explain(record);
-
-    private static Chip ChipOf(Row row) => new(row.Value, (int)(row.Version % Hues));
+    protected internal override string? Explain(TraceRecord record)
+    {
+        _picture.Follow(record);
+        return _explanation.Explain(record);
+    }
 
     private Row? Cached(NodeId cache) => (Run[cache].Process as MemcachedServer)?.Items.FirstOrDefault().Row;
 

@@ -5,11 +5,13 @@ namespace Workbook.Memcache;
 /// <summary>Follows the leases and writes on the stage, and says what happens.</summary>
 /// <param name="site">The stage's site.</param>
 /// <param name="writes">Counts the writes that the reader has started.</param>
-internal sealed class MemcacheStageExplanation(MemcacheSite site, Func<int> writes)
+/// <param name="hasLeases">False where the caches ignore their leases.</param>
+internal sealed class MemcacheStageExplanation(MemcacheSite site, Func<int> writes, bool hasLeases)
 {
     private readonly Dictionary<NodeId, (ulong Token, NodeId Holder)> _leases = [];
     private readonly Dictionary<string, long> _versions = [];
     private readonly HashSet<(string Topic, object Detail)> _topics = [];
+    private readonly Dictionary<NodeId, Message> _deletes = [];
 
     /// <summary>Whether a read has given up on its cache.</summary>
     public bool HasBypassed { get; private set; }
@@ -17,8 +19,8 @@ internal sealed class MemcacheStageExplanation(MemcacheSite site, Func<int> writ
     /// <summary>Whether a cache has sent two readers to the database at once.</summary>
     public bool IsHerd { get; private set; }
 
-    /// <summary>The web server that got this cache's latest lease.</summary>
-    public NodeId LeaseHolder(NodeId cache) => _leases[cache].Holder;
+    /// <summary>The latest record in which the database sends a delete again.</summary>
+    public TraceRecord? RepeatedDelete { get; private set; }
 
     /// <summary>The version under which a value was committed; 0 for the first value.</summary>
     public long VersionOf(string value) => _versions.GetValueOrDefault(value);
@@ -29,6 +31,12 @@ internal sealed class MemcacheStageExplanation(MemcacheSite site, Func<int> writ
         if (record.Kind != TraceKind.Sent) return null;
         var (from, to) = (record.Node, record.Peer);
         if (record.Message is Committed committed) _versions[committed.Row.Value] = committed.Row.Version;
+        if (record.Message is Delete delete && from == MemcacheSite.West)
+        {
+            if (ReferenceEquals(_deletes.GetValueOrDefault(to), delete)) RepeatedDelete = record;
+            _deletes[to] = delete;
+        }
+
         return record.Message switch
         {
             Miss miss => Lease(from, to, miss.Token),
@@ -54,6 +62,7 @@ internal sealed class MemcacheStageExplanation(MemcacheSite site, Func<int> writ
         var isShared = _leases.TryGetValue(cache, out var lease) && lease.Token == token && lease.Holder != server;
         _leases[cache] = (token, server);
         IsHerd |= isShared;
+        if (!hasLeases) return $"{cache} does not have k: a miss. So {server} must ask the database.";
         return isShared
             ? $"{cache} has sent {lease.Holder} to the database already, and now sends {server} there, too."
             : $"{cache} does not have k: a miss. It gives {server} permission to fill in k, called a lease.";
