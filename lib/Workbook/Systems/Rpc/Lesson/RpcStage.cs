@@ -1,3 +1,4 @@
+using Workbook.Draw;
 using Workbook.Parts;
 using Workbook.Sim;
 
@@ -8,7 +9,11 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
 {
     internal const string Key = "x";
 
+    private const string LostReply = "1ms c1 append a; 17ms lose message 1 from server to c1";
+
     private RpcStageExplanation Explanation => field ??= new(this);
+
+    private RpcStagePicture Calls => field ??= new(Run, savesReplies: Without != nameof(RpcRules.FilterDuplicates));
 
     protected internal override string Title => "Was the call carried out?";
 
@@ -19,15 +24,63 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
         "The server stores a text, x. Clients change it by sending a request and waiting for the reply: "
         + "a remote procedure call, or RPC.";
 
-    protected internal override string Opening => """
-        seed 1 until 0.28s
-        0ms c1 append a
-        16ms lose message 1 from server to c1 — The work is done. What if the reply never arrives?
-        140ms c2 append b
-        145ms lose message 1 from c2 to server — Now c2 calls. This time, lose the request.
-        """;
+    protected internal override IEnumerable<StageScenario> Scenarios =>
+    [
+        new(
+            "A reply is lost",
+            new GuidedStep(
+                "A call crosses a network.",
+                "The server stores a text, x. To change it, a client sends a request and waits for the reply. "
+                + "This is a **remote procedure call**, or RPC. But a network can lose any message.")
+            {
+                Script = $"seed 1; without {nameof(RpcRules.FilterDuplicates)}",
+            },
+            new GuidedStep(
+                "It is done, but c1 hears nothing.",
+                "The server has appended the letter. c1 can't know that: a lost request, a lost reply and a dead "
+                + "server all look the same. The simple cure is to wait a little, and ask again.")
+            {
+                Button = "Append “a”, and lose the reply",
+                Move = "c1 append a",
+                Script = LostReply,
+                Until = 30.Milliseconds(),
+            },
+            new GuidedStep(
+                "One call runs twice.",
+                "The server treats the second try as a new call. c1 asked for one “a”, and x now has two. "
+                + "If this were a payment, c1 would have paid twice.")
+            {
+                Button = "Let c1 ask again",
+                Until = 115.Milliseconds(),
+            },
+            new GuidedStep(
+                "The server remembers call #1.",
+                "Each call has a number, and all its tries carry that number. Now the server saves each reply in a "
+                + "table, under the client's name and the number. The reply is lost, as before.")
+            {
+                Button = "Save replies",
+                Script = $"seed 1; {LostReply}",
+                Until = 30.Milliseconds(),
+            },
+            new GuidedStep(
+                "Two tries, and the call runs once.",
+                "The server finds #1 in its table. So it leaves x alone, and only sends the saved reply again. "
+                + "This is **at-most-once** RPC.")
+            {
+                Button = "Let c1 ask again",
+                Until = 125.Milliseconds(),
+            }),
+    ];
 
-    protected internal override string Layout => "c1 . c2 / server";
+    protected internal override Scoreboard Score => new(
+        "A change runs at most once.",
+        Broken is null,
+        ($"{Calls.Watched?.Tries ?? 0}×", "sent"),
+        ($"{Calls.Watched?.Executions.Count ?? 0}×", "run"));
+
+    protected internal override StageView Picture => Calls.Current;
+
+    protected internal override string Layout => "c1 server c2";
 
     protected internal override string Cables => "c1 server, c2 server";
 
@@ -48,7 +101,7 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
     [
         new("make a client ask a third time for work that is already done", () => Explanation.IsKeptWaiting)
         {
-            Hint = "Make a call. When x has changed, catch the reply and lose it. Then cut the client's cable.",
+            Hint = "The server must hear the client once, and the client must never hear the server.",
             Lesson = "A lost request, a lost reply and a dead server all look the same to the client: silence. "
                 + "If it gave up now, it could not say whether its call had been executed.",
             Solution = """
@@ -58,39 +111,26 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
                 40ms cut c1 server — Don't let c1 find out by asking again.
                 """,
         },
-        new("make a client's old call arrive after its next one", () => Explanation.IsOvertaken)
+        new("make an old call undo a newer one", () => Broken is not null && Explanation.IsOvertaken)
         {
-            Hint = "Press “erase” and hold the request. Wait until c1's second try is answered. "
-                + "Then append, and release the old request.",
-            Lesson = "A request that seems lost may only be late, and executing it now could undo newer work. "
-                + "That is why calls have numbers: they let the server recognise an old one and ignore it.",
+            Hint = "The server drops a saved reply when its client's next call arrives. Is every try gone by then?",
+            Lesson = "A request that seems lost may only be late, and its saved reply may be gone by then. So the "
+                + "server also remembers how far each client has got, and ignores all calls with lower numbers.",
             Solution = """
-                seed 1
+                seed 1; without IgnoreForgotten
                 1ms c1 erase — Make a call that would do harm later.
                 6ms hold message 1 from c1 to server — Delay it, so that c1 sends it again.
                 130ms c1 append a — The second try has worked, so c1 moves on.
                 160ms release message 1 from c1 to server — Will the old request erase the a?
                 """,
-        },
-        new("make the server execute one call twice", () => Broken is not null)
-        {
-            Hint = "Append a letter. Then catch the reply and lose it.",
-            Lesson = "Simply asking again is called best effort. It is fine for a read, but not for a payment. "
-                + "An at-most-once server saves each reply under the call's number, and answers a duplicate with it.",
-            Solution = """
-                seed 1; without FilterDuplicates
-                1ms c1 append a — Append one letter.
-                17ms lose message 1 from server to c1 — Without a reply, c1 will ask again.
-                """,
-            Stopped = record => Explanation.Recognised(record) is { } call
-                ? $"The server finds {RpcStageExplanation.Name(call)} among its saved replies, "
-                    + "so it does not execute the call again."
+            Stopped = record => record.Event is OldCallIgnored
+                ? "The server has dropped this call's reply, but it still knows that the call's number is old."
                 : null,
         },
         new("make the server forget a call in a crash, and execute it again",
             () => Broken is not null && Explanation.IsFromEarlierBoot(Explanation.Server.LastDone!))
         {
-            Hint = "Append, and lose the reply. Before the client asks again, crash the server and restart it.",
+            Hint = "x is on disk. Suppose that the saved replies are only in memory. When are they needed?",
             Lesson = "The data survived the crash, but no saved reply did, so the duplicate looked new. "
                 + "A server must write a call's effect and its reply to disk together.",
             Solution = """
@@ -109,12 +149,18 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
 
     protected override RpcCluster Boot(Schedule schedule, RpcRules rules) => new(clients: 2, schedule, rules);
 
+    protected internal override string NameOfRule(string rule) => rule switch
+    {
+        nameof(RpcRules.FilterDuplicates) => "Answer a repeat from the table",
+        nameof(RpcRules.PersistTableWithData) => "Write saved replies to disk",
+        _ => "Ignore calls with old numbers",
+    };
+
     protected internal override MachineLook Look(Process process) => process switch
     {
-        RpcServer server => new MachineLook($"x is {Explanation.Value}").With(
-            "saved replies", server.Remembered.Select(call => new Chip($"{call.Client} #{call.Xid}", (int)call.Xid))),
+        RpcServer => new(""),
         RpcClient { IsWaiting: true } when Explanation.LatestCalls.TryGetValue(process.Self, out var last) =>
-            new($"call #{last.Call.Sequence}, try {last.Tries}", Emphasis.Active, (int)last.Call.Sequence)
+            new("waits", Emphasis.Active, process.Self == "c1" ? 0 : 1)
             {
                 Countdown = (last.Sent, 100.Milliseconds()),
             },
@@ -123,20 +169,27 @@ public sealed class RpcStage() : SystemStage<RpcCluster, RpcRules>(RpcRules.Tabl
 
     protected internal override string? Label(Message message) => message switch
     {
-        RpcRequest { Body: Append append } => $"#{append.Sequence}: append {append.Value}",
-        RpcRequest { Body: var call } => $"#{call.Sequence}: {(call is Put ? "erase" : "read")}",
+        RpcRequest request => Words(request.Body),
         KeyValueReply reply => Answer(reply),
         _ => null,
     };
 
-    protected internal override string? Explain(TraceRecord record) => Explanation.Explain(record);
+    protected internal override string? Explain(TraceRecord record)
+    {
+        Calls.Follow(record);
+        return Explanation.Explain(record);
+    }
 
     /// <summary>The property is judged at each execution, before any client could notice.</summary>
     protected internal override Violation? Judge() => null;
 
-    private static ClientOperation Button(NodeId client, string name, Func<RpcClient, Task<KeyValueReply>> call) =>
-        new(client, name, async process => Answer(await call((RpcClient)process)));
+    /// <summary>A call with its number: <c>#1: append a</c>.</summary>
+    internal static string Words(KeyValueRequest call) =>
+        $"#{call.Sequence}: {call switch { Append append => $"append {append.Value}", Put => "erase", _ => "read" }}";
 
     private static string Answer(KeyValueReply reply) =>
         reply is { Err: Err.Ok, Value: null } ? "done" : RpcStageExplanation.Quoted(reply.Value);
+
+    private static ClientOperation Button(NodeId client, string name, Func<RpcClient, Task<KeyValueReply>> call) =>
+        new(client, name, async process => Answer(await call((RpcClient)process)));
 }

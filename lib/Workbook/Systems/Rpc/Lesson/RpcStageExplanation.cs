@@ -36,7 +36,7 @@ internal sealed class RpcStageExplanation(RpcStage stage)
     public RpcServer Server => stage.Run.Process<RpcServer>(RpcCluster.Server);
 
     /// <summary>The value of x, in words.</summary>
-    public string Value => Quoted(Server.Data.GetValueOrDefault(RpcStage.Key));
+    private string Value => Quoted(Server.Data.GetValueOrDefault(RpcStage.Key));
 
     public string? Explain(TraceRecord record) => record switch
     {
