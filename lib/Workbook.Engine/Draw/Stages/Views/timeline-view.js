@@ -201,8 +201,11 @@ views.timeline = (view, pen) => {
     + timeAxisOf(view);
   return pen.sized((width, height) => {
     const layout = new TimelineLayout(view, pen.isNarrow, width, height), bars = new TimeBars(view, pen).draw(layout);
+    const drawMark = mark => ({ hue: mark.hue, ...timeMarks[mark.kind](mark, layout) });
+    // A tag says when something happened, so it gets its place before the labels of arrows do.
+    const points = view.marks.filter(mark => mark.kind === "timePoint").map(drawMark);
     if (view.isSlim) for (const mark of view.marks) if (mark.kind === "timeArrow") layout.spare(mark);
-    const marks = view.marks.map(mark => ({ hue: mark.hue, ...timeMarks[mark.kind](mark, layout) }));
+    const marks = [...points, ...view.marks.filter(mark => mark.kind !== "timePoint").map(drawMark)];
     const bands = view.lanes.map((lane, place) => drawBands(lane, layout.rows[place], layout));
     const layer = part => marks.map(mark => mark[part] && h("g", { "data-hue": mark.hue }, mark[part]));
     // A new key lets the findings appear again, once the bars have slid to their places.
