@@ -35,12 +35,12 @@ public sealed class LinearizabilityToyTests
         new StagePage(new LinearizabilityToy()).Recordings, recording => Assert.Empty(recording.Run.Met));
 
     [Theory]
-    [InlineData("Ann write 1 50-50, Bo read 1 60-60", "**Yes.**", "Ann writes 1, Bo reads 1.")]
-    [InlineData("Ann write 1 50-50, Bo read 0 50-50", "**Yes.**", "Bars that touch count as overlapping.")]
+    [InlineData("Ann write 1 50-50, Bo read 1 60-60", "**One server", "Ann writes 1, Bo reads 1.")]
+    [InlineData("Ann write 1 50-50, Bo read 0 50-50", "**One server", "Bars that touch count as overlapping.")]
     [InlineData("Ann write 1 50-50, Bo read 0 51-51", "**No.**", "x has already left 0")]
     [InlineData("Ann write 1 0-9, Bo read 3 0-20", "**No.**", "nobody writes 3")]
-    [InlineData("Ann write 1 0-9, Bo write 1 0-9, Cy read 1 20-30", "**Yes.**", "Cy reads 1.")]
-    [InlineData("Ann write 1 0-9, Bo write 0 10-19, Cy read 0 20-30", "**Yes.**", "Bo writes 0, Cy reads 0.")]
+    [InlineData("Ann write 1 0-9, Bo write 1 0-9, Cy read 1 20-30", "**One server", "Cy reads 1.")]
+    [InlineData("Ann write 1 0-9, Bo write 0 10-19, Cy read 0 20-30", "**One server", "Bo writes 0, Cy reads 0.")]
     [InlineData(
         "Ann write 1 0-9, Bo write 2 10-19, Cy read 1 20-29, Di write 1 30-39",
         "**No.**", "Di’s write of 1 is too late to help.")]

@@ -32,7 +32,7 @@ public sealed class LogStageTests
 
     [Fact]
     public void Only_the_scenario_without_the_rule_breaks_a_property() => Assert.Equal(
-        [("Figure 8 with the rule off", "x=2 was committed, but s5 was elected without it.")],
+        [("Figure 8: break a rule, lose data", "x=2 was committed, but s5 was elected without it.")],
         from scenario in LogStageScenarios.All
         let broken = EndOf(scenario.Title).Broken
         where broken is not null
@@ -47,7 +47,7 @@ public sealed class LogStageTests
     [Fact]
     public void A_lost_entry_is_ringed_together_with_the_entry_that_took_its_place()
     {
-        var stage = EndOf("Figure 8 with the rule off");
+        var stage = EndOf("Figure 8: break a rule, lose data");
 
         Assert.False(stage.Score!.Holds);
         Assert.Equal(

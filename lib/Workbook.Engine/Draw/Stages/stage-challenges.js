@@ -29,9 +29,15 @@ export class Challenges {
     this.draw();
   }
 
+  showHint() {
+    this.hasHint = true;
+    this.draw();
+  }
+
   // A second click puts the challenge aside.
   choose(challenge) {
     this.current = challenge === this.current ? null : challenge;
+    this.hasHint = false;
     if (this.current) this.attempt("");
     this.draw();
     if (!this.current) return;
@@ -76,10 +82,10 @@ export class Challenges {
     stage.channel.remember(this.keyOf(challenge));
     this.draw();
     return {
-      mood: stage.broken ? "broken" : "success",
+      mood: "success",
       small: stage.broken ? `✓ You did it. ${stage.broken[0]}` : `✓ You managed to ${challenge.goal}.`,
       sentence: challenge.lesson,
-      offers: [...next ? [["Next challenge", () => this.choose(next)]] : [], stage.broken ? stage.again : stage.goOn],
+      offers: [...next ? [["New challenge", () => this.choose(next)]] : [], stage.broken ? stage.again : stage.goOn],
     };
   }
 
@@ -110,8 +116,10 @@ export class Challenges {
     // A stage with scenarios invites its reader when free play begins.
     this.heading.hidden = stage.canLive && !current && guide.all.length > 0;
     const invitation = stage.canLive ? stage.data.invitation : `This is a recording, because ${stage.channel.whyNot}`;
-    this.task.replaceChildren(
-      ...current ? [tag("b", {}, `Can you ${current.goal}?`)] : [], ` ${current?.hint ?? invitation} `);
-    showButtons(this.help, current ? [["Show me", () => stage.begin(current.solution)]] : [], stage.controls.say);
+    this.task.replaceChildren(...!current ? [invitation]
+      : [tag("b", {}, `Can you ${current.goal}?`), ` ${this.hasHint ? current.hint : ""} `]);
+    // The goal comes alone. The hint comes on request, and only then the solution.
+    const help = this.hasHint ? ["Show me", () => stage.begin(current.solution)] : ["Hint", () => this.showHint()];
+    showButtons(this.help, current ? [help] : [], stage.controls.say);
   }
 }

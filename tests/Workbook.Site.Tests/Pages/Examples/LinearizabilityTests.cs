@@ -78,7 +78,7 @@ public sealed class LinearizabilityTests(SiteInBrowser site)
 
         await Slider("End of Ann’s write").FocusAsync();
         for (var press = 0; press < 5; press++) await open.Page.Keyboard.PressAsync("ArrowRight");
-        await ShowsAsync(toy, ".sg-say", "You managed to legally let the later write lose");
+        await ShowsAsync(toy, ".sg-say", "You managed to let the later write take effect first");
         Assert.Empty(open.Complaints);
     }
 

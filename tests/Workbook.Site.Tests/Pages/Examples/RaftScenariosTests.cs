@@ -24,7 +24,7 @@ public sealed class RaftScenariosTests(SiteInBrowser site)
 
         await Button(stage, "Figure 7").ClickAsync();
         await Expect(stage.Locator(".sg-machine")).ToHaveCountAsync(7);
-        await Button(stage, "Figure 8 with the rule off").ClickAsync();
+        await Button(stage, "Figure 8: break a rule, lose data").ClickAsync();
         await Button(stage, "Crash s1, restart s5").PressAsync("Enter");
         await Expect(Button(stage, "Let s5 copy its log")).ToBeFocusedAsync();
         await Expect(stage.Locator(".sg-verdict")).ToHaveTextAsync("Holds");

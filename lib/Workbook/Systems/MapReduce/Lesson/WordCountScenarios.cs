@@ -48,7 +48,7 @@ internal static class WordCountScenarios
             Seconds = 2.5,
         },
         Step("The piles are the answer.",
-            "Each whole file got its real name in one step, an **atomic rename**. So nobody ever reads half a file. "
+            "A file gets its real name only when it is complete, in one **atomic rename**. So nobody reads half of it. "
             + "No machine has seen the whole text. Now try your own!") with
         {
             Button = "Finish the files",

@@ -31,7 +31,7 @@ public sealed class LogStage : ReplicationStage
 
     protected internal override string Invitation =>
         "Press “add entry” on the leader. Click a server to crash it, a cable to cut it, or a message to catch it. "
-        + "Which entries survive?";
+        + "The scissors cut a server off.";
 
     protected internal override string Introduction =>
         "Each row is one server's log. An entry holds a command, and the term of the leader that added it.";

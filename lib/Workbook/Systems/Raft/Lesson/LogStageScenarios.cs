@@ -29,7 +29,7 @@ internal static class LogStageScenarios
     [
         Step("", "seed 1", 0, "Five servers keep the same list.",
             "One server alone could crash and lose your data. So five servers each keep a list of all commands, "
-            + "the **log**. Each row is one log, and its first **entry** sets x to 1."),
+            + "the **log**. Each row is one log. Its first **entry**, x=1, is already safe: **committed**."),
         Step("Send the command x=2", "1ms s1 add entry", 6, "The leader decides the order.",
             "One elected server, the **leader**, gives each command the next position, or **index**, and sends out "
             + "copies. Each election starts a numbered **term**, and an entry records the term of its leader."),
@@ -39,8 +39,8 @@ internal static class LogStageScenarios
             "If s1 and s2 crashed now, the other three could elect a leader that has never seen x=2. "
             + "So the entry is dashed: it may still be erased."),
         Step("Let one more arrive", "30ms release message 4 from s1 to s3", 50, "Three of five: committed.",
-            "A majority has stored x=2 in the leader's own term. Every later leader needs a vote from one of these "
-            + "three. So the entry is **committed**: it will never be erased, and s1 may answer “done”."),
+            "Three servers stored x=2 in the term that made it. (That detail matters later.) Every later leader needs "
+            + "a vote from one of them. So x=2 is **committed**: it stays for ever, and s1 may answer “done”."),
         Step("Let the rest arrive", "60ms release message 4 from s1 to s4; 60ms release message 4 from s1 to s5", 80,
             "The slow servers catch up.",
             "Nobody had to wait for them. Five servers keep working while any two are slow or dead. "
@@ -84,8 +84,8 @@ internal static class LogStageScenarios
     private static StageScenario Figure7 => new("Figure 7: seven logs that differ",
     [
         Step("", "seed 1; set start figure-7", 0, "Many crashes have left a mess.",
-            "Each entry shows its term. Compared with s1, the next two miss entries, s4 and s5 have extra ones, "
-            + "and the last two do both. All have just rebooted, and forgotten what is committed."),
+            "This is Figure 7 of the Raft paper. Compare with s1: s2 and s3 lack entries, s4 and s5 have extra ones, "
+            + "and s6 and s7 have both faults. All have rebooted, and forgotten what is committed."),
         Step("Let s1 time out", "1ms s1 time out", 22, "s1 wins with five of seven votes.",
             "s4 refuses because its log is longer, and s5 because its log ends in a later term. "
             + "A leader needs every committed entry, but not the longest log."),
@@ -97,19 +97,20 @@ internal static class LogStageScenarios
             + "So its copies commit it, and every entry before it."),
     ]);
 
-    private static StageScenario Figure8 => new("Figure 8 with the rule on",
+    private static StageScenario Figure8 => new("Figure 8: three copies are erased",
     [
         Step("", $"seed 1; set start term-2; {TwoCopies}", 25, "Is an entry safe once a majority has it?",
-            "Watch x=2. s1 leads term 2, and three of its cables are cut. So this entry has reached only s2."),
+            "This is Figure 8 of the Raft paper. Watch x=2. s1 leads term 2, and three of its cables are cut. "
+            + "So this entry has reached only s2."),
         Step("Crash the leader", Rival, 90, "s5 makes a rival entry.",
             "s3 and s4 have never seen x=2, so they elect s5 for term 3. It puts x=3 at the same index, "
             + "but is cut off before it can send a copy."),
         Step("Crash s5, restart s1", Comeback, 146, "s1 is back, and wins term 4.",
-            "Its first try fails, because term 3 is taken. Then s2 and s3 elect it. "
+            "s3 has already voted in term 3, so s1 tries again. s2 and s3 elect it. "
             + "Its old entry, x=2, is still on only two servers."),
         Step("Let s1 copy x=2", ThirdCopy, 205, "Three of five have x=2, but s1 does not commit it.",
-            "Raft has a rule: a leader counts copies only for entries of its own term. "
-            + "s1 adds such an entry, x=4, but is cut off again."),
+            "x=2 is from an old term, so a rival with a newer entry can still win. The rule: a leader **counts copies "
+            + "only for entries of its own term.** s1 adds one, x=4, but is cut off again."),
         Step("Crash s1, restart s5", RivalWins, 256, "s5 wins term 5 without x=2.",
             "Voters compare the terms of the last entries. s5's log ends in term 3, and theirs end in term 2 or 1. "
             + "So even s2 and s3 vote for s5."),
@@ -121,7 +122,7 @@ internal static class LogStageScenarios
             + "The next scenario switches the rule off."),
     ]);
 
-    private static StageScenario Figure8WithoutRule => new("Figure 8 with the rule off",
+    private static StageScenario Figure8WithoutRule => new("Figure 8: break a rule, lose data",
     [
         Step("", $"seed 1; without {nameof(RaftRules.CommitOnlyOwnTerm)}; {UpToThirdCopy}", 205,
             "This time, s1 commits x=2.",
@@ -130,7 +131,7 @@ internal static class LogStageScenarios
         Step("Crash s1, restart s5", RivalWins, 256, "s5 wins term 5 without x=2.",
             "Its log ends in term 3, which beats the voters' terms 2 and 1. They can't know that x=2 is committed."),
         Step("Let s5 copy its log", Overwrite, 300, "A committed entry is lost.",
-            "s1 has executed x=2, and now no log has it. s5 executes x=3 in its place. "
+            "s1 has carried out x=2, and now no log has it. s5 carries out x=3 in its place. "
             + "That is why a leader counts copies only for entries of its own term."),
     ]);
 

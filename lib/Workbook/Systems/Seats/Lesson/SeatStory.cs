@@ -27,7 +27,7 @@ internal static class SeatStory
         },
         new("A spare stands by.",
             "The server with the crown is the **leader**. It sends **heartbeats** through the cable. "
-            + "If the spare hears none for a while, its bar runs out, and it takes over.")
+            + "If the spare hears none for a while, its yellow timer runs out, and it takes over.")
         {
             Button = "Add a spare",
             Script = LeaderAndSpare,
@@ -72,7 +72,7 @@ internal static class SeatStory
             Seconds = 2,
         },
         new("The same attack fails.",
-            "Two shores can't both have three of five. The old leader keeps its crown, because no news reaches it, "
+            "Only one shore can have three of the five. The old leader keeps its crown, because no news reaches it, "
             + "but it can't sell. This **majority** vote is the idea behind **Raft**.")
         {
             Button = "Drop the anchor again",

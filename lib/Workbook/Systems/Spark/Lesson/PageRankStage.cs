@@ -147,7 +147,7 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
                     ? "The surfer can't follow a link from that page, and jumps. So all pages share its rank."
                     : null,
         },
-        new("make one crash repeat more than ten rounds", () => _watcher.RepeatedRounds > 10)
+        new("make Spark redo over ten rounds after a crash", () => _watcher.RepeatedRounds > 10)
         {
             Hint = "The lineage grows with every round. And Spark repairs nothing until somebody needs it.",
             Lesson = "Each round needs the one before, so a lost partition goes back to the very start. A long job "

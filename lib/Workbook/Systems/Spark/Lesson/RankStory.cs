@@ -16,8 +16,8 @@ internal static class RankStory
             Script = "seed 1",
         },
         new("Rank has flowed along the links.",
-            "Picture a surfer who follows a link 85% of the time, and otherwise **jumps to a random page.** "
-            + "So each page gets 85% of what flows in, plus 0.15 for the jumps.")
+            "Rank is how often a surfer visits a page. The surfer follows a link 85% of the time, and otherwise "
+            + "**jumps to a random page.** So a new rank is 85% of what flows in, plus 0.15 for jumps.")
         {
             Button = "Run a round",
             Script = $"1ms driver {RunOne}",
@@ -33,8 +33,8 @@ internal static class RankStory
             Until = 1800.Milliseconds(),
         },
         new("Spark splits the work.",
-            "The real web is too large for one machine. So a **driver** gives each **worker** a share of the "
-            + "pages, a **partition**. Their ranks stay in memory: fast, but risky.")
+            "The real web is too large for one machine. **Spark** runs the program on many: a **driver** gives each "
+            + "**worker** some pages, a **partition**. Each round's ranks stay in memory: fast, but risky.")
         {
             Button = "Who computes this?",
             Script = $"1801ms driver {Read}",

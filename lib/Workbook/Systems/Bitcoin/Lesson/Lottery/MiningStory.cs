@@ -15,7 +15,7 @@ internal static class MiningStory
             Script = "seed 123",
         },
         new("Nobody can aim a hash.",
-            "A block’s 80-byte header holds a spare number, the **nonce**. Each nonce gives a completely different "
+            "A block has one number that a miner may change freely, the **nonce**. Each nonce gives a different "
             + "hash. This one is too large, so the miners must try again. That is all that mining is.")
         {
             Button = "Try one hash",
@@ -24,7 +24,7 @@ internal static class MiningStory
         },
         new("Hard to find, easy to check.",
             "Anybody can check the winner with one hash: it is a **proof of work**. Each block names the hash "
-            + "before it, so they form a **chain**. In block 2, eve paid a shop. She wants that coin back.")
+            + "before it, so they form a **chain**. In block 2, the miner eve paid a shop. She wants her coin back.")
         {
             Button = "Mine block 4",
             Script = "1001ms miners mine a block",

@@ -44,11 +44,11 @@ public sealed class LinearizabilityToy : Toy
     [
         new("All is well",
             Step("", AllIsWell, "Four clients share x, which starts at 0.",
-                "Several servers keep copies of x. Each bar is a request, from call to answer. The answers are right "
-                + "if each bar can shrink to **one instant ◆**, so that every read sees the latest write."),
+                "Each bar is a request, from call to answer. It takes effect at **one instant ◆** in between. "
+                + "The answers are right if the ◆ can be placed so that every read gets the latest write."),
             Step("Let Cy read 2", AllIsWell.Replace("Cy read 1", "Cy read 2"), "That answer is right, too.",
-                "Cy’s read overlaps Bo’s write, so either may go first. However many servers keep x, the clients "
-                + "can’t tell them from a single one. Such a history of requests is **linearizable**.")),
+                "Cy’s read overlaps Bo’s write, so either may go first. Many servers may keep x, but **a single one "
+                + "could have given all these answers.** Such a history of requests is **linearizable**.")),
         new("A stale read",
             Step("", "Ann write 1 4-60, Bo write 2 72-128, Cy read 1 12-68, Di read 1 140-196",
                 "Di gets an old value.",
@@ -78,7 +78,7 @@ public sealed class LinearizabilityToy : Toy
             Step("", "Ann write 1 4-60, Bo write 2 72-128, Cy write 1 116-172, Di read 1 140-196",
                 "This read only looks stale.",
                 "Di reads 1 after Bo has written 2. That is fine, because **Cy writes 1 again.** "
-                + "Press Cy’s number, and Di’s read has no excuse left.")),
+                + "Change what Cy writes, and Di’s answer becomes impossible.")),
     ];
 
     /// <inheritdoc/>
@@ -87,11 +87,11 @@ public sealed class LinearizabilityToy : Toy
         new("legally read 0 after both writes begin", ReadsZeroLate)
         {
             Start = ScriptOf(AllIsWell),
-            Hint = "A write need not take effect when it begins. How late can it be? Nobody may write 0.",
+            Hint = "A write need not take effect when it begins. How late can it be? (Writing 0 doesn’t count.)",
             Lesson = "A write may take effect at any instant until its answer. Until then, a client can’t count on it.",
             Solution = ScriptOf("Ann write 1 8-120, Bo write 2 76-176, Cy read 0 84-140, Di read 2 128-192"),
         },
-        new("legally let the later write lose", LaterWriteLoses)
+        new("let the later write take effect first", LaterWriteLoses)
         {
             Start = ScriptOf(AllIsWell),
             Hint = "One write begins later and ends later. Yet a read after both must return the other’s value.",
@@ -125,7 +125,7 @@ public sealed class LinearizabilityToy : Toy
     protected override void Compute()
     {
         var text = Input(InputName, AllIsWell);
-        if (text == AllIsWell) _notes = [new("Ann", 64, "drag an end"), new("Bo", 134, "press this")];
+        if (text == AllIsWell) _notes = [new("Ann", 64, "drag an end"), new("Bo", 134, "press to change")];
         _verdict = SharedX.Parse(text).IsLinearizable(SharedX.Register);
         _picture = new(_verdict);
     }

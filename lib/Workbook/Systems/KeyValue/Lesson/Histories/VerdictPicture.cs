@@ -86,7 +86,7 @@ internal sealed class VerdictPicture
         var steps = _verdict.Order.Select(step => $"{step.Client} {step.Function}s {step.Value}");
         var touch = Operations.Any(one => Operations.Any(other => one != other && one.Returned == other.Invoked));
         return (
-            "**Yes.** Each bar can shrink to **one instant ◆**, so that every read sees the latest write: "
+            "**One server could do this.** Each request takes effect at its ◆: "
                 + $"{string.Join(", ", steps)}.{(touch ? " Bars that touch count as overlapping." : "")}",
             "The value of x on a single server");
 
