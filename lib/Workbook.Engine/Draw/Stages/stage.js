@@ -149,10 +149,12 @@ export class Stage {
   }
 
   startOver() {
-    if (this.challenges.current) this.challenges.attempt(this.script.without);
+    const script = this.newest;
+    this.waiting = [];
+    if (this.challenges.current) this.challenges.attempt(script.without);
     else if (!this.data.pace) this.publish();
-    else if (this.guide.all.length || this.script.without !== this.data.runs[0][0].without)
-      this.begin({ ...this.script, moves: [], until: undefined });
+    else if (this.guide.all.length || script.without !== this.data.runs[0][0].without)
+      this.begin({ ...script, moves: [], until: undefined });
     else this.publish();
   }
 
@@ -165,7 +167,9 @@ export class Stage {
   /** @param {Script} script */
   async begin(script, handOver = null) {
     this.guide.close();
+    this.wanted = null;
     const hasBegun = await this.ask(script, 0, 0);
+    if (this.wanted && !this.pending) return this.begin(this.wanted);
     if (!hasBegun) return;
     Object.assign(this, { handOver, freeSince: -1, isPlaying: !this.isStill, resumed: 0 });
     for (const move of this.waiting.splice(0)) this.move(move);
@@ -174,19 +178,13 @@ export class Stage {
   }
 
   // A new input starts a new run. While one is being answered, only the newest of the rest waits.
-  async set(input, value, keepsMoves) {
+  set(input, value, keepsMoves) {
     if (!this.canLive) return this.tell({ sentence: `Nothing is live here, because ${this.channel.whyNot}` });
     this.guide.close();
     const script = this.scriptUntil(keepsMoves ? Infinity : -1);
     this.wanted = { ...script, inputs: { ...script.inputs, [input]: value }, until: undefined };
-    if (this.isSetting) return this.draw();
-    this.isSetting = true;
-    while (this.wanted) {
-      const next = this.wanted;
-      this.wanted = null;
-      await this.begin(next);
-    }
-    this.isSetting = false;
+    if (this.pending?.from === 0) this.draw();
+    else this.begin(this.wanted);
   }
 
   // The real system takes over where the recording ends.
@@ -278,13 +276,15 @@ export class Stage {
       if (turn !== this.turn) return null;
       this.stop = null;
       if (!this.canLive) return this.fallBack();
-      const { pending } = this, sentence = `That did not work, so the run stays as it was. ${error.message}`;
+      const { pending, wanted, waiting } = this;
+      const sentence = `That did not work, so the run stays as it was. ${error.message}`;
       this.pending = null;
       this.load();
       if (!error.offer) return this.tell({ sentence });
       // A download has failed. The same move is made again if the reader asks for that.
+      Object.assign(this, { wanted: null, waiting: [] });
       await new Promise(retry => this.tell({ sentence, offers: [error.offer(retry), this.goOn] }));
-      Object.assign(this, { pending, notice: null });
+      Object.assign(this, { pending, wanted, waiting, notice: null });
       this.draw();
       return this.fetch(script, from, tell);
     }

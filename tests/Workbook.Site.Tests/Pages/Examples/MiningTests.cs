@@ -71,6 +71,54 @@ public sealed class MiningTests(SiteInBrowser site)
             Expect(stage.Locator(place)).ToContainTextAsync(words, new() { Timeout = Patience });
     }
 
+    [Fact]
+    public async Task A_click_after_a_drag_counts_although_dotnet_is_still_loading()
+    {
+        await using var open = await OpenAsync(1366, 650);
+        Assert.SkipUnless(Directory.Exists(Path.Combine(Folder!, "assets", "run")), "The site can't run cells.");
+        var stage = open.Page.Locator(".wb-stage").First;
+        await stage.EvaluateAsync("""
+            ({ stage: { channel, guide } }) => {
+              const ask = channel.ask.bind(channel), released = new Promise(done => { window.releaseAnswers = done; });
+              channel.ask = async (...question) => { await released; return ask(...question); };
+              guide.go(guide.scenario, guide.scenario.steps.length - 1);
+            }
+            """);
+
+        await stage.GetByRole(AriaRole.Slider, new() { Name = "difficulty" }).PressAsync("ArrowLeft");
+        await open.Page.Keyboard.PressAsync("ArrowLeft");
+        await stage.Locator("button:text-is('Mine a block')").PressAsync("Enter");
+        await open.Page.EvaluateAsync("releaseAnswers()");
+
+        await Expect(stage.Locator(".sg-say")).ToContainTextAsync("finds block 4", new() { Timeout = Patience });
+        await Expect(stage.Locator(".sg-scale .sg-note")).ToContainTextAsync("1 in 64");
+        Assert.Empty(open.Complaints);
+    }
+
+    [Fact]
+    public async Task A_slider_works_again_after_a_failed_download()
+    {
+        await using var open = await OpenAsync(1366, 650);
+        Assert.SkipUnless(Directory.Exists(Path.Combine(Folder!, "assets", "run")), "The site can't run cells.");
+        var stage = open.Page.Locator(".wb-stage").First;
+        await stage.EvaluateAsync("""
+            ({ stage: { channel, guide } }) => {
+              const ask = channel.ask.bind(channel);
+              const failure = Object.assign(new Error("No network."), { offer: retry => ["Try again", retry] });
+              channel.ask = (...question) => window.isOnline ? ask(...question) : Promise.reject(failure);
+              guide.go(guide.scenario, guide.scenario.steps.length - 1);
+            }
+            """);
+        await stage.GetByRole(AriaRole.Slider, new() { Name = "difficulty" }).PressAsync("ArrowLeft");
+        await Expect(stage.Locator(".sg-say")).ToContainTextAsync("No network.");
+
+        await open.Page.EvaluateAsync("window.isOnline = true");
+        await open.Page.Keyboard.PressAsync("ArrowLeft");
+
+        await Expect(stage.Locator(".sg-scale .sg-note")).ToContainTextAsync("1 in 128", new() { Timeout = Patience });
+        Assert.Empty(open.Complaints);
+    }
+
     private Task<OpenPage> OpenAsync(int width, int height)
     {
         Assert.SkipWhen(Folder is null, "WORKBOOK_SITE names no rendered site.");
