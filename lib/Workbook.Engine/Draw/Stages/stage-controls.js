@@ -79,7 +79,6 @@ export class Controls {
     if (script !== this.script) this.drawer.replaceChildren();
     this.script = script;
     this.slider.max = recording.length;
-    this.rules.value = script.without;
     this.showRule();
     this.marks.replaceChildren(...script.moves.filter(([at]) => at <= recording.end)
       .map(([at]) => tag("i", { style: `left:${100 * recording.toShown(at) / recording.length}%` })));
@@ -87,7 +86,8 @@ export class Controls {
 
   // One rule has a switch of its own: the one that is off, or was off last.
   showRule() {
-    const { stage } = this, { without } = stage.script;
+    const { stage } = this, { without } = stage.newest;
+    this.rules.value = without;
     this.switched = stage.data.rules.find(([name]) => name === without) ?? this.switched;
     const [name, words, harm] = this.switched ?? [];
     patch(this.rule, name ? [h("label", {}, h("input", {

@@ -161,6 +161,7 @@ export class Stage {
   switchOff(rule) {
     this.guide.close();
     this.begin({ ...this.newest, without: rule });
+    this.controls.showRule();
   }
 
   // Starts a live run from its beginning. At the time `handOver`, it pauses for the reader.

@@ -60,6 +60,22 @@ public sealed class WordCountTests(SiteInBrowser site)
         Assert.Empty(open.Complaints);
     }
 
+    [Fact]
+    public async Task A_rules_switch_follows_each_press_while_dotnet_loads()
+    {
+        await using var open = await OpenAsync(1366);
+        var (page, rule) = (open.Page, open.Page.Locator(".sg-rule input"));
+        await page.EvaluateAsync(
+            "() => { document.querySelector('.wb-stage').stage.channel.ask = () => new Promise(() => {}); }");
+        await page.PressAsync(".sg-scenarios button:has-text('counted twice')", "Enter");
+
+        await rule.PressAsync("Space");
+        await Expect(rule).ToBeCheckedAsync();
+        await rule.PressAsync("Space");
+        await Expect(rule).Not.ToBeCheckedAsync();
+        Assert.Empty(open.Complaints);
+    }
+
     private static async Task PressAsync(IPage page, params string[] buttons)
     {
         foreach (var button in buttons) await page.PressAsync($".sg-offers button:has-text('{button}')", "Enter");
