@@ -92,6 +92,8 @@ export class Stage {
 
   get isStale() { return this.newest.inputs !== this.script.inputs; }
 
+  get hasFocus() { return this.root.contains(document.activeElement); }
+
   get isRunning() { return this.isPlaying && !this.notice; }
 
   get waitsForCue() { return this.now >= this.cue?.[0] - 1; }
@@ -410,6 +412,7 @@ export class Stage {
 
   draw() {
     const { step } = this.guide, mode = !step ? "free" : step.showsControls ? "guided controls" : "guided";
+    const hadFocus = this.hasFocus;
     if (this.root.dataset.mode !== mode) this.root.dataset.mode = mode;
     this.root.classList.toggle("sg-stale", this.isStale);
     this.watchAnswer();
@@ -419,6 +422,9 @@ export class Stage {
     this.controls.say.classList.toggle("sg-outdated", keepsWords);
     if (!keepsWords) this.controls.draw(this.words());
     this.picture.draw(this.pending?.move ?? (this.waitsForCue ? this.cue[1] : this.guide.wanted));
+    // The control under the keyboard may have gone, or be hidden now.
+    if (hadFocus && !(this.hasFocus && document.activeElement.getClientRects().length))
+      this.controls.say.focus({ preventScroll: true });
   }
 
   // A verdict that is out of date fades when the next one is overdue. An answer restarts that wait.

@@ -42,6 +42,7 @@ public sealed class MiningTests(SiteInBrowser site)
         await Expect(stage.Locator(".sg-ringed")).ToHaveTextAsync(["eve pays shop", "eve pays eve"]);
         await stage.GetByRole(AriaRole.Button, new() { Name = "Block 3, by eve" }).PressAsync("Enter");
         await Expect(stage.Locator(".sg-block-head:has-text('Block 3')")).ToHaveCountAsync(2);
+        await Expect(stage.Locator(".sg-block:focus")).ToHaveCountAsync(1);
         Assert.Empty(open.Complaints);
     }
 
@@ -116,6 +117,20 @@ public sealed class MiningTests(SiteInBrowser site)
         await open.Page.Keyboard.PressAsync("ArrowLeft");
 
         await Expect(stage.Locator(".sg-scale .sg-note")).ToContainTextAsync("1 in 128", new() { Timeout = Patience });
+        Assert.Empty(open.Complaints);
+    }
+
+    [Fact]
+    public async Task The_focus_stays_on_the_stage_when_the_story_hides_its_button()
+    {
+        await using var open = await OpenAsync(1366, 650);
+        var stage = open.Page.Locator(".wb-stage").First;
+        await stage.EvaluateAsync("({ stage }) => { stage.channel.ask = () => new Promise(() => {}); }");
+        await stage.Locator("button:text-is('Free play')").PressAsync("Enter");
+
+        await stage.Locator(".sg-again").PressAsync("Enter");
+
+        await Expect(stage.Locator(".sg-say")).ToBeFocusedAsync();
         Assert.Empty(open.Complaints);
     }
 

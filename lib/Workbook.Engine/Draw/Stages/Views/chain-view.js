@@ -44,6 +44,8 @@ function blockCard(block, parent, { x, y, width, height, isOpen, open }, pen) {
   const field = (name, value, mark = "") => h("p", {}, name, " ", h("code", { class: mark }, value));
   const marks = `${block.isMarked ? " sg-block-marked" : ""}${block.isRinged ? " sg-ringed" : ""}`;
   const attributes = {
+    // A block that a key has opened keeps the focus.
+    tabindex: -1,
     ...pen.attributes({ ...block, move: isOpen ? block.move : undefined }),
     style: `left:${x}px;top:${y}px;width:${width}px;height:${height}px`,
     class: `sg-block sg-${block.finality}${isOpen ? "" : ` sg-block-shut${marks}`}`,
