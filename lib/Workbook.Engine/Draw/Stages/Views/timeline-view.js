@@ -6,7 +6,7 @@ import { TimeBars } from "./timeline-bars.js";
 // Sizes in pixels, on a wide board and on a phone.
 const timelineSizes = {
   wide: { left: 112, right: 22, top: 18, lane: 68, card: 100, bar: 44, letter: 7.4, label: 60 },
-  narrow: { left: 50, right: 10, top: 16, lane: 64, card: 88, bar: 38, letter: 6.6, label: 38 },
+  narrow: { left: 50, right: 12, top: 16, lane: 64, card: 88, bar: 38, letter: 6.6, label: 38 },
 };
 
 // Turns times and lanes into pixels, and keeps labels apart.
