@@ -202,7 +202,9 @@ export class Stage {
     if (move === guide.wanted) return guide.go(guide.scenario, guide.place + 1, true);
     if (cue && !this.pending && isSameMove(move, cue[1]) && (this.waitsForCue || !this.canLive)) return this.obey(cue);
     if (!this.canLive) return this.refuse(move);
-    this.guide.close();
+    if (guide.step && this.broken)
+      return this.tell({ sentence: "This run has ended, because its property is broken. The story goes on." });
+    guide.close();
     if (this.pending?.from === 0) return void this.waiting.push(move);
     // A hasty move must not spoil the scenario that a challenge is still setting up.
     if (this.handOver) this.seek(this.handOver);

@@ -191,8 +191,7 @@ public sealed class LogStage : ReplicationStage
             "term-1" => FirstEntryFrom("s1"),
             "term-2" => FirstEntryFrom("s2").Stand("s1").RunFor(50.Milliseconds()),
             "figure-7" => RaftCluster.WithDisks(Figure7Disks(), schedule, options, Even),
-            var other => throw new FormatException(
-                $"This stage has no start “{other}”: choose from term-1, term-2 and figure-7."),
+            _ => throw new FormatException("This stage has no such start: choose from term-1, term-2 and figure-7."),
         };
         cluster.StopsWhenBroken = false;
         return cluster;

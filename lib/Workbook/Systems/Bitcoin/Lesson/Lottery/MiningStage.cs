@@ -117,6 +117,8 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
         },
     ];
 
+    protected internal override bool PlaysAfterMove => true;
+
     protected internal override Scoreboard Score => new(
         "A payment stays in the chain.",
         Broken is null,
@@ -244,10 +246,10 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
     private static (int Value, int Source) OnScale(MiningAttempt attempt) =>
         (BinaryPrimitives.ReadUInt16LittleEndian(attempt.Hash.ToBytes().AsSpan(^2)) >> 4, HueOf(attempt.Miner));
 
-    private static ClientOperation Start(string name, Action start) => new(Everybody, name, _ =>
+    private ClientOperation Start(string name, Action start) => Button<Starter>(Everybody, name, _ =>
     {
         start();
-        return Task.FromResult("");
+        return Cluster.Peers.Any() ? null : "All miners are down. Click one to restart it.";
     });
 
     private SliderView Slider(string input, string label, int usual, int least, int most, Func<int, string> words) =>
