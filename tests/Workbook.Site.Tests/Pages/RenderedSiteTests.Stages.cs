@@ -135,6 +135,7 @@ public sealed partial class RenderedSiteTests
     public async Task A_chain_that_has_lost_every_copy_says_so_for_as_long_as_the_run_goes_on()
     {
         await using var open = await VisitLiveAsync("10-chain-replication.html");
+        await PressAsync(open, "Can you…");
         await PressAsync(open, "finish a put with only one server left");
         await SaysAsync(open, "Time is paused");
         foreach (var move in new[] { "crash s1", "crash s2", "crash s3", "restart s1" })

@@ -25,18 +25,19 @@ internal sealed class ChainExplanation
 
     private readonly Dictionary<(NodeId Server, string? Value), NodeId> _sentTo = [];
     private readonly HashSet<(NodeId Server, Message Request)> _asked = [];
-    private IReadOnlyList<NodeId> _chain = ["s1", "s2", "s3"];
+
+    /// <summary>The servers that the master has chosen last, from head to tail.</summary>
+    public IReadOnlyList<NodeId> Chain { get; private set; } = ["s1", "s2", "s3"];
 
     /// <summary>A machine's role, as that machine sees it.</summary>
     public static MachineLook Look(Process process) => process switch
     {
-        ChainMaster master => new MachineLook("picks the chain")
-            .With("", master.Configuration.Servers.Select(server => new Chip(server.Name))),
-        ChainServer { IsMember: false } server => new(server.Configuration is null ? "not in the chain" : "joins"),
+        ChainMaster => new(""),
+        ChainServer { IsMember: false } server => new(server.Configuration is null ? "empty" : "joins"),
         ChainServer { Configuration.Servers.Count: 1 } => new("head and tail", Emphasis.Active),
         ChainServer { IsTail: true } => new("tail", Emphasis.Active),
         ChainServer server => new(server.Configuration?.Head == server.Self ? "head" : "middle"),
-        _ => new("client"),
+        _ => new(process.Self.Name == "c1" ? "writer" : "reader"),
     };
 
     /// <summary>The role of a server that needs a lease, with the lease as a ring.</summary>
@@ -58,7 +59,7 @@ internal sealed class ChainExplanation
     /// <summary>
     /// Whether the master has removed a server, and that server does not know yet.
     /// </summary>
-    public bool IsDeposed(ChainServer server) => server.IsMember && !_chain.Contains(server.Self);
+    public bool IsDeposed(ChainServer server) => server.IsMember && !Chain.Contains(server.Self);
 
     /// <summary>Whether a server gets this request for the first time. Ask only once.</summary>
     public bool IsNew(TraceRecord record) => _asked.Add((record.Node, record.Message!));
@@ -89,13 +90,13 @@ internal sealed class ChainExplanation
 
     private string? NewChain(Configuration next)
     {
-        var before = _chain;
-        _chain = next.Servers;
+        var before = Chain;
+        Chain = next.Servers;
         if (!before.Contains(next.Tail)) return $"{next.Tail} has caught up, so the master makes it the new tail.";
-        if (before.Count == _chain.Count) return null;
+        if (before.Count == Chain.Count) return null;
         if (before[0] == next.Head && before[^1] == next.Tail) return $"The chain is now {next.Head} → {next.Tail}.";
-        var gone = Words.List(before.Except(_chain).Select(server => server.Name));
-        return $"The master assumes that {gone} failed. " + (_chain.Count == 1
+        var gone = Words.List(before.Except(Chain).Select(server => server.Name));
+        return $"The master assumes that {gone} failed. " + (Chain.Count == 1
             ? $"{next.Head} is now both head and tail."
             : $"Now {next.Head} is the head, and {next.Tail} is the tail.");
     }

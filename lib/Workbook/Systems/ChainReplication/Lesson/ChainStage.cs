@@ -1,5 +1,7 @@
+using Workbook.Draw;
 using Workbook.Parts;
 using Workbook.Sim;
+using static Workbook.ChainReplication.ChainStagePicture;
 
 namespace Workbook.ChainReplication;
 
@@ -11,22 +13,20 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
     private readonly HashSet<(NodeId Server, string? Value)> _applied = [];
     private bool _isDoneAlone;
 
-    protected internal override string Title => "Which copy may answer?";
+    protected internal override string Title => "When is a put done?";
 
     protected internal override string Invitation =>
         "Put x, and follow it down the chain. Click a server to crash it, or a message to hold it. "
-        + "Can you make c2 read an old value?";
+        + "How many crashes does the chain survive?";
 
     protected internal override string Introduction =>
         "Three servers form a chain, and each has a copy of x. Puts enter at the first one, the head.";
 
-    protected internal override string Opening => """
-        seed 1 until 0.11s
-        0ms c1 put x
-        8ms c2 get x — All three servers have the new value. Which one answers a get?
-        14ms c1 put x
-        15.5ms crash s2 — The next update is on its way to s2. What if s2 dies now?
-        """;
+    protected internal override IEnumerable<StageScenario> Scenarios => ChainStageScenarios.All;
+
+    protected internal override Scoreboard Score => Values.Score(Broken);
+
+    protected internal override StageView Picture => Values.Draw(_explanation.Chain, Updates, Broken is not null);
 
     protected internal override string Layout => "c1 master c2 / s1 s2 s3";
 
@@ -41,13 +41,13 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
         nameof(ChainRules.TailLease));
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
-        [new("c1", "put x", _x.Put), new("c2", "get x", _x.Get) { IsRead = true }];
+        [new("c1", "put x", Values.Put), new("c2", "get x", Values.Get) { IsRead = true }];
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
         new("finish a put with only one server left", () => _isDoneAlone)
         {
-            Hint = "Crash any two servers, press “put x”, and give the master time to notice.",
+            Hint = "Does it matter which server is left? Somebody has to notice that the others are gone.",
             Lesson = "Every server has every finished put, so any one of them can go on. Raft would need two of three. "
                 + "The price: after each crash, puts wait until the master has noticed.",
             Solution = """
@@ -59,32 +59,32 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
         },
         new("make the master throw out a healthy server", () => Cluster.Up.Any(_explanation.IsDeposed))
         {
-            Hint = "The small dots are heartbeats, and the master has nothing else to go by. Click a cable to cut it.",
+            Hint = "How does the master know that a server is alive? Watch the small dots.",
             Lesson = "The master can't tell a dead server from a broken cable. Its mistake is safe, because it alone "
                 + "decides. If each server decided for itself, there could be two chains: split brain.",
             Solution = "seed 1; 1ms cut master s1 — s1 keeps running, but the master won't hear it.",
         },
-        new("make c2 read the old x after c1's put is done", () => BreaksWithout(nameof(ChainRules.ReplyFromTail)))
+        new("read a new x, and then the old x", () => BreaksWithout(nameof(ChainRules.QueryAtTail)))
         {
-            Hint = "Press “put x”. Catch the update between s2 and s3, and hold it. Then press “get x”.",
-            Lesson = "This is the lecture's question. s2 said “done” before the tail had the update, so one slow "
-                + "message broke linearizability. In a real chain, the tail answers both puts and gets.",
+            Hint = "Without the rule, c2 asks any server that it likes. When do the servers disagree?",
+            Lesson = "x went back in time, because a server showed a value that the tail did not have yet. "
+                + "That is why all gets go to the tail. CRAQ finds a safe way to let the others answer.",
             Solution = """
-                seed 1; without ReplyFromTail
+                seed 1; without QueryAtTail
                 1ms c1 put x — Start a put.
-                3.5ms hold message 2 from s2 to s3 — Two servers have the new value. Keep it from the third.
-                8ms c2 get x — What does the tail say?
+                2.5ms hold message 2 from s1 to s2 — Only the head has the new value. Keep it that way.
+                5ms c2 get x — c2 picks a server at random.
+                9ms c2 get x — Ask again.
+                13ms c2 get x — Sooner or later, it picks another server.
                 """,
             Stopped = record => Asked(record) is { AnswersQueries: true } tail && !_explanation.IsDeposed(tail)
-                && Cluster.Up.Count(server => server.LastSequence > tail.LastSequence) == 2
-                && RisingValue.Number(tail.Objects["x"]) >= _x.Written
-                    ? "c2 gets the old value, but that is fine, because c1's put is not done yet. "
-                        + "Only the tail may say “done”, and the tail does not have the update."
+                && Without == "" && Cluster.Up.Any(server => server.LastSequence > tail.LastSequence)
+                    ? "c2 asks only the tail, so it can't see a value that is still on its way down the chain."
                     : null,
         },
         new("get an old value from a tail that was replaced", () => BreaksWithout(nameof(ChainRules.TailLease)))
         {
-            Hint = "Cut the master's cables to c2 and s3. When s2 is the tail, put x. When that is done, get x.",
+            Hint = "Only the master tells the tail and the clients about a new chain. Who must miss that news?",
             Lesson = "Two servers acted as the tail. A real tail answers only while it has a lease from the master, "
                 + "and the master waits for that lease to run out before it names a new tail.",
             Solution = """
@@ -101,6 +101,16 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
         },
     ];
 
+    private ChainStagePicture Values => field ??= new(Run, _x);
+
+    protected internal override string NameOfRule(string rule) => rule switch
+    {
+        nameof(ChainRules.ReplyFromTail) => "Only the tail says “done”",
+        nameof(ChainRules.QueryAtTail) => "Send gets only to the tail",
+        nameof(ChainRules.ResendSent) => "Resend updates that have no ack",
+        _ => "The tail answers only with a lease",
+    };
+
     protected override ChainCluster Boot(Schedule schedule, ChainRules rules)
     {
         var chain = new ChainCluster(3, 2, schedule, rules, ChainExplanation.Options, ChainExplanation.Network);
@@ -110,13 +120,10 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
         return chain.Do("c1", client => client.Put("x", "0")).RunFor(10.Milliseconds());
     }
 
-    protected internal override MachineLook Look(Process process)
-    {
-        if (process is not ChainServer { Objects.Count: > 0 } server) return ChainExplanation.Look(process);
-        return (server.IsTail ? ChainExplanation.LookWithLease(server) : ChainExplanation.Look(server))
-            .With("x =", RisingValue.ChipOf(server.Objects["x"]))
-            .With("no ack for", server.Sent.Select(change => RisingValue.ChipOf(change.Value, isTentative: true)));
-    }
+    protected internal override MachineLook Look(Process process) =>
+        process is ChainServer { IsTail: true } tail
+            ? ChainExplanation.LookWithLease(tail)
+            : ChainExplanation.Look(process);
 
     protected internal override string? Label(Message message) => ChainExplanation.Label(message);
 
@@ -125,6 +132,7 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
     protected internal override string? Explain(TraceRecord record)
     {
         if (record.Node.Name is null) return null;
+        Values.Follow(record);
         _isDoneAlone |= record is { Kind: TraceKind.Delivered, Message: KeyValueReply, Node.Name: "c1" }
             && Run[record.Peer].Process is ChainServer { Configuration.Servers.Count: 1 };
         return (record.Kind, record.Message, Run[record.Node].Process) switch
@@ -134,6 +142,25 @@ public sealed class ChainStage() : SystemStage<ChainCluster, ChainRules>(ChainRu
             (TraceKind.Delivered, StateChange change, ChainServer server) => Update(server, change.Value),
             var (_, _, process) => _explanation.Explain(record, process),
         };
+    }
+
+    /// <summary>A server's last updates. One update has the same height on all servers.</summary>
+    private IEnumerable<TileView> Updates(ChainServer server)
+    {
+        var (last, first) = (server.LastSequence, Values.Newest - MostTiles + 1);
+        var hasGap = Broken is not null && server.CopiedUpTo + server.Hist.Count < last;
+        for (var number = Math.Clamp(first, 1, last); number < last; number++)
+        {
+            yield return server.Hist.LastOrDefault(change => change.Sequence == number) is { } update
+                ? TileOf(number, update.Value)
+                : new(number <= server.CopiedUpTo ? "copied" : "missing") { Hue = Hue.Grey, IsRinged = hasGap };
+        }
+
+        yield return TileOf(last, server.Objects["x"]) with { IsRinged = hasGap };
+
+        TileView TileOf(long number, string? value) => number > server.Acknowledged
+            ? Tile(value, Finality.Tentative, "no ack yet")
+            : Tile(value, number == server.Acknowledged ? Finality.Final : Finality.Plain);
     }
 
     private ChainServer? Asked(TraceRecord record) =>

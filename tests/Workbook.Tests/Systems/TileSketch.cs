@@ -1,0 +1,31 @@
+using Workbook.Draw;
+using Workbook.Parts;
+
+namespace Workbook.Tests.Systems;
+
+/// <summary>
+/// A stage's verdict and tiles in one line. A bar separates panels or rows. A question mark is a
+/// dashed tile, a tilde a ghost, and “!” a ring.
+/// </summary>
+internal static class TileSketch
+{
+    public static IEnumerable<string> OfSteps<TStage>(int scenario)
+        where TStage : SystemStage, new() =>
+        new TStage().Scenarios.ElementAt(scenario).Unfold().Select(step => Of<TStage>($"{step.Script}"));
+
+    public static string Of<TStage>(string script)
+    {
+        var stage = StageRecording.Of(typeof(TStage), StageScript.Read(script)).Run.Stage;
+        var groups = Within(stage.Picture).Where(view => view is PanelView or RowView)
+            .Select(group => string.Join(' ', Within(group).OfType<TileView>().Select(Of)));
+        return $"{(stage.Score!.Holds ? "holds" : "broken")}: {string.Join(" | ", groups)}".TrimEnd();
+    }
+
+    private static string Of(TileView tile) =>
+        (tile.Finality == Finality.Lost ? "~" : "") + tile.Text.Replace("x = ", "", StringComparison.Ordinal)
+        + (tile.Finality == Finality.Tentative ? "?" : "") + (tile.IsRinged ? "!" : "");
+
+    private static IEnumerable<StageView> Within(StageView view) => view.Fields
+        .SelectMany(field => field.Value as IEnumerable<object?> ?? [field.Value])
+        .OfType<StageView>().SelectMany(Within).Prepend(view);
+}
