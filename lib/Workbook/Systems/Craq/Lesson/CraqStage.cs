@@ -1,6 +1,8 @@
 using Workbook.ChainReplication;
+using Workbook.Draw;
 using Workbook.Parts;
 using Workbook.Sim;
+using static Workbook.ChainReplication.ChainStagePicture;
 
 namespace Workbook.Craq;
 
@@ -9,27 +11,23 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
 {
     private readonly ChainExplanation _explanation = new();
     private readonly RisingValue _x = new();
-
-    /// <summary>The newest update that any server had when it was asked for x.</summary>
-    private long _newestAsked;
     private long _committed;
 
     protected internal override string Title => "Can every copy answer?";
 
     protected internal override string Invitation =>
-        "Put x, and click the update to hold it halfway. Then get x at s1 and at s3. Do they ever disagree?";
+        "Put x, and click a message to hold it, or a server to crash it. Then get x at different servers. "
+        + "Do they ever disagree?";
 
     protected internal override string Introduction =>
         "Updates pass down a chain from s1 to s2 to s3, the tail. But c2 may read x at any of the three.";
 
-    protected internal override string Opening => """
-        seed 1 until 0.04s
-        0ms c2 get at s2
-        4ms c1 put x
-        6.5ms hold message 2 from s2 to s3 — Stop the update before it reaches the tail.
-        10ms c2 get at s1 — s1 has both 0 and 1. Which will it return?
-        18ms release message 2 from s2 to s3 — Now let the put finish.
-        """;
+    protected internal override IEnumerable<StageScenario> Scenarios => CraqStageScenarios.All;
+
+    protected internal override Scoreboard Score => Values.Score(Broken);
+
+    protected internal override StageView Picture =>
+        Values.Draw(_explanation.Chain, server => Versions((CraqServer)server), Broken is not null);
 
     protected internal override string Layout => "c1 master c2 / s1 s2 s3";
 
@@ -44,7 +42,7 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
     [
-        new("c1", "put x", _x.Put),
+        new("c1", "put x", Values.Put),
         .. Cluster.Servers.Select(server =>
             new ClientOperation("c2", $"get at {server}", client => GetAt(server, client)) { IsRead = true }),
     ];
@@ -53,7 +51,7 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
     [
         new("read a new value before its writer hears “done”", () => _x.Read > _x.Written)
         {
-            Hint = "Press “put x”. Catch an “ack” on its way back up the chain, and hold it. Then get at s1.",
+            Hint = "In CRAQ, the head says “done”. A value counts earlier than that. What happens in between?",
             Lesson = "A put takes effect when it reaches the tail, and the acks only spread the news. "
                 + "So a dirty version may already count. Only the tail knows.",
             Solution = """
@@ -63,26 +61,23 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
                 8ms c2 get at s1 — At s1, the new value is still dirty.
                 """,
         },
-        new("read a new x, and then the old x at the tail", () => BreaksWithout(nameof(CraqRules.HideDirtyVersions)))
+        new("give one server two dirty versions", () => Cluster.Up.Any(server => server.Sent.Count > 1))
         {
-            Hint = "Press “put x”, and hold the update on its way to s3. Get at s1, wait for the answer, get at s3.",
-            Lesson = "x went back in time, which a single copy never does: this is not linearizable. "
-                + "That is why a CRAQ server returns a dirty version only if the tail confirms it.",
+            Hint = "c1 starts no put while it waits for another one. What would make it forget?",
+            Lesson = "Each unfinished put leaves a dirty version, and with many writers they pile up. "
+                + "So the tail can't answer just yes or no. It names the version that counts.",
             Solution = """
-                seed 1; without HideDirtyVersions
+                seed 1
                 1ms c1 put x — Start a put.
-                3.5ms hold message 2 from s2 to s3 — Keep the new value from the tail.
-                6ms c2 get at s1 — Ask a server that has the new value.
-                14ms c2 get at s3 — Now ask one that does not.
+                3.5ms hold message 2 from s2 to s3 — Keep it from finishing.
+                5ms crash c1 — The writer crashes, but its update stays in the chain.
+                6ms restart c1 — It has forgotten its put.
+                8ms c1 put x — So it can start another one.
                 """,
-            Stopped = record => Asked(record) is { IsMember: true, HasLease: true } server
-                && server.LastSequence < _newestAsked && Without == ""
-                    ? "c2 has not seen the new value. The server that had it asked the tail first, and kept it hidden."
-                    : null,
         },
         new("read a new x, and then the old x at the head", () => BreaksWithout(nameof(CraqRules.AskTailWhenDirty)))
         {
-            Hint = "Press “put x”, and hold an “ack” on its way back. Get at s3, wait for the answer, get at s1.",
+            Hint = "Now a server returns its clean version without asking. When is the tail ahead of that?",
             Lesson = "This is the lecture's question. A server can't just return its last clean version, "
                 + "because the tail may have shown a newer one already. It has to ask.",
             Solution = """
@@ -99,7 +94,7 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
         },
         new("read an old x at a server that was thrown out", () => BreaksWithout(nameof(CraqRules.LeaseForEveryServer)))
         {
-            Hint = "Cut the master's cables to c2 and s1. When s2 is the head, put x. When that is done, get at s1.",
+            Hint = "A server outside the chain gets no updates. Who tells it, and c2, that it is outside?",
             Lesson = "No update reaches a server outside the chain, so its old value looks clean forever. "
                 + "In a plain chain only the tail needs a lease from the master. In CRAQ, every server does.",
             Solution = """
@@ -116,19 +111,24 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
         },
     ];
 
+    private ChainStagePicture Values => field ??= new(Run, _x);
+
+    protected internal override string NameOfRule(string rule) => rule switch
+    {
+        nameof(CraqRules.HideDirtyVersions) => "Return a dirty version only if the tail has it",
+        nameof(CraqRules.AskTailWhenDirty) => "Ask the tail before returning an old version",
+        _ => "Every server answers only with a lease",
+    };
+
     protected override CraqCluster Boot(Schedule schedule, CraqRules rules) =>
         new CraqCluster(3, 2, schedule, rules, ChainExplanation.Options, ChainExplanation.Network)
             .Do("c1", client => client.Put("x", "0"))
             .RunFor(10.Milliseconds());
 
-    protected internal override MachineLook Look(Process process)
-    {
-        if (process is not CraqServer { IsMember: true } server) return ChainExplanation.Look(process);
-        var versions = server.Peek("x").ToLookup(server.IsClean, version => version.Value);
-        return ChainExplanation.LookWithLease(server)
-            .With("clean", versions[true].Select(value => RisingValue.ChipOf(value)))
-            .With("dirty", versions[false].Select(value => RisingValue.ChipOf(value, isTentative: true)));
-    }
+    protected internal override MachineLook Look(Process process) =>
+        process is CraqServer { IsMember: true } server
+            ? ChainExplanation.LookWithLease(server)
+            : ChainExplanation.Look(process);
 
     /// <summary>Update 1 has put 0, so a version's number would be mistaken for a value.</summary>
     protected internal override string? Label(Message message) => message switch
@@ -140,7 +140,13 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
 
     protected internal override Violation? Judge() => _x.Reword(base.Judge());
 
-    protected internal override string? Explain(TraceRecord record) =>
+    protected internal override string? Explain(TraceRecord record)
+    {
+        Values.Follow(record);
+        return Sentence(record);
+    }
+
+    private string? Sentence(TraceRecord record) =>
         (record.Kind, record.Message, record.Node.Name is null ? null : Run[record.Node].Process) switch
         {
             (TraceKind.Sent, Get, CraqClient client) when client.Nearest != record.Peer && _explanation.IsNew(record) =>
@@ -155,12 +161,25 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
             var (_, _, process) => _explanation.Explain(record, process),
         };
 
+    /// <summary>A server's versions, below the ghost of the one that it has dropped last.</summary>
+    private static IEnumerable<TileView> Versions(CraqServer server)
+    {
+        var versions = server.Peek("x");
+        var dropped = server.Hist.LastOrDefault(change => change.Sequence < versions[0].Number);
+        List<TileView> tiles = [.. versions.Select(version => server.IsClean(version)
+            ? Tile(version.Value, Finality.Final, "clean")
+            : Tile(version.Value, Finality.Tentative, "dirty"))];
+        if (tiles.Count > MostTiles)
+            return [tiles[0], new($"{tiles.Count - 2} more", Finality.Tentative) { Hue = Hue.Grey }, tiles[^1]];
+        return dropped is null || tiles.Count == MostTiles ? tiles : [Tile(dropped.Value, Finality.Lost), .. tiles];
+    }
+
     private static int Oldest(CraqServer server) => RisingValue.Number(server.Peek("x")[0].Value);
 
     private Task<string> GetAt(NodeId server, Process client)
     {
         ((CraqClient)client).Nearest = server;
-        return _x.Get(client);
+        return Values.Get(client);
     }
 
     private CraqServer? Asked(TraceRecord record) =>
@@ -179,7 +198,6 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
         if (!server.IsMember) return $"{name} is not in the chain, so it does not answer.";
         if (!server.HasLease && Without != nameof(CraqRules.LeaseForEveryServer))
             return $"{name} does not answer. It needs the master's permission, a lease, and it has none right now.";
-        _newestAsked = Math.Max(_newestAsked, server.LastSequence);
         if (server.Peek("x").All(server.IsClean))
             return $"{name} knows of no unfinished update: its copy is “clean”. So it answers without asking anybody.";
         return Without switch
