@@ -23,6 +23,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
     };
 
     private GfsStageExplanation _explanation = null!;
+    private GfsStagePicture _picture = null!;
     private int _records;
     private bool _hasAppendedAlone;
     private bool _hasReadStale;
@@ -35,14 +36,13 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
     protected internal override string Introduction =>
         "Three servers each keep a copy of one chunk, a piece of a file. The master knows where the copies are.";
 
-    protected internal override string Opening => """
-        seed 1 until 0.9s
-        0ms c1 append
-        155ms lose message 1 from s1 to s3 — What if one copy misses the primary's order?
-        700ms c2 read — The copies differ, and GFS leaves them so. What does a reader see?
-        """;
+    protected internal override IEnumerable<StageScenario> Scenarios => GfsStageScenarios.All;
 
-    protected internal override string Layout => "c1 master c2 / s1 . s3 / s2";
+    protected internal override Scoreboard Score => _picture.Score(Broken);
+
+    protected internal override StageView Picture => _picture.Current(Broken is not null);
+
+    protected internal override string Layout => "c1 master c2 / s1 s2 s3";
 
     protected internal override string Cables => "master s1 s2 s3, c1 master, c2 master, c2 s3";
 
@@ -62,7 +62,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
     [
         new("append a record while the master is dead", () => _hasAppendedAlone)
         {
-            Hint = "Press “append”. Crash the master once it has told c1 which server is the primary.",
+            Hint = "Watch an append. Which of its messages involve the master?",
             Lesson = "The master only says where to go, and clients remember that. Data never passes through it. "
                 + "That is how one master can serve hundreds of machines.",
             Solution = """
@@ -73,9 +73,9 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
         },
         new("make c2 miss a record that c1 has appended successfully", () => _hasReadStale)
         {
-            Hint = "c2 remembers that s3 has a copy. Cut the cable between s3 and the master, append, and then read.",
+            Hint = "“Read” does not ask the master: c2 remembers s3. When does an append succeed without s3?",
             Lesson = "That is a stale read, and GFS allows it. A client remembers where the copies are, and nobody "
-                + "tells it when one falls behind. “Open and read” asks the master again.",
+                + "tells it when one falls behind. “Open and read” asks the master, as a new reader would.",
             Solution = """
                 seed 1 until 1.5s
                 1ms cut master s3 — Make the master go on without s3.
@@ -85,7 +85,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
         },
         new("make the master replace a failed primary", () => _explanation.HasFailedOver)
         {
-            Hint = "Press “append”, and crash the server that becomes the primary. The repair takes half a minute.",
+            Hint = "The master names a primary only while a client needs one. Be patient, and watch its ring.",
             Lesson = "The master can't tell a dead primary from one that is cut off and still at work. So it waits "
                 + "until the lease has run out. Then the old primary has stopped by itself, and there are never two.",
             Solution = """
@@ -96,8 +96,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
         },
         new("make c2 miss a record even with “open and read”", () => Broken?.Property == GfsProperties.AtLeastOnce)
         {
-            Hint = "Crash s3, and wait until the master drops it from its list. Append. "
-                + "Then restart s3, and press “open and read”.",
+            Hint = "The master forgets a dead server. What does it believe when that server comes back?",
             Lesson = "The master sent c2 to a copy that lacks a record. Real GFS raises the chunk's version number "
                 + "with each lease, so the master recognises a stale copy by its old number.",
             Solution = """
@@ -111,6 +110,13 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
         },
     ];
 
+    protected internal override string NameOfRule(string rule) => rule switch
+    {
+        nameof(GfsRules.WaitForAllReplicas) => "Say “done” only when every copy has the record",
+        nameof(GfsRules.NewVersionPerLease) => "Raise the version for each new primary",
+        _ => "Readers skip a record that they have seen",
+    };
+
     /// <summary>The file has one record, c2 knows where it is, and nobody has a lease.</summary>
     protected override GfsCluster Boot(Schedule schedule, GfsRules rules)
     {
@@ -119,6 +125,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
         _explanation = new GfsStageExplanation(cluster, rules, Once);
         cluster.Append(Log, "a", "c2");
         cluster.Records(Log, "c2");
+        _picture = new GfsStagePicture(cluster);
         return cluster.RunFor(Options.LongestLease + Options.HeartBeatEvery);
     }
 
@@ -127,10 +134,12 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
         GfsMaster master => new MachineLook($"version {master.VersionOf(Chunk)}")
         {
             Countdown = Until(master.LeaseIsOver(Chunk), Options.LongestLease),
-        }.With("at", master.Current(Chunk).Select(server => new Chip(server.Name))),
-        GfsChunkserver server when server.Content(Chunk) is { } bytes => Role(server).With("has", Chips(bytes)),
+        }.With("lists", master.Current(Chunk).Select(server => new Chip(server.Name))),
+        GfsChunkserver server when server.Chunks.Any() => Role(server),
         GfsChunkserver => new("no copy"),
-        _ => new(process.Self.Name == "c1" ? "writer" : "reader, near s3"),
+        _ when Run.Requests.Any(request => request.IsOpen && request.Operation.Client == process.Self) =>
+            new("waiting…"),
+        _ => new(process.Self.Name == "c1" ? "writer" : "reader"),
     };
 
     protected internal override string? Label(Message message) => message switch
@@ -144,27 +153,27 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
         GrantLease => "you are primary",
         PushData data => $"data: {ChunkSketch.Of(data.Bytes)}",
         Mutate => "append it",
-        Apply order => $"write at byte {order.Offset}",
+        Apply order => $"write at {order.Offset}",
         Written => "done",
         Refused { Obstacle: Obstacle.EndOfFile } => "no",
         Refused { Obstacle: Obstacle.NotHere } => "ask the master",
         Refused refused when refused == Refused.Unconfirmed => "try again",
         ReadChunk => "read",
-        ChunkData data => Words.Cut(string.Join(", ", Chips(data.Bytes).Select(chip => chip.Text)), 24),
+        ChunkData data => Words.Cut(ChunkSketch.Of(data.Bytes), 24),
         CloneChunk order => $"copy from {order.From}",
         HeartBeatReply => null,
         _ => "",
     };
 
-    protected internal override string? Explain(TraceRecord record) => _explanation.Explain(record);
-
-    private static IEnumerable<Chip> Chips(byte[] chunk) =>
-        from piece in ChunkSketch.Pieces(chunk)
-        select piece.Text is { } text ? new Chip(text, text[0] - 'a') : new Chip("hole", IsTentative: true);
+    protected internal override string? Explain(TraceRecord record)
+    {
+        _picture.Follow(record);
+        return _explanation.Explain(record);
+    }
 
     private MachineLook Role(GfsChunkserver server)
     {
-        var version = $"version {server.Chunks.First().Version}";
+        var version = $"version\u00a0{server.Chunks.First().Version}";
         return server.Leads(Chunk)
             ? new($"primary, {version}", Emphasis.Leader) { Countdown = Until(server.LeaseEnds(Chunk), Options.Lease) }
             : new(version);
@@ -177,7 +186,8 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
         // After z come a2, b2 and so on, so that a sentence never confuses two records.
         var round = Math.DivRem(++_records, 26, out var place) + 1;
         var letter = $"{(char)('a' + place)}{(round > 1 ? round : "")}";
-        if (await client.Append(Log, letter) is not Written) return "failed";
+        if (await client.Append(Log, letter) is not Written written) return "failed";
+        _picture.Appended(letter, written.Offset);
         _hasAppendedAlone |= !Run[GfsCluster.Master].IsUp;
         return $"{letter} is stored";
     }
@@ -187,6 +197,7 @@ public sealed class GfsStage() : SystemStage<GfsCluster, GfsRules>(GfsRules.Tabl
         client.Nearest = new NodeId("s3");
         var acknowledged = Cluster.Property.Acknowledged(Log).ToList();
         if (await client.Records(Log, open: open) is not ({ } records, _)) return "failed";
+        _picture.Read(records, missed: acknowledged.Except(records));
         _hasReadStale |= !open && acknowledged.Except(records).Any();
         return string.Join(' ', records.Select(record => record.Text));
     }

@@ -1,0 +1,37 @@
+using Workbook.Gfs;
+using Workbook.Tests.Systems;
+
+namespace Workbook.Tests.Gfs;
+
+/// <summary>
+/// Each step shows what its words claim. A sketch has the appends, the copies, and the read.
+/// </summary>
+public sealed class GfsStageTests
+{
+    [Fact]
+    public void An_early_done_loses_a_record_and_a_retry_leaves_a_duplicate_and_a_hole() => Assert.Equal(
+        [
+            "holds: a | a | a | a |",
+            "holds: a | a b | a | a |",
+            "broken: a b! | a b | a b | a | a ~b!",
+            "holds: a | a b | a b | a |",
+            "holds: a b | a b b | a b b | a hole b | a b",
+        ],
+        TileSketch.OfSteps<GfsStage>(0));
+
+    [Fact]
+    public void A_stale_read_leaves_a_ghost_but_breaks_nothing() => Assert.Equal(
+        "holds: a b | a b | a b | a | a ~b",
+        TileSketch.Of<GfsStage>("seed 1 until 1.5s; 1ms cut master s3; 20ms c1 append; 1200ms c2 read"));
+
+    [Fact]
+    public void A_record_that_is_counted_twice_is_ringed_twice() => Assert.EndsWith(
+        "| a b! b!",
+        TileSketch.Of<GfsStage>("without FilterRecords; 1ms c1 append; 157ms lose message 1 from s1 to s3; "
+            + "700ms crash s3; 701ms c2 open and read"));
+
+    [Fact]
+    public void A_long_chunk_shows_only_its_end() => Assert.StartsWith(
+        "holds: f g h i j k | f g h i j k |",
+        TileSketch.Of<GfsStage>(string.Concat(Enumerable.Range(1, 10).Select(turn => $"{200 * turn}ms c1 append; "))));
+}
