@@ -12,16 +12,22 @@ namespace Workbook.Aurora;
 /// <param name="cluster">The stage's cluster.</param>
 /// <param name="quorum">The number of copies that a write needs.</param>
 /// <param name="isFirst">True only the first time that a topic comes up with this detail.</param>
-internal sealed class AuroraStageExplanation(AuroraCluster cluster, int quorum, Func<string, object?, bool> isFirst)
+/// <param name="picture">Knows the disks that each record has reached.</param>
+internal sealed class AuroraStageExplanation(
+    AuroraCluster cluster, int quorum, Func<string, object?, bool> isFirst, AuroraStagePicture picture)
 {
+    /// <summary>Whether the latest recovery has kept a record that was on only one disk.</summary>
+    private bool _isRescuing;
+    private bool _isPageFromLastNode;
+
     /// <summary>The durable point when the writer last answered a client.</summary>
     public long AnsweredUpTo { get; private set; }
 
-    /// <summary>The last record that still waited when three nodes had acknowledged it.</summary>
-    public long OnThreeCopies { get; private set; }
+    /// <summary>Whether the client has got x from storage while only one node was up.</summary>
+    public bool HasReadAlone { get; private set; }
 
-    /// <summary>Whether a put has waited because db1 reached only three nodes.</summary>
-    public bool IsStuck { get; private set; }
+    /// <summary>Whether a recovery has copied a record that was on only one disk.</summary>
+    public bool HasRescued { get; private set; }
 
     /// <summary>Whether gossip has brought a record to a node that db1 can't reach.</summary>
     public bool HasGossiped { get; private set; }
@@ -30,7 +36,17 @@ internal sealed class AuroraStageExplanation(AuroraCluster cluster, int quorum, 
 
     private AuroraDatabase? Database => Run["db1"].Process as AuroraDatabase;
 
-    public string? Explain(TraceRecord record) => (record.Kind, record.Message) switch
+    public string? Explain(TraceRecord record)
+    {
+        HasRescued |= _isRescuing && record is { Kind: TraceKind.Delivered, Message: WriteRecordsReply };
+        if (record is { Kind: TraceKind.Delivered, Message: ReadPageReply { Page: not null } })
+            _isPageFromLastNode = AuroraCluster.Storage.Count(node => Run[node].IsUp) == 1;
+        HasReadAlone |= _isPageFromLastNode
+            && record is { Kind: TraceKind.Delivered, Message: KeyValueReply { Value.Length: > 0 } };
+        return Sentence(record);
+    }
+
+    private string? Sentence(TraceRecord record) => (record.Kind, record.Message) switch
     {
         _ when record.Event is NodeCrashed && record.Node != "c1" => Crash(record.Node),
         _ when record.Event is NodeRestarted && record.Node == "db1" => "db1 boots again, with no data.",
@@ -69,19 +85,17 @@ internal sealed class AuroraStageExplanation(AuroraCluster cluster, int quorum, 
                 : null;
         }
 
-        return isFirst("end", write.Epoch)
-            ? $"The newest record in these answers is x = {ValueOf(last)}, so db1 ends the log "
-                + "there. It serves again when four nodes have that log."
-            : null;
+        if (!isFirst("end", write.Epoch)) return null;
+        _isRescuing = picture.CopiesOf(last.Lsn) == 1;
+        return $"The newest record in these answers is x = {ValueOf(last)}, so db1 ends the log "
+            + "there. It serves again when four nodes have that log.";
     }
 
     private string? Count(AuroraDatabase writer)
     {
         if (writer.Marks.Open.FirstOrDefault() is not { } open) return null;
         var copies = Copies(writer, open);
-        if (copies == ReadQuorum) OnThreeCopies = open.Lsn;
         if (copies < Reach()) return null;
-        IsStuck |= copies == ReadQuorum;
         return isFirst("stuck", open.Lsn)
             ? $"db1 has heard from only {copies} of the 6 nodes. It needs {quorum}, so the put has to wait."
             : null;
