@@ -1,3 +1,4 @@
+using Workbook.Draw;
 using Workbook.KeyValue;
 using Workbook.Parts;
 using Workbook.Raft;
@@ -6,21 +7,22 @@ using Workbook.Sim;
 namespace Workbook.ShardedKeyValue;
 
 /// <summary>
-/// Lab 4's stage: a shard moves while a client uses it. Each group is one server, and only the two
-/// shards that hold a key are shown.
+/// Lab 4's stage: a shard moves while a client uses it. Each group is one server, and only two of
+/// the ten shards hold a key.
 /// </summary>
 public sealed class ShardStage()
     : SystemStage<ShardedKeyValueCluster, ShardedKeyValueRules>(ShardedKeyValueRules.Table)
 {
     internal const string X = AppendedLetters.Key, Y = "y";
 
-    private static readonly Property NeverLost =
+    internal static readonly Property NeverLost =
         new("Durability", "Some group always has a copy of each shard.", "A shard is lost");
 
     internal static readonly int ShardOfX = Configuration.ShardOf(X);
 
     private readonly AppendedLetters _letters = new();
     private ShardStageExplanation _explanation = null!;
+    private ShardStagePicture _picture = null!;
 
     protected internal override string Title => "Which group has the key?";
 
@@ -30,12 +32,11 @@ public sealed class ShardStage()
     protected internal override string Introduction =>
         "Keys are divided into shards. Group 1 serves x's shard, and group 2 serves y's. Here a group is one server.";
 
-    protected internal override string Opening => """
-        seed 1 until 0.55s
-        1ms c1 append
-        50ms admin x to 2a — Suppose that group 1 is too busy. Give x's shard to group 2.
-        400ms c1 get x — Nobody has told c1 about the move. Will it find x?
-        """;
+    protected internal override IEnumerable<StageScenario> Scenarios => ShardStageScenarios.All;
+
+    protected internal override Scoreboard Score => _picture.Score(Broken);
+
+    protected internal override StageView Picture => _picture.Draw(Broken);
 
     protected internal override string Layout => "c1 s1 admin / Group 1: 1a | Group 2: 2a";
 
@@ -65,7 +66,7 @@ public sealed class ShardStage()
     [
         new("read y while x is stuck between the groups", () => _explanation.IsServedMeanwhile)
         {
-            Hint = "Crash 1a, and move x to 2a. When 2a waits for x, get y.",
+            Hint = "A move needs both groups. Which of them can you do without, if you want y?",
             Lesson = "Each shard has a state of its own. A group that waits for one shard keeps serving the others, "
                 + "so a dead group does not stop the whole store.",
             Solution = """
@@ -75,25 +76,21 @@ public sealed class ShardStage()
                 270ms c1 get y — 2a is waiting for x. Does it still answer for y?
                 """,
         },
-        new("make c1 read an x that has lost its letters", () => _letters.Missed is not null)
+        new("make both groups wait for x at the same time", () => _picture.AreBothWaiting)
         {
-            Hint = "Crash 1a, and move x to 2a. Then get x, and wait until c1 tries the new owner.",
-            Lesson = "Owning a shard is not the same as having it. A real group refuses requests until the data has "
-                + "arrived, even if the client must wait for a long time.",
+            Hint = "The controller does not wait for one move to finish before it accepts the next.",
+            Lesson = "This is no deadlock. Group 1 keeps its frozen copy, and group 2 finishes one configuration "
+                + "before it starts the next. When the groups can talk again, x goes there and comes back.",
             Solution = """
-                seed 1 until 0.75s; without ServeOnlyArrivedShards
-                1ms crash 1a — Now x can't leave group 1.
-                10ms admin x to 2a — 2a will own x without having it.
-                50ms c1 get x — c1 will give up on 1a, and try the new owner.
+                seed 1 until 0.7s
+                1ms cut 1a 2a — Now x can't travel.
+                10ms admin x to 2a — Group 2 will wait for x.
+                270ms admin x to 1a — Change your mind.
                 """,
-            Stopped = record => record is { Kind: TraceKind.Delivered, Message: Get { Key: X } }
-                && StateAt(record.Node) == ShardState.Awaited
-                    ? $"{record.Node} owns x, but it sends c1 away until the data has arrived."
-                    : null,
         },
         new("lose x for ever by losing one message", () => Broken?.Property == NeverLost)
         {
-            Hint = "Move x to 2a. Catch the message that carries x from 1a to 2a, and lose it.",
+            Hint = "Watch a move slowly. Is there a moment when neither group has x?",
             Lesson = "A message that is sent may never arrive. A real group keeps its frozen copy until the new owner "
                 + "says that the shard is safe in its own log.",
             Solution = """
@@ -107,7 +104,7 @@ public sealed class ShardStage()
         },
         new("make one append happen in both groups", () => Broken?.Property == StoreJudge.ExactlyOnce)
         {
-            Hint = "Append, and lose the answer “done”. Move x to 2a before c1 asks again: pause if you need time.",
+            Hint = "When does c1 send the same append twice? And who must get the second one?",
             Lesson = "The new owner did not know that the old one had executed this request. "
                 + "So a shard must travel together with its duplicate table: each client's last request and answer.",
             Solution = """
@@ -123,6 +120,14 @@ public sealed class ShardStage()
         },
     ];
 
+    protected internal override string NameOfRule(string rule) => rule switch
+    {
+        nameof(ShardedKeyValueRules.ServeOnlyArrivedShards) => "Serve a shard only after it has arrived",
+        nameof(ShardedKeyValueRules.KeepUntilInstalled) => "Keep a copy until the new owner has it",
+        nameof(ShardedKeyValueRules.MoveDuplicateTable) => "Move the duplicate table, too",
+        _ => "Serve other shards during a move",
+    };
+
     protected override ShardedKeyValueCluster Boot(Schedule schedule, ShardedKeyValueRules rules)
     {
         var options = new ShardedKeyValueOptions
@@ -135,6 +140,7 @@ public sealed class ShardStage()
         var cluster = new ShardedKeyValueCluster(2, 1, schedule, rules, options, network, replicas: 1);
         cluster.Join(1, 2).RunFor(250.Milliseconds()).Put(Y, "hi").Put(X, AppendedLetters.First);
         _explanation = new(this, cluster);
+        _picture = new(cluster, _letters);
         return cluster;
     }
 
@@ -145,12 +151,11 @@ public sealed class ShardStage()
 
     protected internal override MachineLook Look(Process process) => process switch
     {
-        Replica { Service: ShardServer server } => LookOf(server),
-        Replica { Service: ShardController { Configurations: [.., var latest] } } =>
-            new MachineLook("controller")
-                .With($"config {latest.Num}", [new($"x: {Owner(latest, X)}", 0), new($"y: {Owner(latest, Y)}", 1)]),
-        StoreClient client => new("client", client.IsWaiting ? Emphasis.Active : Emphasis.None),
-        _ => new("moves shards"),
+        Replica { Service: ShardServer server } => new($"knows config {server.Current.Num}",
+            server.Shards[ShardOfX].State == ShardState.Awaited ? Emphasis.Active : Emphasis.None),
+        Replica => new("controller"),
+        StoreClient client => client.IsWaiting ? new("waits", Emphasis.Active) : new("client"),
+        _ => new(""),
     };
 
     protected internal override string? Label(Message message) => message switch
@@ -167,6 +172,7 @@ public sealed class ShardStage()
 
     protected internal override string? Explain(TraceRecord record)
     {
+        _picture.Follow(record);
         if (record is { Kind: TraceKind.Dropped, Message: ShardContents }
             && Without == nameof(ShardedKeyValueRules.KeepUntilInstalled))
         {
@@ -188,19 +194,6 @@ public sealed class ShardStage()
     }
 
     private static NodeId Owner(Configuration configuration, string key) => configuration.ServersOf(key)[0];
-
-    private static IEnumerable<Chip> Chips(ShardContents contents) =>
-        contents.Data.Select(pair => new Chip($"{pair.Key} = {pair.Value}", pair.Key == X ? 0 : 1));
-
-    private static MachineLook LookOf(ShardServer server)
-    {
-        var isWaiting = server.Shards[ShardOfX].State == ShardState.Awaited;
-        return new MachineLook($"config {server.Current.Num}", isWaiting ? Emphasis.Active : Emphasis.None)
-            .With("has", server.Shards.SelectMany(shard => Chips(shard.Contents)))
-            .With("waits for", isWaiting ? [new(X, 0, IsTentative: true)] : [])
-            .With("frozen", server.Kept.SelectMany(kept => Chips(kept.Contents)).Select(chip => new Chip(chip.Text)))
-            .With("done on x", AppendedLetters.Chips(server.Shards[ShardOfX].Contents.Sessions));
-    }
 
     /// <summary>Whether a group has asked for a configuration that does not exist yet.</summary>
     private bool IsOldNews(Configuration answer) => Run.Requests.Count == 0
