@@ -1,3 +1,4 @@
+using Workbook.Draw;
 using Workbook.Parts;
 using Workbook.Sim;
 
@@ -9,29 +10,27 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
     internal const string Album = "album";
 
     /// <summary>The photos' keys. They all belong to server 1, and the album to server 2.</summary>
-    private static readonly string[] Photos = ["cat", "dog", "owl", "bee", "pig", "elk", "ram", "eel"];
+    internal static readonly string[] Photos = ["cat", "dog", "owl", "bee", "pig", "elk", "ram", "eel"];
 
     private readonly List<string> _added = [];
     private CopsStageExplanation _explanation = null!;
+    private CopsStagePicture _picture = null!;
     private Violation? _missingPhoto;
-    private bool _hasSeenOldAlbum;
     private int _taken;
 
     protected internal override string Title => "Can an effect come before its cause?";
 
     protected internal override string Invitation =>
-        "Add a photo in America, and view the album in Europe. Can you make it point to a photo that isn't there?";
+        "Add a photo in America, and view the album in Europe. Click a message to hold it, or a cable to cut it.";
 
     protected internal override string Introduction =>
         "Two datacenters keep the same photos and album. A user uploads a photo first, then lists it in the album.";
 
-    protected internal override string Opening => """
-        seed 1 until 0.18s
-        0ms c1 add photo
-        25ms hold message 1 from A1 to B1 — The photo and the album travel separately. Let the album arrive first.
-        90ms release message 1 from A1 to B1 — Europe's album is out of date, but not broken. Now let the photo arrive.
-        140ms c2 view album — What does c2 see now?
-        """;
+    protected internal override IEnumerable<StageScenario> Scenarios => CopsStageScenarios.All;
+
+    protected internal override Scoreboard Score => _picture.Score(Broken);
+
+    protected internal override StageView Picture => _picture.Draw(Broken);
 
     protected internal override string Layout => "America: A1 c1 A2 / Europe: B1 . B2 / c2";
 
@@ -51,37 +50,21 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("make a user miss a photo that was already added", () => _hasSeenOldAlbum)
+        new("make a photo wait for an album", () => _explanation.HasDelayedPhoto)
         {
-            Hint = "Cut the cable between the two albums. Add a photo on one side, then view the album on the other.",
-            Lesson = "COPS allows this: it is not linearizable. In return, no user ever waits for another continent, "
-                + "and both datacenters keep working while the ocean cable is cut.",
+            Hint = "A write depends on everything that its user did before. What came before a second photo?",
+            Lesson = "The dog does not need the old album, but COPS can't know that. It only sees that c1 wrote one "
+                + "after the other. So one late write can hold up a long chain of others.",
             Solution = """
-                seed 1 until 0.05s
-                1ms cut A2 B2 — An anchor tears the cable.
-                2ms c1 add photo — c1 needs only its own datacenter.
-                30ms c2 view album — So does c2.
+                seed 1 until 0.1s
+                1ms cut A2 B2 — Now albums can't cross the ocean.
+                2ms c1 add photo — The cat still can.
+                30ms c1 add photo — c1 adds the dog after it has changed the album.
                 """,
-        },
-        new("make the album point to a photo that isn't there", () => _missingPhoto is not null)
-        {
-            Hint = "Cut the cable between A1 and B1, and add a photo on c1. When the album reaches B2, view it on c2.",
-            Lesson = "c2 saw an effect without its cause, which eventual consistency allows. In COPS, each write names "
-                + "the writes that it depends on, and stays hidden until they have arrived: causal consistency.",
-            Solution = """
-                seed 1 until 0.1s; without CheckDependencies
-                1ms cut A1 B1 — Now photos can't cross the ocean.
-                2ms c1 add photo — The album still can.
-                80ms c2 view album — The album has arrived alone.
-                """,
-            Stopped = record => record is { Kind: TraceKind.Sent, Message: Found }
-                && _explanation.HiddenAt(Server(record.Node)).Any(put => put.Key == Album)
-                    ? $"{record.Node} answers with the old album. It hides the new one until the photo has arrived."
-                    : null,
         },
         new("make a photo vanish from the album", HasLostPhoto)
         {
-            Hint = "Let both users change the album before they hear of each other: pause, and add a photo on each.",
+            Hint = "Adding a photo reads the album, and writes a whole new one. What if the read is out of date?",
             Lesson = "Neither write depends on the other, so causality gives them no order. COPS keeps the higher "
                 + "version and drops the other: last writer wins. To keep both, an application must merge them itself.",
             Solution = """
@@ -92,7 +75,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
         },
         new("make the two albums disagree for good", () => Broken?.Property == CopsProperties.Convergence)
         {
-            Hint = "Two albums must get the same version number. While time stands still, add a photo on both sides.",
+            Hint = "Each server keeps the album with the higher version. When is neither of them higher?",
             Lesson = "Each datacenter kept the write that it saw first. Real COPS breaks a tie by the server's name, "
                 + "so all pick the same winner. This convergence is the plus in causal+.",
             Solution = """
@@ -106,12 +89,19 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
         },
     ];
 
+    protected internal override string NameOfRule(string rule) => rule switch
+    {
+        nameof(CopsRules.CheckDependencies) => "Hide a write until its dependencies arrive",
+        _ => "Break ties by the server's name",
+    };
+
     protected override CopsCluster Boot(Schedule schedule, CopsRules rules)
     {
         var (near, far) = (Delay.Constant(2.Milliseconds()), Delay.Constant(50.Milliseconds()));
         var options = new CopsOptions { RetryAfter = 5 * Pace, RepeatAfter = 10 * Pace, Far = far };
         var cops = new CopsCluster(2, 2, 2, schedule, rules, options, new() { Delay = near });
         _explanation = new(cops, Without);
+        _picture = new(cops, _explanation);
         cops.Run.Always(() => Settled() is var (a, b) && a != b
             ? new(CopsProperties.Convergence,
                 $"All writes have arrived, yet the album is “{a}” in America and “{b}” in Europe.")
@@ -121,16 +111,10 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
 
     protected internal override Violation? Judge() => _missingPhoto ?? base.Judge();
 
-    protected internal override MachineLook Look(Process process)
-    {
-        if (process is not CopsServer server) return new(process.Self == "c1" ? "user in America" : "user in Europe");
-        var shown = server.Values.SelectMany(stored => Names(stored.Value)).ToList();
-        var hidden = _explanation.HiddenAt(server).SelectMany(put => Names(put.Stored.Value)).Except(shown).ToList();
-        var status = server.Self.Name is "A1" or "B1" ? "photos" : $"album, v{server.VersionOf(Album).Time}";
-        return new MachineLook(status, hidden.Count > 0 ? Emphasis.Active : Emphasis.None)
-            .With("shows", shown.Select(ChipOf).DefaultIfEmpty("nothing"))
-            .With("hides", hidden.Select(photo => ChipOf(photo) with { IsTentative = true }));
-    }
+    protected internal override MachineLook Look(Process process) => process is CopsServer server
+        ? new(server.VersionOf(Album).Time is > 0 and var version ? $"v{version}" : "",
+            _explanation.HiddenAt(server).Any() ? Emphasis.Active : Emphasis.None)
+        : new("");
 
     protected internal override string? Label(Message message) => message switch
     {
@@ -143,7 +127,11 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
         _ => "",
     };
 
-    protected internal override string? Explain(TraceRecord record) => _explanation.Explain(record);
+    protected internal override string? Explain(TraceRecord record)
+    {
+        _picture.Follow(record);
+        return _explanation.Explain(record);
+    }
 
     internal static string[] Names(string? album) => album?.Split(", ") ?? [];
 
@@ -151,8 +139,6 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
         Names(album) is [_, _, _, .., var last] ? $"…, {last}" : album ?? "nothing";
 
     private static string Text(string key, string? value) => key == Album ? $"album: {Short(value)}" : $"photo: {key}";
-
-    private static Chip ChipOf(string photo) => new(photo, Array.IndexOf(Photos, photo) % 5);
 
     private async Task<string> AddPhoto(CopsClient client)
     {
@@ -168,16 +154,16 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
     private async Task<string> View(CopsClient client)
     {
         if (client.IsBusy) return "still busy";
-        var added = _added.ToList();
         var album = await client.Get(Album);
-        _hasSeenOldAlbum |= added.Except(Names(album)).Any();
         foreach (var photo in Names(album))
         {
             if (await client.Get(photo) is not null) continue;
             _missingPhoto = new(CopsProperties.Causal, $"The album lists “{photo}”, but that photo is missing.");
+            _picture.Viewed(client.Self, Names(album), photo);
             return $"{photo} is missing";
         }
 
+        _picture.Viewed(client.Self, Names(album));
         return album ?? "empty";
     }
 

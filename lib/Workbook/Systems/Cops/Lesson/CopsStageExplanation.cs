@@ -17,6 +17,9 @@ internal sealed class CopsStageExplanation(CopsCluster cops, string without)
     /// <summary>Whether a server has replaced its album by one with the same number.</summary>
     public bool HasBrokenTie { get; private set; }
 
+    /// <summary>Whether a server has hidden a photo because an album was missing.</summary>
+    public bool HasDelayedPhoto { get; private set; }
+
     /// <summary>The writes that have reached a server, but wait for their dependencies.</summary>
     public IEnumerable<PutThere> HiddenAt(CopsServer? server) =>
         _waiting.Where(waiting => waiting.Server == server).Select(waiting => waiting.Put);
@@ -30,7 +33,10 @@ internal sealed class CopsStageExplanation(CopsCluster cops, string without)
             var isNew = !HasStored(server, put) || _arrived.Add(put.Stored.Version);
             if (isNew) _waiting.Add((server, put));
             if (!HasStored(server, put) && Missing(server, put) is { } needed && _delayed.Add(put.Stored.Version))
+            {
+                HasDelayedPhoto |= put.Key != Album && needed.Key == Album;
                 return $"{server.Self} hides {Name(put.Key)}: it depends on {Name(needed.Key)}, which is missing.";
+            }
         }
 
         var sentence = record is { Kind: TraceKind.Sent, Message: PutThere sent } ? Sending(server, sent) : null;

@@ -1,0 +1,58 @@
+using Workbook.Parts;
+using Workbook.Sim;
+
+namespace Workbook.Cops;
+
+/// <summary>The scenarios of a <see cref="CopsStage"/>. Crossing the ocean takes 50 ms.</summary>
+internal static class CopsStageScenarios
+{
+    private const string Add = "1ms c1 add photo", Attack = "31ms hold message 1 from A1 to B1; 80ms c2 view album";
+
+    public static IReadOnlyList<StageScenario> All { get; } = [AlbumArrivesFirst];
+
+    private static StageScenario AlbumArrivesFirst => new("The album arrives first",
+    [
+        new("Each continent has a full copy.",
+            "One server keeps photos, and another keeps the album that lists them. Users talk only to their own side. "
+            + "Writes cross the ocean later, and each server shows them as soon as they arrive.")
+        {
+            Script = $"seed 1; without {nameof(CopsRules.CheckDependencies)}",
+        },
+        new("c1 is done, without waiting for Europe.",
+            "c1 was careful: it stored the photo first, and only then listed it in the album. But the two writes "
+            + "cross the ocean separately. What if the photo is slow?")
+        {
+            Button = "Add a photo",
+            Move = "c1 add photo",
+            Script = Add,
+            Until = 30.Milliseconds(),
+        },
+        new("The album points to nothing.",
+            "c2 finds a cat in the album, but Europe has no such photo. c2 sees an effect without its cause. "
+            + "**Eventual consistency** allows this, because the photo will arrive some day.")
+        {
+            Button = "Hold it, and let c2 look",
+            Move = "hold message 1 from A1 to B1",
+            Script = Attack,
+            Until = 95.Milliseconds(),
+        },
+        new("The same attack fails.",
+            "The rule: **hide a write until its dependencies have arrived**. The new album says that it depends on the "
+            + "photo, so B2 hides it. c2 sees the old album, which is out of date but not broken.")
+        {
+            Button = "Try it with a rule",
+            Script = $"seed 1; {Add}; {Attack}",
+            Until = 95.Milliseconds(),
+            Seconds = 7,
+        },
+        new("The cause comes first.",
+            "The photo arrives, B1 tells B2, and only then does the new album appear. This is **causal consistency**. "
+            + "Neither user had to wait for the other continent.")
+        {
+            Button = "Release it, and look",
+            Move = "release message 1 from A1 to B1",
+            Script = "100ms release message 1 from A1 to B1; 140ms c2 view album",
+            Until = 155.Milliseconds(),
+        },
+    ]);
+}
