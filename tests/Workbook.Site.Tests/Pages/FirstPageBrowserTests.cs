@@ -1,3 +1,4 @@
+using Microsoft.Playwright;
 using Xunit;
 
 namespace Workbook.Site.Tests.Pages;
@@ -18,7 +19,7 @@ public sealed class FirstPageBrowserTests(SiteInBrowser site)
         Assert.Equal(0, await open.Page.Locator("[data-emphasis=down]").CountAsync());
         await open.Page.ClickAsync("[data-emphasis=leader] .sg-disc");
 
-        Assert.Equal("s3", await open.Page.TextContentAsync("[data-emphasis=down] .sg-disc"));
+        Assert.Equal("s3", await open.Page.TextContentAsync("[data-emphasis=down] .sg-name"));
         Assert.Empty(open.Complaints);
         Assert.Empty(open.RequestsElsewhere);
     }
@@ -27,7 +28,7 @@ public sealed class FirstPageBrowserTests(SiteInBrowser site)
     public async Task With_reduced_motion_the_stage_waits_for_play()
     {
         await using var open = await site.OpenAsync("00-start.html");
-        await open.Page.EmulateMediaAsync(new() { ReducedMotion = Microsoft.Playwright.ReducedMotion.Reduce });
+        await open.Page.EmulateMediaAsync(new() { ReducedMotion = ReducedMotion.Reduce });
         await open.Page.ReloadAsync();
         Assert.Equal("Play", await open.Page.TextContentAsync(".sg-play"));
         await open.Page.ClickAsync(".sg-play");
@@ -52,15 +53,11 @@ public sealed class FirstPageBrowserTests(SiteInBrowser site)
     {
         await using var open = await site.OpenAsync("index.html", 390, 844);
 
-        var covered = await open.Page.EvaluateAsync<bool[]>("""
-            () => [...document.querySelectorAll('.sg-disc')].map(disc =>
-              disc.getBoundingClientRect().bottom > document.querySelector('.sg-words').getBoundingClientRect().top)
-            """);
+        var servers = await open.Page.Locator(".sg-disc").AllAsync();
 
-        Assert.NotEmpty(covered);
-        Assert.DoesNotContain(true, covered);
-        Assert.True(await open.Page.EvaluateAsync<bool>(
-            "document.querySelector('.course').offsetTop > document.querySelector('.show').offsetTop"));
+        Assert.NotEmpty(servers);
+        foreach (var part in servers.Append(open.Page.Locator("h1")))
+            await Assertions.Expect(part).ToBeInViewportAsync(new() { Ratio = 1 });
     }
 
     [Fact]
@@ -99,7 +96,7 @@ public sealed class FirstPageBrowserTests(SiteInBrowser site)
         await open.Page.EvaluateAsync(
             "async () => { await window.workbookPlotly; await new Promise(done => setTimeout(done)); }");
         await open.Page.SetViewportSizeAsync(680, 1000);
-        await open.Page.EmulateMediaAsync(new() { Media = Microsoft.Playwright.Media.Print });
+        await open.Page.EmulateMediaAsync(new() { Media = Media.Print });
         await open.Page.EvaluateAsync("dispatchEvent(new Event('beforeprint'))");
         await open.Page.WaitForFunctionAsync("""
             [...document.querySelectorAll('.figure .plot')].every(plot => plot.dataset.drawn && plot.querySelector('.main-svg').getBoundingClientRect().width <= 640)
