@@ -34,11 +34,6 @@ interface WindowEventMap {
   "workbook:output": CustomEvent<PageElement[]>;
 }
 
-interface HTMLElementEventMap {
-  /** A cell's run has ended after so many seconds; null if it was stopped. */
-  "workbook:ran": CustomEvent<number | null>;
-}
-
 /** Before Ctrl+P prints, printing.js sends a "beforeprint" of its own, and waits for these promises. */
 declare function addEventListener(
   name: "beforeprint", listener: (event: Event & { detail?: Promise<unknown>[] }) => unknown): void;

@@ -45,17 +45,17 @@ internal sealed class CodeHighlighter
     /// The HTML of one piece of C# in a text, which knows the libraries of the cells but not their
     /// variables.
     /// </summary>
-    public string ToHtml(string code) => Paint([code], null).Html[0];
+    public string ToHtml(string code) => Paint([code]).Html[0];
 
-    /// <summary>The HTML of each cell, in order. Only cells with a run get knobs.</summary>
-    public IReadOnlyList<string> ToHtml(IReadOnlyList<string> cells, IReadOnlyList<CellRun?>? runs = null)
+    /// <summary>The HTML of each cell, in order.</summary>
+    public IReadOnlyList<string> ToHtml(IReadOnlyList<string> cells)
     {
         var roots = cells.Select(cell => CSharpSyntaxTree.ParseText(cell, Script).GetCompilationUnitRoot()).ToList();
         var openings = roots.SelectMany(root => root.GetReferenceDirectives())
             .Where(reference => !reference.File.ValueText.StartsWith("nuget:", StringComparison.Ordinal))
             .Concat<SyntaxNode>(roots.SelectMany(root => root.Usings));
         _opening = string.Concat(openings.Select(line => $"{line}\n").Distinct(StringComparer.Ordinal));
-        var (html, compilation) = Paint(cells, runs);
+        var (html, compilation) = Paint(cells);
         _names = new SymbolNames(compilation);
         return html;
     }
@@ -67,8 +67,7 @@ internal sealed class CodeHighlighter
     public SymbolMark? Find(string name) =>
         _names?.Find(name) is { } found ? _symbols?.Mark(found.Symbol, found.Library) : null;
 
-    private (IReadOnlyList<string> Html, Compilation Compilation) Paint(
-        IReadOnlyList<string> cells, IReadOnlyList<CellRun?>? runs)
+    private (IReadOnlyList<string> Html, Compilation Compilation) Paint(IReadOnlyList<string> cells)
     {
         var script = new StringBuilder(_opening);
         var parts = new List<TextSpan>();
@@ -84,8 +83,7 @@ internal sealed class CodeHighlighter
         var spans = CodeColours.Of(tree.GetRoot(), name => CodeColours.Of(CodeColours.SymbolOf(name, model)) ?? "")
             .ToArray();
         var marks = _symbols?.Marks(model);
-        var html = parts.Select((part, index) => CodePainter.Paint(
-            text, part, spans, marks, marks is null ? null : Knobs.In(model, part, runs?[index])));
+        var html = parts.Select(part => CodePainter.Paint(text, part, spans, marks));
         return (html.ToArray(), model.Compilation);
     }
 

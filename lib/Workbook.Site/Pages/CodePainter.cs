@@ -18,16 +18,12 @@ internal static class CodePainter
     /// <param name="part">The part to paint.</param>
     /// <param name="spans">The parts, in order. A name without a colour has an empty one.</param>
     /// <param name="marks">The known names, by start position.</param>
-    /// <param name="knobs">
-    /// The names of literals that are worth changing, by start position.
-    /// </param>
     /// <param name="isByLine">Whether each line must be well-formed HTML by itself.</param>
     public static string Paint(
         string text,
         TextSpan part,
         IEnumerable<(TextSpan Span, string Colour)> spans,
         IReadOnlyDictionary<int, SymbolMark>? marks = null,
-        IReadOnlyDictionary<int, string>? knobs = null,
         bool isByLine = false)
     {
         var html = new StringBuilder();
@@ -40,9 +36,7 @@ internal static class CodePainter
             if (name is "" && mark is null) continue;
             html.Append(WebUtility.HtmlEncode(text[position..span.Start]));
             position = span.End;
-            var (open, close) = knobs?.GetValueOrDefault(span.Start) is { } knob
-                ? ($"<span class=\"{name}\" data-knob=\"{WebUtility.HtmlEncode(knob)}\">", "</span>")
-                : Tags(name, mark, mark is not null && !met.Add(mark.Index));
+            var (open, close) = Tags(name, mark, mark is not null && !met.Add(mark.Index));
             var inner = WebUtility.HtmlEncode(text[span.Start..position]);
             html.Append(open)
                 .Append(isByLine ? inner.Replace("\n", close + "\n" + open, StringComparison.Ordinal) : inner)

@@ -112,8 +112,7 @@ public static class LectureReader
         runnable.ExceptWith(OutsideCell.In(notebook).Select(outside => outside.Cell.Id));
         var runs = run.Cells.GroupBy(cell => cell.CellId, StringComparer.Ordinal)
             .ToDictionary(group => group.Key, group => group.First(), StringComparer.Ordinal);
-        var painted = new Queue<string>(highlighter.ToHtml(
-            [.. toRun.Select(cell => cell.Source)], [.. toRun.Select(cell => runs.GetValueOrDefault(cell.Id))]));
+        var painted = new Queue<string>(highlighter.ToHtml([.. toRun.Select(cell => cell.Source)]));
 
         var predictions = new Predictions(ids, markdown);
         var blocks = new List<PageBlock>();

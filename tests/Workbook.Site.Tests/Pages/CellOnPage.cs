@@ -15,7 +15,7 @@ internal sealed record CellOnPage(IPage Page, string Id)
         return new(page, (await cell.GetAttributeAsync("id"))!["cell-".Length..]);
     }
 
-    public ILocator Code => Page.Locator($"#cell-{Id} code").First;
+    public ILocator Code => Page.Locator($"#cell-{Id} .code-box code").First;
 
     public ILocator Run => Page.Locator($"#cell-{Id} .run");
 
@@ -28,13 +28,6 @@ internal sealed record CellOnPage(IPage Page, string Id)
     public ILocator Status => Page.Locator($"#cell-{Id} .run-status");
 
     public ILocator Problems => Page.Locator($"#cell-{Id} .problems");
-
-    public ILocator Slider(string name) =>
-        Page.Locator($"#cell-{Id}").GetByRole(AriaRole.Slider, new() { Name = name, Exact = true });
-
-    /// <summary>The control that the page offers beside the cell for one of its numbers.</summary>
-    public ILocator Offer(string name, int value) =>
-        Page.Locator($"#cell-{Id}").GetByTitle($"Run this cell with {name} {value}", new() { Exact = true });
 
     public ILocator Button(string text) =>
         Page.Locator($"#cell-{Id}").GetByRole(AriaRole.Button, new() { Name = text, Exact = true });

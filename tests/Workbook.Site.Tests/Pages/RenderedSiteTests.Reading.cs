@@ -85,12 +85,13 @@ public sealed partial class RenderedSiteTests
     }
 
     [Fact]
-    public void A_tree_of_znodes_offers_no_other_cluster()
+    public async Task A_cell_has_no_controls_but_those_that_run_and_edit_it()
     {
-        var cell = Words("09-zookeeper.html").Split("<section")
-            .First(html => html.Contains(">ZooKeeperCluster<") && html.Contains(">Tree<"));
+        await using var open = await VisitLiveAsync("05-raft.html");
 
-        Assert.DoesNotContain("data-knob", cell);
+        var controls = await open.Page.Locator(".run-bar :is(button, input):not([hidden])").AllTextContentsAsync();
+
+        Assert.Equal(["Run", "Edit"], controls.Distinct());
     }
 
     /// <summary>The answer is fresh if the server was there, and recorded if not.</summary>

@@ -26,15 +26,13 @@ public sealed partial class RunningCellsTests(SiteInBrowser chromium)
         var cell = await CellOnPage.FindAsync(open.Page, "new RaftCluster(servers: 3, seed: 4)");
         var published = await cell.Output.TextContentAsync();
         Assert.DoesNotContain("s5", published, StringComparison.Ordinal);
+        Assert.Equal(0, await open.Page.Locator("script[src*='assets/editor.']").CountAsync());
 
-        // The second value comes while the first one runs, and must not be lost.
-        await cell.Slider("servers").PressAsync("ArrowRight");
-        await cell.Slider("servers").PressAsync("ArrowRight");
+        await cell.ReplaceAsync("servers: 3", "servers: 5");
+        await cell.Run.ClickAsync();
         await Assertions.Expect(cell.Output)
             .ToContainTextAsync("Logs of 5 servers (s1, s2, s3, s4 and s5)", new() { Timeout = Patience.Timeout });
         await Assertions.Expect(cell.Run).ToHaveTextAsync("Run");
-        await Assertions.Expect(cell.Slider("servers")).ToBeFocusedAsync();
-        Assert.Equal(0, await open.Page.Locator("script[src*='assets/editor.']").CountAsync());
         Assert.Empty(open.Complaints);
         Assert.Empty(open.RequestsElsewhere);
 
@@ -44,45 +42,6 @@ public sealed partial class RunningCellsTests(SiteInBrowser chromium)
         await cell.Button("Restore").ClickAsync();
         await Assertions.Expect(cell.Code).ToContainTextAsync("servers: 3");
         Assert.Equal(published, await cell.Output.TextContentAsync());
-    }
-
-    [Fact]
-    public async Task A_slider_runs_a_quick_cell_while_it_moves_and_a_slow_one_when_it_is_let_go()
-    {
-        SkipWithoutProgram();
-        await using var open = await chromium.OpenFileAsync(
-            Path.Combine(Folder!, "05-raft.html"), "", 1280, 900, ColorScheme.Light, scripts: true);
-        var cell = await CellOnPage.FindAsync(open.Page, "new RaftCluster(servers: 5, seed: 7)");
-        var (servers, player) = (cell.Slider("servers"), cell.Output.Locator("input[type=range]"));
-        await player.FillAsync("5");
-
-        // The page times its runs by this clock: first it stands still, then it races.
-        await open.Page.EvaluateAsync("window.pace = window.time = 0; performance.now = () => time += pace; 0");
-        await MoveAsync(6);
-        await ShowsAsync("s6");
-        await Assertions.Expect(player).ToHaveValueAsync("5");
-        await open.Page.EvaluateAsync("pace = 1000");
-        await MoveAsync(7);
-        await ShowsAsync("s7");
-
-        Assert.Equal("Run", await MoveAsync(8));
-        await servers.DispatchEventAsync("change");
-        await ShowsAsync("s8");
-
-        Task<string> MoveAsync(int value) => servers.EvaluateAsync<string>("""
-            (slider, value) => {
-              slider.value = value;
-              slider.dispatchEvent(new Event('input'));
-              return slider.closest('.run-bar').querySelector('.run').textContent;
-            }
-            """, value);
-
-        async Task ShowsAsync(string server)
-        {
-            await Assertions.Expect(cell.Run).ToHaveTextAsync("Run", Patience);
-            await Assertions.Expect(cell.Output.Locator("svg title", new() { HasText = server }).First)
-                .ToBeAttachedAsync();
-        }
     }
 
     [Fact]

@@ -18,7 +18,6 @@ import "./details.js";
 import "./listing.js";
 import "./exercises.js";
 import "./running.js";
-import "./knobs.js";
 import "./download.js";
 import "./sections.js";
 import "./progress.js";
