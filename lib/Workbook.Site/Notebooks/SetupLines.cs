@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Workbook.Site.Notebooks;
 
-/// <summary>The <c>#r</c> and <c>using</c> lines that open a cell. The page folds them.</summary>
+/// <summary>The <c>#r</c> and <c>using</c> lines that open a cell. The page hides them.</summary>
 internal static partial class SetupLines
 {
     /// <summary>The number of these lines, including the blank lines that follow them.</summary>

@@ -123,12 +123,10 @@ public static class LectureReader
             if (cell.WhyNotRun is not null)
                 html = cell.Language is null ? highlighter.ToHtml(cell.Source) : WebUtility.HtmlEncode(cell.Source);
             links.Attachments = cell.Attachments;
+            var canRun = runnable.Contains(cell.Id) && cell.WhyNotRun is null;
             IEnumerable<PageBlock> read = cell.Kind switch
             {
-                CellKind.Code => [Code(cell, html!, runs.GetValueOrDefault(cell.Id), ids, outputs) with
-                {
-                    CanRun = runnable.Contains(cell.Id) && cell.WhyNotRun is null,
-                }],
+                CellKind.Code => [Code(cell, html!, runs.GetValueOrDefault(cell.Id), canRun, ids, outputs)],
                 _ when cell.Has(CellTag.RemoveCell) => [],
                 CellKind.Markdown when Prediction.IsOne(cell) => [predictions.Read(cell)],
                 CellKind.Markdown => Text(cell, markdown),
@@ -191,22 +189,25 @@ public static class LectureReader
         }];
     }
 
-    private static CodeCellBlock Code(Cell cell, string html, CellRun? run, PageIds ids, OutputReader outputs)
+    private static CodeCellBlock Code(
+        Cell cell, string html, CellRun? run, bool canRun, PageIds ids, OutputReader outputs)
     {
         var lines = cell.Source.TrimEnd().Count(character => character == '\n') + 1;
         // No tag hides a failure.
         var hasFailed = run?.Outcome == CellOutcome.Failed;
         var shown = !hasFailed && cell.Has(CellTag.RemoveOutput, CellTag.RemoveCell) ? null : run?.Outputs;
+        var isOnlySetup = canRun && SetupLines.AreAll(cell.Source);
         var isFolded = cell.IsSourceHidden || cell.Has(CellTag.HideInput);
         return new CodeCellBlock(
             ids.Take(PageIds.OfCell(cell.Id)), html.TrimEnd(), lines, isFolded,
             KindOf(cell), run?.Outcome ?? CellOutcome.NotRun, run?.Reason, Duration(run?.Elapsed ?? TimeSpan.Zero),
             shown?.Select(outputs.Read).ToArray() ?? [])
         {
+            CanRun = canRun,
             Setup = SetupLines.Count(cell.Source),
             RecordedOn = run?.RecordedOn,
             IsInert = cell.WhyNotRun is not null,
-            IsInputRemoved = !hasFailed && cell.Has(CellTag.RemoveInput, CellTag.RemoveCell),
+            IsInputRemoved = !hasFailed && (cell.Has(CellTag.RemoveInput, CellTag.RemoveCell) || isOnlySetup),
             IsOutputFolded = !hasFailed && (cell.IsOutputHidden || cell.Has(CellTag.HideOutput)),
         };
     }

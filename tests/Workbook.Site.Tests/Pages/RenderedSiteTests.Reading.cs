@@ -26,19 +26,14 @@ public sealed partial class RenderedSiteTests
     }
 
     [Fact]
-    public async Task Using_lines_are_folded_but_still_belong_to_the_code()
+    public async Task A_lab_says_nothing_of_its_setup_but_its_cells_still_get_it()
     {
-        const string setup = @"(?m)^(#r |using [\w.]+;)";
-        await using var open = await VisitAsync("11-transactions.html");
+        await using var open = await VisitAsync("lab-2-raft.html");
         await AccessibilityTests.ShowAllAsync(open);
-        await open.Page.EvaluateAsync(
-            "document.querySelectorAll('details').forEach(fold => fold.open = !fold.matches('.input, .setup'))");
-        var cell = open.Page.Locator(".cell:has(.setup)").First;
+        await open.Page.EvaluateAsync("document.querySelectorAll('details').forEach(fold => fold.open = true)");
 
-        Assert.DoesNotMatch(setup, await open.Page.InnerTextAsync("article"));
-        Assert.Contains("using Npgsql;\n", await open.Page.EvaluateAsync<string>("cellText.sources().join()"));
-        await cell.Locator(".setup summary").ClickAsync();
-        Assert.Matches(setup, await cell.InnerTextAsync());
+        Assert.DoesNotMatch("(?m)^(#r |Setup:)", await open.Page.InnerTextAsync("article"));
+        Assert.Contains("using Workbook.Labs;", await open.Page.EvaluateAsync<string>("cellText.sources().join()"));
     }
 
     [Fact]
@@ -66,7 +61,7 @@ public sealed partial class RenderedSiteTests
         var text = await open.Page.InnerTextAsync("article");
 
         Assert.Contains("var cluster = new RaftCluster(", text);
-        Assert.DoesNotMatch("ElectionStage|Show the code|Setup:", text);
+        Assert.DoesNotMatch("ElectionStage|Show the code", text);
     }
 
     [Fact]

@@ -82,7 +82,7 @@ public sealed partial class RunningCellsTests(SiteInBrowser chromium)
     }
 
     [Fact]
-    public async Task Editing_a_cell_includes_its_folded_using_lines()
+    public async Task Editing_a_cell_includes_its_hidden_using_lines()
     {
         SkipWithoutProgram();
         await using var open = await chromium.OpenFileAsync(

@@ -51,7 +51,7 @@ export const cellText = (function cellText() {
     isChanged, keep,
 
     // Shows the cell's `using` lines, because a selection or a line number would miss hidden ones.
-    unfold: cell => cell.querySelector(".setup")?.setAttribute("open", ""),
+    unfold: cell => cell.classList.add("unfolded"),
 
     // Shows the cell's saved code, and says whether the text changed. Changed code is never hidden,
     // because it may come from a file.
