@@ -170,6 +170,9 @@ public sealed record CodeCellBlock(
     /// <summary>The day its outputs were recorded; null when they are fresh.</summary>
     public DateOnly? RecordedOn { get; init; }
 
+    /// <summary>Whether it shows a picture that belongs above its code.</summary>
+    public bool IsPictureFirst { get; init; }
+
     /// <summary>Whether its outputs are folded.</summary>
     public bool IsOutputFolded { get; init; }
 }

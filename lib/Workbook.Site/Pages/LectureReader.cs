@@ -1,12 +1,13 @@
 using System.Globalization;
 using System.Net;
+using System.Text.RegularExpressions;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Sources;
 
 namespace Workbook.Site.Pages;
 
 /// <summary>Makes a <see cref="LecturePage"/> of a notebook and its run.</summary>
-public static class LectureReader
+public static partial class LectureReader
 {
     private static readonly string[] Kinds = [CellTag.Exercise, CellTag.Ecosystem, CellTag.OwnMachine];
 
@@ -198,19 +199,31 @@ public static class LectureReader
         var shown = !hasFailed && cell.Has(CellTag.RemoveOutput, CellTag.RemoveCell) ? null : run?.Outputs;
         var isOnlySetup = canRun && SetupLines.AreAll(cell.Source);
         var isFolded = cell.IsSourceHidden || cell.Has(CellTag.HideInput);
+        var blocks = shown?.Select(outputs.Read).ToArray() ?? [];
+        // In an exercise and in its solution, the reader comes for the code.
+        var isAboutCode = hasFailed || cell.Has(CellTag.Exercise, CellTag.Solution);
         return new CodeCellBlock(
             ids.Take(PageIds.OfCell(cell.Id)), html.TrimEnd(), lines, isFolded,
             KindOf(cell), run?.Outcome ?? CellOutcome.NotRun, run?.Reason, Duration(run?.Elapsed ?? TimeSpan.Zero),
-            shown?.Select(outputs.Read).ToArray() ?? [])
+            blocks)
         {
             CanRun = canRun,
             Setup = SetupLines.Count(cell.Source),
             RecordedOn = run?.RecordedOn,
             IsInert = cell.WhyNotRun is not null,
             IsInputRemoved = !hasFailed && (cell.Has(CellTag.RemoveInput, CellTag.RemoveCell) || isOnlySetup),
+            IsPictureFirst = !isAboutCode && blocks.Any(IsPicture),
             IsOutputFolded = !hasFailed && (cell.IsOutputHidden || cell.Has(CellTag.HideOutput)),
         };
     }
+
+    /// <summary>A table is no picture, even if its rows hold some.</summary>
+    private static bool IsPicture(OutputBlock output) =>
+        output is FigureOutput or ImageOutput
+        || (output is MarkupOutput { Rows: 0 } markup && Drawing().IsMatch(markup.Html));
+
+    [GeneratedRegex("<svg|class=\"wb-(figure|replay|stage|story)\"")]
+    private static partial Regex Drawing();
 
     private static string? KindOf(Cell cell) => Kinds.FirstOrDefault(cell.Tags.Contains);
 

@@ -36,6 +36,24 @@ public sealed partial class RenderedSiteTests
         Assert.Contains("using Workbook.Labs;", await open.Page.EvaluateAsync<string>("cellText.sources().join()"));
     }
 
+    [Theory]
+    [InlineData(Media.Screen)]
+    [InlineData(Media.Print)]
+    public async Task A_picture_comes_before_its_code_for_the_eye_and_for_the_tab_key(Media media)
+    {
+        await using var open = await VisitAsync("05-raft.html");
+        await open.Page.EmulateMediaAsync(new() { Media = media });
+        var cell = await CellOnPage.FindAsync(open.Page, "cluster.SpaceTime()");
+
+        var (picture, code) = ((await cell.Output.BoundingBoxAsync())!, (await cell.Code.BoundingBoxAsync())!);
+        await cell.Output.Locator(".wb-scroll").FocusAsync();
+        await open.Page.Keyboard.PressAsync("Tab");
+
+        Assert.True(picture.Y + picture.Height <= code.Y);
+        Assert.Equal(1, await open.Page.Locator($"#cell-{cell.Id} :focus").CountAsync());
+        Assert.Equal(0, await open.Page.Locator(".cell:not(.exercise, .solution *) > .input ~ .figure").CountAsync());
+    }
+
     [Fact]
     public async Task A_handout_reveals_no_folder_and_the_page_keeps_its_links()
     {

@@ -45,6 +45,26 @@ public sealed partial class RunningCellsTests(SiteInBrowser chromium)
     }
 
     [Fact]
+    public async Task A_result_stays_above_its_code_and_the_buttons_stay_where_they_are()
+    {
+        SkipWithoutProgram();
+        await using var open = await chromium.OpenFileAsync(
+            Path.Combine(Folder!, "05-raft.html"), "", 1280, 900, ColorScheme.Light, scripts: true);
+        var cell = await CellOnPage.FindAsync(open.Page, "cluster.SpaceTime()");
+        var above = open.Page.Locator($"#cell-{cell.Id} > .output:has(+ .input)");
+        await cell.WriteAsync("40 + 2");
+        await cell.Run.ClickAsync();
+        var top = (await cell.Run.BoundingBoxAsync())!.Y;
+
+        await Assertions.Expect(above).ToHaveTextAsync("42", Patience);
+        Assert.Equal(top, (await cell.Run.BoundingBoxAsync())!.Y, tolerance: 2f);
+
+        await cell.Button("Restore").ClickAsync();
+        await Assertions.Expect(above.Locator("svg:visible").First).ToBeVisibleAsync();
+        await Assertions.Expect(cell.Outputs).ToHaveCountAsync(1);
+    }
+
+    [Fact]
     public async Task A_cell_that_never_ends_is_stopped_and_another_one_runs()
     {
         SkipWithoutProgram();
