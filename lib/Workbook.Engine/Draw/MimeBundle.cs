@@ -53,6 +53,17 @@ public sealed partial record MimeBundle(string Html, string Plain, string? Plotl
             + $"aria-label=\"{WebUtility.HtmlEncode(title)}\">{svg}</div>{Caption(note)}", plain);
     }
 
+    /// <summary>
+    /// Marks this value as the result of a check, so that the site knows when an exercise is done.
+    /// </summary>
+    /// <param name="name">Tells the checks of a lab apart: one test is not the whole part.</param>
+    /// <param name="passed">Whether the check has passed.</param>
+    internal MimeBundle AsCheck(string name, bool passed) => this with
+    {
+        Html = $"<div data-check=\"{WebUtility.HtmlEncode(name)}\" data-passed=\"{(passed ? "true" : "false")}\">"
+            + $"{Html}</div>",
+    };
+
     /// <summary>A sentence under a picture, as HTML.</summary>
     internal static string Caption(string note) => note.Length == 0
         ? ""

@@ -8,6 +8,9 @@ internal static class CellTag
     /// <summary>Something for the reader to do.</summary>
     internal const string Exercise = "exercise";
 
+    /// <summary>An exercise whose code has no check, so it does not count as progress.</summary>
+    internal const string OpenEnded = "open-ended";
+
     /// <summary>An answer to an exercise, which is folded.</summary>
     internal const string Solution = "solution";
 
@@ -61,7 +64,7 @@ internal static class CellTag
     /// <summary>All of them.</summary>
     internal static readonly string[] All =
     [
-        Exercise, Solution, Prediction, Ecosystem, HideInput, FirstPage,
+        Exercise, OpenEnded, Solution, Prediction, Ecosystem, HideInput, FirstPage,
         HideOutput, HideCell, RemoveInput, RemoveOutput, RemoveCell, RaisesException, SkipExecution, OwnMachine,
     ];
 }

@@ -57,7 +57,7 @@ public sealed record LectureCard(string Name, string Title, string Summary, int 
 /// <param name="Sections">Parts with a heading of level 2 or 3; a page without any is one
 /// section.</param>
 /// <param name="Predictions">Questions to be answered before the result.</param>
-/// <param name="Exercises">Exercises.</param>
+/// <param name="Exercises">Exercises that have a check.</param>
 public sealed record StudySteps(int Sections, int Predictions, int Exercises);
 
 /// <summary>A heading that the contents of a page link to.</summary>

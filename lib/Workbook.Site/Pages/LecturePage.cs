@@ -89,7 +89,7 @@ public sealed record TextBlock(string Html, string? Kind) : PageBlock
     /// <summary>The level of its first heading; null when it has none.</summary>
     public int? Level { get; init; }
 
-    /// <summary>The cell id of an exercise that a reader can tick off; otherwise null.</summary>
+    /// <summary>The cell id of an exercise that has a check; otherwise null.</summary>
     public string? Exercise { get; init; }
 }
 
@@ -172,6 +172,17 @@ public sealed record CodeCellBlock(
 
     /// <summary>Whether it shows a picture that belongs above its code.</summary>
     public bool IsPictureFirst { get; init; }
+
+    /// <summary>Whether an exercise's text stands above it, so that it needs no label.</summary>
+    public bool FollowsItsText { get; init; }
+
+    /// <summary>
+    /// The cell id of the exercise that it checks, and the name of that check; otherwise null.
+    /// </summary>
+    public (string Exercise, string Name)? Checks { get; init; }
+
+    /// <summary>Whether its outputs are left out, because its starter code fails a check.</summary>
+    public bool IsUntried { get; init; }
 
     /// <summary>Whether its outputs are folded.</summary>
     public bool IsOutputFolded { get; init; }

@@ -44,7 +44,7 @@ public static partial class LectureReader
         return new StudySteps(
             Math.Max(1, text.Sum(cell => MarkdownText.Sections(cell.Source))),
             text.Count(Prediction.IsOne),
-            text.Count(cell => KindOf(cell) == CellTag.Exercise));
+            new Exercises(notebook).Checked);
     }
 
     /// <summary>
@@ -116,6 +116,7 @@ public static partial class LectureReader
         var painted = new Queue<string>(highlighter.ToHtml([.. toRun.Select(cell => cell.Source)]));
 
         var predictions = new Predictions(ids, markdown);
+        var exercises = new Exercises(notebook);
         var blocks = new List<PageBlock>();
         foreach (var cell in notebook.Cells)
         {
@@ -127,10 +128,11 @@ public static partial class LectureReader
             var canRun = runnable.Contains(cell.Id) && cell.WhyNotRun is null;
             IEnumerable<PageBlock> read = cell.Kind switch
             {
-                CellKind.Code => [Code(cell, html!, runs.GetValueOrDefault(cell.Id), canRun, ids, outputs)],
+                CellKind.Code =>
+                    [exercises.Prepare(cell, Code(cell, html!, runs.GetValueOrDefault(cell.Id), canRun, ids, outputs))],
                 _ when cell.Has(CellTag.RemoveCell) => [],
                 CellKind.Markdown when Prediction.IsOne(cell) => [predictions.Read(cell)],
-                CellKind.Markdown => Text(cell, markdown),
+                CellKind.Markdown => Text(cell, markdown, exercises.HasCheck(cell)),
                 _ => [new TextBlock($"<pre class=\"code\">{WebUtility.HtmlEncode(cell.Source)}</pre>", KindOf(cell))],
             };
             foreach (var block in read)
@@ -177,15 +179,14 @@ public static partial class LectureReader
     /// Plain text gets one block per heading, so that a prediction can cover one section and not
     /// the next. An exercise or another styled cell is one block.
     /// </summary>
-    private static IEnumerable<PageBlock> Text(Cell cell, MarkdownText markdown)
+    private static IEnumerable<PageBlock> Text(Cell cell, MarkdownText markdown, bool hasCheck)
     {
         var sections = markdown.ToSections(cell.Has(CellTag.Solution) ? Folds.Opened(cell.Source) : cell.Source);
         if (KindOf(cell) is not { } kind)
             return sections.Select(section => new TextBlock(section.Html, null) { Level = section.Level });
-        var isExercise = kind == CellTag.Exercise && !cell.Tags.Contains(CellTag.Solution);
         return [new TextBlock(string.Concat(sections.Select(section => section.Html)), kind)
         {
-            Exercise = isExercise ? cell.Id : null,
+            Exercise = hasCheck ? cell.Id : null,
             Level = sections.Select(section => section.Level).FirstOrDefault(level => level is not null),
         }];
     }

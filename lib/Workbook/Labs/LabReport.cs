@@ -75,7 +75,7 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
                 $"<details><summary>The lines that repeat it</summary>{MimeBundle.Text(Repeated(failed) + more).Html}</details>");
         }
 
-        return new MimeBundle(html.ToString(), ToString());
+        return new MimeBundle(html.ToString(), ToString()).AsCheck(Title, Passed);
     }
 
     /// <summary>

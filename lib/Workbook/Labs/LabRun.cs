@@ -85,7 +85,9 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
         && request.Peer == answer.Node;
 
     /// <inheritdoc/>
-    public MimeBundle ToMimeBundle() => Passed || Scenario.Run.Trace.Kept == 0
+    public MimeBundle ToMimeBundle() => Shown().AsCheck(Name, Passed);
+
+    private MimeBundle Shown() => Passed || Scenario.Run.Trace.Kept == 0
         ? MimeBundle.Text(ToString())
         : new MimeBundle(
             $"{MimeBundle.Text(ToString()).Html}\n{Pictures()}", $"{ToString()}\n\n{Last(FewEvents).ToText()}");

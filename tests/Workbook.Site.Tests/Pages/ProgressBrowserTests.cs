@@ -19,7 +19,7 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
         Assert.Equal(", not started", await open.Page.TextContentAsync("[data-lecture='05-studying'] .words"));
 
         await open.Page.ClickAsync("#cell-guess .choice:has([value='1'])");
-        await open.Page.CheckAsync("[data-exercise=write]");
+        await StudySample.AnswerAsync(open.Page);
         await ReadAsync(open, "#choices", "#cell-guess");
 
         Assert.Contains(
@@ -46,7 +46,7 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
         await using var open = await site.OpenAsync("index.html");
         Assert.False(await open.Page.IsVisibleAsync(".resume"));
         await open.Page.GotoAsync(new Uri(new Uri(open.Page.Url), Study).AbsoluteUri);
-        await open.Page.CheckAsync("[data-exercise=write]");
+        await StudySample.AnswerAsync(open.Page);
 
         // Until all is drawn the sections move.
         await open.Page.WaitForLoadStateAsync(Microsoft.Playwright.LoadState.NetworkIdle);
@@ -131,7 +131,7 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
     {
         await using var open = await site.OpenAsync(Study);
         await open.Page.FillAsync("#cell-open textarea", "mine");
-        await open.Page.CheckAsync("[data-exercise=write]");
+        await StudySample.AnswerAsync(open.Page);
         await open.OpenProgressAsync();
         await TakeAsync(open, """
             { "kind": "workbook progress", "version": 1, "last": null, "lectures": { "05-studying": {
@@ -140,7 +140,7 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
             """);
 
         Assert.Equal("theirs\nmine", await open.Page.InputValueAsync("#cell-open textarea"));
-        Assert.True(await open.Page.IsCheckedAsync("[data-exercise=write]"));
+        Assert.True(await StudySample.IsDoneAsync(open.Page));
         Assert.True(await open.Page.IsCheckedAsync("#cell-guess input[value='3']"));
         await open.Page.WaitForSelectorAsync(
             ".contents a.read[href='#choices']", new() { State = WaitForSelectorState.Attached });
@@ -154,12 +154,12 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
     public async Task A_file_that_is_none_of_ours_is_refused_in_one_sentence(string text, string sentence)
     {
         await using var open = await site.OpenAsync(Study);
-        await open.Page.CheckAsync("[data-exercise=write]");
+        await StudySample.AnswerAsync(open.Page);
         await open.OpenProgressAsync();
         await TakeAsync(open, text);
 
         Assert.Equal(sentence, await open.Page.TextContentAsync("#progress .said"));
-        Assert.True(await open.Page.IsCheckedAsync("[data-exercise=write]"));
+        Assert.True(await StudySample.IsDoneAsync(open.Page));
     }
 
     [Theory]
@@ -188,7 +188,7 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
         await open.Page.EvaluateAsync($"text => localStorage.setItem('{Key}', text)", """
             { "version": 1, "lectures": { "07-what-clients-see": { "sections": ["exercises"] } } }
             """);
-        await open.Page.CheckAsync("[data-exercise=write]");
+        await StudySample.AnswerAsync(open.Page);
 
         Assert.Equal(["exercises"], await open.Page.EvaluateAsync<string[]>(
             $"JSON.parse(localStorage.getItem('{Key}')).lectures['07-linearizability'].sections"));
@@ -202,7 +202,7 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
             "Object.defineProperty(window, 'localStorage', { get() { throw new DOMException('forbidden'); } });");
         await open.Page.GotoAsync(new Uri(new Uri(open.Page.Url), Study).AbsoluteUri);
         await open.Page.ClickAsync("#cell-guess .choice:has([value='2'])");
-        await open.Page.CheckAsync("[data-exercise=write]");
+        await StudySample.AnswerAsync(open.Page);
 
         Assert.Equal("You were right.", await open.Page.TextContentAsync("#cell-guess .said"));
         Assert.Contains(
@@ -214,13 +214,13 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
     public async Task Forgetting_is_asked_for_twice()
     {
         await using var open = await site.OpenAsync(Study);
-        await open.Page.CheckAsync("[data-exercise=write]");
+        await StudySample.AnswerAsync(open.Page);
         await open.OpenProgressAsync();
         await open.Page.ClickAsync("#progress .forget");
         Assert.Equal("keep", await open.Page.EvaluateAsync<string>("document.activeElement.className"));
         await open.Page.ClickAsync("#progress .keep");
 
-        Assert.True(await open.Page.IsCheckedAsync("[data-exercise=write]"));
+        Assert.True(await StudySample.IsDoneAsync(open.Page));
         Assert.False(await open.Page.Locator("#progress .sure").IsVisibleAsync());
     }
 

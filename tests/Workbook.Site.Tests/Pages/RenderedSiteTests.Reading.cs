@@ -54,6 +54,21 @@ public sealed partial class RenderedSiteTests
         Assert.Equal(0, await open.Page.Locator(".cell:not(.exercise, .solution *) > .input ~ .figure").CountAsync());
     }
 
+    /// <summary>An exercise without a check needs the tag <c>open-ended</c>.</summary>
+    [Fact]
+    public void Every_exercise_that_counts_has_a_check_and_none_greets_the_reader_with_a_failure() =>
+        Assert.All(Lectures, name =>
+        {
+            var html = File.ReadAllText(Path.Combine(Rendered, name));
+            Assert.Equal(Ids(html, "data-exercise"), Ids(html, "data-checks"));
+            Assert.DoesNotContain(
+                Regex.Matches(html, "(?s)<section class=\"cell \\w+ exercise.*?</section>"),
+                cell => cell.Value.Contains("data-passed=\"false\"", StringComparison.Ordinal));
+
+            static string Ids(string html, string attribute) =>
+                string.Join(' ', Regex.Matches(html, $"(?<= {attribute}=\")[^\"]+"));
+        });
+
     [Fact]
     public async Task A_handout_reveals_no_folder_and_the_page_keeps_its_links()
     {

@@ -65,6 +65,30 @@ public sealed partial class RunningCellsTests(SiteInBrowser chromium)
     }
 
     [Fact]
+    public async Task An_exercise_fails_only_when_it_is_run_and_is_done_when_its_check_passes()
+    {
+        SkipWithoutProgram();
+        await using var open = await chromium.OpenFileAsync(
+            Path.Combine(Folder!, "13-spanner.html"), "", 1280, 900, ColorScheme.Light, scripts: true);
+        var cell = await CellOnPage.FindAsync(open.Page, "SpannerExercises.CheckTimestamp(");
+        await open.Page.EvaluateAsync($"location.hash = 'cell-{cell.Id}'");
+        var (untried, done) = (open.Page.Locator($"#cell-{cell.Id} .untried"), open.Page.Locator(".passed:visible"));
+        await Assertions.Expect(untried).ToBeVisibleAsync();
+
+        await cell.Run.ClickAsync();
+        await Assertions.Expect(cell.Output).ToContainTextAsync("✗", new() { Timeout = Patience.Timeout });
+        await Assertions.Expect(untried).ToHaveCountAsync(0);
+        await Assertions.Expect(done).ToHaveCountAsync(0);
+
+        await cell.WriteAsync("SpannerExercises.CheckTimestamp(17)");
+        await cell.Run.ClickAsync();
+        await Assertions.Expect(done).ToHaveTextAsync("✓ Done", Patience);
+
+        await cell.Button("Restore").ClickAsync();
+        await Assertions.Expect(untried).ToBeVisibleAsync();
+    }
+
+    [Fact]
     public async Task A_cell_that_never_ends_is_stopped_and_another_one_runs()
     {
         SkipWithoutProgram();

@@ -204,16 +204,40 @@ public sealed class StudyBrowserTests(SiteInBrowser site)
     }
 
     [Fact]
-    public async Task An_exercise_that_is_done_stays_so()
+    public async Task An_untried_exercise_has_one_label_no_checkbox_and_no_failure()
     {
         await using var open = await site.OpenAsync(Study);
-        await open.Page.CheckAsync("[data-exercise=write]");
-        await open.Page.ReloadAsync();
-        Assert.True(await open.Page.IsCheckedAsync("[data-exercise=write]"));
 
-        await open.Page.UncheckAsync("[data-exercise=write]");
+        Assert.Equal(["EXERCISE"], await open.Page.Locator(".exercise .label").AllInnerTextsAsync());
+        Assert.Equal(0, await open.Page.Locator(".exercise :is(input, .output)").CountAsync());
+        Assert.StartsWith("Change the code, and run it.", await open.Page.InnerTextAsync("#cell-written .untried"));
+    }
+
+    [Fact]
+    public async Task An_exercise_is_done_when_its_own_check_passes_and_stays_so()
+    {
+        await using var open = await site.OpenAsync(Study);
+        var wrong = Workbook.Parts.ExerciseResult.NotYet("Too few.");
+        await StudySample.AnswerAsync(open.Page, wrong);
+        await StudySample.AnswerAsync(open.Page, new Workbook.Labs.LabReport("Other tests", []));
+        Assert.False(await StudySample.IsDoneAsync(open.Page));
+
+        await StudySample.AnswerAsync(open.Page);
+        await StudySample.AnswerAsync(open.Page, wrong);
         await open.Page.ReloadAsync();
-        Assert.False(await open.Page.IsCheckedAsync("[data-exercise=write]"));
+        Assert.True(await StudySample.IsDoneAsync(open.Page));
+    }
+
+    [Fact]
+    public async Task An_exercise_that_was_ticked_on_an_older_page_is_still_done()
+    {
+        await using var open = await site.OpenAsync(Study);
+        await open.Page.EvaluateAsync("text => localStorage.setItem('workbook.progress.v1', text)", """
+            { "version": 1, "lectures": { "05-studying": { "exercises": ["write"] } } }
+            """);
+        await open.Page.ReloadAsync();
+
+        Assert.True(await StudySample.IsDoneAsync(open.Page));
     }
 
     [Fact]

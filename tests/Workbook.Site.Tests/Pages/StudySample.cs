@@ -1,4 +1,7 @@
 using System.Text.RegularExpressions;
+using Microsoft.Playwright;
+using Workbook.Draw;
+using Workbook.Parts;
 using Workbook.Site.Notebooks;
 using static Workbook.Site.Tests.Pages.Samples;
 
@@ -42,7 +45,7 @@ internal static partial class StudySample
         (Text("## Exercises"), null),
         (new Cell("write", CellKind.Markdown, "Write a job that counts lines.", ["exercise"]), null),
         (Code("written", "Exercise.CheckLines(0)", "exercise"),
-            Ran("written", Shown(("text/plain", "Not yet: 0 lines are too few.")))),
+            Ran("written", Shown(("text/html", HtmlOf(ExerciseResult.NotYet("0 lines are too few.")))))),
         (Text("Emit one for each line.", "solution"), null),
         (Text($"## The end\n\n{Paragraphs(12)}"), null),
     ];
@@ -55,6 +58,25 @@ internal static partial class StudySample
             .Replace("✗", Site.Notebooks.Prediction.Wrong, StringComparison.Ordinal);
         return new(id, CellKind.Markdown, source.TrimEnd(), ["prediction"]);
     }
+
+    /// <summary>
+    /// Shows a result in the exercise's cell, as a run does. The small site can't run cells.
+    /// </summary>
+    /// <param name="page">The open lecture.</param>
+    /// <param name="result">The result of a check; a right answer by default.</param>
+    public static Task AnswerAsync(IPage page, IDisplay? result = null) => page.EvaluateAsync(
+        """
+        html => {
+          const output = Object.assign(document.createElement('div'), { className: 'output', innerHTML: html });
+          document.querySelector('#cell-written').append(output);
+          dispatchEvent(new CustomEvent('workbook:output', { detail: [output] }));
+        }
+        """,
+        HtmlOf(result ?? ExerciseResult.Right("Every line is counted.")));
+
+    public static Task<bool> IsDoneAsync(IPage page) => page.IsVisibleAsync("[data-exercise=write]");
+
+    private static string HtmlOf(IDisplay result) => result.ToMimeBundle().Html;
 
     [GeneratedRegex(@"\[(.*?)\|(.*?)\]\s*")]
     private static partial Regex Sketched();

@@ -1,19 +1,26 @@
 import { progress } from "./progress-store.js";
 
 (function exercises() {
-  // Only the reader can say whether an exercise is done, because the page's own run shows just the
-  // starter code.
-  const boxes = [...document.querySelectorAll("input[data-exercise]")];
-  const paint = () => {
+  // An exercise is done once the reader has run its cell and its check has passed.
+  addEventListener("workbook:output", ({ detail: outputs }) => {
+    for (const output of outputs) {
+      const cell = output.closest(".cell[data-checks]"), passed = output.querySelector("[data-passed=true]");
+      if (cell && passed && passed.dataset.check === cell.dataset.checkName) finish(cell.dataset.checks);
+    }
+  });
+
+  function finish(exercise) {
+    progress.update(state => {
+      const { exercises: done } = progress.lecture(state, progress.page);
+      if (!done.includes(exercise)) done.push(exercise);
+    });
+  }
+
+  function paint() {
     const done = progress.read().lectures[progress.page]?.exercises ?? [];
-    for (const box of boxes) box.checked = done.includes(box.dataset.exercise);
-  };
-  for (const box of boxes)
-    box.addEventListener("change", () => progress.update(state => {
-      const lecture = progress.lecture(state, progress.page);
-      lecture.exercises = lecture.exercises.filter(id => id !== box.dataset.exercise);
-      if (box.checked) lecture.exercises.push(box.dataset.exercise);
-    }));
+    for (const mark of document.querySelectorAll("[data-exercise]")) mark.hidden = !done.includes(mark.dataset.exercise);
+  }
+
   addEventListener("workbook:progress", paint);
   paint();
 })();

@@ -15,7 +15,7 @@ public sealed record ExerciseResult(bool IsRight, string Reason) : IDisplay
     public static ExerciseResult NotYet(string reason) => new(false, reason);
 
     /// <inheritdoc/>
-    public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
+    public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString()).AsCheck("answer", IsRight);
 
     public override string ToString() => (IsRight ? "✓ " : "✗ ") + Reason;
 }
