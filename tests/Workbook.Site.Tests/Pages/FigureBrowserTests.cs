@@ -78,10 +78,45 @@ public sealed class FigureBrowserTests(SiteInBrowser site)
         await drawn.Page.WaitForFunctionAsync(
             "[...document.querySelectorAll('.plot')].every(plot => plot.dataset.drawn)");
 
-        Assert.Equal(2, before.Length);
+        Assert.Equal(3, before.Length);
         Assert.All(before, height => Assert.InRange(height, 200, 2000));
         Assert.Equal(before, await drawn.Page.EvaluateAsync<int[]>(heights));
         Assert.Empty(await drawn.Page.EvaluateAsync<string[]>(SmallLabels));
+    }
+
+    /// <summary>An editor gets the figure's own HTML, without the site's scripts.</summary>
+    [Theory]
+    [InlineData(1280, false)]
+    [InlineData(390, false)]
+    [InlineData(390, true)]
+    [InlineData(800, true)]
+    public async Task The_names_of_lines_stand_inside_the_figure_and_apart(int width, bool isEditor)
+    {
+        await using var open = await DrawnAsync("crowded", width);
+        if (isEditor)
+        {
+            await open.Page.EvaluateAsync(
+                "html => document.body.replaceChildren(document.createRange().createContextualFragment(html))",
+                Pictures.Crowded().ToMimeBundle().Html);
+            await open.Page.WaitForSelectorAsync(".wb-figure[role=group]");
+        }
+
+        var boxes = await open.Page.EvaluateAsync<double[][]>("""
+            () => {
+              const plot = document.querySelector('#cell-crowded .plot, .wb-figure');
+              return [plot, ...plot.querySelectorAll('.annotation-text, .legend')]
+                .map(found => found.getBoundingClientRect()).map(box => [box.left, box.top, box.right, box.bottom]);
+            }
+            """);
+
+        var (plot, names) = (boxes[0], boxes[1..]);
+        Assert.Equal(5, names.Length);
+        Assert.All(names, name =>
+        {
+            Assert.True(name[0] >= plot[0] && name[1] >= plot[1] && name[2] <= plot[2] && name[3] <= plot[3]);
+            Assert.Single(
+                names, other => other[0] < name[2] && name[0] < other[2] && other[1] < name[3] && name[1] < other[3]);
+        });
     }
 
     private async Task<OpenPage> DrawnAsync(string cell, int width = 1280)

@@ -57,7 +57,14 @@ internal static class Pictures
         Shown("moving", Figure.Animate(
             "The load that each round of the run brings", "round",
             Enumerable.Range(1, 20).Select(round => ($"{round}", new Figure("load").Line([0, 1], [0, round]))))),
+        Shown("crowded", Crowded()),
     ];
+
+    /// <summary>Lines with long names, three of which end in the same place.</summary>
+    public static Figure Crowded() => new Figure("Crowded ends")
+        .Line([0, 10], [0, 100], "the primary waits for the backup").Line([0, 10], [50, 99], "measured")
+        .Line([0, 10], [90, 100], "theoretical maximum").Line([0, 10], [5, 0], "without leases")
+        .Note(9, 0.5, "nobody waits here any more").XAxis("time", "s").YAxis("requests");
 
     /// <summary>The stage that the site's first page shows.</summary>
     public static (Cell, CellRun?) FirstPage()

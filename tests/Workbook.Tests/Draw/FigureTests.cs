@@ -116,11 +116,11 @@ public sealed class FigureTests
     }
 
     [Fact]
-    public void A_single_name_needs_no_legend_and_two_do()
+    public void A_single_name_needs_no_legend_and_two_kinds_of_points_do()
     {
-        var one = new Figure("t").Line([1], [1], "a");
+        var one = new Figure("t").Scatter([1], [1], "a");
         Assert.False((bool)Layout(one)["showlegend"]!);
-        Assert.True((bool)Layout(one.Line([1], [2], "b"))["showlegend"]!);
+        Assert.True((bool)Layout(one.Scatter([1], [2], "b"))["showlegend"]!);
     }
 
     [Fact]

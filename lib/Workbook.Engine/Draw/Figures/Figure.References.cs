@@ -13,7 +13,10 @@ public sealed partial record Figure
     public Figure Band(double from, double to, string label = "") =>
         Refer(new(ReferenceKind.Band, Placed(from), Placed(to), label));
 
-    /// <summary>A note with an arrow to a point.</summary>
+    /// <summary>
+    /// Marks the point that a text discusses, with a ring and a few words. The words stand above
+    /// the point, on the side that has more room.
+    /// </summary>
     public Figure Note(double x, double y, string text) =>
         Refer(new(ReferenceKind.Note, Placed(x), Placed(y), Wanted(text, "a note")));
 
@@ -41,6 +44,7 @@ internal enum ReferenceKind
 internal sealed record Reference(ReferenceKind Kind, double X, double Y, string Label)
 {
     public const int RowHeight = 16;
+    private const int Ring = 7, NoteLetters = 16;
     private const string Ink = "#808080";
 
     /// <summary>Whether its label goes at the upper edge of the figure.</summary>
@@ -57,7 +61,7 @@ internal sealed record Reference(ReferenceKind Kind, double X, double Y, string 
     /// <summary>
     /// The shape. Plotly wants a shape's coordinates in data units, even on logarithmic axes.
     /// </summary>
-    public Members? Shape(string x, string y)
+    public Members Shape(string x, string y)
     {
         var line = Members.None.With("layer", "below").With("xref", x).With("yref", y);
         return Kind switch
@@ -68,7 +72,9 @@ internal sealed record Reference(ReferenceKind Kind, double X, double Y, string 
                 line.With("yref", $"{y} domain").With("type", "rect").With("x0", X).With("x1", Y).With("y0", 0)
                     .With("y1", 1)
                     .With("fillcolor", "rgba(128,128,128,0.18)").With("line.width", 0),
-            _ => null,
+            _ => line.With("layer", "above").With("type", "circle").With("line.color", Ink).With("line.width", 2)
+                .With("xsizemode", "pixel").With("xanchor", X).With("x0", -Ring).With("x1", Ring)
+                .With("ysizemode", "pixel").With("yanchor", Y).With("y0", -Ring).With("y1", Ring),
         };
     }
 
@@ -84,7 +90,7 @@ internal sealed record Reference(ReferenceKind Kind, double X, double Y, string 
     /// it.</param>
     public Members Annotation(string x, string y, (Axis X, Axis Y) on, int row, bool left, bool inside)
     {
-        var (atX, atY) = (On(on.X, X), On(on.Y, Y));
+        var (atX, atY) = (on.X.Place(X), on.Y.Place(Y));
         var note = Members.None.With("text", Markup.Literal(Label))
             .With("xref", x)
             .With("yref", y)
@@ -96,14 +102,15 @@ internal sealed record Reference(ReferenceKind Kind, double X, double Y, string 
                 note.With("xref", $"{x} domain").With("x", 1).With("y", atY).With("xanchor", "right")
                     .With("yanchor", "bottom"),
             ReferenceKind.Note =>
-                note.With("x", atX).With("y", atY).With("showarrow", true).With("arrowhead", 2).With("arrowcolor", Ink)
-                    .With("ax", 30).With("ay", -32).With("xanchor", "left"),
+                note.With("text", string.Join("<br>", Markup.Rows(Label, NoteLetters).Select(Markup.Literal)))
+                    .With("x", atX).With("y", atY).With("showarrow", true).With("arrowhead", 0).With("arrowwidth", 1.5)
+                    .With("arrowcolor", Ink).With("standoff", Ring).With("ax", left ? -14 : 14).With("ay", -24)
+                    .With("xanchor", left ? "right" : "left").With("yanchor", "bottom")
+                    .With("align", left ? "right" : "left"),
             _ => note.With("yref", $"{y} domain").With("x", atX).With("y", 1).With("xanchor", left ? "right" : "left")
                 .With("yanchor", inside ? "top" : "bottom").With("yshift", (inside ? -1 : 1) * RowHeight * row),
         };
     }
-
-    private static double On(Axis axis, double value) => axis.IsLog ? Math.Log10(value) : value;
 
     private static Members Line(Members shape, (double From, double To) x, (double From, double To) y) =>
         shape.With("type", "line")

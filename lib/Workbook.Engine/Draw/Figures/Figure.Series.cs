@@ -9,7 +9,9 @@ public sealed partial record Figure
     /// </summary>
     /// <param name="x">The points' horizontal coordinates.</param>
     /// <param name="y">Their vertical coordinates.</param>
-    /// <param name="name">The line's name in the legend.</param>
+    /// <param name="name">
+    /// The line's name. If there are several series, it stands at the line's end.
+    /// </param>
     /// <param name="stepped">Whether each value holds until the next one, as a count or a rate
     /// does.</param>
     /// <exception cref="ArgumentException">The numbers of x and y values differ.</exception>

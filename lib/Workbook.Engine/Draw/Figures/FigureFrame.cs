@@ -3,15 +3,18 @@ using System.Collections.Immutable;
 namespace Workbook.Draw;
 
 /// <summary>
-/// A figure's height in pixels, and the margins for its title, legend, headings and slider.
+/// A figure's height in pixels, and the margins for its title, legend, labels and slider.
 /// </summary>
-internal sealed record FigureFrame(int Height, int Top, int Bottom, bool HasLegend)
+internal sealed record FigureFrame(int Height, int Top, int Bottom, int Right, bool HasLegend)
 {
+    /// <summary>The pixels between a panel and the one below it.</summary>
+    public const int PanelGap = 46;
+
     private const int Title = 46;
     private const int Legend = 30;
     private const int PanelHeight = 190;
 
-    public static FigureFrame Of(Figure figure, ImmutableArray<Panel> panels)
+    public static FigureFrame Of(Figure figure, ImmutableArray<Panel> panels, LineLabels labels)
     {
         var isGrid = !figure.Panels.IsEmpty;
         // A single series needs no legend, because the title names it.
@@ -20,29 +23,36 @@ internal sealed record FigureFrame(int Height, int Top, int Bottom, bool HasLege
             .Select(trace => trace.Name)
             .Distinct()
             .Count();
+        var hasLegend = names > 1 && panels.Index().Any(panel => panel.Item.Figure.Traces.Index()
+            .Any(trace => trace.Item.Name is not null && !labels.Has(panel.Index, trace.Index)));
         var headings = !isGrid ? 6 : panels.Any(panel => panel.Heading.Length > 0) ? 42 : 22;
         var (top, bottom) = (Title + headings, figure.Moments.IsEmpty ? 56 : 186);
         var body = isGrid ? (panels.Max(panel => panel.Row) + 1) * PanelHeight : 320;
         var wanted = figure.Pixels ?? (isGrid ? null : panels[0].Figure.Pixels);
         var height = wanted is { } pixels
             ? Math.Max(pixels, top + bottom + 40)
-            : body + top + bottom + (names > 1 ? Legend : 0);
-        return new(height, top, bottom, names > 1);
+            : body + top + bottom + (hasLegend ? Legend : 0);
+        return new(height, top, bottom, Math.Max(24, labels.Width), hasLegend);
     }
+
+    /// <summary>The height of the plotted part, in pixels.</summary>
+    private int Plot => Height - Top - Bottom - (HasLegend ? Legend : 0);
+
+    /// <summary>The height of each of so many stacked panels, in pixels.</summary>
+    public double PanelPixels(int rows) => (Plot - PanelGap * (rows - 1.0)) / rows;
 
     /// <summary>
     /// A number of pixels as a share of the plotted part's height, which is how Plotly places a
     /// legend.
     /// </summary>
-    public double Share(int pixels) =>
-        Math.Round((double)pixels / (Height - Top - Bottom - (HasLegend ? Legend : 0)), 4);
+    public double Share(int pixels) => Math.Round((double)pixels / Plot, 4);
 
     /// <param name="rowsAbove">The number of label rows between the title and the plot.</param>
     public Members ToMembers(int rowsAbove)
     {
         var extra = rowsAbove * Reference.RowHeight;
         return Members.None.With("height", Height + extra)
-            .With("margin", Members.None.With("t", Top + extra).With("b", Bottom).With("l", 64).With("r", 24))
+            .With("margin", Members.None.With("t", Top + extra).With("b", Bottom).With("l", 64).With("r", Right))
             .With("showlegend", HasLegend);
     }
 }

@@ -12,15 +12,15 @@ internal static class FigureLayout
     /// <summary>Plotly's name of the n-th axis: <c>x</c>, <c>x2</c>, <c>x3</c>…</summary>
     public static string Id(string letter, int panel) => panel == 0 ? letter : $"{letter}{panel + 1}";
 
-    public static Members Of(Figure figure, ImmutableArray<Panel> panels)
+    public static Members Of(Figure figure, ImmutableArray<Panel> panels, LineLabels labels)
     {
         var isGrid = !figure.Panels.IsEmpty;
-        var (frame, notes) = (FigureFrame.Of(figure, panels), FigureNotes.Of(panels, isGrid));
+        var (frame, notes) = (FigureFrame.Of(figure, panels, labels), FigureNotes.Of(panels, isGrid, labels));
         var layout = Members.None
             .With("title.text", Markup.Literal(figure.Title))
             .With("template", FigureTheme.Template)
             .With(frame.ToMembers(notes.RowsAbove));
-        layout = panels.Select((_, at) => Axes(panels, at, isGrid, frame.Share(46)))
+        layout = panels.Select((_, at) => Axes(panels, at, isGrid, frame.Share(FigureFrame.PanelGap)))
             .Aggregate(layout, (all, axes) => all.With(axes));
         if (!figure.Moments.IsEmpty) layout = layout.With(FigureMotion.Still(figure)).With(FigureMotion.Slider(figure));
         layout = layout.With(notes.ToMembers());

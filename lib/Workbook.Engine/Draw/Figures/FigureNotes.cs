@@ -17,7 +17,7 @@ internal sealed record FigureNotes(ImmutableList<Members> Shapes, ImmutableList<
 
     private const double CharacterWidth = 7;
 
-    public static FigureNotes Of(ImmutableArray<Panel> panels, bool isGrid)
+    public static FigureNotes Of(ImmutableArray<Panel> panels, bool isGrid, LineLabels labels)
     {
         var notes = new FigureNotes([], [], 0);
         for (var at = 0; at < panels.Length; at++)
@@ -30,7 +30,8 @@ internal sealed record FigureNotes(ImmutableList<Members> Shapes, ImmutableList<
                 notes = notes with { Annotations = notes.Annotations.AddRange(FigureTheme.Headings(panels[at], x, y)) };
         }
 
-        return notes;
+        var names = labels.Labels.Select(label => label.Annotation());
+        return notes with { Annotations = notes.Annotations.AddRange(names) };
     }
 
     public Members ToMembers()
@@ -41,14 +42,15 @@ internal sealed record FigureNotes(ImmutableList<Members> Shapes, ImmutableList<
 
     private FigureNotes With(Figure figure, string x, string y, bool isGrid)
     {
-        var shapes = figure.References.Select(reference => reference.Shape(x, y)).OfType<Members>();
+        var shapes = figure.References.Select(reference => reference.Shape(x, y));
         var (annotations, rows) = (new List<Members>(), new List<double>());
         var extent = Extent.Around(figure.Traces.Select(trace => trace.X)
             .Append(Extent.Of(figure.References.Where(line => line.StandsAtTop).Select(line => line.X))));
         foreach (var reference in figure.References.Where(reference => reference.Label.Length > 0)
             .OrderBy(reference => reference.X))
         {
-            var place = reference.StandsAtTop ? Row(reference, extent, figure.X.IsLog, rows) : (Row: 0, Left: false);
+            var share = Share(reference.X, extent, figure.X.IsLog);
+            var place = reference.StandsAtTop ? Row(reference, share, rows) : (Row: 0, Left: share > 0.5);
             annotations.Add(reference.Annotation(x, y, (figure.X, figure.Y), place.Row, place.Left, isGrid));
         }
 
@@ -56,14 +58,17 @@ internal sealed record FigureNotes(ImmutableList<Members> Shapes, ImmutableList<
             Shapes.AddRange(shapes), Annotations.AddRange(annotations), isGrid ? 0 : Math.Max(RowsAbove, rows.Count));
     }
 
+    /// <summary>How far to the right a value lies, from 0 to 1.</summary>
+    private static double Share(double x, Extent extent, bool isLog) => extent.Max <= extent.Min ? 0
+        : isLog ? Math.Log(x / extent.Min) / Math.Log(extent.Max / extent.Min)
+        : (x - extent.Min) / (extent.Max - extent.Min);
+
     /// <summary>
     /// The lowest row with room for the label, and whether the label goes left of its position
     /// because the right side is too short.
     /// </summary>
-    private static (int Row, bool Left) Row(Reference label, Extent extent, bool isLog, List<double> rows)
+    private static (int Row, bool Left) Row(Reference label, double share, List<double> rows)
     {
-        var share = extent.Max > extent.Min ? isLog ? Math.Log(label.X / extent.Min) / Math.Log(extent.Max / extent.Min)
-            : (label.X - extent.Min) / (extent.Max - extent.Min) : 0;
         var (place, width) = (share * Width, label.Label.Length * CharacterWidth + 8);
         var left = place + width > Width + 20 && place > width;
         var (from, to) = left ? (place - width, place) : (place, place + width);

@@ -15,7 +15,7 @@ internal enum SeriesKind
 
 /// <summary>One trace of Plotly's, with what its text alternative needs to know.</summary>
 /// <param name="Kind">The kind of chart.</param>
-/// <param name="Name">Its name in the legend; null when it needs none.</param>
+/// <param name="Name">Its name, at its end or in the legend; null when it needs none.</param>
 /// <param name="Members">
 /// Plotly's members, without colour and axes, which depend on the trace's position.
 /// </param>
@@ -41,6 +41,9 @@ internal sealed record Axis(string Title, string Unit, bool IsLog, (double From,
 
     public string Caption => Unit.Length == 0 ? Title : Title.Length == 0 ? Unit : $"{Title} ({Unit})";
 
+    /// <summary>A value's place on the axis: its exponent, if the axis is logarithmic.</summary>
+    public double Place(double value) => IsLog ? Math.Log10(value) : value;
+
     /// <summary>Plotly wants the exponents as the range of a logarithmic axis.</summary>
     /// <param name="data">
     /// The data's range. A logarithmic axis over few powers of ten also labels the twos and fives.
@@ -62,4 +65,8 @@ internal static class Markup
 {
     /// <summary>Escapes a text, so that Plotly shows it literally.</summary>
     public static string Literal(string text) => text.Replace("&", "&amp;").Replace("<", "&lt;");
+
+    /// <summary>Breaks a text into rows, because Plotly doesn't. A long word stays whole.</summary>
+    public static List<string> Rows(string text, int letters) =>
+        Words.Wrap(text, Math.Max(letters, text.Split(' ').Max(word => word.Length)));
 }

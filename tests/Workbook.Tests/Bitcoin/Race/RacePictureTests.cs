@@ -11,8 +11,11 @@ public sealed class RacePictureTests
         var figure = RacePictures.Chances([0.1, 0.2], most: 4, races: 2000);
         var traces = figure.ToJsonObject()["data"]!.AsArray();
         Assert.Equal(
-            ["10 % of the power", "the paper's formula", "races that were run", "20 % of the power"],
+            ["the paper's formula", "races that were run"],
             traces.Where(trace => (bool?)trace!["showlegend"] != false).Select(trace => (string?)trace!["name"]));
+        Assert.Equal(
+            ["10 % of the<br>power", "20 % of the<br>power"],
+            figure.ToJsonObject()["layout"]!["annotations"]!.AsArray().Select(label => (string?)label!["text"]));
         Assert.Equal(
             [1, 0.2045873, 0.0509779, 0.0131722, 0.0034552],
             traces[1]!["y"]!.AsArray().Select(chance => Math.Round((double)chance!, 7)));
