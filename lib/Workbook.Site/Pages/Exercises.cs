@@ -44,8 +44,8 @@ internal sealed partial class Exercises
     public bool HasCheck(Cell text) => _checkOf.ContainsKey(text.Id);
 
     /// <summary>
-    /// Ties an exercise's code to its text. A check that the starter code fails is left out, because
-    /// the reader has not tried anything yet.
+    /// Ties an exercise's code to its text. A check that the starter code fails is left out,
+    /// because the reader has not tried anything yet.
     /// </summary>
     public CodeCellBlock Prepare(Cell cell, CodeCellBlock code)
     {

@@ -57,9 +57,9 @@ public sealed partial class RenderedSiteTests
     /// <summary>An exercise without a check needs the tag <c>open-ended</c>.</summary>
     [Fact]
     public void Every_exercise_that_counts_has_a_check_and_none_greets_the_reader_with_a_failure() =>
-        Assert.All(Lectures, name =>
+        Assert.All(Directory.EnumerateFiles(Rendered, "*.ipynb"), notebook =>
         {
-            var html = File.ReadAllText(Path.Combine(Rendered, name));
+            var html = File.ReadAllText(Path.ChangeExtension(notebook, ".html"));
             Assert.Equal(Ids(html, "data-exercise"), Ids(html, "data-checks"));
             Assert.DoesNotContain(
                 Regex.Matches(html, "(?s)<section class=\"cell \\w+ exercise.*?</section>"),

@@ -81,13 +81,14 @@ public sealed partial class RunningCellsTests
 
         await MakeMistakesAsync(raft, tests);
         await raft.Button("Restore").ClickAsync();
-        await tests.Button("Restore").ClickAsync();
         await TypeElectionAsync(raft);
         await Expect(tests.Status).ToContainTextAsync("This result is from before your change.");
+        await tests.Button("Restore").ClickAsync();
         await tests.Run.ClickAsync();
 
         await Expect(tests.Status).ToContainTextAsync("Ran in", Soon);
         await Expect(tests.Output).ToContainTextAsync("7 of 7");
+        await Expect(open.Page.Locator(".passed:visible")).ToHaveCountAsync(1);
         Assert.Empty(open.Complaints);
     }
 

@@ -47,7 +47,8 @@ public sealed class LineLabelTests
 
         Assert.True(HasLegend(figure));
         Assert.Equal(
-            [false, false, null], figure.ToJsonObject()["data"]!.AsArray().Select(trace => (bool?)trace!["showlegend"]));
+            [false, false, null],
+            figure.ToJsonObject()["data"]!.AsArray().Select(trace => (bool?)trace!["showlegend"]));
     }
 
     [Fact]

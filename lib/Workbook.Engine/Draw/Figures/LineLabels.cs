@@ -12,7 +12,7 @@ internal sealed record LineLabels(ImmutableList<LineLabel> Labels)
     /// <summary>A line must cover this share of the horizontal axis to reach its name.</summary>
     private const double Reach = 0.85;
 
-    /// <summary>Plotly leaves this share of an axis free at each end, if it picks the range.</summary>
+    /// <summary>The share that Plotly leaves free at each end of an automatic range.</summary>
     private const double Padding = 0.05;
 
     private static readonly LineLabels None = new([]);

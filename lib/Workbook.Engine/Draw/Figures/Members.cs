@@ -33,7 +33,7 @@ internal sealed class Members
     public Members Renamed(Func<string, string> rename) =>
         new(_set.ConvertAll(member => (rename(member.Path), member.Value)));
 
-    /// <summary>The value that was set last under exactly this path; null if there is none.</summary>
+    /// <summary>The last value under exactly this path; null if there is none.</summary>
     public object? this[string path] => _set.LastOrDefault(member => member.Path == path).Value;
 
     public bool Has(string path) => _set.Any(member => member.Path == path);
