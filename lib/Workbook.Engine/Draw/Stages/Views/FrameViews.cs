@@ -142,10 +142,13 @@ public sealed record LinkView(string Start, string End, LinkStyle Style = LinkSt
     /// <summary>The width of the curve in pixels.</summary>
     public double Width { get; init; } = 2;
 
+    /// <summary>Lets it run straight wherever its ends face each other.</summary>
+    public bool IsDirect { get; init; }
+
     internal override string Kind => "link";
 
     internal override (string, object?)[] Fields =>
-        [("start", Start), ("end", End), ("style", Style), ("width", Width)];
+        [("start", Start), ("end", End), ("style", Style), ("width", Width), ("isDirect", IsDirect)];
 }
 
 /// <summary>The side of a machine on which its name, state and buttons stand.</summary>
@@ -172,9 +175,13 @@ public sealed record MachineView(string Name, Side Words = Side.Below) : StageVi
     /// <summary>Its size in pixels on a wide screen. A phone takes a fifth off.</summary>
     public int Size { get; init; } = 60;
 
+    /// <summary>Leaves out its requests and answers, where the picture shows them.</summary>
+    public bool IsQuiet { get; init; }
+
     internal override string Kind => "machine";
 
-    internal override (string, object?)[] Fields => [("name", Name), ("words", Words), ("size", Size)];
+    internal override (string, object?)[] Fields =>
+        [("name", Name), ("words", Words), ("size", Size), ("isQuiet", IsQuiet)];
 }
 
 /// <summary>The one property that a stage watches, with its numbers.</summary>
