@@ -210,7 +210,7 @@ public sealed class StudyBrowserTests(SiteInBrowser site)
 
         Assert.Equal(["EXERCISE"], await open.Page.Locator(".exercise .label").AllInnerTextsAsync());
         Assert.Equal(0, await open.Page.Locator(".exercise :is(input, .output)").CountAsync());
-        Assert.StartsWith("Change the code, and run it.", await open.Page.InnerTextAsync("#cell-written .untried"));
+        Assert.StartsWith("When you are ready, run", await open.Page.InnerTextAsync("#cell-written .untried"));
     }
 
     [Fact]

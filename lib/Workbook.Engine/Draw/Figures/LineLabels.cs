@@ -148,7 +148,7 @@ internal sealed record LineLabel(int Panel, int Trace, string Name, object? Colo
     /// <summary>Longer rows would leave a phone too little room for the plot.</summary>
     private const int Letters = 13;
 
-    private const int LongestWord = 18, LetterWidth = 7, RowHeight = 17, Gap = 6, Stroke = 16;
+    private const int LongestWord = 18, LetterWidth = 7, RowHeight = 17, Gap = 6, Stroke = 18;
 
     /// <summary>The pixels by which the name stands higher than the line's end.</summary>
     public double Shift { get; init; }
@@ -166,5 +166,7 @@ internal sealed record LineLabel(int Panel, int Trace, string Name, object? Colo
         .With("xref", $"{FigureLayout.Id("x", Panel)} domain").With("x", 1).With("xanchor", "left")
         .With("yref", FigureLayout.Id("y", Panel)).With("y", Y).With("yanchor", "middle")
         .With("ax", Stroke).With("ay", (int)Math.Round(-Shift))
-        .With("showarrow", true).With("arrowhead", 0).With("arrowwidth", 2).With("arrowcolor", Colour);
+        .With("showarrow", true).With("arrowhead", 0).With("arrowcolor", Colour)
+        // The stroke is thin and begins after a gap, so that nobody takes it for data.
+        .With("arrowwidth", 1.2).With("standoff", 5);
 }
