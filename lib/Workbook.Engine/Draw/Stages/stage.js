@@ -92,6 +92,8 @@ export class Stage {
 
   get isStale() { return this.newest.inputs !== this.script.inputs; }
 
+  get hasFocus() { return this.root.contains(document.activeElement); }
+
   get isRunning() { return this.isPlaying && !this.notice; }
 
   get waitsForCue() { return this.now >= this.cue?.[0] - 1; }
@@ -149,23 +151,28 @@ export class Stage {
   }
 
   startOver() {
-    if (this.challenges.current) this.challenges.attempt(this.script.without);
+    const script = this.newest;
+    this.waiting = [];
+    if (this.challenges.current) this.challenges.attempt(script.without);
     else if (!this.data.pace) this.publish();
-    else if (this.guide.all.length || this.script.without !== this.data.runs[0][0].without)
-      this.begin({ ...this.script, moves: [], until: undefined });
+    else if (this.guide.all.length || script.without !== this.data.runs[0][0].without)
+      this.begin({ ...script, moves: [], until: undefined });
     else this.publish();
   }
 
   switchOff(rule) {
     this.guide.close();
     this.begin({ ...this.newest, without: rule });
+    this.controls.showRule();
   }
 
   // Starts a live run from its beginning. At the time `handOver`, it pauses for the reader.
   /** @param {Script} script */
   async begin(script, handOver = null) {
     this.guide.close();
+    this.wanted = null;
     const hasBegun = await this.ask(script, 0, 0);
+    if (this.wanted && !this.pending) return this.begin(this.wanted);
     if (!hasBegun) return;
     Object.assign(this, { handOver, freeSince: -1, isPlaying: !this.isStill, resumed: 0 });
     for (const move of this.waiting.splice(0)) this.move(move);
@@ -174,19 +181,13 @@ export class Stage {
   }
 
   // A new input starts a new run. While one is being answered, only the newest of the rest waits.
-  async set(input, value, keepsMoves) {
+  set(input, value, keepsMoves) {
     if (!this.canLive) return this.tell({ sentence: `Nothing is live here, because ${this.channel.whyNot}` });
     this.guide.close();
     const script = this.scriptUntil(keepsMoves ? Infinity : -1);
     this.wanted = { ...script, inputs: { ...script.inputs, [input]: value }, until: undefined };
-    if (this.isSetting) return this.draw();
-    this.isSetting = true;
-    while (this.wanted) {
-      const next = this.wanted;
-      this.wanted = null;
-      await this.begin(next);
-    }
-    this.isSetting = false;
+    if (this.pending?.from === 0) this.draw();
+    else this.begin(this.wanted);
   }
 
   // The real system takes over where the recording ends.
@@ -201,7 +202,9 @@ export class Stage {
     if (move === guide.wanted) return guide.go(guide.scenario, guide.place + 1, true);
     if (cue && !this.pending && isSameMove(move, cue[1]) && (this.waitsForCue || !this.canLive)) return this.obey(cue);
     if (!this.canLive) return this.refuse(move);
-    this.guide.close();
+    if (guide.step && this.broken)
+      return this.tell({ sentence: "This run has ended, because its property is broken. The story goes on." });
+    guide.close();
     if (this.pending?.from === 0) return void this.waiting.push(move);
     // A hasty move must not spoil the scenario that a challenge is still setting up.
     if (this.handOver) this.seek(this.handOver);
@@ -278,13 +281,15 @@ export class Stage {
       if (turn !== this.turn) return null;
       this.stop = null;
       if (!this.canLive) return this.fallBack();
-      const { pending } = this, sentence = `That did not work, so the run stays as it was. ${error.message}`;
+      const { pending, wanted, waiting } = this;
+      const sentence = `That did not work, so the run stays as it was. ${error.message}`;
       this.pending = null;
       this.load();
       if (!error.offer) return this.tell({ sentence });
       // A download has failed. The same move is made again if the reader asks for that.
+      Object.assign(this, { wanted: null, waiting: [] });
       await new Promise(retry => this.tell({ sentence, offers: [error.offer(retry), this.goOn] }));
-      Object.assign(this, { pending, notice: null });
+      Object.assign(this, { pending, wanted, waiting, notice: null });
       this.draw();
       return this.fetch(script, from, tell);
     }
@@ -409,6 +414,7 @@ export class Stage {
 
   draw() {
     const { step } = this.guide, mode = !step ? "free" : step.showsControls ? "guided controls" : "guided";
+    const hadFocus = this.hasFocus;
     if (this.root.dataset.mode !== mode) this.root.dataset.mode = mode;
     this.root.classList.toggle("sg-stale", this.isStale);
     this.watchAnswer();
@@ -418,6 +424,9 @@ export class Stage {
     this.controls.say.classList.toggle("sg-outdated", keepsWords);
     if (!keepsWords) this.controls.draw(this.words());
     this.picture.draw(this.pending?.move ?? (this.waitsForCue ? this.cue[1] : this.guide.wanted));
+    // The control under the keyboard may have gone, or be hidden now.
+    if (hadFocus && !(this.hasFocus && document.activeElement.getClientRects().length))
+      this.controls.say.focus({ preventScroll: true });
   }
 
   // A verdict that is out of date fades when the next one is overdue. An answer restarts that wait.

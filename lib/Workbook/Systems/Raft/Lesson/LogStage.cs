@@ -31,7 +31,7 @@ public sealed class LogStage : ReplicationStage
 
     protected internal override string Invitation =>
         "Press “add entry” on the leader. Click a server to crash it, a cable to cut it, or a message to catch it. "
-        + "Which entries survive?";
+        + "The scissors cut a server off.";
 
     protected internal override string Introduction =>
         "Each row is one server's log. An entry holds a command, and the term of the leader that added it.";
@@ -191,8 +191,7 @@ public sealed class LogStage : ReplicationStage
             "term-1" => FirstEntryFrom("s1"),
             "term-2" => FirstEntryFrom("s2").Stand("s1").RunFor(50.Milliseconds()),
             "figure-7" => RaftCluster.WithDisks(Figure7Disks(), schedule, options, Even),
-            var other => throw new FormatException(
-                $"This stage has no start “{other}”: choose from term-1, term-2 and figure-7."),
+            _ => throw new FormatException("This stage has no such start: choose from term-1, term-2 and figure-7."),
         };
         cluster.StopsWhenBroken = false;
         return cluster;
