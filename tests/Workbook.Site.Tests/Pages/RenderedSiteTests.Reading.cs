@@ -46,7 +46,7 @@ public sealed partial class RenderedSiteTests
         var cell = await CellOnPage.FindAsync(open.Page, "cluster.SpaceTime()");
 
         var (picture, code) = ((await cell.Output.BoundingBoxAsync())!, (await cell.Code.BoundingBoxAsync())!);
-        await cell.Output.ClickAsync(new() { Position = new() { X = 4, Y = 4 } });
+        await cell.Output.EvaluateAsync("picture => { picture.tabIndex = -1; picture.focus(); }");
         await open.Page.Keyboard.PressAsync("Tab");
 
         Assert.True(picture.Y + picture.Height <= code.Y);
