@@ -1,12 +1,13 @@
 using System.Globalization;
 using System.Net;
+using System.Text.RegularExpressions;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Sources;
 
 namespace Workbook.Site.Pages;
 
 /// <summary>Makes a <see cref="LecturePage"/> of a notebook and its run.</summary>
-public static class LectureReader
+public static partial class LectureReader
 {
     private static readonly string[] Kinds = [CellTag.Exercise, CellTag.Ecosystem, CellTag.OwnMachine];
 
@@ -43,7 +44,7 @@ public static class LectureReader
         return new StudySteps(
             Math.Max(1, text.Sum(cell => MarkdownText.Sections(cell.Source))),
             text.Count(Prediction.IsOne),
-            text.Count(cell => KindOf(cell) == CellTag.Exercise));
+            new Exercises(notebook).Checked);
     }
 
     /// <summary>
@@ -112,10 +113,10 @@ public static class LectureReader
         runnable.ExceptWith(OutsideCell.In(notebook).Select(outside => outside.Cell.Id));
         var runs = run.Cells.GroupBy(cell => cell.CellId, StringComparer.Ordinal)
             .ToDictionary(group => group.Key, group => group.First(), StringComparer.Ordinal);
-        var painted = new Queue<string>(highlighter.ToHtml(
-            [.. toRun.Select(cell => cell.Source)], [.. toRun.Select(cell => runs.GetValueOrDefault(cell.Id))]));
+        var painted = new Queue<string>(highlighter.ToHtml([.. toRun.Select(cell => cell.Source)]));
 
         var predictions = new Predictions(ids, markdown);
+        var exercises = new Exercises(notebook);
         var blocks = new List<PageBlock>();
         foreach (var cell in notebook.Cells)
         {
@@ -124,15 +125,14 @@ public static class LectureReader
             if (cell.WhyNotRun is not null)
                 html = cell.Language is null ? highlighter.ToHtml(cell.Source) : WebUtility.HtmlEncode(cell.Source);
             links.Attachments = cell.Attachments;
+            var canRun = runnable.Contains(cell.Id) && cell.WhyNotRun is null;
             IEnumerable<PageBlock> read = cell.Kind switch
             {
-                CellKind.Code => [Code(cell, html!, runs.GetValueOrDefault(cell.Id), ids, outputs) with
-                {
-                    CanRun = runnable.Contains(cell.Id) && cell.WhyNotRun is null,
-                }],
+                CellKind.Code =>
+                    [exercises.Prepare(cell, Code(cell, html!, runs.GetValueOrDefault(cell.Id), canRun, ids, outputs))],
                 _ when cell.Has(CellTag.RemoveCell) => [],
                 CellKind.Markdown when Prediction.IsOne(cell) => [predictions.Read(cell)],
-                CellKind.Markdown => Text(cell, markdown),
+                CellKind.Markdown => Text(cell, markdown, exercises.HasCheck(cell)),
                 _ => [new TextBlock($"<pre class=\"code\">{WebUtility.HtmlEncode(cell.Source)}</pre>", KindOf(cell))],
             };
             foreach (var block in read)
@@ -179,38 +179,52 @@ public static class LectureReader
     /// Plain text gets one block per heading, so that a prediction can cover one section and not
     /// the next. An exercise or another styled cell is one block.
     /// </summary>
-    private static IEnumerable<PageBlock> Text(Cell cell, MarkdownText markdown)
+    private static IEnumerable<PageBlock> Text(Cell cell, MarkdownText markdown, bool hasCheck)
     {
         var sections = markdown.ToSections(cell.Has(CellTag.Solution) ? Folds.Opened(cell.Source) : cell.Source);
         if (KindOf(cell) is not { } kind)
             return sections.Select(section => new TextBlock(section.Html, null) { Level = section.Level });
-        var isExercise = kind == CellTag.Exercise && !cell.Tags.Contains(CellTag.Solution);
         return [new TextBlock(string.Concat(sections.Select(section => section.Html)), kind)
         {
-            Exercise = isExercise ? cell.Id : null,
+            Exercise = hasCheck ? cell.Id : null,
             Level = sections.Select(section => section.Level).FirstOrDefault(level => level is not null),
         }];
     }
 
-    private static CodeCellBlock Code(Cell cell, string html, CellRun? run, PageIds ids, OutputReader outputs)
+    private static CodeCellBlock Code(
+        Cell cell, string html, CellRun? run, bool canRun, PageIds ids, OutputReader outputs)
     {
         var lines = cell.Source.TrimEnd().Count(character => character == '\n') + 1;
         // No tag hides a failure.
         var hasFailed = run?.Outcome == CellOutcome.Failed;
         var shown = !hasFailed && cell.Has(CellTag.RemoveOutput, CellTag.RemoveCell) ? null : run?.Outputs;
+        var isOnlySetup = canRun && SetupLines.AreAll(cell.Source);
         var isFolded = cell.IsSourceHidden || cell.Has(CellTag.HideInput);
+        var blocks = shown?.Select(outputs.Read).ToArray() ?? [];
+        // In an exercise and in its solution, the reader comes for the code.
+        var isAboutCode = hasFailed || cell.Has(CellTag.Exercise, CellTag.Solution);
         return new CodeCellBlock(
             ids.Take(PageIds.OfCell(cell.Id)), html.TrimEnd(), lines, isFolded,
             KindOf(cell), run?.Outcome ?? CellOutcome.NotRun, run?.Reason, Duration(run?.Elapsed ?? TimeSpan.Zero),
-            shown?.Select(outputs.Read).ToArray() ?? [])
+            blocks)
         {
+            CanRun = canRun,
             Setup = SetupLines.Count(cell.Source),
             RecordedOn = run?.RecordedOn,
             IsInert = cell.WhyNotRun is not null,
-            IsInputRemoved = !hasFailed && cell.Has(CellTag.RemoveInput, CellTag.RemoveCell),
+            IsInputRemoved = !hasFailed && (cell.Has(CellTag.RemoveInput, CellTag.RemoveCell) || isOnlySetup),
+            IsPictureFirst = !isAboutCode && blocks.Any(IsPicture),
             IsOutputFolded = !hasFailed && (cell.IsOutputHidden || cell.Has(CellTag.HideOutput)),
         };
     }
+
+    /// <summary>A table is no picture, even if its rows hold some.</summary>
+    private static bool IsPicture(OutputBlock output) =>
+        output is FigureOutput or ImageOutput
+        || (output is MarkupOutput { Rows: 0 } markup && Drawing().IsMatch(markup.Html));
+
+    [GeneratedRegex("<svg|class=\"wb-(figure|replay|stage|story)\"")]
+    private static partial Regex Drawing();
 
     private static string? KindOf(Cell cell) => Kinds.FirstOrDefault(cell.Tags.Contains);
 

@@ -26,20 +26,48 @@ public sealed partial class RenderedSiteTests
     }
 
     [Fact]
-    public async Task Using_lines_are_folded_but_still_belong_to_the_code()
+    public async Task A_lab_says_nothing_of_its_setup_but_its_cells_still_get_it()
     {
-        const string setup = @"(?m)^(#r |using [\w.]+;)";
-        await using var open = await VisitAsync("11-transactions.html");
+        await using var open = await VisitAsync("lab-2-raft.html");
         await AccessibilityTests.ShowAllAsync(open);
-        await open.Page.EvaluateAsync(
-            "document.querySelectorAll('details').forEach(fold => fold.open = !fold.matches('.input, .setup'))");
-        var cell = open.Page.Locator(".cell:has(.setup)").First;
+        await open.Page.EvaluateAsync("document.querySelectorAll('details').forEach(fold => fold.open = true)");
 
-        Assert.DoesNotMatch(setup, await open.Page.InnerTextAsync("article"));
-        Assert.Contains("using Npgsql;\n", await open.Page.EvaluateAsync<string>("cellText.sources().join()"));
-        await cell.Locator(".setup summary").ClickAsync();
-        Assert.Matches(setup, await cell.InnerTextAsync());
+        Assert.DoesNotMatch("(?m)^(#r |Setup:)", await open.Page.InnerTextAsync("article"));
+        Assert.Contains("using Workbook.Labs;", await open.Page.EvaluateAsync<string>("cellText.sources().join()"));
     }
+
+    [Theory]
+    [InlineData(Media.Screen)]
+    [InlineData(Media.Print)]
+    public async Task A_picture_comes_before_its_code_for_the_eye_and_for_the_tab_key(Media media)
+    {
+        await using var open = await VisitAsync("05-raft.html");
+        await open.Page.EmulateMediaAsync(new() { Media = media });
+        var cell = await CellOnPage.FindAsync(open.Page, "cluster.SpaceTime()");
+
+        var (picture, code) = ((await cell.Output.BoundingBoxAsync())!, (await cell.Code.BoundingBoxAsync())!);
+        await cell.Output.EvaluateAsync("picture => { picture.tabIndex = -1; picture.focus(); }");
+        await open.Page.Keyboard.PressAsync("Tab");
+
+        Assert.True(picture.Y + picture.Height <= code.Y);
+        Assert.Equal(1, await open.Page.Locator($"#cell-{cell.Id} :focus").CountAsync());
+        Assert.Equal(0, await open.Page.Locator(".cell:not(.exercise, .solution *) > .input ~ .figure").CountAsync());
+    }
+
+    /// <summary>An exercise without a check needs the tag <c>open-ended</c>.</summary>
+    [Fact]
+    public void Every_exercise_that_counts_has_a_check_and_none_greets_the_reader_with_a_failure() =>
+        Assert.All(Directory.EnumerateFiles(Rendered, "*.ipynb"), notebook =>
+        {
+            var html = File.ReadAllText(Path.ChangeExtension(notebook, ".html"));
+            Assert.Equal(Ids(html, "data-exercise"), Ids(html, "data-checks"));
+            Assert.DoesNotContain(
+                Regex.Matches(html, "(?s)<section class=\"cell \\w+ exercise.*?</section>"),
+                cell => cell.Value.Contains("data-passed=\"false\"", StringComparison.Ordinal));
+
+            static string Ids(string html, string attribute) =>
+                string.Join(' ', Regex.Matches(html, $"(?<= {attribute}=\")[^\"]+"));
+        });
 
     [Fact]
     public async Task A_handout_reveals_no_folder_and_the_page_keeps_its_links()
@@ -66,7 +94,7 @@ public sealed partial class RenderedSiteTests
         var text = await open.Page.InnerTextAsync("article");
 
         Assert.Contains("var cluster = new RaftCluster(", text);
-        Assert.DoesNotMatch("ElectionStage|Show the code|Setup:", text);
+        Assert.DoesNotMatch("ElectionStage|Show the code", text);
     }
 
     [Fact]
@@ -85,12 +113,13 @@ public sealed partial class RenderedSiteTests
     }
 
     [Fact]
-    public void A_tree_of_znodes_offers_no_other_cluster()
+    public async Task A_cell_has_no_controls_but_those_that_run_and_edit_it()
     {
-        var cell = Words("09-zookeeper.html").Split("<section")
-            .First(html => html.Contains(">ZooKeeperCluster<") && html.Contains(">Tree<"));
+        await using var open = await VisitLiveAsync("05-raft.html");
 
-        Assert.DoesNotContain("data-knob", cell);
+        var controls = await open.Page.Locator(".run-bar :is(button, input):not([hidden])").AllTextContentsAsync();
+
+        Assert.Equal(["Run", "Edit"], controls.Distinct());
     }
 
     /// <summary>The answer is fresh if the server was there, and recorded if not.</summary>

@@ -5,6 +5,8 @@ import "./frame-view.js";
 import "./graph-view.js";
 import "./line-chart-view.js";
 import "./machine-view.js";
+import "./rows-view.js";
+import "./shores-view.js";
 import "./pile-view.js";
 import "./rows-view.js";
 import "./scale-view.js";
