@@ -52,7 +52,7 @@ internal static class AuroraStageScenarios
             Button = "Try it with four copies",
             Script = $"seed 1; 0.1ms crash C1; 0.1ms crash C2; 0.2ms c1 put x; {Fire}; 6ms restart B1; "
                 + "24ms c1 get x",
-            Until = 27.Milliseconds(),
+            Until = 50.Milliseconds(),
             Seconds = 8,
         },
     ]);
