@@ -29,14 +29,16 @@ public sealed partial class RunningCellsTests
 
     [Theory]
     [InlineData("01-mapreduce.html", 2)]
-    [InlineData("05-raft.html", 1)]
+    [InlineData("07-raft-logs.html", 1)]
+    [InlineData("07-linearizability.html", 1)]
+    [InlineData("15-spark.html", 1)]
     [InlineData("19-bitcoin.html", 3)]
     [InlineData("20-blockstack.html", 1)]
     [InlineData("21-ethereum.html", 1)]
     public async Task A_published_cell_with_a_package_shows_the_same_when_it_runs(string page, int count)
     {
         await using var open = await OpenAsync(page);
-        var cells = await open.Page.Locator("section.cell:has(.run-bar)")
+        var cells = await open.Page.Locator("section.cell:has(.run-bar):has(.output)")
             .Filter(new() { Has = open.Page.Locator("code", new() { HasTextRegex = PackageName() }) })
             .EvaluateAllAsync<string[]>("cells => cells.map(cell => cell.id.slice('cell-'.length))");
 
