@@ -29,6 +29,7 @@ internal sealed class AuroraStagePicture
     private long _durable;
     private string? _read;
     private NodeId _readFrom;
+    private (object State, StackView View)? _zones;
 
     /// <param name="run">The run, when all nodes have stored x = 0.</param>
     /// <param name="x">The key that the client writes and reads.</param>
@@ -40,6 +41,9 @@ internal sealed class AuroraStagePicture
     }
 
     private AuroraDatabase? Database => _run["db1"].Process as AuroraDatabase;
+
+    /// <summary>The end of the log that a recovery has found; null outside a recovery.</summary>
+    private long? RecoveredEnd => Database is { IsWriter: false, Point.Lsn: > 0 and var end } ? end : null;
 
     /// <summary>The number of disks that a record has reached.</summary>
     public int CopiesOf(long lsn) => _stored.Values.Count(log => log.Contains(lsn));
@@ -88,11 +92,7 @@ internal sealed class AuroraStagePicture
             ? Card("db1 lacks", Fitted(Tile(done, Finality.Lost) with { IsRinged = true }))
             : Card("Cache", CachedPage());
         var top = StackView.Row(heard, Small("c1"), Small("db1") with { Size = 52 }, Small("control"), memory);
-        var zones = StackView.Row(
-            from node in AuroraCluster.Storage
-            group Log(node, isOutdated) by node.Name[0] into zone
-            select new PanelView($"Zone {zone.Key}", StackView.Row(zone)) { IsZone = true });
-        return StackView.Column(top with { Weight = 1 }, zones with { Weight = 1.8 });
+        return StackView.Column(top with { Weight = 1 }, Zones(isOutdated));
     }
 
     private static MachineView Small(string name) => new(name) { Size = 44, IsQuiet = true };
@@ -114,6 +114,20 @@ internal sealed class AuroraStagePicture
         return Tile(page.Keys["x"], isOpen ? Finality.Tentative : Finality.Final) with { Note = "in db1" };
     }
 
+    /// <summary>Most events change no log, so the zones are drawn again only when needed.</summary>
+    private StackView Zones(bool isOutdated)
+    {
+        var state = (_values.Count, _stored.Values.Sum(log => log.Count), _dropped, _durable, RecoveredEnd, isOutdated,
+            string.Concat(_stored.Keys.Where(node => !_run[node].IsUp)));
+        if (_zones is var (drawn, view) && drawn.Equals(state)) return view;
+        var zones = StackView.Row(
+            from node in AuroraCluster.Storage
+            group Log(node, isOutdated) by node.Name[0] into zone
+            select new PanelView($"Zone {zone.Key}", StackView.Row(zone)) { IsZone = true });
+        _zones = (state, zones with { Weight = 1.8 });
+        return _zones.Value.View;
+    }
+
     private StackView Log(NodeId node, bool isOutdated)
     {
         var records = _values.Keys.TakeLast(MostRecords).Reverse().Select(lsn => _stored[node].Contains(lsn)
@@ -124,8 +138,7 @@ internal sealed class AuroraStagePicture
 
     /// <summary>A record is dashed until it is durable, and pale while its node is down.</summary>
     private Finality FinalityOf(NodeId node, long lsn) =>
-        _dropped.Contains(lsn) || (Database is { IsWriter: false, Point.Lsn: > 0 and var end } && lsn > end)
-            ? Finality.Lost
+        _dropped.Contains(lsn) || lsn > RecoveredEnd ? Finality.Lost
         : lsn > _durable ? Finality.Tentative
         : _run[node].IsUp ? Finality.Final
         : Finality.Plain;
