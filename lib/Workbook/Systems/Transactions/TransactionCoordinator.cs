@@ -38,9 +38,6 @@ internal sealed class TransactionCoordinator(Groups groups, TransactionRules rul
     private readonly bool _isRuleOff = rules != TransactionRules.All;
     private int _count;
 
-    /// <summary>Whether it waits for the votes on some transaction.</summary>
-    public bool IsCollecting => _deciding.Values.Any(decision => !decision.IsCompleted);
-
     /// <summary>The committed transactions that some server has not acknowledged yet.</summary>
     public IEnumerable<string> Unfinished => _committed.Keys;
 

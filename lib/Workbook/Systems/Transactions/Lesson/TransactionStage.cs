@@ -1,13 +1,14 @@
+using Workbook.Draw;
 using Workbook.Parts;
 using Workbook.Raft;
 using Workbook.Sim;
+using static Workbook.Transactions.TransactionStagePicture;
 
 namespace Workbook.Transactions;
 
 /// <summary>Lecture 11's stage: a dollar moves between two servers (§9.5.3, §9.6.3).</summary>
 public sealed class TransactionStage() : SystemStage<TransactionCluster, TransactionRules>(TransactionRules.Table)
 {
-    private const int Total = 2 * TransactionCluster.Initially;
     private const string Coordinator = TransactionCluster.Coordinator;
 
     private static readonly Property Atomic = TransactionProperties.Atomicity;
@@ -15,7 +16,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
         Property.StrictSerializability with { Headline = "The audit sees half a transfer" };
 
     private TransactionStageExplanation _explanation = null!;
-    private Violation? _wrongAudit;
+    private TransactionStagePicture _picture = null!;
 
     protected internal override string Title => "Both accounts, or neither?";
 
@@ -25,12 +26,11 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
     protected internal override string Introduction =>
         "Server A keeps account x, and B keeps y. A transfer moves a dollar: both must change, or neither.";
 
-    protected internal override string Opening => """
-        seed 1 until 0.07s
-        0ms c1 transfer
-        8.5ms crash B — B has promised to do its half. Will that promise survive a crash?
-        25ms restart B — x has gained a dollar, but y has not lost it yet. Bring B back.
-        """;
+    protected internal override IEnumerable<StageScenario> Scenarios => [TransactionStageScenarios.ForgottenPromise];
+
+    protected internal override Scoreboard Score => _picture.Score(Broken);
+
+    protected internal override StageView Picture => _picture.Draw(isHalfLost: Broken?.Property == Atomic);
 
     protected internal override string Layout => "c1 tc c2 / A B";
 
@@ -56,7 +56,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
     [
         new("make two transactions wait for each other", () => _explanation.HasDeadlocked)
         {
-            Hint = "“transfer” locks x first, and “transfer back” locks y first. Press both while time stands still.",
+            Hint = "A transaction locks its accounts one after the other. Do all of them begin with the same account?",
             Lesson = "Locks can deadlock. Here a transaction that has waited too long is aborted. "
                 + "That frees its locks and does no harm, because it has changed only copies.",
             Solution = """
@@ -67,7 +67,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
         },
         new("block both servers", () => IsBlocked("A") && IsBlocked("B"))
         {
-            Hint = "Start a transfer. Pause while the two votes travel, and crash the machine that they go to.",
+            Hint = "When is a server no longer allowed to give up by itself? Whose word does it need then?",
             Lesson = "For all that A and B know, tc may have decided either way. So both accounts stay locked until "
                 + "tc is back. This is the weak spot of two-phase commit, and why Spanner replicates the coordinator.",
             Solution = """
@@ -78,7 +78,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
         },
         new("make an audit see half a transfer", () => Broken?.Property == Isolated)
         {
-            Hint = "Start a transfer. Hold tc's “commit” on its way to B, and press “audit” at once.",
+            Hint = "The two servers need not hear “commit” at the same time.",
             Lesson = "The audit read one account after the transfer, and the other before it. With two-phase locking, "
                 + "a transaction keeps all its locks until it ends, so others see all of it or nothing.",
             Solution = """
@@ -94,9 +94,11 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
                     ? $"The audit must wait: the transfer keeps {read.Step.Key} locked until it has ended there."
                     : null,
         },
-        new("make only one server commit", () => Broken?.Property == Atomic)
+        new(
+            "make an impatient server break its promise",
+            () => Broken?.Property == Atomic && Without == nameof(TransactionRules.BlockAfterYes))
         {
-            Hint = "Start a transfer. Cut B off while its “yes” is on its way, and see if B loses patience.",
+            Hint = "Without the rule, a server that has voted yes waits only for a while. What must it not hear?",
             Lesson = "A server that has voted yes must keep its promise, because the other server may have committed "
                 + "already. So it waits for the decision, however long that takes.",
             Solution = """
@@ -110,6 +112,15 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
                     : null,
         },
     ];
+
+    protected internal override string NameOfRule(string rule) => rule switch
+    {
+        nameof(TransactionRules.HoldLocksToEnd) => "Keep all locks until the end",
+        nameof(TransactionRules.BlockAfterYes) => "After a yes, wait for the decision",
+        nameof(TransactionRules.ForcePrepared) => "Save the promise, then vote yes",
+        nameof(TransactionRules.ForceDecision) => "Save the decision, then announce it",
+        _ => "Abort after a long wait for a lock",
+    };
 
     protected override TransactionCluster Boot(Schedule schedule, TransactionRules rules)
     {
@@ -125,28 +136,29 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
             seed: schedule, rules: rules, options: options, network: new() { Delay = Delay.Constant(Pace / 10) });
         bank.Run.Always(HalfTransfer);
         _explanation = new(bank, rules);
+        _picture = new(bank, rules, _explanation);
         return bank;
     }
 
-    protected internal override Violation? Judge() => _wrongAudit ?? base.Judge();
+    protected internal override Violation? Judge() => _picture.WrongAudit is var (x, y)
+        ? new(Isolated, $"The audit counts {x + y} dollars, but the bank has {Total}.")
+        : base.Judge();
 
     protected internal override MachineLook Look(Process process) => (process as Replica)?.Service switch
     {
-        TransactionServer server => Status(server)
-            .With(server.Records.Keys.First(), [$"{Balance(server)}", .. server.Copies.Select(CopyOf)])
-            .With("locked by", server.Held.Select(held => Owner(held.Holder)))
-            .With("waiting", server.Waiting.Select(Owner)),
-        TransactionCoordinator coordinator => new MachineLook("coordinator")
-            .With("votes", coordinator.IsCollecting ? Cluster.Servers.Select(VoteOf) : [])
-            .With("decided", coordinator.Unfinished.Select(name => Owner(name) with { Text = "commit" })),
+        TransactionServer server when IsBlocked(server.Self) => new("blocked", Emphasis.Alarm),
+        TransactionServer server => new("server", server.Promises.Any() ? Emphasis.Active : Emphasis.None),
+        TransactionCoordinator => new("coordinator"),
         _ => new("client"),
     };
 
     protected internal override string? Label(Message message) => TransactionStageExplanation.Label(message);
 
-    protected internal override string? Explain(TraceRecord record) => _explanation.Explain(record);
-
-    private static long Balance(TransactionServer server) => server.Records.Values.First().Number;
+    protected internal override string? Explain(TraceRecord record)
+    {
+        _picture.Follow(record);
+        return _explanation.Explain(record);
+    }
 
     private static async Task<string> Transfer(TransactionClient client, string from, string to) =>
         TransactionStageExplanation.Outcome(await client.Try("transfer", async transaction =>
@@ -164,7 +176,7 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
             (x, y) = (await transaction.Get("x"), await transaction.Get("y"));
         });
         if (outcome != true) return TransactionStageExplanation.Outcome(outcome);
-        if (x + y != Total) _wrongAudit = new(Isolated, $"The audit counts {x + y} dollars, but the bank has {Total}.");
+        if (x + y != Total) _picture.WrongAudit = (x, y);
         return $"{x} + {y} = {x + y}";
     }
 
@@ -174,20 +186,6 @@ public sealed class TransactionStage() : SystemStage<TransactionCluster, Transac
             ? new(Atomic, $"One server has dropped its half of a transfer: x = {Balance(a)} and y = {Balance(b)} "
                 + $"no longer add up to {Total}.")
             : null;
-
-    private MachineLook Status(TransactionServer server) =>
-        IsBlocked(server.Self) ? new("blocked", Emphasis.Alarm)
-        : server.Promises.Any() ? new("has voted yes", Emphasis.Active)
-        : new("server");
-
-    private Chip Owner(string transaction) =>
-        new(_explanation.Clients[transaction].Name, _explanation.Clients[transaction] == "c1" ? 1 : 2);
-
-    private Chip CopyOf(Cell copy) => Owner(copy.Writer!) with { Text = $"{copy.Number}", IsTentative = true };
-
-    private Chip VoteOf(string server) => _explanation.Votes.TryGetValue(server, out var isYes)
-        ? new Chip(isYes ? "yes" : "no")
-        : new("?", IsTentative: true);
 
     private bool IsBlocked(NodeId server) => _explanation.Inquiries.Count > 0
         && Without != nameof(TransactionRules.BlockAfterYes)

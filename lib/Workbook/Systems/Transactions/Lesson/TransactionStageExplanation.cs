@@ -13,9 +13,6 @@ internal sealed class TransactionStageExplanation(TransactionCluster bank, Trans
     /// <summary>The client of each transaction.</summary>
     public Dictionary<string, NodeId> Clients { get; } = [];
 
-    /// <summary>The votes that the coordinator has received on the latest transaction.</summary>
-    public Dictionary<NodeId, bool> Votes { get; } = [];
-
     /// <summary>How often each server has asked for a decision.</summary>
     public Dictionary<(NodeId Server, string Transaction), int> Inquiries { get; } = [];
 
@@ -68,10 +65,8 @@ internal sealed class TransactionStageExplanation(TransactionCluster bank, Trans
 
     private string? AtCoordinator(TraceRecord record)
     {
-        if (record is { Kind: TraceKind.Delivered, Message: Vote vote }) Votes[record.Peer] = vote.IsYes;
         if (record.Kind != TraceKind.Sent) return null;
         if (record.Message is Begun begun) Clients[begun.Transaction] = record.Peer;
-        if (record.Message is Prepare prepare && IsFirst(prepare.Transaction, "prepare")) Votes.Clear();
         if (record.Message is not Decide decide || Audits.Contains(decide.Transaction)) return null;
         if (!IsFirst(decide.Transaction, Outcome(decide.IsCommitted))) return null;
         if (!decide.IsCommitted) return "tc has no record of two yes votes, so it says “abort”.";
