@@ -21,11 +21,15 @@ internal sealed class FarmAnomalies
     /// <summary>The latest anomaly, or null.</summary>
     public Violation? Found { get; private set; }
 
+    /// <summary>The two transactions of that anomaly; empty while there is none.</summary>
+    public IReadOnlyList<FarmTransaction> Clash { get; private set; } = [];
+
     /// <summary>Compares a transaction that has written this key with the earlier ones.</summary>
     public void Committed(FarmTransaction done, string key)
     {
         if (_committed.Find(other => Misses(done, other) && Misses(other, done)) is { } rival)
         {
+            Clash = [rival, done];
             Found = rival.Writes.ContainsKey(key)
                 ? new(LostUpdate, $"Both clients read {key} = {done.Seen[key].Value} and commit. One write is lost.")
                 : new(WriteSkew, "Both commit, and each missed the other's write. No serial order explains that.");

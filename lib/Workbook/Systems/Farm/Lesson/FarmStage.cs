@@ -1,3 +1,4 @@
+using Workbook.Draw;
 using Workbook.Parts;
 using Workbook.Sim;
 
@@ -8,8 +9,10 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
 {
     private readonly FarmAnomalies _anomalies = new();
     private FarmStageExplanation _explanation = null!;
+    private FarmStagePicture _picture = null!;
+    private bool _hasFailedValidation;
 
-    protected internal override string Title => "Did somebody change it meanwhile?";
+    protected internal override string Title => "Has x changed meanwhile?";
 
     protected internal override string Invitation =>
         "Start transactions on C1 and C2 at once. Nobody locks while reading: can you slip a conflict through?";
@@ -18,14 +21,13 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
         "P1 keeps x in memory, P2 keeps y, and each has a backup. Every change raises a version: v0, v1, and so on. "
         + "This network is slower than FaRM's.";
 
-    protected internal override string Opening => """
-        seed 1 until 0.004s
-        0ms C1 x = x+1
-        0.06ms C2 x = x+1 — C1 wants to add 1 to x, and has locked nothing. What if C2 does the same?
-        2ms C1 y = x+1 — This transaction only reads x, so it will never lock x. How can it notice a conflict?
-        """;
+    protected internal override IEnumerable<StageScenario> Scenarios => [FarmStageScenarios.LostUpdate];
 
-    protected internal override string Layout => "C1 cm C2 / shard 1: B1 P1 | shard 2: P2 B2";
+    protected internal override Scoreboard Score => _picture.Score(Broken);
+
+    protected internal override StageView Picture => _picture.Draw();
+
+    protected internal override string Layout => "C1 cm C2 / B1 P1 P2 B2";
 
     protected internal override string Cables => "C1 P1, C1 P2, C2 P1, C2 P2";
 
@@ -41,7 +43,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
     [
         new("make a client read from a backup", () => _explanation.HasReadBackup)
         {
-            Hint = "Clients read only from primaries. Crash P1, start a transaction, and give cm time to notice.",
+            Hint = "Clients read only from primaries. Can a backup become one?",
             Lesson = "The manager made the backup a primary. Every commit goes to all copies, so one survivor "
                 + "is enough: FaRM needs two copies to survive one failure, where Raft needs three.",
             Solution = """
@@ -52,7 +54,7 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
         },
         new("commit a transaction whose client has crashed", () => _explanation.HasCommittedOrphan)
         {
-            Hint = "Start a transaction. Pause while “keep” travels to the backup, crash the client, and wait.",
+            Hint = "Recovery needs proof that the client had passed all its checks. Who is the first to get that?",
             Lesson = "A client writes to a backup only after all its locks and checks have succeeded. "
                 + "So the backup's record proves that the transaction may commit, and recovery finishes it.",
             Solution = """
@@ -61,26 +63,22 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
                 0.28ms crash C1 — x is locked, and C1 will never say “commit”.
                 """,
         },
-        new("make two additions count as one", () => Broken?.Property == FarmAnomalies.LostUpdate)
+        new("abort a transaction after it has got its lock", () => _hasFailedValidation)
         {
-            Hint = "Add 1 on C1, and hold its “lock”. Add 1 on C2, wait until that is done, and release the message.",
-            Lesson = "The lock was free again, so only the version could reveal that x had changed. "
-                + "A real primary locks an object only if it still has the version that the client read.",
+            Hint = "One of the buttons reads an object that it never locks.",
+            Lesson = "A lock checks only the object that a transaction writes. So the client then looks again at "
+                + "everything that it only read, and aborts if that has changed. This is validation.",
             Solution = """
-                seed 1 until 0.003s; without LockAtVersion
-                0.1ms C1 x = x+1 — C1 will read x = 0.
-                0.2ms hold message 2 from C1 to P1 — Keep C1 from locking x.
-                0.4ms C2 x = x+1 — Let C2 run a whole transaction meanwhile.
-                1.5ms release message 2 from C1 to P1 — x is 1 and unlocked. C1 still believes that it is 0.
+                seed 1 until 0.003s
+                0.1ms C1 y = x+1 — C1 will read x, but lock only y.
+                0.28ms hold message 2 from C1 to P2 — Make C1 wait for its lock.
+                0.4ms C2 x = x+1 — Change x meanwhile.
+                1.5ms release message 2 from C1 to P2 — Nobody has touched y, so C1 will get the lock.
                 """,
-            Stopped = record => record is { Kind: TraceKind.Sent, Message: LockReply { IsLocked: false } }
-                && _explanation.Stored(record.Node) is { LockedBy: null }
-                    ? $"{record.Node} refuses: the lock is free, but {record.Peer} read an older version."
-                    : null,
         },
         new("make two transactions overlook each other", () => Broken?.Property == FarmAnomalies.WriteSkew)
         {
-            Hint = "Let each write what the other only reads. While time stands still, press “y = x+1” and “x = y+1”.",
+            Hint = "Locks catch two writers of the same object. What if they write different objects?",
             Lesson = "This is write skew. The two lock different objects, so locks can't catch it. Real FaRM "
                 + "validates: it looks again at what it only read, and aborts if that is changed or locked.",
             Solution = """
@@ -92,43 +90,43 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
         },
     ];
 
+    protected internal override string NameOfRule(string rule) => rule switch
+    {
+        nameof(FarmRules.LockAtVersion) => "Lock only the version that was read",
+        nameof(FarmRules.ValidateReads) => "Check all reads again before the commit",
+        _ => "When checking reads, a lock counts as a change",
+    };
+
     /// <summary>The network is slower than the paper's, or rereading would flood the run.</summary>
     protected override FarmCluster Boot(Schedule schedule, FarmRules rules)
     {
         var farm = new FarmCluster(seed: schedule, rules: rules, objects: ["x", "y"]);
         farm.Run.Network.Options = farm.Run.Network.Options with { Delay = Delay.Constant(40.Microseconds()) };
         _explanation = new(farm);
+        _picture = new(farm, _anomalies);
         return farm;
     }
 
     protected internal override Violation? Judge() => _anomalies.Found ?? base.Judge();
 
-    protected internal override MachineLook Look(Process process)
-    {
-        if (process is not FarmMachine machine) return new("manager");
-        if (machine.Objects.Count == 0)
-        {
-            var seen = machine.IsWorking ? _explanation.Transactions.GetValueOrDefault(machine)?.Seen ?? [] : [];
-            var emphasis = machine.IsWorking ? Emphasis.Active : Emphasis.None;
-            return new MachineLook("client", emphasis, Hue(machine.Self.Name))
-                .With("read", seen.Select(read => new Chip($"{read.Key} v{read.Value.Version}")));
-        }
+    protected internal override Shape ShapeOf(NodeId machine) => machine.Name[0] == 'C' ? Shape.Person : Shape.Server;
 
-        var (key, stored) = machine.Objects.First();
-        var kept = from known in machine.KnownTransactions
-                   where known.IsBackedUp
-                   select new Chip($"{known.Changes[0].Value}", Hue(known.Transaction), IsTentative: true);
-        return (machine.IsPrimaryOf(key) ? new MachineLook("primary", Emphasis.Leader) : new("backup"))
-            .With(key, new Chip($"{stored.Value}", 0), $"v{stored.Version}")
-            .With("lock", stored.LockedBy is { } holder ? [new(FarmStageExplanation.Client(holder), Hue(holder))] : [])
-            .With("keeps", kept);
-    }
+    protected internal override MachineLook Look(Process process) => process switch
+    {
+        FarmMachine { Objects.Count: 0 } => new("client"),
+        FarmMachine server when server.Objects.Keys.Any(server.IsPrimaryOf) => new("primary", Emphasis.Leader),
+        FarmMachine => new("backup"),
+        _ => new("manager"),
+    };
 
     protected internal override string? Label(Message message) => _explanation.Label(message);
 
-    protected internal override string? Explain(TraceRecord record) => _explanation.Explain(record);
-
-    private static int Hue(string transaction) => FarmStageExplanation.Client(transaction) == "C1" ? 1 : 2;
+    protected internal override string? Explain(TraceRecord record)
+    {
+        _picture.Follow(record);
+        _hasFailedValidation |= _explanation.FailedValidation(record) is not null;
+        return _explanation.Explain(record);
+    }
 
     private ClientOperation Button(NodeId client, string to, string from) =>
         new(client, $"{to} = {from}+1", machine => Assign((FarmMachine)machine, to, from));
@@ -139,8 +137,10 @@ public sealed class FarmStage() : SystemStage<FarmCluster, FarmRules>(FarmRules.
         var isDone = await machine.Run(async transaction =>
         {
             _explanation.Transactions[machine] = transaction;
+            _picture.Began(machine, transaction);
             await transaction.Write(to, await transaction.Read(from) + 1);
         });
+        _picture.Ended(_explanation.Transactions[machine], isDone);
         if (isDone) _anomalies.Committed(_explanation.Transactions[machine], to);
         return isDone ? "done" : "aborted";
     }
