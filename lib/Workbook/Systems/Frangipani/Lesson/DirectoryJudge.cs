@@ -14,6 +14,9 @@ internal sealed class DirectoryJudge(FrangipaniCluster cluster, TimeSpan margin)
     /// <summary>The directory that the workstations share. It holds f or nothing.</summary>
     public const int Shared = Inode.Photos;
 
+    /// <summary>The answer of a button that has changed the directory.</summary>
+    public const string Done = "done";
+
     private (Workstation By, bool HasFile)? _lastChange;
 
     /// <summary>The newest version of the directory that has ever been on the disk.</summary>
@@ -44,7 +47,7 @@ internal sealed class DirectoryJudge(FrangipaniCluster cluster, TimeSpan margin)
     public string Changed(Workstation machine, bool hasFile)
     {
         _lastChange = (machine, hasFile);
-        return "done";
+        return Done;
     }
 
     /// <summary>

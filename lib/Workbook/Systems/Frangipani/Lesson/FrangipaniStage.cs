@@ -1,3 +1,4 @@
+using Workbook.Draw;
 using Workbook.Parts;
 using Workbook.Sim;
 using static Workbook.Frangipani.DirectoryJudge;
@@ -8,12 +9,11 @@ namespace Workbook.Frangipani;
 /// <summary>Lecture 12's stage: workstations cache a directory under a lock (§4, §5).</summary>
 public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, FrangipaniRules>(FrangipaniRules.Table)
 {
-    private const int Hues = 5;
-
     private static readonly FrangipaniOptions Options = new() { Retry = 12.Seconds(), Often = 100.Milliseconds() };
 
     private DirectoryJudge _judge = null!;
     private FrangipaniStageExplanation _explanation = null!;
+    private FrangipaniStagePicture _picture = null!;
 
     protected internal override string Title => "Who may change the file?";
 
@@ -23,12 +23,11 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
     protected internal override string Introduction =>
         "Two workstations share a directory on a disk called petal. Each must get the directory's lock to use it.";
 
-    protected internal override string Opening => """
-        seed 1 until 8s
-        0ms ws1 create f
-        1000ms ws2 list — The file f is only in ws1's cache, not on the disk. Will ws2 see it?
-        3000ms ws2 list — ws2 keeps the lock and its copy. Look again: this time it needs no message at all.
-        """;
+    protected internal override IEnumerable<StageScenario> Scenarios => [FrangipaniStageScenarios.StaleCopy];
+
+    protected internal override Scoreboard Score => _picture.Score(Broken);
+
+    protected internal override StageView Picture => _picture.Draw();
 
     protected internal override string Layout => "ws1 ws2 / locks petal";
 
@@ -55,7 +54,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
     [
         new("lose a file without deleting it", () => _judge.IsChangeLost)
         {
-            Hint = "Create f on ws1, and crash ws1 while only its cache has f. Then press “list” on ws2, and wait.",
+            Hint = "Where is a new file before anybody else asks for it? And who will notice that it is gone?",
             Lesson = "A write-back cache loses its latest changes in a crash, as on any laptop. "
                 + "Frangipani accepts that, because no other workstation can have seen them.",
             Solution = """
@@ -67,7 +66,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
         },
         new("make ws2 finish the work of a crashed ws1", () => _judge.IsChangeRescued)
         {
-            Hint = "ws1 has created f. Press “list” on ws2. Pause while ws1's log travels to petal, and crash ws1.",
+            Hint = "ws1 saves its change in two steps. Watch what reaches the disk first.",
             Lesson = "A workstation writes its log before it changes the directory on disk: write-ahead logging. "
                 + "The log is on the shared disk, so any other workstation can finish the job.",
             Solution = """
@@ -79,8 +78,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
         },
         new("let a late write undo a newer change", () => Broken?.Property == Durability && _judge.IsWriteLate)
         {
-            Hint = "Press “list” on ws2. Hold ws1's write of the directory, and crash ws1. "
-                + "After the recovery, delete f on ws2, make ws2 save that, and release the write.",
+            Hint = "The disk takes any write, however old. Can a write of ws1 outlive ws1, and its recovery?",
             Lesson = "Petal checks no leases, so Frangipani must assume that a write arrives within 15 seconds. "
                 + "The paper admits this hazard. A disk that refuses the writes of an old lease would remove it.",
             Solution = """
@@ -97,7 +95,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
         },
         new("make a dead workstation's log delete a new file", () => Broken?.Property == Recovery)
         {
-            Hint = "ws1 has created and deleted f. Create f on ws2. List on ws1, so that ws2 saves it. Crash ws1.",
+            Hint = "ws1 has created and deleted f, and its log will say so. When does anybody read that log?",
             Lesson = "This is the lecture's question. A log also holds changes that reached the disk long ago. So real "
                 + "recovery compares version numbers, and replays only entries that are newer than the disk.",
             Solution = """
@@ -111,13 +109,21 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
         },
     ];
 
+    protected internal override string NameOfRule(string rule) => rule switch
+    {
+        nameof(FrangipaniRules.FlushBeforeRelease) => "Save changes before giving up the lock",
+        nameof(FrangipaniRules.DropCacheOnRelease) => "Give up the copy with the lock",
+        _ => "Replay only what is newer than the disk",
+    };
+
     protected override FrangipaniCluster Boot(Schedule schedule, FrangipaniRules rules)
     {
         var network = new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()) };
         var fs = new FrangipaniCluster(2, schedule, rules, Options, network);
         _judge = new DirectoryJudge(fs, Options.Margin);
         _explanation = new FrangipaniStageExplanation(fs, _judge);
-        return fs.RunFor(100.Milliseconds());
+        _picture = new FrangipaniStagePicture(fs.RunFor(100.Milliseconds()), _judge, _explanation.Logs);
+        return fs;
     }
 
     protected internal override Shape ShapeOf(NodeId machine) =>
@@ -126,11 +132,9 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
     protected internal override MachineLook Look(Process process) => process switch
     {
         Workstation { IsLost: true } => new("lost its lease", Emphasis.Alarm),
-        Workstation workstation => LookOfWorkstation(workstation),
+        Workstation => new("workstation"),
         LockServer server => LookOfLocks(server),
-        _ => _explanation.Logs.Aggregate(
-            new MachineLook("shared disk").With("directory", ChipOf(Cluster.Disk[Shared]!)),
-            (look, log) => look.With($"{log.Key}'s log", Versions(Cluster.Disk.Log(log.Value)).Select(ChipOf))),
+        _ => new("shared disk"),
     };
 
     /// <summary>The file's own lock and block are hidden: the story is the directory's.</summary>
@@ -142,8 +146,8 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
         Revoke => "give it back",
         Released => "released",
         ReadBlock { Number: Shared } => "directory?",
-        BlockRead { Inode: { Number: Shared } directory } => ChipOf(directory).Text,
-        WriteBlock { Inode.Number: Shared } write => $"write {ChipOf(write.Inode).Text}",
+        BlockRead { Inode: { Number: Shared } directory } => Contents(directory),
+        WriteBlock { Inode.Number: Shared } write => $"write {Contents(write.Inode)}",
         WriteLog => "write log",
         Stored => "ok",
         Recover => "replay the log",
@@ -159,46 +163,40 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
     protected internal override string? Explain(TraceRecord record)
     {
         var sentence = _explanation.Explain(record);
+        _picture.Follow();
         Broken ??= _judge.Undone;
         return sentence;
     }
 
-    private static Chip ChipOf(Inode directory) =>
-        new($"v{directory.Version}: {(HasFile(directory) ? "f" : "empty")}", (int)(directory.Version % Hues));
+    private static string Contents(Inode directory) => $"v{directory.Version}: {(HasFile(directory) ? "f" : "empty")}";
 
     /// <summary>The ring is the lease of the lock's holder.</summary>
-    private static MachineLook LookOfLocks(LockServer server)
+    private static MachineLook LookOfLocks(LockServer server) => new("lock server")
     {
-        var holders = server.Holders(Shared).OrderBy(holder => holder.Ends).ToList();
-        var look = new MachineLook("lock server")
-            .With("lock held by", holders.Select(holder => new Chip(holder.Owner.Name)))
-            .With("waiting", server.Waiting(Shared).Select(waiter => new Chip(waiter.Name, IsTentative: true)));
-        if (holders.Count == 0) return look;
-        return look with { Countdown = (holders[0].Ends - Options.Lease, Options.Lease) };
-    }
+        Countdown = server.Holders(Shared).OrderBy(holder => holder.Ends).ToList() is [var first, ..]
+            ? (first.Ends - Options.Lease, Options.Lease)
+            : null,
+    };
 
-    private static MachineLook LookOfWorkstation(Workstation workstation)
+    private static async Task<string> Answer(Workstation machine, Func<Workstation, Task<string>> program)
     {
-        var (mode, copy, isDirty) = workstation.Peek(Shared);
-        MachineLook look = mode switch
+        try
         {
-            LockMode.Write => new("has the write lock", Emphasis.Active),
-            LockMode.Read => new("has a read lock", Emphasis.Active),
-            _ => new("has no lock"),
-        };
-        return look.With("cache", copy is null ? [] : [ChipOf(copy) with { IsTentative = isDirty }]);
+            return await program(machine);
+        }
+        catch (IOException)
+        {
+            return "error, no lease";
+        }
     }
 
-    private static ClientOperation Button(NodeId workstation, string name, Func<Workstation, Task<string>> program) =>
+    private ClientOperation Button(NodeId workstation, string name, Func<Workstation, Task<string>> program) =>
         new(workstation, name, async process =>
         {
-            try
-            {
-                return await program((Workstation)process);
-            }
-            catch (IOException)
-            {
-                return "error, no lease";
-            }
+            var machine = (Workstation)process;
+            _picture.Asked(machine, name);
+            var answer = await Answer(machine, program);
+            _picture.Answered(machine, name, answer);
+            return answer;
         });
 }
