@@ -71,7 +71,7 @@ internal sealed class FarmStagePicture(FarmCluster farm, FarmAnomalies anomalies
             StackView.Row(Servers.Select(Memory))));
 
     private static MachineView Machine(string name) =>
-        new(name, name[0] is 'C' or 'c' ? Side.Above : Side.Below) { Size = 48, IsQuiet = true };
+        new(name, name[0] is 'C' or 'c' ? Side.Above : Side.Below) { Size = 44, IsQuiet = true };
 
     private static Hue HueOf(string client) => client == "C1" ? 1 : 2;
 
