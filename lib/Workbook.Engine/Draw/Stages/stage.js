@@ -416,7 +416,6 @@ export class Stage {
     const { step } = this.guide, mode = !step ? "free" : step.showsControls ? "guided controls" : "guided";
     const hadFocus = this.hasFocus;
     if (this.root.dataset.mode !== mode) this.root.dataset.mode = mode;
-    this.root.classList.toggle("sg-stale", this.isStale);
     this.watchAnswer();
     this.guide.draw();
     // A toy keeps its words until the answer comes, so that they don't flicker during a drag.
