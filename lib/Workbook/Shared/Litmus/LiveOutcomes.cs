@@ -1,5 +1,4 @@
 using System.Globalization;
-using Workbook.Draw;
 
 namespace Workbook.Litmus;
 
