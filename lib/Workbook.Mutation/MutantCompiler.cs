@@ -17,7 +17,7 @@ internal sealed record CompiledMutant(
     byte[]? Image, IReadOnlyList<(string File, int Line, string Message)> Errors, bool IsProbed);
 
 /// <summary>Compiles a system's folder again, with one file changed, against the library.</summary>
-internal sealed class MutantCompiler
+internal sealed class MutantCompiler(Assembly library)
 {
     /// <summary>The library and the engine show their internal members to this name.</summary>
     public const string AssemblyName = "Workbook.Mutant";
@@ -35,38 +35,57 @@ internal sealed class MutantCompiler
 
     private readonly ConcurrentDictionary<(string Path, string Systems), SyntaxTree> _unchanged = [];
     private readonly ConcurrentDictionary<string, CSharpCompilation> _empty = [];
-    private readonly Assembly _library;
-
-    public MutantCompiler(Assembly library) => _library = library;
 
     /// <param name="file">The edited file, such as <c>Raft/RaftLog.cs</c>.</param>
     /// <param name="text">Its whole text after the edit.</param>
     /// <param name="systems">The file's system, and those that are compiled on top of it.</param>
     public CompiledMutant Compile(string file, string text, IReadOnlyList<string> systems)
     {
-        var (key, needed) = (string.Join('|', systems), SystemSources.Needed(systems, file, text));
-        var unchanged = needed.Where(path => path != file).Select(path => _unchanged.GetOrAdd(
-            (path, key), _ => Probes.AddToUnchanged(Parse(path, Moved(SystemSources.Read(path)!)))));
-
-        // Compilations that derive from one share its imported symbols, so only the first is slow.
-        var compilation = _empty.GetOrAdd(key, _ => Empty(systems)).AddSyntaxTrees(unchanged);
-        var edited = Parse(file, Moved(text));
+        var edited = Parse(file, Moved(text, systems));
         if (ErrorsOf(edited.GetDiagnostics()) is { Count: > 0 } misspelt) return new(null, misspelt, false);
-        var probed = Probes.AddToEdited(compilation, edited, Moved(SystemSources.Read(file)!), out var isProbed);
+        var others = Others(new() { [file] = text }, systems);
+        var probed = Probes.AddToEdited(others, edited, Moved(SystemSources.Read(file)!, systems), out var isProbed);
+        return Emit(others.AddSyntaxTrees(probed), isProbed);
+    }
 
-        // Bitcoin and Ethereum look for their data in their own assembly.
-        var resources = _library.GetManifestResourceNames()
-            .Where(_ => needed.Any(path => SystemSources.Read(path)!.Contains("GetManifestResourceStream")))
-            .Select(name => new ResourceDescription(name, () => _library.GetManifestResourceStream(name)!, true));
-        using var image = new MemoryStream();
-        var result = compilation.AddSyntaxTrees(probed).Emit(image, manifestResources: [.. resources]);
-        return new(result.Success ? image.ToArray() : null, ErrorsOf(result.Diagnostics), isProbed);
-
-        // In the library's own namespace, the two copies of an extension method would be ambiguous.
-        string Moved(string source) => Regex.Replace(source, $@"\bWorkbook(?=\.({key})\b)", Namespace);
+    /// <summary>Compiles many edits into one assembly, each behind its switch.</summary>
+    public CompiledMutant Compile(IReadOnlyList<SourceEdit> edits, IReadOnlyList<string> systems)
+    {
+        var texts = Mutations.Switched(edits);
+        var switched = texts.Select(file => Probes.AddToSwitched(Parse(file.Key, Moved(file.Value, systems))));
+        return Emit(Others(texts, systems).AddSyntaxTrees(switched), isProbed: true);
     }
 
     public static SyntaxTree Parse(string path, string text) => CSharpSyntaxTree.ParseText(text, Language, path);
+
+    /// <summary>
+    /// In the library's own namespace, the two copies of an extension method would be ambiguous.
+    /// </summary>
+    private static string Moved(string source, IReadOnlyList<string> systems) =>
+        Regex.Replace(source, $@"\bWorkbook(?=\.({string.Join('|', systems)})\b)", Namespace);
+
+    /// <summary>The unchanged files that the edited ones and the scenarios need.</summary>
+    private CSharpCompilation Others(Dictionary<string, string> edited, IReadOnlyList<string> systems)
+    {
+        var key = string.Join('|', systems);
+        var unchanged = SystemSources.Needed(systems, edited).Except(edited.Keys).Select(path => _unchanged.GetOrAdd(
+            (path, key), _ => Probes.AddToUnchanged(Parse(path, Moved(SystemSources.Read(path)!, systems)))));
+
+        // Compilations that derive from one share its imported symbols, so only the first is slow.
+        return _empty.GetOrAdd(key, _ => Empty(systems)).AddSyntaxTrees(unchanged);
+    }
+
+    private CompiledMutant Emit(CSharpCompilation compilation, bool isProbed)
+    {
+        // Bitcoin and Ethereum look for their data in their own assembly.
+        var needsData = compilation.SyntaxTrees
+            .Any(tree => SystemSources.Read(tree.FilePath)?.Contains("GetManifestResourceStream") == true);
+        var resources = library.GetManifestResourceNames().Where(_ => needsData)
+            .Select(name => new ResourceDescription(name, () => library.GetManifestResourceStream(name)!, true));
+        using var image = new MemoryStream();
+        var result = compilation.Emit(image, manifestResources: [.. resources]);
+        return new(result.Success ? image.ToArray() : null, ErrorsOf(result.Diagnostics), isProbed);
+    }
 
     private static List<(string File, int Line, string Message)> ErrorsOf(IEnumerable<Diagnostic> diagnostics) =>
     [
@@ -92,9 +111,9 @@ internal sealed class MutantCompiler
     {
         var sources = string.Concat(SystemSources.Paths
             .Where(path => systems.Contains(SystemSources.SystemOf(path))).Select(SystemSources.Read));
-        var context = AssemblyLoadContext.GetLoadContext(_library)!;
-        List<Assembly> all = [_library, typeof(object).Assembly];
-        all.AddRange([.. _library.GetReferencedAssemblies()
+        var context = AssemblyLoadContext.GetLoadContext(library)!;
+        List<Assembly> all = [library, typeof(object).Assembly];
+        all.AddRange([.. library.GetReferencedAssemblies()
             .Where(name => name.Name!.Split('.')[0] is "System" or "Microsoft" or "Workbook"
                 || sources.Contains($"using {name.Name.Split('.')[0]}", StringComparison.Ordinal))
             .Select(Load).OfType<Assembly>().Except(all)]);

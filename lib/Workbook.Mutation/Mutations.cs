@@ -11,26 +11,14 @@ namespace Workbook.Mutation;
 /// The member and the change: <c>Append: delete “_count++;”</c>. It has no line number, so it stays
 /// the same when other code changes.
 /// </param>
-/// <param name="Start">The first replaced character.</param>
-/// <param name="Length">The number of replaced characters.</param>
-/// <param name="New">The text in their place.</param>
-internal sealed record SourceEdit(string File, int Line, string Name, int Start, int Length, string New);
+/// <param name="Node">The guard, the assignment's statement, or the comparison.</param>
+internal sealed record SourceEdit(string File, int Line, string Name, SyntaxNode Node);
 
 /// <summary>
 /// The mutation operators: delete a guard, delete an assignment, flip a comparison.
 /// </summary>
 internal static class Mutations
 {
-    private static readonly Dictionary<string, string> Opposites = new()
-    {
-        ["=="] = "!=",
-        ["!="] = "==",
-        ["<"] = ">=",
-        [">="] = "<",
-        [">"] = "<=",
-        ["<="] = ">",
-    };
-
     /// <summary>All mutations of a file, in the order of its text.</summary>
     public static IEnumerable<SourceEdit> Of(string file)
     {
@@ -38,32 +26,48 @@ internal static class Mutations
         var seen = new Dictionary<string, int>();
         foreach (var node in root.DescendantNodes(node => !IsBesideTheProtocol(node)))
         {
-            if (IsBesideTheProtocol(node) || Mutated(file, node) is not { } mutation) continue;
-            var copy = seen[mutation.Name] = seen.GetValueOrDefault(mutation.Name) + 1;
-            yield return copy == 1 ? mutation : mutation with { Name = $"{mutation.Name} #{copy}" };
+            if (IsBesideTheProtocol(node) || ChangeOf(node) is not { } change) continue;
+            var name = $"{MemberOf(node)}: {change}";
+            var copy = seen[name] = seen.GetValueOrDefault(name) + 1;
+            var line = node.GetLocation().GetLineSpan().StartLinePosition.Line + 1;
+            yield return new(file, line, copy == 1 ? name : $"{name} #{copy}", node);
         }
     }
 
-    private static SourceEdit? Mutated(string file, SyntaxNode node)
-    {
-        return node switch
+    /// <summary>
+    /// Puts all the edits into their files, each behind a switch that has its place in the list as
+    /// a number. One compilation then serves them all. This is a mutant schema (Untch, Offutt and
+    /// Harrold, 1993).
+    /// </summary>
+    /// <param name="edits">Edits from one call of <see cref="Of"/> per file.</param>
+    /// <returns>The new text of each edited file.</returns>
+    public static Dictionary<string, string> Switched(IReadOnlyList<SourceEdit> edits) =>
+        edits.Index().GroupBy(edit => edit.Item.File).ToDictionary(file => file.Key, file =>
         {
-            IfStatementSyntax { Else: null } guard when Leaves(guard.Statement) && !Declares(guard.Condition) =>
-                Deleted($"the guard “{OneLine(guard.Condition)}”"),
-            ExpressionStatementSyntax statement when Assigns(statement.Expression) =>
-                Deleted($"“{OneLine(statement)}”"),
-            BinaryExpressionSyntax { OperatorToken: var sign } when Opposites.TryGetValue(sign.Text, out var other) =>
-                At($"flip “{OneLine(node)}”", sign.SpanStart, sign.Span.Length, other),
-            _ => null,
-        };
+            var numbers = file.ToDictionary(edit => edit.Item.Node, edit => edit.Index);
+            return numbers.Keys.First().SyntaxTree.GetRoot()
+                .ReplaceNodes(numbers.Keys, (node, changed) =>
+                    Behind($"{Probes.Probe}.IsOn({numbers[node]})", changed).WithTriviaFrom(changed))
+                .ToFullString();
+        });
 
-        SourceEdit Deleted(string what) => At(
-            $"delete {what}", node.SpanStart, node.Span.Length, "{ }" + new string('\n', node.ToString().Count('\n')));
+    private static SyntaxNode Behind(string isOn, SyntaxNode node) => node switch
+    {
+        IfStatementSyntax guard =>
+            guard.WithCondition(SyntaxFactory.ParseExpression($"!{isOn} && ({guard.Condition})")),
+        StatementSyntax => SyntaxFactory.ParseStatement($"{{ if (!{isOn}) {node} }}"),
+        _ => SyntaxFactory.ParseExpression($"(({node}) != {isOn})"),
+    };
 
-        SourceEdit At(string change, int start, int length, string text) => new(
-            file, node.GetLocation().GetLineSpan().StartLinePosition.Line + 1, $"{MemberOf(node)}: {change}",
-            start, length, text);
-    }
+    private static string? ChangeOf(SyntaxNode node) => node switch
+    {
+        IfStatementSyntax { Else: null } guard when Leaves(guard.Statement) && !Declares(guard.Condition) =>
+            $"delete the guard “{OneLine(guard.Condition)}”",
+        ExpressionStatementSyntax statement when Assigns(statement.Expression) => $"delete “{OneLine(node)}”",
+        BinaryExpressionSyntax { OperatorToken.Text: "==" or "!=" or "<" or "<=" or ">" or ">=" } =>
+            $"flip “{OneLine(node)}”",
+        _ => null,
+    };
 
     /// <summary>
     /// Assertions, remarks, checks of arguments, and code for a rule that is off.

@@ -15,7 +15,7 @@ namespace Workbook.Mutation;
 /// <param name="model">Says whether a lambda returns a value; needed only in the edit.</param>
 internal sealed class Probes(TextSpan? edit, Lazy<SemanticModel>? model) : CSharpSyntaxRewriter
 {
-    private const string Probe = "global::Workbook.Mutants.Probe";
+    public const string Probe = "global::Workbook.Mutants.Probe";
 
     private static readonly ExpressionSyntax Burn = ParseExpression($"{Probe}.Burn(1)");
     private static readonly ExpressionSyntax Received = ParseExpression($"{Probe}.Received()");
@@ -30,6 +30,10 @@ internal sealed class Probes(TextSpan? edit, Lazy<SemanticModel>? model) : CShar
 
     public static SyntaxTree AddToUnchanged(SyntaxTree tree) =>
         tree.WithRootAndOptions(new Probes(null, null).Visit(tree.GetRoot())!, tree.Options);
+
+    /// <summary>A file of a mutant schema, whose switches report that they are reached.</summary>
+    public static SyntaxTree AddToSwitched(SyntaxTree tree) =>
+        tree.WithRootAndOptions(new Probes(default(TextSpan), null).Visit(tree.GetRoot())!, tree.Options);
 
     /// <param name="others">The mutant's other files.</param>
     /// <param name="tree">The edited file.</param>

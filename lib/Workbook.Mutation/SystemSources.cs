@@ -35,21 +35,21 @@ internal static partial class SystemSources
     }
 
     /// <summary>
-    /// The files that a mutant needs: the edited one, the scenarios, and whatever these name. Most
+    /// The files that a mutant needs: the edited ones, the scenarios, and whatever these name. Most
     /// pictures and stages are left out, which halves the compiler's work.
     /// </summary>
-    public static IReadOnlyList<string> Needed(IReadOnlyList<string> systems, string edited, string editedText)
+    public static IReadOnlyList<string> Needed(IReadOnlyList<string> systems, Dictionary<string, string> edited)
     {
         var all = Paths.Where(path => systems.Contains(SystemOf(path))).ToList();
         var declaring = all.SelectMany(path => NamesIn(path).Declared, (path, name) => (path, name))
             .ToLookup(pair => pair.name, pair => pair.path);
-        var needed = all.FindAll(path => path == edited || NamesIn(path).IsAlwaysNeeded);
+        var needed = all.FindAll(path => edited.ContainsKey(path) || NamesIn(path).IsAlwaysNeeded);
         for (var next = 0; next < needed.Count; next++)
             needed.AddRange([.. NamesIn(needed[next]).Used.SelectMany(name => declaring[name]).Except(needed)]);
         return needed;
 
         SourceNames NamesIn(string path) =>
-            path == edited ? new(editedText) : Names.GetOrAdd(path, static path => new(Read(path)!));
+            edited.TryGetValue(path, out var text) ? new(text) : Names.GetOrAdd(path, static path => new(Read(path)!));
     }
 
     [GeneratedRegex(@"^\s*//.*$", RegexOptions.Multiline)]

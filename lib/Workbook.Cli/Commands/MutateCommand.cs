@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.CommandLine;
 using System.Diagnostics;
 using Workbook.Mutants;
@@ -83,8 +84,8 @@ internal static class MutateCommand
     private static int Report(MutationSweep sweep, List<SourceEdit> edits, ILookup<string, string> setAside)
     {
         var (watch, fates) = (Stopwatch.StartNew(), new List<string>());
-        var mutants = edits.AsParallel().AsOrdered().WithMergeOptions(ParallelMergeOptions.NotBuffered);
-        foreach (var mutant in mutants.Select(sweep.Judge))
+        var judges = Partitioner.Create(sweep.Compile(edits), loadBalance: true).AsParallel().AsOrdered();
+        foreach (var mutant in judges.WithMergeOptions(ParallelMergeOptions.NotBuffered).Select(judge => judge()))
         {
             var verdict = mutant.Verdict;
             var (fate, why) = verdict.Kind == Judgement.DoesNotCompile ? ("invalid", verdict.Errors[0].Message)

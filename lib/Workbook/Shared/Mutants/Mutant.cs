@@ -14,7 +14,7 @@ public sealed class Mutant
     /// <summary>The number of runs that <see cref="Judge"/> plays by default.</summary>
     public const int UsualRuns = 300;
 
-    private static readonly Lazy<MutantCompiler> Compiler = new(() => new(typeof(Mutant).Assembly));
+    internal static readonly Lazy<MutantCompiler> Compiler = new(() => new(typeof(Mutant).Assembly));
 
     private readonly Lazy<CompiledMutant> _compiled;
     private readonly Lazy<LoadedMutant> _loaded;
@@ -66,19 +66,15 @@ public sealed class Mutant
     /// </summary>
     /// <param name="runs">The maximum number of runs; 0 only compiles.</param>
     /// <exception cref="ArgumentOutOfRangeException">The number is negative.</exception>
-    public MutantVerdict Judge(int runs = UsualRuns) => Begin(stopsAtAnyFailure: false).KeepLooking(runs);
+    public MutantVerdict Judge(int runs = UsualRuns) =>
+        (_compiled.Value.Image is null ? Refused(_compiled.Value) : new MutantSearch(_loaded.Value).Verdict())
+        .KeepLooking(runs);
 
-    /// <summary>The verdict before the first run.</summary>
-    /// <param name="stopsAtAnyFailure">
-    /// Whether any failure ends the search, as it would fail a test. A reader wants to see the harm
-    /// behind a false assertion or a stuck run, so <see cref="Judge"/> looks on.
-    /// </param>
-    internal MutantVerdict Begin(bool stopsAtAnyFailure) => _compiled.Value.Image is null
-        ? new(Judgement.DoesNotCompile)
-        {
-            Errors = [.. _compiled.Value.Errors.Select(error => new EditError(error.File, error.Line, error.Message))],
-        }
-        : new MutantSearch(_loaded.Value, stopsAtAnyFailure).Verdict();
+    /// <summary>The verdict on an edit that does not compile.</summary>
+    internal static MutantVerdict Refused(CompiledMutant compiled) => new(Judgement.DoesNotCompile)
+    {
+        Errors = [.. compiled.Errors.Select(error => new EditError(error.File, error.Line, error.Message))],
+    };
 
     private static string NoSuchFile(string file) =>
         SystemSources.Paths.FirstOrDefault(path =>

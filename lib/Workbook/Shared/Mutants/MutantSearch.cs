@@ -8,8 +8,12 @@ namespace Workbook.Mutants;
 /// the same run, because some scenarios show what a design can't prevent.
 /// </summary>
 /// <param name="mutant">The mutant.</param>
-/// <param name="stopsAtAnyFailure">See <see cref="Mutant.Begin"/>.</param>
-internal sealed class MutantSearch(LoadedMutant mutant, bool stopsAtAnyFailure)
+/// <param name="switchedOn">
+/// The number of a mechanical mutant in the assembly. Any failure ends its search, as it would fail
+/// a test. It is null for a reader's edit: a reader wants to see the harm behind a false assertion
+/// or a stuck run, so that search looks on.
+/// </param>
+internal sealed class MutantSearch(LoadedMutant mutant, int? switchedOn = null)
 {
     /// <summary>A small scenario is dropped if so many of its runs have missed the edit.</summary>
     private const int Patience = 6;
@@ -30,7 +34,9 @@ internal sealed class MutantSearch(LoadedMutant mutant, bool stopsAtAnyFailure)
     private Finding? _worst;
 
     public bool IsOver => mutant.Scenarios.Count == 0 || (_worst is { } worst
-        && (stopsAtAnyFailure || worst.Kind is Judgement.Unsafe or Judgement.Endless or Judgement.NotDeterministic));
+        && (StopsAtAnyFailure || worst.Kind is Judgement.Unsafe or Judgement.Endless or Judgement.NotDeterministic));
+
+    private bool StopsAtAnyFailure => switchedOn is not null;
 
     public MutantVerdict Play(int runs)
     {
@@ -70,7 +76,7 @@ internal sealed class MutantSearch(LoadedMutant mutant, bool stopsAtAnyFailure)
     {
         var schedule = Untraced(SeedOf(scenario));
         _nextSeeds[scenario] = schedule.Seed + 1;
-        var probe = new Probe(stopsAtAnyFailure);
+        var probe = new Probe(switchedOn);
         var run = mutant.Play(() => scenario.Play(schedule), probe);
         _runs++;
         if (!probe.HasReachedEdit && mutant.IsProbed) return;
@@ -88,7 +94,7 @@ internal sealed class MutantSearch(LoadedMutant mutant, bool stopsAtAnyFailure)
             else if (probe.Stopped is { } why) Keep(Judgement.Endless, why);
             else if (run is { Violation: { } violation }) Keep(KindOf(run), violation, run);
             else if (probe.FalseAssertion is { } assertion) Keep(Judgement.Crashes, assertion.Message);
-            else if (stopsAtAnyFailure) Keep(Judgement.Crashes, "The scenario can't follow its script.");
+            else if (StopsAtAnyFailure) Keep(Judgement.Crashes, "The scenario can't follow its script.");
             else _spoiled++;
         }
 
@@ -114,7 +120,7 @@ internal sealed class MutantSearch(LoadedMutant mutant, bool stopsAtAnyFailure)
 
     private bool Repeats(SystemScenario scenario, Schedule schedule, ScenarioRun? run, Probe probe) =>
         probe.Stopped is not null
-        || mutant.Play(() => scenario.Play(schedule), new Probe(stopsAtAnyFailure))?.Run.Course == run?.Run.Course;
+        || mutant.Play(() => scenario.Play(schedule), new Probe(switchedOn))?.Run.Course == run?.Run.Course;
 
     /// <summary>
     /// Shrinks the shortest of the runs near this one that break the same property.
@@ -132,7 +138,7 @@ internal sealed class MutantSearch(LoadedMutant mutant, bool stopsAtAnyFailure)
         // A smaller run that spoils the script, or never ends, is no counterexample.
         ScenarioRun Again(Func<ScenarioRun> play)
         {
-            var probe = new Probe(stopsAtAnyFailure);
+            var probe = new Probe(switchedOn);
             return mutant.Play(play, probe) is { } run && probe.Stopped is null
                 ? Watched(run)
                 : new ScenarioRun(null, new Simulation(seed: 0));

@@ -48,12 +48,22 @@ internal sealed record MutationSweep(string System, int Runs, string[] Files, st
         .SelectMany(Mutations.Of)
         .OrderBy(mutation => StableHash.Of(IdOf(mutation), seed));
 
-    public SweptMutant Judge(SourceEdit mutation)
+    /// <summary>
+    /// Compiles the mutants together, and gives each its judge. If they don't compile, each half is
+    /// tried alone, until those are found that are at fault.
+    /// </summary>
+    /// <param name="mutations">Mutations from one call of <see cref="Drawn"/>.</param>
+    public List<Func<SweptMutant>> Compile(List<SourceEdit> mutations)
     {
-        var text = SystemSources.Read(mutation.File)!.Remove(mutation.Start, mutation.Length)
-            .Insert(mutation.Start, mutation.New);
-        var verdict = new Mutant(mutation.File, text, Above).Begin(stopsAtAnyFailure: true).KeepLooking(Runs);
-        return new(IdOf(mutation), mutation, verdict);
+        var compiled = Mutant.Compiler.Value.Compile(mutations, [System, .. Above]);
+        if (compiled.Image is null && mutations.Count > 1)
+            return [.. Compile(mutations[..(mutations.Count / 2)]), .. Compile(mutations[(mutations.Count / 2)..])];
+        var loaded = compiled.Image is null ? null : new LoadedMutant(compiled.Image, compiled.IsProbed);
+        return [.. mutations.Select(Judge)];
+
+        Func<SweptMutant> Judge(SourceEdit mutation, int number) => () => new(
+            IdOf(mutation), mutation,
+            loaded is null ? Mutant.Refused(compiled) : new MutantSearch(loaded, number).Play(Runs));
     }
 
     /// <summary>The rows of a table, without its heading.</summary>

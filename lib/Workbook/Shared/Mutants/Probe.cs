@@ -7,8 +7,11 @@ namespace Workbook.Mutants;
 /// Watches one run of a mutant, whose compiled code calls the static methods. Fuel counts steps and
 /// not time, so an endless run stops at the same place on every machine.
 /// </summary>
-/// <param name="stopsAtAssertion">Whether a false assertion ends the run, or is only noted.</param>
-internal sealed class Probe(bool stopsAtAssertion)
+/// <param name="switchedOn">
+/// The number of a mechanical mutant, whose run ends at a false assertion. It is null for a
+/// reader's edit, whose run goes on to show the harm.
+/// </param>
+internal sealed class Probe(int? switchedOn)
 {
     /// <summary>
     /// The fuel between two messages. Each round of a loop and each call burns some.
@@ -35,7 +38,10 @@ internal sealed class Probe(bool stopsAtAssertion)
 
     public AssertionException? FalseAssertion { get; private set; }
 
-    private bool StopsAtAssertion => stopsAtAssertion;
+    private int? SwitchedOn => switchedOn;
+
+    /// <summary>The switch of one mutant among the many of an assembly.</summary>
+    public static bool IsOn(int mutant) => s_current?.SwitchedOn == mutant && Reach();
 
     public static bool Reach()
     {
@@ -69,7 +75,7 @@ internal sealed class Probe(bool stopsAtAssertion)
     {
         if (assertion || s_current is not { } probe) return;
         probe.FalseAssertion ??= new AssertionException(text, method, path, line);
-        if (probe.StopsAtAssertion) throw probe.FalseAssertion;
+        if (probe.SwitchedOn is not null) throw probe.FalseAssertion;
     }
 
     /// <summary>Lets this probe watch a run on this thread.</summary>
