@@ -35,3 +35,16 @@ jobs:
       - run: dotnet test --project tests/Workbook.Tests --no-progress
         env:
           WORKBOOK_SEEDS: ${{ inputs.seeds || 500 }}
+
+  # The job fails if a mutant survives that data/mutants/set-aside.tsv does not explain.
+  mutants:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - run: dotnet run --project lib/Workbook.Cli -c Release -- mutate --count 60

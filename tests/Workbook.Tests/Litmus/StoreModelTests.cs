@@ -35,6 +35,29 @@ public sealed class StoreModelTests
     public void The_model_of_GFS_allows_exactly_the_outcomes_of_replicas_that_lag() => AssertSame(
         ConsistencyModel.AllReplicas, test => Lagging(test, [], [], new string[test.Steps.Count]), []);
 
+    [Fact]
+    public void The_model_of_COPS_allows_exactly_the_outcomes_of_writes_that_travel_with_their_causes() => AssertSame(
+        ConsistencyModel.Causal,
+        test => Orders(test.Steps.Where(step => step.IsWrite).ToList(), (_, _) => false)
+            .SelectMany(versions => Orders(test.Steps, test.Precedes)
+                .SelectMany(order => WithCauses(test, order, versions, [], new string[test.Steps.Count]))),
+        []);
+
+    [Fact]
+    public void The_model_of_Memcache_allows_any_earlier_value_but_the_initial_one_after_an_own_write() => AssertSame(
+        ConsistencyModel.OwnWrites,
+        test => Orders(test.Steps, test.Precedes).SelectMany(order => test.Steps.Aggregate<LitmusStep, string[][]>(
+            [[]],
+            (outcomes, step) =>
+            {
+                var writes = order.TakeWhile(other => other != step).Intersect(test.WritesOf(step.Key)).ToList();
+                var values = writes.ConvertAll(write => write.Value);
+                if (!writes.Exists(write => write.Program == step.Program)) values.Add("0");
+                return [.. from start in outcomes from value in step.HasResult ? values : [""]
+                    select (string[])[.. start, value]];
+            })).Select(test.Describe),
+        []);
+
     [Theory]
     [InlineData("Raft store", "Stale read", "c1's “put x 1” is over before c2's “get x” begins.")]
     [InlineData("ZooKeeper", "Store buffering", "c1's “get y” returns 0, so it comes before c2's “put y 1”.")]
@@ -64,16 +87,35 @@ public sealed class StoreModelTests
     /// <summary>
     /// Runs the steps one at a time on a single copy, in every order that is permitted.
     /// </summary>
-    private static IEnumerable<string> Interleavings(LitmusTest test, Func<LitmusStep, LitmusStep, bool> mustPrecede)
-    {
-        return Orders([]).Select(order => test.Describe(
+    private static IEnumerable<string> Interleavings(LitmusTest test, Func<LitmusStep, LitmusStep, bool> mustPrecede) =>
+        Orders(test.Steps, mustPrecede).Select(order => test.Describe(
             [.. test.Steps.Select(step => ValueOf(step.Key, order.TakeWhile(other => other != step)))]));
 
-        IEnumerable<LitmusStep[]> Orders(LitmusStep[] done) => done.Length == test.Steps.Count ? [done] :
-            from next in test.Steps.Except(done)
-            where !test.Steps.Except(done).Any(other => mustPrecede(other, next))
-            from order in Orders([.. done, next])
-            select order;
+    private static IEnumerable<LitmusStep[]> Orders(
+        IReadOnlyList<LitmusStep> steps, Func<LitmusStep, LitmusStep, bool> mustPrecede) => steps.Count == 0 ? [[]] :
+        from next in steps
+        where !steps.Any(other => mustPrecede(other, next))
+        from rest in Orders([.. steps.Where(other => other != next)], mustPrecede)
+        select (LitmusStep[])[next, .. rest];
+
+    /// <summary>
+    /// A write gets a higher version than all that its client knows. A get may learn of any earlier
+    /// write, with all that its writer knew, and returns the highest version that it then knows.
+    /// </summary>
+    private static IEnumerable<string> WithCauses(
+        LitmusTest test, LitmusStep[] left, LitmusStep[] versions, (LitmusStep Step, LitmusStep[] Known)[] done,
+        string[] results)
+    {
+        if (left is not [var next, .. var rest]) return [test.Describe(results)];
+        var known = done.LastOrDefault(other => other.Step.Program == next.Program).Known ?? [];
+        if (next.IsWrite)
+            return known.Except(versions.TakeWhile(other => other != next)).Any() ? [] : Knowing([.. known, next]);
+        return done.Where(other => next.HasResult && other.Step.IsWrite && other.Step.Key == next.Key)
+            .Select(write => write.Known).Prepend([]).SelectMany(news => Knowing([.. known.Union(news)]));
+
+        IEnumerable<string> Knowing(LitmusStep[] writes) => WithCauses(
+            test, rest, versions, [.. done, (next, writes)],
+            [.. results[..next.Index], ValueOf(next.Key, versions.Intersect(writes)), .. results[(next.Index + 1)..]]);
     }
 
     /// <summary>

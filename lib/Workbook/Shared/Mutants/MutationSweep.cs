@@ -67,6 +67,6 @@ internal sealed record MutationSweep(string System, int Runs, string[] Files, st
     }
 
     /// <summary>The rows of a table, without its heading.</summary>
-    private static IEnumerable<string[]> Rows(IEnumerable<string> lines) =>
+    public static IEnumerable<string[]> Rows(IEnumerable<string> lines) =>
         lines.Skip(1).Where(line => line.Length > 0).Select(line => line.TrimEnd().Split('\t'));
 }
