@@ -12,6 +12,7 @@ public sealed class MutantTests
 
     [Theory]
     [InlineData("while (_votes.Count < 2) _votes.Add(voter);", "loop")]
+    [InlineData("while (_votes.Count < 2) GC.KeepAlive(GC.AllocateUninitializedArray<byte>(1 << 23));", "loop")]
     [InlineData("CountVote(voter);", "calls itself")]
     public void An_endless_edit_is_stopped(string edit, string words)
     {

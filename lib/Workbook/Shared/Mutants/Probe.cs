@@ -21,24 +21,35 @@ internal sealed class Probe(int? switchedOn)
     /// <summary>The longest honest run needs less than half of these messages.</summary>
     private const int MostMessages = 150_000;
 
+    /// <summary>
+    /// A step that checks a signature costs as much as a thousand others. The bytes that a run
+    /// allocates measure such work, and depend on no machine's speed.
+    /// </summary>
+    private const long MostBytes = 4L << 30;
+
+    /// <summary>The allocated bytes are looked up once for this much fuel.</summary>
+    private const int FuelPerLook = 256;
+
     [ThreadStatic]
     private static Probe? s_current;
 
+    private readonly long _bytesBefore = GC.GetAllocatedBytesForCurrentThread();
     private long _burnt;
-
-    /// <summary>The messages that the mutant's processes have received.</summary>
-    public int Messages { get; private set; }
+    private int _messages;
 
     public bool HasReachedEdit { get; private set; }
 
     /// <summary>The sentence that says why the run was stopped; null if it was not.</summary>
     public string? Stopped { get; private set; }
 
-    public bool IsOutOfMessages => Messages > MostMessages;
+    /// <summary>Whether the run was stopped because its messages did not end.</summary>
+    public bool IsOutOfMessages { get; private set; }
 
     public AssertionException? FalseAssertion { get; private set; }
 
     private int? SwitchedOn => switchedOn;
+
+    private long Bytes => GC.GetAllocatedBytesForCurrentThread() - _bytesBefore;
 
     /// <summary>The switch of one mutant among the many of an assembly.</summary>
     public static bool IsOn(int mutant) => s_current?.SwitchedOn == mutant && Reach();
@@ -53,7 +64,11 @@ internal sealed class Probe(int? switchedOn)
     {
         if (s_current is not { } probe) return true;
         if (!RuntimeHelpers.TryEnsureSufficientExecutionStack()) probe.Stopped ??= "The code calls itself for ever.";
-        if ((probe._burnt += fuel) > Fuel) probe.Stopped ??= "The code goes round a loop for ever.";
+        probe._burnt += fuel;
+
+        // A run that still receives messages has been stopped at half of these bytes.
+        if (probe._burnt > Fuel || (probe._burnt % FuelPerLook < fuel && probe.Bytes > 2 * MostBytes))
+            probe.Stopped ??= "The code goes round a loop for ever.";
         return probe.Stopped is null ? true : throw new InvalidOperationException(probe.Stopped);
     }
 
@@ -61,7 +76,8 @@ internal sealed class Probe(int? switchedOn)
     {
         if (s_current is not { } probe) return true;
         probe._burnt = 0;
-        if (++probe.Messages > MostMessages) probe.Stopped ??= "The machines flood the network with messages.";
+        probe.IsOutOfMessages = ++probe._messages > MostMessages || probe.Bytes > MostBytes;
+        if (probe.IsOutOfMessages) probe.Stopped ??= "The machines flood the network with messages.";
         return Burn(1);
     }
 
