@@ -102,6 +102,29 @@ public static class KeyValueScenarios
     }
 
     /// <summary>
+    /// The leader and c1 are cut off while x is “old”, and c2 sets x to “new”. Then c1 sends one
+    /// request, which looks as if it changed nothing at the old leader. The run fails if that
+    /// server answers from its own data.
+    /// </summary>
+    /// <inheritdoc cref="BadDisks"/>
+    public static ScenarioRun StaleLeader(Schedule schedule, KeyValueRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("request");
+        var request = random.Pick<Func<StoreClient, Task>>(
+        [
+            client => client.Get("x"),
+            client => client.Put("x", "old"),
+            client => client.CompareAndSet("x", "new", "newer"),
+        ]);
+        var options = new KeyValueOptions { Reads = random.Pick(Enum.GetValues<ReadMode>()) };
+        return new KeyValueCluster(3, 2, schedule, options, rules).Play(store =>
+        {
+            store.Put("x", "old").Partition(store.Leader!.Self, "c1").Put("x", "new", "c2");
+            store.Do("c1", request).RunFor(100.Milliseconds()).Quiesce(["x"]);
+        });
+    }
+
+    /// <summary>
     /// The <see cref="HardScenario"/>, on one to five servers, with any way to read. Meanwhile
     /// leaders hand over, and servers leave the group and come back.
     /// </summary>
