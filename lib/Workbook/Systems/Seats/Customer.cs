@@ -17,7 +17,9 @@ public sealed class Customer(IReadOnlyList<NodeId> servers) : Process
     /// <returns>The customer who got the seat.</returns>
     public async Task<NodeId> Buy()
     {
-        var answer = (_answer ??= new()).Task;
+        // A customer who is already asking waits for the same answer.
+        if (_answer is { } open) return await open.Task;
+        var answer = (_answer = new()).Task;
         while (!answer.IsCompleted)
         {
             foreach (var server in servers) Send(server, new Buy());

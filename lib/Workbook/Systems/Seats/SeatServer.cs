@@ -63,6 +63,8 @@ public sealed class SeatServer(IReadOnlyList<NodeId> servers, int votesNeeded, S
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
     {
+        // A server asks for votes only in its own terms, so a term has at most one sale.
+        Assert(Role == SeatRole.Spare || OwnerOf(Term) == Self);
         switch (message)
         {
             case VoteForMe request when request.Term >= Term:
@@ -109,14 +111,16 @@ public sealed class SeatServer(IReadOnlyList<NodeId> servers, int votesNeeded, S
 
     private void BecomeCandidate()
     {
-        // The servers own the terms in turn, so no two candidates ever ask for the same one.
         var term = Term + 1;
-        while (servers[(int)((term - 1) % servers.Count)] != Self) term++;
+        while (OwnerOf(term) != Self) term++;
         Promise(term, Sale);
         Role = SeatRole.Candidate;
         Count(Self);
         if (Role == SeatRole.Candidate) Repeat(_ => new VoteForMe(Term));
     }
+
+    /// <summary>The servers own the terms in turn, so no two candidates ask for the same.</summary>
+    private NodeId OwnerOf(long term) => servers[(int)((term - 1) % servers.Count)];
 
     private void BecomeLeader()
     {

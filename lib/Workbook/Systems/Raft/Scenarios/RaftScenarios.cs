@@ -244,6 +244,23 @@ public static partial class RaftScenarios
     }
 
     /// <summary>
+    /// A bit flips in a follower's journal, and the follower reboots. It must halt, and not go on
+    /// with a damaged entry or vote.
+    /// </summary>
+    public static ScenarioRun FlippedBit(Schedule schedule, RaftRules? rules = null)
+    {
+        var cluster = new RaftCluster(3, schedule, rules);
+        var place = new Rng(schedule.Seed).Fork("scene").NextDouble();
+        cluster.Run.Sometimes("the follower halted", () => cluster.Run["s2"].HaltEvent is JournalDamaged);
+        return cluster.Play(_ =>
+        {
+            cluster.Stand("s1").Start(new string('x', 500)).RunFor(100.Milliseconds()).Crash("s2");
+            cluster.Run.Plan([new BitFlipFault(cluster.Run.Now.SinceStart, "s2", place)]);
+            Quiesce(cluster.RunFor(1.Milliseconds()));
+        });
+    }
+
+    /// <summary>
     /// A follower is cut off while others take snapshots; old messages come late.
     /// </summary>
     public static ScenarioRun LateSnapshots(Schedule schedule, RaftRules? rules = null)

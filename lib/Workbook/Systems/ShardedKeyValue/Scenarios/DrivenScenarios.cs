@@ -29,6 +29,28 @@ public static class DrivenScenarios
                 .Heal());
 
     /// <summary>
+    /// m1 moves x to group 2, and its order to delete is delayed. m2 moves x back. Group 1 takes a
+    /// snapshot and reboots from it, and only then does m1's order arrive.
+    /// </summary>
+    /// <inheritdoc cref="DeposedMover"/>
+    public static ScenarioRun LateOrderAfterReboot(Schedule schedule, DrivenRules? rules = null) =>
+        new DrivenCluster(groups: 2, clients: 1, schedule, rules).Play(store =>
+        {
+            var network = store.Run.Network;
+            store.Run.SometimesInTheEnd("a mover was refused", () => store.Refused > 0);
+            store.CompareAndSet(Key, "", "1 old");
+            network.Hold(held => held is { From.Name: "m1", Message: DeleteShard });
+            store.Begin("m1", mover => mover.Move(0, 2)).Run.RunUntil(() => network.Held.Count > 0, 5.Seconds());
+
+            // This value alone fills the log.
+            store.Drive("m2", mover => mover.Move(0, 1)).CompareAndSet(Key, "1 old", $"2 {new string('x', 4000)}");
+            store.RunFor(100.Milliseconds());
+            foreach (var server in store.Groups[0].Servers) store.Crash(server).Restart(server);
+            network.ReleaseAll();
+            store.RunFor(Length).Quiesce([Key]);
+        });
+
+    /// <summary>
     /// m1 dies while it moves x to group 2. Later, m2 looks for the unfinished move.
     /// </summary>
     /// <inheritdoc cref="DeposedMover"/>

@@ -1,0 +1,106 @@
+using Workbook.Check;
+using Workbook.Sim;
+
+namespace Workbook.ZooKeeper;
+
+/// <summary>
+/// Scenarios in which no session ends, so every request and every recipe has one right result.
+/// </summary>
+public static class RecipeScenarios
+{
+    private static readonly Property Specification = new(
+        "Specification", "Requests and recipes do what the paper says.", "A client gets a wrong result");
+
+    /// <summary>
+    /// Three clients meet at a barrier, take locks and win an election in turn. Meanwhile they keep
+    /// moving to other servers, so many replies are lost.
+    /// </summary>
+    /// <param name="schedule">Decides the run; you can pass a seed.</param>
+    /// <param name="rules">The rules.</param>
+    public static ScenarioRun LostReplies(Schedule schedule, ZooKeeperRules? rules = null)
+    {
+        var cluster = new ZooKeeperCluster(3, 3, schedule, rules);
+        var random = new Rng(schedule.Seed).Fork("moves");
+        var (arrived, readers, writers, leaving, finished) = (0, 0, 0, 0, 0);
+        return cluster.Play(_ =>
+        {
+            cluster.Create("/barrier").Create("/lock").RunFor(20.Milliseconds());
+            foreach (var client in cluster.Clients) cluster.Do(client, Work);
+            for (var move = 0; move < 60; move++)
+            {
+                cluster.RunFor(random.Next(TimeSpan.Zero, 12.Milliseconds()))
+                    .Tell<ZooKeeperClient>(random.Pick(cluster.Clients), client => client.Move());
+            }
+
+            cluster.Run.Eventually(Property.Answered, () => finished == 3 ? null : "A recipe never ends", 5.Seconds());
+        });
+
+        async Task Work(ZooKeeperClient client)
+        {
+            await client.Pause(client.Dice.Next(TimeSpan.Zero, 30.Milliseconds()));
+            arrived++;
+            await client.EnterBarrier("/barrier", 3);
+            Expect(cluster, arrived == 3, $"{client.Self} passes the barrier before all have arrived");
+            for (var turn = 0; turn < 3; turn++) await Hold(client, isWriter: client.Dice.Chance(0.5));
+            Expect(cluster, await client.Win($"/{client.Self}") > 0, $"{client.Self} does not win without a rival");
+            leaving++;
+            await client.LeaveBarrier("/barrier");
+            Expect(cluster, leaving == 3, $"{client.Self} leaves the barrier before all are done");
+            finished++;
+        }
+
+        async Task Hold(ZooKeeperClient client, bool isWriter)
+        {
+            var place = await (isWriter ? client.WriteLock("/lock") : client.ReadLock("/lock"));
+            Expect(cluster, place is not null, $"{client.Self} gives up on the lock, although its session lives");
+            Expect(cluster, writers == 0 && !(isWriter && readers > 0), "A writer shares the lock");
+            if (isWriter) writers++;
+            else readers++;
+            await client.Pause(5.Milliseconds());
+            if (isWriter) writers--;
+            else readers--;
+            if (place is not null) await client.Leave(place);
+        }
+    }
+
+    /// <summary>
+    /// Nothing fails. c1 sends requests that must be refused, and fills a queue. c2 waits for the
+    /// queue's items and for an address. Then both are idle for longer than a session's timeout.
+    /// </summary>
+    /// <inheritdoc cref="LostReplies"/>
+    public static ScenarioRun Calm(Schedule schedule, ZooKeeperRules? rules = null) =>
+        new ZooKeeperCluster(3, 2, schedule, rules).Play(cluster =>
+        {
+            cluster.Create("/queue").Create("/address").Create("/e", flags: CreateFlags.Ephemeral);
+            List<string?> got = [];
+            cluster.RunFor(20.Milliseconds()).Do("c2", async client =>
+            {
+                got.Add(await client.Meet("/address"));
+                while (got.Count < 4) got.Add(await client.Dequeue("/queue"));
+            });
+            cluster.RunFor(20.Milliseconds()).SetData("/address", "here", version: 0).RunFor(20.Milliseconds());
+            cluster.Ask("c1", client => Task.WhenAll(
+                client.Enqueue("/queue", "a"), client.Enqueue("/queue", "b"), client.Enqueue("/queue", "c")));
+            cluster.Create("/address/child");
+            Refuses(ErrorCode.NodeExists, client => client.Create("/queue"));
+            Refuses(ErrorCode.NoNode, client => client.Create("/missing/child"));
+            Refuses(ErrorCode.NoNode, client => client.GetChildren("/missing"));
+            Refuses(ErrorCode.BadArguments, client => client.Create("/queue/"));
+            Refuses(ErrorCode.NoChildrenForEphemerals, client => client.Create("/e/child"));
+            Refuses(ErrorCode.BadVersion, client => client.SetData("/address", "there", version: 0));
+            Refuses(ErrorCode.BadVersion, client => client.Delete("/e", version: 1));
+            Refuses(ErrorCode.NotEmpty, client => client.Delete("/address"));
+            cluster.RunFor(2.Seconds());
+            Expect(cluster, got is ["here", "a", "b", "c"], $"c2 gets “{string.Join(" ", got)}”, not “here a b c”");
+            Expect(cluster, cluster.Checker.SessionsOver == 0, "The session of a healthy client ends");
+
+            void Refuses(ErrorCode error, Func<ZooKeeperClient, Task<ZooKeeperReply>> request)
+            {
+                var reply = cluster.Ask("c1", request);
+                Expect(cluster, reply.Error == error, $"c1 is told {reply.Error} instead of {error}");
+            }
+        });
+
+    private static void Expect(ZooKeeperCluster cluster, bool holds, string otherwise) =>
+        cluster.Run.Judge(Specification, holds ? null : otherwise);
+}
