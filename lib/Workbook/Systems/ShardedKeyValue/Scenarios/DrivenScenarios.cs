@@ -30,7 +30,8 @@ public static class DrivenScenarios
 
     /// <summary>
     /// m1 moves x to group 2, and its order to delete is delayed. m2 moves x back. Group 1 takes a
-    /// snapshot and reboots from it, and only then does m1's order arrive.
+    /// snapshot and reboots from it, and only then does m1's order arrive. In the end m2 moves x
+    /// once more.
     /// </summary>
     /// <inheritdoc cref="DeposedMover"/>
     public static ScenarioRun LateOrderAfterReboot(Schedule schedule, DrivenRules? rules = null) =>
@@ -47,7 +48,9 @@ public static class DrivenScenarios
             store.RunFor(100.Milliseconds());
             foreach (var server in store.Groups[0].Servers) store.Crash(server).Restart(server);
             network.ReleaseAll();
-            store.RunFor(Length).Quiesce([Key]);
+            var isMoved = false;
+            store.RunFor(Length).Quiesce([Key]).Begin("m2", async mover => isMoved = await mover.Move(0, 2));
+            store.Run.Eventually(ShardedKeyValueCluster.Migration, () => isMoved ? null : "m2 can't move x", Length);
         });
 
     /// <summary>

@@ -13,7 +13,7 @@ public static class RecipeScenarios
 
     /// <summary>
     /// Three clients meet at a barrier, take locks and win an election in turn. Meanwhile they keep
-    /// moving to other servers, so many replies are lost.
+    /// moving to other servers, so many replies are lost. The first request for a lock is lost, too.
     /// </summary>
     /// <param name="schedule">Decides the run; you can pass a seed.</param>
     /// <param name="rules">The rules.</param>
@@ -25,6 +25,9 @@ public static class RecipeScenarios
         return cluster.Play(_ =>
         {
             cluster.Create("/barrier").Create("/lock").RunFor(20.Milliseconds());
+            var network = cluster.Run.Network;
+            network.Hold(held => network.Held.Count == 0
+                && held.Message is Packet { Content: Create create } && create.Flags.HasFlag(CreateFlags.Sequential));
             foreach (var client in cluster.Clients) cluster.Do(client, Work);
             for (var move = 0; move < 60; move++)
             {

@@ -83,6 +83,43 @@ public static class ZooKeeperScenarios
             }));
     }
 
+    /// <summary>
+    /// c1's write is delayed, so c1 connects again and writes another value. Then the old packet
+    /// arrives, with the very number that the new connection expects next.
+    /// </summary>
+    /// <inheritdoc cref="Workload"/>
+    public static ScenarioRun LatePacket(Schedule schedule, ZooKeeperRules? rules = null) =>
+        new ZooKeeperCluster(1, 1, schedule, rules).Play(cluster =>
+        {
+            var network = cluster.Create("/x").Run.Network;
+            network.Hold(held => held.Message is Packet { Content: SetData { Data: "old" } });
+            cluster.Do("c1", client => client.SetData("/x", "old")).RunFor(5.Milliseconds());
+            cluster.Tell<ZooKeeperClient>("c1", client => client.Move()).RunFor(5.Milliseconds()).SetData("/x", "new");
+            network.ReleaseAll();
+            cluster.RunFor(50.Milliseconds());
+        });
+
+    /// <summary>
+    /// c1's server reboots, and a late copy of c1's first packet begins a second session there.
+    /// Before c1 notices, it creates an ephemeral znode. That must not belong to the second session.
+    /// </summary>
+    /// <inheritdoc cref="Workload"/>
+    public static ScenarioRun LateGreeting(Schedule schedule, ZooKeeperRules? rules = null) =>
+        new ZooKeeperCluster(3, 1, schedule, rules, new() { SessionTimeout = 3.Seconds() }).Play(cluster =>
+        {
+            var network = cluster.RunFor(100.Milliseconds()).Run.Network;
+            network.Hold(held => held.From == "c1");
+            var greeting = cluster.Crash("c1").Restart("c1").Run.Network.Held[0];
+            network.ReleaseAll();
+            cluster.RunFor(20.Milliseconds()).Crash(greeting.To).Restart(greeting.To).RunFor(200.Milliseconds());
+            network.Hold(held => held.To == "c1");
+            network.Repeat(greeting);
+            cluster.RunFor(20.Milliseconds()).Do("c1", client => client.Create("/c", "", CreateFlags.Ephemeral));
+            if (cluster.RunFor(20.Milliseconds()).Server("s1").Tree["/c"]?.Owner is not { } owner) return;
+            var isOwn = owner == cluster["c1"].Session;
+            cluster.Run.Judge(ZooKeeperProperties.Ephemeral, isOwn ? null : $"c1's znode belongs to session {owner}");
+        });
+
     /// <summary>Holds a lock for a moment. No other live session may hold it meanwhile.</summary>
     private static async Task WaitInLine(ZooKeeperCluster cluster, ZooKeeperClient client, HashSet<long> holders)
     {
