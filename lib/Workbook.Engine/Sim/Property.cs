@@ -25,6 +25,10 @@ public sealed record Property(string Name, string Definition, string Headline)
         "Transactions seem to run one at a time. If one ends before another begins, it comes first.",
         "No order of the transactions explains what they read");
 
+    /// <summary>A property of every program with threads.</summary>
+    internal static Property NoDeadlock { get; } = new(
+        "Freedom from deadlock", "Until the program ends, some thread can always take a step.", "The program hangs");
+
     /// <summary>A property that has only a name, such as <c>there is a leader</c>.</summary>
     public static implicit operator Property(string name) => new(name, "", $"“{name}” does not hold");
 

@@ -112,6 +112,7 @@ internal sealed class MutantSearch(LoadedMutant mutant, int? switchedOn = null)
     {
         null when run.Run.Failure is not null => Judgement.Crashes,
         { } broken when broken.IsLiveness || broken.Property == Property.Answered => Judgement.Stuck,
+        { } broken when broken.Property == Property.NoDeadlock => Judgement.Stuck,
         _ => Judgement.Unsafe,
     };
 

@@ -22,11 +22,7 @@ public sealed class ThreadGroup
     private const string NoStep =
         "waits for something that is no step of this group, such as real time: use Sleep, a lock or a channel";
 
-    // The scheduler itself notices these two failures of any program, as Go's runtime notices a
-    // deadlock.
-    private static readonly Property NoDeadlock = new(
-        "Freedom from deadlock", "Until the program ends, some thread can always take a step.", "The program hangs");
-
+    // The scheduler itself notices an endless loop and a deadlock, in any program.
     private static readonly Property Termination = new(
         "Termination", "The program comes to an end.", "A thread loops forever");
 
@@ -255,7 +251,7 @@ public sealed class ThreadGroup
         var stuck = _threads.FindAll(thread => thread.Next is not null);
         foreach (var thread in stuck) Simulation.Record(TraceKind.Note, thread.Name, new ThreadStuck());
         var waits = stuck.Select(thread => $"{thread} waits for {thread.Next!.WaitsFor}");
-        return new(NoDeadlock, $"No thread can continue, because {string.Join("; ", waits)}.");
+        return new(Property.NoDeadlock, $"No thread can continue, because {string.Join("; ", waits)}.");
     }
 
     /// <summary>
