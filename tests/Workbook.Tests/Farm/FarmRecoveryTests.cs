@@ -1,3 +1,4 @@
+using Workbook.Check;
 using Workbook.Farm;
 using Workbook.Sim;
 
@@ -6,6 +7,10 @@ namespace Workbook.Tests.Farm;
 /// <summary>A recovery may be disturbed at any step (§5).</summary>
 public sealed class FarmRecoveryTests
 {
+    [Fact]
+    public void A_recovery_ends_without_the_lost_machines_and_one_restart_brings_them_back() =>
+        Assert.Empty(Explore.Seeds(Seeds.Count(20), schedule => FarmScenarios.Recovery(schedule)).Violations);
+
     [Fact]
     public void A_recovery_that_has_missed_a_member_is_followed_by_another()
     {

@@ -1,3 +1,4 @@
+using Workbook.Check;
 using Workbook.Memcache;
 using Workbook.Parts;
 using Workbook.Sim;
@@ -77,15 +78,12 @@ public sealed class WebServerTests
     }
 
     [Fact]
-    public void A_cold_cache_that_boots_again_does_not_copy_a_deleted_value()
-    {
-        var site = new MemcacheSite(isCold: true).Write("k", "old", "c3").RunFor(3.Seconds());
-        site.Read("k", "c3");
-        site.Run.Network.Cut("west", "Y");
-        site.Write("k", "new", "c1").RunFor(100.Milliseconds()).Crash("X").Restart("X").Read("k", "c2");
+    public void A_cold_cache_that_boots_again_does_not_copy_a_deleted_value() =>
+        Assert.Null(MemcacheScenarios.ColdReboot(1).Violation);
 
-        Assert.Equal("new", site.Heal().RunFor(1.Seconds()).Read("k", "c2"));
-    }
+    [Fact]
+    public void The_database_is_asked_only_for_values_that_no_cache_can_supply() =>
+        Assert.Empty(Explore.Seeds(Seeds.Count(20), schedule => MemcacheScenarios.Load(schedule)).Violations);
 
     [Theory]
     [InlineData(3, 1)]

@@ -66,6 +66,10 @@ public sealed class ThreadGroupTests
     }
 
     [Fact]
+    public void The_detector_reports_exactly_the_accesses_that_nothing_orders() =>
+        Assert.Empty(Explore.Seeds(Seeds.Count(50), ThreadScenarios.Handovers).Violations);
+
+    [Fact]
     public void A_lock_orders_what_it_protects()
     {
         var threads = Adding(out _, withLock: true);

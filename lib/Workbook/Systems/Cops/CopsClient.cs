@@ -44,6 +44,9 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
     /// <summary>The number of keys that its get transactions have read a second time.</summary>
     internal int SecondRounds { get; private set; }
 
+    /// <summary>The number of times that its get transactions have started over.</summary>
+    internal int Restarts { get; private set; }
+
     /// <summary>A value that nobody has put before: <c>c1.14</c></summary>
     public string NewValue() => $"{UniqueName}.{++_values}";
 
@@ -110,8 +113,8 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
 
     private async Task<IReadOnlyList<string?>> Read(IReadOnlyList<string> keys, bool isTogether)
     {
-        Stored[]? found = null;
-        while (found is null) found = await Find(keys, isTogether);
+        Stored[]? found;
+        while ((found = await Find(keys, isTogether)) is null) Restarts++;
         _history.Add(new(UniqueName, false, [.. keys.Zip(found, (key, stored) => (key, stored.Value))]));
         foreach (var (key, stored) in keys.Zip(found)
             .Where(read => read.Second.Value is not null && _rules.DependOnGets))

@@ -16,6 +16,11 @@ internal static class CopsProperties
         "Once the writes stop, all data centers end up with the same values.",
         "The data centers never agree");
 
+    internal static readonly Property TwoRounds = new(
+        "Two rounds",
+        "While nothing fails, a get transaction ends after two rounds, however fast others write.",
+        "A get transaction starts over");
+
     /// <summary>An anomaly that clients saw comes before any other violation.</summary>
     public static ScenarioRun Judge(ScenarioRun played, Causality seen) => seen.Verdict == Verdict.No
         ? played.Breaking(new(Causal, seen.Reason) { Headline = seen.Headline }).ShownBy(trace => Chain(trace, seen))

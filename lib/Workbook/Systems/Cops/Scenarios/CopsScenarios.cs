@@ -44,6 +44,8 @@ public static class CopsScenarios
             foreach (var (client, number) in cops.Clients.Select((client, number) => (client, number)))
                 cops.Do(client, user => number < 3 ? Change(user, cops) : LookAtAll(user, cops));
             cops.RunFor(Length / 2).Quiesce();
+            foreach (var client in cops.Clients.Where(client => cops.Client(client).Restarts > 0))
+                cops.Run.Judge(CopsProperties.TwoRounds, $"{client} needs more than two rounds.");
         });
     }
 

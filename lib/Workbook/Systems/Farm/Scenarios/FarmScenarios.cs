@@ -12,6 +12,11 @@ public static class FarmScenarios
 {
     private static readonly TimeSpan Until = 500.Microseconds();
 
+    private static readonly Property Effects = new(
+        "Effects",
+        "A transaction reads its own writes, and they last if it commits.",
+        "A transaction's write is lost");
+
     /// <summary>No machine fails, but processors are sometimes busy with other work.</summary>
     /// <param name="schedule">Decides the run. A plain seed works, too.</param>
     /// <param name="rules">The rules.</param>
@@ -115,6 +120,47 @@ public static class FarmScenarios
                 farm.Run.At(
                     random.Next(TimeSpan.Zero, Until), () => farm.Run.Network.Cut(machine, FarmCluster.Manager));
         }, until: 30.Milliseconds(), pause: 1.Milliseconds());
+
+    /// <summary>
+    /// C1 counts in x and y, until it crashes together with a primary. The manager may crash in the
+    /// middle of the recovery. C2 must count on without the two machines, while C3 reads. Then one
+    /// restart must bring each machine back. The hard scenario's restarts would hide a recovery that
+    /// never ends, because each of them starts a new one.
+    /// </summary>
+    /// <inheritdoc cref="Quiet"/>
+    public static ScenarioRun Recovery(Schedule schedule, FarmRules? rules = null) =>
+        new FarmCluster(2, 3, schedule, rules).Play(farm =>
+        {
+            var (random, run) = (new Rng(schedule.Seed), farm.Run);
+            var (lost, key) = random.Pick([("P1", "x"), ("P2", "y")]);
+            var (count, isOver) = (0, false);
+            farm.Do("C1", async client =>
+            {
+                while (await client.Run(Count)) count++;
+            });
+            farm.RunFor(random.Next(50.Microseconds(), 200.Microseconds())).Crash("C1").Crash(lost);
+            farm.Do("C3", client => client.Run(transaction => transaction.Read(key))).Do("C2", async client =>
+            {
+                while (!isOver) isOver = await client.Run(Count);
+            });
+            farm.RunFor(random.Next(10.Milliseconds(), 20.Milliseconds()));
+            if (random.Chance(0.5)) farm.Crash(FarmCluster.Manager).Restart(FarmCluster.Manager);
+            run.Eventually(FarmCluster.Progress, () => isOver ? null : "C2 cannot commit", 100.Milliseconds())
+                .RunToDeadlines();
+
+            var (x, y) = (0L, 0L);
+            farm.Transact("C2", async both => (x, y) = (await both.Read("x"), await both.Read("y")));
+            run.Judge(Effects, x == y && x > count ? null : $"x is {x} and y is {y} after {count + 1} additions.");
+            farm.Restart("C1").Restart(lost);
+            run.Eventually(FarmCluster.Progress, farm.Outsider, 100.Milliseconds()).RunToDeadlines();
+            farm.Quiesce();
+
+            static async Task Count(FarmTransaction transaction)
+            {
+                await transaction.Write("x", await transaction.Read("x") + 1);
+                await transaction.Write("y", await transaction.Read("x"));
+            }
+        });
 
     /// <summary>
     /// The <see cref="HardScenario"/>, on one to three regions with up to two backups each.

@@ -19,6 +19,11 @@ public static class MemcacheScenarios
         GutterFor = 150.Milliseconds(),
     };
 
+    private static readonly Property FewQueries = new(
+        "Few queries",
+        "The database is asked only for a value that no cache can supply, and by one reader at a time.",
+        "The caches do not protect the database");
+
     /// <summary>
     /// Two regions. Each key has one writer, which waits until its last write is everywhere. Some
     /// messages are late, and others are lost.
@@ -54,6 +59,57 @@ public static class MemcacheScenarios
                 .Draw(schedule.Seed, ["X"]));
         return Play(site, [("a", "c1"), ("b", "c3")]);
     }
+
+    /// <summary>
+    /// Counts the database's queries in a hit, a herd, a cold cluster, and after crashes. A cache
+    /// that keeps nothing is never stale, so the other scenarios would find no fault with it.
+    /// </summary>
+    /// <inheritdoc cref="Site"/>
+    public static ScenarioRun Load(Schedule schedule, MemcacheRules? rules = null) =>
+        new MemcacheSite(isCold: true, hasGutter: true, seed: schedule, rules: rules).Play(site =>
+        {
+            Expect(1, "a", "c3", "c4");
+            Expect(0, "a", "c3");
+            Expect(0, "a", "c1");
+
+            // The cold cluster looks into Y, but takes no lease there.
+            Expect(1, "b", "c1");
+            Expect(1, "b", "c3", "c4");
+
+            var read = site.Write("a", "new", "c3").Read("a", "c3");
+            site.Run.Judge(MemcacheSite.OwnWrites, read == "new" ? null : $"c3 wrote a = new, but then reads {read}.");
+
+            // A lease ends although its holder has crashed.
+            site.Do("c4", server => server.Read("c")).RunFor(4.Milliseconds()).Crash("c4").Restart("c4");
+            site.RunFor(new MemcacheOptions().LeaseFor);
+            Expect(1, "c", "c3", "c4");
+
+            site.Crash("X");
+            Expect(1, "a", "c1", "c2");
+            site.Quiesce();
+
+            void Expect(int queries, string key, params string[] readers)
+            {
+                var before = site.Database.Queries;
+                foreach (var reader in readers) site.Do(reader, server => server.Read(key));
+                var asked = site.RunFor(200.Milliseconds()).Database.Queries - before;
+                site.Run.Judge(
+                    FewQueries, asked <= queries ? null : $"The reads of {key} cause {asked} queries, not {queries}.");
+            }
+        });
+
+    /// <summary>
+    /// The cold cache X reboots after a delete that has not reached Y, and so forgets its hold-off.
+    /// </summary>
+    /// <inheritdoc cref="Site"/>
+    public static ScenarioRun ColdReboot(Schedule schedule, MemcacheRules? rules = null) =>
+        new MemcacheSite(isCold: true, seed: schedule, rules: rules).Play(site =>
+        {
+            site.Read("k", "c3");
+            site.Run.Network.Cut(MemcacheSite.West, "Y");
+            site.Write("k", "new", "c1").RunFor(100.Milliseconds()).Crash("X").Restart("X").Read("k", "c2");
+            site.Quiesce();
+        });
 
     /// <summary>
     /// The <see cref="HardScenario"/>. The seed decides whether there is a second region, a cold

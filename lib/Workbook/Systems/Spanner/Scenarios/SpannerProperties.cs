@@ -23,6 +23,11 @@ internal static class SpannerProperties
         "Once the faults are over, every transaction ends and releases its locks.",
         "A transaction waits forever");
 
+    internal static readonly Property OldestWins = new(
+        "No starvation",
+        "A younger transaction never makes an older one start over.",
+        "The oldest transaction is aborted");
+
     private static readonly TransactionExplanation Explanation = new(Returns, IsWait);
 
     /// <summary>An anomaly that clients saw comes before any other violation.</summary>

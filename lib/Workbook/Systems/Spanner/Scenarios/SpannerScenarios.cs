@@ -9,7 +9,7 @@ namespace Workbook.Spanner;
 /// Runs that show what each rule is for. Clients move money and count it, and their clocks
 /// are wrong within the admitted bound.
 /// </summary>
-public static class SpannerScenarios
+public static partial class SpannerScenarios
 {
     private static readonly TimeSpan Length = 150.Milliseconds();
 

@@ -15,10 +15,10 @@ internal static class ThreadExplanation
     /// <param name="caption">A sentence for each step that matters.</param>
     /// <param name="headline">A headline that says what happened.</param>
     /// <param name="explanation">
-    /// A clause that says how the missing rule prevents the failure.
+    /// A clause that says how the missing rule prevents the failure; null if no rule is missing.
     /// </param>
     public static ScenarioRun Explained(
-        this ScenarioRun played, Func<TraceRecord, string?> caption, string headline, string explanation)
+        this ScenarioRun played, Func<TraceRecord, string?> caption, string headline, string? explanation)
     {
         if (played.Broken is not { } broken) return played;
         var steps = played.Run.Trace.Records.Where(step => caption(step) is not null).DistinctBy(caption)
@@ -26,7 +26,7 @@ internal static class ThreadExplanation
         played.Run.View = played.Run.View with { IsFatal = step => step == steps.LastOrDefault() };
         var frames = steps.Select((step, at) => new StoryFrame(caption(step)!, ThreadPictures.UpTo(steps, at))
         {
-            Otherwise = step == steps[^1] ? $"With the rule, {explanation}." : "",
+            Otherwise = step == steps[^1] && explanation is not null ? $"With the rule, {explanation}." : "",
         });
         return played.Breaking(broken with { Explains = caption, Headline = headline }) with { Frames = [.. frames] };
     }

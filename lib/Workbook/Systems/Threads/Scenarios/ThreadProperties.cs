@@ -13,4 +13,9 @@ internal static class ThreadProperties
 
     public static readonly Property ConditionHolds = new(
         "Safe waiting", "A waiting thread continues only when its condition is true.", "A thread continues too early");
+
+    public static readonly Property ExactRaces = new(
+        "Exact race detection",
+        "The detector reports two accesses exactly if one of them writes and nothing orders them.",
+        "The race detector is wrong");
 }

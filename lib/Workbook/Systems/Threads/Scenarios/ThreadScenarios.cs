@@ -9,7 +9,7 @@ namespace Workbook.Threads;
 /// Small programs with a few threads, each correct in most or all interleavings. All of them can be
 /// explored.
 /// </summary>
-public static class ThreadScenarios
+public static partial class ThreadScenarios
 {
     /// <summary>The result of taking from an empty queue.</summary>
     internal const string NoItem = "nothing";

@@ -11,6 +11,9 @@ public sealed partial class WebCrawl
     public ScenarioRun Play()
     {
         var played = Threads.Play(ThreadProperties.EachPageOnce, Wrong, Main);
+
+        // The captions describe a missing rule. With all rules on, only an edit can fail.
+        if (_rules == ThreadRules.All) return Repeated().Key is { } twice ? FetchedTwice(twice, null) : played;
         if (_style == CrawlStyle.Channel)
         {
             return played.Explained(step => ThreadExplanation.Unanswered(step, _web),
@@ -18,10 +21,12 @@ public sealed partial class WebCrawl
         }
 
         return Repeated().Key is { } page
-            ? played.Explained(step => ThreadExplanation.FetchedTwice(step, page),
-                "A page is fetched twice", "one thread checks and adds under the lock, so the other finds the page")
+            ? FetchedTwice(page, "one thread checks and adds under the lock, so the other finds the page")
             : played.Explained(ThreadExplanation.Uncounted,
                 "The crawler stops too early", "a parent counts each child before starting it, and so has to wait");
+
+        ScenarioRun FetchedTwice(string url, string? explanation) => played.Explained(
+            step => ThreadExplanation.FetchedTwice(step, url), "A page is fetched twice", explanation);
     }
 
     private KeyValuePair<string, int> Repeated() =>

@@ -1,0 +1,79 @@
+using Workbook.Check;
+using Workbook.Sim;
+
+namespace Workbook.Spanner;
+
+/// <content>Situations that random faults rarely produce.</content>
+public static partial class SpannerScenarios
+{
+    /// <summary>
+    /// A leader with a fast clock crashes during commit wait. Its successor's clock is slow, but its
+    /// timestamps must still be later.
+    /// </summary>
+    /// <inheritdoc cref="Bank"/>
+    public static ScenarioRun SlowSuccessor(Schedule schedule, SpannerRules? rules = null)
+    {
+        var options = new SpannerOptions { Clocks = TrueTimeOptions.Fixed(50.Milliseconds()) };
+        return new SpannerCluster(1, 1, 2, schedule, rules, options).Play(bank =>
+        {
+            bank.WaitForLeaders().Clock("A1").Ahead = 0.9;
+            bank.Do("c1", Transfer).RunFor(15.Milliseconds()).Crash("A1").Clock("A1").Ahead = -0.9;
+            bank.Restart("A1").Wait("c2", Transfer).Quiesce();
+        });
+    }
+
+    /// <summary>
+    /// The coordinator's log is slower than its patience with the votes. It has decided, so it must
+    /// keep the locks for which another transfer waits.
+    /// </summary>
+    /// <inheritdoc cref="Bank"/>
+    public static ScenarioRun SlowLog(Schedule schedule, SpannerRules? rules = null) =>
+        new SpannerCluster(1, 3, 2, schedule, rules, new SpannerOptions { Patience = 20.Milliseconds() }).Play(bank =>
+        {
+            // After a first transfer, both clients know the leader.
+            var leader = bank.WaitForLeaders().Wait("c1", Transfer).Wait("c2", Transfer).Leader("A");
+            var network = bank.Run.Network;
+            network.Hold(held => held.To == leader && bank.Members("A").Contains(held.From));
+            bank.Do("c1", Transfer).RunFor(15.Milliseconds()).Do("c2", Transfer).RunFor(40.Milliseconds());
+            network.Hold(null);
+            network.ReleaseAll();
+            bank.Quiesce();
+        });
+
+    /// <summary>An older transaction needs a lock that a younger one holds (§4.2.1).</summary>
+    /// <inheritdoc cref="Bank"/>
+    public static ScenarioRun OldAndYoung(Schedule schedule, SpannerRules? rules = null) =>
+        new SpannerCluster(1, 1, 2, schedule, rules).Play(bank =>
+        {
+            var tries = 0;
+            bank.WaitForLeaders().Do("c1", client => client.Run(async transaction =>
+            {
+                if (++tries == 1) await client.Pause(40.Milliseconds());
+                await SpannerStories.Transfer("x", "y", 1)(transaction);
+            }));
+            bank.RunFor(30.Milliseconds()).Do("c2", client => client.Run(async transaction =>
+            {
+                await SpannerStories.Transfer("x", "y", 1)(transaction);
+                await client.Pause(50.Milliseconds());
+            }));
+            bank.Quiesce().Run.Judge(SpannerProperties.OldestWins, tries == 1 ? null : $"c1 needs {tries} tries.");
+        });
+
+    /// <summary>
+    /// A participant has lost a transaction's read locks, and its first refusal is lost, too. It
+    /// must still learn the outcome, and answer the client.
+    /// </summary>
+    /// <inheritdoc cref="Bank"/>
+    public static ScenarioRun LostRefusal(Schedule schedule, SpannerRules? rules = null) =>
+        new SpannerCluster(2, 1, 1, schedule, rules).Play(bank =>
+        {
+            var run = bank.WaitForLeaders().Run;
+            var request = new CommitRequest(new("T1", TimeSpan.Zero), "A", 2, "lost", new Dictionary<string, long>());
+            run.Network.Cut("B1", "A1");
+            run.At(run.Now.SinceStart + 10.Milliseconds(), () => bank.Heal());
+            var answer = run.Call("c1", "B1", request, 1.Seconds());
+            run.Judge(Property.Answered, answer is Decided { IsCommitted: false } ? null : "B reports no abort.");
+        });
+
+    private static Task Transfer(SpannerClient client) => client.Run(SpannerStories.Transfer("x", "y", 1));
+}
