@@ -30,6 +30,7 @@ public sealed class ThreadGroup
     private static readonly Delay StepTime = Delay.Exponential(TimeSpan.Zero, TimeSpan.FromMicroseconds(1));
 
     private readonly List<GroupThread> _threads = [];
+    private readonly HashSet<string> _names = [];
     private readonly Queue<(GroupThread Thread, Func<Task> Code)> _starting = new();
     private readonly List<Race> _races = [];
     private OwnContext? _context;
@@ -221,7 +222,7 @@ public sealed class ThreadGroup
     private ThreadGroup Start(string name, Func<Task> code, bool isMain)
     {
         var (unique, copies) = (name, 1);
-        while (_threads.Exists(thread => thread.Name == unique)) unique = $"{name} {++copies}";
+        while (!_names.Add(unique)) unique = $"{name} {++copies}";
         var thread = new GroupThread(this, unique, _threads.Count, Simulation.Random.Fork(unique)) { IsMain = isMain };
         if (_running is not null) thread.Clock.Learn(_running.Clock);
         _threads.Add(thread);
