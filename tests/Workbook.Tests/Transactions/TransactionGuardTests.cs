@@ -20,18 +20,8 @@ public sealed class TransactionGuardTests
     }
 
     [Fact]
-    public void A_late_operation_does_not_open_a_prepared_transaction_again_after_a_reboot()
-    {
-        var first = new Execute("T1", 1, new(Verb.Add, "x", 1));
-        var done = (Executed)_bank.Crash("tc").Run.Call("c1", "A", first)!;
-        _bank.Run.Call("c1", "A", new Prepare("T1", new("A", done.Session, 1)));
-        _bank.Crash("A").Restart("A").RunFor(10.Milliseconds());
-
-        Assert.Null(_bank.Run.Call("c1", "A", first));
-
-        // An open transaction would have become idle by now, and lost its locks.
-        Assert.Contains(("x", "T1"), _bank.Held);
-    }
+    public void A_late_operation_does_not_open_a_prepared_transaction_again_after_a_reboot() =>
+        Assert.Null(TransactionScenarios.LateOperation(1).Violation);
 
     [Fact]
     public void A_lock_passes_over_a_waiter_that_has_timed_out_and_one_that_was_aborted()

@@ -54,6 +54,25 @@ public static class TransactionScenarios
                 .RunFor(400.Milliseconds());
         });
 
+    /// <summary>
+    /// A prepared server reboots while the coordinator is down. Then a late copy of the
+    /// transaction's first operation arrives. The locks must stay until the decision.
+    /// </summary>
+    /// <inheritdoc cref="Quiet"/>
+    public static ScenarioRun LateOperation(Schedule schedule, TransactionRules? rules = null) =>
+        new TransactionCluster(2, 1, schedule, rules).Play(bank =>
+        {
+            var (run, first) = (bank.Run, new Execute("T1", 1, new(Verb.Add, "x", 1)));
+            bank.Crash(TransactionCluster.Coordinator);
+            var session = (run.Call("c1", "A", first) as Executed)?.Session;
+            run.Call("c1", "A", new Prepare("T1", new("A", session, 1)));
+            bank.Crash("A").Restart("A").RunFor(10.Milliseconds());
+            run.Call("c1", "A", first, 10.Milliseconds());
+            var isLocked = bank.RunFor(500.Milliseconds()).Held.Contains(("x", "T1"));
+            run.Judge(TransactionProperties.Atomicity, isLocked ? null : "A has promised T1, but has unlocked x.");
+            bank.Quiesce();
+        });
+
     /// <summary>The <see cref="HardScenario"/>, on one to three servers with a disk each.</summary>
     /// <inheritdoc cref="Quiet"/>
     public static ScenarioRun Hard(Schedule schedule, TransactionRules? rules = null) => Hard(schedule, rules, 1);
