@@ -152,7 +152,8 @@ internal sealed class Probes(TextSpan? edit, Lazy<SemanticModel>? model) : CShar
     /// </summary>
     private List<ExpressionSyntax> FuelOf(SyntaxNode body) => body.Parent switch
     {
-        MethodDeclarationSyntax { Identifier.Text: "Receive" } => [Received],
+        // Only a process's Receive refills the fuel, and not that of a channel between threads.
+        MethodDeclarationSyntax { Identifier.Text: "Receive", ParameterList.Parameters.Count: 2 } => [Received],
         WhileStatementSyntax or ForStatementSyntax or DoStatementSyntax or CommonForEachStatementSyntax =>
             [edit?.Contains(body.Parent.SpanStart) == true ? BurnInEdit : Burn],
         MemberDeclarationSyntax or AccessorDeclarationSyntax or LocalFunctionStatementSyntax
