@@ -151,7 +151,9 @@ public static class FarmScenarios
             var (x, y) = (0L, 0L);
             farm.Transact("C2", async both => (x, y) = (await both.Read("x"), await both.Read("y")));
             run.Judge(Effects, x == y && x > count ? null : $"x is {x} and y is {y} after {count + 1} additions.");
-            farm.Restart("C1").Restart(lost);
+
+            // The old primary still has its memory, but must not trust it.
+            farm.Restart("C1").Restart(lost).Do(lost, machine => machine.Run(transaction => transaction.Read(key)));
             run.Eventually(FarmCluster.Progress, farm.Outsider, 100.Milliseconds()).RunToDeadlines();
             farm.Quiesce();
 

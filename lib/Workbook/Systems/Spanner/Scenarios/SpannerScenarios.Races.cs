@@ -60,6 +60,30 @@ public static partial class SpannerScenarios
         });
 
     /// <summary>
+    /// A leader must drop a transaction whose client has crashed, but keep one that is only slow.
+    /// </summary>
+    /// <inheritdoc cref="Bank"/>
+    public static ScenarioRun DeadAndSlow(Schedule schedule, SpannerRules? rules = null) =>
+        new SpannerCluster(1, 1, 2, schedule, rules).Play(bank =>
+        {
+            bank.WaitForLeaders().Do("c1", client => client.Run(transaction => ReadSlowly(client, transaction)));
+            bank.RunFor(10.Milliseconds()).Crash("c1");
+            bool? isDone = null;
+            bank.Wait("c2", async client => isDone = await client.Run(transaction => ReadSlowly(client, transaction)));
+            bank.Run.Judge(SpannerProperties.Progress, isDone == true ? null : "c2's slow transaction never commits.");
+            bank.Quiesce();
+
+            async Task ReadSlowly(SpannerClient client, SpannerTransaction transaction)
+            {
+                foreach (var key in bank.Keys)
+                {
+                    await transaction.Get(key);
+                    await client.Pause(new SpannerOptions().IdleTimeout / 2);
+                }
+            }
+        });
+
+    /// <summary>
     /// A participant has lost a transaction's read locks, and its first refusal is lost, too. It
     /// must still learn the outcome, and answer the client.
     /// </summary>
