@@ -153,7 +153,7 @@ internal sealed class Probes(TextSpan? edit, Lazy<SemanticModel>? model) : CShar
     private List<ExpressionSyntax> FuelOf(SyntaxNode body) => body.Parent switch
     {
         // Only a process's Receive refills the fuel, and not that of a channel between threads.
-        MethodDeclarationSyntax { Identifier.Text: "Receive", ParameterList.Parameters.Count: 2 } => [Received],
+        MethodDeclarationSyntax { Identifier.Text: "Receive", ParameterList.Parameters.Count: > 0 } => [Received],
         WhileStatementSyntax or ForStatementSyntax or DoStatementSyntax or CommonForEachStatementSyntax =>
             [edit?.Contains(body.Parent.SpanStart) == true ? BurnInEdit : Burn],
         MemberDeclarationSyntax or AccessorDeclarationSyntax or LocalFunctionStatementSyntax
