@@ -33,6 +33,10 @@ public sealed class CrawlTests
     }
 
     [Fact]
+    public void Each_style_fetches_each_page_of_a_tangled_web_once_in_any_order() =>
+        Assert.Empty(Explore.Seeds(Seeds.Count(30), ThreadScenarios.TangledCrawl).Violations);
+
+    [Fact]
     public void A_web_without_pages_is_refused() =>
         Assert.Contains(
             "no page to begin with",

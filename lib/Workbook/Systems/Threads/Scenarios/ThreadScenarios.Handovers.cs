@@ -46,7 +46,11 @@ public static partial class ThreadScenarios
             }
         }
 
-        static Task Use(Shared<int> variable, bool writes) => writes ? variable.Write(2) : variable.Read();
+        static async Task Use(Shared<int> variable, bool writes)
+        {
+            var value = await variable.Read();
+            if (writes) await variable.Write(value + 1);
+        }
 
         static async Task InOrder(bool synchronizesFirst, Func<Task> synchronize, Func<Task> use)
         {

@@ -72,6 +72,16 @@ public static partial class ThreadScenarios
         new WebCrawl(web, CrawlStyle.Channel, schedule, rules, pageTime).Play();
 
     /// <summary>
+    /// A crawl of a web with circles, a doubled link and a missing page. The seed picks the style.
+    /// </summary>
+    /// <param name="schedule">The schedule of the run, or just a seed.</param>
+    public static ScenarioRun TangledCrawl(Schedule schedule)
+    {
+        var web = new Web { { "a", "a", "b", "b", "nowhere" }, { "b", "a", "nowhere" } };
+        return new WebCrawl(web, (CrawlStyle)(schedule.Seed % 3), schedule, pageTime: TimeSpan.Zero).Play();
+    }
+
+    /// <summary>
     /// The serial crawler with <c>go</c> before its recursive call. Nothing waits for the new
     /// threads, so the main thread ends after the first page.
     /// </summary>
