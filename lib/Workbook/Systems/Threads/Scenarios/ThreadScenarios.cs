@@ -9,7 +9,7 @@ namespace Workbook.Threads;
 /// Small programs with a few threads, each correct in most or all interleavings. All of them can be
 /// explored.
 /// </summary>
-public static class ThreadScenarios
+public static partial class ThreadScenarios
 {
     /// <summary>The result of taking from an empty queue.</summary>
     internal const string NoItem = "nothing";
@@ -70,6 +70,16 @@ public static class ThreadScenarios
     public static ScenarioRun CrawlByChannel(
         Schedule schedule, Web web, ThreadRules? rules = null, TimeSpan? pageTime = null) =>
         new WebCrawl(web, CrawlStyle.Channel, schedule, rules, pageTime).Play();
+
+    /// <summary>
+    /// A crawl of a web with circles, a doubled link and a missing page. The seed picks the style.
+    /// </summary>
+    /// <param name="schedule">The schedule of the run, or just a seed.</param>
+    public static ScenarioRun TangledCrawl(Schedule schedule)
+    {
+        var web = new Web { { "a", "a", "b", "b", "nowhere" }, { "b", "a", "nowhere" } };
+        return new WebCrawl(web, (CrawlStyle)(schedule.Seed % 3), schedule, pageTime: TimeSpan.Zero).Play();
+    }
 
     /// <summary>
     /// The serial crawler with <c>go</c> before its recursive call. Nothing waits for the new
