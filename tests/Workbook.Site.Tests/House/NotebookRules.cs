@@ -51,6 +51,7 @@ internal static partial class NotebookRules
                 cell => cell.Kind == CellKind.Code ? CodeRules(cell) : PredictionRules.Broken(cell)),
             .. notebook.Cells.SelectMany(cell => EditorRules.Broken(path, cell)),
             .. TagRules(notebook),
+            .. UsingRules(notebook),
             .. LinkRules(path, notebook),
         ];
     }
@@ -101,6 +102,13 @@ internal static partial class NotebookRules
             before = cell.Tags;
         }
     }
+
+    /// <summary>A page runs a cell with a <c>using</c> line before every later cell.</summary>
+    private static IEnumerable<string> UsingRules(Notebook notebook) =>
+        from cell in notebook.Cells.Where(cell => cell.Kind == CellKind.Code).SkipLast(1)
+        where LibraryUsing().IsMatch(cell.Source) && Search().IsMatch(cell.Source)
+        select $"Cell {cell.Id} has a `using` line, so a page repeats its search before every later cell: "
+            + "move that line to a cell of its own.";
 
     /// <summary>
     /// A notebook names others, and files of the library, by links that also lead somewhere in an
@@ -154,6 +162,12 @@ internal static partial class NotebookRules
 
     [GeneratedRegex("^\\s*(#r |using (static )?[\\w.]+;|using \\w+ = [\\w.<>]+;)")]
     private static partial Regex Preparation();
+
+    [GeneratedRegex("^using Workbook\\.", RegexOptions.Multiline)]
+    private static partial Regex LibraryUsing();
+
+    [GeneratedRegex("\\b(WhatCanHappen\\.On|LitmusTable\\.Of|Mutant\\.Of)")]
+    private static partial Regex Search();
 
     [GeneratedRegex("^\\s*#(r|load)\\s+\"(?<what>[^\"\\n]*)\"", RegexOptions.Multiline)]
     private static partial Regex References();

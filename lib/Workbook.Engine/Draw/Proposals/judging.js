@@ -5,6 +5,9 @@ export class Judging {
   static slice = 400;
   static grace = 1500;
 
+  static compiling = "Compiling the system with your edit…";
+  static looking = "Looking for a counterexample…";
+
   // The library remembers one edit, so a second one pauses the first.
   static latest = null;
 
@@ -25,7 +28,7 @@ export class Judging {
     Judging.latest = this;
     this.isBusy = true;
     this.isStopping = false;
-    this.tell({ status: this.canGoOn ? "Looking for a counterexample…" : "Compiling the system with your edit…" });
+    this.tell({ status: this.canGoOn ? Judging.looking : Judging.compiling });
     this.ended = (async () => {
       await before;
       const news = await this.look().catch(error => {
@@ -47,7 +50,7 @@ export class Judging {
     const from = performance.now(), time = Math.max(channel.patience - (from - began), channel.patience / 2);
     for (let runs = 1; verdict.canGoOn && !this.isStopping && performance.now() - from < time;) {
       const asked = performance.now();
-      this.tell({ status: "Looking for a counterexample…", count: verdict.count, share: (asked - from) / time });
+      this.tell({ status: Judging.looking, count: verdict.count, share: (asked - from) / time });
       verdict = await this.ask(String(runs), 2 * channel.patience);
       runs = Math.ceil(runs * Math.min(2, Judging.slice / (performance.now() - asked + 1)));
     }
@@ -70,10 +73,10 @@ export class Judging {
         force?.();
       };
       const hear = ({ stop, share, amount }) => {
-        if (stop) force = stop;
+        force = stop ?? force;
         if (isGivenUp) stop?.();
+        else if (share === 1) this.tell({ status: step === "0" ? Judging.compiling : Judging.looking });
         else if (!stop) this.tell({ status: "Loading the compiler…", count: amount, share });
-        else if (step === "0") this.tell({ status: "Compiling the system with your edit…" });
       };
       const timer = limit && setTimeout(() => giveUp("A run did not end, so it was stopped. Look for an endless loop."), limit);
       this.channel.ask("judge", [this.place, this.channel.permit ?? "", step, this.text].join("\n"), hear)
@@ -90,9 +93,10 @@ export class Judging {
     setTimeout(() => { if (this.isBusy && this.ended === ended) this.giveUp?.("Stopped."); }, Judging.grace);
   }
 
-  // The text has changed, so nobody wants this verdict.
+  // The text has changed, so nobody wants this verdict. The last question may end in peace, because
+  // force would cost the next try its warm compiler.
   forget() {
     this.tell = () => {};
-    if (this.isBusy) this.stop();
+    this.isStopping = true;
   }
 }

@@ -23,7 +23,7 @@ internal sealed class ZooKeeperLitmus : LitmusSystem
     {
         // A spare client lets the programs use any of the servers, the leader too.
         var zk = new ZooKeeperCluster(3, question.Test.Programs.Count + 1, schedule, question.Rules<ZooKeeperRules>());
-        foreach (var key in question.Test.Keys) zk.Create($"/{key}");
+        foreach (var key in question.Test.Keys) zk.Create($"/{key}", LitmusTest.Initial);
         return new(zk.RunFor(Spread).Run, zk.Clients, zk.Servers, Do) { Shows = IsShown };
     }
 
