@@ -31,6 +31,9 @@ internal sealed class MutantCompiler(Assembly library)
         + "global using System.IO; global using System.Linq; global using System.Threading; "
         + "global using System.Threading.Tasks;";
 
+    /// <summary>A page must fetch these, so they count only if a source names them.</summary>
+    private static readonly string[] Optional = ["NBitcoin", "Nethereum", "System.Data"];
+
     private static readonly CSharpParseOptions Language = new(LanguageVersion.Latest, DocumentationMode.None);
 
     private readonly ConcurrentDictionary<(string Path, string Systems), SyntaxTree> _unchanged = [];
@@ -44,6 +47,10 @@ internal sealed class MutantCompiler(Assembly library)
         var edited = Parse(file, Moved(text, systems));
         if (ErrorsOf(edited.GetDiagnostics()) is { Count: > 0 } misspelt) return new(null, misspelt, false);
         var others = Others(new() { [file] = text }, systems);
+
+        // Most errors are in the edited file, and checking one file takes a fraction of the time.
+        var own = others.AddSyntaxTrees(edited).GetSemanticModel(edited).GetDiagnostics();
+        if (ErrorsOf(own) is { Count: > 0 } mistakes) return new(null, mistakes, false);
         var probed = Probes.AddToEdited(others, edited, Moved(SystemSources.Read(file)!, systems), out var isProbed);
         return Emit(others.AddSyntaxTrees(probed), isProbed);
     }
@@ -68,11 +75,20 @@ internal sealed class MutantCompiler(Assembly library)
     private CSharpCompilation Others(Dictionary<string, string> edited, IReadOnlyList<string> systems)
     {
         var key = string.Join('|', systems);
-        var unchanged = SystemSources.Needed(systems, edited).Except(edited.Keys).Select(path => _unchanged.GetOrAdd(
+        var needed = SystemSources.Needed(systems, edited);
+        var packages = Packages(needed.Select(path => edited.GetValueOrDefault(path) ?? SystemSources.Read(path)!));
+        var unchanged = needed.Except(edited.Keys).Select(path => _unchanged.GetOrAdd(
             (path, key), _ => Probes.AddToUnchanged(Parse(path, Moved(SystemSources.Read(path)!, systems)))));
 
         // Compilations that derive from one share its imported symbols, so only the first is slow.
-        return _empty.GetOrAdd(key, _ => Empty(systems)).AddSyntaxTrees(unchanged);
+        return _empty.GetOrAdd(string.Join('|', packages), _ => Empty(packages)).AddSyntaxTrees(unchanged);
+    }
+
+    /// <summary>The optional assemblies that some of these sources name.</summary>
+    private static string[] Packages(IEnumerable<string> sources)
+    {
+        var text = string.Concat(sources);
+        return Array.FindAll(Optional, name => text.Contains($"using {name}", StringComparison.Ordinal));
     }
 
     private CompiledMutant Emit(CSharpCompilation compilation, bool isProbed)
@@ -96,26 +112,23 @@ internal sealed class MutantCompiler(Assembly library)
             .Distinct().Take(MostErrors),
     ];
 
-    private CSharpCompilation Empty(IReadOnlyList<string> systems) => CSharpCompilation.Create(
+    private CSharpCompilation Empty(string[] packages) => CSharpCompilation.Create(
         AssemblyName,
         [Parse("Usings.cs", Usings)],
-        References(systems).Select(MetadataOf),
+        References(packages).Select(MetadataOf),
         new(OutputKind.DynamicallyLinkedLibrary, optimizationLevel: OptimizationLevel.Release, allowUnsafe: true,
             concurrentBuild: false, warningLevel: 0, nullableContextOptions: NullableContextOptions.Annotations));
 
-    /// <summary>
-    /// The library and what it refers to. A package counts only if the systems name it, because a
-    /// page would have to fetch it.
-    /// </summary>
-    private List<Assembly> References(IReadOnlyList<string> systems)
+    /// <summary>The library, the parts of .NET that it refers to, and these packages.</summary>
+    private List<Assembly> References(string[] packages)
     {
-        var sources = string.Concat(SystemSources.Paths
-            .Where(path => systems.Contains(SystemSources.SystemOf(path))).Select(SystemSources.Read));
         var context = AssemblyLoadContext.GetLoadContext(library)!;
         List<Assembly> all = [library, typeof(object).Assembly];
         all.AddRange([.. library.GetReferencedAssemblies()
-            .Where(name => name.Name!.Split('.')[0] is "System" or "Microsoft" or "Workbook"
-                || sources.Contains($"using {name.Name.Split('.')[0]}", StringComparison.Ordinal))
+            .Where(name => Array.Find(Optional, start => name.Name!.StartsWith(start, StringComparison.Ordinal))
+                is { } package
+                    ? packages.Contains(package)
+                    : name.Name!.Split('.')[0] is "System" or "Microsoft" or "Workbook")
             .Select(Load).OfType<Assembly>().Except(all)]);
 
         // Many of .NET's public assemblies only forward their types to private ones.
