@@ -100,9 +100,11 @@ internal sealed class MutantSearch(LoadedMutant mutant, int? switchedOn = null)
 
         void Keep(Judgement kind, string sentence, ScenarioRun? failing = null)
         {
-            if (_worst?.Kind <= kind) return;
+            // Of two stuck runs, the shorter one has the clearer story.
+            var events = failing?.Run.Events ?? long.MaxValue;
+            if (_worst is { } worst && (worst.Kind, worst.Events).CompareTo((kind, events)) <= 0) return;
             Lazy<ScenarioRun>? smallest = failing is null ? null : new(() => Shrunk(scenario, failing));
-            _worst = new(kind, sentence, scenario, schedule, smallest);
+            _worst = new(kind, sentence, scenario, schedule, events, smallest);
         }
     }
 
@@ -152,5 +154,10 @@ internal sealed class MutantSearch(LoadedMutant mutant, int? switchedOn = null)
     }
 
     private sealed record Finding(
-        Judgement Kind, string Sentence, SystemScenario Scenario, Schedule Schedule, Lazy<ScenarioRun>? Smallest);
+        Judgement Kind,
+        string Sentence,
+        SystemScenario Scenario,
+        Schedule Schedule,
+        long Events,
+        Lazy<ScenarioRun>? Smallest);
 }
