@@ -72,6 +72,7 @@ export class OwnEdit {
     if (this.field.value === this.original) return this.show({ status: "Change something first." });
     if (!this.judging?.canGoOn) {
       this.result.replaceChildren();
+      this.shownHtml = null;
       this.result.classList.remove("cl-stale");
       this.judging = new Judging(this.channel, this.place, this.field.value, news => this.show(news));
     }
@@ -89,8 +90,9 @@ export class OwnEdit {
     this.meter.hidden = !isBusy;
     if (share === null) this.meter.removeAttribute("value");
     else this.meter.value = share;
-    if (!verdict) return;
+    if (!verdict || verdict.html === this.shownHtml) return;
 
+    this.shownHtml = verdict.html;
     this.result.innerHTML = verdict.html;
     for (const line of verdict.lines) this.copy.children[line - this.firstLine]?.classList.add("cl-error");
   }

@@ -45,6 +45,7 @@ internal sealed class LiveEdits
             ("headline", verdict.Headline),
             ("count", Count(verdict)),
             ("canGoOn", !verdict.IsFinal),
+            ("hasFailed", verdict.Kind < Judgement.NoCounterexample),
             ("hasRun", verdict.Smallest is not null),
             ("lines", verdict.Errors.Where(error => error.File == excerpt.File).Select(error => error.Line)),
             ("html", Html(verdict, excerpt.File, isDrawn: step == "draw"))).Text;
@@ -61,8 +62,7 @@ internal sealed class LiveEdits
 
     private static string Count(MutantVerdict verdict) => string.Create(
         CultureInfo.InvariantCulture,
-        $"runs: {verdict.Runs:N0}; through your edit: {verdict.Reached:N0}"
-            + $"{(verdict.Kind < Judgement.NoCounterexample ? ". One has failed, and a worse one may follow." : "")}");
+        $"{verdict.Reached:N0} of {Words.Count(verdict.Runs, "run")} reached your edit.");
 
     /// <summary>
     /// Shrinking takes seconds, so the first words are about the run as it was found.
@@ -74,7 +74,9 @@ internal sealed class LiveEdits
                 error => error.File == file ? $"Line {error.Line}: {error.Message}" : $"{error}"))
             : (isDrawn ? null : verdict.FirstFailure) ?? verdict.Reason;
         return ProposalsHtml.Box(verdict.Kind, RecordedVerdict.HeadlineOf(verdict), reason)
-            + (isDrawn ? verdict.Counterexample?.Story().ToMimeBundle().Html : "");
+            + (isDrawn && verdict.Counterexample is { } run
+                ? ProposalsHtml.Introduction(verdict.Kind) + run.Story().ToMimeBundle().Html
+                : "");
     }
 
     private static string AskForPermission(string hash) => StageJson.Object(

@@ -10,7 +10,7 @@ namespace Workbook.Mutants;
 /// </summary>
 internal static partial class ProposalsHtml
 {
-    private const string Task = "Decide about each proposal. It is *unsafe* if some run can break a promise, *stuck* "
+    private const string Task = "Decide about each proposal. It is *unsafe* if some run can break a property, *stuck* "
         + "if the system can stop making progress, and *harmless* if neither can happen.";
 
     private static readonly string Style = Resource.Style("kit.css", "wb-change")
@@ -38,6 +38,11 @@ internal static partial class ProposalsHtml
         <div class="cl-verdict" data-hue="{(kind < Judgement.NoCounterexample ? "bad" : "grey")}">
         <p class="cl-text"><b>{Encode(headline)}</b></p>{string.Concat(reason.Split('\n').Select(Sentence))}</div>
         """;
+
+    /// <summary>The sentence above a counterexample, if it needs one.</summary>
+    public static string Introduction(Judgement kind) => kind == Judgement.Stuck
+        ? Sentence("A stuck run has no single bad step. The pictures show its end, where the scenario gave up.")
+        : "";
 
     /// <summary>Asks the reader of an editor to run a line of code.</summary>
     public static string Permission(string code) => $"""
@@ -75,7 +80,7 @@ internal static partial class ProposalsHtml
 
     /// <summary>A site loads the picture with a script, so the words are there, too.</summary>
     private static string Counterexample(RecordedVerdict verdict) => verdict.Picture.Length == 0 ? "" : $"""
-        <div class="cl-run">{MimeBundle.Later(verdict.PictureHtml())}
+        <div class="cl-run">{Introduction(verdict.Kind)}{MimeBundle.Later(verdict.PictureHtml())}
         <noscript>{string.Concat(verdict.Story.Select(Sentence))}</noscript></div>
         """;
 
