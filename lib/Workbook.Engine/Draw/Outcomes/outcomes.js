@@ -64,6 +64,9 @@ class OutcomeSheet {
       this.edit();
       this.listOutcomes();
     });
+    this.list.addEventListener("click", event => {
+      if (this.state !== "guessing" && event.target instanceof HTMLInputElement) event.preventDefault();
+    });
     this.list.addEventListener("toggle", ({ target }) => this.drawRun(target), true);
     this.draw();
   }
@@ -287,7 +290,9 @@ class OutcomeSheet {
       const tick = row.querySelector("input"), truth = shouldTick[row.dataset.verdict];
       const mark = !isChecked ? "" : truth === undefined ? "open" : truth === tick.checked ? "right" : "wrong";
       const words = { open: "undecided", right: "✓ right", wrong: truth ? "✗ missed" : "✗ wrong" };
-      tick.disabled = this.state !== "guessing";
+      // A disabled box would be too pale to show the reader's tick.
+      tick.disabled = false;
+      tick.setAttribute("aria-disabled", String(this.state !== "guessing"));
       row.dataset.mark = mark;
       setText(row.querySelector(".oc-mark"), words[mark] ?? "");
       return mark;

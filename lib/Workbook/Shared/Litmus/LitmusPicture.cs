@@ -55,6 +55,9 @@ internal sealed partial class LitmusPicture
 
     private IEnumerable<Mark> Results() =>
         from step in _test.Steps
+        // Some systems report all steps of a transaction at its end.
+        where step.Verb is not (LitmusVerb.Begin or LitmusVerb.Try)
+            || !_test.StepsOf(step.Program).Any(next => next.Index > step.Index && _run.EndOf(next) == _run.EndOf(step))
         let result = _run.Results[step.Index]
         let label = step.Verb is LitmusVerb.Commit or LitmusVerb.Abort ? result
             : _test.HasTransactions && result == LitmusTransaction.Aborted ? $"{step} fails"
