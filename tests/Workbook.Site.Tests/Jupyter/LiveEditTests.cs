@@ -23,12 +23,12 @@ public sealed class LiveEditTests(SiteInBrowser site) : IDisposable
     {
         await using var open = await site.OpenServedAsync(new Uri("about:blank"));
         await using var notebook = await OpenNotebook.StartAsync();
-        var html = await notebook.ShowAsync("Workbook.Mutants.Proposals.For(\"Raft\")");
+        var html = await notebook.ShowAsync("Workbook.Mutants.Proposals.For(\"Seats\")");
         var file = _folder.Write("editor.html", $"<!doctype html><meta charset='utf-8'>{html}");
         await open.Page.GotoAsync(new Uri(file).AbsoluteUri);
         var edit = await EditOnPage.OpenAsync(open.Page);
 
-        await edit.JudgeAsync("VotedFor = request.CandidateId;", "");
+        await edit.JudgeAsync("rules.LearnFromVoters", "false");
         await Expect(edit.Result).ToContainTextAsync("run this line in a new cell", Soon);
         var permission = await edit.Result.Locator("code").InnerTextAsync();
         await notebook.ShowAsync(permission);
@@ -39,7 +39,7 @@ public sealed class LiveEditTests(SiteInBrowser site) : IDisposable
         // A thief has all that the notebook saves: the channel's secret, and the cell with the
         // hash.
         var (thief, hash) = (new ShownStage(html), Regex.Match(permission, "[0-9a-f]{32}").Value);
-        var question = $"Raft 0\n{hash}\n1\nSystem.Environment.Exit(1);";
+        var question = $"Seats 0\n{hash}\n1\nSystem.Environment.Exit(1);";
         Assert.Contains("needs your permission", await thief.AskAsync("judge", question, Stop));
 
         await open.Page.ReloadAsync();

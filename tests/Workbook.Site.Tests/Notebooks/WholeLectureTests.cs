@@ -38,9 +38,13 @@ public sealed class WholeLectureTests
     }
 
     [Fact]
-    public async Task A_lecture_shows_the_same_in_both_engines()
+    public async Task A_lecture_and_a_mutant_show_the_same_in_both_engines()
     {
-        var notebook = NotebookFile.Read(PathOf("04-virtual-machine-ft.ipynb"));
+        const string mutant = """
+            Workbook.Mutants.Mutant.Of("Seats/SeatServer.cs", "rules.LearnFromVoters", "false").Judge()
+            """;
+        var lecture = NotebookFile.Read(PathOf("04-virtual-machine-ft.ipynb"));
+        var notebook = lecture with { Cells = [.. lecture.Cells, new("mutant", CellKind.Code, mutant, [])] };
         var options = BothEnginesTests.Options;
         var polyglot = await BothEnginesTests.PolyglotAsync();
 
@@ -49,6 +53,7 @@ public sealed class WholeLectureTests
 
         Assert.Equal(ours.Cells.Select(Shown), theirs.Cells.Select(Shown));
         Assert.Equal(0, ours.Failed);
+        Assert.Contains("Unsafe", Shown(theirs.Cells[^1]));
     }
 
     [Theory]

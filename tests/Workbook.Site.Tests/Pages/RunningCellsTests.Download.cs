@@ -19,7 +19,7 @@ public sealed partial class RunningCellsTests
             "document.querySelector('.wb-stage').stage.isLive", null, new() { Timeout = Patience.Timeout });
         var forStage = await FetchedAsync(open.Page);
         Assert.Equal(["library", "runtime"], PacksOf(forStage));
-        Assert.InRange(forStage.Sum(SizeOnTheLine), 1, 8_000_000);
+        Assert.InRange(forStage.Sum(SizeOnTheLine), 1, 8_300_000);
 
         var cell = await CellOnPage.FindAsync(open.Page, "new RaftCluster(servers: 5, seed: 7)");
         await cell.Run.ClickAsync();

@@ -6,29 +6,34 @@ namespace Workbook.Site.Tests.Pages;
 /// <summary>A reader's own edit of a system is compiled and judged in the page.</summary>
 public sealed partial class RunningCellsTests
 {
-    /// <summary>One story, because each page takes seconds to start its compiler.</summary>
+    /// <summary>
+    /// One story about the smallest system, because each page takes seconds to start its compiler.
+    /// </summary>
     [Fact]
-    public async Task A_reader_mistypes_loops_stops_and_then_breaks_raft_and_the_edit_outlasts_the_page()
+    public async Task A_reader_mistypes_loops_stops_and_breaks_a_system_and_a_kept_edit_does_not_run()
     {
-        await using var open = await OpenAsync("05-raft.html");
+        await using var open = await OpenAsync("00-start.html");
         var edit = await EditOnPage.OpenAsync(open.Page);
+        const string count = "Count(from);";
 
-        await edit.JudgeAsync("PersistVote();", "PersistVotes();");
-        await Expect(edit.Result).ToContainTextAsync("'PersistVotes' does not exist", Soon);
-        await Expect(edit.WrongLine).ToContainTextAsync("PersistVotes();");
+        await edit.JudgeAsync(count, "Counts(from);");
+        await Expect(edit.Result).ToContainTextAsync("'Counts' does not exist", Soon);
+        await Expect(edit.WrongLine).ToContainTextAsync("Counts(from);");
         Assert.Equal(["compiler", "library", "mutation", "runtime"], PacksOf(await FetchedAsync(open.Page)));
 
-        await edit.JudgeAsync("PersistVote();", "while (grant) { }");
+        await edit.JudgeAsync(count, "while (Term > 0) { }");
         await Expect(edit.Result).ToContainTextAsync("loop for ever", Soon);
 
-        await edit.JudgeAsync("PersistVote();", "PersistVote(); PersistVote();");
-        await Expect(edit.Count).ToContainTextAsync("runs", Soon);
+        await edit.JudgeAsync(count, count + count);
+        await Expect(edit.Count).ToContainTextAsync("reached your edit", Soon);
         await edit.PressAsync("Stop");
         await Expect(edit.Button("Stop")).ToBeHiddenAsync(new() { Timeout = Patience.Timeout });
 
-        await edit.JudgeAsync("VotedFor = request.CandidateId;", "");
+        await edit.JudgeAsync("rules.LearnFromVoters", "false");
         await edit.KeepLookingUntilAsync("Unsafe");
         await Expect(edit.Result.Locator("svg:visible").First).ToBeVisibleAsync(new() { Timeout = Patience.Timeout });
+
+        await TheMutantsCompilerIsWholeAsync(await CellOnPage.FindAsync(open.Page, "new SeatCluster("));
         Assert.Empty(open.Complaints);
 
         var written = await edit.Field.InputValueAsync();
@@ -38,17 +43,25 @@ public sealed partial class RunningCellsTests
         Assert.DoesNotContain("mutation", PacksOf(await FetchedAsync(open.Page)));
     }
 
-    [Fact]
-    public async Task A_mutant_is_judged_in_a_cell_of_the_page()
+    /// <summary>
+    /// The trimmer sees the mutants' compiler as built against a newer Roslyn, where a call may
+    /// bind to another overload. So a cell looks up every member that the real one calls.
+    /// </summary>
+    private static async Task TheMutantsCompilerIsWholeAsync(CellOnPage cell)
     {
-        await using var open = await OpenAsync("06-debugging.html");
-        var cell = await CellOnPage.FindAsync(open.Page, "Mutant.Of(");
-        var published = await WordsAsync(cell);
-
+        await cell.WriteAsync("""
+            var verdict = Workbook.Mutants.Mutant.Of("Seats/SeatServer.cs", "private void BecomeSpare()", "?").Judge();
+            var module = System.Reflection.Assembly.Load("Workbook.Mutation").ManifestModule;
+            var (found, missing) = (0, "");
+            for (var row = 1; row < 5000; row++)
+            {
+                try { module.ResolveMember(0x0A000000 + row); found++; }
+                catch (ArgumentOutOfRangeException) { break; }
+                catch (Exception error) { missing += error.Message; }
+            }
+            $"{verdict.Kind}; members: {found > 100}; missing: {missing}."
+            """);
         await cell.Run.ClickAsync();
-
-        await Expect(cell.Status).ToContainTextAsync("Ran in", Soon);
-        Assert.Equal(published.Split('\n')[0], (await WordsAsync(cell)).Split('\n')[0]);
-        Assert.Empty(open.Complaints);
+        await Expect(cell.Output).ToHaveTextAsync("DoesNotCompile; members: True; missing: .", Patience);
     }
 }
