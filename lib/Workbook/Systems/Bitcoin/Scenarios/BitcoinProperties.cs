@@ -14,6 +14,9 @@ internal static class BitcoinProperties
     public static Property SpentOnce { get; } = new(
         "Valid chain", "A chain spends each coin at most once.", "A chain spends one coin twice");
 
+    public static Property ValidBlocks { get; } = new(
+        "Valid blocks", "A chain has only blocks that keep all rules.", "A peer accepts a false block");
+
     public static Property Kept { get; } = new(
         "No lost payments",
         "A valid payment that was mined stays in the chain, or waits to be mined again.",

@@ -72,6 +72,26 @@ public static class BlockstackScenarios
     }
 
     /// <summary>
+    /// A thief at p5 copies the hash in p1's waiting preorder, burns nothing, and pays ten times
+    /// the fee. Later it claims the name that p1 has revealed. The scenario fails if that works.
+    /// </summary>
+    /// <inheritdoc cref="FrontRunner"/>
+    public static ScenarioRun CopiedPreorder(Schedule schedule, BlockstackRules? rules = null) =>
+        new BlockstackCluster(schedule, rules, peers: 5, confirmations: 3).Play(names =>
+        {
+            var claim = names.Preorder("p1", Wanted);
+            NameOperation.Read(claim.Bytes.Span, out var seen);
+            var copy = names.RunFor(20.Seconds()).Preorder(names.Want("p5", "any.id"), seen.NameHash, 0, HighFee);
+            Step(names, "p1 sends a preorder. p5 copies its hash, burns nothing, and offers ten times the fee.");
+            claim = names.Confirm(copy).Confirm(claim).Register(claim);
+            Step(names.Confirm(claim), $"p1 registers, and so reveals the name. {Owner(names, "p1")}");
+            names.Labels.Clear();
+            copy = names.Preorder("p5", Wanted);
+            names.Confirm(names.Confirm(copy).Register(copy));
+            JudgeOwner(names, claim, "p1 has paid first, but the server took p5's unpaid copy for p1's preorder.");
+        });
+
+    /// <summary>
     /// p1 and p5 both preorder a name, and then the network splits. Each registers on its own side,
     /// waits for at most four blocks, and asks its own server who owns the name. Then the network
     /// heals. The scenario fails if an owner loses the name.

@@ -78,14 +78,13 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
         var lost = _promised.Find(entry => !Log.Entries.Contains(entry));
         if (_isHonest && lost is not null)
             Run.Judge(TransparencyProperties.MergedInTime, $"The entry for {lost.Certificate.Name} is not in the log");
-        if (Browser.IsFooled)
-        {
-            Run.Eventually(
-                TransparencyProperties.Detected, () => Watchers.Any(watcher => watcher.Found is not null), FoundWithin)
-                .RunToDeadlines();
-        }
 
+        // The design promises an alarm by a deadline, so a later one is a failure of safety.
+        if (Browser.IsFooled && !Run.RunUntil(IsAlarmRaised, FoundWithin) && !Run.IsCutOff)
+            Run.Judge(TransparencyProperties.Detected, "Five days after the faults, nobody has raised the alarm");
         return base.Quiesce();
+
+        bool IsAlarmRaised() => Watchers.Any(watcher => watcher.Found is not null);
     }
 
     /// <summary>The log's size, and any problem that the browser or the owner has found.</summary>
@@ -124,6 +123,8 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
     /// <summary>Reports an accusation against an honest log before any other violation.</summary>
     protected override ScenarioRun Judged(ScenarioRun played)
     {
+        // Any forgery stays hidden if the shrinker drops the gossip, so it may remove only faults.
+        if (played.Broken?.Property == TransparencyProperties.Detected) played = played with { IsSafety = false };
         if (!_isHonest || Watchers.FirstOrDefault(watcher => watcher.Found is { IsLie: true }) is not { } wrong)
             return played;
         return played.Breaking(new(TransparencyProperties.NoFalseAlarm, $"The {wrong.Self} says: {wrong.Found!.What}"));

@@ -64,7 +64,7 @@ public static class EthereumScenarios
             var ledger = new Ledger(world, "Nodes", () =>
                 [.. world.Nodes.Select(node => (node.Name, world.Run[node].IsUp ? "mining" : "stuck"))]);
             ledger.Step("mallory deploys a contract with an endless loop.");
-            var call = world.Mallory.Prepare(loop, "run", gasLimit: 100_000);
+            var (call, before) = (world.Mallory.Prepare(loop, "run", gasLimit: 100_000), world.Mallory.Balance);
             world.Submit(call);
             ledger.Step("She calls it. Her transaction spreads to every node.");
             world.Run.RunUntil(() => world.Up.Count() < Nodes || world.ReceiptOf(call) is not null, 20.Minutes());
@@ -72,6 +72,10 @@ public static class EthereumScenarios
             world.RunFor(World.Interval * 20);
             ledger.Step("The other nodes run the same call.");
             world.Run.Judge(Ends, world.Up.Any() ? null : "Every node is stuck in the loop, so no more blocks come.");
+            if (world.Up.Count() < Nodes || world.ReceiptOf(call) is null) return;
+            var paid = before - world.Mallory.Balance;
+            world.Run.Judge(PaidFor, paid == call.MaxFee * call.GasLimit ? null
+                : $"Every node did {call.GasLimit:N0} gas of work, but mallory has paid {Ether.Text(paid)} for it.");
         });
 
     /// <summary>

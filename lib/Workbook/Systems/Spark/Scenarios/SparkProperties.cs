@@ -10,6 +10,9 @@ internal static class SparkProperties
     public static readonly Property FaultTolerance = new(
         "Fault tolerance", "A job gives the same result as one machine that never fails.", "A job has no right result");
 
+    public static readonly Property Finishes = new(
+        "Progress", "A job finishes as long as the driver and some workers are alive.", "A job never finishes");
+
     public static readonly Property Immutability = new(
         "Immutability", "A dataset has the same records every time it is read.", "A dataset changes");
 

@@ -15,6 +15,8 @@ public static class SparkScenarios
 {
     private static readonly NodeId[] Workers = ["w1", "w2", "w3", "w4"];
 
+    private static readonly TimeSpan Deadline = 5.Minutes();
+
     private static readonly ClusterOptions Slow = new() { TaskStartup = 100.Milliseconds(), LostAfter = 1.Seconds() };
 
     /// <summary>
@@ -252,6 +254,9 @@ public static class SparkScenarios
             cluster, new SparkOptions { Partitions = 6, Memory = memory, Rules = rules ?? SparkRules.All });
         cluster.Run.Plan(faults);
         if (faults.Count > 0) ExpectLosses(cluster.Run, () => spark.Jobs);
+
+        // The deadline ends a program whose action never returns.
+        cluster.Run.Eventually(SparkProperties.Finishes, () => "The program still waits for a job", Deadline);
         return cluster.Play(_ => cluster.Run.Judge(Broken()));
 
         Violation? Broken()
@@ -262,7 +267,7 @@ public static class SparkScenarios
             }
             catch (SparkException exception)
             {
-                return new(SparkProperties.FaultTolerance, exception.Message);
+                return new(SparkProperties.Finishes, exception.Message) { IsLiveness = true };
             }
         }
     }

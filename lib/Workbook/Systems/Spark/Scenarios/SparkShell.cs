@@ -60,7 +60,9 @@ public sealed class SparkShell : Cluster<SparkShell>
     public override SparkShell Quiesce()
     {
         if (base.Quiesce().Run.IsCutOff) return this;
-        Run.Judge(FirstWrong(Run.Requests.TakeLast(Run.Operations.Count)));
+        var failure = Run.Requests.TakeLast(Run.Operations.Count).Select(request => request.Answer)
+            .FirstOrDefault(answer => answer is not null && _failures.Contains(answer));
+        if (failure is not null) Run.Judge(new Violation(SparkProperties.Finishes, failure) { IsLiveness = true });
         return this;
     }
 

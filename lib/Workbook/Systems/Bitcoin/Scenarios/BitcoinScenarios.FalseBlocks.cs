@@ -1,0 +1,104 @@
+using Workbook.Check;
+using Workbook.Sim;
+using static Workbook.Bitcoin.BitcoinProperties;
+
+namespace Workbook.Bitcoin;
+
+/// <summary>A scenario in which a miner breaks the rules for blocks.</summary>
+public static partial class BitcoinScenarios
+{
+    /// <summary>
+    /// p2 has mined the newest block. p1 offers it one longer branch after another, each with a
+    /// false block under a valid one. p2 must keep its chain, until p1 offers a true branch.
+    /// </summary>
+    /// <param name="schedule">The seed or schedule of the run.</param>
+    /// <param name="rules">The rules in force. The default is all of them.</param>
+    public static ScenarioRun FalseBranches(Schedule schedule, BitcoinRules? rules = null) =>
+        new BitcoinCluster(schedule, new() { Peers = 2, Rules = rules ?? BitcoinRules.All }).Play(cluster =>
+        {
+            var (cheat, victim) = (cluster["p1"], cluster["p2"]);
+            (cheat.HashRate, victim.HashRate) = (0, 0);
+            var miner = new FalseMiner(cheat);
+            cluster.Tell<BitcoinPeer>("p2", peer => peer.Mine()).RunFor(10.Seconds());
+            var (tip, money) = (victim.Chain.Tip, victim.Chain.Unspent.Total);
+            cluster.Frame("p2 mines a block. p1 starts a branch at the block before it.", cluster.Chains(["p2"]));
+            foreach (var (lie, block) in miner.Lies())
+            {
+                Offer(block);
+                if (victim.Chain.Tip == tip && victim.Chain.Unspent.Total == money) continue;
+                cluster.Frame($"p1 mines a block that {lie}, and a valid one on top.", cluster.Chains(["p2"]));
+                cluster.Run.Judge(ValidBlocks, $"p2's chain has changed because of a block that {lie}.");
+            }
+
+            var end = Offer(miner.Truth());
+            cluster.Run.Judge(victim.Chain.Tip.Hash == end || cluster.Run.IsCutOff ? null
+                : new Violation(OneChain, "p2 refuses a valid branch with more work.") { IsLiveness = true });
+
+            // The network decides which of the two blocks arrives first.
+            Hash256 Offer(Block block)
+            {
+                var child = miner.OnTopOf(block);
+                foreach (var sent in (Block[])[block, child])
+                    cluster.Tell<BitcoinPeer>("p1", peer => peer.OwnHost.Send("p2", new BlockMessage(sent)));
+                cluster.RunFor(10.Seconds());
+                return child.Hash;
+            }
+        });
+
+    /// <summary>Mines rival blocks, all on top of the block that is now a peer's last.</summary>
+    private sealed class FalseMiner(BitcoinPeer peer)
+    {
+        /// <summary>The bit that makes an input wait for a time, and not for blocks.</summary>
+        private const uint ByTime = 1 << 22;
+
+        private readonly BlockTemplate _next = peer.Pool.Template(peer.Wallet.Script, peer.Clock, "rival");
+        private readonly uint _median = peer.Chain.Tip.MedianTime;
+        private readonly Coin _coin = peer.Wallet.Coins[0];
+        private readonly Coin _young = peer.Chain.Unspent.CoinsOf(peer.Wallet.Script).Except(peer.Wallet.Coins).First();
+        private readonly Coin _foreign = peer.Chain.Unspent.CoinsOf(BitcoinCluster.ScriptOf(peer.Neighbours[0]))
+            .MinBy(coin => peer.Chain.Unspent.Find(coin.OutPoint)?.Height)!;
+
+        private uint Age => (uint)(_next.Height - peer.Chain.BlockOf(_coin.OutPoint.Txid)!.Height);
+
+        /// <summary>Blocks that break one rule each.</summary>
+        public IEnumerable<(string Lie, Block Block)> Lies() =>
+        [
+            ("spends one coin twice", With(Spend(_coin), Spend(_coin, fee: 1))),
+            ("spends p2's coin", With(Spend(_foreign with { Output = new(_foreign.Amount, peer.Wallet.Script) }))),
+            ("spends a coin that was never made", With(Spend(_coin with { OutPoint = new(_next.Previous, 0) }))),
+            ("spends a reward that is too young", With(Spend(_young))),
+            ("pays out more than a coin holds", Mined(_next with { Transactions = [Spend(_coin, -1)], Fees = -1 })),
+            ("pays its miner too much", Mined(_next with { Transactions = [Spend(_coin, 1)], Fees = 2 })),
+            ("ignores a lock on the height", With(Spend(_coin, lockTime: (uint)_next.Height))),
+            ("ignores a lock on the time", With(Spend(_coin, lockTime: _median))),
+            ("ignores an input's wait for blocks", With(Spend(_coin, sequence: Age + 1))),
+            ("ignores an input's wait for a time", With(Spend(_coin, sequence: ByTime | 100))),
+            ("states a wrong height", Mined(_next with { Height = _next.Height + 1 })),
+            ("states a wrong target", Mined(_next with { Target = CompactTarget.ForWork(8) })),
+            ("has an old version", Mined(_next with { Version = 1 })),
+            ("is dated too early", Mined(_next with { Time = _median })),
+            ("is dated tomorrow", Mined(_next with { Time = _next.Time + (24 * 60 * 60) })),
+            ("has no proof of work", Enumerable.Range(0, 100).Select(nonce => _next.Build(nonce: (uint)nonce))
+                .First(block => !block.Header.HasProofOfWork)),
+            ("has other contents than its header says", new Block(With(Spend(_coin)).Header, With().Transactions)),
+        ];
+
+        /// <summary>A valid block that collects a fee, and whose locks have just ended.</summary>
+        public Block Truth() =>
+            Mined(_next with { Transactions = [Spend(_coin, 1, (uint)_next.Height - 1, Age)], Fees = 1 });
+
+        public Block OnTopOf(Block parent) =>
+            Mined(_next with { Previous = parent.Hash, Height = _next.Height + 1, Time = _next.Time + 1 });
+
+        private static Block Mined(BlockTemplate template) => template.Mine(new MiningOptions { Threads = 1 });
+
+        private Block With(params Transaction[] payments) => Mined(_next with { Transactions = payments });
+
+        private Transaction Spend(Coin coin, long fee = 0, uint lockTime = 0, uint sequence = TxInput.Final - 1)
+        {
+            TxOutput output = new(coin.Amount - fee, peer.Wallet.Script);
+            var unsigned = new Transaction([new(coin.OutPoint, Script.Empty, sequence)], [output], 2, lockTime);
+            return unsigned with { Inputs = [new PaymentSigner(unsigned, [peer.Wallet.Key]).Sign(0, coin)] };
+        }
+    }
+}
