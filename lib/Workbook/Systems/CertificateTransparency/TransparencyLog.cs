@@ -86,6 +86,9 @@ public sealed class TransparencyLog(Trick trick) : Process
     /// <summary>The entries that it has promised, and not merged yet.</summary>
     internal IReadOnlyList<LogEntry> Waiting => _waiting;
 
+    /// <summary>Whether it has ever promised to add the forgery.</summary>
+    internal bool KnowsForgery => _promised.Values.Any(IsForged);
+
     /// <summary>
     /// Merges all promised entries into the tree. The log also does this by itself every hour.
     /// </summary>

@@ -13,6 +13,16 @@ internal static class BlockstackProperties
     public static Property Stable { get; } = new(
         "Stable ownership", "A name changes its owner only by transfer or expiry.", "An owner loses a name");
 
+    public static Property OwnerDecides { get; } = new(
+        "Owner's control",
+        "Only a paid claim gets a name, and only its owner can change it, until it is revoked.",
+        "An operation has the wrong effect");
+
+    public static Property Provable { get; } = new(
+        "Name verification",
+        "A consensus hash proves exactly those operations that the chain has accepted.",
+        "A proof gives the wrong answer");
+
     public static Property OneTable { get; } = new(
         "Agreement", "Servers that read the same chain have the same names.", "The name servers disagree");
 

@@ -11,7 +11,7 @@ namespace Workbook.Blockstack;
 /// Scenarios that show why each rule is needed. Names are registered in a real chain. A scenario is
 /// a function of its schedule, which can be just a seed.
 /// </summary>
-public static class BlockstackScenarios
+public static partial class BlockstackScenarios
 {
     private const string Wanted = "rtm.id";
     private const long Fee = 1000, HighFee = 10 * Fee;
@@ -275,6 +275,9 @@ public static class BlockstackScenarios
                 names.Run.Judge(property, seen.Text == versions[^1] ? null
                     : $"ann's app shows “{seen.Text}”, but rtm's real list says “{versions[^1]}”.");
             }
+
+            if (looks == 0 && names.RunBlocks(3).Ask(ann.Self, device => device.Read(Wanted, List, Items)).Text is null)
+                names.Run.Judge(new Violation(Durable, "ann never finds rtm's list.") { IsLiveness = true });
         });
     }
 

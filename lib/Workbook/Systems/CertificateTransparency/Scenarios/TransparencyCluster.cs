@@ -125,6 +125,8 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
     {
         // Any forgery stays hidden if the shrinker drops the gossip, so it may remove only faults.
         if (played.Broken?.Property == TransparencyProperties.Detected) played = played with { IsSafety = false };
+        if (Run[LogWatcher.Log].IsUp && !Log.KnowsForgery && Run["owner"].Process is Owner { Found.IsLie: false })
+            return played.Breaking(new(TransparencyProperties.OnlyForgeries, "The log has never seen a forgery."));
         if (!_isHonest || Watchers.FirstOrDefault(watcher => watcher.Found is { IsLie: true }) is not { } wrong)
             return played;
         return played.Breaking(new(TransparencyProperties.NoFalseAlarm, $"The {wrong.Self} says: {wrong.Found!.What}"));

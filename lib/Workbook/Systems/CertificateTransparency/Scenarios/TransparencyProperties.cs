@@ -13,6 +13,14 @@ internal static class TransparencyProperties
     public static Property NoFalseAlarm { get; } = new(
         "No false alarm", "Nobody accuses an honest log of cheating.", "An honest log is called a liar");
 
+    public static Property OnlyForgeries { get; } = new(
+        "No false report",
+        "The owner reports only certificates that are forged.",
+        "The owner reports a genuine certificate");
+
+    public static Property Usable { get; } = new(
+        "Availability", "A browser accepts a certificate that has a log's promise.", "The browser opens no page");
+
     public static Property MergedInTime { get; } = new(
         "Maximum merge delay",
         "An honest log adds each promised certificate within a day.",

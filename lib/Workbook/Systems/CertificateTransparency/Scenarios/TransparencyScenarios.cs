@@ -55,6 +55,33 @@ public static class TransparencyScenarios
         Play(schedule, rules, Trick.SignedAnew);
 
     /// <summary>
+    /// The log is honest, but the watchers are unlucky. The owner starts two checks at once, the
+    /// browser sleeps for two days in the middle of a check, and then the owner crashes.
+    /// </summary>
+    /// <inheritdoc cref="Honest"/>
+    public static ScenarioRun BadTiming(Schedule schedule, TransparencyRules? rules = null) =>
+        new TransparencyCluster(schedule, Trick.None, rules).Play(net =>
+        {
+            net.RunFor(90.Minutes()).Tell<Owner>("owner", owner => _ = Task.WhenAll(owner.Look(), owner.Look()));
+            net.RunFor(1.Minutes()).Ask(TransparencyLog.Thief, "forge a certificate").RunFor(1.Minutes())
+                .Ask("browser", $"open {TransparencyLog.Victim}").RunFor(1.Minutes());
+            if (net.Run.IsCutOff) return;
+            net.Run.Judge(net.Browser.IsFooled ? null
+                : new Violation(TransparencyProperties.Usable, "It refuses a valid promise.") { IsLiveness = true });
+            Step("The browser accepts a certificate. The log has promised to add it, but has not merged yet.");
+            net.Ask("browser", "look at the log").RunFor(10.Milliseconds()).Pause("browser").RunFor(48.Hours());
+            Step("The browser asks for the tree head, and sleeps for two days. The log adds the entry in time.");
+            net.Resume("browser").RunFor(5.Minutes());
+            Step("The browser wakes up with the old head, and hears that the entry is not in that tree.");
+            var alarm = net.Owner.Found;
+            net.Crash("owner").Restart("owner");
+            net.Run.Judge(
+                TransparencyProperties.Detected, net.Owner.Found == alarm ? null : "The owner forgets it in a crash");
+
+            void Step(string sentence) => net.Frame(sentence, net.Views());
+        });
+
+    /// <summary>
     /// The <see cref="HardScenario"/>, with an honest log or with any trick. Faults last for
     /// minutes in some runs, and for longer than the log's promise in others.
     /// </summary>

@@ -29,7 +29,7 @@ internal sealed class MapReduceExplanation(MapReduceCluster cluster)
         else if (!cluster.Rules.SamePartitionEverywhere) Scattered();
         else if (!cluster.Rules.ReduceWaitsForAllMaps) EarlyReduce();
         else if (!cluster.Rules.FirstCompletionOnly) CountedTwice();
-        else if (!cluster.Rules.AtomicRename) TwoWriters();
+        else TwoWriters();
     }
 
     /// <summary>Two reduce tasks have fetched from different runs of one map task.</summary>
@@ -134,11 +134,12 @@ internal sealed class MapReduceExplanation(MapReduceCluster cluster)
     {
         var reduce = cluster.Sequential.Files.Zip(cluster.Output).ToList()
             .FindIndex(file => !file.First.SequenceEqual(file.Second ?? []));
-        var writes = _records.FindAll(record => record.Event is OutputBegun(var task, _, false) && task == reduce);
-        if (writes is not [.., var first, var second]) return;
+        var writes = _records.FindAll(record => record.Event is OutputBegun(var task, _, _) && task == reduce);
+        if (writes is not [.., { Event: OutputBegun(_, var name, _) } first, var second]) return;
+        if (!Equals(second.Event, first.Event)) return;
         Tell(Arrivals<RunReduce>(order => order.Reduce == reduce).TakeLast(1),
             order => $"Reduce {reduce} is not done yet, so the coordinator gives it to {order.Node}, too.");
-        Tell(first, $"{first.Node} starts to write straight into mr-out-{reduce}.");
+        Tell(first, $"{first.Node} starts to write straight into {name}.");
         Tell(second, $"{second.Node} empties the same file, and starts to write it from the top.");
         Tell(Arrivals<ReduceFinished>(report => report.Reduce == reduce).Where(end => end.Index > second.Index).Take(1),
             end => $"{end.Peer} appends the rest of its output, and reports success.");

@@ -4,7 +4,7 @@ using Workbook.Sim;
 
 namespace Workbook.MapReduce.Cluster;
 
-/// <summary>MapReduce's two properties (§3.3), and how an output can break the first.</summary>
+/// <summary>MapReduce's properties (§3.3), and how an output can break the first.</summary>
 internal static class MapReduceProperties
 {
     public static readonly Property SequentialOutput = new(
@@ -16,6 +16,11 @@ internal static class MapReduceProperties
         "Fault tolerance",
         "The job finishes as long as the coordinator and some workers are alive.",
         "The job never finishes");
+
+    public static readonly Property NoFalseDeaths = new(
+        "Accurate failure detection",
+        "If no machine or message fails, no worker is presumed dead.",
+        "A healthy worker is presumed dead");
 
     /// <summary>The first key whose lines differ from the sequential program's; or null.</summary>
     public static string? WrongKey(MapReduceCluster cluster)

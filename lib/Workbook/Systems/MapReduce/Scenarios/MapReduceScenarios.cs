@@ -6,7 +6,7 @@ using Workbook.Sim;
 namespace Workbook.MapReduce.Cluster;
 
 /// <summary>Runs that show what each of MapReduce's rules is for.</summary>
-public static class MapReduceScenarios
+public static partial class MapReduceScenarios
 {
     private static readonly TimeSpan Deadline = 2.Minutes();
 
@@ -73,20 +73,6 @@ public static class MapReduceScenarios
     /// <inheritdoc cref="WordCount" path="/param"/>
     public static ScenarioRun TwoWorkers(Schedule schedule, MapReduceRules? rules = null) => JudgeCounts(
         new(Count, ThreeInputs, schedule, new() { Workers = 2, Reducers = 1, Rules = rules ?? MapReduceRules.All }));
-
-    /// <summary>
-    /// A worker reports the last map task, and dies for good before the only reducer has fetched
-    /// the output. No task is left for that worker, so only the pings can reveal its death (§3.3).
-    /// </summary>
-    /// <inheritdoc cref="WordCount" path="/param"/>
-    public static ScenarioRun IdleDeath(Schedule schedule, MapReduceRules? rules = null)
-    {
-        var cluster = new MapReduceCluster(
-            Count, ThreeInputs, schedule, new() { Reducers = 1, Rules = rules ?? MapReduceRules.All });
-        if (cluster.Run.RunUntil(() => cluster.Coordinator.MapsDone == ThreeInputs.Count, Deadline))
-            cluster.Crash(cluster.Coordinator.Attempts.MaxBy(attempt => attempt.End)!.Worker);
-        return JudgeCounts(cluster);
-    }
 
     /// <summary>
     /// Each map task draws a number, its lot, and sends a copy to every reducer. If the draw is not

@@ -22,6 +22,9 @@ internal static class SparkProperties
     public static readonly Property ShortRecovery = new(
         "Bounded recovery", "A failure repeats only the last few rounds.", "One failure repeats many rounds");
 
+    public static readonly Property NoWaste = new(
+        "No wasted attempts", "Without failures or evictions, every attempt succeeds.", "Tasks fail for no reason");
+
     public static readonly Property Reuse = new(
         "Data reuse", "A later pass finds its data in memory, as far as it fits.", "Every round reads the input again");
 

@@ -11,7 +11,7 @@ namespace Workbook.Spark;
 /// crash and restart. <see cref="SparkRules"/> are Spark's rules, and <see cref="PageRankRules"/>
 /// are a program's.
 /// </summary>
-public static class SparkScenarios
+public static partial class SparkScenarios
 {
     private static readonly NodeId[] Workers = ["w1", "w2", "w3", "w4"];
 
@@ -142,7 +142,7 @@ public static class SparkScenarios
 
     /// <summary>
     /// Six rounds of PageRank without failures. The run is broken if a later round reads the input
-    /// again, or shuffles more than the contributions (§3.2.2).
+    /// again or shuffles more than the contributions (§3.2.2), or if an attempt fails.
     /// </summary>
     /// <param name="schedule">Decides the links; a seed is one.</param>
     /// <param name="program">The program's rules.</param>
@@ -170,7 +170,8 @@ public static class SparkScenarios
                         + $"in {shuffles} shuffles, where one would do.");
             }
 
-            return null;
+            return spark.Jobs.All(job => job.Tasks.All(task => task.Succeeded)) ? null
+                : new(SparkProperties.NoWaste, "A task has to start again, although nothing has failed.");
         });
 
     /// <summary>
@@ -247,9 +248,10 @@ public static class SparkScenarios
         IReadOnlyList<PlannedFault> faults,
         SparkRules? rules,
         Func<SparkContext, SparkCluster, Violation?> program,
-        long memory = 1 << 30)
+        long memory = 1 << 30,
+        ClusterOptions? options = null)
     {
-        var cluster = new SparkCluster(Workers.Length, schedule, Slow);
+        var cluster = new SparkCluster(Workers.Length, schedule, options ?? Slow);
         var spark = new SparkContext(
             cluster, new SparkOptions { Partitions = 6, Memory = memory, Rules = rules ?? SparkRules.All });
         cluster.Run.Plan(faults);

@@ -13,6 +13,9 @@ internal static class SundrProperties
     public static Property MembersOnly { get; } = new(
         "Write permission", "Only the members of a group can change its files.", "An outsider changes a group's file");
 
+    public static Property Stops { get; } = new(
+        "Lasting alarm", "A user that has caught a lie stops for good.", "A user goes on with a server that has lied");
+
     public static Property NoFalseAlarm { get; } = new(
         "No false alarm", "Users never accuse an honest server of lying.", "An honest server is called a liar");
 }

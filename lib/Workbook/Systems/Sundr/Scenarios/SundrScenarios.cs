@@ -8,7 +8,7 @@ namespace Workbook.Sundr;
 /// <summary>
 /// Scenarios in which a lie succeeds when one rule is off, and scenarios with many users.
 /// </summary>
-public static class SundrScenarios
+public static partial class SundrScenarios
 {
     private static readonly string[] Names = ["A/f", "B/f", "g/f", "g/h"];
 
