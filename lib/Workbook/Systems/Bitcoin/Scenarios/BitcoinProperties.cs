@@ -8,6 +8,14 @@ internal static class BitcoinProperties
     public static Property Final { get; } = new(
         "Finality", "A payment that a seller has accepted stays in the chain.", "A seller's payment is undone");
 
+    public static Property Delivers { get; } = new(
+        "Acceptance", "A seller accepts a payment that has enough confirmations.", "A seller waits for ever");
+
+    public static Property Proved { get; } = new(
+        "Payment verification",
+        "A light client counts the same confirmations as a full peer.",
+        "A light client misjudges a payment");
+
     public static Property OneSale { get; } = new(
         "No double spending", "Two sellers never accept the same coin.", "One coin buys two things");
 

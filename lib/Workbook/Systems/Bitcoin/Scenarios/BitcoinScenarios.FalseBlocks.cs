@@ -4,46 +4,78 @@ using static Workbook.Bitcoin.BitcoinProperties;
 
 namespace Workbook.Bitcoin;
 
-/// <summary>A scenario in which a miner breaks the rules for blocks.</summary>
+/// <summary>Scenarios in which a peer breaks the rules for blocks.</summary>
 public static partial class BitcoinScenarios
 {
     /// <summary>
     /// p2 has mined the newest block. p1 offers it one longer branch after another, each with a
-    /// false block under a valid one. p2 must keep its chain, until p1 offers a true branch.
+    /// false block under a valid one. p2 must keep its chain.
     /// </summary>
     /// <param name="schedule">The seed or schedule of the run.</param>
     /// <param name="rules">The rules in force. The default is all of them.</param>
     public static ScenarioRun FalseBranches(Schedule schedule, BitcoinRules? rules = null) =>
-        new BitcoinCluster(schedule, new() { Peers = 2, Rules = rules ?? BitcoinRules.All }).Play(cluster =>
+        TwoIdlePeers(schedule, rules).Play(cluster =>
         {
-            var (cheat, victim) = (cluster["p1"], cluster["p2"]);
-            (cheat.HashRate, victim.HashRate) = (0, 0);
-            var miner = new FalseMiner(cheat);
+            var (miner, chain) = (new FalseMiner(cluster["p1"]), cluster["p2"].Chain);
             cluster.Tell<BitcoinPeer>("p2", peer => peer.Mine()).RunFor(10.Seconds());
-            var (tip, money) = (victim.Chain.Tip, victim.Chain.Unspent.Total);
+            var (tip, money) = (chain.Tip, chain.Unspent.Total);
             cluster.Frame("p2 mines a block. p1 starts a branch at the block before it.", cluster.Chains(["p2"]));
             foreach (var (lie, block) in miner.Lies())
             {
-                Offer(block);
-                if (victim.Chain.Tip == tip && victim.Chain.Unspent.Total == money) continue;
+                Offer(cluster, new BlockMessage(block), new BlockMessage(miner.OnTopOf(block)));
+                if (chain.Tip == tip && chain.Unspent.Total == money) continue;
                 cluster.Frame($"p1 mines a block that {lie}, and a valid one on top.", cluster.Chains(["p2"]));
                 cluster.Run.Judge(ValidBlocks, $"p2's chain has changed because of a block that {lie}.");
             }
-
-            var end = Offer(miner.Truth());
-            cluster.Run.Judge(victim.Chain.Tip.Hash == end || cluster.Run.IsCutOff ? null
-                : new Violation(OneChain, "p2 refuses a valid branch with more work.") { IsLiveness = true });
-
-            // The network decides which of the two blocks arrives first.
-            Hash256 Offer(Block block)
-            {
-                var child = miner.OnTopOf(block);
-                foreach (var sent in (Block[])[block, child])
-                    cluster.Tell<BitcoinPeer>("p1", peer => peer.OwnHost.Send("p2", new BlockMessage(sent)));
-                cluster.RunFor(10.Seconds());
-                return child.Hash;
-            }
         });
+
+    /// <summary>
+    /// p2 mines one of two conflicting payments. Then it gets a longer, valid branch in reverse
+    /// order, and each block comes first with forged contents. p2 must switch and keep the payment,
+    /// and a light client must agree.
+    /// </summary>
+    /// <inheritdoc cref="FalseBranches"/>
+    public static ScenarioRun ForgedContents(Schedule schedule, BitcoinRules? rules = null) =>
+        TwoIdlePeers(schedule, rules).Play(cluster =>
+        {
+            var (miner, peer) = (new FalseMiner(cluster["p1"]), cluster["p2"]);
+            Transaction[] payments = [.. Enumerable.Range(1, 2).Select(amount =>
+                peer.Wallet.Pay([peer.Wallet.Coins[0]], BitcoinCluster.ScriptOf("p1"), amount.Bitcoins(), 1000))];
+            foreach (var payment in payments) Offer(cluster, new TransactionMessage(payment));
+            cluster.Tell<BitcoinPeer>("p2", own => own.Mine());
+            var (left, parent) = (peer.Chain.BlockOf(payments[0].Txid), miner.Truth());
+            var child = miner.OnTopOf(parent);
+            foreach (var block in (Block[])[child, parent])
+            {
+                Offer(cluster, new BlockMessage(new Block(block.Header, peer.Chain[1].Block!.Transactions)));
+                Offer(cluster, new BlockMessage(block));
+            }
+
+            if (cluster.Run.IsCutOff) return;
+            if (left is null || peer.Chain.Tip.Hash != child.Hash)
+                cluster.Run.Judge(new Violation(OneChain, "p2 refuses a valid block.") { IsLiveness = true });
+            cluster.Run.Judge(Kept, peer.IsLost(payments[0].Txid) ? "p2 drops a payment along with its block." : null);
+            var phone = new LightClient(peer.Chain.Rules);
+            phone.Add(peer.Chain.Tree.Blocks.Select(known => known.Header));
+            var counts = (Count(left!.Block!), Count(parent), Count(child));
+            cluster.Run.Judge(Proved, counts == (0, 2, 1) ? null : $"It counts {counts} instead of (0, 2, 1).");
+
+            int Count(Block block) => phone.Confirmations(ProvedPayment.Of(block, block.Transactions[^1].Txid));
+        });
+
+    private static BitcoinCluster TwoIdlePeers(Schedule schedule, BitcoinRules? rules)
+    {
+        var cluster = new BitcoinCluster(schedule, new() { Peers = 2, Rules = rules ?? BitcoinRules.All });
+        foreach (var peer in cluster.Peers) peer.HashRate = 0;
+        return cluster;
+    }
+
+    /// <summary>p1 sends messages to p2. The network decides which arrives first.</summary>
+    private static void Offer(BitcoinCluster cluster, params Message[] messages)
+    {
+        foreach (var message in messages) cluster.Tell<BitcoinPeer>("p1", peer => peer.OwnHost.Send("p2", message));
+        cluster.RunFor(10.Seconds());
+    }
 
     /// <summary>Mines rival blocks, all on top of the block that is now a peer's last.</summary>
     private sealed class FalseMiner(BitcoinPeer peer)

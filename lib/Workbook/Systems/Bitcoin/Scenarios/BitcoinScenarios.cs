@@ -73,7 +73,8 @@ public static partial class BitcoinScenarios
             Step(cluster, $"p3 accepts a block that contains {mined} of the 2 payments.", "p3", "p6");
             cluster.RunFor(cluster.Interval * 20);
             Step(cluster, $"The chain grows. {Delivered(cluster)}", "p3", "p6");
-            cluster.Run.Judge(SpentOnce, SpentTwice(cluster)).Judge(Final, Undone(cluster));
+            cluster.Run.Judge(SpentOnce, SpentTwice(cluster)).Judge(Final, Undone(cluster))
+                .Judge(Ignored(cluster["p3"], toFirst) ?? Ignored(cluster["p6"], toSecond));
         });
     }
 
@@ -256,6 +257,12 @@ public static partial class BitcoinScenarios
         cluster.Peers.Any(
             peer => peer.Chain.Confirmations(payment.Txid) > 0 || peer.Pool.Find(payment.Txid) is not null) ? null
         : $"A block that paid {Money.Text(payment.Outputs[0].Amount)} was dropped, and nobody kept the payment.";
+
+    /// <summary>A confirmed payment that its payee has not accepted.</summary>
+    private static Violation? Ignored(BitcoinPeer seller, Transaction payment) =>
+        seller.Chain.Confirmations(payment.Txid) <= seller.Wallet.Confirmations || seller.Wallet.Accepted.Count > 0
+            ? null
+            : new(Delivers, $"{seller.Self} has been paid, but does not deliver.") { IsLiveness = true };
 
     private static string? SpentTwice(BitcoinCluster cluster)
     {

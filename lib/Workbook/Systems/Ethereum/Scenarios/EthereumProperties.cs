@@ -28,6 +28,11 @@ internal static class EthereumProperties
     public static Property ValidBlocks { get; } = new(
         "Valid chain", "A node accepts only blocks that keep all rules.", "A node accepts a false block");
 
+    public static Property Conserved { get; } = new(
+        "Conservation of ether",
+        "Only the rewards for blocks change the total of all balances.",
+        "Ether comes or goes");
+
     public static Property Solvent { get; } = new(
         "Solvency", "The bank holds as much as it owes.", "The bank is robbed");
 

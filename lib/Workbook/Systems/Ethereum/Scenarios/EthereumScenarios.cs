@@ -7,7 +7,7 @@ using static Workbook.Ethereum.EthereumProperties;
 namespace Workbook.Ethereum;
 
 /// <summary>Scenarios on a few nodes that show why each rule is needed.</summary>
-public static class EthereumScenarios
+public static partial class EthereumScenarios
 {
     private const int Nodes = 3;
 

@@ -258,7 +258,8 @@ public static partial class SparkScenarios
         if (faults.Count > 0) ExpectLosses(cluster.Run, () => spark.Jobs);
 
         // The deadline ends a program whose action never returns.
-        cluster.Run.Eventually(SparkProperties.Finishes, () => "The program still waits for a job", Deadline);
+        cluster.Run.Always(() => cluster.Now < Deadline ? null
+            : new Violation(SparkProperties.Finishes, "The program has waited for minutes.") { IsLiveness = true });
         return cluster.Play(_ => cluster.Run.Judge(Broken()));
 
         Violation? Broken()
