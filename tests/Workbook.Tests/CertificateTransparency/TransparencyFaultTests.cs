@@ -41,6 +41,19 @@ public sealed class TransparencyFaultTests
     public void A_cheating_log_is_caught_although_the_browser_has_crashed(Trick trick) =>
         Assert.True(Fooled(trick).Crash("browser").Restart("browser").RunFor(120.Hours()).Browser.Found?.IsLie);
 
-    private static TransparencyCluster Fooled(Trick trick) => new TransparencyCluster(trick: trick)
-        .Ask("M", "forge a certificate").RunFor(1.Minutes()).Ask("browser", "open shop.example").RunFor(1.Minutes());
+    [Fact]
+    public void A_forgery_that_stays_hidden_breaks_safety_and_not_liveness()
+    {
+        var net = Fooled(Trick.TwoTrees, TransparencyRules.All with { Gossip = false });
+
+        var broken = net.Play(fooled => fooled.Quiesce()).Broken;
+
+        Assert.Equal(TransparencyProperties.Detected, broken?.Property);
+        Assert.False(broken?.IsLiveness);
+    }
+
+    private static TransparencyCluster Fooled(Trick trick, TransparencyRules? rules = null) =>
+        new TransparencyCluster(trick: trick, rules: rules)
+            .Ask("M", "forge a certificate").RunFor(1.Minutes())
+            .Ask("browser", "open shop.example").RunFor(1.Minutes());
 }
