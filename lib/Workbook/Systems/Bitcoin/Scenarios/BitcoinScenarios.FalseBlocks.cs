@@ -54,7 +54,8 @@ public static partial class BitcoinScenarios
             if (cluster.Run.IsCutOff) return;
             if (left is null || peer.Chain.Tip.Hash != child.Hash)
                 cluster.Run.Judge(new Violation(OneChain, "p2 refuses a valid block.") { IsLiveness = true });
-            cluster.Run.Judge(Kept, peer.IsLost(payments[0].Txid) ? "p2 drops a payment along with its block." : null);
+            var isWaiting = peer.Pool.Find(payments[0].Txid) is not null;
+            cluster.Run.Judge(Kept, isWaiting ? null : "p2 drops a payment along with its block.");
             var phone = new LightClient(peer.Chain.Rules);
             phone.Add(peer.Chain.Tree.Blocks.Select(known => known.Header));
             var counts = (Count(left!.Block!), Count(parent), Count(child));

@@ -82,6 +82,18 @@ public static class TransparencyScenarios
         });
 
     /// <summary>
+    /// The honest log crashes between a promise and its merge, and is down for two days. It must
+    /// catch up before it signs another tree.
+    /// </summary>
+    /// <inheritdoc cref="Honest"/>
+    public static ScenarioRun Outage(Schedule schedule, TransparencyRules? rules = null) =>
+        new TransparencyCluster(schedule, Trick.None, rules).Play(net => net
+            .Ask(TransparencyLog.Thief, "forge a certificate").RunFor(1.Minutes())
+            .Crash("others").Crash("log").RunFor(48.Hours()).Restart("log")
+            .Ask("browser", $"open {TransparencyLog.Victim}").RunFor(1.Minutes())
+            .Ask("browser", "look at the log").RunFor(10.Minutes()));
+
+    /// <summary>
     /// The <see cref="HardScenario"/>, with an honest log or with any trick. Faults last for
     /// minutes in some runs, and for longer than the log's promise in others.
     /// </summary>

@@ -12,7 +12,7 @@ public static partial class EthereumScenarios
     /// nothing. It must refuse them all, and accept the oldest and the youngest true uncle.
     /// </summary>
     /// <inheritdoc cref="RepeatedPayment"/>
-    public static ScenarioRun FalseClaims(Schedule schedule, EthereumRules? rules = null) =>
+    public static ScenarioRun WrongClaims(Schedule schedule, EthereumRules? rules = null) =>
         Play(new World(schedule, 1, rules), world =>
         {
             world.RunFor(1.Seconds());
@@ -61,7 +61,7 @@ public static partial class EthereumScenarios
     /// sender must pay exactly for its gas, and for the money that has arrived.
     /// </summary>
     /// <inheritdoc cref="RepeatedPayment"/>
-    public static ScenarioRun Bookkeeping(Schedule schedule, EthereumRules? rules = null) =>
+    public static ScenarioRun PaidCalls(Schedule schedule, EthereumRules? rules = null) =>
         Play(new World(schedule, 1, rules), world =>
         {
             var board = world.Alice.Deploy(Contracts.Billboard);
@@ -79,7 +79,7 @@ public static partial class EthereumScenarios
                 var due = (sent.MaxFee * (ulong)receipt.GasUsed) + (succeeds ? sent.Value : default);
                 var paid = before.BalanceOf(sender.Address) - sender.Balance;
                 world.Run.Judge(PaidFor, receipt.Succeeded == succeeds && receipt.GasUsed >= 21_000 && paid == due
-                    ? null : $"{sender.Name} has paid {paid} wei for a call that is {receipt}.");
+                    ? null : $"{sender.Name} has paid {paid} wei, and the receipt says “{receipt}”.");
             }
 
             world.Run.Judge(Atomic, world.Call(board, "read") == "bread" ? null : "The billboard is not bob's.");

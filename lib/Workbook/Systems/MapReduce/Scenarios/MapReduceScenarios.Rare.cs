@@ -10,9 +10,14 @@ public static partial class MapReduceScenarios
     /// w2 is slow, so w1 runs a backup of its reduce task. Both write their output at once (§3.3).
     /// </summary>
     /// <inheritdoc cref="WordCount" path="/param"/>
-    public static ScenarioRun SlowReducer(Schedule schedule, MapReduceRules? rules = null) => JudgeCounts(new(
-        Count, Inputs(schedule.Seed), schedule,
-        new() { Workers = 2, Slowness = [1, 2.4], Rules = rules ?? MapReduceRules.All }));
+    public static ScenarioRun SlowReducer(Schedule schedule, MapReduceRules? rules = null) =>
+        JudgeCounts(new(Count, Inputs(schedule.Seed), schedule, new()
+        {
+            Workers = 2,
+            Slowness = [1, 2.4],
+            Costs = new(0.1.Seconds(), 0.1.Seconds(), Write: 1.Seconds()),
+            Rules = rules ?? MapReduceRules.All,
+        }));
 
     /// <summary>
     /// A worker reports the last map task, and dies for good before the only reducer has fetched
@@ -82,6 +87,20 @@ public static partial class MapReduceScenarios
             .FirstOrDefault(attempt => attempt.Outcome is AttemptOutcome.Lost or AttemptOutcome.OutputLost) is { } lost
             ? new(MapReduceProperties.NoFalseDeaths, $"The coordinator gave up on {lost.Worker}, which never failed.")
             : null;
+    }
+
+    /// <summary>Every fetch from another worker takes longer than its first timeout.</summary>
+    /// <inheritdoc cref="WordCount" path="/param"/>
+    public static ScenarioRun SlowLinks(Schedule schedule, MapReduceRules? rules = null)
+    {
+        var cluster = OneReducer(schedule, rules);
+        foreach (var worker in cluster.Workers)
+        {
+            foreach (var other in cluster.Workers.Except([worker]))
+                cluster.Run.Network.Slow(worker, other, 1.5.Seconds());
+        }
+
+        return JudgeCounts(cluster);
     }
 
     /// <summary>The map function throws. The job must fail, and not try for ever.</summary>

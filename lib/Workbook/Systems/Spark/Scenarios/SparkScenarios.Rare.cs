@@ -26,6 +26,17 @@ public static partial class SparkScenarios
             return WrongTotal(sums) ?? WrongTotal(sums);
         }, options: Slow with { GiveUpAfter = 1.Seconds() });
 
+    /// <summary>A worker dies with its cached partitions, and never comes back.</summary>
+    /// <inheritdoc cref="Counter" path="/param"/>
+    public static ScenarioRun DeadForGood(Schedule schedule, SparkRules? rules = null) =>
+        Play(schedule, [], rules, (spark, cluster) =>
+        {
+            var sums = Sums(spark.Range(0, Numbers, 8).Cache());
+            if (WrongTotal(sums) is { } wrong) return wrong;
+            _ = cluster.Crash("w1");
+            return WrongTotal(sums);
+        });
+
     /// <summary>
     /// A function throws, and the user tries again at once. The tasks of the failed job are still
     /// running, and leave their outputs among those of the new job.

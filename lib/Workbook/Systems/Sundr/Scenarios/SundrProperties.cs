@@ -13,6 +13,9 @@ internal static class SundrProperties
     public static Property MembersOnly { get; } = new(
         "Write permission", "Only the members of a group can change its files.", "An outsider changes a group's file");
 
+    public static Property Refuses { get; } = new(
+        "Lie detection", "A user refuses a reply that no honest server could send.", "A user believes a false list");
+
     public static Property Stops { get; } = new(
         "Lasting alarm", "A user that has caught a lie stops for good.", "A user goes on with a server that has lied");
 

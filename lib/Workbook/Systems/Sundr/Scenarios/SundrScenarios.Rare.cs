@@ -49,4 +49,53 @@ public static partial class SundrScenarios
             var hasSigned = files.Server.Signatures.Any(signed => signed.User == "A");
             files.Run.Judge(SundrProperties.Stops, hasSigned ? "A signs after it got the forged directory." : null);
         });
+
+    /// <summary>The server shows C an operation that A has never announced.</summary>
+    /// <inheritdoc cref="Release"/>
+    public static ScenarioRun ForgedAnnouncement(Schedule schedule, SundrRules? rules = null) =>
+        MustRefuse(schedule, rules, "an operation that A has never announced",
+            _ => new SundrState().With(new UpdateCertificate("A", 1, null)));
+
+    /// <summary>The server lists two pending writes of one file in the wrong order.</summary>
+    /// <inheritdoc cref="Release"/>
+    public static ScenarioRun SwappedWrites(Schedule schedule, SundrRules? rules = null) =>
+        MustRefuse(schedule, rules, "two pending writes in the wrong order", files =>
+        {
+            var state = files.Write("A", "g/f", "old").Crash("A").Write("B", "g/f", "new").Server.ShownTo("C");
+            files.Restart("A");
+            return state with { Pending = state.Pending.Reverse() };
+        });
+
+    /// <summary>The server gives a dropped directory's number to a pending change.</summary>
+    /// <inheritdoc cref="Release"/>
+    public static ScenarioRun DroppedDirectory(Schedule schedule, SundrRules? rules = null) =>
+        MustRefuse(schedule, rules, "a list without the group's directory", files =>
+        {
+            var state = files.Write("A", "g/f", "new").RunFor(1.Seconds()).Server.ShownTo("C");
+            var pending = files.Write("B", "g/h", "new").Server.Declarations[("B", 1)].Certificate;
+            return (state with { Latest = state.Latest.Remove("g") }).With(pending);
+        });
+
+    /// <summary>
+    /// The server is honest, but its answer to R is lost. W counts R's announced read before R asks
+    /// again, so R must get the same answer as the first time.
+    /// </summary>
+    /// <inheritdoc cref="Release"/>
+    public static ScenarioRun RepeatedRequest(Schedule schedule, SundrRules? rules = null) =>
+        new SundrCluster(users: "W R", seed: schedule, rules: rules).Play(files =>
+        {
+            files.Run.Network.Cut(SundrWorld.Server, "R");
+            files.Do("R", user => user.Read("W/f")).Step("R announces a read. The server's answer is lost.")
+                .Write("W", "f", "new").Step("W writes, and counts R's read.")
+                .Heal().RunFor(2.Seconds()).Step("R asks again, and signs.")
+                .Reads("W", "W/f");
+        });
+
+    private static ScenarioRun MustRefuse(
+        Schedule schedule, SundrRules? rules, string lie, Func<SundrCluster, SundrState> makeUp) =>
+        new SundrCluster(groups: "g: A B", seed: schedule, rules: rules).Play(files =>
+        {
+            files.Show(makeUp(files), "C").Step($"The server shows C {lie}.").Reads("C", "g/f");
+            files.Run.Judge(SundrProperties.Refuses, files.User("C").Found is null ? "C suspects nothing." : null);
+        });
 }
