@@ -8,11 +8,22 @@ internal static class BitcoinProperties
     public static Property Final { get; } = new(
         "Finality", "A payment that a seller has accepted stays in the chain.", "A seller's payment is undone");
 
+    public static Property Delivers { get; } = new(
+        "Acceptance", "A seller accepts a payment that has enough confirmations.", "A seller waits for ever");
+
+    public static Property Proved { get; } = new(
+        "Payment verification",
+        "A light client counts the same confirmations as a full peer.",
+        "A light client misjudges a payment");
+
     public static Property OneSale { get; } = new(
         "No double spending", "Two sellers never accept the same coin.", "One coin buys two things");
 
     public static Property SpentOnce { get; } = new(
         "Valid chain", "A chain spends each coin at most once.", "A chain spends one coin twice");
+
+    public static Property ValidBlocks { get; } = new(
+        "Valid blocks", "A chain has only blocks that keep all rules.", "A peer accepts a false block");
 
     public static Property Kept { get; } = new(
         "No lost payments",

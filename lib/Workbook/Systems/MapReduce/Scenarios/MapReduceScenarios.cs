@@ -6,7 +6,7 @@ using Workbook.Sim;
 namespace Workbook.MapReduce.Cluster;
 
 /// <summary>Runs that show what each of MapReduce's rules is for.</summary>
-public static class MapReduceScenarios
+public static partial class MapReduceScenarios
 {
     private static readonly TimeSpan Deadline = 2.Minutes();
 

@@ -10,6 +10,9 @@ internal static class SparkProperties
     public static readonly Property FaultTolerance = new(
         "Fault tolerance", "A job gives the same result as one machine that never fails.", "A job has no right result");
 
+    public static readonly Property Finishes = new(
+        "Progress", "A job finishes as long as the driver and some workers are alive.", "A job never finishes");
+
     public static readonly Property Immutability = new(
         "Immutability", "A dataset has the same records every time it is read.", "A dataset changes");
 
@@ -18,6 +21,9 @@ internal static class SparkProperties
 
     public static readonly Property ShortRecovery = new(
         "Bounded recovery", "A failure repeats only the last few rounds.", "One failure repeats many rounds");
+
+    public static readonly Property NoWaste = new(
+        "No wasted attempts", "Without failures or evictions, every attempt succeeds.", "Tasks fail for no reason");
 
     public static readonly Property Reuse = new(
         "Data reuse", "A later pass finds its data in memory, as far as it fits.", "Every round reads the input again");

@@ -11,9 +11,11 @@ namespace Workbook.Spark;
 /// crash and restart. <see cref="SparkRules"/> are Spark's rules, and <see cref="PageRankRules"/>
 /// are a program's.
 /// </summary>
-public static class SparkScenarios
+public static partial class SparkScenarios
 {
     private static readonly NodeId[] Workers = ["w1", "w2", "w3", "w4"];
+
+    private static readonly TimeSpan Deadline = 5.Minutes();
 
     private static readonly ClusterOptions Slow = new() { TaskStartup = 100.Milliseconds(), LostAfter = 1.Seconds() };
 
@@ -140,7 +142,7 @@ public static class SparkScenarios
 
     /// <summary>
     /// Six rounds of PageRank without failures. The run is broken if a later round reads the input
-    /// again, or shuffles more than the contributions (§3.2.2).
+    /// again or shuffles more than the contributions (§3.2.2), or if an attempt fails.
     /// </summary>
     /// <param name="schedule">Decides the links; a seed is one.</param>
     /// <param name="program">The program's rules.</param>
@@ -168,7 +170,8 @@ public static class SparkScenarios
                         + $"in {shuffles} shuffles, where one would do.");
             }
 
-            return null;
+            return spark.Jobs.All(job => job.Tasks.All(task => task.Succeeded)) ? null
+                : new(SparkProperties.NoWaste, "A task has to start again, although nothing has failed.");
         });
 
     /// <summary>
@@ -245,13 +248,18 @@ public static class SparkScenarios
         IReadOnlyList<PlannedFault> faults,
         SparkRules? rules,
         Func<SparkContext, SparkCluster, Violation?> program,
-        long memory = 1 << 30)
+        long memory = 1 << 30,
+        ClusterOptions? options = null)
     {
-        var cluster = new SparkCluster(Workers.Length, schedule, Slow);
+        var cluster = new SparkCluster(Workers.Length, schedule, options ?? Slow);
         var spark = new SparkContext(
             cluster, new SparkOptions { Partitions = 6, Memory = memory, Rules = rules ?? SparkRules.All });
         cluster.Run.Plan(faults);
         if (faults.Count > 0) ExpectLosses(cluster.Run, () => spark.Jobs);
+
+        // The deadline ends a program whose action never returns.
+        cluster.Run.Always(() => cluster.Now < Deadline ? null
+            : new Violation(SparkProperties.Finishes, "The program has waited for minutes.") { IsLiveness = true });
         return cluster.Play(_ => cluster.Run.Judge(Broken()));
 
         Violation? Broken()
@@ -262,7 +270,7 @@ public static class SparkScenarios
             }
             catch (SparkException exception)
             {
-                return new(SparkProperties.FaultTolerance, exception.Message);
+                return new(SparkProperties.Finishes, exception.Message) { IsLiveness = true };
             }
         }
     }
