@@ -2,7 +2,9 @@ using Workbook.Litmus;
 
 namespace Workbook.Tests.Litmus;
 
-/// <summary>Without one of its rules, each system shows an outcome that its paper forbids.</summary>
+/// <summary>
+/// Without one of its rules, each system shows an outcome that its paper forbids.
+/// </summary>
 public sealed class RuleOffTests
 {
     private const string StaleRead = "c1: put x 1 / c2: after c1; get x";

@@ -74,7 +74,8 @@ public sealed class TransactionModelTests
             var allowed = verdicts[true].Select(test.Describe).ToHashSet();
             Assert.True(isStrict ? allowed.SetEquals(expected) : allowed.IsSubsetOf(expected), $"{test}");
             Assert.Superset(
-                SerialOutcomes(test, [.. test.Transactions], [], new string[test.Steps.Count], true).ToHashSet(), allowed);
+                SerialOutcomes(test, [.. test.Transactions], [], new string[test.Steps.Count], true).ToHashSet(),
+                allowed);
             forbidden += verdicts[false].Count();
         }
 
@@ -88,7 +89,8 @@ public sealed class TransactionModelTests
         LitmusTest test, List<LitmusTransaction> left, Dictionary<string, long> store, string[] results, bool isStrict)
     {
         if (left.Count == 0) yield return test.Describe(results);
-        foreach (var next in left.Where(next => !isStrict || !left.Exists(other => test.Precedes(other.Last, next.Steps[0]))))
+        foreach (var next in left.Where(
+            next => !isStrict || !left.Exists(other => test.Precedes(other.Last, next.Steps[0]))))
         {
             bool[] endings = next.RollsBack ? [false] : next.IsTriedOnce ? [true, false] : [true];
             foreach (var commits in endings)
@@ -101,7 +103,8 @@ public sealed class TransactionModelTests
                     else seen[step.Index] = $"{changed.GetValueOrDefault(step.Key)}";
                 }
 
-                foreach (var outcome in SerialOutcomes(test, [.. left.Except([next])], commits ? changed : store, seen, isStrict))
+                foreach (var outcome in SerialOutcomes(
+                    test, [.. left.Except([next])], commits ? changed : store, seen, isStrict))
                     yield return outcome;
             }
         }

@@ -32,6 +32,7 @@ public sealed class DirectedScenarioTests
     [Theory]
     [InlineData("Raft/RaftServer.RequestVote.cs", "CandidateId;\n            PersistVote();", "CandidateId;", 80)]
     [InlineData("ShardedKeyValue/ShardServer.cs", "if (!IsNext(next) || ", "if (", 30)]
-    public void A_scenario_catches_an_edit_that_the_sweep_does_not_draw(string file, string old, string @new, int runs) =>
+    public void A_scenario_catches_an_edit_that_the_sweep_does_not_draw(
+        string file, string old, string @new, int runs) =>
         Assert.InRange(Mutant.Of(file, old, @new).Judge(runs).Kind, Judgement.Unsafe, Judgement.Crashes);
 }

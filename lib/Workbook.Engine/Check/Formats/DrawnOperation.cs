@@ -12,7 +12,8 @@ namespace Workbook.Check;
 /// MIT's exams append letters to one string without a name: <c>Ax</c> appends x, and <c>Rxy</c>
 /// reads xy. One such append tells us to read the whole drawing in that way.
 /// </remarks>
-internal readonly struct DrawnOperation(string label, int line, string client, long invoked, long returned, bool isClosed)
+internal readonly struct DrawnOperation(
+    string label, int line, string client, long invoked, long returned, bool isClosed)
 {
     public int Line => line;
 

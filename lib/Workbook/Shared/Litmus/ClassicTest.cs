@@ -45,5 +45,6 @@ public sealed record ClassicTest(string Name, string Programs, string Anomaly, s
 
     /// <summary>The test of that name, in upper or lower case; null if there is none.</summary>
     internal static ClassicTest? Find(string name) =>
-        All.Concat(WithTransactions).FirstOrDefault(test => test.Name.Equals(name.Trim(), StringComparison.OrdinalIgnoreCase));
+        All.Concat(WithTransactions)
+            .FirstOrDefault(test => test.Name.Equals(name.Trim(), StringComparison.OrdinalIgnoreCase));
 }

@@ -50,7 +50,8 @@ internal sealed class Execution
 
     /// <summary>False if a value depends on itself.</summary>
     private bool HasValues =>
-        _test.Transactions.SelectMany(transaction => transaction.Accesses).All(step => _numbers[step.Index] is not null);
+        _test.Transactions.SelectMany(transaction => transaction.Accesses)
+            .All(step => _numbers[step.Index] is not null);
 
     /// <exception cref="FormatException">There are too many.</exception>
     public static IEnumerable<Execution> All(LitmusTest test)

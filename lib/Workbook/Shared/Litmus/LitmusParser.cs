@@ -112,7 +112,8 @@ internal static class LitmusParser
     private static void CheckValues(LitmusTest test, string key)
     {
         if (test.WritesOf(key).Count() > MostWritesPerKey)
-            throw new FormatException($"{Quoted(key)} is written too often: write it at most {MostWritesPerKey} times.");
+            throw new FormatException(
+                $"{Quoted(key)} is written too often: write it at most {MostWritesPerKey} times.");
         var twice = test.ValuesOf(key).CountBy(LitmusTest.ValueAfter).FirstOrDefault(value => value.Value > 1).Key;
         if (twice == LitmusTest.Initial)
             throw new FormatException($"“{twice}” is the value of {key} at the start: write another value, such as 1.");

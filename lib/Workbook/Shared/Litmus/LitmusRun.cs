@@ -27,7 +27,8 @@ internal sealed class LitmusRun
     public LitmusRun(LitmusQuestion question, RunPlan plan, Schedule schedule)
     {
         (Question, Plan, _test) = (question, plan, question.Test);
-        (_results, _ends, _waiting) = (new string[_test.Steps.Count], new TimeSpan?[_test.Steps.Count], [.. _test.Steps]);
+        (_results, _ends, _waiting) =
+            (new string[_test.Steps.Count], new TimeSpan?[_test.Steps.Count], [.. _test.Steps]);
         Cluster = question.System.Boot(question, schedule);
         _machines = plan.Twists.OfType<Placement>().FirstOrDefault()?.Machines ?? Cluster.Clients;
 

@@ -16,7 +16,8 @@ public sealed class LitmusTest
     {
         Steps = steps;
         Programs = [.. steps.Select(step => step.Program).Distinct()];
-        Keys = [.. steps.Where(step => step.IsWrite || step.Verb == LitmusVerb.Get).Select(step => step.Key).Distinct()];
+        Keys = [.. steps.Where(step => step.IsWrite || step.Verb == LitmusVerb.Get)
+            .Select(step => step.Key).Distinct()];
         Transactions = LitmusTransaction.In(steps);
         _precedes = new bool[steps.Count, steps.Count];
         foreach (var step in steps) AddPredecessors(step, step);

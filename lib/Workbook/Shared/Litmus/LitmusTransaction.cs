@@ -81,7 +81,8 @@ internal sealed partial class LitmusTransaction(string name, IReadOnlyList<Litmu
     };
 
     /// <summary>Whether it aborts in an outcome with these results.</summary>
-    public bool IsAborted(IReadOnlyList<string> results) => RollsBack || (IsTriedOnce && results[Last.Index] == Aborted);
+    public bool IsAborted(IReadOnlyList<string> results) =>
+        RollsBack || (IsTriedOnce && results[Last.Index] == Aborted);
 
     private static List<List<LitmusStep>> Split(IEnumerable<LitmusStep> program)
     {

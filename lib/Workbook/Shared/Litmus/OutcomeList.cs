@@ -67,7 +67,8 @@ public sealed class OutcomeList : IDisplay
         get
         {
             var (runs, open) = (Words.Count(Runs, "run"), _outcomes.Count(Is(OutcomeVerdict.NotFound)));
-            if (IsComplete) return $"The list is complete after {runs}: every outcome that {Model} allows has happened.";
+            if (IsComplete)
+                return $"The list is complete after {runs}: every outcome that {Model} allows has happened.";
             if (IsModelBroken)
                 return $"The system breaks {Model}: {runs} showed "
                     + $"{Words.Count(_outcomes.Count(Is(OutcomeVerdict.ForbiddenButHappens)), "forbidden outcome")}.";
@@ -90,7 +91,8 @@ public sealed class OutcomeList : IDisplay
     /// <summary>The outcome with that text: <c>list["c2 x=0"]</c>.</summary>
     /// <exception cref="ArgumentException">The list has no such outcome.</exception>
     public LitmusOutcome this[string text] => _outcomes.Find(outcome => outcome.Text == text)
-        ?? throw new ArgumentException($"There is no outcome {LitmusParser.Quoted(text)}: write one like “{_outcomes[0]}”.");
+        ?? throw new ArgumentException(
+            $"There is no outcome {LitmusParser.Quoted(text)}: write one like “{_outcomes[0]}”.");
 
     /// <summary>
     /// Goes on with the next runs, and stops early once <see cref="IsSettled"/> holds. Several
@@ -170,7 +172,8 @@ public sealed class OutcomeList : IDisplay
 
         var witness = run.Witness with { Number = Runs - 1 };
         var place = _outcomes.FindIndex(outcome => outcome.Text == text);
-        if (place < 0) _outcomes.Add(new(_search, text, _search.Model.WhyForbidden(Question.Test, run.Results), witness));
+        if (place < 0)
+            _outcomes.Add(new(_search, text, _search.Model.WhyForbidden(Question.Test, run.Results), witness));
         else if (_outcomes[place].Witness is not { } known || witness.IsSimplerThan(known))
             _outcomes[place] = new(_search, text, _outcomes[place].Reason, witness);
     }

@@ -21,7 +21,8 @@ internal sealed class TransactionModel(string name, string meaning, bool isStric
 
     public override List<string[]> Conceivable(LitmusTest test)
     {
-        List<string[]> outcomes = [.. Execution.All(test).Select(execution => execution.Results).DistinctBy(test.Describe)];
+        List<string[]> outcomes =
+            [.. Execution.All(test).Select(execution => execution.Results).DistinctBy(test.Describe)];
         return outcomes.Count <= MostOutcomes ? outcomes : throw Execution.TooMany();
     }
 

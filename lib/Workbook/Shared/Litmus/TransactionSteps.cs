@@ -12,7 +12,8 @@ internal sealed class TransactionSteps(TransactionSystem system, LitmusTest test
     private const int MostAttempts = 20;
 
     private readonly TaskCompletionSource[] _turns = [.. test.Steps.Select(_ => new TaskCompletionSource())];
-    private readonly TaskCompletionSource<string>[] _answers = [.. test.Steps.Select(_ => new TaskCompletionSource<string>())];
+    private readonly TaskCompletionSource<string>[] _answers =
+        [.. test.Steps.Select(_ => new TaskCompletionSource<string>())];
     private readonly Dictionary<LitmusTransaction, Task<string?>> _running = [];
 
     /// <inheritdoc cref="LitmusCluster.Do"/>

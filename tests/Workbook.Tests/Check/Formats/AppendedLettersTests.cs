@@ -20,7 +20,8 @@ public sealed class AppendedLettersTests
     [Fact]
     public void The_exercise_of_the_lecture_has_five_answers()
     {
-        string[] results = ["", "x", "y", "z", "xy", "xz", "yx", "yz", "zx", "zy", "xyz", "xzy", "yxz", "yzx", "zxy", "zyx"];
+        string[] results =
+            ["", "x", "y", "z", "xy", "xz", "yx", "yz", "zx", "zy", "xyz", "xzy", "yxz", "yzx", "zxy", "zyx"];
         Assert.Equal(["y", "yx", "yz", "yxz", "yzx"], results.Where(result => History.Parse($"""
             C1: |--------------Ax--------------|
             C2:   |--Ay--|        |----Az----|

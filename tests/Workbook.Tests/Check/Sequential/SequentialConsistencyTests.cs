@@ -40,7 +40,9 @@ public sealed class SequentialConsistencyTests
         "c1: Wx1 Wx2|c2: Rx2 Rx1",
         "Client c1 calls Wx1 before Wx2. So Wx2 of client c1 replaces the value of Wx1, and must come after Rx1 of "
             + "client c2.")]
-    [InlineData("c1: Wx1 Rx2|c2: Wx2 Rx1", "Rx2 of client c1 sees Wx2 of client c2 instead of Wx1, so Wx1 comes before")]
+    [InlineData(
+        "c1: Wx1 Rx2|c2: Wx2 Rx1",
+        "Rx2 of client c1 sees Wx2 of client c2 instead of Wx1, so Wx1 comes before")]
     [InlineData("c1: Wx1|c2: Wy1|c3: Rx1 Ry-|c4: Ry1 Rx-", "Ry1 of client c4 sees Wy1 of client c2, so it comes after")]
     public void A_no_says_which_operations_clash(string text, string sentence) =>
         Assert.Contains(sentence, Sessions(text).IsSequentiallyConsistent().Reason, StringComparison.Ordinal);
@@ -142,7 +144,8 @@ public sealed class SequentialConsistencyTests
     /// </summary>
     private static List<Operation> Draw(Rng random, string[] functions, EveryOrder.Specification specification)
     {
-        var (operations, states) = (new List<Operation>(), new List<(string Key, string State)> { ("x", ""), ("y", "") });
+        var (operations, states) =
+            (new List<Operation>(), new List<(string Key, string State)> { ("x", ""), ("y", "") });
         long[] clocks = [random.Next(12), random.Next(12), random.Next(12)];
         var values = random.Pick([2, 9]);
         for (var count = 0; count < 8; count++)
@@ -156,7 +159,8 @@ public sealed class SequentialConsistencyTests
                 Outcome = random.Chance(0.15) ? Outcome.Unknown : random.Chance(0.05) ? Outcome.Failed : Outcome.Ok,
             };
             var past = states.FindAll(state => state.Key == key);
-            var (after, result) = specification((random.Chance(0.4) ? random.Pick(past) : past[^1]).State, operation)!.Value;
+            var (after, result) =
+                specification((random.Chance(0.4) ? random.Pick(past) : past[^1]).State, operation)!.Value;
             if (operation.Outcome == Outcome.Ok || random.Chance(0.5)) states.Add((key, after));
             var isTold = operation.Outcome == Outcome.Ok && result != EveryOrder.AnyResult;
             operations.Add(operation with { Result = isTold ? result : null });

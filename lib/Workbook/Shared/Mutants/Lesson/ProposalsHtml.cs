@@ -13,6 +13,8 @@ internal static partial class ProposalsHtml
     private const string Task = "Decide about each proposal. It is *unsafe* if some run can break a property, *stuck* "
         + "if the system can stop making progress, and *harmless* if neither can happen.";
 
+    private const string RulesAreOn = "In these lines, `rules` holds the switches of this lecture. All of them are on.";
+
     private static readonly string Style = Resource.Style("kit.css", "wb-change")
         + ColourFallbacks.AddTo($"\n{Resource.Text("proposals.css").TrimEnd()}");
 
@@ -22,7 +24,7 @@ internal static partial class ProposalsHtml
         <style>{{Style}}</style>
         <div class="wb-change" role="group" aria-label="Change one line">
         {{string.Concat(file.Excerpts.Select((excerpt, place) => Of(excerpt, $"{file.Name} {place}")))}}
-        {{Text(Task)}}
+        {{Text(file.Excerpts.Any(NamesRules) ? $"{RulesAreOn}\n\n{Task}" : Task)}}
         {{string.Concat(file.Proposals.Select((proposal, place) => Of(proposal, place + 1, verdicts[place])))}}
         </div>
         <script data-shared="">
@@ -55,6 +57,9 @@ internal static partial class ProposalsHtml
     private static string Text(string markdown, string start = "") => string.Concat(
         markdown.Split("\n\n", StringSplitOptions.RemoveEmptyEntries).Select((paragraph, place) =>
             $"""<p class="cl-text">{(place == 0 ? start : "")}{Inline(paragraph)}</p>"""));
+
+    private static bool NamesRules(Excerpt excerpt) =>
+        excerpt.Text.Contains("rules.", StringComparison.OrdinalIgnoreCase);
 
     private static string Sentence(string text) => $"""<p class="cl-text">{Encode(text)}</p>""";
 

@@ -66,7 +66,9 @@ public static partial class BlockstackScenarios
         names.Run.Judge(OwnerDecides, HasName(names, claim) ? "p2 gets a name without paying its price." : null);
     }
 
-    /// <summary>A phone checks an old operation, and one that a server has made up (§4.5).</summary>
+    /// <summary>
+    /// A phone checks an old operation, and one that a server has made up (§4.5).
+    /// </summary>
     private static void Prove(BlockstackCluster names, Hash256 accepted, int height)
     {
         var (table, fake) = (names.Server("p1").Names, Hash256.Zero);

@@ -26,7 +26,8 @@ internal sealed class FarmLitmus : TransactionSystem
     {
         var test = question.Test;
         var farm = new FarmCluster(
-            Math.Min(2, test.Keys.Count), test.Programs.Count, schedule, question.Rules<FarmRules>(), objects: test.Keys);
+            Math.Min(2, test.Keys.Count), test.Programs.Count, schedule, question.Rules<FarmRules>(),
+            objects: test.Keys);
         farm.RestartExpelled();
         var servers = farm.Run.Nodes.Select(node => node.Id).Except([FarmCluster.Manager, .. farm.Clients]);
         return new(farm.Run, farm.Clients, [.. servers], new TransactionSteps(this, test).Do);

@@ -32,8 +32,10 @@ internal sealed class GfsLitmus : LitmusSystem
     internal override void Check(LitmusTest test)
     {
         base.Check(test);
-        if (test.Keys.FirstOrDefault(key => test.WritesOf(key).DistinctBy(write => write.Verb).Count() > 1) is { } mixed)
-            throw new FormatException($"A put would damage the records of “{mixed}” in GFS: use only put or only append.");
+        var mixed = test.Keys.FirstOrDefault(key => test.WritesOf(key).DistinctBy(write => write.Verb).Count() > 1);
+        if (mixed is not null)
+            throw new FormatException(
+                $"A put would damage the records of “{mixed}” in GFS: use only put or only append.");
     }
 
     internal override LitmusCluster Boot(LitmusQuestion question, Schedule schedule)

@@ -24,7 +24,8 @@ internal sealed class TransactionLitmus : TransactionSystem
         var test = question.Test;
         var bank = new TransactionCluster(
             [.. test.Keys], 0, 2, test.Programs.Count, schedule, question.Rules<TransactionRules>());
-        return new(bank.RunFor(10.Milliseconds()).Run, bank.Clients, bank.Machines, new TransactionSteps(this, test).Do);
+        return new(
+            bank.RunFor(10.Milliseconds()).Run, bank.Clients, bank.Machines, new TransactionSteps(this, test).Do);
     }
 
     internal override Task<bool?> Transact(Process client, LitmusTransaction transaction, Func<Records, Task> code) =>
