@@ -13,7 +13,10 @@ public sealed class NoticeTests
 {
     /// <summary>The folders of <c>data</c> that we made. Any other needs a notice.</summary>
     private static readonly string[] OurData =
-        ["contracts", "course", "glossary", "harbour", "histories", "labs", "pictures", "recordings", "spark"];
+    [
+        "contracts", "course", "glossary", "harbour", "histories", "labs", "mutants", "pictures", "proposals",
+        "recordings", "spark",
+    ];
 
     private static string Notices => Read("data/NOTICES.md");
 

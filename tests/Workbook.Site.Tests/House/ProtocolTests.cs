@@ -29,8 +29,9 @@ public sealed class ProtocolTests
     [Fact]
     public void No_protocol_uses_its_scenarios_or_its_lesson()
     {
+        // Mutants and Topics stand above the systems, and no protocol may use them either.
         var sources = Sources("Shared").Concat(Sources("Systems"))
-            .Where(file => !file.Split('/', '\\').Intersect(["Scenarios", "Lesson"]).Any())
+            .Where(file => !file.Split('/', '\\').Intersect(["Scenarios", "Lesson", "Mutants", "Topics"]).Any())
             .Select(file => CSharpSyntaxTree.ParseText(File.ReadAllText(Path.Combine(Library, file)), path: file))
             .ToList();
         var assemblies = ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
