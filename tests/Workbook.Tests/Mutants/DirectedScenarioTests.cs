@@ -30,8 +30,8 @@ public sealed class DirectedScenarioTests
 
     /// <summary>The sweep deletes no calls and no parts of a condition.</summary>
     [Theory]
-    [InlineData("Raft/RaftServer.RequestVote.cs", "CandidateId;\n            PersistVote();", "CandidateId;", 80)]
-    [InlineData("ShardedKeyValue/ShardServer.cs", "if (!IsNext(next) || ", "if (", 30)]
-    public void A_scenario_catches_an_edit_that_the_sweep_does_not_draw(string file, string old, string @new, int runs) =>
-        Assert.InRange(Mutant.Of(file, old, @new).Judge(runs).Kind, Judgement.Unsafe, Judgement.Crashes);
+    [InlineData("Raft/RaftServer.RequestVote.cs", "CandidateId;\n            PersistVote();", "CandidateId;")]
+    [InlineData("ShardedKeyValue/ShardServer.cs", "if (!IsNext(next) || ", "if (")]
+    public void A_scenario_catches_an_edit_that_the_sweep_does_not_draw(string file, string old, string @new) =>
+        Assert.InRange(Mutant.Of(file, old, @new).Judge(30).Kind, Judgement.Unsafe, Judgement.Crashes);
 }

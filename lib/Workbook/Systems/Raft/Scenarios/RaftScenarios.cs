@@ -195,7 +195,7 @@ public static partial class RaftScenarios
     }
 
     /// <summary>
-    /// s1 wins with s2's vote while s3 is cut off. One of the two reboots, and then s3 asks for
+    /// s1 wins with s2's vote while s3 is cut off. Both reboot, and then s3 asks for their
     /// votes in the same term. The run fails if s3 wins, too.
     /// </summary>
     public static ScenarioRun VoterReboots(Schedule schedule, RaftRules? rules = null)
@@ -203,12 +203,11 @@ public static partial class RaftScenarios
         // Figure 2 alone: a no-op entry would make s3's log too short to win.
         var plain = (rules ?? RaftRules.All) with { DenyVotesWhileLeaderIsHeard = false, NoOpAtTermStart = false };
         var cluster = new RaftCluster(3, schedule, plain);
-        var voter = cluster.Servers[new Rng(schedule.Seed).Fork("scene").Next(2)];
-        cluster.Run[voter].Disk.CrashLoss = CrashLoss.All;
+        foreach (var server in cluster.Servers) cluster.Run[server].Disk.CrashLoss = CrashLoss.All;
         return Expect(cluster, Elected).Play(_ =>
         {
             cluster.Partition("s3").Stand("s1").RunFor(10.Milliseconds());
-            cluster.Crash(voter).Restart(voter).Heal().Stand("s3").RunFor(10.Milliseconds());
+            cluster.Crash("s1").Crash("s2").Restart("s1").Restart("s2").Heal().Stand("s3").RunFor(10.Milliseconds());
         });
     }
 

@@ -13,7 +13,7 @@ public static class RecipeScenarios
 
     /// <summary>
     /// Three clients meet at a barrier, take locks and win an election in turn. Meanwhile they keep
-    /// moving to other servers, so many replies are lost. The first request for a lock is lost, too.
+    /// moving to other servers, so many replies are lost. So is the first request for a lock.
     /// </summary>
     /// <param name="schedule">Decides the run; you can pass a seed.</param>
     /// <param name="rules">The rules.</param>

@@ -101,7 +101,7 @@ public static class ZooKeeperScenarios
 
     /// <summary>
     /// c1's server reboots, and a late copy of c1's first packet begins a second session there.
-    /// Before c1 notices, it creates an ephemeral znode. That must not belong to the second session.
+    /// Before c1 notices, it creates an ephemeral znode. The second session must not own it.
     /// </summary>
     /// <inheritdoc cref="Workload"/>
     public static ScenarioRun LateGreeting(Schedule schedule, ZooKeeperRules? rules = null) =>
