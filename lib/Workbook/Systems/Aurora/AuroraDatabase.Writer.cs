@@ -107,6 +107,9 @@ public sealed partial class AuroraDatabase
         while (Epoch == epoch && _lsn + changes.Count > Math.Max(Point.Lsn, _first) + options.Allocation)
             await Sleep(1.Milliseconds());
         if (Epoch != epoch || !IsWriter) return null;
+
+        // The next recovery annuls only this many numbers, so no record may lie beyond them (§4.3).
+        Assert(_isRuleOff || _lsn + changes.Count <= Math.Max(Point.Lsn, _first) + options.Allocation);
         var (after, records) = (_lsn, new List<LogRecord>());
         foreach (var (page, change) in changes)
         {

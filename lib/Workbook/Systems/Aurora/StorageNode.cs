@@ -95,6 +95,10 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
         News = _copies[group].Add(counting);
         entries.AddRange(News.Select(record => new Stored(record)));
         if (entries.Count > 0) _journal!.Append(entries);
+
+        // A copy that drops an annulled record is no longer complete up to that record.
+        Assert(_isRuleOff || Array.TrueForAll(
+            _copies, copy => copy.Complete <= copy.Folded || copy.Records.Any(record => record.Lsn == copy.Complete)));
     }
 
     /// <summary>Annuls ranges of record numbers, and returns the ranges that are new.</summary>

@@ -179,7 +179,12 @@ public abstract class ConfigurationMaster(Configuration first, IReadOnlyList<Nod
         return new(_number, servers);
     }
 
-    private void Save() => new Journal<MasterDecision>(Disk).Append([new(Decided, _number)]);
+    private void Save()
+    {
+        // A reboot must never take back a configuration that the master has announced.
+        Assert(Decided.Number >= Configuration.Number);
+        new Journal<MasterDecision>(Disk).Append([new(Decided, _number)]);
+    }
 
     private void Publish(Configuration next)
     {

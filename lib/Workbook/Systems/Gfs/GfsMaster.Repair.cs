@@ -102,7 +102,10 @@ public sealed partial class GfsMaster
     private bool IsGarbage(HeldChunk chunk)
     {
         if (!_chunks.ContainsKey(chunk.Handle) || _busyChunks.Contains(chunk.Handle)) return false;
-        return _log.References(chunk.Handle) == 0
+        return !IsInAFile(chunk.Handle)
             || (chunk.Version < VersionOf(chunk.Handle) && Current(chunk.Handle).Count >= options.Replicas);
     }
+
+    /// <summary>Whether a file names the chunk, even a deleted file that can be restored.</summary>
+    internal bool IsInAFile(long handle) => _log.References(handle) > 0;
 }

@@ -26,6 +26,9 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
     public static readonly Property OneRecord = new(
         "One log", "A record number means the same change on every storage node.", "Two records have the same number");
 
+    private static readonly Property CaughtUp = new(
+        "Catching up", "Once the faults are over, every machine gets the whole durable log.", "A machine stays behind");
+
     /// <summary>The record numbers that each writer's recovery has annulled.</summary>
     private readonly Dictionary<int, (NodeId Writer, long End, long First)> _recoveries = [];
     private readonly SortedSet<long> _shown = [];
@@ -107,13 +110,18 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
         return this;
     }
 
-    /// <summary>In the end a fresh write must succeed, too, and everybody reads again.</summary>
+    /// <summary>
+    /// In the end a fresh write must succeed, too, and everybody reads again. Then all replicas and
+    /// storage nodes must catch up with the writer.
+    /// </summary>
     public override AuroraCluster Quiesce()
     {
         base.Quiesce();
         if (Run.IsCutOff) return this;
         Run.Ask(Run.Operations.First(operation => !operation.IsRead));
-        return base.Quiesce();
+        base.Quiesce();
+        Run.Eventually(CaughtUp, Behind, Patience).RunToDeadlines();
+        return this;
     }
 
     /// <summary>Adds the servers' side of the story to the explanation of a violation.</summary>
@@ -141,6 +149,17 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
         return broken.Property == AuroraAuditor.Money && audit.Message is Seen seen
             ? [audit, .. writes.Where(write => ((WriteRecords)write.Message!).Records[^1].Lsn == seen.At).Take(1)]
             : [];
+    }
+
+    private string? Behind()
+    {
+        if (Databases.Select(name => this[name]).FirstOrDefault(database => database.IsWriter) is not { } writer)
+            return "Nobody writes";
+        var (end, tails) = writer.Point;
+        var replicas = Databases.Where(name => this[name].Point.Lsn < end);
+        var nodes = Storage.Where(name =>
+            Run.Process<StorageNode>(name).Copies.Where((copy, group) => copy.Complete < tails[group]).Any());
+        return replicas.Concat(nodes).Select(name => $"{name} does not reach record {end}").FirstOrDefault();
     }
 
     private Violation? Look()

@@ -15,6 +15,9 @@ internal static class ChainInvariants
         "A server's updates are a prefix of its predecessor's: the same order, and no gaps.",
         "Two servers disagree about the updates");
 
+    internal static readonly Property Repaired = new(
+        "Repair", "Once the faults are over, every server is in the chain again.", "The chain stays short");
+
     private static readonly Property InprocessRequests = new(
         "Inprocess Requests",
         "A server keeps every update that its successor still lacks.",
@@ -22,6 +25,9 @@ internal static class ChainInvariants
 
     private static readonly Property OneTail =
         new("No split brain", "At most one server answers queries.", "The chain has two tails");
+
+    private static readonly Property OnePrimary =
+        new("No split brain", "At most one server answers queries.", "The group has two primaries");
 
     /// <summary>
     /// Returns the violation after the last event, or null. An event changes one server, so this
@@ -40,6 +46,12 @@ internal static class ChainInvariants
         ChainServer[] tails = [.. chain.Up.Where(server => server.AnswersQueries)];
         return tails.Length < 2 ? null : new(OneTail, $"{tails[0].Self} and {tails[1].Self} both answer queries.");
     }
+
+    /// <summary>Returns a violation if two primaries both have a lease now.</summary>
+    internal static Violation? TwoPrimaries(PrimaryBackupCluster group) =>
+        group.Up.Where(server => server is { IsPrimary: true, HasLease: true }).ToList() is [var first, var other, ..]
+            ? new(OnePrimary, $"{first.Self} and {other.Self} both answer queries.")
+            : null;
 
     private static Violation? Look(Simulation run, NodeId? before, ChainServer? server)
     {

@@ -54,11 +54,15 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
     /// <param name="server">Its name, new to the run.</param>
     public TSelf Add(NodeId server) => Add(server, null);
 
-    /// <summary>Ends the faults. Then a new write must succeed.</summary>
+    /// <summary>
+    /// Ends the faults. Then a new write must succeed, and a chain must take in all servers again.
+    /// </summary>
     public override TSelf Quiesce()
     {
         base.Quiesce();
         WriteOnceMore();
+        if (_master is ChainMaster && !Run.IsCutOff)
+            Run.Eventually(ChainInvariants.Repaired, LeftOut, Patience).RunToDeadlines();
         return (TSelf)this;
     }
 
@@ -94,6 +98,9 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
         foreach (var name in first.Servers) Add(name, first);
         AddClients(clients, () => client(first));
     }
+
+    private string? LeftOut() => _servers.Where(server => !Configuration.Has(server) || !this[server].IsMember)
+        .Select(server => $"{server} is not in the chain").FirstOrDefault();
 
     /// <summary>Whether the new tail has the data, or the copy is on its way there.</summary>
     private bool IsCopied(Configuration next) =>

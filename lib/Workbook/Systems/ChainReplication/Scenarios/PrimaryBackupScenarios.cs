@@ -41,7 +41,9 @@ public static class PrimaryBackupScenarios
     public static ScenarioRun Hard(Schedule schedule, PrimaryBackupRules? rules = null)
     {
         var (servers, clients, options) = ChainTroubles.AnyCluster(schedule.Seed);
-        return ChainTroubles.PlayHard(new PrimaryBackupCluster(servers, clients, schedule, rules, options));
+        var group = new PrimaryBackupCluster(servers, clients, schedule, rules, options);
+        group.Run.Always(() => ChainInvariants.TwoPrimaries(group));
+        return ChainTroubles.PlayHard(group);
     }
 
     private static ScenarioRun Play(Schedule schedule, PrimaryBackupRules? rules, IEnumerable<PlannedFault> faults) =>

@@ -32,6 +32,11 @@ internal sealed class GfsProperties(Simulation run, GfsRules rules) : IGfsObserv
     public static readonly Property Repaired = new(
         "Re-replication", "Once the faults are over, every chunk has all its replicas.", "A replica stays missing");
 
+    public static readonly Property Collected = new(
+        "Garbage collection",
+        "Once the faults are over, every replica is current and belongs to a file.",
+        "Garbage stays on a disk");
+
     private readonly Dictionary<string, List<GfsRecord>> _files = [];
     private readonly List<string> _beingDeleted = [];
 

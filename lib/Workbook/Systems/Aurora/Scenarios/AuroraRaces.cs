@@ -1,0 +1,130 @@
+using Workbook.Check;
+using Workbook.Sim;
+
+namespace Workbook.Aurora;
+
+/// <summary>
+/// Runs in which a message or a crash comes at the worst moment, which random faults rarely hit.
+/// The seed draws only the delays of messages.
+/// </summary>
+public static class AuroraRaces
+{
+    private static readonly Property Current = new(
+        "Current replicas",
+        "A replica that is up to date answers a read, with the values from the moment when the read began.",
+        "A replica does not show the committed values");
+
+    private static readonly AuroraOptions NoCache = new() { CachedPages = 0 };
+
+    /// <summary>The writer overwrites all keys while a replica is reading them.</summary>
+    /// <param name="schedule">Decides the run. A plain seed works, too.</param>
+    public static ScenarioRun LongRead(Schedule schedule) =>
+        new AuroraCluster(seed: schedule, options: new() { CachedPages = schedule.Seed % 2 == 0 ? 0 : 9 }).Play(db =>
+        {
+            string[] keys = ["a", "b", "bb", "c", "d", "e"];
+            foreach (var key in keys) db.Put(key, "old");
+            db.RunFor(10.Milliseconds()).Do("c2", async client =>
+            {
+                foreach (var key in keys) await client.Put(key, "new");
+            });
+            Expect(db, "db2", keys, "old");
+            Expect(db.RunFor(100.Milliseconds()), "db2", keys, "new");
+        });
+
+    /// <summary>c2 reads a key whose new record reaches no node. Then the writer crashes.</summary>
+    /// <inheritdoc cref="LongRead"/>
+    public static ScenarioRun ReadBeforeCommit(Schedule schedule) => new AuroraCluster(seed: schedule).Play(db =>
+    {
+        db.Put("a", "old").Run.Network.Hold(held => held is { From.Name: "db1", Message: WriteRecords });
+        db.Do("c1", client => client.Put("a", "new")).RunFor(5.Milliseconds());
+        db.Do("c2", client => client.Get("a")).RunFor(5.Milliseconds()).Crash("db1").Crash("c1");
+        db.RunFor(150.Milliseconds()).Get("a", "c2");
+    });
+
+    /// <summary>A writer asks for a page, and has been replaced when the page arrives.</summary>
+    /// <inheritdoc cref="LongRead"/>
+    public static ScenarioRun LatePage(Schedule schedule) => new AuroraCluster(seed: schedule).Play(db =>
+    {
+        var network = db.Put("a", "1").Run.Network;
+        network.Hold(held => held is { To.Name: "db1", Message: ReadPageReply });
+        network.Cut("db1", AuroraCluster.Control);
+        db.Do("c1", client => client.Get("e")).Put("e", "1", "c2").Heal().RunFor(15.Milliseconds()).Put("a", "2", "c2");
+        db.RunFor(5.Milliseconds());
+        network.ReleaseAll();
+        Expect(db.RunFor(5.Milliseconds()), "db1", ["e"], "1");
+    });
+
+    /// <summary>A writer has used all its record numbers, and is replaced while it waits.</summary>
+    /// <inheritdoc cref="LongRead"/>
+    public static ScenarioRun NoNumbersLeft(Schedule schedule) =>
+        new AuroraCluster(seed: schedule, options: new() { Allocation = 4 }).Play(db =>
+        {
+            var network = db.Put("a", "1").Run.Network;
+            network.Hold(held => held is { From.Name: "db1", Message: WriteRecords });
+            for (var count = 0; count < 3; count++) db.Run.Call("c1", "db1", new Transfer(1), 10.Milliseconds());
+            network.Cut("db1", AuroraCluster.Control);
+            db.RunFor(80.Milliseconds()).Heal().RunFor(20.Milliseconds());
+            network.ReleaseAll();
+            db.Put("a", "2").Quiesce(["a"]);
+        });
+
+    /// <summary>All storage nodes reboot, and then a replaced writer sends them a record.</summary>
+    /// <inheritdoc cref="LongRead"/>
+    public static ScenarioRun OldWriterAfterReboot(Schedule schedule) => new AuroraCluster(seed: schedule).Play(db =>
+    {
+        db.Put("a", "1").Run.Network.Cut("db1", AuroraCluster.Control);
+        db.Run.Network.Cut("c1", "db1");
+        db.Put("a", "2").RunFor(10.Milliseconds());
+        foreach (var node in AuroraCluster.Storage) db.Crash(node).Restart(node);
+        db.Put("a", "3", "c2").Get("a");
+    });
+
+    /// <summary>
+    /// A recovery finds a record on one node, and a client reads before that record has four
+    /// copies. Then the node and the database crash.
+    /// </summary>
+    /// <inheritdoc cref="LongRead"/>
+    public static ScenarioRun ReadDuringRecovery(Schedule schedule) => new AuroraCluster(seed: schedule).Play(db =>
+    {
+        var network = db.Put("a", "1").Run.Network;
+        network.Hold(held => held.Message switch
+        {
+            WriteRecords write => write.Epoch == 2 || (write.Epoch == 1 && held.To != "A1"),
+            ReadLogState read => read.Epoch == 2 && !AuroraCluster.Storage.Take(3).Contains(held.To),
+            _ => held.Message is Gossip,
+        });
+        db.Do("c1", client => client.Put("a", "2")).RunFor(5.Milliseconds()).Crash("db1").Crash("c1");
+        db.RunFor(80.Milliseconds()).Run.Call("c2", "db2", new Look(["a"]), 100.Milliseconds());
+        db.Crash("db2").Crash("A1").Restart("db1").Get("a", "c2");
+    });
+
+    /// <summary>
+    /// One storage node has a record that a recovery has annulled without it. The new writer reads
+    /// the page there, and then elsewhere.
+    /// </summary>
+    /// <inheritdoc cref="LongRead"/>
+    public static ScenarioRun ReadAtStaleCopy(Schedule schedule) =>
+        new AuroraCluster(seed: schedule, options: NoCache).Play(db =>
+        {
+            var network = db.Put("a", "1").RunFor(5.Milliseconds()).Run.Network;
+            network.Hold(held => held.Message is Gossip || (held.Message is WriteRecords && held.To != "C2"));
+            db.Do("c1", client => client.Put("a", "2")).RunFor(10.Milliseconds()).Crash("db1").Crash("c1");
+            network.Hold(held => held.Message is Gossip || held.To == "C2");
+            db.Put("e", "1", "c2");
+            network.Hold(held => held.Message is Gossip || (held.Message is ReadPage && held.To != "C2"));
+            db.Get("a", "c2");
+            db.Crash("C2").Run.Network.Hold(null);
+            db.Get("a", "c2");
+        });
+
+    /// <summary>Reads keys at a replica, which must show this value for each of them.</summary>
+    private static void Expect(AuroraCluster db, NodeId replica, string[] keys, string value)
+    {
+        var wrong = db.Run.Call("c1", replica, new Look(keys)) is Seen seen
+            ? keys.Where(key => seen.Values[key] != value)
+                .Select(key => $"{replica} shows “{seen.Values[key]}” for {key}, instead of “{value}”.")
+                .FirstOrDefault()
+            : $"{replica} does not answer.";
+        db.Run.Judge(Current, wrong);
+    }
+}

@@ -1,0 +1,38 @@
+using Workbook.Check;
+using Workbook.Sim;
+
+namespace Workbook.VirtualMachineFt;
+
+/// <summary>
+/// Runs in which a message or a crash comes at the worst moment, which random faults rarely hit.
+/// The seed draws only the delays of messages.
+/// </summary>
+public static class FtRaces
+{
+    /// <summary>
+    /// One log entry is lost after a quiet time. That must not cost the primary its backup, because
+    /// the primary crashes next.
+    /// </summary>
+    /// <param name="schedule">Decides the run. A plain seed works, too.</param>
+    public static ScenarioRun LostEntryThenCrash(Schedule schedule) => new FtCluster(seed: schedule).Play(pair =>
+    {
+        var network = pair.Run.Network;
+        pair.Request(1);
+        pair.RunFor(50.Milliseconds());
+        network.Hold(held => held.Message is LogEntries && network.Held.Count == 0);
+        pair.Request(2);
+        pair.Crash("s1").Ask("c1", "ask").EndAsItIs();
+    });
+
+    /// <summary>
+    /// The network is slow for a moment after a quiet time. That must not cost the primary its
+    /// backup either.
+    /// </summary>
+    /// <inheritdoc cref="LostEntryThenCrash"/>
+    public static ScenarioRun SlowAck(Schedule schedule) => new FtCluster(Programs.Ledger, schedule).Play(pair =>
+    {
+        pair.RunFor(1.2.Seconds()).Run.Network.Hold(held => held.Message is LogAck or DiskReply);
+        pair.Ask("c1", "ask").RunFor(100.Milliseconds()).Run.Network.ReleaseAll();
+        pair.RunFor(50.Milliseconds()).Crash("s1").Ask("c2", "ask").EndAsItIs();
+    });
+}
