@@ -124,8 +124,8 @@ public static class FarmScenarios
     /// <summary>
     /// C1 counts in x and y, until it crashes together with a primary. The manager may crash in the
     /// middle of the recovery. C2 must count on without the two machines, while C3 reads. Then one
-    /// restart must bring each machine back. The hard scenario's restarts would hide a recovery that
-    /// never ends, because each of them starts a new one.
+    /// restart must bring each machine back. The hard scenario's restarts would hide a recovery
+    /// that never ends, because each of them starts a new one.
     /// </summary>
     /// <inheritdoc cref="Quiet"/>
     public static ScenarioRun Recovery(Schedule schedule, FarmRules? rules = null) =>

@@ -7,8 +7,8 @@ namespace Workbook.Spanner;
 public static partial class SpannerScenarios
 {
     /// <summary>
-    /// A leader with a fast clock crashes during commit wait. Its successor's clock is slow, but its
-    /// timestamps must still be later.
+    /// A leader with a fast clock crashes during commit wait. Its successor's clock is slow, but
+    /// its timestamps must still be later.
     /// </summary>
     /// <inheritdoc cref="Bank"/>
     public static ScenarioRun SlowSuccessor(Schedule schedule, SpannerRules? rules = null)
