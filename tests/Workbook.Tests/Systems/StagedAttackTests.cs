@@ -32,6 +32,7 @@ public sealed class StagedAttackTests
     [InlineData("BitcoinScenarios.ForgedContents")]
     [InlineData("BlockstackScenarios.CopiedPreorder")]
     [InlineData("BlockstackScenarios.LifeOfAName")]
+    [InlineData("BlockstackScenarios.FalseProfiles")]
     [InlineData("EthereumScenarios.WrongClaims")]
     [InlineData("EthereumScenarios.PaidCalls")]
     public void The_real_protocol_keeps_its_properties(string name)

@@ -22,7 +22,10 @@ public static partial class BlockstackScenarios
             var registered = names.Own("p1", Wanted, _ => "first zone file");
             var expected = new NameRecord(
                 Wanted, registered.OwnerScript, NameOperation.HashOf("first zone file"), HeightOf(registered));
-            Round("A thief", names.Own("p2", "thief.id") with { Name = Wanted }, counts: false);
+            var thief = Round("A thief", names.Own("p2", "thief.id") with { Name = Wanted }, counts: false);
+            var isUntouched = names.Server("p1").Lookup("thief.id") is { ZoneFileHash: "" };
+            names.Run.Judge(OwnerDecides, isUntouched ? null : "An operation on one name changes another.");
+            names.Confirm(names.Revoke(thief with { Name = "free.id" }));
             Round("The revoked name's owner", Round("The owner", registered, counts: true), counts: false);
             Underpay(names);
             Prove(names, registered.Txid, HeightOf(registered));
@@ -35,7 +38,7 @@ public static partial class BlockstackScenarios
                     ZoneFileHash = NameOperation.HashOf(who),
                 });
                 Send("renewal", names.Renew(claim), () => expected with { Height = HeightOf(claim) });
-                Send("transfer", names.Transfer(claim, counts ? "p2" : "p1"), () => expected with
+                Send("transfer", names.Transfer(claim, "p2"), () => expected with
                 {
                     Owner = claim.OwnerScript,
                 });
@@ -66,7 +69,7 @@ public static partial class BlockstackScenarios
         names.Run.Judge(OwnerDecides, HasName(names, claim) ? "p2 gets a name without paying its price." : null);
     }
 
-    /// <summary>A phone checks an old operation, and one that a server has made up (§4.5).</summary>
+    /// <summary>A phone checks an old operation, and a made-up one (§4.5).</summary>
     private static void Prove(BlockstackCluster names, Hash256 accepted, int height)
     {
         var (table, fake) = (names.Server("p1").Names, Hash256.Zero);
