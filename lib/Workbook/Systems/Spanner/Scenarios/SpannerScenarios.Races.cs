@@ -40,23 +40,26 @@ public static partial class SpannerScenarios
             bank.Quiesce();
         });
 
-    /// <summary>An older transaction needs a lock that a younger one holds (§4.2.1).</summary>
+    /// <summary>
+    /// An older transaction needs a lock that a younger one holds (§4.2.1). The older one has the
+    /// later name, so only its age can make it win.
+    /// </summary>
     /// <inheritdoc cref="Bank"/>
     public static ScenarioRun OldAndYoung(Schedule schedule, SpannerRules? rules = null) =>
         new SpannerCluster(1, 1, 2, schedule, rules).Play(bank =>
         {
             var tries = 0;
-            bank.WaitForLeaders().Do("c1", client => client.Run(async transaction =>
+            bank.WaitForLeaders().Do("c2", client => client.Run(async transaction =>
             {
                 if (++tries == 1) await client.Pause(40.Milliseconds());
                 await SpannerStories.Transfer("x", "y", 1)(transaction);
             }));
-            bank.RunFor(30.Milliseconds()).Do("c2", client => client.Run(async transaction =>
+            bank.RunFor(30.Milliseconds()).Do("c1", client => client.Run(async transaction =>
             {
                 await SpannerStories.Transfer("x", "y", 1)(transaction);
                 await client.Pause(50.Milliseconds());
             }));
-            bank.Quiesce().Run.Judge(SpannerProperties.OldestWins, tries == 1 ? null : $"c1 needs {tries} tries.");
+            bank.Quiesce().Run.Judge(SpannerProperties.OldestWins, tries == 1 ? null : $"c2 needs {tries} tries.");
         });
 
     /// <summary>
