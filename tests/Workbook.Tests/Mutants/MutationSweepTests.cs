@@ -83,5 +83,12 @@ public sealed class MutationSweepTests
             (together[^1].Id, together[^1].Verdict.Kind, together[^1].Verdict.Runs, together[^1].Verdict.FirstFailure));
     }
 
+    /// <summary>The sweep deletes no calls and no parts of a condition.</summary>
+    [Theory]
+    [InlineData("Raft/RaftServer.RequestVote.cs", "CandidateId;\n            PersistVote();", "CandidateId;")]
+    [InlineData("ShardedKeyValue/ShardServer.cs", "if (!IsNext(next) || ", "if (")]
+    public void A_scenario_catches_an_edit_that_the_sweep_does_not_draw(string file, string old, string @new) =>
+        Assert.InRange(Mutant.Of(file, old, @new).Judge(30).Kind, Judgement.Unsafe, Judgement.Crashes);
+
     private static string[] LinesOf(string table) => Repository.Text($"data/mutants/{table}").Split('\n');
 }
