@@ -33,6 +33,7 @@ public static partial class EthereumScenarios
             if (tree.Add(With(oldest, youngest)) is { } why)
                 world.Run.Judge(new Violation(OneChain, $"n1 refuses a valid block: {why}.") { IsLiveness = true });
             Refuse("rewards an uncle again", With(youngest));
+            world.RunFor(1.Minutes());
 
             void Refuse(string lie, Block block) =>
                 world.Run.Judge(ValidBlocks, tree.Add(block) is null ? $"n1 accepts a block that {lie}." : null);
