@@ -13,8 +13,8 @@ public sealed class SearchTests
     [InlineData("CRAQ", "", "")]
     [InlineData("ZooKeeper", "Stale read", "")]
     [InlineData("COPS", "Stale read, Store buffering, IRIW", "")]
-    [InlineData("Memcache", "Stale read, Store buffering, IRIW, Message passing, Monotonic reads", "")]
-    [InlineData("GFS", "Monotonic reads", "IRIW")]
+    [InlineData("Memcache", "Stale read, Store buffering, IRIW, Message passing, Non-monotonic read", "")]
+    [InlineData("GFS", "Non-monotonic read", "IRIW")]
     public void The_classic_tests_are_complete_and_show_the_anomalies_of_the_model(
         string system, string anomalies, string open)
     {

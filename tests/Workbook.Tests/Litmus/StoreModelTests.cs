@@ -61,7 +61,7 @@ public sealed class StoreModelTests
     [Theory]
     [InlineData("Raft store", "Stale read", "c1's “put x 1” is over before c2's “get x” begins.")]
     [InlineData("ZooKeeper", "Store buffering", "c1's “get y” returns 0, so it comes before c2's “put y 1”.")]
-    [InlineData("Memcache", "Own writes", "c1 misses its own “put x 1”")]
+    [InlineData("Memcache", "Missed own write", "c1 misses its own “put x 1”")]
     public void A_reason_names_the_steps_that_clash(string system, string name, string words) => Assert.Contains(
         words,
         WhatCanHappen.On(system, name, runs: 0)[ClassicTest.Find(name)!.Anomaly].Reason,

@@ -18,9 +18,9 @@ public sealed record ClassicTest(string Name, string Programs, string Anomaly, s
             "Two readers see two independent writes in opposite orders."),
         new("Message passing", "c1: put x 1; put y 1 / c2: get y; get x", "c2 y=1 x=0",
             "A reader sees a client's second write, but misses its first."),
-        new("Monotonic reads", "c1: put x 1 / c2: get x; get x", "c2 x=1 x=0",
+        new("Non-monotonic read", "c1: put x 1 / c2: get x; get x", "c2 x=1 x=0",
             "A reader sees the new value, and then the old one again."),
-        new("Own writes", "c1: put x 1; get x", "c1 x=0",
+        new("Missed own write", "c1: put x 1; get x", "c1 x=0",
             "A client misses its own write."),
     ];
 
