@@ -94,6 +94,12 @@ public sealed class SearchTests
         Refusal<FormatException>("COPS", $"c1: {string.Join("; ", Enumerable.Repeat("get x", steps))}"),
         StringComparison.Ordinal);
 
+    [Fact]
+    public void A_store_refuses_a_formula() => Assert.Contains(
+        "can't compute “y+1”",
+        Assert.Throws<FormatException>(() => WhatCanHappen.On("GFS", "c1: get y; put x y+1 / c2: get x")).Message,
+        StringComparison.Ordinal);
+
     [Theory]
     [InlineData("Mongo", null, "There is no system “Mongo”: the systems are Raft store")]
     [InlineData("COPS", "Luck", "COPS has no rule “Luck”: its rules are CheckDependencies")]

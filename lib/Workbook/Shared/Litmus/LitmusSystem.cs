@@ -69,7 +69,7 @@ public abstract class LitmusSystem
         All.FirstOrDefault(system => system.Name.Equals(name.Trim(), StringComparison.OrdinalIgnoreCase))
         ?? throw new ArgumentException(
             $"There is no system {LitmusParser.Quoted(name)}: "
-            + $"the systems are {Words.List(All.Select(system => system.Name))}.");
+            + $"the systems are {string.Join(", ", All)}.");
 
     /// <summary>The system's name.</summary>
     public override string ToString() => Name;
@@ -84,6 +84,10 @@ public abstract class LitmusSystem
     /// <exception cref="FormatException">The message names the step.</exception>
     internal virtual void Check(LitmusTest test)
     {
+        var formula = test.Steps.FirstOrDefault(step => step.Value.Contains('+'));
+        if (formula is not null && !Verbs.Contains(LitmusVerb.Begin) && !test.HasTransactions)
+            throw new FormatException(
+                $"{Name} can't compute {LitmusParser.Quoted(formula.Value)}: write a plain value, such as 1.");
         if (test.Steps.FirstOrDefault(step => !Verbs.Contains(step.Verb)) is not { } step) return;
         throw new FormatException(
             $"{Name} has no “{LitmusStep.Word(step.Verb)}”: its steps are {Words.List(Verbs.Select(LitmusStep.Word))}.");

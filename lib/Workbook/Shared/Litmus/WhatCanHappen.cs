@@ -45,7 +45,8 @@ public static class WhatCanHappen
         var system = question.System;
         if (question.Without is { } rule && !system.Rules.Contains(rule))
             throw new ArgumentException(
-                $"{system} has no rule {LitmusParser.Quoted(rule)}: its rules are {Words.List(system.Rules)}.");
+                $"{system} has no rule {LitmusParser.Quoted(rule)}: "
+                + $"its rules are {string.Join(", ", system.Rules)}.");
         if (question.WrongClocks && !system.HasClocks)
             throw new ArgumentException($"{system} takes no timestamps from clocks: ask Spanner about wrong clocks.");
         system.Check(question.Test);
