@@ -12,7 +12,7 @@ namespace Workbook.Mutation;
 /// stay.
 /// </summary>
 /// <param name="edit">The changed text; null in a file without the edit.</param>
-/// <param name="model">Says whether a lambda returns a value; needed only in the edit.</param>
+/// <param name="model">Gives the types of expressions; needed only in the edit.</param>
 internal sealed class Probes(TextSpan? edit, Lazy<SemanticModel>? model) : CSharpSyntaxRewriter
 {
     public const string Probe = "global::Workbook.Mutants.Probe";
@@ -24,6 +24,9 @@ internal sealed class Probes(TextSpan? edit, Lazy<SemanticModel>? model) : CShar
 
     // The edit's own loops are stopped sooner, because each round may allocate or send something.
     private static readonly ExpressionSyntax BurnInEdit = ParseExpression($"{Probe}.Burn(20)");
+
+    // An exception needs quadratic time to leave a deep stack of async calls, so they get few.
+    private static readonly ExpressionSyntax BurnInAsyncEdit = ParseExpression($"{Probe}.Burn(2000)");
 
     /// <summary>The innermost body around the edit. It reports that a run has reached it.</summary>
     private SyntaxNode? Place { get; init; }
@@ -58,6 +61,9 @@ internal sealed class Probes(TextSpan? edit, Lazy<SemanticModel>? model) : CShar
         {
             (_, InvocationExpressionSyntax { Expression: IdentifierNameSyntax { Identifier.Text: "Assert" } } call) =>
                 call.WithExpression(Assert.WithTriviaFrom(call.Expression)),
+            (MemberAccessExpressionSyntax old, MemberAccessExpressionSyntax access) when Blocks(old) =>
+                access.WithExpression(
+                    ParseExpression($"{Probe}.Ended({access.Expression})").WithTriviaFrom(access.Expression)),
             (BlockSyntax old, BlockSyntax block) => block.WithStatements(
                 WithReach(old, old.Statements, block.Statements).InsertRange(0, Statements(FuelOf(old)))),
             (SwitchSectionSyntax old, SwitchSectionSyntax section) =>
@@ -126,6 +132,16 @@ internal sealed class Probes(TextSpan? edit, Lazy<SemanticModel>? model) : CShar
     private static StatementSyntax StatementOf(ExpressionSyntax value) =>
         value is ThrowExpressionSyntax thrown ? ThrowStatement(thrown.Expression) : ExpressionStatement(value);
 
+    /// <summary>Whether the edit may block the run's only thread until a task has ended.</summary>
+    private bool Blocks(MemberAccessExpressionSyntax access) =>
+        IsEdited(access) && access.Name.Identifier.Text is "Wait" or "Result" or "GetAwaiter"
+        && model!.Value.GetSymbolInfo(access).Symbol is { ContainingType.Name: nameof(Task) };
+
+    private bool IsEdited(SyntaxNode node) => model is not null && edit!.Value.IntersectsWith(node.Span);
+
+    private bool IsEditedAndAsync(SyntaxNode function) =>
+        IsEdited(function) && function.ChildTokens().Any(token => token.IsKind(SyntaxKind.AsyncKeyword));
+
     private BlockSyntax Body(ArrowExpressionClauseSyntax old, ArrowExpressionClauseSyntax arrow, SyntaxToken end) =>
         Block(Statements(CallsBefore(old)).Append(StatementOf(arrow.Expression)))
             .WithOpenBraceToken(Token(SyntaxKind.OpenBraceToken).WithTriviaFrom(arrow.ArrowToken))
@@ -157,7 +173,8 @@ internal sealed class Probes(TextSpan? edit, Lazy<SemanticModel>? model) : CShar
         WhileStatementSyntax or ForStatementSyntax or DoStatementSyntax or CommonForEachStatementSyntax =>
             [edit?.Contains(body.Parent.SpanStart) == true ? BurnInEdit : Burn],
         MemberDeclarationSyntax or AccessorDeclarationSyntax or LocalFunctionStatementSyntax
-            or AnonymousFunctionExpressionSyntax when edit is not null => [Burn],
+            or AnonymousFunctionExpressionSyntax when edit is not null =>
+            [IsEditedAndAsync(body.Parent) ? BurnInAsyncEdit : Burn],
         _ => [],
     };
 }

@@ -12,7 +12,9 @@ public sealed class MutantTests
 
     [Theory]
     [InlineData("while (_votes.Count < 2) _votes.Add(voter);", "loop")]
-    [InlineData("while (_votes.Count < 2) GC.KeepAlive(GC.AllocateUninitializedArray<byte>(1 << 23));", "loop")]
+    [InlineData("for (var text = \"x\"; ; text += text) { }", "loop")]
+    [InlineData("async Task Again() { await Again(); } Spawn(Again);", "loop")]
+    [InlineData("Sleep(1.Seconds()).Wait();", "write await")]
     [InlineData("CountVote(voter);", "calls itself")]
     public void An_endless_edit_is_stopped(string edit, string words)
     {
@@ -32,6 +34,13 @@ public sealed class MutantTests
         Assert.Equal(Votes, error.File);
         Assert.Contains(CountVote, lines[error.Line - 1], StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void A_new_method_is_not_said_to_be_reached() => Assert.Contains(
+        "may never have run",
+        Mutant.Of("Seats/SeatServer.cs", "private void BecomeSpare()", "void Never() { } private void BecomeSpare()")
+            .Judge(2).Reason,
+        StringComparison.Ordinal);
 
     [Fact]
     public void An_edit_with_its_own_dice_proves_nothing() =>

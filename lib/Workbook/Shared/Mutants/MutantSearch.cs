@@ -49,6 +49,7 @@ internal sealed class MutantSearch(LoadedMutant mutant, int? switchedOn = null)
         {
             Runs = _runs,
             Reached = _reached,
+            IsProbed = mutant.IsProbed,
             Spoiled = _spoiled,
             Scenario = _worst?.Scenario.Name,
             Seed = _worst?.Schedule.Seed,

@@ -47,6 +47,8 @@ public sealed record EditError(string File, int Line, string Message)
 [TypeFormatterSource]
 public sealed class MutantVerdict : IDisplay
 {
+    private const string Unprobed = "The edit is not inside one method, so it may never have run. ";
+
     internal MutantVerdict(Judgement kind) => Kind = kind;
 
     public Judgement Kind { get; }
@@ -91,12 +93,15 @@ public sealed class MutantVerdict : IDisplay
     public string Reason => Kind switch
     {
         Judgement.DoesNotCompile => string.Join('\n', Errors),
-        Judgement.NoCounterexample => $"{Count(Reached)} reached the edit. "
+        Judgement.NoCounterexample => (IsProbed ? $"{Count(Reached)} reached the edit. " : Unprobed)
             + (Spoiled == 0 ? "" : $"In {Count(Spoiled)}, the scenario could not follow its script. ")
             + "That is no proof: the bad run may be one that nobody has tried.",
         Judgement.NotReached => $"The edited code never ran in {Count(Runs)}, so nothing has tested it.",
         _ => Counterexample?.Violation ?? FirstFailure!,
     };
+
+    /// <inheritdoc cref="LoadedMutant.IsProbed"/>
+    internal bool IsProbed { get; init; }
 
     /// <summary>The runs in which the edit spoiled the scenario's own script.</summary>
     internal int Spoiled { get; init; }

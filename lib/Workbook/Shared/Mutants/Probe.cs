@@ -27,13 +27,17 @@ internal sealed class Probe(int? switchedOn)
     /// </summary>
     private const long MostBytes = 4L << 30;
 
-    /// <summary>The allocated bytes are looked up once for this much fuel.</summary>
+    /// <summary>The bytes that a run may allocate between two messages.</summary>
+    private const long MostBytesAtOnce = 1L << 30;
+
+    /// <summary>Outside the edit, the bytes are looked up once for this much fuel.</summary>
     private const int FuelPerLook = 256;
 
     [ThreadStatic]
     private static Probe? s_current;
 
     private readonly long _bytesBefore = GC.GetAllocatedBytesForCurrentThread();
+    private long _bytesAtMessage;
     private long _burnt;
     private int _messages;
 
@@ -65,9 +69,8 @@ internal sealed class Probe(int? switchedOn)
         if (s_current is not { } probe) return true;
         if (!RuntimeHelpers.TryEnsureSufficientExecutionStack()) probe.Stopped ??= "The code calls itself for ever.";
         probe._burnt += fuel;
-
-        // A run that still receives messages has been stopped at half of these bytes.
-        if (probe._burnt > Fuel || (probe._burnt % FuelPerLook < fuel && probe.Bytes > 2 * MostBytes))
+        var looks = fuel > 1 || probe._burnt % FuelPerLook == 0;
+        if (probe._burnt > Fuel || (looks && probe.Bytes - probe._bytesAtMessage > MostBytesAtOnce))
             probe.Stopped ??= "The code goes round a loop for ever.";
         return probe.Stopped is null ? true : throw new InvalidOperationException(probe.Stopped);
     }
@@ -75,10 +78,19 @@ internal sealed class Probe(int? switchedOn)
     public static bool Received()
     {
         if (s_current is not { } probe) return true;
-        probe._burnt = 0;
-        probe.IsOutOfMessages = ++probe._messages > MostMessages || probe.Bytes > MostBytes;
+        (probe._burnt, probe._bytesAtMessage) = (0, probe.Bytes);
+        probe.IsOutOfMessages = ++probe._messages > MostMessages || probe._bytesAtMessage > MostBytes;
         if (probe.IsOutOfMessages) probe.Stopped ??= "The machines flood the network with messages.";
         return Burn(1);
+    }
+
+    /// <summary>Stops a run that would block its only thread until this task has ended.</summary>
+    public static T Ended<T>(T task) where T : Task
+    {
+        if (!task.IsCompleted)
+            s_current?.Stopped ??= "The code blocks the only thread, so nothing else can run: write await.";
+        Burn(1);
+        return task;
     }
 
     /// <summary>Stands in for <see cref="Process.Assert"/>.</summary>
