@@ -135,6 +135,7 @@ internal sealed class Probes(TextSpan? edit, Lazy<SemanticModel>? model) : CShar
     /// <summary>Whether the edit may block the run's only thread until a task has ended.</summary>
     private bool Blocks(MemberAccessExpressionSyntax access) =>
         IsEdited(access) && access.Name.Identifier.Text is "Wait" or "Result" or "GetAwaiter"
+        && !access.ToString().StartsWith('.') // After “?.” the task is no whole expression.
         && model!.Value.GetSymbolInfo(access).Symbol is { ContainingType.Name: nameof(Task) };
 
     private bool IsEdited(SyntaxNode node) => model is not null && edit!.Value.IntersectsWith(node.Span);

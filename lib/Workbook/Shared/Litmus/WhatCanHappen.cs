@@ -1,5 +1,3 @@
-using Workbook.Draw;
-
 namespace Workbook.Litmus;
 
 /// <summary>Lists the outcomes that tiny client programs can have on a system.</summary>
