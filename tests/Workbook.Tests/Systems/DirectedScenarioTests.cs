@@ -66,7 +66,7 @@ public sealed class DirectedScenarioTests
     {
         var explored = Explore.Seeds(Seeds.Count(Quick.Contains(name) ? 10 : 3), Scenarios.All[name], name);
 
-        Assert.True(explored.Violations.Count == 0, $"{explored}");
+        Assert.True(explored.Violations.Count == 0 && explored.Verdict != Verdict.Unknown, $"{explored}");
         if (Quick.Contains(name)) Assert.Empty(explored.NeverMet);
     }
 }
