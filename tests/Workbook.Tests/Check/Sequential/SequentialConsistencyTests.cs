@@ -55,7 +55,7 @@ public sealed class SequentialConsistencyTests
     [Fact]
     public void A_no_without_a_cycle_shows_the_longest_attempt() => Assert.Equal(
         "No order keeps each client's own order and explains all results. The longest attempt is enqueue(1) "
-            + "enqueue(2). Dequeue() = 2 of client c2 cannot come next, because the queue holds 1, 2.",
+            + "enqueue(2). Dequeue() = 2 of client c2 cannot come next, because the queue holds [1 2].",
         History.Parse("c1: |-enqueue(1)-| |-enqueue(2)-|\nc2: |-dequeue() = 2-|").IsSequentiallyConsistent().Reason);
 
     [Theory]
