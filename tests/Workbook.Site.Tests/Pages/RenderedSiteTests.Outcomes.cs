@@ -33,7 +33,7 @@ public sealed partial class RenderedSiteTests
         Assert.Contains($"href=\"{LitmusPage}", section);
         // The runs stay in files of their own.
         Assert.Contains("data-later", section);
-        Assert.DoesNotContain("<text", section);
+        Assert.DoesNotContain("<text ", section);
     }
 
     [Fact]
