@@ -42,8 +42,9 @@
   addEventListener("beforeprint", () => {
     onPaper = true;
     paintAll();
-    // Paper cannot be unfolded. Solutions, a picture's code and a rule's story are printed only if the reader has opened them.
-    for (const fold of document.querySelectorAll("main details:not(.solution, .input, .wb-rule, .rule)")) fold.open = true;
+    // Paper cannot be unfolded. Solutions, a picture's code, a rule's story and an outcome's run are printed
+    // only if the reader has opened them.
+    for (const fold of document.querySelectorAll("main details:not(.solution, .input, .wb-rule, .rule, .oc-answer)")) fold.open = true;
   });
   addEventListener("afterprint", () => { onPaper = false; paintAll(); });
 })();
