@@ -28,13 +28,22 @@ interface Window {
 declare const downloads: typeof import("../../lib/Workbook.Site/Assets/script/downloads.js").downloads;
 declare const downloadNotices: typeof import("../../lib/Workbook.Site/Assets/script/download-views.js").downloadNotices;
 declare const newRunWorker: typeof import("../../lib/Workbook.Site/Assets/script/run-worker.js").newRunWorker;
+declare const newEditor: typeof import("../../lib/Workbook.Site/Assets/script/editor.js").newEditor;
 
 // Libraries that a page loads when it needs them.
 declare var Plotly: any, MathJax: any, MiniSearch: any;
+/** Returns the exports of one of CodeMirror's packages (CodeMirrorScript.cs). */
+declare function codeMirror(name: string): any;
 
 interface WindowEventMap {
   /** A cell has shown these elements. */
   "workbook:output": CustomEvent<PageElement[]>;
+}
+
+/** cell-text.js sends these from a cell. */
+interface GlobalEventHandlersEventMap {
+  "workbook:edited": CustomEvent<{ by: "typing" | "writing" | "storage" }>;
+  "workbook:stored": CustomEvent<{ isKept: boolean, isClash: boolean }>;
 }
 
 /** Before Ctrl+P prints, printing.js sends a "beforeprint" of its own, and waits for these promises. */

@@ -8,6 +8,9 @@ namespace Workbook.Cli.Commands;
 /// <summary><c>workbook render</c>: runs the notebooks and publishes the course site.</summary>
 internal static class RenderCommand
 {
+    private const string NoEditor =
+        "CodeMirror could not be fetched, so cells are plain text fields; check your connection, and render again.";
+
     private const int Failed = 1;
     private const int NotTried = 2;
     private const int Interrupted = 130;
@@ -95,6 +98,7 @@ internal static class RenderCommand
                 await Console.Error.WriteLineAsync(RenderScreen.Harmless(failure));
             if (result.UsesRemotePlotly) Console.WriteLine(NotFetched("plotly.js"));
             if (result.UsesRemoteMathJax) Console.WriteLine(NotFetched("MathJax"));
+            if (result.LacksEditor) Console.WriteLine(NoEditor);
             Console.WriteLine($"{Path.Combine(result.Site, "index.html")}");
             Console.WriteLine(result.Summary);
             report?.End(result);

@@ -98,6 +98,7 @@ internal sealed class EarlySite
         RunScripts.Delete(_writer.Folder);
         var runner = program.Folder is null ? [] : await RunScripts.WriteAsync(
             _writer.Folder, program.Folder, _writer.Sources.Root, _writer.Cache, cancellationToken);
+        runner = [.. runner, .. RunScripts.WriteCodeMirror(_writer.Folder, program)];
         lock (_lock)
         {
             _runner = runner;

@@ -130,6 +130,9 @@ public sealed record RenderResult(string Site, IReadOnlyList<NotebookResult> Not
     /// <summary>Whether formulas need a public copy of MathJax, for lack of our own.</summary>
     public bool UsesRemoteMathJax { get; init; }
 
+    /// <summary>Whether cells are edited as plain text, for lack of CodeMirror.</summary>
+    public bool LacksEditor { get; init; }
+
     /// <summary>Full paths of the files that pages link to, even missing ones.</summary>
     public IReadOnlyList<string> LinkedFiles { get; init; } = [];
 

@@ -75,6 +75,7 @@ public sealed class SiteRenderer
             var result = new RenderResult(folder.Path, Results(lectures, asked), hasFigure && plotly is null)
             {
                 WhyNoRunner = scripts.Program.Problem,
+                LacksEditor = scripts.Program is { Folder: not null, CodeMirror: null },
                 UsesRemoteMathJax = writer.HasFormula && !await AddMathJaxAsync(folder, cancellationToken),
                 LinkedFiles = writer.Links.Files,
             };
@@ -82,7 +83,7 @@ public sealed class SiteRenderer
             _facts.Keep(folder.Staging, lectures);
             folder.Publish();
             // The next render tries again whatever is missing.
-            if (result is { UsesRemotePlotly: false, UsesRemoteMathJax: false, WhyNoRunner: null }
+            if (result is { UsesRemotePlotly: false, UsesRemoteMathJax: false, WhyNoRunner: null, LacksEditor: false }
                 && scripts.MiniSearch is not null
                 && writer.IsFlawless)
             {
@@ -126,9 +127,11 @@ public sealed class SiteRenderer
     private async Task<PublishedProgram> FindProgramAsync(CancellationToken cancellationToken)
     {
         var program = await _program.FindAsync(cancellationToken);
-        return program.Problem is { } problem
-            ? program with { Problem = new PrivatePaths(_options.Root).Hide(problem) }
-            : program;
+        if (program.Problem is { } problem)
+            return program with { Problem = new PrivatePaths(_options.Root).Hide(problem) };
+        return program.Folder is null
+            ? program
+            : program with { CodeMirror = await CodeMirrorScript.JoinAsync(_scripts, cancellationToken) };
     }
 
     private async Task<bool> AddMathJaxAsync(SiteFolder folder, CancellationToken cancellationToken)

@@ -42,6 +42,7 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
         var runner = scripts.Program.Folder is { } program
             ? await RunScripts.WriteAsync(folder.Staging, program, writer.Sources.Root, writer.Cache, cancellationToken)
             : [];
+        runner = [.. runner, .. RunScripts.WriteCodeMirror(folder.Staging, scripts.Program)];
         var whole = writer with { Runner = runner };
         var site = whole.MapOf(lectures, scripts.Plotly is not null, runner.Count > 0) with
         {

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using Workbook.Site.Pages;
+using Workbook.Site.Publishing;
 using Workbook.Site.Tests.Exporting;
 using Xunit;
 
@@ -26,7 +27,8 @@ public sealed class NoticeTests
     public void Every_script_of_the_site_has_a_notice() => AssertNamed(
         Shipped,
         typeof(PinnedScript).GetProperties(BindingFlags.Public | BindingFlags.Static)
-            .Select(script => script.GetValue(null)).OfType<PinnedScript>().Select(script => script.Package));
+            .Select(script => script.GetValue(null)).OfType<PinnedScript>().Concat(CodeMirrorScript.Packages)
+            .Select(script => script.Package));
 
     [Fact]
     public void Every_package_in_the_browser_program_has_a_notice_and_so_have_its_dependencies()

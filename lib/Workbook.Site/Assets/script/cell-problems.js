@@ -1,64 +1,86 @@
+import { cellEditor } from "./cell-editor.js";
 import { cellText } from "./cell-text.js";
-import { element } from "./element.js";
+import { element, openFolds } from "./element.js";
 
-// Shows a cell's errors: marks on its lines, and messages below it, each with a button that leads
-// to its line.
+// Shows a cell's errors: marks on its lines, and messages in its bar, each with a button that leads
+// to its line. An error has a `line`, `words`, and perhaps `isDoubt`.
 export const cellProblems = (function cellProblems() {
-  const most = 3;
+  const most = 3, states = new Map();
 
-  // Makes the code a text field.
-  function open(cell) {
-    const code = cellText.code(cell);
-    if (code.isContentEditable) return;
-    try {
-      code.contentEditable = "plaintext-only";
-    } catch {
-      // Firefox before 136 edits only rich text.
-      code.contentEditable = "true";
-      code.addEventListener("beforeinput", keepPlain);
-    }
-    Object.assign(code, { spellcheck: false, autocapitalize: "off", role: "textbox", ariaMultiLine: "true", ariaLabel: "Code of this cell. To leave it, press Escape, then Tab." });
+  // `listed` and `marked` come from a run, and an edit clears them. `complaints` come from the
+  // compiler's check of the text, and stay until its next check.
+  function stateOf(cell) {
+    if (!states.has(cell)) states.set(cell, { listed: [], marked: [], complaints: [], caretLine: 0, painted: "" });
+    return states.get(cell);
   }
 
-  // Rich text would get elements for new lines and pasted text, and the compiler would not see them.
-  function keepPlain(event) {
-    const { inputType } = event;
-    if (!/^(insert(Paragraph|LineBreak|From)|format|deleteByDrag)/.test(inputType)) return;
-    event.preventDefault();
-    if (inputType === "insertParagraph" || inputType === "insertLineBreak") cellText.insert(event.currentTarget, "\n");
-    else if (inputType.startsWith("insertFromPaste")) cellText.insert(event.currentTarget, (event.data ?? event.dataTransfer.getData("text/plain")).replace(/\r\n?/g, "\n"));
+  function change(cell, changes) {
+    const state = Object.assign(stateOf(cell), changes), { listed, complaints, caretLine } = state;
+    const all = listed.length > 0 ? listed : complaints;
+    // The error in the caret's line is always among those that are shown.
+    const atCaret = all.slice(most).find(({ line }) => line === caretLine);
+    const shown = atCaret ? [...all.slice(0, most - 1), atCaret] : all.slice(0, most);
+    const painted = JSON.stringify([all.length > most, shown.map(({ line, words }) => [line, words])]);
+    // A screen reader would read the same list again.
+    if (painted === state.painted) return;
+    state.painted = painted;
+    cell.querySelector(".problems")?.replaceChildren(
+      ...shown.map(({ line, words, isDoubt }) => element("span", isDoubt ? { class: "doubt" } : {}, link(cell, line, `Line ${line}`), ` ${words}`)),
+      ...all.length > most ? ["More errors follow. F8 goes to the next one."] : []);
   }
 
   function link(cell, line, words) {
-    const button = element("button", { type: "button" }, words), code = cellText.code(cell);
+    const button = element("button", { type: "button" }, words);
     button.addEventListener("click", () => {
-      for (let fold = code.closest("details"); fold; fold = fold.parentElement.closest("details")) fold.open = true;
-      cellText.unfold(cell);
-      open(cell);
-      code.focus({ preventScroll: true });
-      const lines = code.textContent.split("\n"), start = lines.slice(0, line - 1).reduce((sum, text) => sum + text.length + 1, 0);
-      getSelection().collapse(...cellText.place(code, start + (lines[line - 1] ?? "").search(/\S|$/)));
-      const { top, height } = code.getBoundingClientRect();
-      scrollBy({ top: top + height * (line - 1) / lines.length - innerHeight / 2, behavior: "instant" });
+      cell.dispatchEvent(new Event("workbook:reveal", { bubbles: true }));
+      const field = focus(cell), lines = field.text().split("\n");
+      const start = lines.slice(0, line - 1).reduce((sum, text) => sum + text.length + 1, 0);
+      field.select(Math.min(start + (lines[line - 1] ?? "").search(/\S|$/), field.text().length));
+      field.showCaret();
+      field.ready.then(field.showCaret);
     });
     return button;
   }
 
-  function list(cell, problems) {
-    cell.querySelector(".problems")?.replaceChildren(
-      ...problems.slice(0, most).map(({ line, words, isDoubt }) => element("span", isDoubt ? { class: "doubt" } : {}, link(cell, line, `Line ${line}`), ` ${words}`)),
-      ...problems.length > most ? ["More errors follow."] : []);
-  }
-
-  function mark(cell, line) {
-    cellText.unfold(cell);
-    cellText.code(cell).after(element("span", { class: "wrong-line", style: `--line: ${line - 1};` }));
+  function focus(cell) {
+    openFolds(cellText.code(cell));
+    const field = cellEditor.open(cell);
+    field.focus();
+    return field;
   }
 
   function clear(cell) {
-    cell.querySelectorAll(".wrong-line").forEach(bar => bar.remove());
-    list(cell, []);
+    cellEditor.fieldOf(cell)?.mark("wrong", []);
+    change(cell, { listed: [], marked: [] });
   }
 
-  return { open, link, list, mark, clear };
+  document.addEventListener("workbook:edited", ({ target: cell, detail }) => {
+    clear(cell);
+    cellEditor.fieldOf(cell)?.mark("shown", []);
+    if (detail.by !== "typing") change(cell, { complaints: [] });
+  });
+
+  return {
+    link, focus, clear,
+
+    // Shows the cell's editor. The promise is fulfilled when it has loaded.
+    open: cell => cellEditor.open(cell).ready,
+
+    list: (cell, listed) => change(cell, { listed }),
+    complain: (cell, complaints) => change(cell, { complaints }),
+    moveCaret: (cell, caretLine) => change(cell, { caretLine }),
+
+    // Marks one more line as wrong. The words, if any, appear at its end.
+    mark(cell, line, words) {
+      const { marked } = stateOf(cell);
+      marked.push({ line, words });
+      cellEditor.open(cell).mark("wrong", [...marked]);
+    },
+
+    // Tints these lines, and scrolls the editor to the last one. The page and the focus stay.
+    show(cell, lines) {
+      const shown = [lines ?? []].flat().map(line => ({ line }));
+      (shown.length > 0 ? cellEditor.open(cell) : cellEditor.fieldOf(cell))?.mark("shown", shown);
+    },
+  };
 })();

@@ -1,85 +1,129 @@
+import { codeHistory } from "./code-history.js";
 import { keptCode } from "./code-store.js";
-import { element } from "./element.js";
+import { differingPart, openFolds } from "./element.js";
 import { progress } from "./progress-store.js";
 
-// The reader's version of this page's cells. It is edited in place, saved in this browser, and can
-// be reset.
+// The reader's version of this page's cells. It stores each text, and keeps the earlier ones.
+// A cell sends two events, which bubble:
+//
+//   workbook:edited  after each change. `detail.by` is "typing", "writing" or "storage".
+//   workbook:stored  after the text has been stored. `detail` has `isKept`, and `isClash` if another
+//                    tab had stored other code meanwhile.
 export const cellText = (function cellText() {
+  const storeAfter = 1000, versionEvery = 5 * 60_000, largeCut = 200;
   const cells = [...document.querySelectorAll("section.cell")].map(cell => {
-    const code = cell.querySelector(".code-box code");
-    return { cell, code, nodes: [...code.childNodes].map(node => node.cloneNode(true)), text: code.textContent };
+    const code = cell.querySelector(".code-box code"), published = code.textContent;
+    // `stored` is what this page last saw in the storage. `due` are versions that wait to be stored.
+    return {
+      cell, code, published, nodes: [...code.childNodes], text: published,
+      stored: null, timer: 0, due: [], versionedAt: 0, isOwn: false,
+    };
   });
   const of = new Map(cells.map(each => [each.cell, each]));
+  const isChanged = each => each.text.trimEnd() !== each.published.trimEnd();
+  const inStorage = each => keptCode.read()[progress.page]?.[each.cell.id] ?? null;
+  const send = (each, name, detail) => each.cell.dispatchEvent(new CustomEvent(name, { bubbles: true, detail }));
 
-  const isChanged = cell => of.get(cell).code.textContent.trimEnd() !== of.get(cell).text.trimEnd();
-
-  // Says whether the code will outlast the page.
-  const keep = cell => keptCode.put([[progress.page, cell.id, isChanged(cell) ? of.get(cell).code.textContent : null]], true);
-
-  // Sets the text. The unchanged start and end keep their colours and links.
-  function write(code, text) {
-    const old = code.textContent;
-    let start = 0, end = 0;
-    while (start < Math.min(old.length, text.length) && old[start] === text[start]) start++;
-    while (end < Math.min(old.length, text.length) - start && old.at(-1 - end) === text.at(-1 - end)) end++;
-    const range = document.createRange();
-    range.setStart(...place(code, start));
-    range.setEnd(...place(code, old.length - end));
-    const node = range.startContainer, piece = text.slice(start, text.length - end);
-    if (node === range.endContainer && node instanceof Text) node.replaceData(range.startOffset, range.endOffset - range.startOffset, piece);
-    else {
-      range.deleteContents();
-      range.insertNode(document.createTextNode(piece));
-    }
+  // The code element always has the text. It is shown until the editor has loaded, and on paper.
+  function change(each, text, by) {
+    each.text = text;
+    each.isOwn = by !== "storage";
+    if (text === each.published) each.code.replaceChildren(...each.nodes);
+    else if (each.code.firstChild instanceof Text && each.code.firstChild !== each.nodes[0]) each.code.firstChild.data = text;
+    else each.code.replaceChildren(text);
+    each.code.classList.toggle("written", isChanged(each));
+    send(each, "workbook:edited", { by });
   }
 
-  /** @returns {[Node, number]} */
-  function place(code, offset) {
-    const walker = document.createTreeWalker(code, NodeFilter.SHOW_TEXT);
-    for (let node = walker.nextNode(); node instanceof Text; node = walker.nextNode()) {
-      if (offset <= node.length) return [node, offset];
-      offset -= node.length;
-    }
-    return [code, code.childNodes.length];
+  function keepVersion(each, why) {
+    each.versionedAt = Date.now();
+    if (isChanged(each)) each.due.push({ at: each.versionedAt, text: each.text, why });
   }
+
+  function store(each) {
+    clearTimeout(each.timer);
+    each.timer = 0;
+    const [mine, theirs] = [isChanged(each) ? each.text : null, inStorage(each)];
+    const isClash = ![null, each.stored, mine].includes(theirs);
+    if (isClash) each.due.push({ text: theirs, why: "from another tab" });
+    const isKept = keptCode.put([[progress.page, each.cell.id, mine]], true);
+    const isBeginning = (mine === null) !== (each.stored === null);
+    each.stored = mine;
+    storeVersions(each, isBeginning ? { starter: mine === null ? null : each.published } : null);
+    send(each, "workbook:stored", { isKept, isClash });
+  }
+
+  function storeVersions(each, more) {
+    if (more || each.due.length > 0) codeHistory.update([[progress.page, each.cell.id, { ...more, versions: each.due.splice(0) }]]);
+  }
+
+  function storeNow() {
+    for (const each of cells) if (each.timer) store(each);
+  }
+  addEventListener("pagehide", storeNow);
+  for (const name of ["visibilitychange", "focusout"]) document.addEventListener(name, storeNow);
+  addEventListener("beforeunload", event => {
+    storeNow();
+    // The browser asks the reader before it leaves.
+    if (keptCode.isAtRisk()) event.preventDefault();
+  });
 
   return {
-    sources: () => cells.map(each => each.cell.hasAttribute("data-inert") ? "" : each.code.textContent),
+    sources: () => cells.map(each => each.cell.hasAttribute("data-inert") ? "" : each.text),
     number: cell => cells.indexOf(of.get(cell)),
     cellAt: number => cells[number].cell,
     code: cell => of.get(cell).code,
-    isChanged, keep,
+    text: cell => of.get(cell).text,
+    published: cell => of.get(cell).published,
+    isChanged: cell => isChanged(of.get(cell)),
 
     // Shows the cell's `using` lines, because a selection or a line number would miss hidden ones.
     unfold: cell => cell.classList.add("unfolded"),
 
-    // Shows the cell's saved code, and says whether the text changed. Changed code is never hidden,
-    // because it may come from a file.
+    // Replaces the text and stores it. The old text becomes an earlier version. Without a text, the
+    // published code comes back.
+    write(cell, text = of.get(cell).published, why = "before it was replaced") {
+      const each = of.get(cell), plain = text.replace(/\r\n?/g, "\n");
+      if (plain === each.text) return;
+      keepVersion(each, why);
+      change(each, plain, "writing");
+      store(each);
+    },
+
+    // Takes the text from the cell's editor, and stores it within a second.
+    type(cell, text) {
+      const each = of.get(cell), { from, to } = differingPart(each.text, text);
+      if (text === each.text) return;
+      if (to - from > Math.min(largeCut, Math.max(1, each.text.length / 2))) keepVersion(each, "before a large change");
+      else if (Math.abs(Date.now() - each.versionedAt) > versionEvery) keepVersion(each, "while you wrote");
+      each.timer ||= setTimeout(store, storeAfter, each);
+      change(each, text, "typing");
+    },
+
+    // Keeps the text of each cell that the reader has changed since its last version.
+    keepVersions(why) {
+      storeNow();
+      for (const each of cells.filter(each => each.isOwn && isChanged(each))) {
+        if (codeHistory.of(progress.page, each.cell.id).versions[0]?.text === each.text) continue;
+        keepVersion(each, why);
+        storeVersions(each, null);
+      }
+    },
+
+    // Shows the cell's stored code. Changed code is never hidden, because it may come from a file.
     recall(cell) {
-      const { code, text } = of.get(cell), kept = keptCode.read()[progress.page]?.[cell.id] ?? text;
-      if (kept.trimEnd() === code.textContent.trimEnd()) return false;
-      this.write(cell, kept);
+      const each = of.get(cell), kept = inStorage(each);
+      if (kept === each.stored) return;
+      if (each.timer) return store(each);
+      // The other tab may not have seen this text.
+      if (each.isOwn && kept !== null) keepVersion(each, "before a change from elsewhere");
+      each.stored = kept;
+      storeVersions(each, null);
+      each.versionedAt = 0;
       this.unfold(cell);
       if (cell.closest(".covered")) document.documentElement.classList.add("has-own-code");
-      for (let fold = code.closest("details"); fold; fold = fold.parentElement.closest("details")) fold.open = true;
-      return true;
+      openFolds(each.code);
+      change(each, kept ?? each.published, "storage");
     },
-
-    // Without a text, the published code comes back.
-    write(cell, text = of.get(cell).text) {
-      const { code, nodes } = of.get(cell);
-      code.replaceChildren(...nodes.map(node => node.cloneNode(true)));
-      if (text !== code.textContent) write(code, text);
-    },
-
-    // Types a text over the selection, so that Ctrl+Z undoes it. In rich text, only HTML keeps a
-    // line break as a character.
-    insert(code, text) {
-      if (code.contentEditable === "true" && text.includes("\n")) document.execCommand("insertHTML", false, element("pre", {}, text).innerHTML);
-      else document.execCommand("insertText", false, text);
-    },
-
-    // The node and the offset in it for an offset in a cell's text.
-    place,
   };
 })();

@@ -1,3 +1,4 @@
+import { codeHistory } from "./code-history.js";
 import { nameToday } from "./renamed-lectures.js";
 import { keepInBrowser } from "./shared-storage.js";
 
@@ -8,47 +9,77 @@ export const keptCode = (function codeStore() {
   const cellsOf = code => entries(code).flatMap(([page, cells]) => entries(cells).map(([cell, text]) => [nameToday(page), cell, text]));
   const tell = () => dispatchEvent(new Event("workbook:code"));
 
-  // Where storage is forbidden or full, the code lasts as long as the page.
-  let memory = null;
+  // Where storage is forbidden or full, these changes last as long as the page.
+  let unstored = [];
 
-  // Keeps the valid part of the data from the storage or a file.
-  function clean(raw) {
+  // Builds the code from a list of lecture, cell and text. A later entry wins, and null removes.
+  function assemble(cells) {
     const code = Object.create(null);
-    for (const [page, cell, text] of cellsOf(raw)) if (typeof text === "string") (code[page] ??= Object.create(null))[cell] = text;
+    for (const [page, cell, text] of cells) {
+      if (typeof text === "string") (code[page] ??= Object.create(null))[cell] = text.replace(/\r\n?/g, "\n");
+      else delete code[page]?.[cell];
+    }
     return code;
   }
 
+  // Keeps the valid part of the data from the storage or a file.
+  const clean = raw => assemble(cellsOf(raw));
+
   function read() {
+    let stored = null;
     try {
-      return clean(memory ?? JSON.parse(localStorage.getItem(key)));
+      stored = JSON.parse(localStorage.getItem(key));
     } catch {
-      return clean(null);
+      // Forbidden or damaged storage holds nothing.
     }
+    return assemble([...cellsOf(stored), ...unstored]);
   }
 
   // Takes a list of lecture, cell and text; null forgets a cell. Says whether the storage took it.
   function put(cells, isShown = false) {
-    const code = read();
-    for (const [page, cell, text] of cells) (code[page] ??= Object.create(null))[cell] = text;
-    try {
-      keepInBrowser(key, JSON.stringify(clean(code)));
-      memory = null;
-    } catch {
-      memory = code;
+    unstored = [...unstored.filter(([page, cell]) => !cells.some(other => other[0] === page && other[1] === cell)), ...cells];
+    const text = JSON.stringify(clean(read()));
+    function isStored() {
+      try {
+        keepInBrowser(key, text);
+        return true;
+      } catch {
+        return false;
+      }
     }
+    const isKept = isStored() || codeHistory.makeRoomFor(isStored);
+    if (isKept) unstored = [];
     if (!isShown) tell();
-    return memory === null;
+    return isKept;
   }
 
-  // Adds a file's code, but overwrites nothing. Returns the cells for which the reader has other code.
+  // Adds a file's code, but overwrites nothing. Returns the cells for which the reader has other
+  // code. Both texts of such a cell become earlier versions, so no choice loses one.
   function add(theirs) {
     const mine = read(), cells = cellsOf(theirs);
     put(cells.filter(([page, cell]) => mine[page]?.[cell] === undefined));
-    return cells.filter(([page, cell, text]) => (mine[page]?.[cell] ?? text) !== text);
+    const clashes = cells.filter(([page, cell, text]) => (mine[page]?.[cell] ?? text) !== text);
+    codeHistory.update(clashes.map(([page, cell, text]) =>
+      [page, cell, { versions: [{ text, why: "from a file" }, { text: mine[page][cell], why: "before a file was added" }] }]));
+    return clashes;
+  }
+
+  function forget() {
+    codeHistory.forget();
+    put(cellsOf(read()).map(([page, cell]) => [page, cell, null]));
   }
 
   addEventListener("storage", event => { if (event.key === key) tell(); });
   // A page that comes back from the browser's history has missed those events.
   addEventListener("pageshow", event => { if (event.persisted) tell(); });
-  return { read, clean, put, add, isKept: () => memory === null, forget: () => put(cellsOf(read()).map(([page, cell]) => [page, cell, null])) };
+  return {
+    read, clean, put, add, forget,
+    isKept: () => unstored.length === 0,
+
+    // True if some code would go with the page.
+    isAtRisk: () => unstored.some(([, , text]) => text !== null),
+
+    // Notes that a file now has this code, which is given by lecture and cell.
+    noteFiled: code => codeHistory.update(cellsOf(code).map(([page, cell, filed]) => [page, cell, { filed }])),
+  };
 })();

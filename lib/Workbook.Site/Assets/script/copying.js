@@ -1,3 +1,4 @@
+import { cellProblems } from "./cell-problems.js";
 import { cellText } from "./cell-text.js";
 
 (function copying() {
@@ -16,8 +17,10 @@ import { cellText } from "./cell-text.js";
       await navigator.clipboard.writeText(code.textContent);
       return true;
     } catch {
-      cellText.unfold(code.closest(".cell"));
-      getSelection().selectAllChildren(code);
+      const cell = code.closest(".cell");
+      cellText.unfold(cell);
+      if (cell.matches(".editing")) cellProblems.focus(cell).select(0, code.textContent.length);
+      else getSelection().selectAllChildren(code);
       return document.execCommand("copy");
     }
   }

@@ -18,7 +18,7 @@ import { element, saveFile } from "./element.js";
       const notebook = JSON.parse((await downloads.load([link.dataset.script]))[0].notebook);
       const shown = notebook.cells.filter(cell => cell.cell_type === "code" && [cell.source].flat().join("").trim());
       if (shown.length !== cells.length) throw new Error();
-      cells.forEach((cell, place) => { if (cellText.isChanged(cell)) shown[place].source = cellText.code(cell).textContent.split(/(?<=\n)/); });
+      cells.forEach((cell, place) => { if (cellText.isChanged(cell)) shown[place].source = cellText.text(cell).split(/(?<=\n)/); });
       saveFile(decodeURIComponent(name), `${JSON.stringify(notebook, null, 1)}\n`, "application/x-ipynb+json");
     } catch (error) {
       const why = error.offer ? [error.message, downloadButton(error, () => link.click())] : ["Reload the page, and try again."];

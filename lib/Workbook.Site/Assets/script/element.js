@@ -50,3 +50,17 @@ export function saveFile(name, text, type) {
   element("a", { href, download: name }).click();
   setTimeout(() => URL.revokeObjectURL(href), 10_000);
 }
+
+// Opens all folds around an element.
+export function openFolds(inner) {
+  for (let fold = inner.closest("details"); fold; fold = fold.parentElement.closest("details")) fold.open = true;
+}
+
+// The one replacement that turns a text into another, without their common start and end.
+export function differingPart(old, text) {
+  const most = Math.min(old.length, text.length);
+  let start = 0, end = 0;
+  while (start < most && old[start] === text[start]) start++;
+  while (end < most - start && old[old.length - 1 - end] === text[text.length - 1 - end]) end++;
+  return { from: start, to: old.length - end, insert: text.slice(start, text.length - end) };
+}

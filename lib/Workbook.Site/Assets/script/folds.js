@@ -1,11 +1,12 @@
-import { idIn, isRendered } from "./element.js";
+import { idIn, isRendered, openFolds } from "./element.js";
 
 (function folded() {
   // A link into something folded opens it.
   const open = () => {
     const target = document.getElementById(idIn(location.hash));
-    for (let fold = target && target.closest("details"); fold; fold = fold.parentElement.closest("details")) fold.open = true;
-    if (target) target.scrollIntoView();
+    if (!target) return;
+    openFolds(target);
+    target.scrollIntoView();
   };
   addEventListener("hashchange", open);
   if (location.hash) open();

@@ -43,7 +43,9 @@ import { keepInBrowser } from "./shared-storage.js";
           <div><dt><kbd>?</kbd></dt><dd>Show this list</dd></div>
           <div><dt><kbd>Esc</kbd></dt><dd>Close a dialog or tooltip</dd></div>
           <div><dt><kbd>Ctrl</kbd> <kbd>Enter</kbd></dt><dd>Run the cell that you edit</dd></div>
-          <div><dt><kbd>Ctrl</kbd> <kbd>Space</kbd></dt><dd>Suggest names in a cell</dd></div>
+          <div><dt><kbd>Ctrl</kbd> <kbd>Space</kbd> or <kbd>Alt</kbd> <kbd>/</kbd></dt><dd>Suggest names in a cell</dd></div>
+          <div><dt><kbd>Ctrl</kbd> <kbd>F</kbd></dt><dd>Find and replace in the cell that you edit</dd></div>
+          <div><dt><kbd>F8</kbd></dt><dd>Go to the cell's next error</dd></div>
           <div><dt><kbd>Esc</kbd>, then <kbd>Tab</kbd></dt><dd>Leave a cell</dd></div>
         </dl>
         <label><input type="checkbox"> Enable single-key shortcuts</label>

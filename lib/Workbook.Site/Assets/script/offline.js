@@ -81,6 +81,9 @@ export const offline = (function offline() {
     // A stored file as a Blob; null or undefined if there is none.
     read: quietly(async url => (await (await open()).match(url))?.blob()),
 
+    // Fetches and stores a file that the page names, before the reader needs it.
+    store: quietly(address => fetchPart(whole(address))),
+
     // Stores a file. A file that comes with a list of `needs` is kept, and keeps those files.
     write: quietly(write),
   };

@@ -1,0 +1,90 @@
+import { cellText } from "./cell-text.js";
+import { codeField } from "./code-field.js";
+import { element } from "./element.js";
+
+// Gives a cell its editor. The published code has links, so it stays until the reader edits, and
+// comes back when nothing is changed. The editor is then only hidden, and so it keeps its undo.
+export const cellEditor = (function cellEditor() {
+  const fields = new Map();
+
+  // Shows the editor, but leaves the focus where it is.
+  function open(cell) {
+    if (!fields.has(cell)) fields.set(cell, make(cell));
+    cellText.unfold(cell);
+    cell.classList.add("editing");
+    return fields.get(cell);
+  }
+
+  function make(cell) {
+    const code = cellText.code(cell);
+    const field = codeField({
+      cell, text: cellText.text(cell), colours: coloursOf(code), firstLine: 1, label: "Code of this cell",
+      onChange: text => cellText.type(cell, text),
+      onRun: () => cell.dispatchEvent(new Event("workbook:run", { bubbles: true, cancelable: true })),
+    });
+    code.parentElement.after(field.box);
+    cell.querySelector(".tools").prepend(element("span", { class: "leave-hint", "aria-hidden": true }, "Esc, then Tab, leaves"));
+    // The focus may be on its way to a button that would move.
+    cell.addEventListener("focusout", event => { if (!cell.contains(event.relatedTarget)) setTimeout(leave); });
+    const leave = () => { if (document.hasFocus() && !cell.contains(document.activeElement)) settle(cell); };
+    return field;
+  }
+
+  // The start, the end and the class of each coloured part of the published code.
+  function coloursOf(code) {
+    if (code.classList.contains("written")) return null;
+    const walker = document.createTreeWalker(code, NodeFilter.SHOW_TEXT), parts = [];
+    for (let start = 0, node = walker.nextNode(); node instanceof Text; start += node.length, node = walker.nextNode()) {
+      const colour = node.parentElement.closest("code [class]:not(.imports)")?.classList[0];
+      if (colour) parts.push([start, start + node.length, colour]);
+    }
+    return parts;
+  }
+
+  // Shows the published code again, if the editor has nothing more to show.
+  function settle(cell) {
+    const isNeeded = cellText.isChanged(cell) || fields.get(cell)?.hasMarks() || cell.matches(".in-workbench");
+    if (!isNeeded) cell.classList.remove("editing");
+  }
+
+  // Opens the editor with what the reader has just selected in the published code.
+  function openAtSelection(cell) {
+    const code = cellText.code(cell), selection = getSelection(), bottom = () => cell.querySelector(".code-box").getBoundingClientRect().bottom;
+    const offsetOf = (node, within) => {
+      const before = document.createRange();
+      before.setStart(code, 0);
+      before.setEnd(node, within);
+      return before.toString().length;
+    };
+    const range = selection.rangeCount > 0 ? selection.getRangeAt(0) : null;
+    if (!code.contains(range?.commonAncestorContainer) && !selection.isCollapsed) return;
+    const [from, to] = code.contains(range?.commonAncestorContainer)
+      ? [offsetOf(range.startContainer, range.startOffset), offsetOf(range.endContainer, range.endOffset)] : [0, 0];
+    const before = bottom(), field = open(cell);
+    // The `using` lines appear above, and the clicked line stays under the pointer.
+    scrollBy({ top: bottom() - before, behavior: "instant" });
+    field.select(from, to);
+    field.focus();
+    // The line numbers have moved the text, so the second half of a double click would miss its word.
+    field.box.addEventListener("mousedown", event => {
+      if (event.detail !== 2) return;
+      event.preventDefault();
+      event.stopPropagation();
+      const text = field.text();
+      field.select(from - text.slice(Math.max(0, from - 100), from).match(/\w*$/)[0].length, from + text.slice(from).match(/^\w*/)[0].length);
+    }, { once: true, capture: true });
+  }
+
+  document.addEventListener("workbook:edited", ({ target: cell, detail }) => {
+    if (detail.by === "typing") return;
+    fields.get(cell)?.write(cellText.text(cell));
+    if (cellText.isChanged(cell)) open(cell);
+  });
+
+  // The editor draws only the lines in sight, so paper gets the code element.
+  addEventListener("beforeprint", () => {
+    for (const [cell, field] of fields) if (cellText.isChanged(cell)) cellText.code(cell).replaceChildren(element("span", {}, ...field.coloured()));
+  });
+
+  return { open, openAtSelection, settle, fieldOf: cell => fields.get(cell) };
+})();

@@ -1,0 +1,115 @@
+import { downloadNotices } from "./download-views.js";
+import { downloads } from "./downloads.js";
+import { element, ownScripts } from "./element.js";
+import { offline } from "./offline.js";
+import { runner } from "./runner.js";
+/* global newEditor -- editor.js declares it, and loads later */
+
+// A field for code. It is a plain text area until CodeMirror has loaded, so it takes keys at once,
+// and it still works if the download fails. The options are:
+//
+//   text, label, firstLine  the code, its name for screen readers, and the number of its first line.
+//   onChange(text), onRun() hear of the reader's edits, and of Ctrl+Enter.
+//   cell, colours           only for a cell: the compiler helps, and has already given these colours.
+export const codeField = (function codeField() {
+  const library = runner.partsOf("codemirror");
+  const lacking = "This site was made without its editor, so this is a plain text field. Render the site again to get the editor.";
+  let loading = null, isLoaded = false;
+
+  function load() {
+    downloadNotices.retry();
+    return loading ??= downloadNotices.insist("the editor", async tell => {
+      await downloads.load(library, tell);
+      await downloads.load([ownScripts.editor]);
+      isLoaded = true;
+    });
+  }
+
+  // A reader who has run a cell may want to edit one later, without a network.
+  document.addEventListener("workbook:ran", () => library.forEach(address => offline.store(address)), { once: true });
+
+  // It has the same methods as the editor, but shows no marks.
+  function plainField(box, { text, label, onChange, onRun }) {
+    const area = element("textarea", {
+      "aria-label": label, wrap: "off", spellcheck: "false", autocapitalize: "off", autocomplete: "off", autocorrect: "off",
+    });
+    const fit = () => { area.rows = area.value.split("\n").length; };
+    let composing = null;
+    area.addEventListener("compositionstart", () => {
+      composing = new Promise(done => area.addEventListener("compositionend", () => setTimeout(done), { once: true }))
+        .then(() => { composing = null; });
+    });
+    area.addEventListener("input", () => {
+      fit();
+      onChange(area.value);
+    });
+    area.addEventListener("keydown", event => {
+      if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey) || event.isComposing) return;
+      event.preventDefault();
+      event.stopPropagation();
+      onRun();
+    });
+    area.value = text;
+    area.setSelectionRange(0, 0);
+    fit();
+    box.append(area);
+    return {
+      area,
+      composing: () => composing,
+      text: () => area.value,
+      write(next) {
+        if (next !== area.value) area.value = next;
+        fit();
+      },
+      select: (from, to) => area.setSelectionRange(from, to),
+      focus: () => area.focus({ preventScroll: true }),
+    };
+  }
+
+  return options => {
+    const box = element("div", { class: "code-field" }), marks = { wrong: [], shown: [] };
+    const plain = isLoaded ? null : plainField(box, options);
+    let editor = isLoaded ? newEditor(box, options) : null;
+    const field = () => editor ?? plain;
+
+    async function replacePlain() {
+      if (library.length === 0) return box.append(element("p", {}, lacking));
+      await load();
+      // An input method would lose its half-made word.
+      while (plain.composing()) await plain.composing();
+      const { area } = plain, hadFocus = document.activeElement === area;
+      // The editor begins with the first text, so that the reader can undo what they have typed since.
+      editor = newEditor(box, options);
+      editor.write(area.value, true);
+      editor.select(area.selectionStart, area.selectionEnd);
+      for (const [kind, lines] of Object.entries(marks)) editor.mark(kind, lines);
+      if (hadFocus) editor.focus();
+      area.remove();
+    }
+
+    return {
+      box,
+      // Fulfilled when the field has its final form.
+      ready: editor ? Promise.resolve() : replacePlain(),
+      text: () => field().text(),
+      // Replaces the text, without a call of `onChange`. The reader can undo that.
+      write: text => field().write(text),
+      select: (from, to = from) => field().select(from, to),
+      focus: () => field().focus(),
+      undo: () => editor?.undo(),
+      // Scrolls the caret into the middle of the window.
+      showCaret: () => editor ? editor.showCaret() : box.scrollIntoView({ block: "nearest" }),
+      // The text as coloured nodes, for paper.
+      coloured: () => editor?.coloured() ?? [plain.text()],
+
+      // Marks lines as "wrong" or "shown", in place of the earlier marks of that kind. Each has a
+      // `line`, counted from 1, and may have `words`.
+      mark(kind, lines) {
+        if (lines.length === 0 && marks[kind].length === 0) return;
+        marks[kind] = lines;
+        editor?.mark(kind, lines);
+      },
+      hasMarks: () => Object.values(marks).some(lines => lines.length > 0),
+    };
+  };
+})();

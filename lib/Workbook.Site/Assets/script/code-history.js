@@ -1,0 +1,159 @@
+import { nameToday } from "./renamed-lectures.js";
+import { keepInBrowser } from "./shared-storage.js";
+
+// What the browser keeps about a cell besides its code, by lecture and cell:
+//
+//   versions  the earlier texts, newest first. Each has a time `at`, a `text`, and a `why`.
+//   starter   the published code from which the reader began.
+//   filed     the text that the reader last saved to a file.
+//   at        the time of the last change to this record.
+//
+// The page hears "workbook:history" after each change.
+export const codeHistory = (function codeHistory() {
+  const key = "workbook.history.v1";
+  // The budget counts characters. The smallest storage, Safari's, holds about 2.5 million.
+  const mostVersions = 20, safeVersions = 3, budget = 800_000;
+  const entries = value => typeof value === "object" && value !== null ? Object.entries(value) : [];
+  const textOr = value => typeof value === "string" ? value : null;
+  const timeOf = value => Number.isFinite(value?.at) && Math.abs(value.at) < 8e15 ? value.at : 0;
+  const recordsOf = all => Object.values(all).flatMap(cells => Object.values(cells));
+  const fresh = () => ({ at: 0, starter: null, filed: null, versions: [] });
+  const recordIn = (all, page, cell) => (all[page] ??= Object.create(null))[cell] ??= fresh();
+
+  // Where storage is forbidden or full, `unstored` holds the rest as long as the page lasts.
+  let unstored = null, known = null;
+
+  // Adds the valid part of the data from the storage or a file.
+  function merge(all, raw) {
+    for (const [page, cells] of entries(raw)) {
+      for (const [cell, from] of entries(cells)) {
+        const to = recordIn(all, nameToday(page), cell), isLater = timeOf(from) > to.at;
+        for (const name of ["starter", "filed"]) if (isLater || to[name] === null) to[name] = textOr(from?.[name]) ?? to[name];
+        to.at = Math.max(to.at, timeOf(from));
+        addVersions(to, entries(from?.versions).map(([, version]) => version));
+      }
+    }
+    return all;
+  }
+
+  function addVersions(record, versions) {
+    const valid = versions.filter(version => textOr(version?.text)?.trim())
+      .map(version => ({ at: timeOf(version), text: version.text, why: textOr(version.why)?.slice(0, 60) ?? "" }));
+    const all = [...valid, ...record.versions].sort((one, other) => other.at - one.at), seen = new Set();
+    record.versions = all.filter(({ text }) => !seen.has(text) && seen.add(text)).slice(0, 3 * mostVersions);
+    while (record.versions.length > mostVersions) thin(record);
+  }
+
+  // Drops the version that would be missed least: it has few lines that the next one lacks, and its
+  // neighbours are close for its age. So the versions of last week don't all yield to today's.
+  function thin({ versions }) {
+    const worth = versions.map(({ at, text }, place) => {
+      if (place < safeVersions) return Infinity;
+      const [newer, older] = [versions[place - 1], versions[place + 1]], age = versions[0].at - at + 1;
+      return (1 + linesBeyond(text, newer.text)) * (older ? (newer.at - older.at + 1) / age : 2);
+    });
+    versions.splice(worth.lastIndexOf(Math.min(...worth)), 1);
+  }
+
+  // Shrinks the largest records first. Versions go before the other texts.
+  function trim(all, room) {
+    const weigh = texts => texts.reduce((sum, text) => sum + (text?.length ?? 0), 0);
+    const ofVersions = record => weigh(record.versions.map(version => version.text));
+    const size = record => ofVersions(record) + weigh([record.starter, record.filed]);
+    const records = recordsOf(all), total = () => records.reduce((sum, record) => sum + size(record), 0);
+    const largest = measure => records.reduce((best, record) => measure(record) > measure(best) ? record : best);
+    while (total() > room) {
+      if (largest(ofVersions).versions.length > 0) thin(largest(ofVersions));
+      else Object.assign(largest(size), { starter: null, filed: null });
+    }
+    for (const cells of Object.values(all))
+      for (const [cell, record] of Object.entries(cells)) if (size(record) === 0) delete cells[cell];
+    return total();
+  }
+
+  function load() {
+    let stored = null;
+    try {
+      stored = JSON.parse(localStorage.getItem(key));
+    } catch {
+      // Forbidden or damaged storage holds nothing.
+    }
+    return merge(merge(Object.create(null), stored), unstored);
+  }
+
+  function isStored(text) {
+    try {
+      keepInBrowser(key, text);
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
+  // Stores as much as fits.
+  function store(all) {
+    let size = trim(all, budget);
+    unstored = null;
+    while (!isStored(JSON.stringify(all))) {
+      unstored ??= structuredClone(all);
+      if (size === 0) break;
+      size = trim(all, 0.8 * size);
+    }
+    changed();
+  }
+
+  function changed() {
+    known = null;
+    dispatchEvent(new Event("workbook:history"));
+  }
+
+  // Takes a list of lecture, cell and change. A change may have `versions` to add, and a new
+  // `starter` or `filed`.
+  function update(changes) {
+    if (changes.length === 0) return;
+    const all = load(), at = Date.now();
+    for (const [page, cell, { versions = [], ...texts }] of changes) {
+      const record = Object.assign(recordIn(all, page, cell), texts, { at });
+      addVersions(record, versions.map(version => ({ at, ...version })).reverse());
+    }
+    store(all);
+  }
+
+  addEventListener("storage", event => { if (event.key === key || event.key === null) changed(); });
+  addEventListener("pageshow", event => { if (event.persisted) changed(); });
+  const read = () => known ??= load();
+  return {
+    read, update,
+    of: (page, cell) => read()[page]?.[cell] ?? fresh(),
+
+    // Adds the history from a file.
+    add: raw => store(merge(load(), raw)),
+
+    // Gives the versions of one cell to another.
+    move(page, from, to) {
+      const all = load(), { versions } = recordIn(all, page, from);
+      addVersions(Object.assign(recordIn(all, page, to), { at: Date.now() }), versions);
+      delete all[page][from];
+      store(all);
+    },
+
+    // Current code matters more than old code. So `attempt` gets all the room that the history
+    // takes, and the history gets what is left. Returns what `attempt` returns.
+    makeRoomFor(attempt) {
+      const all = load();
+      if (recordsOf(all).length === 0) return false;
+      isStored("{}");
+      const result = attempt();
+      store(all);
+      return result;
+    },
+
+    forget: () => store(Object.create(null)),
+  };
+})();
+
+// The number of lines in a text that another text lacks. Blank lines and lone brackets don't count.
+export function linesBeyond(text, other) {
+  const linesOf = code => code.split("\n").map(line => line.trim()), known = new Set(linesOf(other));
+  return linesOf(text).filter(line => line.length > 2 && !known.has(line)).length;
+}

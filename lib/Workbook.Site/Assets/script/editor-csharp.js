@@ -1,0 +1,104 @@
+/* global codeMirror */
+
+// C# for the editor. A simple scanner indents, and colours each key at once. The compiler's colours
+// lie over those, because only the compiler knows what a name is. The classes are those of
+// CodeColours.cs, and "v" for no colour.
+export const editorCSharp = (function editorCSharp() {
+  const { Prec, StateEffect, StateField } = codeMirror("@codemirror/state");
+  const { Decoration, EditorView } = codeMirror("@codemirror/view");
+  const { HighlightStyle, StreamLanguage, indentOnInput, indentUnit, syntaxHighlighting } = codeMirror("@codemirror/language");
+  const { highlightCode, tags } = codeMirror("@lezer/highlight");
+  const setOf = words => Object.fromEntries(words.split(/\s+/).map(word => [word, true]));
+
+  // Reads a string that may have many lines, up to the pattern that ends it.
+  function longString(stream, state, rest) {
+    state.tokenize = line => {
+      if (line.match(rest)) state.tokenize = null;
+      else line.skipToEnd();
+      return "string";
+    };
+    return state.tokenize(stream);
+  }
+
+  const language = StreamLanguage.define({
+    ...codeMirror("@codemirror/legacy-modes").clike({
+      name: "csharp",
+      dontAlignCalls: true,
+      keywords: setOf(`abstract and as async await base bool break byte case catch char checked class const continue decimal
+        default delegate do double else enum event explicit extern false finally fixed float for foreach get goto if implicit
+        in init int interface internal is lock long nameof namespace new not null object operator or out override params
+        partial private protected public readonly record ref required return sbyte sealed set short sizeof stackalloc static
+        string struct switch this throw true try typeof uint ulong unchecked unsafe ushort using var virtual void volatile
+        when while with yield`),
+      blockKeywords: setOf("catch class do else finally for foreach if struct switch try while"),
+      number: /^(?:0x[\da-f_]+|0b[01_]+|(?:\d[\d_]*(?:\.\d[\d_]*)?|\.\d+)(?:e[-+]?\d+)?)(?:ul?|l|f|d|m)?/i,
+      hooks: {
+        "\"": (stream, state) => stream.match(/^""+/) ? longString(stream, state, /^.*?"{3,}/) : false,
+        "@": (stream, state) => stream.match(/^\$?"/) ? longString(stream, state, /^(?:[^"]|"")*"(?!")/) : false,
+        "$": () => "string",
+        "#": stream => stream.match(/^\w+/) ? "meta" : false,
+        token(stream, state, style) {
+          const word = stream.current();
+          // The arms of a switch expression have no labels, so they are indented only once.
+          if (word === "switch" && !stream.match(/^\s*\(/, false)) state.context.info = "arms";
+          if (style !== "variable" || !/^[A-Z]/.test(word)) return undefined;
+          const before = stream.string.slice(Math.max(0, stream.start - 10), stream.start);
+          if (/\b(?:new|class|record|struct) $/.test(before)) return "type";
+          return stream.match("(", false) ? "method" : before.endsWith(".") ? "property" : "type";
+        },
+      },
+    }),
+    tokenTable: { method: tags.function(tags.name) },
+  });
+
+  const guesses = HighlightStyle.define(Object.entries({
+    k: tags.keyword, s: tags.string, c: tags.comment, n: tags.number, d: tags.meta,
+    t: tags.typeName, m: tags.function(tags.name), p: tags.propertyName,
+  }).map(([name, tag]) => ({ tag, class: name })));
+
+  const marks = {}, markOf = name => marks[name] ??= Decoration.mark({ class: name });
+
+  // Takes a list of start, end and class. A name between them has no colour, whatever the guess is.
+  function decorate(parts, text) {
+    const ranges = [];
+    let last = 0;
+    for (const [from, to, name] of [...parts, [text.length, text.length]]) {
+      for (const word of text.slice(last, from).matchAll(/\w+/g))
+        ranges.push(markOf("v").range(last + word.index, last + word.index + word[0].length));
+      if (from < to) ranges.push(markOf(name).range(from, to));
+      last = Math.max(last, to);
+    }
+    return Decoration.set(ranges, true);
+  }
+
+  const recolour = StateEffect.define();
+  const colours = StateField.define({
+    create: () => Decoration.none,
+    update(known, { changes, effects, newDoc }) {
+      const news = effects.find(effect => effect.is(recolour));
+      if (news) return decorate(news.value, newDoc.toString());
+      // A word that has been touched is guessed again.
+      let kept = known.map(changes);
+      changes.iterChangedRanges((_from, _to, filterFrom, filterTo) => { kept = kept.update({ filterFrom, filterTo, filter: () => false }); });
+      return kept;
+    },
+    provide: field => Prec.highest(EditorView.decorations.from(field)),
+  });
+
+  return {
+    extension: known => [
+      language, indentUnit.of("    "), indentOnInput(), syntaxHighlighting(guesses),
+      known ? colours.init(state => decorate(known, state.doc.toString())) : colours,
+    ],
+
+    // The effect that brings the compiler's colours.
+    recolour: parts => recolour.of(parts),
+
+    // A whole text, as pairs of a piece and its class.
+    piecesOf(text) {
+      const pieces = [];
+      highlightCode(text, language.parser.parse(text), guesses, (piece, name) => pieces.push([piece, name]), () => pieces.push(["\n", ""]));
+      return pieces;
+    },
+  };
+})();
