@@ -116,7 +116,7 @@ export const cellText = (function cellText() {
       if (kept === each.stored) return;
       if (each.timer) return store(each);
       // The other tab may not have seen this text.
-      if (each.isOwn && kept !== null) keepVersion(each, "before a change from elsewhere");
+      if (each.isOwn && kept !== null) keepVersion(each, "before another tab or a file changed it");
       each.stored = kept;
       storeVersions(each, null);
       each.versionedAt = 0;

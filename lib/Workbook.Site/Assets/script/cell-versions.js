@@ -77,6 +77,18 @@ export const cellVersions = (function cellVersions() {
       list.focus();
     },
 
+    // Shows code that has lost its cell (stray-code.js), and lets the reader put it into this one.
+    openOffer(cell, { text, take }) {
+      const words = "You wrote this code for a cell that the page no longer has. This cell would gain the lines with +, and lose those with −.";
+      const button = element("button", { type: "button", class: "save" }, "Put it into this cell");
+      const { dialog, show } = openDialog("Your earlier code", [element("p", {}, words)], button);
+      show(cellText.text(cell), text);
+      button.onclick = () => {
+        dialog.close();
+        take();
+      };
+    },
+
     // Shows how the published code has changed since the reader began with `starter`.
     openStarter(cell, starter) {
       const words = "The original code has gained the lines with +, and lost those with −. Your own code is untouched. Copy what you need into it.";

@@ -1,4 +1,6 @@
+import { codeHistory } from "./code-history.js";
 import { keptCode } from "./code-store.js";
+import { ownNotebook } from "./download.js";
 import { saveFile } from "./element.js";
 import { progress } from "./progress-store.js";
 
@@ -30,6 +32,7 @@ import { progress } from "./progress-store.js";
   find(".save").addEventListener("click", () => {
     const name = `workbook-progress-${new Date().toISOString().slice(0, 10)}.json`;
     saveFile(name, progress.toFile(), "application/json");
+    keptCode.noteFiled(keptCode.read());
     said(`Saved as ${name}.`);
   });
 
@@ -41,10 +44,10 @@ import { progress } from "./progress-store.js";
     find(".clash").hidden = true;
     try {
       if (chosen.size > 5_000_000) throw new Error("This is not a progress file: it is far too large.");
-      const theirs = progress.fromFile(await chosen.text());
-      progress.update(state => progress.merge(state, theirs));
-      const hasCode = Object.keys(theirs.code).length > 0;
-      const clashes = keptCode.add(theirs.code);
+      const raw = parse(await chosen.text());
+      const code = Array.isArray(raw?.cells) ? await ownNotebook.codeIn(raw) : addProgress(progress.fromFile(raw));
+      const hasCode = Object.keys(code).length > 0;
+      const clashes = keptCode.add(code);
       saidIfKept(`Added ${chosen.name} to your progress.${hasCode ? " Its code runs only when you run a cell. If the file isn't yours, read the code first." : ""}`);
       ask(clashes);
     } catch (error) {
@@ -52,6 +55,21 @@ import { progress } from "./progress-store.js";
     }
     file.value = "";
   });
+
+  function parse(text) {
+    try {
+      return JSON.parse(text);
+    } catch {
+      throw new Error("This is not a progress file: it is not JSON.");
+    }
+  }
+
+  // Adds all of a file but its code, which it returns.
+  function addProgress(theirs) {
+    progress.update(state => progress.merge(state, theirs));
+    codeHistory.add(theirs.history);
+    return theirs.code;
+  }
 
   // Where the file and this browser have different code for a cell, the reader chooses.
   function ask(clashes) {
@@ -63,7 +81,7 @@ import { progress } from "./progress-store.js";
       saidIfKept(words);
       find(".take").focus();
     };
-    find(".clash p").textContent = `The file has different code for ${clashes.length === 1 ? "a cell" : `${clashes.length} cells`} that you have changed in ${pages}. To keep both versions, save yours to a file first.`;
+    find(".clash p").textContent = `The file has different code for ${clashes.length === 1 ? "a cell" : `${clashes.length} cells`} that you have changed in ${pages}. Whichever you choose, the other stays under “Earlier versions”.`;
     find(".mine").onclick = () => answer("Your code stays as it is.");
     find(".theirs").onclick = () => {
       keptCode.put(clashes);

@@ -1,3 +1,4 @@
+import { codeHistory } from "./code-history.js";
 import { keptCode } from "./code-store.js";
 import { nameToday } from "./renamed-lectures.js";
 import { keepInBrowser } from "./shared-storage.js";
@@ -109,19 +110,13 @@ export const progress = (function progressStore() {
     return { pick: later.pick ?? earlier.pick, text: text.slice(0, longestText), shown: a.shown || b.shown, at: later.at };
   }
 
-  const toFile = () => JSON.stringify({ ...read(), code: keptCode.read(), kind: "workbook progress" }, null, 1);
+  const toFile = () => JSON.stringify({ ...read(), code: keptCode.read(), history: codeHistory.read(), kind: "workbook progress" }, null, 1);
 
-  // Parses a file. An error says in one sentence what is wrong with it.
-  function fromFile(text) {
-    let raw = null;
-    try {
-      raw = JSON.parse(text);
-    } catch {
-      throw new Error("This is not a progress file: it is not JSON.");
-    }
+  // Checks the data of a file. An error says in one sentence what is wrong with it.
+  function fromFile(raw) {
     if (!isObject(raw) || raw.kind !== "workbook progress") throw new Error("This is not a progress file: it contains other data.");
     if (raw.version !== 1) throw new Error("This file comes from another version of the site and can't be read.");
-    return { ...clean(raw), code: keptCode.clean(raw.code) };
+    return { ...clean(raw), code: keptCode.clean(raw.code), history: raw.history };
   }
 
   // Whether the storage holds all progress and code, so that they outlast the page.

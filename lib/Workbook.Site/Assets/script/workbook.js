@@ -19,6 +19,7 @@ import "./listing.js";
 import "./exercises.js";
 import "./running.js";
 import "./download.js";
+import "./cell-notes.js";
 import "./sections.js";
 import "./progress.js";
 import "./failures.js";
