@@ -7,6 +7,7 @@
 //   reach()                     looks for the other side, and updates `whyNot`.
 //   starting                    is the sentence for the wait before the first answer.
 //   hasLinks                    is true if the page's address can be passed on.
+//   linkWithCode(output, hash)  gives a link that also holds the reader's code. Only the site has it.
 //   remember(key), remembers(key), watch(listener) keep what the reader has achieved.
 //   keep(key, text), kept(key)  keep what the reader has written; null forgets it.
 //   patience                    is the time in milliseconds after which a search pauses.
@@ -16,12 +17,12 @@
 export function openChannel(output, needsCells) {
   const frame = output.closest("[data-kernel]");
   frame?.querySelector(".wb-no-scripts")?.remove();
-  return frame ? new KernelChannel(frame.dataset.kernel) : pageChannel(window.workbookPage, needsCells);
+  return frame ? new KernelChannel(frame.dataset.kernel) : pageChannel(window.workbookPage, needsCells && !output.closest("[data-ran]"));
 }
 
-// A page has the library, but no class that a cell has declared.
+// A page has the library. It has the class of a cell only after the reader has run that cell.
 function pageChannel(page, needsCells) {
-  const whyNot = needsCells ? "its class is declared in a cell. Run the notebook in an editor to make it live."
+  const whyNot = needsCells ? "its class is declared in a cell. Run that cell to make it live."
     : page ? "" : "this page can't run .NET. The finished site can.";
   const starting = "The real system is loading into this page…";
   return { ...page, whyNot, reach: async () => {}, starting, hasLinks: true, patience: 30_000 };

@@ -56,7 +56,7 @@ internal sealed record EventStory(NodeId? Node, string What, Message? Message = 
     {
         if (Timer is not null) return SourceLines.Of(Timer);
         if (Node is not { } node || Message is null || run[node].Process is not { } process) return null;
-        return SourceLines.Of(SourceLines.Handler(process.GetType(), Message.GetType()));
+        return SourceLines.Of(SourceLines.Handler(process.Handling(Message).GetType(), Message.GetType()));
     }
 
     private static string Fault(TraceRecord record, Simulation run) => record.Event switch

@@ -27,9 +27,17 @@ public sealed class ReplayRecorder
     private readonly List<(string Name, Func<ReplayStep, bool> Picks)> _landmarks = [];
     private readonly List<ReplayStep> _steps = [];
     private readonly HashSet<long> _sent = [];
+
+    /// <summary>
+    /// A page knows which lines of its cells have run (<c>Workbook.Browser/CellLine.cs</c>). The
+    /// function names those since its last call, and is told whether to watch from now on.
+    /// </summary>
+    private readonly Func<bool, string>? _takeLines = AppContext.GetData("Workbook.TakeLines") as Func<bool, string>;
+
     private HashSet<(string From, string To)> _cuts = [];
     private EventStory _story = EventStory.Outside;
     private long _read;
+    private long _printed;
 
     /// <summary>
     /// Begins to record; what happened before is the state that the replay begins with.
@@ -93,6 +101,7 @@ public sealed class ReplayRecorder
         Begin();
         if (_run.Trace.Total > _read) Record(EventStory.Outside);
         _story = EventStory.Of(next);
+        _takeLines?.Invoke(true);
     }
 
     private void After()
@@ -125,11 +134,14 @@ public sealed class ReplayRecorder
             Crashed = [.. nodes.Where(node => !node.IsUp).Select(node => node.Id.Name)],
             Verdicts = Verdicts(),
             Cuts = Cuts(),
+            Remarks = Printed(),
         });
     }
 
     private void Record(EventStory story)
     {
+        var ownLines = _takeLines?.Invoke(false) is [_, ..] lines ? new ReplaySource(lines, 0) : null;
+        var printed = Printed();
         List<TraceRecord> records = [.. _run.Trace.Since(_read)];
         _read = _run.Trace.Total;
         var faults = records.Where(record => record.Kind == TraceKind.Fault).ToList();
@@ -162,12 +174,22 @@ public sealed class ReplayRecorder
             Restarted = [.. restarted.Select(node => node.Id.Name)],
             Verdicts = Verdicts(),
             Cuts = faults.Count > 0 ? Cuts() : null,
-            Remarks = [.. EventStory.Remarks(records), .. Ending()],
-            Source = story.Source(_run) ?? Boot(restarted),
+            Remarks = [.. EventStory.Remarks(records), .. printed, .. Ending()],
+            Source = ownLines ?? story.Source(_run) ?? Boot(restarted),
         };
         if (records.Count == 0 && step.Changes.Count == 0 && step.Verdicts.Count == 0 && step.Remarks.Count == 0)
             return;
-        _steps.Add(step with { Landmarks = [.. _landmarks.Where(mark => mark.Picks(step)).Select(mark => mark.Name)] });
+        var landmarks = _landmarks.Where(mark => mark.Picks(step)).Select(mark => mark.Name).Distinct();
+        _steps.Add(step with { Landmarks = [.. printed.Count > 0 ? landmarks.Append("printed line") : landmarks] });
+    }
+
+    /// <summary>The lines that the nodes have printed since the last step.</summary>
+    private List<string> Printed()
+    {
+        if (_run.Printed is not { } lines || lines.Total == _printed) return [];
+        var fresh = lines.Last(lines.Total - _printed);
+        _printed = lines.Total;
+        return [.. fresh.Select(line => $"{line.Node} prints: {line.Text}")];
     }
 
     private static ReplaySource? Boot(List<Node> restarted) =>

@@ -197,6 +197,9 @@ public abstract class Process
         Start();
     }
 
+    /// <summary>The part of this process whose code a replay shows for a message.</summary>
+    internal virtual Process Handling(Message message) => this;
+
     internal void Deliver(Message message, Sender from) => Receive(message, from);
 }
 

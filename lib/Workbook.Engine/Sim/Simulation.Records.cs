@@ -5,6 +5,9 @@ public sealed partial class Simulation
 {
     internal ChosenOrder? Chosen { get; }
 
+    /// <summary>The lines that the nodes print; null where they go to the console.</summary>
+    internal PrintedLines? Printed { get; set; }
+
     internal bool HasWatches => _watches.Count > 0;
 
     internal void Plan(Instant time, SimEvent simEvent) => _queue.Add(time, simEvent);

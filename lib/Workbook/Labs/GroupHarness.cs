@@ -40,7 +40,11 @@ public abstract class GroupHarness : Harness
             if (setting.Figure3 != Figure3Watch.Off || keepsStates) _safety.Add(new RaftSafety(nodes));
         }
 
-        if (keepsStates) Recorder = RaftPictures.Record(Run, ProcessFields.Of);
+        if (!keepsStates) return;
+        var logs = new OwnLogs(Run);
+        Recorder = RaftPictures.Record(Run, process => ProcessFields.Of(process, logs)).Landmark(
+            "leader",
+            step => step.Changes.Any(change => change is { Field: "says", View: ReplayText { IsLeader: true } }));
     }
 
     /// <inheritdoc/>

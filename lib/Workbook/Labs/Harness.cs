@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Runtime.ExceptionServices;
 using Workbook.Check;
+using Workbook.Parts;
 using Workbook.Sim;
 
 namespace Workbook.Labs;
@@ -30,6 +31,7 @@ public abstract class Harness
 
     private readonly ScriptContext _context;
     private LabFailure? _failure;
+    private ReplayRecorder? _recorder;
     private long _second;
     private long _eventsBefore;
 
@@ -45,6 +47,7 @@ public abstract class Harness
         Random = Run.Random.Fork("test");
         _context = new ScriptContext(Run);
         Traffic = new Traffic(this);
+        PrintedLines.Catch(Run);
         setting.Watchdog?.Enter(this);
     }
 
@@ -77,9 +80,14 @@ public abstract class Harness
     protected HarnessSetting Setting { get; }
 
     /// <summary>
-    /// Records the servers' state after each event; null unless that was requested.
+    /// Records the servers' state after each event, if the whole trace is kept. By default, it
+    /// shows the fields of the reader's classes.
     /// </summary>
-    private protected virtual Parts.ReplayRecorder? Recorder => null;
+    private protected virtual ReplayRecorder? Recorder =>
+        _recorder ??= Setting.Trace == TraceLimit.Whole ? new(Run, ProcessFields.Of) : null;
+
+    /// <summary>The first failure so far; null while there is none.</summary>
+    internal LabFailure? Failure => _failure;
 
     /// <summary>The clients' history; null in a test without clients.</summary>
     private protected virtual History? Seen => null;
@@ -161,6 +169,7 @@ public abstract class Harness
     /// <summary>Plays the test to its end.</summary>
     internal LabRun Play(LabTest test)
     {
+        var recorder = Recorder;
         try
         {
             Begin();
@@ -180,7 +189,26 @@ public abstract class Harness
             Run.OwnThread = 0;
         }
 
-        return Result(test, _failure);
+        return Result(test, _failure, recorder);
+    }
+
+    /// <summary>Boots the servers for a stage, which runs them in place of a test.</summary>
+    internal ICluster HandOver()
+    {
+        var cluster = new HandedOver(Run, Recorder);
+        Run.OwnThread = 0;
+        Begin();
+        Run.AfterEach += AfterEvent;
+        return cluster;
+    }
+
+    private sealed record HandedOver(Simulation Run, ReplayRecorder? Recorder) : ICluster
+    {
+        public string? WhyDead => null;
+
+        public ScenarioRun PlayOut(Action<Simulation> story) => ScenarioRun.Play(Run, story);
+
+        public ScenarioRun Verdict() => new(null, Run) { Recorded = Recorder is null ? null : Recorder.ToReplay };
     }
 
     /// <summary>
@@ -253,26 +281,31 @@ public abstract class Harness
         }
     }
 
-    private LabRun Result(LabTest test, LabFailure? failure)
+    private LabRun Result(LabTest test, LabFailure? failure, ReplayRecorder? recorder = null)
     {
         var shrinkage = failure is null ? null : Setting.Shrinkage ?? new Shrinkage(failure, Run.Events);
         var scenario = new ScenarioRun(failure?.Sentence, Run)
         {
             Property = failure?.Kind,
-            Broken = failure?.ToViolation(test),
+            Broken = failure?.ToViolation(),
             IsSafety = failure?.IsCertain == true,
             Met = Met,
             Faults = [.. _steps],
             History = failure is null ? null : Seen,
             SeenBy = failure is null || Seen is not { } history ? null
-                : () => Parts.StoreJudge.SeenBy(history, failure.Kind),
+                : () => StoreJudge.SeenBy(history, failure.Kind),
             WithFaults = shrinkage is null ? null
                 : kept => test.Smaller(shrinkage, Setting with { LeftOut = LeftOut(kept), Trace = TraceLimit.Off }),
             WithSchedule =
                 shrinkage is null ? null : schedule => test.Smaller(shrinkage, Setting with { Schedule = schedule }),
-            Recorded = Recorder is { } recorder ? recorder.ToReplay : null,
+            Recorded = recorder is null ? null : recorder.ToReplay,
         };
-        return new LabRun(test.Name, Run.Seed, scenario) { Failure = failure, Figure3 = Figure3 };
+        return new LabRun(test.Name, Run.Seed, scenario)
+        {
+            Failure = failure,
+            Figure3 = Figure3,
+            Origin = (test, Setting),
+        };
     }
 
     // The faults that a test causes around the servers.

@@ -1,4 +1,3 @@
-using Workbook.Draw;
 using Workbook.Sim;
 
 namespace Workbook.Labs;
@@ -26,7 +25,7 @@ internal sealed record LabFailure(string Kind, string Sentence, bool IsCertain)
     public Violation? Verdict { get; init; }
 
     /// <summary>Most kinds are their own headline.</summary>
-    private string Headline => Kind switch
+    public string Headline => Kind switch
     {
         "No leader" => "Nobody leads",
         "No agreement" => "A command is not committed in time",
@@ -42,12 +41,9 @@ internal sealed record LabFailure(string Kind, string Sentence, bool IsCertain)
         _ => Kind,
     };
 
-    /// <summary>The failure as pictures tell it. The property is the test's own demand.</summary>
-    public Violation ToViolation(LabTest test) => Verdict
-        ?? new(new Property(test.Name, $"{Words.Capital(test.Asks)}.", Headline), Sentence)
-        {
-            IsLiveness = !IsCertain,
-        };
+    /// <summary>The failure as pictures tell it.</summary>
+    public Violation ToViolation() =>
+        Verdict ?? new(new Property("", "", Headline), Sentence) { IsLiveness = !IsCertain };
 }
 
 /// <summary>Ends the test's own code once it has failed.</summary>

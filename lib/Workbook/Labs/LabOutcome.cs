@@ -50,6 +50,9 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
     /// <summary>Events of all runs together.</summary>
     public long Events { get; private init; }
 
+    /// <summary>The lines that the servers have printed in all runs together.</summary>
+    internal long Printed { get; private init; }
+
     /// <summary>Plays the test from seeds 0, 1, 2…</summary>
     /// <param name="test">The test.</param>
     /// <param name="seeds">The number of seeds.</param>
@@ -63,6 +66,7 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
         if (LabRunner.IsCrowdedOut) return new LabOutcome(test, 0, 0) { IsCrowdedOut = true };
         var runs = new List<(string? Kind, string[] Met, long Events)>();
         LabRun? smallest = null;
+        var printed = 0L;
         var settings = Enumerable.Range(0, seeds).Select(seed => new HarnessSetting((ulong)seed) { Figure3 = figure3 });
         foreach (var batch in settings.Chunk(RunsAtOnce))
         {
@@ -70,6 +74,7 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
             runs.AddRange(played.Select(run =>
                 (run.Passed ? null : run.Failure!.Kind, run.Scenario.Met.Distinct().ToArray(),
                     run.Scenario.Run.Events)));
+            printed += played.Sum(run => run.Printed);
             smallest = played.Where(run => !run.Passed).Append(smallest).OfType<LabRun>()
                 .MinBy(run => (run.Scenario.Run.Events, run.Seed));
             if (played.Any(run => run.Failure is { CanBeRepeated: false })) break;
@@ -85,6 +90,7 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
                 .OrderBy(group => group.Key, StringComparer.Ordinal)
                 .ToDictionary(group => group.Key, group => group.Count()),
             Events = runs.Sum(run => run.Events),
+            Printed = printed,
         };
     }
 

@@ -1,13 +1,10 @@
-using System.Globalization;
-using System.Net;
-using System.Text;
 using Workbook.Draw;
 
 namespace Workbook.Labs;
 
 /// <summary>
-/// The results of a lab's tests: a table, then each cause of failure, listed once with all the
-/// tests that it stopped. The first two failures are drawn.
+/// The results of a lab's tests, one row each. A failed row opens: it has the failure in a
+/// sentence, the replay, and the lines that were printed in that run.
 /// </summary>
 /// <param name="Title">The name of the lab, part or test.</param>
 /// <param name="Outcomes">The tests, in the order of the lab.</param>
@@ -15,8 +12,8 @@ namespace Workbook.Labs;
 public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes) : IDisplay
 {
     // An unfinished server fails all tests for the same reason. Shrinking and drawing all those
-    // runs would take long, and would help nobody.
-    private const int MostDrawn = 2;
+    // runs would take long, and would help nobody. A page is slower, and draws a run on request.
+    private static readonly int MostDrawn = OperatingSystem.IsBrowser() ? 0 : 2;
 
     /// <summary>Whether all tests were passed from every seed.</summary>
     public bool Passed => Outcomes.All(outcome => outcome.Passed);
@@ -42,6 +39,7 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
         var outcomes = new List<LabOutcome>();
         foreach (var test in tests)
         {
+            ShowProgress(title, tests, outcomes);
             var seen = outcomes.Select(outcome => outcome.Reason).OfType<string>().ToHashSet();
             outcomes.Add(LabOutcome.Of(
                 test, seeds, figure3, isDrawn: reason => seen.Count < MostDrawn && !seen.Contains(reason)));
@@ -57,25 +55,12 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle()
     {
-        var html = new StringBuilder(Table().ToHtml());
-        if (Diagnosis is { } diagnosis)
+        var table = new TestTable(Passed ? $"✓ {Heading}" : Heading, [.. Outcomes.Select(Row)])
         {
-            html.Append(CultureInfo.InvariantCulture,
-                $"<p class=\"wb-lab\"><strong>A hint.</strong> {WebUtility.HtmlEncode(diagnosis.Sentence)}</p>");
-        }
-
-        foreach (var failed in Reasons())
-        {
-            html.Append(CultureInfo.InvariantCulture, $"<p class=\"wb-lab\">{WebUtility.HtmlEncode(Said(failed))}</p>");
-            var first = failed[0].Counterexample!;
-            var trace = first.Scenario.Run.Trace;
-            if (trace.Kept > 0) html.Append(first.Pictures());
-            var more = trace.IsOn ? "" : $"\nThis draws it: {failed[0].Repeat}.Shrunk()";
-            html.Append(CultureInfo.InvariantCulture,
-                $"<details><summary>The lines that repeat it</summary>{MimeBundle.Text(Repeated(failed) + more).Html}</details>");
-        }
-
-        return new MimeBundle(html.ToString(), ToString()).AsCheck(Title, Passed);
+            Hint = Diagnosis?.Sentence,
+            Note = PrintingNote(),
+        };
+        return new MimeBundle(MimeBundle.WithStylesOnce(table.ToHtml()), ToString()).AsCheck(Title, Passed);
     }
 
     /// <summary>
@@ -84,8 +69,34 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
     /// </summary>
     public override string ToString() => string.Join(
         "\n\n",
-        Reasons().Select(failed => $"{Said(failed)}\n{Repeated(failed)}")
+        Reasons().Select(failed => $"{Said(failed)}\n{Repeated(failed)}{failed[0].Counterexample!.PrintedText()}")
             .Prepend(Table().ToText() + (Diagnosis is { } diagnosis ? $"\n\nA hint. {diagnosis}" : "")));
+
+    private string Heading => $"{Title}: {Outcomes.Count(outcome => outcome.Passed)} of {Outcomes.Count} tests passed";
+
+    /// <summary>A page shows each row when its test ends (<c>Browser/CellSink.cs</c>).</summary>
+    private static void ShowProgress(string title, IReadOnlyList<LabTest> tests, List<LabOutcome> outcomes)
+    {
+        if (AppContext.GetData("Workbook.ShowProgress") is not Action<string> show) return;
+        var rest = tests.Skip(outcomes.Count).Select((test, place) => place == 0
+            ? new TestRow(test.Name, TestState.Running, test.Asks, "running…")
+            : new TestRow(test.Name, TestState.Waiting, test.Asks));
+        var heading = $"{title}: test {outcomes.Count + 1} of {tests.Count}";
+        show(new TestTable(heading, [.. outcomes.Select(Row), .. rest]).ToHtml());
+    }
+
+    private static TestRow Row(LabOutcome outcome)
+    {
+        var (name, runs) = (outcome.Test.Name, Words.Count(outcome.Runs, "run"));
+        if (outcome.Passed) return new(name, TestState.Passed, outcome.Test.Asks, runs);
+        return outcome.Counterexample?.ToRow(FormattableString.Invariant($"fails {outcome.Failed:N0} of {runs}"))
+            ?? new(name, TestState.Failed, "Not run") { Paragraphs = [outcome.Sentence] };
+    }
+
+    private string? PrintingNote() => Outcomes.FirstOrDefault(outcome => outcome.Printed > 0) is { Test: var test }
+        ? $"Your code printed {Words.Count((int)Outcomes.Sum(outcome => outcome.Printed), "line")} in all runs. "
+            + $"A failed row shows those of its own run, and so does a single run: {test.Repeat(0)}"
+        : null;
 
     /// <summary>The failed tests, grouped by reason.</summary>
     private IEnumerable<IReadOnlyList<LabOutcome>> Reasons() =>
@@ -109,7 +120,7 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
                 .Where(line => line.Length > 0));
 
     private Table Table() => Draw.Table.Of(
-        $"{Title}: {Outcomes.Count(outcome => outcome.Passed)} of {Outcomes.Count} tests passed",
+        Heading,
         Outcomes,
         ("test", outcome => $"{(outcome.Passed ? "✓" : "✗")} {outcome.Test.Name}"),
         ("passed", outcome => outcome.IsCrowdedOut

@@ -17,6 +17,9 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
     /// </summary>
     private const int FewEvents = 40;
 
+    /// <summary>A text ends with this many of the run's printed lines.</summary>
+    private const int FewLines = 20;
+
     /// <summary>Whether the test was passed.</summary>
     public bool Passed => Scenario.Violation is null;
 
@@ -33,6 +36,12 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
 
     internal LabFailure? Failure { get; init; }
 
+    /// <summary>The test and the settings that made this run, before any shrinking.</summary>
+    internal (LabTest Test, HarnessSetting Setting)? Origin { get; init; }
+
+    /// <summary>The number of lines that the servers have printed.</summary>
+    internal long Printed => Scenario.Run.Printed?.Total ?? 0;
+
     /// <summary>Lets you explore a lab's test like any other scenario.</summary>
     public static implicit operator ScenarioRun(LabRun run) => run.Scenario;
 
@@ -46,7 +55,13 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
     /// <summary>
     /// Lets you step through the run, and shows your servers' fields after each event.
     /// </summary>
-    public Replay Replay() => Scenario.Replay();
+    public Replay Replay() => Recorded().Scenario.Replay();
+
+    /// <summary>This run with its servers' states. It is played again if it has none.</summary>
+    internal LabRun Recorded() =>
+        Scenario.Recorded is null && Failure?.CanBeRepeated != false && Origin is var (test, setting)
+            ? test.Run(setting with { Trace = TraceLimit.Whole })
+            : this;
 
     /// <summary>
     /// The run drawn: its last events, which lead to the failure. Heartbeats that changed nothing
@@ -87,10 +102,33 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => Shown().AsCheck(Name, Passed);
 
-    private MimeBundle Shown() => Passed || Scenario.Run.Trace.Kept == 0
-        ? MimeBundle.Text(ToString())
-        : new MimeBundle(
-            $"{MimeBundle.Text(ToString()).Html}\n{Pictures()}", $"{ToString()}\n\n{Last(FewEvents).ToText()}");
+    private MimeBundle Shown() => Passed
+        ? new(MimeBundle.Text(Summary()).Html + PrintedFold(), ToString())
+        : new(
+            new TestTable("", [ToRow($"seed {Seed}")]).ToHtml(),
+            Scenario.Run.Trace.Kept == 0 ? ToString() : $"{this}\n\n{Last(FewEvents).ToText()}");
+
+    /// <summary>A failed run as the row of a table. It is drawn if it has kept its trace.</summary>
+    internal TestRow ToRow(string runs) => new(Name, TestState.Failed, Scenario.Headline, runs)
+    {
+        Paragraphs = [Sentence!, Origin is var (test, _) ? $"The test checks: {test.Asks}." : "", Steps()],
+        Pictures = Scenario.Run.Trace.Kept > 0 ? Pictures() + PrintedFold() : "",
+        Key = Failure?.CanBeRepeated == false ? null : FailedRuns.Keep(this),
+        Repeat = Origin?.Test.Repeat(Seed),
+    };
+
+    /// <summary>The run's printed lines as HTML; empty if there are none.</summary>
+    internal string PrintedFold()
+    {
+        if (Scenario.Run.Printed?.Last() is not [_, ..] lines) return "";
+        var which = lines.Count < Printed ? FormattableString.Invariant($"The last {lines.Count:N0}") : "The";
+        return TestTable.Fold($"{which} lines that your code printed in this run", lines.Select(line => $"{line}"));
+    }
+
+    /// <summary>The last printed lines, below a line of their own; empty for none.</summary>
+    internal string PrintedText() => Scenario.Run.Printed?.Last(FewLines) is [_, ..] lines
+        ? $"\nYour code printed{(lines.Count < Printed ? " these lines last" : "")}:\n  {string.Join("\n  ", lines)}"
+        : "";
 
     /// <summary>
     /// The pictures as HTML: the clients' history if it is not linearizable, and then the messages.
@@ -104,8 +142,10 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
             : last;
     }
 
-    /// <summary>The verdict in one or two lines.</summary>
-    public override string ToString() => Passed
+    /// <summary>The verdict in one or two lines, and the last lines that were printed.</summary>
+    public override string ToString() => Summary() + PrintedText();
+
+    private string Summary() => Passed
         ? FormattableString.Invariant(
             $"✓ {Name}, seed {Seed}: passed in {Scenario.Run.Now.SinceStart.TotalSeconds:0.0} s of virtual time.")
         : $"✗ {Name}, seed {Seed}. {Sentence}{(Scenario.Faults.Count > 0 ? "\n  " : "")}{Steps()}";

@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Reflection;
 using Workbook.Draw;
@@ -16,24 +17,41 @@ namespace Workbook.Labs;
 internal static class ProcessFields
 {
     private const int MostItems = 60;
+    private const int MostLevels = 3;
 
     private static readonly ConcurrentDictionary<Type, (string Name, FieldInfo Field)[]> Fields = new();
 
-    public static IEnumerable<(string Field, ReplayView View)> Of(Process process) => process switch
-    {
-        Replica replica => [.. OfPeer(replica.Raft), .. OfService(replica.Service)],
-        Clerk => OfReaders(process),
-        _ => [],
-    };
+    /// <summary>The fields of a process that has no Raft.</summary>
+    public static IEnumerable<(string Field, ReplayView View)> Of(Process process) => OfReaders(process);
 
-    private static IEnumerable<(string Field, ReplayView View)> OfPeer(RaftPeer peer)
+    /// <summary>The fields of any process in a run whose servers have a Raft.</summary>
+    public static IEnumerable<(string Field, ReplayView View)> Of(Process process, OwnLogs logs) =>
+        process is Replica replica ? [.. OfPeer(replica.Raft, logs), .. OfService(replica.Service)] : Of(process);
+
+    /// <summary>The log of a Raft; null if none of its fields looks like one.</summary>
+    public static ReplayLog? LogOf(RaftPeer peer, OwnLogs logs)
+    {
+        if (peer is RaftServer { Log: var log })
+            return new([.. log.Entries.Select(entry => new LogCell(entry.Term, entry.Command))], 0, log.FirstIndex);
+        var fields = Nested(peer, MostLevels).ToList();
+        return fields.Select(field => logs.View(peer, field, fields)).OfType<ReplayLog>()
+            .MaxBy(found => found.Cells.Length);
+    }
+
+    /// <summary>The fields that the reader has declared in an object's class.</summary>
+    public static IEnumerable<(string Name, object? Value)> ValuesOf(object owner) =>
+        Fields.GetOrAdd(owner.GetType(), FieldsOf).Select(known => (known.Name, known.Field.GetValue(owner)));
+
+    public static string Short(string text, int most = 24) => text.Length > most ? text[..most] + "…" : text;
+
+    private static IEnumerable<(string Field, ReplayView View)> OfPeer(RaftPeer peer, OwnLogs logs)
     {
         // The library's own is shown by Raft's pictures.
         if (peer is RaftServer) yield break;
         var (term, isLeader) = peer.GetState();
         yield return (
-            "says", ReplayView.Text(isLeader ? $"leads term {term}" : $"term {term}", isLeader ? (int)term : null));
-        foreach (var field in OfReaders(peer)) yield return field;
+            "says", isLeader ? new ReplayText($"leads term {term}", (int)term) { IsLeader = true } : $"term {term}");
+        foreach (var field in OfReaders(peer, logs)) yield return field;
     }
 
     private static IEnumerable<(string Field, ReplayView View)> OfService(ReplicatedService service) => service switch
@@ -55,13 +73,25 @@ internal static class ProcessFields
         _ => OfReaders(service),
     };
 
-    private static IEnumerable<(string Field, ReplayView View)> OfReaders(Process process)
+    private static IEnumerable<(string Field, ReplayView View)> OfReaders(Process process, OwnLogs? logs = null)
     {
-        foreach (var (name, field) in Fields.GetOrAdd(process.GetType(), FieldsOf))
+        var fields = Nested(process, MostLevels).ToList();
+        foreach (var (name, value) in fields)
         {
-            if (View(field.GetValue(process)) is { } view) yield return (name, view);
+            var log = process is RaftPeer peer ? logs?.View(peer, (name, value), fields) : null;
+            if ((log ?? View(value)) is { } view) yield return (name, view);
         }
     }
+
+    /// <summary>A reader may keep the log in a class of their own: <c>log.entries</c>.</summary>
+    private static IEnumerable<(string Name, object? Value)> Nested(object owner, int levels) =>
+        ValuesOf(owner).SelectMany(field =>
+            levels > 1 && field.Value is { } inner and not (Process or Enum or Message) && IsReaders(inner.GetType())
+                ? Nested(inner, levels - 1).Select(part => ($"{field.Name}.{part.Name}", part.Value))
+                : [field]);
+
+    private static bool IsReaders([NotNullWhen(true)] Type? type) => type is not null && !type.IsArray
+        && !CodePlace.IsLibrarys(type) && type.Namespace?.Split('.')[0] != nameof(System);
 
     private static (string, FieldInfo)[] FieldsOf(Type type) => [.. Ancestry(type).Reverse()
         .SelectMany(ancestor => ancestor.GetFields(
@@ -73,7 +103,7 @@ internal static class ProcessFields
     /// <summary>The reader's classes, down to the first that is the library's.</summary>
     private static IEnumerable<Type> Ancestry(Type type)
     {
-        for (var current = type; !CodePlace.IsLibrarys(current); current = current.BaseType!)
+        for (var current = type; IsReaders(current); current = current.BaseType)
             yield return current;
     }
 
@@ -90,19 +120,16 @@ internal static class ProcessFields
     {
         null => ReplayView.Text("none"),
         string text => ReplayView.Text(Short(text)),
-        IEnumerable<LogEntry> log =>
-            ReplayView.Log(log.Select(entry => new LogCell(entry.Term, Short(entry.Command, most: 40)))),
         IDictionary map => ReplayView.List([.. map.Keys.Cast<object>()
             .OrderBy(key => $"{key}", StringComparer.Ordinal)
             .Take(MostItems)
             .Select(key => $"{key}={map[key]}")]),
-        IEnumerable items =>
+        // Other sequences are queries, which would run the reader's code.
+        IEnumerable items when items is ICollection || items.GetType().GetProperty("Count") is not null =>
             ReplayView.List([.. items.Cast<object?>().Take(MostItems).Select(item => Short($"{item}"))]),
         long or int or short or byte or ulong or uint =>
             ReplayView.Number(Convert.ToInt64(value, CultureInfo.InvariantCulture)),
         bool or Enum or NodeId or Instant or TimeSpan or double => ReplayView.Text($"{value}"),
         _ => null,
     };
-
-    private static string Short(string text, int most = 24) => text.Length > most ? text[..most] + "…" : text;
 }

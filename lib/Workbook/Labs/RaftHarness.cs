@@ -101,6 +101,12 @@ public sealed class RaftHarness : GroupHarness
     /// <summary>A server whose service takes no snapshots of its own.</summary>
     internal NodeId? KeepsItsLog { get; set; }
 
+    /// <summary>The highest index that any server has applied.</summary>
+    internal long Agreed => _agreed.Count;
+
+    /// <summary>The highest index that a server has applied since its last boot.</summary>
+    internal long AppliedBy(NodeId server) => _applied.GetValueOrDefault(server);
+
     /// <summary>
     /// The number of servers that have applied a command at that index, and that command.
     /// </summary>

@@ -75,7 +75,7 @@ export class ReplayControls {
 
   // At most a few hundred strokes a kind, whatever the length of the run.
   strip() {
-    const { widget } = this, kinds = [...this.own.map((name, at) => [name, hue(at), 0.5]), ["fault", "var(--rp-alarm)", 0.5], ["property broken", "var(--rp-alarm)", 1]];
+    const { widget } = this, kinds = [...this.own.map((name, at) => [name, hue(at), 0.5]), ["fault", "var(--alarm)", 0.5], ["property broken", "var(--alarm)", 1]];
     const strip = svg("svg", { class: "rp-strip", viewBox: `0 0 ${stripWidth} 10`, preserveAspectRatio: "none", "aria-hidden": "true" });
     const legend = element("p", "rp-legend");
     const stroke = (places, colour, height) => svg("path", { d: [...places].map(x => `M${x} 10V${10 - 10 * height}`).join(""), stroke: colour, "stroke-width": height === 1 ? 2.5 : 1.5, "vector-effect": "non-scaling-stroke" });

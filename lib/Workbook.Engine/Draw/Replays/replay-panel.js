@@ -44,6 +44,7 @@ export class ReplayPanel {
   row(name) {
     const down = element("span", "rp-down", "down"), fields = element("span", "rp-fields"), wide = element("div", "rp-wide");
     const root = element("div", "rp-row", element("div", "rp-row-head", element("strong", "", name), down, fields), wide);
+    wide.dataset.node = name;
     return { root, fields, wide, slots: new Map() };
   }
 
@@ -148,6 +149,8 @@ export class ReplayPanel {
     const look = source ? `${source.file}:${source.line}` : "";
     if (look === this.shownSource) return;
     this.shownSource = look;
+    // A page marks the lines of its own cells.
+    this.root.dispatchEvent(new CustomEvent("workbook:source", { bubbles: true, detail: source?.file ?? "" }));
     const name = source ? source.file.lastIndexOf("/") + 1 : 0;
     this.codePlace.replaceChildren(...(source
       ? [element("b", "", source.file.slice(name) + (source.line ? `:${source.line}` : "")), " ", element("small", "", source.file.slice(0, name))]

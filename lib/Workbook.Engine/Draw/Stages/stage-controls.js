@@ -156,13 +156,14 @@ export class Controls {
     }
   }
 
-  share() {
+  async share() {
     const { stage } = this, text = writeScript(stage.scriptUntil(stage.now), stage.now);
-    const link = `${location.href.split("#")[0]}${stage.address}${encodeURIComponent(text)}`;
+    const hash = `${stage.address}${encodeURIComponent(text)}`, hasCode = stage.isOwn && stage.channel.hasLinks;
+    const link = location.href.split("#")[0] + (hasCode ? await stage.channel.linkWithCode(stage.root, hash) : hash);
     const field = (name, value) =>
       tag("label", {}, name, tag("input", { readonly: "", value, onfocus: ({ target }) => target.select() }));
     this.drawer.replaceChildren(
-      ...stage.channel.hasLinks ? [field("A link to this run", link)] : [],
+      ...stage.channel.hasLinks ? [field(`A link to this run${hasCode ? " and your code" : ""}`, link)] : [],
       field("The same run in a cell", `new ${stage.type} { Script = "${text}" }`));
     this.drawer.querySelector("input").focus();
   }

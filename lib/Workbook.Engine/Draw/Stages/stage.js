@@ -54,7 +54,8 @@ export class Stage {
     // The type of a cell's class looks like "Submission#3+Mine@5f0c…" (StageName.cs).
     this.type = data.type.replace(/^Submission#\d+\+|@.*/g, "").replaceAll("+", ".");
     this.name = this.type.split(".").at(-1);
-    this.channel = openChannel(root, data.type.includes("@"));
+    this.isOwn = data.type.includes("@");
+    this.channel = openChannel(root, this.isOwn);
     this.address = `#stage-${this.name}:`;
     // A toy has no time, and a small stage stands inside a text.
     this.isToy = !data.pace;
@@ -500,7 +501,7 @@ export class Stage {
     return { small, sentence, offers: this.handOver ? [skip] : resume };
   }
 
-  // A link holds only moves, never code or sentences, and even those wait for a click.
+  // This kind of link holds only moves, never code or sentences, and even those wait for a click.
   readAddress() {
     if (!this.canLive || !this.channel.hasLinks || this !== addressedStage()) return;
     const text = new URLSearchParams(`run=${location.hash.slice(this.address.length)}`).get("run");

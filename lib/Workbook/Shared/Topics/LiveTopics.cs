@@ -1,3 +1,4 @@
+using Workbook.Labs;
 using Workbook.Litmus;
 using Workbook.Mutants;
 using Workbook.Parts;
@@ -27,6 +28,7 @@ internal sealed class LiveTopics
         "replay" => LiveStages.ReplayOf(question),
         "outcomes" => _outcomes.Search(question),
         "outcome run" => LiveOutcomes.Draw(question),
+        "failed run" => FailedRuns.Answer(question),
         _ => throw new FormatException("The library does not know this question: run the cell again."),
     };
 }

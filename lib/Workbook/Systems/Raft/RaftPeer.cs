@@ -57,13 +57,21 @@ public abstract class RaftPeer : Process
     /// Tells the service above that the command at that index is committed. Call it once per
     /// command, in log order.
     /// </summary>
-    protected void Apply(long index, string command) => _service?.Applied(index, command);
+    protected void Apply(long index, string command)
+    {
+        HandedOver = index;
+        _service?.Applied(index, command);
+    }
 
     /// <summary>
     /// Gives the service above a state that covers all commands up to that index. Call it after a
     /// boot, and for InstallSnapshot.
     /// </summary>
-    protected void ApplySnapshot(long index, string state) => _service?.Restored(index, state);
+    protected void ApplySnapshot(long index, string state)
+    {
+        HandedOver = index;
+        _service?.Restored(index, state);
+    }
 
     /// <summary>
     /// Writes a copy of the state to disk atomically. Once this returns, the state survives a
@@ -90,6 +98,9 @@ public abstract class RaftPeer : Process
 
     /// <summary>The snapshot persisted last; null when there is none yet.</summary>
     protected string? ReadSnapshot() => File.Snapshot();
+
+    /// <summary>The last index that the service has got since this boot.</summary>
+    internal long HandedOver { get; private set; }
 
     private StateFile File => _file ??= new StateFile(Disk);
 
@@ -154,4 +165,9 @@ public sealed class Replica(RaftPeer raft, ReplicatedService service) : Process
         if (message is RaftMessage) raft.Deliver(message, from);
         else service.Deliver(message, from);
     }
+
+    internal override Process Handling(Message message) =>
+        (message is RaftMessage ? raft : (Process)service) is var layer && !CodePlace.IsLibrarys(layer.GetType())
+            ? layer
+            : this;
 }
