@@ -27,14 +27,25 @@ public static partial class CellLine
 
     private static readonly HashSet<(int Cell, int Line)> Callers = [];
     private static readonly Dictionary<string, Thrown> Seen = [];
+    private static readonly HashSet<(int Cell, int Line)> Watched = [];
     private static nint _bottom;
     private static int _mostStack;
+
+    /// <summary>
+    /// Whether a replay wants to know the lines that run. Each statement asks, so it is a field.
+    /// </summary>
+#pragma warning disable CA2211
+    public static bool IsWatched;
+#pragma warning restore CA2211
 
     /// <summary>The line of the cell's own statement that runs, from 1 on.</summary>
     internal static int Now { get; private set; }
 
     /// <summary>Each of a cell's own statements calls this first.</summary>
     public static void At(int line) => Now = line;
+
+    /// <summary>A line of a function runs while <see cref="IsWatched"/> is set.</summary>
+    public static void Runs(int cell, int line) => Watched.Add((cell, line));
 
     /// <summary>Each function calls this first. It throws before the stack is full.</summary>
     public static void Enter()
@@ -67,6 +78,22 @@ public static partial class CellLine
     {
         (_bottom, _mostStack) = (StackTop(), MostStack);
         Seen.Clear();
+        TakeLines(watch: false);
+    }
+
+    /// <summary>The lines that have run since the last call: <c>cell 7, lines 12, 14</c>.</summary>
+    /// <param name="watch">Whether to note the lines that run from now on.</param>
+    internal static string TakeLines(bool watch)
+    {
+        IsWatched = watch;
+        if (Watched.Count == 0) return "";
+        var cells = from ran in Watched
+                    orderby ran.Cell, ran.Line
+                    group ran.Line by ran.Cell into lines
+                    select $"{PageRun.Name(lines.Key)}, line{(lines.Count() > 1 ? "s" : "")} {string.Join(", ", lines)}";
+        var text = string.Join("; ", cells);
+        Watched.Clear();
+        return text;
     }
 
     /// <summary>

@@ -110,6 +110,15 @@ internal sealed class CellSink
         _places++;
     }
 
+    /// <summary>Shows the rows of a lab's tests so far (<c>Labs/LabReport.cs</c>).</summary>
+    internal static void ShowProgress(string html)
+    {
+        if (CurrentSink.Latest is not { _isSeen: true } sink) return;
+        sink.EndText();
+        Program.Progress(html);
+        MarkThrown(html);
+    }
+
     /// <summary>Marks the lines of exceptions that a text names, as a lab's report does.</summary>
     internal static void MarkThrown(string text)
     {

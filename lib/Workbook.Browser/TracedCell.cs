@@ -17,6 +17,7 @@ internal sealed class TracedCell
 
     private readonly SemanticModel _model;
     private readonly string _source;
+    private readonly int _number;
     private readonly string _ending;
     private readonly StringBuilder _traced = new();
     private int _copied;
@@ -25,9 +26,13 @@ internal sealed class TracedCell
     {
         _model = cell.GetSemanticModel(cell.SyntaxTrees.Single());
         _source = _model.SyntaxTree.ToString();
+        _number = number;
         _ending = $"}}catch(global::System.Exception __thrown)when({Tracer}.Passes(__thrown,{number},{Line}))"
             + $"{{throw {Tracer}.Recursion({number},{Line});}}}}";
     }
+
+    /// <summary>Tells a replay that the current line runs.</summary>
+    private string Watch => $"if({Tracer}.IsWatched){Tracer}.Runs({_number},{Line});";
 
     /// <summary>The rewritten text of the cell with this number, from 0 on.</summary>
     internal static string Of(Compilation cell, int number)
@@ -110,7 +115,7 @@ internal sealed class TracedCell
         var isListed = statement.Parent is BlockSyntax or SwitchSectionSyntax or LabeledStatementSyntax;
         var needsBraces = loop is not null || (!isListed && statement is not BlockSyntax);
         if (needsBraces) Put(statement.SpanStart, "{");
-        if (statement is not BlockSyntax) Put(statement.SpanStart, $"{Line}={LineOf(statement)};");
+        if (statement is not BlockSyntax) Put(statement.SpanStart, $"{Line}={LineOf(statement)};{Watch}");
         VisitChildren(statement, hasLine: true);
 
         // After a loop's body, its head runs again.
@@ -129,7 +134,7 @@ internal sealed class TracedCell
     private static bool IsFunction(SyntaxNode? node) => node is BaseMethodDeclarationSyntax
         or AccessorDeclarationSyntax or LocalFunctionStatementSyntax or AnonymousFunctionExpressionSyntax;
 
-    private static string Opening(SyntaxNode start) => $"{{{Tracer}.Enter();int {Line}={LineOf(start)};try{{";
+    private string Opening(SyntaxNode start) => $"{{{Tracer}.Enter();int {Line}={LineOf(start)};{Watch}try{{";
 
     private static int LineOf(SyntaxNode node) => node.SyntaxTree.GetLineSpan(node.Span).StartLinePosition.Line + 1;
 

@@ -11,6 +11,12 @@ internal static class CellTag
     /// <summary>An exercise whose code has no check, so it does not count as progress.</summary>
     internal const string OpenEnded = "open-ended";
 
+    /// <summary>
+    /// A cell of a lab's workbench: the student's code, the tests of a part, a stage, or a text to
+    /// look things up in.
+    /// </summary>
+    internal const string Workbench = "workbench";
+
     /// <summary>An answer to an exercise, which is folded.</summary>
     internal const string Solution = "solution";
 
@@ -64,7 +70,7 @@ internal static class CellTag
     /// <summary>All of them.</summary>
     internal static readonly string[] All =
     [
-        Exercise, OpenEnded, Solution, Prediction, Ecosystem, HideInput, FirstPage,
+        Exercise, OpenEnded, Workbench, Solution, Prediction, Ecosystem, HideInput, FirstPage,
         HideOutput, HideCell, RemoveInput, RemoveOutput, RemoveCell, RaisesException, SkipExecution, OwnMachine,
     ];
 }

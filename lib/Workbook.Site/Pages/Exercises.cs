@@ -55,11 +55,21 @@ internal sealed partial class Exercises
         var result = code.Outputs.OfType<MarkupOutput>()
             .Select(output => CheckResult().Match(output.Html))
             .LastOrDefault(match => match.Success);
+        if (cell.Has(CellTag.Workbench)) code = OnWorkbench(cell, code, result?.Groups["name"].Value);
         if (result is null || code.Outcome == CellOutcome.Failed) return code;
         if (text is not null && _checkOf.GetValueOrDefault(text) == cell.Id)
             code = code with { Checks = (text, WebUtility.HtmlDecode(result.Groups["name"].Value)) };
         return result.Groups["passed"].Value == "true" ? code : code with { Outputs = [], IsUntried = true };
     }
+
+    /// <summary>A stage with the starter code would show nothing, so it is left out, too.</summary>
+    private static CodeCellBlock OnWorkbench(Cell cell, CodeCellBlock code, string? check) =>
+        check is not null ? code with { Workbench = ("tests", WebUtility.HtmlDecode(check)) }
+        : code.HasStage ? code with { Workbench = ("stage", "Stage"), Outputs = [], IsUntried = true }
+        : code with { Workbench = ("code", string.Join(", ", ClassName().Matches(cell.Source))) };
+
+    [GeneratedRegex(@"(?<=^class )\w+", RegexOptions.Multiline)]
+    private static partial Regex ClassName();
 
     /// <summary>The mark that the library's checks put on their results.</summary>
     [GeneratedRegex("^<div data-check=\"(?<name>[^\"]*)\" data-passed=\"(?<passed>true|false)\">")]

@@ -93,6 +93,9 @@ public sealed record TextBlock(string Html, string? Kind) : PageBlock
 
     /// <summary>The cell id of an exercise that has a check; otherwise null.</summary>
     public string? Exercise { get; init; }
+
+    /// <summary>Whether a lab's workbench keeps this text at hand.</summary>
+    public bool IsReference { get; init; }
 }
 
 /// <summary>A question that the reader answers before the page shows what happens.</summary>
@@ -155,6 +158,11 @@ public sealed record CodeCellBlock(
     /// Whether it can run in the page: it needs no package or server, not even through other cells.
     /// </summary>
     public bool CanRun { get; init; }
+
+    /// <summary>
+    /// Its role in a lab's workbench (<c>code</c>, <c>tests</c> or <c>stage</c>), and its name.
+    /// </summary>
+    public (string Role, string Name)? Workbench { get; init; }
 
     /// <summary>Whether its code is only shown, so that no other cell may depend on it.</summary>
     public bool IsInert { get; init; }

@@ -185,7 +185,11 @@ public static partial class LectureReader
     {
         var sections = markdown.ToSections(cell.Has(CellTag.Solution) ? Folds.Opened(cell.Source) : cell.Source);
         if (KindOf(cell) is not { } kind)
-            return sections.Select(section => new TextBlock(section.Html, null) { Level = section.Level });
+        {
+            return sections.Select(section =>
+                new TextBlock(section.Html, null) { Level = section.Level, IsReference = cell.Has(CellTag.Workbench) });
+        }
+
         return [new TextBlock(string.Concat(sections.Select(section => section.Html)), kind)
         {
             Exercise = hasCheck ? cell.Id : null,

@@ -24,5 +24,7 @@ import "./sections.js";
 import "./progress.js";
 import "./failures.js";
 import "./progress-file.js";
+import "./workbench.js";
+import "./shared-code.js";
 import "./printing.js";
 import "./started.js";

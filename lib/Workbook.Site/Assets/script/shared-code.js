@@ -1,0 +1,82 @@
+import { cellText } from "./cell-text.js";
+import { element } from "./element.js";
+import { runner } from "./runner.js";
+import { cellRuns } from "./running.js";
+
+// A run on a stage of the reader's own class needs that class, so its link holds code. Such code
+// runs only after the reader has seen it and agreed. It is never saved, and replaces nothing.
+(function sharedCode() {
+  if (!runner.isPossible) return;
+  const address = "#code:", mostBytes = 1 << 20;
+  const cells = () => cellText.sources().map((_, number) => cellText.cellAt(number));
+
+  // The part of a link behind the page's name. `hash` leads to the run on the stage.
+  async function link(output, hash) {
+    const cell = output.closest(".cell"), sources = cellRuns.sourcesOf(output);
+    const code = cells().slice(0, cellText.number(cell) + 1).map((each, number) => ({ each, text: sources[number] }))
+      .filter(({ each, text }) => text && text !== cellText.published(each)).map(({ each, text }) => [each.id, text]);
+    const bytes = await through(new CompressionStream("gzip"), new TextEncoder().encode(JSON.stringify({ cell: cell.id, code, hash })));
+    return address + btoa(bytes.map(byte => String.fromCharCode(byte)).join("")).replace(/=+$/, "").replaceAll("+", "-").replaceAll("/", "_");
+  }
+
+  async function through(stream, bytes) {
+    const reader = new ReadableStream({ start(source) { source.enqueue(bytes); source.close(); } }).pipeThrough(stream).getReader();
+    let all = [];
+    for (let piece = await reader.read(); !piece.done; piece = await reader.read()) {
+      all = all.concat([...piece.value]);
+      if (all.length > mostBytes) throw new Error("The code is too long for a link.");
+    }
+    return all;
+  }
+
+  // The link's cell, its code by cell, and its run; null if it is damaged or names other cells.
+  async function read(text) {
+    try {
+      const packed = Uint8Array.from(atob(text.replaceAll("-", "+").replaceAll("_", "/")), letter => letter.charCodeAt(0));
+      const { cell, code, hash } = JSON.parse(new TextDecoder().decode(new Uint8Array(await through(new DecompressionStream("gzip"), packed))));
+      const find = id => cells().find(each => each.id === id && each.querySelector(".run"));
+      const texts = new Map(code.map(([id, source]) => [find(id), source]));
+      const isSound = find(cell) && hash.startsWith("#stage-") && [...texts].every(([each, source]) => each && typeof source === "string");
+      return isSound ? { cell: find(cell), texts, hash } : null;
+    } catch {
+      return null;
+    }
+  }
+
+  async function offer() {
+    if (!location.hash.startsWith(address)) return;
+    const shared = await read(location.hash.slice(address.length));
+    const dialog = element("dialog", { class: "shared-code", "aria-labelledby": "shared-title" });
+    const no = element("button", { type: "button", autofocus: "" }, shared ? "Don't run it" : "Close");
+    const yes = element("button", { type: "button" }, "Run this code");
+    dialog.append(...shared ? [
+      element("h2", { id: "shared-title" }, "This link holds somebody's code"),
+      element("p", {}, "Nothing has run yet. The code could do all that this site can, such as read or change the work that you have saved here. Run it only if you trust its sender. Your own code stays in its cells."),
+      element("pre", { tabindex: 0 }, [...shared.texts.values()].join("\n\n") || "The sender has changed no code."),
+      element("p", {}, no, " ", yes),
+    ] : [
+      element("h2", { id: "shared-title" }, "This link does not work"),
+      element("p", {}, "It is cut off, or it was made for another version of this lab. Ask its sender for a new one."),
+      element("p", {}, no),
+    ]);
+    no.addEventListener("click", () => dialog.close());
+    yes.addEventListener("click", () => { dialog.close(); play(shared); });
+    dialog.addEventListener("close", () => dialog.remove());
+    document.querySelector(".shared-code")?.remove();
+    document.body.append(dialog);
+    dialog.showModal();
+  }
+
+  async function play({ cell, texts, hash }) {
+    for (let fold = cell.closest("details"); fold; fold = fold.parentElement.closest("details")) fold.open = true;
+    if (cell.closest(".covered")) document.documentElement.classList.add("has-own-code");
+    cell.scrollIntoView({ block: "center" });
+    if (!await cellRuns.run(cell, each => texts.get(each) ?? cellText.published(each))) return;
+    cell.querySelector(".run-status").textContent = "This stage runs the code from the link. Run the cell to get your own.";
+    location.hash = hash;
+  }
+
+  Object.assign(window.workbookPage, { linkWithCode: link });
+  addEventListener("hashchange", offer);
+  offer();
+})();

@@ -1,0 +1,200 @@
+import { cellProblems } from "./cell-problems.js";
+import { cellText } from "./cell-text.js";
+import { element } from "./element.js";
+import { progress } from "./progress-store.js";
+import { runner } from "./runner.js";
+import { cellRuns } from "./running.js";
+
+(function workbench() {
+  // A lab in one screen: the student's code at the left, and one part of the lab at the right. The
+  // workbench borrows the page's own cells, and puts them back when it closes.
+  const withRole = (...roles) => [...document.querySelectorAll("[data-workbench]")].filter(each => roles.includes(each.dataset.workbench));
+  const [codes, parts, references] = [withRole("code"), withRole("tests", "stage"), withRole("reference")];
+  if (!runner.isPossible || !codes.length || !parts.length) return;
+
+  const address = "#workbench", runKey = /^(Mac|iP)/.test(navigator.platform) ? "⌘ Enter" : "Ctrl+Enter";
+  const nameOf = cell => cell.dataset.workbenchName.replace(/^Lab /, "");
+  const button = (text, action, attributes = {}) => Object.assign(element("button", { type: "button", ...attributes }, text), { onclick: action });
+  const tasks = new Map(parts.map(part => [part, taskOf(part)]));
+  const homes = new Map();
+  let code = null, part = null, opener = null;
+
+  const [partTabs, codeTabs, viewTabs] = ["Parts of the lab", "Your classes", "Results and texts"]
+    .map(name => element("div", { class: "bench-tabs", role: "group", "aria-label": name }));
+  const [codePlace, results, task, reference] = ["code", "results", "task", "reference"]
+    .map(name => element("div", { class: `bench-${name}`, ...name === "code" ? {} : { tabindex: 0, role: "region", "aria-label": name } }));
+  const run = button("", () => cellRuns.isRunning(part) ? cellRuns.stop() : runPart(), { class: "bench-run" });
+  const next = button("", () => choosePart(parts[parts.indexOf(part) + 1]), { class: "bench-next" });
+  const root = element("section", { class: "workbench", "aria-label": "Workbench", hidden: "" },
+    element("header", {}, button("‹ Back to the text", leave), element("strong", {}, document.querySelector("h1")?.firstChild?.textContent ?? ""), partTabs, run),
+    element("div", { class: "bench-left" }, codeTabs, codePlace),
+    element("div", { class: "bench-right" }, element("div", { class: "bench-views" }, viewTabs, next), results, task, reference));
+  const views = new Map([[results, "Results"], [task, "Task"], ...references.length ? [[reference, "Reference"]] : []]);
+
+  partTabs.append(...parts.map(each => button(nameOf(each), () => choosePart(each))));
+  codeTabs.append(...codes.map(each => button(nameOf(each) || "Code", () => chooseCode(each))));
+  codeTabs.hidden = codes.length < 2;
+  viewTabs.append(...[...views].map(([view, name]) => button(name, () => chooseView(view))));
+  document.body.append(root);
+  for (const cell of [...codes, ...parts]) {
+    const open = button("Open the workbench", () => enter(cell, open), { class: "open-workbench" });
+    cell.querySelector(".run-bar .run")?.after(open);
+  }
+
+  // The texts that ask for a part: the exercises since the part before it.
+  function taskOf(cell) {
+    const all = [...document.querySelectorAll("article .prose, .cell[data-workbench]")];
+    const above = all.slice(all.indexOf(parts[parts.indexOf(cell) - 1] ?? codes[0]) + 1, all.indexOf(cell));
+    return above.filter(each => each.matches(".prose.exercise"));
+  }
+
+  function copies(texts) {
+    const made = texts.map(text => text.cloneNode(true));
+    for (const copy of made) {
+      copy.className = "prose";
+      for (const each of copy.querySelectorAll(".label, .permalink")) each.remove();
+      for (const each of copy.querySelectorAll("[id]")) each.removeAttribute("id");
+    }
+    return made;
+  }
+
+  function borrow(cell, place) {
+    const last = place.firstElementChild;
+    if (last === cell) return;
+    if (last) giveBack(last);
+    homes.set(cell, document.createComment(""));
+    cell.replaceWith(homes.get(cell));
+    cell.classList.add("in-workbench");
+    for (const fold of cell.querySelectorAll("details.input")) fold.open = true;
+    place.append(cell);
+  }
+
+  function giveBack(cell) {
+    cell.classList.remove("in-workbench");
+    homes.get(cell).replaceWith(cell);
+  }
+
+  function press(tabs, place) { [...tabs.children].forEach((tab, each) => { tab.ariaPressed = each === place; }); }
+
+  function chooseCode(cell) {
+    if (code && code !== cell) cellProblems.show(code, []);
+    borrow(code = cell, codePlace);
+    press(codeTabs, codes.indexOf(cell));
+    cellProblems.open(cell);
+  }
+
+  function choosePart(cell) {
+    borrow(part = cell, results);
+    root.dataset.role = cell.dataset.workbench;
+    task.replaceChildren(...copies(tasks.get(cell)));
+    chooseView(cell.querySelector(".output") || !task.firstChild ? results : task);
+    paint();
+  }
+
+  function chooseView(chosen) {
+    for (const view of [results, task, reference]) view.hidden = view !== chosen;
+    press(viewTabs, [...views.keys()].indexOf(chosen));
+    dispatchEvent(new CustomEvent("workbook:output", { detail: [] }));
+  }
+
+  function runPart() {
+    chooseView(results);
+    cellRuns.run(part);
+    paint();
+  }
+
+  const isDone = cell => progress.read().lectures[progress.page]?.exercises.includes(cell.dataset.checks) ?? false;
+
+  // Whether a cell's code is still the one from which an output came.
+  const isAsRun = (cell, output) => cellRuns.sourcesOf(output)?.[cellText.number(cell)] === cellText.text(cell);
+
+  function paint() {
+    if (root.hidden) return;
+    const output = part.querySelector("[data-ran]"), following = parts[parts.indexOf(part) + 1];
+    press(partTabs, parts.indexOf(part));
+    // A tab shows the latest result. Without one, it shows whether the part has ever passed.
+    parts.forEach((each, place) => {
+      partTabs.children[place].dataset.passed = each.querySelector("[data-ran] [data-passed]")?.dataset.passed ?? (isDone(each) || "");
+    });
+    const verb = part.dataset.workbench === "stage" ? "Put my code on the stage" : `Run ${nameOf(part)}`;
+    run.replaceChildren(...cellRuns.isRunning(part) ? ["Stop"] : [verb, element("kbd", {}, runKey)]);
+    next.hidden = !following || !output?.querySelector("[data-passed=true]") || !codes.every(each => isAsRun(each, output));
+    next.textContent = following ? `Next: ${nameOf(following)} ›` : "";
+  }
+
+  function enter(cell, from) {
+    opener = from;
+    history.pushState({ isFromText: true }, "", address);
+    open(cell);
+  }
+
+  function leave() {
+    if (history.state?.isFromText) return history.back();
+    history.replaceState(null, "", location.href.split("#")[0]);
+    close();
+  }
+
+  // A part opens with the nearest code above it, and code with the first open part below it.
+  function open(cell = codes[0]) {
+    const isAbove = (one, other) => cellText.number(one) < cellText.number(other);
+    const below = parts.filter(each => isAbove(cell, each));
+    showPage(false);
+    reference.replaceChildren(...copies(references));
+    choosePart(parts.includes(cell) ? cell : below.find(each => !isDone(each)) ?? below[0] ?? parts[0]);
+    chooseCode(codes.includes(cell) ? cell : codes.findLast(each => isAbove(each, cell)) ?? codes[0]);
+    cellProblems.focus(code);
+  }
+
+  function close() {
+    cellProblems.show(code, []);
+    for (const cell of [code, part]) giveBack(cell);
+    showPage(true);
+    (opener ?? code).scrollIntoView({ block: "center", behavior: "instant" });
+    opener?.focus({ preventScroll: true });
+  }
+
+  function showPage(isShown) {
+    root.hidden = isShown;
+    document.body.classList.toggle("at-workbench", !isShown);
+  }
+
+  function followAddress() {
+    if (location.hash === address && root.hidden) open();
+    else if (location.hash !== address && !root.hidden) close();
+  }
+
+  // The lines that ran in a replay's step: "cell 7, lines 12, 14; cell 9, line 3" (CellLine.cs).
+  root.addEventListener("workbook:source", ({ detail, target }) => {
+    const output = target.closest("[data-ran]");
+    const places = [...detail.matchAll(/cell (\d+), lines? ([\d, ]+)/g)]
+      .map(([, number, lines]) => ({ cell: cellText.cellAt(number - 1), lines: lines.split(",").map(Number) }))
+      .filter(({ cell }) => codes.includes(cell) && isAsRun(cell, output));
+    const place = places.find(({ cell }) => cell === code) ?? places[0] ?? { cell: code, lines: [] };
+    if (place.cell !== code) chooseCode(place.cell);
+    cellProblems.show(place.cell, place.lines);
+  });
+  root.addEventListener("workbook:replay", ({ target }) => target.scrollIntoView({ block: "start" }));
+
+  // An error may lie in a class that is not shown.
+  addEventListener("workbook:reveal", ({ target }) => {
+    if (root.hidden || root.contains(target)) return;
+    if (codes.includes(target)) chooseCode(target);
+    else {
+      history.replaceState(null, "", location.href.split("#")[0]);
+      close();
+    }
+  });
+
+  root.addEventListener("workbook:run", event => {
+    event.preventDefault();
+    runPart();
+  });
+  addEventListener("keydown", event => {
+    if (root.hidden || event.defaultPrevented || event.key !== "Enter" || !(event.ctrlKey || event.metaKey)) return;
+    event.preventDefault();
+    runPart();
+  });
+  for (const name of ["workbook:edited", "workbook:began", "workbook:ran", "workbook:progress"]) addEventListener(name, paint);
+  for (const name of ["popstate", "hashchange"]) addEventListener(name, followAddress);
+  followAddress();
+})();

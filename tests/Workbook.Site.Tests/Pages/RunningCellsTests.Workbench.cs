@@ -1,0 +1,138 @@
+using Microsoft.Playwright;
+using Xunit;
+using static Microsoft.Playwright.Assertions;
+
+namespace Workbook.Site.Tests.Pages;
+
+// A lab's workbench: code beside its tests, the replay of a failed row, and the student's own stage.
+public sealed partial class RunningCellsTests
+{
+    private const string Conflict = "(index <= Last && TermAt(index) == entry.Term)";
+
+    private static readonly LocatorAssertionsToBeVisibleOptions Appears = new() { Timeout = Patience.Timeout };
+
+    /// <summary>A correct Raft as a student's cell. It prints each command that it takes.</summary>
+    private static string StudentsRaft => File
+        .ReadAllText(Path.Combine(Folder!, "..", "tests", "Workbook.Tests", "Labs", "SmallRaft.cs"))
+        .Split("namespace Workbook.Tests.Labs;")[1]
+        .Replace("SmallRaft", "MyRaft", StringComparison.Ordinal)
+        .Replace("return (Last, _term, true);", "Console.WriteLine($\"I take {command}\"); return (Last, _term, true);",
+            StringComparison.Ordinal);
+
+    [Fact]
+    public async Task A_student_finds_a_bug_from_its_failed_row_and_then_passes_the_part()
+    {
+        await using var open = await OpenWorkbenchAsync(
+            StudentsRaft.Replace(Conflict, "index <= Last", StringComparison.Ordinal));
+        var (page, bench) = (open.Page, open.Page.Locator(".workbench"));
+        await Expect(bench.Locator(".bench-task")).ToContainTextAsync("Write elections and heartbeats.");
+        await Expect(bench.Locator(".bench-reference")).ToContainTextAsync("XTerm");
+        await page.EvaluateAsync("""
+            window.headings = new Set();
+            new MutationObserver(() => headings.add(document.querySelector(".interim .tt-heading")?.textContent))
+              .observe(document.body, { childList: true, subtree: true });
+            """);
+
+        await ChoosePartAsync(page, "2B", "Lab2.B.Run(servers => new MyRaft(servers), seeds: 1)");
+        await page.Keyboard.PressAsync("Control+Enter");
+        var row = bench.Locator("details.tt-row", new() { HasTextString = "TestRejoin" });
+        await Expect(row).ToBeVisibleAsync(Appears);
+        Assert.True(await page.EvaluateAsync<bool>("[...headings].some(text => /test 5 of/.test(text))"));
+        await Expect(bench.Locator(".output.console")).ToHaveCountAsync(0);
+        await Expect(bench.Locator("header [data-passed=false]")).ToHaveTextAsync("2B");
+
+        await row.Locator("> summary").ClickAsync();
+        await Expect(row.Locator(".rp-log").Last).ToBeVisibleAsync(Appears);
+        await Expect(row.Locator(".rp-log").Last).ToBeInViewportAsync();
+        await Expect(row.Locator(".rp-key", new() { HasTextString = "_commit" })).ToHaveCountAsync(3);
+        await Expect(row.Locator(".tt-fold pre")).ToContainTextAsync("I take 101");
+        await Expect(bench.Locator(".bench-code .shown-line").Last).ToBeVisibleAsync();
+        Assert.Equal(0, await page.EvaluateAsync<int>("document.documentElement.scrollHeight - innerHeight"));
+
+        await TypeAllAsync(bench.Locator(".bench-code"), StudentsRaft);
+        await page.Keyboard.PressAsync("Control+Enter");
+        await Expect(bench.Locator(".bench-next")).ToBeVisibleAsync(Appears);
+        await page.GoBackAsync();
+        await Expect(page.Locator("article .passed:visible")).ToHaveCountAsync(1);
+        await Expect(page.Locator("article .cell[data-workbench]")).ToHaveCountAsync(6);
+        Assert.Empty(open.Complaints);
+    }
+
+    [Fact]
+    public async Task A_students_own_raft_plays_on_the_stage_and_its_link_runs_only_when_asked()
+    {
+        await using var open = await OpenWorkbenchAsync(StudentsRaft);
+        var page = open.Page;
+        await page.Locator(".workbench header").GetByText("Stage", new() { Exact = true }).ClickAsync();
+        await page.ClickAsync(".bench-run");
+        await Expect(page.Locator(".workbench .sg-picture")).ToBeVisibleAsync(Appears);
+        await page.ClickAsync(".workbench [data-move='crash s2']");
+        await Expect(page.Locator(".workbench [data-move='restart s2']").First).ToBeVisibleAsync(Appears);
+        await page.ClickAsync(".sg-controls >> text=More");
+        await page.ClickAsync(".sg-more >> text=Share this run");
+        var link = await page.Locator(".sg-drawer input").First.InputValueAsync();
+
+        await using var friend = await OpenWorkbenchAsync("// my own work");
+        await friend.Page.GotoAsync(link[..^20]);
+        await Expect(friend.Page.Locator("dialog[open]")).ToContainTextAsync("This link does not work");
+        await friend.Page.GotoAsync(link);
+        await Expect(friend.Page.Locator("dialog[open] pre")).ToContainTextAsync("I take {command}");
+        await Expect(friend.Page.Locator(".wb-stage, .cell.running")).ToHaveCountAsync(0);
+
+        await friend.Page.ClickAsync("text=Run this code");
+        await friend.Page.ClickAsync("text=Play that run", new() { Timeout = Patience.Timeout });
+        await friend.Page.WaitForFunctionAsync(
+            "document.querySelector('.wb-stage').stage.script.moves.some(([, move]) => move === 'crash s2')");
+        await Expect(friend.Page.Locator("[data-workbench=code] .code-box code").First)
+            .ToHaveTextAsync("// my own work");
+        Assert.DoesNotContain("I take", await friend.Page.EvaluateAsync<string>("JSON.stringify(localStorage)"));
+        Assert.Empty(open.Complaints.Concat(friend.Complaints));
+    }
+
+    [Fact]
+    public async Task Every_lab_has_a_workbench_and_each_part_has_its_task_and_no_failure_yet()
+    {
+        SkipWithoutProgram();
+        var labs = Directory.GetFiles(Folder!, "lab-*.html");
+        Assert.NotEmpty(labs);
+        foreach (var lab in labs)
+        {
+            await using var open = await chromium.OpenFileAsync(lab, "#workbench", 1366, 650, ColorScheme.Dark, true);
+            var bench = open.Page.Locator(".workbench");
+            await Expect(bench.Locator(".bench-reference .prose").First).ToBeAttachedAsync();
+            foreach (var part in await bench.Locator("header .bench-tabs button").AllAsync())
+            {
+                await part.ClickAsync();
+                await Expect(bench.Locator(".bench-task .prose").First).ToBeVisibleAsync();
+                await Expect(bench.Locator(".bench-results .output")).ToHaveCountAsync(0);
+            }
+
+            Assert.Empty(open.Complaints);
+        }
+    }
+
+    private static async Task ChoosePartAsync(IPage page, string part, string call)
+    {
+        await page.Locator(".workbench header").GetByText(part, new() { Exact = true }).ClickAsync();
+        await page.Locator(".bench-views").GetByText("Results").ClickAsync();
+        await page.ClickAsync(".bench-results .code-box code", new() { Position = new() { X = 400, Y = 8 } });
+        await TypeAllAsync(page.Locator(".bench-results"), call);
+    }
+
+    private static async Task TypeAllAsync(ILocator pane, string text)
+    {
+        await pane.Locator(".cm-content").FocusAsync();
+        await pane.Page.Keyboard.PressAsync("Control+A");
+        await pane.Page.Keyboard.InsertTextAsync(text);
+    }
+
+    private async Task<OpenPage> OpenWorkbenchAsync(string raft)
+    {
+        SkipWithoutProgram();
+        var open = await chromium.OpenFileAsync(
+            Path.Combine(Folder!, "lab-2-raft.html"), "", 1366, 650, ColorScheme.Light, scripts: true);
+        await open.Page.Locator(".open-workbench").First.ClickAsync();
+        await TypeAllAsync(open.Page.Locator(".bench-code"), raft);
+        return open;
+    }
+}
