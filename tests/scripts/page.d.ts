@@ -46,6 +46,13 @@ interface GlobalEventHandlersEventMap {
   "workbook:stored": CustomEvent<{ isKept: boolean, isClash: boolean }>;
 }
 
+/** The workbench hears these from a replay, from a failed row, and from a link to an error. */
+interface GlobalEventHandlersEventMap {
+  "workbook:source": CustomEvent<string>;
+  "workbook:replay": Event;
+  "workbook:reveal": Event;
+}
+
 /** Before Ctrl+P prints, printing.js sends a "beforeprint" of its own, and waits for these promises. */
 declare function addEventListener(
   name: "beforeprint", listener: (event: Event & { detail?: Promise<unknown>[] }) => unknown): void;

@@ -25,10 +25,11 @@ import { cellRuns } from "./running.js";
     .map(name => element("div", { class: `bench-${name}`, ...name === "code" ? {} : { tabindex: 0, role: "region", "aria-label": name } }));
   const run = button("", () => cellRuns.isRunning(part) ? cellRuns.stop() : runPart(), { class: "bench-run" });
   const next = button("", () => choosePart(parts[parts.indexOf(part) + 1]), { class: "bench-next" });
+  const legend = element("span", { class: "bench-legend", hidden: "" }, "The blue lines of your code ran in this step.");
   const root = element("section", { class: "workbench", "aria-label": "Workbench", hidden: "" },
     element("header", {}, button("‹ Back to the text", leave), element("strong", {}, document.querySelector("h1")?.firstChild?.textContent ?? ""), partTabs, run),
     element("div", { class: "bench-left" }, codeTabs, codePlace),
-    element("div", { class: "bench-right" }, element("div", { class: "bench-views" }, viewTabs, next), results, task, reference));
+    element("div", { class: "bench-right" }, element("div", { class: "bench-views" }, viewTabs, legend, next), results, task, reference));
   const views = new Map([[results, "Results"], [task, "Task"], ...references.length ? [[reference, "Reference"]] : []]);
 
   partTabs.append(...parts.map(each => button(nameOf(each), () => choosePart(each))));
@@ -76,14 +77,20 @@ import { cellRuns } from "./running.js";
 
   function press(tabs, place) { [...tabs.children].forEach((tab, each) => { tab.ariaPressed = each === place; }); }
 
+  function tint(lines) {
+    cellProblems.show(code, lines);
+    legend.hidden = lines.length === 0;
+  }
+
   function chooseCode(cell) {
-    if (code && code !== cell) cellProblems.show(code, []);
+    if (code && code !== cell) tint([]);
     borrow(code = cell, codePlace);
     press(codeTabs, codes.indexOf(cell));
     cellProblems.open(cell);
   }
 
   function choosePart(cell) {
+    if (code) tint([]);
     borrow(part = cell, results);
     root.dataset.role = cell.dataset.workbench;
     task.replaceChildren(...copies(tasks.get(cell)));
@@ -114,7 +121,8 @@ import { cellRuns } from "./running.js";
     press(partTabs, parts.indexOf(part));
     // A tab shows the latest result. Without one, it shows whether the part has ever passed.
     parts.forEach((each, place) => {
-      partTabs.children[place].dataset.passed = each.querySelector("[data-ran] [data-passed]")?.dataset.passed ?? (isDone(each) || "");
+      const passed = each.querySelector("[data-ran] [data-passed]")?.dataset.passed ?? (isDone(each) ? "true" : "");
+      partTabs.children[place].setAttribute("data-passed", passed);
     });
     const verb = part.dataset.workbench === "stage" ? "Put my code on the stage" : `Run ${nameOf(part)}`;
     run.replaceChildren(...cellRuns.isRunning(part) ? ["Stop"] : [verb, element("kbd", {}, runKey)]);
@@ -146,7 +154,7 @@ import { cellRuns } from "./running.js";
   }
 
   function close() {
-    cellProblems.show(code, []);
+    tint([]);
     for (const cell of [code, part]) giveBack(cell);
     showPage(true);
     (opener ?? code).scrollIntoView({ block: "center", behavior: "instant" });
@@ -171,12 +179,12 @@ import { cellRuns } from "./running.js";
       .filter(({ cell }) => codes.includes(cell) && isAsRun(cell, output));
     const place = places.find(({ cell }) => cell === code) ?? places[0] ?? { cell: code, lines: [] };
     if (place.cell !== code) chooseCode(place.cell);
-    cellProblems.show(place.cell, place.lines);
+    tint(place.lines);
   });
   root.addEventListener("workbook:replay", ({ target }) => target.scrollIntoView({ block: "start" }));
 
   // An error may lie in a class that is not shown.
-  addEventListener("workbook:reveal", ({ target }) => {
+  document.addEventListener("workbook:reveal", ({ target }) => {
     if (root.hidden || root.contains(target)) return;
     if (codes.includes(target)) chooseCode(target);
     else {
@@ -195,6 +203,7 @@ import { cellRuns } from "./running.js";
     runPart();
   });
   for (const name of ["workbook:edited", "workbook:began", "workbook:ran", "workbook:progress"]) addEventListener(name, paint);
+  for (const name of ["workbook:edited", "workbook:began"]) root.addEventListener(name, () => legend.hidden || tint([]));
   for (const name of ["popstate", "hashchange"]) addEventListener(name, followAddress);
   followAddress();
 })();
