@@ -175,7 +175,7 @@ import { cellRuns } from "./running.js";
   root.addEventListener("workbook:source", ({ detail, target }) => {
     const output = target.closest("[data-ran]");
     const places = [...detail.matchAll(/cell (\d+), lines? ([\d, ]+)/g)]
-      .map(([, number, lines]) => ({ cell: cellText.cellAt(number - 1), lines: lines.split(",").map(Number) }))
+      .map(([, number, lines]) => ({ cell: cellText.cellAt(Number(number) - 1), lines: lines.split(",").map(Number) }))
       .filter(({ cell }) => codes.includes(cell) && isAsRun(cell, output));
     const place = places.find(({ cell }) => cell === code) ?? places[0] ?? { cell: code, lines: [] };
     if (place.cell !== code) chooseCode(place.cell);
