@@ -63,10 +63,13 @@ internal sealed partial class Exercises
     }
 
     /// <summary>A stage with the starter code would show nothing, so it is left out, too.</summary>
-    private static CodeCellBlock OnWorkbench(Cell cell, CodeCellBlock code, string? check) =>
-        check is not null ? code with { Workbench = ("tests", WebUtility.HtmlDecode(check)) }
-        : code.HasStage ? code with { Workbench = ("stage", "Stage"), Outputs = [], IsUntried = true }
-        : code with { Workbench = ("code", string.Join(", ", ClassName().Matches(cell.Source))) };
+    private static CodeCellBlock OnWorkbench(Cell cell, CodeCellBlock code, string? check)
+    {
+        if (code.HasStage) return code with { Workbench = ("stage", "Stage"), Outputs = [], IsUntried = true };
+        var classes = string.Join(", ", ClassName().Matches(cell.Source));
+        var isPart = check is not null && classes.Length == 0;
+        return code with { Workbench = isPart ? ("tests", WebUtility.HtmlDecode(check!)) : ("code", classes) };
+    }
 
     [GeneratedRegex(@"(?<=^class )\w+", RegexOptions.Multiline)]
     private static partial Regex ClassName();
