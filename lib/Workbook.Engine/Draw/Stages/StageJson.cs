@@ -21,7 +21,7 @@ internal sealed record StageJson(string Text)
     /// <param name="views">The table that takes the views among the values.</param>
     public static StageJson Object(IEnumerable<(string Name, object? Value)> members, ViewTable? views = null)
     {
-        var json = new StringBuilder("{");
+        var json = new StringBuilder("{", capacity: 128);
         foreach (var (name, value) in members)
             Write(Quote(json.Length == 1 ? json : json.Append(','), name).Append(':'), value, views);
         return new(json.Append('}').ToString());
