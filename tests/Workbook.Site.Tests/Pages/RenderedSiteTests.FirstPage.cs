@@ -53,9 +53,7 @@ public sealed partial class RenderedSiteTests
     [InlineData(1366)]
     public async Task The_heading_covers_no_step_of_the_story_and_nothing_in_free_play(int width)
     {
-        await using var open = await VisitFirstPageAsync(width, 650);
-        await open.Page.EmulateMediaAsync(new() { ReducedMotion = ReducedMotion.Reduce });
-        await open.Page.ReloadAsync();
+        await using var open = await VisitFirstPageAsync(width, 650, ReducedMotion.Reduce);
         var steps = await open.Page.Locator(".sg-steps i").CountAsync();
         Assert.InRange(steps, 2, 12);
 
@@ -154,6 +152,7 @@ public sealed partial class RenderedSiteTests
             .ToBeInViewportAsync();
     }
 
-    private Task<OpenPage> VisitFirstPageAsync(int width, int height) =>
-        site.OpenFileAsync(Path.Combine(Rendered, "index.html"), "", width, height, ColorScheme.Light, scripts: true);
+    private Task<OpenPage> VisitFirstPageAsync(int width, int height, ReducedMotion motion = ReducedMotion.Null) =>
+        site.OpenFileAsync(
+            Path.Combine(Rendered, "index.html"), "", width, height, ColorScheme.Light, scripts: true, motion);
 }

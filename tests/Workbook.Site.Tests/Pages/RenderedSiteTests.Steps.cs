@@ -44,10 +44,9 @@ public sealed partial class RenderedSiteTests
         List<string> faults = [];
         foreach (var name in Lectures.Where(name => Words(name).Contains("\"scenarios\":[{")))
         {
+            var file = Path.Combine(Rendered, name);
             await using var open = await site.OpenFileAsync(
-                Path.Combine(Rendered, name), "", width, height, ColorScheme.Light, scripts: true);
-            await open.Page.EmulateMediaAsync(new() { ReducedMotion = ReducedMotion.Reduce });
-            await open.Page.ReloadAsync();
+                file, "", width, height, ColorScheme.Light, scripts: true, ReducedMotion.Reduce);
             await open.LoadFontsAsync();
 
             faults.AddRange([.. await open.Page.EvaluateAsync<string[]>(FaultsOfSteps), .. open.Complaints]);

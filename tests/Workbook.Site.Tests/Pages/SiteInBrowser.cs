@@ -92,7 +92,13 @@ public sealed class SiteInBrowser : IAsyncLifetime
 
     /// <summary>Opens any file, at a place in it (<c>#moving</c>) unless that is empty.</summary>
     internal async Task<OpenPage> OpenFileAsync(
-        string file, string place, int width, int height, ColorScheme scheme, bool scripts)
+        string file,
+        string place,
+        int width,
+        int height,
+        ColorScheme scheme,
+        bool scripts,
+        ReducedMotion motion = ReducedMotion.Null)
     {
         var browser = await StartAsync();
         if (!scripts || !_windows.TryTake(out var window))
@@ -104,8 +110,7 @@ public sealed class SiteInBrowser : IAsyncLifetime
         }
 
         await window.SetViewportSizeAsync(width, height);
-        await window.EmulateMediaAsync(
-            new() { ColorScheme = scheme, ReducedMotion = ReducedMotion.Null, Media = Media.Null });
+        await window.EmulateMediaAsync(new() { ColorScheme = scheme, ReducedMotion = motion, Media = Media.Null });
         var open = new OpenPage(window, scripts ? _windows : null);
         await window.GotoAsync(new Uri(file).AbsoluteUri + place);
         return open;
@@ -138,6 +143,7 @@ public sealed class SiteInBrowser : IAsyncLifetime
         {
             if (_browser is not null) return _browser;
             await PublishAsync();
+            Assertions.SetDefaultExpectTimeout(Patience);
             _playwright = await Playwright.CreateAsync();
             return _browser = await _playwright.Chromium.LaunchAsync(
                 new() { ExecutablePath = Chromium, Args = Arguments });

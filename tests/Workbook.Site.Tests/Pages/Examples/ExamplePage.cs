@@ -6,23 +6,20 @@ namespace Workbook.Site.Tests.Pages.Examples;
 /// <summary>Opens an example in the rendered site that WORKBOOK_SITE names.</summary>
 internal static class ExamplePage
 {
-    /// <summary>Opens a page, or a place in one. Skips the test if there is no site.</summary>
-    public static Task<OpenPage> OpenExampleAsync(this SiteInBrowser site, string address, int width, int height)
+    /// <summary>
+    /// Opens a page, or a place in one. Skips the test if there is no site. With reduced motion, a
+    /// step ends at once, and free play starts paused.
+    /// </summary>
+    public static Task<OpenPage> OpenExampleAsync(
+        this SiteInBrowser site, string address, int width, int height, ReducedMotion motion = ReducedMotion.Null)
     {
         var folder = Environment.GetEnvironmentVariable("WORKBOOK_SITE");
         Assert.SkipWhen(folder is null, "WORKBOOK_SITE names no rendered site.");
         var place = address.IndexOf('#') is var at and >= 0 ? at : address.Length;
         var file = Path.GetFullPath(Path.Combine(folder, address[..place]));
-        return site.OpenFileAsync(file, address[place..], width, height, ColorScheme.Light, scripts: true);
+        return site.OpenFileAsync(file, address[place..], width, height, ColorScheme.Light, scripts: true, motion);
     }
 
     /// <summary>Skips the test if the site can't run .NET.</summary>
     public static void SkipUnlessLive() => SiteForHost.WithProgram();
-
-    /// <summary>With reduced motion, a step ends at once, and free play starts paused.</summary>
-    public static async Task ReduceMotionAsync(this OpenPage open)
-    {
-        await open.Page.EmulateMediaAsync(new() { ReducedMotion = ReducedMotion.Reduce });
-        await open.Page.ReloadAsync();
-    }
 }

@@ -15,9 +15,8 @@ public sealed class MiningTests(SiteInBrowser site)
     [InlineData(390, 750)]
     public async Task The_keyboard_tells_the_story_and_only_the_majority_breaks_the_property(int width, int height)
     {
-        await using var open = await OpenAsync(width, height);
+        await using var open = await OpenAsync(width, height, ReducedMotion.Reduce);
         var stage = open.Page.Locator(".wb-stage").First;
-        await open.ReduceMotionAsync();
         await stage.Locator(".sg-offers button").First.FocusAsync();
         await Expect(stage.Locator(".sg-drop")).ToHaveCountAsync(179);
 
@@ -131,6 +130,6 @@ public sealed class MiningTests(SiteInBrowser site)
         Assert.Empty(open.Complaints);
     }
 
-    private Task<OpenPage> OpenAsync(int width, int height) =>
-        site.OpenExampleAsync("19-bitcoin.html#bitcoin-mining", width, height);
+    private Task<OpenPage> OpenAsync(int width, int height, ReducedMotion motion = ReducedMotion.Null) =>
+        site.OpenExampleAsync("19-bitcoin.html#bitcoin-mining", width, height, motion);
 }

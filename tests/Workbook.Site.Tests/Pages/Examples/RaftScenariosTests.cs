@@ -57,10 +57,6 @@ public sealed class RaftScenariosTests(SiteInBrowser site)
     private static ILocator Button(ILocator stage, string name) =>
         stage.GetByRole(AriaRole.Button, new() { Name = name });
 
-    private async Task<OpenPage> OpenAsync(int width, int height)
-    {
-        var open = await site.OpenExampleAsync("07-raft-logs.html#raft-scenarios", width, height);
-        await open.ReduceMotionAsync();
-        return open;
-    }
+    private Task<OpenPage> OpenAsync(int width, int height) =>
+        site.OpenExampleAsync("07-raft-logs.html#raft-scenarios", width, height, ReducedMotion.Reduce);
 }

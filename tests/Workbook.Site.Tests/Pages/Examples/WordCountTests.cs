@@ -86,11 +86,9 @@ public sealed class WordCountTests(SiteInBrowser site)
     private static Task ShowsAsync(IPage page, string part, string words) =>
         Expect(Stage(page).Locator(part)).ToContainTextAsync(words, new() { Timeout = Patience });
 
-    private async Task<OpenPage> OpenAsync(int width)
+    private Task<OpenPage> OpenAsync(int width)
     {
         ExamplePage.SkipUnlessLive();
-        var open = await site.OpenExampleAsync("01-mapreduce.html#word-count", width, 650);
-        await open.ReduceMotionAsync();
-        return open;
+        return site.OpenExampleAsync("01-mapreduce.html#word-count", width, 650, ReducedMotion.Reduce);
     }
 }
