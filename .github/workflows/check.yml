@@ -5,12 +5,18 @@ on:
     branches: [main, master]
   pull_request:
   workflow_dispatch:
+  workflow_call:
+    inputs:
+      combinations:
+        description: With "all", the tests of pages try every combination of page, window and browser
+        type: string
+        required: true
 
 permissions:
   contents: read
 
 concurrency:
-  group: check-${{ github.ref }}
+  group: check-${{ github.workflow }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 env:
@@ -21,7 +27,7 @@ jobs:
   linux:
     name: The whole check, on Debian
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 150
     # .ci/run installs browsers and servers only as root on Debian 12.
     container:
       image: debian:12
@@ -49,9 +55,13 @@ jobs:
           chown root "$HOME"
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run
+        env:
+          WORKBOOK_COMBINATIONS: ${{ inputs.combinations }}
 
   others:
     name: ${{ matrix.system }}, SDK ${{ matrix.sdk }}
+    # These jobs render no site, so they have no combinations to try.
+    if: ${{ !inputs.combinations }}
     strategy:
       fail-fast: false
       matrix:

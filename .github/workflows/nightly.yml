@@ -1,4 +1,4 @@
-name: Many seeds
+name: Nightly
 
 on:
   schedule:
@@ -35,6 +35,11 @@ jobs:
       - run: dotnet test --project tests/Workbook.Tests --no-progress
         env:
           WORKBOOK_SEEDS: ${{ inputs.seeds || 500 }}
+
+  combinations:
+    uses: ./.github/workflows/check.yml
+    with:
+      combinations: all
 
   # The job fails if a mutant survives that data/mutants/set-aside.tsv does not explain.
   mutants:

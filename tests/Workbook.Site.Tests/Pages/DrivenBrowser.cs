@@ -32,6 +32,9 @@ internal sealed class DrivenBrowser : IDisposable
     /// <summary>The time to wait for a page on a very busy machine.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
+    /// <summary>The time between two looks at a page. Selenium's own is half a second.</summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+
     private readonly DriverService _service;
 
     /// <summary>Starts the browser, or skips the test if a program is missing.</summary>
@@ -86,8 +89,11 @@ internal sealed class DrivenBrowser : IDisposable
 
     /// <summary>Waits until an expression has a true value, and returns that.</summary>
     public object Until(string expression, params object[] arguments) =>
-        new WebDriverWait(Driver, Patience) { Message = $"{expression} {string.Join(", ", arguments)}" }
-            .Until(_ => Value($"({expression}) || null", arguments))!;
+        new WebDriverWait(Driver, Patience)
+        {
+            Message = $"{expression} {string.Join(", ", arguments)}",
+            PollingInterval = Pause,
+        }.Until(_ => Value($"({expression}) || null", arguments))!;
 
     /// <summary>Scrolls to the first visible match whose text begins with these words.</summary>
     public IWebElement Show(string selector, string words = "") => (IWebElement)Until("""

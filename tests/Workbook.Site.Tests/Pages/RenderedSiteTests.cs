@@ -31,14 +31,6 @@ public sealed partial class RenderedSiteTests(SiteInBrowser site)
             .Except(["404.html"]) // It has none of the site's scripts; see MissingPageTests.
             .Order(StringComparer.Ordinal)];
 
-    /// <summary>Both windows at once, so that two cores have something to do.</summary>
-    [Theory]
-    [MemberData(nameof(AllPages))]
-    public async Task A_page_is_in_order_in_a_wide_window_and_on_a_phone(string name)
-    {
-        await Task.WhenAll(IsInOrderWhenWideAsync(name), IsInOrderOnAPhoneAsync(name));
-    }
-
     /// <summary>
     /// Cells with packages from outside have run like all others, unless those could not be asked
     /// for.
@@ -102,7 +94,9 @@ public sealed partial class RenderedSiteTests(SiteInBrowser site)
     [GeneratedRegex("(?s)class=\"cell skipped.*?</strong>(?<reason>[^<]*)")]
     private static partial Regex Skipped();
 
-    private async Task IsInOrderWhenWideAsync(string name)
+    [Theory]
+    [MemberData(nameof(AllPages))]
+    public async Task A_page_is_in_order_in_a_wide_window(string name)
     {
         await using var open = await OpenAsync(name, 1280, ColorScheme.Light);
         var hasFigures = await DrawAllAsync(open);
@@ -123,13 +117,22 @@ public sealed partial class RenderedSiteTests(SiteInBrowser site)
             """));
     }
 
-    private async Task IsInOrderOnAPhoneAsync(string name)
+    /// <summary>
+    /// axe takes seconds, and the wide window has given it the same elements. So here it checks a
+    /// sample, and each page on which our own quick measure suspects a dark colour.
+    /// </summary>
+    [Theory]
+    [MemberData(nameof(AllPages))]
+    public async Task A_page_is_in_order_on_a_phone(string name)
     {
         await using var open = await OpenAsync(name, 390, ColorScheme.Dark);
         await DrawAllAsync(open);
 
         Assert.Equal(0, await open.Page.EvaluateAsync<int>("document.documentElement.scrollWidth - innerWidth"));
-        Assert.Empty(await PageAccess.ViolationsAsync(open.Page));
+        var isInSample = Combinations.AreAll
+            || name is "index.html" or "figures.html" or "05-raft.html" or "lab-2-raft.html" or LitmusPage;
+        if (isInSample || await open.Page.EvaluateAsync<string[]>(Contrast.Script) is not [])
+            Assert.Empty(await PageAccess.ViolationsAsync(open.Page));
     }
 
     private async Task<OpenPage> OpenAsync(string name, int width, ColorScheme scheme)

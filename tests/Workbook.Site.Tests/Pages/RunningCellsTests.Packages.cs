@@ -27,14 +27,16 @@ public sealed partial class RunningCellsTests
         Assert.Empty(open.Complaints);
     }
 
+    /// <summary>
+    /// Pages, and the number of such cells. The usual pages have every package. The rest have only
+    /// another chart of Plotly.NET, which takes long to start.
+    /// </summary>
+    public static TheoryData<string, int> PagesWithPackages => [.. Combinations.Of<(string, int)>(
+        usual: [("01-mapreduce.html", 2), ("19-bitcoin.html", 4), ("20-blockstack.html", 1), ("21-ethereum.html", 1)],
+        rest: [("07-raft-logs.html", 1), ("07-linearizability.html", 1), ("15-spark.html", 1)])];
+
     [Theory]
-    [InlineData("01-mapreduce.html", 2)]
-    [InlineData("07-raft-logs.html", 1)]
-    [InlineData("07-linearizability.html", 1)]
-    [InlineData("15-spark.html", 1)]
-    [InlineData("19-bitcoin.html", 4)]
-    [InlineData("20-blockstack.html", 1)]
-    [InlineData("21-ethereum.html", 1)]
+    [MemberData(nameof(PagesWithPackages))]
     public async Task A_published_cell_with_a_package_shows_the_same_when_it_runs(string page, int count)
     {
         await using var open = await OpenAsync(page);

@@ -1,0 +1,12 @@
+namespace Workbook.Site.Tests;
+
+/// <summary>
+/// Some tests could try every combination of page, window and browser. They usually try a selection
+/// that has each of these at least once. WORKBOOK_COMBINATIONS=all adds the rest.
+/// </summary>
+internal static class Combinations
+{
+    public static bool AreAll => Environment.GetEnvironmentVariable("WORKBOOK_COMBINATIONS") == "all";
+
+    public static T[] Of<T>(T[] usual, T[] rest) => AreAll ? [.. usual, .. rest] : usual;
+}
