@@ -8,6 +8,7 @@ interface Window {
     remember(key: string): void;
     kept(key: string): string | undefined;
     keep(key: string, text: string | null): void;
+    codeField(options: object): any;
     light(rule: string): void;
     watch(listener: () => void): void;
   };

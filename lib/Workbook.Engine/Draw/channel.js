@@ -9,6 +9,7 @@
 //   hasLinks                    is true if the page's address can be passed on.
 //   remember(key), remembers(key), watch(listener) keep what the reader has achieved.
 //   keep(key, text), kept(key)  keep what the reader has written; null forgets it.
+//   codeField(options)          makes an editor for code. Only the site has it.
 //   patience                    is the time in milliseconds after which a search pauses.
 //   permit                      is a secret that no notebook saves. Only a kernel needs it, before
 //                               it runs a reader's edit (Mutants/Lesson/LiveEdits.cs).

@@ -1,5 +1,6 @@
 import { button, setText, tag } from "../Stages/markup.js";
 import { Judging } from "./judging.js";
+import { PlainLines } from "./plain-lines.js";
 
 // The editor of one excerpt, and what the library says about the edit. Only the reader's press on
 // Judge runs an edit. One that was kept, or that came with a file of progress, is only shown.
@@ -19,14 +20,11 @@ export class OwnEdit {
   }
 
   open(text) {
-    // The field lies over an unseen copy of its text, which has the line numbers and sets the height.
-    this.copy = tag("div", { class: "cl-code", "aria-hidden": "true" });
-    this.field = tag("textarea", {
-      "aria-label": `${this.title}: lines ${this.firstLine} and on`, spellcheck: "false", autocapitalize: "off",
-      autocomplete: "off", autocorrect: "off", maxlength: 8000,
-      oninput: () => this.change(), onkeydown: event => this.press(event),
-    });
-    this.field.value = text;
+    const options = {
+      text, label: `${this.title}: lines ${this.firstLine} and on`, firstLine: this.firstLine,
+      onChange: () => this.change(), onRun: () => { if (!this.judging?.isBusy) this.act(); },
+    };
+    this.field = this.channel.codeField?.(options) ?? new PlainLines(options);
     this.main = button("Judge", () => this.act(), { class: "cl-primary" });
     this.restorer = button("", () => this.restore());
     this.status = tag("span", { role: "status" });
@@ -34,23 +32,15 @@ export class OwnEdit {
     this.meter = tag("progress", { "aria-label": "Progress", hidden: true });
     this.result = tag("div", { class: "cl-result" });
     this.source.replaceWith(
-      tag("div", { class: "cl-editor" }, this.copy, this.field),
+      this.field.box,
       tag("div", { class: "cl-actions" }, this.main, this.restorer, this.meter, this.status, this.count), this.result);
     this.opener.remove();
     this.change();
   }
 
-  press(event) {
-    if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey)) return;
-    event.preventDefault();
-    event.stopPropagation();
-    if (!this.judging?.isBusy) this.act();
-  }
-
   change() {
-    const text = this.field.value, isChanged = text !== this.original;
-    this.copy.replaceChildren(...text.split("\n").map((line, place) =>
-      tag("div", { class: "cl-line", "data-line": this.firstLine + place }, tag("code", {}, line))));
+    const text = this.field.text(), isChanged = text !== this.original;
+    this.field.mark("wrong", []);
     this.channel.keep?.(this.key, isChanged ? text : null);
     setText(this.restorer, isChanged ? "Restore the original" : "Bring my edit back");
     this.restorer.hidden = !isChanged && !this.putAside;
@@ -61,20 +51,20 @@ export class OwnEdit {
   }
 
   restore() {
-    const text = this.field.value;
+    const text = this.field.text();
     if (text !== this.original) this.putAside = text;
-    this.field.value = text === this.original ? this.putAside : this.original;
+    this.field.write(text === this.original ? this.putAside : this.original);
     this.change();
   }
 
   act() {
     if (this.judging?.isBusy) return this.judging.stop();
-    if (this.field.value === this.original) return this.show({ status: "Change something first." });
+    if (this.field.text() === this.original) return this.show({ status: "Change something first." });
     if (!this.judging?.canGoOn) {
       this.result.replaceChildren();
       this.shownHtml = null;
       this.result.classList.remove("cl-stale");
-      this.judging = new Judging(this.channel, this.place, this.field.value, news => this.show(news));
+      this.judging = new Judging(this.channel, this.place, this.field.text(), news => this.show(news));
     }
     this.judging.goOn();
   }
@@ -94,6 +84,6 @@ export class OwnEdit {
 
     this.shownHtml = verdict.html;
     this.result.innerHTML = verdict.html;
-    for (const line of verdict.lines) this.copy.children[line - this.firstLine]?.classList.add("cl-error");
+    this.field.mark("wrong", verdict.lines.map(line => ({ line: line - this.firstLine + 1 })));
   }
 }

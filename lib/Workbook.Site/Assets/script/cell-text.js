@@ -1,5 +1,5 @@
 import { codeHistory } from "./code-history.js";
-import { keptCode } from "./code-store.js";
+import { beforeLeaving, keptCode, storeAfter } from "./code-store.js";
 import { differingPart, openFolds } from "./element.js";
 import { progress } from "./progress-store.js";
 
@@ -10,7 +10,7 @@ import { progress } from "./progress-store.js";
 //   workbook:stored  after the text has been stored. `detail` has `isKept`, and `isClash` if another
 //                    tab had stored other code meanwhile.
 export const cellText = (function cellText() {
-  const storeAfter = 1000, versionEvery = 5 * 60_000, largeCut = 200;
+  const versionEvery = 5 * 60_000, largeCut = 200;
   const cells = [...document.querySelectorAll("section.cell")].map(cell => {
     const code = cell.querySelector(".code-box code"), published = code.textContent;
     // `stored` is what this page last saw in the storage. `due` are versions that wait to be stored.
@@ -47,9 +47,11 @@ export const cellText = (function cellText() {
     const isClash = ![null, each.stored, mine].includes(theirs);
     if (isClash) each.due.push({ text: theirs, why: "from another tab" });
     const isKept = keptCode.put([[progress.page, each.cell.id, mine]], true);
-    const isBeginning = (mine === null) !== (each.stored === null);
+    // The starter stays as long as the cell is changed, even if the published code moves on.
+    const known = codeHistory.of(progress.page, each.cell.id).starter;
+    const starter = mine === null ? null : (each.stored === null ? null : known) ?? each.published;
     each.stored = mine;
-    storeVersions(each, isBeginning ? { starter: mine === null ? null : each.published } : null);
+    storeVersions(each, starter === known ? null : { starter });
     send(each, "workbook:stored", { isKept, isClash });
   }
 
@@ -60,13 +62,9 @@ export const cellText = (function cellText() {
   function storeNow() {
     for (const each of cells) if (each.timer) store(each);
   }
-  addEventListener("pagehide", storeNow);
-  for (const name of ["visibilitychange", "focusout"]) document.addEventListener(name, storeNow);
-  addEventListener("beforeunload", event => {
-    storeNow();
-    // The browser asks the reader before it leaves.
-    if (keptCode.isAtRisk()) event.preventDefault();
-  });
+  beforeLeaving(storeNow);
+  // The browser then asks the reader before it leaves.
+  addEventListener("beforeunload", event => { if (keptCode.isAtRisk()) event.preventDefault(); });
 
   return {
     sources: () => cells.map(each => each.cell.hasAttribute("data-inert") ? "" : each.text),

@@ -2,6 +2,14 @@ import { codeHistory } from "./code-history.js";
 import { nameToday } from "./renamed-lectures.js";
 import { keepInBrowser } from "./shared-storage.js";
 
+// Typed code is stored after this many milliseconds, or as soon as the reader turns to something else.
+export const storeAfter = 1000;
+
+export function beforeLeaving(store) {
+  for (const name of ["pagehide", "beforeunload"]) addEventListener(name, store);
+  for (const name of ["visibilitychange", "focusout"]) document.addEventListener(name, store);
+}
+
 // The code that the reader has changed, by lecture and cell. The page hears "workbook:code" when a file or another tab changes it.
 export const keptCode = (function codeStore() {
   const key = "workbook.cells.v1";
@@ -11,6 +19,7 @@ export const keptCode = (function codeStore() {
 
   // Where storage is forbidden or full, these changes last as long as the page.
   let unstored = [];
+  const waiting = new Map();
 
   // Builds the code from a list of lecture, cell and text. A later entry wins, and null removes.
   function assemble(cells) {
@@ -32,7 +41,7 @@ export const keptCode = (function codeStore() {
     } catch {
       // Forbidden or damaged storage holds nothing.
     }
-    return assemble([...cellsOf(stored), ...unstored]);
+    return assemble([...cellsOf(stored), ...unstored, ...waiting.values()]);
   }
 
   // Takes a list of lecture, cell and text; null forgets a cell. Says whether the storage took it.
@@ -51,6 +60,18 @@ export const keptCode = (function codeStore() {
     if (isKept) unstored = [];
     if (!isShown) tell();
     return isKept;
+  }
+
+  // The same for code that changes with each key.
+  function putSoon(page, cell, text) {
+    if (waiting.size === 0) setTimeout(flush, storeAfter);
+    waiting.set(`${page} ${cell}`, [page, cell, text]);
+  }
+
+  function flush() {
+    const cells = [...waiting.values()];
+    waiting.clear();
+    if (cells.length > 0) put(cells, true);
   }
 
   // Adds a file's code, but overwrites nothing. Returns the cells for which the reader has other
@@ -72,8 +93,9 @@ export const keptCode = (function codeStore() {
   addEventListener("storage", event => { if (event.key === key) tell(); });
   // A page that comes back from the browser's history has missed those events.
   addEventListener("pageshow", event => { if (event.persisted) tell(); });
+  beforeLeaving(flush);
   return {
-    read, clean, put, add, forget,
+    read, clean, put, putSoon, add, forget,
     isKept: () => unstored.length === 0,
 
     // True if some code would go with the page.

@@ -1,3 +1,4 @@
+import { codeField } from "./code-field.js";
 import { keptCode } from "./code-store.js";
 import { progress } from "./progress-store.js";
 import { runner } from "./runner.js";
@@ -10,7 +11,8 @@ if (runner.isPossible) {
     remembers: challenge => progress.read().challenges.includes(challenge),
     remember: challenge => progress.update(state => state.challenges.push(challenge)),
     kept: key => keptCode.read()[progress.page]?.[key],
-    keep: (key, text) => keptCode.put([[progress.page, key, text]], true),
+    keep: (key, text) => keptCode.putSoon(progress.page, key, text),
+    codeField,
     light: rule => progress.update(state => { if (!state.failures.includes(rule)) state.failures.push(rule); }),
     watch: listener => addEventListener("workbook:progress", listener),
   };
