@@ -71,6 +71,9 @@ export const codeField = (function codeField() {
     const plain = isLoaded ? null : plainField(box, options);
     let editor = isLoaded ? newEditor(box, options) : null;
     const field = () => editor ?? plain;
+    // The editor scrolls the page after the caret, and can't wait for a smooth scroll.
+    for (const name of ["focusin", "focusout"])
+      box.addEventListener(name, () => { document.documentElement.style.scrollBehavior = name === "focusin" ? "auto" : ""; });
 
     async function replacePlain() {
       if (library.length === 0) return box.append(element("p", {}, lacking));
