@@ -28,6 +28,8 @@ public abstract class ClerkHarness : GroupHarness
 
     private protected override History? Seen => History;
 
+    private StoreMonitor? StoreMonitor => Monitor as StoreMonitor;
+
     /// <summary>A new clerk.</summary>
     public StoreClerk NewClerk()
     {
@@ -50,10 +52,12 @@ public abstract class ClerkHarness : GroupHarness
         StoreClerk clerk, string function, string key, string? argument, Func<Clerk, Task<string?>> question)
     {
         var call = _history.Invoke(clerk.Name.Name, function, key, argument);
+        StoreMonitor?.Begins(clerk.Name, function, key, argument);
         return Ask(clerk.Name, $"{function}({key}{(argument is null ? "" : $", “{Short(argument)}”")})", async () =>
         {
             var answer = await question((Clerk)Run[clerk.Name].Process!);
             call.Return(answer);
+            StoreMonitor?.Returns(clerk.Name, answer);
             return answer;
         });
     }

@@ -1,12 +1,14 @@
+using Workbook.Raft;
+
 namespace Workbook.Labs;
 
 /// <summary>
-/// The rule that a solution probably lacks: wrong solutions that lack it fail the same tests in the
-/// same way. It is a hint and no proof.
+/// The rule that a solution probably lacks. Either a server broke it in a failed run, or wrong
+/// solutions that lack it fail the same tests in the same way. It is a hint and no proof.
 /// </summary>
 /// <param name="Rule">The rule's name, such as <c>IgnoreOldVotes</c>.</param>
 /// <param name="Sentence">
-/// The known mistake that the solution resembles, and where to read about it.
+/// The known mistake, where to read about it, and the moment at which a run shows it, if one does.
 /// </param>
 public sealed record Diagnosis(string Rule, string Sentence)
 {
@@ -25,8 +27,43 @@ public sealed record Diagnosis(string Rule, string Sentence)
     /// <summary>The sentence.</summary>
     public override string ToString() => Sentence;
 
-    /// <summary>Compares the results with a table; null when the evidence is weak.</summary>
+    /// <summary>The hint for these results; null when the evidence is weak.</summary>
     internal static Diagnosis? Of(IReadOnlyList<LabOutcome> outcomes, IEnumerable<Symptoms> table)
+    {
+        var failed = outcomes.Where(outcome => outcome.Counterexample?.Failure is not null).ToList();
+        var alike = FromTable(outcomes, table);
+        return FromBreaches(failed, alike?.Rule)
+            ?? (alike is null || failed.TrueForAll(outcome => Failure(outcome).KeptRules.Contains(alike.Rule))
+                ? null
+                : alike);
+    }
+
+    /// <summary>Names the rule that explains the most failed runs.</summary>
+    /// <param name="failed">The tests that failed.</param>
+    /// <param name="alike">The table's rule, which settles a tie.</param>
+    private static Diagnosis? FromBreaches(List<LabOutcome> failed, string? alike)
+    {
+        var breaches = failed.Where(outcome => Failure(outcome).Breach is not null)
+            .Select(outcome => (Outcome: outcome, Failure(outcome).Breach!.Fact, Failure(outcome).Breach!.Rules))
+            .ToList();
+
+        // Where nothing works yet, a breach in one or two tests is the smallest problem.
+        if (breaches.Count == 0 || (2 * breaches.Count < failed.Count && failed.Count > 2 && failed.All(DoesNothing)))
+            return null;
+        var counts = breaches.SelectMany(breach => breach.Rules).CountBy(rule => rule).ToList();
+        var best = counts.Where(count => count.Value == counts.Max(other => other.Value)).Select(count => count.Key);
+        var (outcome, fact, rules) = breaches.Find(breach => breach.Rules.Contains(best.First()));
+
+        // One special rule that always fits is likelier than the general one. Two cancel out.
+        var tied = rules.Intersect(best).ToList();
+        var rule = tied.Find(rule => rule == alike) ?? (tied.Count > 2 ? tied[^1] : tied[0]);
+        return KnownMistakes.Of(outcome.Test.Lab, rule) is { } known
+            ? new(rule, $"{known.Sentence} In {outcome.Test.Name} with seed {outcome.Counterexample!.Seed}, {fact}.")
+            : null;
+    }
+
+    /// <summary>Compares the results with those of known wrong solutions.</summary>
+    internal static Diagnosis? FromTable(IReadOnlyList<LabOutcome> outcomes, IEnumerable<Symptoms> table)
     {
         // Parts that are not written yet say nothing, and a single test or failure says too little.
         var evidence = outcomes.Where(outcome => outcome.Runs > 0)
@@ -50,12 +87,16 @@ public sealed record Diagnosis(string Rule, string Sentence)
             .OrderByDescending(match => match.Likeness)
             .DistinctBy(match => match.Rule)
             .ToList();
-        return ranked is [var best, var next, ..]
+
+        // Without random timeouts nobody leads, and that has many other causes.
+        return ranked is [{ Rule: not nameof(RaftRules.RandomizedTimeouts) } best, var next, ..]
             && best.Likeness >= LeastLikeness && best.Likeness - next.Likeness >= LeastLead
             && best.Known.Values.Sum(weight => weight * weight) >= LeastFailures
             ? KnownMistakes.Of(lab, best.Rule)
             : null;
     }
+
+    private static LabFailure Failure(LabOutcome outcome) => outcome.Counterexample!.Failure!;
 
     private static bool DoesNothing(LabOutcome outcome) => outcome.Failed == outcome.Runs && outcome.Kinds.Keys.All(
         kind => kind is "Not done" or "No output" or "No leader" or "No agreement" or "No answer" or "Exception");

@@ -97,13 +97,16 @@ public abstract class GroupHarness : Harness
     /// <summary>The peer on that server; null while it is down.</summary>
     internal RaftPeer? Peer(NodeId server) => (Run[server].Process as Replica)?.Raft;
 
+    /// <summary>The place of a server's group among the groups, from 0.</summary>
+    internal int GroupOf(NodeId server) => _groups[server].Group;
+
     /// <summary>A server: its peer, and the service above it.</summary>
     private protected abstract Replica Make(NodeId server);
 
     /// <inheritdoc/>
     protected override void Begin()
     {
-        foreach (var server in _servers) _groups[server].Nodes.Add(Run.Add(server, () => Make(server)));
+        foreach (var server in _servers) _groups[server].Nodes.Add(Run.Add(server, () => Boot(server)));
         // Figure 3's properties cannot be checked inside a reader's own Raft.
         if (_groups[_servers[0]].Nodes[0].Process is Replica { Raft: RaftServer }) Recorder?.Watch(_safety[0]);
     }
@@ -143,6 +146,13 @@ public abstract class GroupHarness : Harness
     {
         var names = servers.Select(server => server.Name).ToList();
         return names.Count < 2 ? string.Concat(names) : $"{string.Join(", ", names.SkipLast(1))} and {names[^1]}";
+    }
+
+    private Replica Boot(NodeId server)
+    {
+        var replica = Make(server);
+        (Monitor as StoreMonitor)?.Boots(server, replica.Raft);
+        return replica;
     }
 
     /// <summary>Draws the answer of a reader's peer, which may not label its own roles.</summary>

@@ -87,6 +87,12 @@ public abstract class Harness
     /// <summary>The situations that the test reached: its <em>sometimes</em> properties.</summary>
     protected List<string> Met { get; } = [];
 
+    /// <summary>Looks for the broken rule; null unless a failed run is played again.</summary>
+    internal RuleMonitor? Monitor { get; private set; }
+
+    /// <summary>Makes this lab's monitor; null if it has none.</summary>
+    private protected virtual RuleMonitor? NewMonitor() => null;
+
     /// <summary>Boots the servers.</summary>
     protected abstract void Begin();
 
@@ -163,6 +169,7 @@ public abstract class Harness
     {
         try
         {
+            if (Setting is { IsMonitored: true, Shrinkage: null }) Monitor = NewMonitor();
             Begin();
             Task? script = null;
             _context.Enter(() => script = Script());
@@ -180,7 +187,7 @@ public abstract class Harness
             Run.OwnThread = 0;
         }
 
-        return Result(test, _failure);
+        return Result(test, _failure is not null && Monitor is not null ? Monitor.Explain(_failure) : _failure);
     }
 
     /// <summary>
@@ -250,6 +257,7 @@ public abstract class Harness
         else
         {
             AfterEvent();
+            Monitor?.AfterEvent();
         }
     }
 

@@ -54,6 +54,9 @@ public sealed record HarnessSetting
     /// </summary>
     public bool GuardMessages { get; init; } = true;
 
+    /// <summary>Whether a <see cref="RuleMonitor"/> looks for the cause of a failure.</summary>
+    internal bool IsMonitored { get; init; }
+
     /// <summary>Lets another thread watch the run; null if none does.</summary>
     internal WatchdogHandle? Watchdog { get; init; }
 

@@ -1,9 +1,9 @@
 namespace Workbook.Labs;
 
-/// <summary>A report's explanation of each rule in the table of symptoms.</summary>
+/// <summary>A report's explanation of each rule that a monitor or the table names.</summary>
 internal static class KnownMistakes
 {
-    /// <summary>The diagnosis for a rule; null where it looks like unfinished work.</summary>
+    /// <summary>The diagnosis for a rule; null for an unknown one.</summary>
     public static Diagnosis? Of(int lab, string rule) =>
         (lab switch { 1 => OfLab1(rule), 2 => OfLab2(rule), 3 => OfLab3(rule), _ => OfLab4(rule) }) is { } words
             ? new(rule, $"This behaves like {words}.")
@@ -17,6 +17,9 @@ internal static class KnownMistakes
         "ReissueTasks" => "a job in which nobody takes over the task of a crashed worker. See §3.3",
         "WaitBeforeReissue" => "a coordinator that hands a task out again in less than ten seconds. See §3.3",
         "FreshTemporaryFiles" => "a worker that writes into the file of an earlier attempt. See §3.3",
+        "RememberDoneTasks" => "a coordinator that hands out a task which is done. See §3.2",
+        "KeepPhasesApart" => "a coordinator that takes a late report of a map task for that of a reduce task. See §3.3",
+        "WaitWhenIdle" => "a worker that exits when no task is free, although the job is not done. See §3.3",
         "ExitWhenDone" => "a worker that keeps asking for tasks after the job is done. See §3.1",
         _ => null,
     };
@@ -26,18 +29,37 @@ internal static class KnownMistakes
         "IgnoreOldVotes" => "a Raft that counts votes of earlier terms. See §5.2",
         "ResetTimerSparingly" => "a Raft that restarts its election timer for requests that it refuses. See §5.2",
         "OneVotePerTerm" => "a Raft that votes more than once in a term. See §5.2",
-        "WinByMajority" => "a Raft whose candidates win without a majority. See §5.2",
+        "WinByMajority" => "a Raft whose candidates miscount their votes, or the majority. See §5.2",
         "HeartbeatsResetTimer" => "a Raft whose followers time out although they have a leader. See §5.2",
-        "StepDown" => "a Raft whose leader stays in office when it sees a later term. See §5.1",
+        "StepDown" => "a Raft that does not become a follower when it sees a later term. See §5.1",
         "ElectionRestriction" => "a Raft that votes for candidates whose logs are out of date. See §5.4.1",
         "CommitOnlyOwnTerm" => "a Raft that commits entries of earlier terms by counting copies. See §5.4.2",
         "ConsistencyCheck" => "a Raft that accepts entries without checking the entry before them. See §5.3",
         "TruncateOnlyOnConflict" => "a Raft that deletes entries which do not conflict. See Figure 2",
-        "IgnoreOldReplies" => "a Raft that takes an old reply for the reply to its latest request. See §5.3",
+        "IgnoreOldReplies" => "a leader whose matchIndex covers more than the request that the reply answers. See §5.3",
         "ConflictTermBackup" => "a Raft that repairs a log one entry at a time. See the end of §5.3",
-        "PersistVote" => "a Raft that forgets its vote in a crash. See Figure 2",
+        "PersistVote" => "a Raft that forgets its term or its vote in a crash. See Figure 2",
         "PersistLog" => "a Raft that forgets entries in a crash. See Figure 2",
         "IgnoreOldSnapshots" => "a Raft that installs a snapshot which is older than its state. See §7",
+        "RandomizedTimeouts" => "a Raft that does not draw a new random timeout for each election. See §5.2",
+        "KeepTimerRunning" => "a Raft whose timer stops after a lost election, or when a leader steps down. See §5.2",
+        "LeaderHasNoTimer" => "a leader whose own election timer runs out. See §5.2",
+        "SendHeartbeats" => "a leader that sends heartbeats too rarely, or only once. See §5.2",
+        "ClearVoteInNewTerm" => "a Raft that does not clear votedFor when a new term begins. See Figure 2",
+        "GrantVotes" => "a Raft that refuses a vote which it must grant. Check votedFor, and how logs are compared. "
+            + "See §5.4.1",
+        "RefuseOldTerms" => "a Raft that obeys requests of an earlier term. See §5.1",
+        "DeleteConflicts" => "a follower that does not delete a conflicting entry and all that follow it. See §5.3",
+        "StoreEachEntryOnce" => "a follower that stores entries twice, or at the wrong index. See Figure 2",
+        "AcceptMatchingEntries" => "a follower whose check of the previous entry is too strict. See Figure 2",
+        "BackUpAfterRefusal" => "a leader that does not lower nextIndex after a refusal. See §5.3",
+        "CommitByMajority" => "a leader that commits an entry before a majority has confirmed it. Check the count, "
+            + "and where matchIndex is set. See §5.3",
+        "CommitOnlyCheckedEntries" => "a follower whose commitIndex passes leaderCommit, or the last entry of the "
+            + "request. See Figure 2",
+        "ApplyCommitted" => "a Raft that does not advance commitIndex, or does not apply up to it. See Figure 2",
+        "ApplyInOrder" => "a Raft that loses track of lastApplied. See Figure 2",
+        "CountFromOne" => "a Raft that mixes up an entry's index, which begins at 1, and its place in a list. See §5.3",
         "CountVotesAnew" => "a Raft whose candidates add up the votes of several elections. See §5.2",
         "KeepVoteForTerm" => "a Raft that clears its vote although the term is the same. See §5.2",
         "ResetLeaderState" => "a leader that keeps matchIndex or nextIndex from its earlier term. See Figure 2",
@@ -61,6 +83,10 @@ internal static class KnownMistakes
         "DuplicateTableInSnapshot" => "a server whose snapshots lack the duplicate table. See §7 and §8",
         "ConfirmGets" => "a server that answers gets without going through the log. See §8",
         "AskUntilDone" => "a clerk that returns before a leader has done its request. See §8",
+        "TryOtherServers" => "a clerk that keeps asking a server which does not lead. See §8",
+        "NumberEachRequest" => "a clerk that gives two requests the same ID and number. See §8",
+        "ApplyEachWrite" => "a server that skips or undoes a write. Every server must apply each new request, also "
+            + "when no client waits for it. Check the duplicate table, too. See §8",
         "TakeSnapshots" => "a server that lets Raft's log grow past its limit. See §7",
         "ForgetOldWaiters" => "a server that trips over waiting clients from its earlier term. See §8",
         "SnapshotEqualsState" => "a server whose data and snapshot differ at the same index. See §7",
@@ -85,6 +111,6 @@ internal static class KnownMistakes
         "CheckEntryIsMine" => "a server that replies without checking whose entry was applied. See lab 3",
         "DuplicateTableInSnapshot" => "a group whose snapshots lack the duplicate tables. See lab 3",
         "MovesInSnapshot" => "a group whose snapshots lack a configuration or a move. See “Your groups”",
-        _ => null,
+        _ => OfLab3(rule),
     };
 }

@@ -25,6 +25,12 @@ internal sealed record LabFailure(string Kind, string Sentence, bool IsCertain)
     /// <summary>A checker's own verdict, with its evidence; null where the test judges.</summary>
     public Violation? Verdict { get; init; }
 
+    /// <summary>The first breach of a rule that a monitor saw; null if there was none.</summary>
+    public Breach? Breach { get; init; }
+
+    /// <summary>Without a breach, the monitor has seen that the servers kept these rules.</summary>
+    public IReadOnlyList<string> KeptRules { get; init; } = [];
+
     /// <summary>Most kinds are their own headline.</summary>
     private string Headline => Kind switch
     {

@@ -71,7 +71,11 @@ public abstract class LabWorker : Process
     protected string Read(string file) => Harness.Files.GetValueOrDefault(file, "");
 
     /// <summary>Appends to a file, and creates the file if necessary.</summary>
-    protected void Append(string file, string text) => Harness.Files[file] = Read(file) + text;
+    protected void Append(string file, string text)
+    {
+        Harness.JobMonitor?.Appends(Self, file, text);
+        Harness.Files[file] = Read(file) + text;
+    }
 
     /// <summary>
     /// Renames a file atomically, and replaces any file that has the new name.
@@ -81,6 +85,7 @@ public abstract class LabWorker : Process
         if (!Harness.Files.Remove(file, out var text))
             throw new ArgumentException($"{Self} renames {file}, and there is no such file.");
         Harness.Files[newName] = text;
+        Harness.JobMonitor?.Renames(file, newName);
     }
 
     /// <summary>

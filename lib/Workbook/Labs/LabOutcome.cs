@@ -98,7 +98,8 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
 
         // Shrinking ends with a run that keeps the states. This one is drawn only if it differs.
         var trace = isDrawn ? TraceLimit.WithoutStates : TraceLimit.Off;
-        var again = LabRunner.Play(test, new HarnessSetting(failed.Seed) { Trace = trace, Figure3 = figure3 });
+        var again = LabRunner.Play(
+            test, new HarnessSetting(failed.Seed) { Trace = trace, Figure3 = figure3, IsMonitored = true });
         if (again.Sentence != failed.Sentence && failed.Failure.Kind != "Standstill")
             return again.Otherwise(failed.Sentence!);
         return again.Failure?.Kind == "Standstill" || !isDrawn ? again : again.Shrunk();

@@ -64,6 +64,8 @@ public sealed class MapReduceHarness : Harness
 
     internal LabApp App { get; }
 
+    internal JobMonitor? JobMonitor => (JobMonitor?)Monitor;
+
     /// <summary>The number of calls of the map function.</summary>
     internal int Maps => _calls.Count(call => call.IsMap);
 
@@ -156,6 +158,7 @@ public sealed class MapReduceHarness : Harness
     /// </summary>
     internal async Task Compute(NodeId worker, bool isMap, string what, Func<TimeSpan, Task> sleep)
     {
+        JobMonitor?.Computes(worker, isMap, what);
         var random = Random.Fork(worker.Name).Fork(_calls.Count);
         var time = (isMap ? App.MapTakes : App.ReduceTakes).Draw(random);
         var call = _calls.Count;
@@ -178,6 +181,7 @@ public sealed class MapReduceHarness : Harness
 
         await sleep(time);
         if (isMap) _isMapped[what] = true;
+        JobMonitor?.Computed(worker);
     }
 
     /// <inheritdoc/>
@@ -191,7 +195,9 @@ public sealed class MapReduceHarness : Harness
     /// <inheritdoc/>
     protected override Task Script() => _script(this);
 
-    private bool HasLeft(NodeId worker) => Run[worker].Process is LabWorker { HasLeft: true };
+    private protected override RuleMonitor NewMonitor() => new JobMonitor(this, _inputs);
+
+    internal bool HasLeft(NodeId worker) => Run[worker].Process is LabWorker { HasLeft: true };
 
     /// <summary>
     /// The answer, by the simplest program there is: the lab's <c>mrsequential</c>.

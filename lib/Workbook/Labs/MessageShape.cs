@@ -66,7 +66,8 @@ internal static class MessageShape
 
     private static ulong Step(ulong hash, ulong value) => (hash ^ value) * 0x9E3779B97F4A7C15 + 1;
 
-    private static FieldInfo[] FieldsOf(Type type) => Fields.GetOrAdd(type, static type => [.. Ancestry(type)
+    /// <summary>All fields of a type's objects, inherited and private ones too.</summary>
+    public static FieldInfo[] FieldsOf(Type type) => Fields.GetOrAdd(type, static type => [.. Ancestry(type)
         .SelectMany(ancestor => ancestor.GetFields(
             BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly))]);
 

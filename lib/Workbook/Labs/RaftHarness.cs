@@ -45,11 +45,15 @@ public sealed class RaftHarness : GroupHarness
     /// <summary>Whether the services take a snapshot after every tenth command (lab 2D).</summary>
     public bool Snapshots { get; }
 
+    private RaftMonitor? RaftMonitor => (RaftMonitor?)Monitor;
+
     /// <summary>Gives the server a command. A server that is down is not called.</summary>
     public (long Index, long Term, bool IsLeader) Start(NodeId server, string command)
     {
         _given.Add(command);
+        RaftMonitor?.Starting(server, command);
         var started = Ask(server, peer => peer.Start(command));
+        RaftMonitor?.Started(server, started.Index, started.IsLeader);
         if (started is { IsLeader: true, Index: < 1 })
         {
             Fail(
@@ -60,6 +64,8 @@ public sealed class RaftHarness : GroupHarness
 
         return started;
     }
+
+    private protected override RuleMonitor NewMonitor() => new RaftMonitor(this);
 
     private protected override Replica Make(NodeId server)
     {
@@ -203,10 +209,15 @@ public sealed class RaftHarness : GroupHarness
         await One("the last command", Servers.Count, retry: true);
     }
 
-    internal void Booted(NodeId server) => (_applied[server], _bootedAt[server]) = (0, Run.Now);
+    internal void Booted(NodeId server)
+    {
+        RaftMonitor?.Booted(server);
+        (_applied[server], _bootedAt[server]) = (0, Run.Now);
+    }
 
     internal void Applied(NodeId server, long index, string command)
     {
+        RaftMonitor?.Applied(server, index, command);
         var last = _applied[server];
         if (index <= last)
         {
@@ -232,13 +243,15 @@ public sealed class RaftHarness : GroupHarness
         {
             if (index > _agreed.Count) _agreed.Add((command, server));
             _applied[server] = index;
-            if (Snapshots && server != KeepsItsLog && index % SnapshotInterval == SnapshotInterval - 1)
-                Peer(server)!.Snapshot(index, SnapshotAt(index));
+            if (!Snapshots || server == KeepsItsLog || index % SnapshotInterval != SnapshotInterval - 1) return;
+            RaftMonitor?.Snapshotting(server, index);
+            Peer(server)!.Snapshot(index, SnapshotAt(index));
         }
     }
 
     internal void Restored(NodeId server, long index, string state)
     {
+        RaftMonitor?.Restored(server, index);
         var last = _applied[server];
         if (!_snapshots.TryGetValue(index, out var made))
         {

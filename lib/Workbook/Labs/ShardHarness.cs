@@ -89,6 +89,8 @@ public sealed class ShardHarness : ClerkHarness
     public long GroupBytes() => Groups.SelectMany(group => group.Servers)
         .Sum(server => Ask(server, static peer => peer.LogBytes + peer.SnapshotBytes));
 
+    private protected override RuleMonitor NewMonitor() => new ShardMonitor(this);
+
     private protected override Clerk MakeClerk() => _shards.Clerk(Controller);
 
     private protected override Replica Make(NodeId server) => _groupOf.TryGetValue(server, out var group)

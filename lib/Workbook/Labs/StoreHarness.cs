@@ -49,6 +49,8 @@ public sealed class StoreHarness : ClerkHarness
     /// </summary>
     public long SnapshotBytes() => Servers.Max(server => Ask(server, static peer => peer.SnapshotBytes));
 
+    private protected override RuleMonitor NewMonitor() => new StoreMonitor(this);
+
     private protected override Clerk MakeClerk() => _store.Clerk(Servers);
 
     private protected override Replica Make(NodeId server) =>

@@ -48,6 +48,7 @@ public sealed class Traffic
         if (++_inOneEvent > MostInOneEvent)
             throw new InvalidOperationException(
                 $"It sends more than {MostInOneEvent:N0} messages at one moment: a loop that goes on for ever needs an `await Sleep(…)`.");
+        _harness.Monitor?.Sent(delivery);
         if (delivery.IsAnswer || delivery.From == delivery.To) return;
         Requests++;
         var bytes = delivery.Message.WireBytes();

@@ -57,13 +57,21 @@ public abstract class RaftPeer : Process
     /// Tells the service above that the command at that index is committed. Call it once per
     /// command, in log order.
     /// </summary>
-    protected void Apply(long index, string command) => _service?.Applied(index, command);
+    protected void Apply(long index, string command)
+    {
+        Applying?.Invoke(index, command);
+        _service?.Applied(index, command);
+    }
 
     /// <summary>
     /// Gives the service above a state that covers all commands up to that index. Call it after a
     /// boot, and for InstallSnapshot.
     /// </summary>
-    protected void ApplySnapshot(long index, string state) => _service?.Restored(index, state);
+    protected void ApplySnapshot(long index, string state)
+    {
+        Restoring?.Invoke(index);
+        _service?.Restored(index, state);
+    }
 
     /// <summary>
     /// Writes a copy of the state to disk atomically. Once this returns, the state survives a
@@ -90,6 +98,12 @@ public abstract class RaftPeer : Process
 
     /// <summary>The snapshot persisted last; null when there is none yet.</summary>
     protected string? ReadSnapshot() => File.Snapshot();
+
+    /// <summary>Lets a lab see each command before the service does.</summary>
+    internal Action<long, string>? Applying { get; set; }
+
+    /// <summary>Lets a lab see the index of each snapshot that the service gets.</summary>
+    internal Action<long>? Restoring { get; set; }
 
     private StateFile File => _file ??= new StateFile(Disk);
 

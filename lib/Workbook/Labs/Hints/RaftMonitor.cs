@@ -1,0 +1,157 @@
+using Workbook.Raft;
+using Workbook.Sim;
+
+namespace Workbook.Labs;
+
+/// <summary>
+/// Holds a reader's Raft to Figure 2. It works out from a server's own messages what that server
+/// must know, and compares that with what the server does next. This part follows the events; the
+/// others check elections, logs and commits.
+/// </summary>
+internal sealed partial class RaftMonitor(RaftHarness harness) : RuleMonitor(harness.Run)
+{
+    /// <summary>The failures in which servers leave something undone.</summary>
+    private static readonly string[] Stuck = ["No leader", "No agreement", "120 s"];
+
+    private readonly Dictionary<NodeId, Server> _servers = harness.Servers.ToDictionary(id => id, id => new Server(id));
+    private readonly List<Server> _touched = [];
+
+    /// <summary>The request that each reply answers, by the reply's number.</summary>
+    private readonly Dictionary<long, RaftMessage> _answered = [];
+
+    private Delivery? _arrived;
+    private RaftMessage? _reply;
+
+    protected override IReadOnlyList<string> Watched =>
+    [
+        "IgnoreOldVotes", "OneVotePerTerm", "WinByMajority", "CountVotesAnew", "KeepVoteForTerm", "PersistVote",
+        .. _knowsLogs ? LogRules : [],
+    ];
+
+    private int Majority => (_servers.Count / 2) + 1;
+
+    public void Booted(NodeId id)
+    {
+        var server = Touch(id);
+        (server.Life, server.IsBooting, server.Leads, server.Office) = (server.Life + 1, true, false, null);
+        (server.Applied, server.Restored, server.Reminders) = (0, 0, 0);
+    }
+
+    protected override void OnArrival(Delivery delivery)
+    {
+        var (server, sender) = (Touch(delivery.To.Id), delivery.From.Id);
+        (_arrived, server.StartBefore) = (delivery, server.Start);
+        if (!_answered.TryGetValue(delivery.MessageId, out var request)) return;
+        if (delivery.Message is RequestVoteReply vote) CountVote(server, sender, request.Term, vote);
+        else CountCopies(server, sender, request, (RaftMessage)delivery.Message);
+    }
+
+    protected override void OnSend(Delivery delivery)
+    {
+        var server = Touch(delivery.From.Id);
+        switch (delivery.Message)
+        {
+            case RequestVote { IsPreVote: true } or RequestVoteReply { IsPreVote: true }:
+                return;
+            case RequestVote request:
+                Campaigns(server, request);
+                break;
+            case AppendEntries { Entries: not null } or InstallSnapshot:
+                Leads(server, ((RaftMessage)delivery.Message).Term);
+                server.Office?.SentAt[delivery.To.Id] = Run.Now;
+                Replicates(server, (RaftMessage)delivery.Message);
+                break;
+            case RaftMessage reply when IsReplyToArrival(delivery):
+                (_reply, _answered[delivery.MessageId]) = (reply, (RaftMessage)_arrived!.Message);
+                break;
+            default:
+                // The server has messages of its own, or it answers later.
+                IsLost = true;
+                return;
+        }
+
+        server.SpokenTerm = Math.Max(server.SpokenTerm, ((RaftMessage)delivery.Message).Term);
+    }
+
+    protected override void OnEventEnd()
+    {
+        if (Run.LastRan is { } node) Touch(node.Id);
+        if (_arrived is { } arrived) Handled(_servers[arrived.To.Id], arrived.From.Id, arrived.Message);
+        foreach (var server in _touched.Where(server => Run[server.Id].IsUp).ToList())
+        {
+            var (term, isLeader) = harness.GetState(server.Id);
+            if (server.IsBooting && term < server.SpokenTerm)
+                Broke($"{server} restarts in term {term}, but it has sent messages in term {server.SpokenTerm}",
+                    "PersistVote");
+            if (isLeader) Leads(server, term);
+            (server.Term, server.Leads) = (term, isLeader);
+            if (server.IsBooting) CheckLogAfterBoot(server);
+            else if (server.HasTrimmed) CheckLogAfterSnapshot(server);
+            CheckApplied(server);
+            server.IsBooting = server.HasTrimmed = false;
+        }
+
+        _touched.Clear();
+        (_arrived, _reply) = (null, null);
+    }
+
+    private bool IsReplyToArrival(Delivery sent) =>
+        _reply is null && _arrived is { } arrived && (arrived.From, arrived.To) == (sent.To, sent.From)
+        && (arrived.Message, sent.Message) is (RequestVote, RequestVoteReply) or (AppendEntries, AppendEntriesReply)
+            or (InstallSnapshot, InstallSnapshotReply);
+
+    private void Handled(Server server, NodeId sender, Message message)
+    {
+        if (message is RequestVote { IsPreVote: false } ballot && _reply is RequestVoteReply vote)
+            Voted(server, sender, ballot, vote);
+        if (message is not ((AppendEntries or InstallSnapshot) and RaftMessage request)) return;
+        if (request.Term >= server.Term)
+        {
+            (server.Heard, server.HasHeardSinceVote) = ((sender, request.Term, Run.Now), true);
+            if (request is AppendEntries entries) Appended(server, entries, _reply as AppendEntriesReply);
+            else Installed(server, (InstallSnapshot)request);
+        }
+        else if (_reply is AppendEntriesReply { Success: true })
+        {
+            Broke($"{server} is in term {server.Term}, but accepts {sender}'s AppendEntries of term {request.Term}",
+                "RefuseOldTerms");
+        }
+        else if (_knowsLogs && !HasLog(server, server.Log))
+        {
+            Broke($"{server} is in term {server.Term}, but changes its log for a request of term {request.Term}",
+                "RefuseOldTerms");
+        }
+    }
+
+    private Server Touch(NodeId id)
+    {
+        var server = _servers[id];
+        if (!_touched.Contains(server)) _touched.Add(server);
+        return server;
+    }
+
+    /// <summary>What the monitor knows of one server.</summary>
+    private sealed partial class Server(NodeId id)
+    {
+        public NodeId Id => id;
+
+        /// <summary>The number of its boots.</summary>
+        public int Life { get; set; }
+
+        public bool IsBooting { get; set; }
+
+        /// <summary>Its term before the present event.</summary>
+        public long Term { get; set; }
+
+        /// <summary>Whether it led before the present event.</summary>
+        public bool Leads { get; set; }
+
+        /// <summary>The latest term in its messages.</summary>
+        public long SpokenTerm { get; set; }
+
+        /// <summary>The last request that it got from a leader whose term was not over.</summary>
+        public (NodeId Leader, long Term, Instant At)? Heard { get; set; }
+
+        public override string ToString() => id.Name;
+    }
+}

@@ -1,0 +1,104 @@
+using System.Globalization;
+using Workbook.Sim;
+
+namespace Workbook.Labs;
+
+/// <summary>Something that a server did in a failed run, although a rule forbids it.</summary>
+/// <param name="Fact">What happened, with the server and the virtual time.</param>
+/// <param name="Rules">
+/// The rules whose absence would explain it. The last one is the most general.
+/// </param>
+internal sealed record Breach(string Fact, IReadOnlyList<string> Rules);
+
+/// <summary>
+/// Watches a failed run from outside while it is played again, and finds the first moment at which
+/// a rule was broken. A test fails much later, when the harm shows. A monitor never fails a test,
+/// and it stays silent about servers that it does not understand.
+/// </summary>
+internal abstract class RuleMonitor
+{
+    private readonly List<(string[] Kinds, Breach Breach)> _suspicions = [];
+    private Breach? _first;
+
+    protected RuleMonitor(Simulation run)
+    {
+        Run = run;
+        run.BeforeEach += next =>
+        {
+            if (!IsOver && next is Delivery { To.IsUp: true } delivery) OnArrival(delivery);
+        };
+    }
+
+    protected Simulation Run { get; }
+
+    /// <summary>Whether the monitor has found a breach, or has lost track of the servers.</summary>
+    protected bool IsOver => _first is not null || IsLost;
+
+    /// <summary>The rules whose breach it would have noticed in this run.</summary>
+    protected abstract IReadOnlyList<string> Watched { get; }
+
+    /// <summary>Whether the servers work in a way that the monitor cannot follow.</summary>
+    protected bool IsLost { get; set; }
+
+    public void Sent(Delivery delivery)
+    {
+        if (!IsOver) OnSend(delivery);
+    }
+
+    public void AfterEvent()
+    {
+        if (!IsOver) OnEventEnd();
+    }
+
+    /// <summary>Adds what the monitor has seen to the run's failure.</summary>
+    public LabFailure Explain(LabFailure failure)
+    {
+        if (!IsOver) OnFailure(failure.Kind);
+        return failure with
+        {
+            Breach = _first ?? _suspicions.Find(suspicion => suspicion.Kinds.Contains(failure.Kind)).Breach,
+            // An exception ends a handler before its mistake can show.
+            KeptRules = IsLost || failure.Kind == "Exception" ? [] : Watched,
+        };
+    }
+
+    protected abstract void OnSend(Delivery delivery);
+
+    /// <summary>A message arrives, and its receiver has not seen it yet.</summary>
+    protected virtual void OnArrival(Delivery delivery)
+    {
+    }
+
+    protected virtual void OnEventEnd()
+    {
+    }
+
+    protected virtual void OnFailure(string kind)
+    {
+    }
+
+    /// <summary>Notes a breach that ends the watch: all later ones may follow from it.</summary>
+    protected void Broke(string fact, params IEnumerable<string?> rules) => Broke(Now(fact, rules));
+
+    protected void Broke(Breach? breach)
+    {
+        if (!IsOver) _first = breach;
+    }
+
+    /// <summary>Notes something that counts only if the test fails in one of these ways.</summary>
+    protected void Suspect(string[] kinds, string fact, params IEnumerable<string?> rules) =>
+        Suspect(kinds, Now(fact, rules));
+
+    protected void Suspect(string[] kinds, Breach breach)
+    {
+        if (!IsOver) _suspicions.Add((kinds, breach));
+    }
+
+    /// <summary>A breach at the present time. Rules that are null are left out.</summary>
+    protected Breach Now(string fact, params IEnumerable<string?> rules) => new(
+        string.Create(CultureInfo.InvariantCulture, $"at {Run.Now.SinceStart.TotalSeconds:0.000} s, {fact}"),
+        [.. rules.OfType<string>()]);
+
+    /// <summary>The rule, if the run fits its absence.</summary>
+    protected static string? If(bool fits, string rule) => fits ? rule : null;
+}
