@@ -60,6 +60,7 @@ public abstract class RaftPeer : Process
     protected void Apply(long index, string command)
     {
         HandedOver = index;
+        Applying?.Invoke(index, command);
         _service?.Applied(index, command);
     }
 
@@ -70,6 +71,7 @@ public abstract class RaftPeer : Process
     protected void ApplySnapshot(long index, string state)
     {
         HandedOver = index;
+        Restoring?.Invoke(index);
         _service?.Restored(index, state);
     }
 
@@ -101,6 +103,12 @@ public abstract class RaftPeer : Process
 
     /// <summary>The last index that the service has got since this boot.</summary>
     internal long HandedOver { get; private set; }
+
+    /// <summary>Lets a lab see each command before the service does.</summary>
+    internal Action<long, string>? Applying { get; set; }
+
+    /// <summary>Lets a lab see the index of each snapshot that the service gets.</summary>
+    internal Action<long>? Restoring { get; set; }
 
     private StateFile File => _file ??= new StateFile(Disk);
 
