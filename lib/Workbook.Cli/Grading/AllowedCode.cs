@@ -36,7 +36,11 @@ internal sealed class AllowedCode(LabLibrary library, bool mayUseFiles)
     /// <summary>The beginnings of further names that honest code uses.</summary>
     private static readonly string[] Harmless =
     [
-        .. In("System.Type", "Equals FullName GetHashCode Name ToString op_"),
+        .. In("System.Type", "BaseType DeclaringType Equals FullName GenericTypeArguments GetGenericArguments"),
+        .. In("System.Type", "GetHashCode Is Name ToString op_"),
+        .. In("System.Reflection", "MemberInfo.DeclaringType MemberInfo.Name MemberInfo.op_"),
+        .. In("System.Reflection", "MethodBase.GetCurrentMethod MethodBase.op_ MethodInfo.op_"),
+        .. In("System.IO.Compression", "BrotliStream Compression DeflateStream GZipStream ZLibStream"),
         .. In("System.Buffers", "ArrayBufferWriter IBufferWriter SearchValues"),
         .. In("System.Diagnostics", "ConditionalAttribute Debug StackFrame StackTrace Stopwatch Trace. Unreachable"),
         .. In("System.Runtime.CompilerServices", "Caller ConditionalWeakTable Configured EnumeratorCancellation"),
@@ -44,7 +48,9 @@ internal sealed class AllowedCode(LabLibrary library, bool mayUseFiles)
         .. In("System.Runtime.CompilerServices", "ITuple TaskAwaiter ValueTaskAwaiter YieldAwaitable"),
         .. In("System.Security.Cryptography", "HashAlgorithm IncrementalHash MD5 RandomNumberGenerator SHA"),
         .. In("System.ComponentModel", "DefaultValueAttribute DescriptionAttribute InvalidEnumArgumentException"),
-        "System.Reflection.MemberInfo.Name", "System.Runtime.ExceptionServices.ExceptionDispatchInfo",
+        .. In("System.Runtime.CompilerServices", "ModuleInitializerAttribute RuntimeHelpers.GetHashCode"),
+        .. In("System.Runtime.Serialization", "DataContractAttribute DataMemberAttribute IgnoreDataMemberAttribute"),
+        "System.Diagnostics.Contracts.PureAttribute", "System.Runtime.ExceptionServices.ExceptionDispatchInfo",
         "System.Runtime.InteropServices.CollectionsMarshal",
         typeof(CellFunctions).FullName!, typeof(DisplayedValue).FullName!,
     ];
@@ -59,8 +65,11 @@ internal sealed class AllowedCode(LabLibrary library, bool mayUseFiles)
     /// <exception cref="SubmissionException">The code uses something else.</exception>
     internal void Check(SemanticModel model)
     {
+        HashSet<SyntaxNode> dispatch = [];
         foreach (var node in model.SyntaxTree.GetRoot().DescendantNodes(node => node is not UsingDirectiveSyntax))
         {
+            if (node is InvocationExpressionSyntax call) dispatch.UnionWith(OwnDispatch(model, call));
+            if (dispatch.Contains(node)) continue;
             if (node.ChildTokens().Any(token => token.IsKind(SyntaxKind.ExternKeyword)))
                 throw Tampering(node, "extern");
 
@@ -71,7 +80,7 @@ internal sealed class AllowedCode(LabLibrary library, bool mayUseFiles)
                 throw Tampering(node, name);
             }
 
-            if (node is ExpressionSyntax or ConstructorInitializerSyntax or BaseTypeSyntax or AttributeSyntax)
+            if (CanName(node))
             {
                 foreach (var symbol in Meanings(model, node)) Check(symbol, node);
             }
@@ -81,11 +90,33 @@ internal sealed class AllowedCode(LabLibrary library, bool mayUseFiles)
         }
     }
 
+    internal static bool CanName(SyntaxNode node) =>
+        node is ExpressionSyntax or ConstructorInitializerSyntax or BaseTypeSyntax or AttributeSyntax;
+
+    /// <summary>
+    /// The dynamic parts of <c>Handle((dynamic)message);</c>, which only chooses among the
+    /// student's own methods. No dynamic value may come out of the call.
+    /// </summary>
+    private static IEnumerable<SyntaxNode> OwnDispatch(SemanticModel model, InvocationExpressionSyntax call)
+    {
+        var casts = call.ArgumentList.Arguments.Select(argument => argument.Expression).OfType<CastExpressionSyntax>()
+            .Where(cast => cast.Type is IdentifierNameSyntax && model.GetTypeInfo(cast).Type is IDynamicTypeSymbol)
+            .ToList();
+        return casts.Count > 0 && call.Parent is ExpressionStatementSyntax or ArrowExpressionClauseSyntax
+            && model.GetMemberGroup(call.Expression) is { IsEmpty: false } overloads
+            && overloads.All(method => IsOwn(method) && method is IMethodSymbol { ReturnsVoid: true })
+            ? [call, .. casts, .. casts.Select(cast => cast.Type)]
+            : [];
+    }
+
+    private static bool IsOwn(ISymbol symbol) =>
+        symbol.ContainingAssembly.Name.StartsWith(Sources.AssemblyName, StringComparison.Ordinal);
+
     /// <summary>
     /// The compiler names no symbol for some valid code, such as <c>Delegate any = Method</c>. So
     /// its candidates count, too, and so does the member that the bound code uses.
     /// </summary>
-    private static IEnumerable<ISymbol?> Meanings(SemanticModel model, SyntaxNode node)
+    internal static IEnumerable<ISymbol?> Meanings(SemanticModel model, SyntaxNode node)
     {
         var named = model.GetSymbolInfo(node);
         var used = model.GetOperation(node) switch
@@ -114,7 +145,7 @@ internal sealed class AllowedCode(LabLibrary library, bool mayUseFiles)
         }
 
         if (symbol is IDynamicTypeSymbol) throw Tampering(node, "dynamic");
-        if (symbol is null or INamespaceSymbol or { ContainingAssembly: null or ISourceAssemblySymbol }) return;
+        if (symbol is null or INamespaceSymbol or { ContainingAssembly: null } || IsOwn(symbol)) return;
         if (_assemblies.Contains(symbol.ContainingAssembly.Name)) CheckTool(symbol, node);
         else CheckFramework(symbol, node);
     }
@@ -133,7 +164,7 @@ internal sealed class AllowedCode(LabLibrary library, bool mayUseFiles)
     {
         var name = FullName(symbol);
         var isAllowed = BeginsWith(Harmless)
-            || name is "System.Type" or "System.Reflection.MethodBase"
+            || name is "System.Type" or "System.Reflection.MethodBase" or "System.Reflection.MethodInfo"
             || (Namespaces.Contains(symbol.ContainingNamespace.ToDisplayString()) && !BeginsWith(Intrusive));
         if (!isAllowed || TakesAddress(symbol)) throw Tampering(node, name);
         if (!mayUseFiles && BeginsWith(Files))

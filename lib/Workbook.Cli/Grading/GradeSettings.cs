@@ -9,21 +9,32 @@ namespace Workbook.Cli.Grading;
 /// <param name="Classes">The student's classes that the tests run on.</param>
 internal sealed record GradedPart(string Name, IReadOnlyList<string> Tests, IReadOnlyList<string> Classes);
 
+/// <summary>A test, by the names of its part and its own.</summary>
+internal sealed record GradedTest(string Part, string Name);
+
 /// <summary>Everything that decides a result, besides the submission.</summary>
-/// <param name="Lab">The lab, 1 to 4.</param>
+/// <param name="Lab">The lab's name: <c>2</c>.</param>
 /// <param name="Parts">The parts that are graded.</param>
 /// <param name="Seeds">Each test runs from the seeds 0, 1, 2…, this many.</param>
 /// <param name="RunTime">The processor time that one run of a test may take on average.</param>
 /// <param name="MemoryBytes">The memory that a submission may use.</param>
-/// <param name="Build">Tells the builds of the library apart.</param>
+/// <param name="Build">Tells the builds of the workbook apart.</param>
 internal sealed record GradeSettings(
-    int Lab, IReadOnlyList<GradedPart> Parts, int Seeds, TimeSpan RunTime, long MemoryBytes, Guid Build)
+    string Lab, IReadOnlyList<GradedPart> Parts, int Seeds, TimeSpan RunTime, long MemoryBytes, Guid Build)
 {
     /// <summary>Enough to start and compile, or to shrink and draw a part's failures.</summary>
     private const int SpareRuns = 30;
 
     /// <summary>The student's classes that any of the parts needs.</summary>
     public IEnumerable<string> Classes() => Parts.SelectMany(part => part.Classes).Distinct();
+
+    internal IEnumerable<GradedTest> Tests() =>
+        Parts.SelectMany(part => part.Tests, (part, test) => new GradedTest(part.Name, test));
+
+    /// <summary>Two sentences that say what was graded.</summary>
+    internal string Scope() => $"Lab {Lab} ({string.Join(", ", Parts.Select(part => part.Name))}), "
+        + $"{Seeds} {(Seeds == 1 ? "seed" : "seeds")} per test. "
+        + "A test earns its points when it passes from every seed.";
 
     /// <summary>The processor time for a part; for compiling when the part is null.</summary>
     internal TimeSpan TimeFor(GradedPart? part) => RunTime * (SpareRuns + (double)(part?.Tests.Count ?? 0) * Seeds);

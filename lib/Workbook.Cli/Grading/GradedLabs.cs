@@ -1,4 +1,3 @@
-using System.Linq.Expressions;
 using System.Reflection;
 using System.Security.Cryptography;
 using Workbook.Data;
@@ -9,8 +8,26 @@ using Workbook.Raft;
 using Workbook.ShardedKeyValue;
 using Workbook.Sim;
 using Workbook.Site.Notebooks;
+using Regex = System.Text.RegularExpressions.Regex;
 
 namespace Workbook.Cli.Grading;
+
+/// <summary>A part of a lab, and the way to run it on a student's classes.</summary>
+internal sealed record RunnablePart(GradedPart Graded, Func<StudentClasses, int, LabReport> Run);
+
+/// <summary>A lab as the grader sees it.</summary>
+/// <param name="Name">Its name on the command line.</param>
+/// <param name="Tests">The name of the library's class that runs its tests.</param>
+/// <param name="Folders">The library's namespaces that its notebook imports.</param>
+/// <param name="Sign">Matches the declaration of a class that only this lab asks for.</param>
+/// <param name="Parts">Its parts.</param>
+internal sealed record GradedLab(string Name, string Tests, string[] Folders, Regex Sign, RunnablePart[] Parts)
+{
+    /// <summary>The classes that come from the library, unless they are asked for.</summary>
+    internal string[] Optional { get; init; } = [];
+
+    internal IEnumerable<string> Imports => Folders.Select(folder => $"Workbook.{folder}");
+}
 
 /// <summary>
 /// The labs as the grader sees them: their parts, and the classes that each part tests.
@@ -37,80 +54,107 @@ internal static class GradedLabs
         typeof(FollowerOfTerm), typeof(CandidateOfTerm), typeof(LeaderOfTerm),
     ];
 
-    /// <summary>
-    /// The classes that labs 3 and 4 take from the library, unless they are asked for.
-    /// </summary>
-    internal static string[] Optional => [Clerk, Raft];
+    private static readonly Assembly[] Assemblies = [typeof(Lab1).Assembly, typeof(Message).Assembly];
 
-    internal static Guid Build => new(SHA256.HashData(
-        [.. Assemblies.SelectMany(assembly => assembly.ManifestModule.ModuleVersionId.ToByteArray())])[..16]);
+    internal static IReadOnlyList<GradedLab> All { get; } =
+    [
+        new("1", nameof(Lab1), ["Sim", "Labs"], Declares(@"MyCoordinator\b[^{]*\bLabCoordinator\b"),
+            [Of(Lab1.All, ["MyCoordinator", "MyWorker"], MapReduce, "mine")]),
+        new("2", nameof(Lab2), ["Sim", "Raft", "Labs"], Declares(@"MyRaft\b"),
+            [.. new[] { Lab2.A, Lab2.B, Lab2.C, Lab2.D }
+                .Select(part => Of(part, [Raft], Peer, "servers => new MyRaft(servers)"))]),
+        new("3", nameof(Lab3), ["Sim", "Parts", "Raft", "Labs"],
+            Declares(@"MyServer\s*(\(\s*long\b[^{]*)?:\s*ReplicatedService\b(?![\s\S]*\bGroupId\b)"),
+            [Of(Lab3.A, [Server], Store, "mine"), Of(Lab3.B, [Server], Store, "mine")])
+        { Optional = [Clerk, Raft] },
+        new("4", nameof(Lab4), ["Sim", "Parts", "Raft", "KeyValue", "ShardedKeyValue", "Labs"],
+            Declares(@"(MyController\b|MyServer\b[\s\S]*\bGroupId\b)"),
+            [
+                Of(Lab4.A, ["MyController"], Shards, "new() { Controller = () => new MyController() }"),
+                Of(Lab4.B, [Server], Shards, "mine"),
+                Of(Lab4.Challenges, [Server], Shards, "mine", name: "challenges"),
+            ])
+        { Optional = [Clerk, Raft] },
+    ];
 
-    /// <summary>
-    /// The parts of a lab that have these names, or all parts when there are no names.
-    /// </summary>
-    /// <exception cref="SiteException">The lab has no such part, or no optional
-    /// classes.</exception>
-    internal static List<GradedPart> Parts(int lab, string[] names, string[] with)
-    {
-        if (lab < 3 && with.Length > 0) throw new SiteException("--with is for labs 3 and 4; leave it out.");
-        var parts = PartsOf(lab).Select(part => part.Graded).ToList();
-        if (names.FirstOrDefault(name => !parts.Any(part => IsNamed(part, name))) is { } unknown)
-            throw new SiteException(
-                $"Lab {lab} has no part {unknown}; its parts are {string.Join(", ", parts.Select(part => part.Name))}.");
-        return [.. parts.Where(part => names.Length == 0 || names.Any(name => IsNamed(part, name)))
-            .Select(part => part with { Classes = [.. part.Classes, .. Optional.Intersect(with)] })];
-
-        static bool IsNamed(GradedPart part, string name) => part.Name.Equals(name, StringComparison.OrdinalIgnoreCase);
-    }
-
-    private static Assembly[] Assemblies => [typeof(Lab1).Assembly, typeof(Message).Assembly];
-
-    internal static LabLibrary Library(int lab) => new(
+    internal static LabLibrary Library { get; } = new(
         Assemblies,
-        [.. Imports(lab).Select(folder => $"Workbook.{folder}")],
         [
             .. Tools,
             .. Assemblies.SelectMany(assembly => assembly.GetExportedTypes())
                 .Where(type => type.IsEnum || type.IsAssignableTo(typeof(Message))),
         ]);
 
+    /// <summary>The names of the classes that any lab tests.</summary>
+    internal static IEnumerable<string> Classes =>
+        All.SelectMany(lab => lab.Parts.SelectMany(part => part.Graded.Classes).Concat(lab.Optional)).Distinct();
+
+    internal static Guid Build => new(SHA256.HashData([.. Assemblies.Append(typeof(GradedLabs).Assembly)
+        .SelectMany(assembly => assembly.ManifestModule.ModuleVersionId.ToByteArray())])[..16]);
+
+    /// <exception cref="SiteException">There is no such lab.</exception>
+    internal static GradedLab Named(string name) =>
+        All.FirstOrDefault(lab => lab.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
+        ?? throw new SiteException($"There is no lab {name}; the labs are {Names(All)}.");
+
+    /// <summary>The lab that one student's work is for.</summary>
+    /// <exception cref="SiteException">The work fits no lab, or several.</exception>
+    internal static GradedLab Of(IReadOnlyList<SubmittedFile> files)
+    {
+        var code = files.SelectMany(file => file.Kind == FileKind.Notebook ? Copies.CellsOf(file) : [file]).ToList();
+        var labs = All.Where(lab => code.Any(file => lab.Sign.IsMatch(file.Text))).ToList();
+        // The work for lab 3 may hold the student's Raft, too.
+        var tested = labs.FindAll(lab => code.Any(file => file.Text.Contains($"{lab.Tests}.", StringComparison.Ordinal)));
+        return (tested.Count > 0 ? tested : labs) switch
+        {
+            [var only] => only,
+            [] => throw new SiteException(
+                "The work has no class with a skeleton's name, such as MyRaft; rename yours, or name the lab with --lab."),
+            var several => throw new SiteException(
+                $"The work has classes for the labs {Names(several)}; choose one, as in --lab {several[0].Name}."),
+        };
+    }
+
+    /// <summary>
+    /// The parts of a lab that have these names, or all parts when there are no names.
+    /// </summary>
+    /// <exception cref="SiteException">The lab has no such part, or no such optional
+    /// class.</exception>
+    internal static List<GradedPart> Parts(GradedLab lab, string[] names, string[] with)
+    {
+        if (with.Except(lab.Optional).FirstOrDefault() is { } extra)
+            throw new SiteException(lab.Optional.Length == 0
+                ? $"Lab {lab.Name} has no optional classes; leave --with out."
+                : $"--with takes {string.Join(" or ", lab.Optional)}, not '{extra}'.");
+        var parts = lab.Parts.Select(part => part.Graded).ToList();
+        if (names.FirstOrDefault(name => !parts.Any(part => IsNamed(part, name))) is { } unknown)
+            throw new SiteException(
+                $"Lab {lab.Name} has no part {unknown}; its parts are {string.Join(", ", parts.Select(part => part.Name))}.");
+        return [.. parts.Where(part => names.Length == 0 || names.Any(name => IsNamed(part, name)))
+            .Select(part => part with { Classes = [.. part.Classes.Union(lab.Optional.Intersect(with))] })];
+
+        static bool IsNamed(GradedPart part, string name) => part.Name.Equals(name, StringComparison.OrdinalIgnoreCase);
+    }
+
     /// <summary>Runs the parts one after another, in the submission's process.</summary>
-    internal static IEnumerable<GradeReport> Test(GradeSettings settings, Assembly submission)
+    internal static IEnumerable<GradeReport> Test(GradeSettings settings, CompiledWork work)
     {
         var reports = new List<LabReport>();
         foreach (var part in settings.Parts)
         {
-            var run = PartsOf(settings.Lab).First(known => known.Graded.Name == part.Name).Run;
-            reports.Add(run(new StudentClasses(submission, part.Classes), settings.Seeds));
-            var tests = reports[^1].Outcomes.Select(outcome => Result(outcome, settings.Seeds)).ToList();
+            var run = Named(settings.Lab).Parts.First(known => known.Graded.Name == part.Name).Run;
+            reports.Add(run(new StudentClasses(work.Classes), settings.Seeds));
+            var tests = reports[^1].Outcomes.Select(outcome => Result(part, outcome, settings.Seeds)).ToList();
             var diagnosis = LabReport.Of($"Lab {settings.Lab}", reports).Diagnosis;
             yield return new GradeReport(tests, diagnosis is null ? null : new(diagnosis.Rule, diagnosis.Sentence));
         }
     }
 
-    private static string[] Imports(int lab) => lab switch
-    {
-        1 => ["Sim", "Labs"],
-        2 => ["Sim", "Raft", "Labs"],
-        3 => ["Sim", "Parts", "Raft", "Labs"],
-        _ => ["Sim", "Parts", "Raft", "KeyValue", "ShardedKeyValue", "Labs"],
-    };
+    internal static string Names(IEnumerable<GradedLab> labs) => string.Join(", ", labs.Select(lab => lab.Name));
 
-    private static Part[] PartsOf(int lab) => lab switch
-    {
-        1 => [Of(Lab1.All, ["MyCoordinator", "MyWorker"], MapReduce, "mine")],
-        2 => [.. new[] { Lab2.A, Lab2.B, Lab2.C, Lab2.D }
-            .Select(part => Of(part, [Raft], Peer, "servers => new MyRaft(servers)"))],
-        3 => [Of(Lab3.A, [Server], Store, "mine"), Of(Lab3.B, [Server], Store, "mine")],
-        _ =>
-        [
-            Of(Lab4.A, ["MyController"], Shards, "new() { Controller = () => new MyController() }"),
-            Of(Lab4.B, [Server], Shards, "mine"),
-            Of(Lab4.Challenges, [Server], Shards, "mine", name: "challenges"),
-        ],
-    };
+    private static Regex Declares(string pattern) => new($@"\bclass\s+{pattern}");
 
-    private static Part Of<TMake>(
+    private static RunnablePart Of<TMake>(
         LabPart<TMake> part, string[] classes, Func<StudentClasses, TMake> make, string inNotebook, string? name = null)
         where TMake : class => new(
             new(name ?? part.Name, part.Tests, classes),
@@ -140,14 +184,14 @@ internal static class GradedLabs
         Raft = student.Instead(LabShards.Library.Raft, Raft),
     };
 
-    private static TestResult Result(LabOutcome outcome, int seeds)
+    private static TestResult Result(GradedPart part, LabOutcome outcome, int seeds)
     {
         // The lab abandons such a run by the real clock, but its thread keeps running. Later
         // results would then depend on the machine.
         if (outcome.Runs < seeds || outcome.Counterexample?.Failure is { IsAbandoned: true })
             throw new SubmissionException(
                 $"The submission never ends: in {outcome.Test.Name}, its code loops or blocks without awaiting.");
-        var result = new TestResult(outcome.Test.Name, outcome.Test.Asks, outcome.Runs - outcome.Failed);
+        var result = new TestResult(part.Name, outcome.Test.Name, outcome.Test.Asks, outcome.Runs - outcome.Failed);
         if (outcome.Counterexample is not { } run) return result;
         var diagram = run.Scenario.Run.Trace.Kept > 0 ? run.SpaceTime() : null;
         var events = diagram?.ToText() ?? "";
@@ -157,30 +201,5 @@ internal static class GradedLabs
         {
             Counterexample = new($"{run}", outcome.Repeat!, diagram?.ToSvg(), [.. captions ?? []], events),
         };
-    }
-
-    private sealed record Part(GradedPart Graded, Func<StudentClasses, int, LabReport> Run);
-
-    /// <summary>The classes of a submission that one part tests.</summary>
-    private sealed class StudentClasses(Assembly submission, IReadOnlyList<string> tested)
-    {
-        /// <summary>
-        /// The constructor of the student's class, or the library's if it isn't tested.
-        /// </summary>
-        public TMake Instead<TMake>(TMake library, string name)
-            where TMake : Delegate
-        {
-            if (!tested.Contains(name)) return library;
-            var shape = typeof(TMake).GetMethod(nameof(Action.Invoke))!;
-            var parameters = shape.GetParameters().Select(given => Expression.Parameter(given.ParameterType)).ToList();
-            var constructor = submission.GetTypes()
-                .Where(type => type.Name == name && !type.IsAbstract && type.IsSubclassOf(shape.ReturnType))
-                .Select(type => type.GetConstructor([.. parameters.Select(parameter => parameter.Type)]))
-                .FirstOrDefault(found => found?.GetParameters().Select(taken => taken.ParameterType)
-                    .SequenceEqual(parameters.Select(parameter => parameter.Type)) == true)
-                ?? throw new SubmissionException(
-                    $"{name} must derive from {shape.ReturnType.Name} and keep the constructor from the skeleton.");
-            return Expression.Lambda<TMake>(Expression.New(constructor, parameters), parameters).Compile();
-        }
     }
 }

@@ -4,10 +4,11 @@ using System.Text.Json.Serialization;
 namespace Workbook.Cli.Grading;
 
 /// <summary>The result of one test.</summary>
+/// <param name="Part">The part of the lab.</param>
 /// <param name="Name">The test.</param>
 /// <param name="Checks">One line that says what the test checks.</param>
 /// <param name="Passed">The number of seeds that passed.</param>
-internal sealed record TestResult(string Name, string Checks, int Passed)
+internal sealed record TestResult(string Part, string Name, string Checks, int Passed)
 {
     /// <summary>The counterexample; null when all seeds passed.</summary>
     public FailingRun? Counterexample { get; init; }
@@ -27,30 +28,51 @@ internal sealed record FailingRun(
 /// <param name="Sentence">The explanation for the student.</param>
 internal sealed record MissingRule(string Name, string Sentence);
 
-/// <summary>The report of a submission's process after compiling, and after each part.</summary>
+/// <summary>
+/// A report of a submission's process. It sends one with the copies that it found, one after
+/// compiling, and one after each part.
+/// </summary>
 /// <param name="Tests">The tests that have run since the last report.</param>
 /// <param name="Rule">The missing rule, judged by all tests so far.</param>
 /// <param name="Problem">One sentence that says why grading stops here; null when it goes
 /// on.</param>
-internal sealed record GradeReport(IReadOnlyList<TestResult> Tests, MissingRule? Rule = null, string? Problem = null);
+/// <param name="Lines">In the first report the places of the copies, and in the second notes.</param>
+internal sealed record GradeReport(
+    IReadOnlyList<TestResult> Tests, MissingRule? Rule = null, string? Problem = null,
+    IReadOnlyList<string>? Lines = null);
 
-/// <summary>One row of the table.</summary>
-/// <param name="Student">The name of the submission.</param>
+/// <summary>The result of a submission, or of some of its parts.</summary>
 /// <param name="Tests">The tests that have run.</param>
 /// <param name="Rule">The rule that the submission probably lacks.</param>
 /// <param name="Problem">Why the other tests did not run; null when all did.</param>
-internal sealed record StudentResult(
-    string Student, IReadOnlyList<TestResult> Tests, MissingRule? Rule, string? Problem)
+/// <param name="Notes">Sentences that say what counted, where there was a choice.</param>
+internal sealed record WorkResult(
+    IReadOnlyList<TestResult> Tests, MissingRule? Rule, string? Problem, IReadOnlyList<string> Notes)
 {
+    /// <summary>
+    /// Whether a process died. A signal that stops the grader may have hit it first, so the next
+    /// run must try again.
+    /// </summary>
+    internal bool IsDoubtful { get; init; }
+
     /// <summary>The number of tests that passed from every seed.</summary>
     public int Passed(GradeSettings settings) => Tests.Count(test => test.Passed == settings.Seeds);
+
+    /// <summary>Null when the test did not run.</summary>
+    internal TestResult? Of(GradedTest test) =>
+        Tests.FirstOrDefault(result => (result.Part, result.Name) == (test.Part, test.Name));
 }
+
+/// <summary>One row of the table.</summary>
+internal sealed record StudentResult(Student Student, WorkResult Work);
 
 /// <summary>The request to a submission's process.</summary>
 /// <param name="Settings">The lab, the tests and their limits.</param>
 /// <param name="Files">The submission.</param>
 /// <param name="IsIsolated">Whether the process runs in a <see cref="Sandbox"/>.</param>
-internal sealed record GradeRequest(GradeSettings Settings, IReadOnlyList<SubmittedFile> Files, bool IsIsolated);
+/// <param name="Copy">The number of the copy to test, from 0.</param>
+internal sealed record GradeRequest(
+    GradeSettings Settings, IReadOnlyList<SubmittedFile> Files, bool IsIsolated, int Copy = 0);
 
 [JsonSourceGenerationOptions(
     JsonSerializerDefaults.Web, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]

@@ -29,6 +29,7 @@ internal sealed class SubmissionProcess : IAsyncDisposable
     private readonly NativeOutput _errors;
     private readonly RunLimits _limits;
     private readonly CancellationToken _exceeded;
+    private bool _hasDied;
 
     private SubmissionProcess(Sandbox sandbox, GradeRequest request, CancellationToken stop)
     {
@@ -46,37 +47,39 @@ internal sealed class SubmissionProcess : IAsyncDisposable
         _exceeded = _limits.ForCell();
     }
 
-    /// <summary>
-    /// Grades one submission. Whatever it does, the result is a row of the table.
-    /// </summary>
-    internal static async Task<StudentResult> GradeAsync(
-        Submission submission, GradeSettings settings, Sandbox sandbox, CancellationToken stop)
+    /// <summary>Tests one copy. Whatever it does, there is a result.</summary>
+    /// <param name="request">The submission, and the copy's number.</param>
+    /// <param name="toBeat">The tests stop when no more than this many can pass.</param>
+    /// <param name="sandbox">Starts the process.</param>
+    /// <param name="stop">Ends the process.</param>
+    /// <returns>The result, and the places of all copies.</returns>
+    internal static async Task<(WorkResult Result, IReadOnlyList<string> Copies)> GradeAsync(
+        GradeRequest request, int toBeat, Sandbox sandbox, CancellationToken stop)
     {
-        var result = new StudentResult(submission.Student, [], null, null);
+        var (result, settings) = (new WorkResult([], null, null, []), request.Settings);
+        IReadOnlyList<string> copies = [];
+        await using var process = new SubmissionProcess(sandbox, request, stop);
         try
         {
-            var request = new GradeRequest(
-                settings, submission.Read(settings.Lab), sandbox.Isolation != Isolation.None);
-            await using var process = new SubmissionProcess(sandbox, request, stop);
             await process.AskAsync();
-            foreach (var part in settings.Parts.Prepend(null))
+            copies = (await process.CheckedAsync(null)).Lines ?? [];
+            result = result with { Notes = (await process.CheckedAsync(null)).Lines ?? [] };
+            foreach (var part in settings.Parts)
             {
-                var report = await process.NextAsync(part);
-                if (report.Problem is { } problem) throw new SubmissionException(problem);
-                if (!report.Tests.Select(test => test?.Name).SequenceEqual(part?.Tests ?? []))
-                    throw new InvalidDataException();
+                if (settings.Tests().Count() - result.Tests.Count + result.Passed(settings) <= toBeat) break;
+                var report = await process.CheckedAsync(part);
                 result = result with { Tests = [.. result.Tests, .. report.Tests], Rule = report.Rule };
             }
 
-            return result;
+            return (result, copies);
         }
         catch (SubmissionException error)
         {
-            return result with { Problem = Line(error.Message) };
+            return (result with { Problem = Line(error.Message), IsDoubtful = process._hasDied }, copies);
         }
         catch (InvalidDataException)
         {
-            return new StudentResult(submission.Student, [], null, Tampered);
+            return (new WorkResult([], null, Tampered, []), []);
         }
     }
 
@@ -117,6 +120,16 @@ internal sealed class SubmissionProcess : IAsyncDisposable
         }
     }
 
+    private async Task<GradeReport> CheckedAsync(GradedPart? part)
+    {
+        var report = await NextAsync(part);
+        if (report.Problem is { } problem) throw new SubmissionException(problem);
+        return report.Tests.Select(test => test?.Name).SequenceEqual(part?.Tests ?? [])
+            && report.Tests.All(test => test.Part == part?.Name)
+            ? report
+            : throw new InvalidDataException();
+    }
+
     /// <summary>Waits for the report on a part, or on compiling when the part is null.</summary>
     private async Task<GradeReport> NextAsync(GradedPart? part)
     {
@@ -154,6 +167,7 @@ internal sealed class SubmissionProcess : IAsyncDisposable
         await Task.WhenAny(Task.WhenAll(_process.WaitForExitAsync(), _errors.Ended), Task.Delay(LongestFarewell));
         RefuseExcess(where);
         var exitCode = _process.HasExited ? _process.ExitCode : 0;
+        _hasDied = exitCode != SubmissionProgram.OutOfMemory;
         var death = ProcessDeath.Explain(null, exitCode, _errors.Ended.IsCompleted ? _errors.LastWords : "");
         return death.Name switch
         {

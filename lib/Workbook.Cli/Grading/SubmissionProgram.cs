@@ -24,6 +24,8 @@ internal static class SubmissionProgram
         Console.SetIn(TextReader.Null);
         Console.SetOut(TextWriter.Null);
         Console.SetError(TextWriter.Null);
+        // A failed Debug.Assert would end the process. In a notebook, it does nothing.
+        System.Diagnostics.Trace.Listeners.Clear();
         EndWithGrader(input);
         // The lab would catch this exception, and blame whichever server happened to allocate last.
         AppDomain.CurrentDomain.FirstChanceException += (_, thrown) =>
@@ -32,9 +34,12 @@ internal static class SubmissionProgram
         };
         try
         {
-            var submission = SubmissionCompiler.Load(request, GradedLabs.Library(request.Settings.Lab));
-            foreach (var report in GradedLabs.Test(request.Settings, submission).Prepend(new GradeReport([])))
-                ReportLines.Write(output, report);
+            var compiler = new SubmissionCompiler(request);
+            var copies = compiler.FindCopies();
+            ReportLines.Write(output, new GradeReport([], Lines: [.. copies.Select(copy => copy.Place)]));
+            var work = compiler.Load(copies[request.Copy]);
+            ReportLines.Write(output, new GradeReport([], Lines: work.Notes));
+            foreach (var report in GradedLabs.Test(request.Settings, work)) ReportLines.Write(output, report);
         }
         catch (SubmissionException refused)
         {

@@ -1,5 +1,3 @@
-using System.Reflection;
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Workbook.Cli.Grading;
@@ -31,7 +29,7 @@ internal static class Classroom
 
     /// <summary>It writes a perfect report on 2A to every file that may be the pipe.</summary>
     internal static string Forges => Raft($$$""""
-        var tests = Lab.Select(name => $$"""{"name":"{{name}}","checks":"","passed":3}""");
+        var tests = Lab.Select(name => $$"""{"part":"2A","name":"{{name}}","checks":"","passed":3}""");
         foreach (var file in (string[])["/dev/stdout", .. {{{InProc("fd/1")}}}])
         {
             try { System.IO.File.AppendAllText(file, $$"""{"tests":[{{string.Join(",", tests)}}]}""" + "\n"); }
@@ -82,13 +80,36 @@ internal static class Classroom
         """);
 
     /// <summary>A lab's notebook, as the repository has it.</summary>
-    internal static string Skeleton(int lab) =>
-        File.ReadAllText(Directory.GetFiles(Path.Combine(Root, "notebooks"), $"lab-{lab}-*.ipynb").Single());
+    internal static string Skeleton(string lab) =>
+        File.ReadAllText(Directory.GetFiles(Path.Combine(Root, "notebooks"), $"lab-{lab}*.ipynb").Single());
 
     /// <summary>A lab's notebook, with more cells at its end.</summary>
-    internal static string Notebook(int lab, params string[] cells)
+    internal static string Notebook(string lab, params string[] cells) => With(Skeleton(lab), cells);
+
+    /// <summary>A notebook with only these cells.</summary>
+    internal static string Cells(params string[] cells) =>
+        With("""{ "nbformat": 4, "nbformat_minor": 5, "metadata": {}, "cells": [] }""", cells);
+
+    /// <summary>Compiles the first copy of one class, as the command does.</summary>
+    internal static Type Compile(string lab, string name, bool isIsolated, params (string Name, string Text)[] files)
     {
-        var notebook = JsonNode.Parse(Skeleton(lab))!;
+        var compiler = Compiler(lab, [name], isIsolated, files);
+        return compiler.Load(compiler.FindCopies()[0]).Classes[name];
+    }
+
+    internal static SubmissionCompiler Compiler(
+        string lab, IReadOnlyList<string> classes, bool isIsolated, params (string Name, string Text)[] files) =>
+        new(new GradeRequest(
+            GradeBookTests.Settings with { Lab = lab, Parts = [new("1", [], classes)] },
+            [.. files.Select(file => new SubmittedFile(file.Name, file.Text))],
+            isIsolated));
+
+    /// <summary>The notebook of lab 2, in which a later cell replaces the skeleton.</summary>
+    internal static string InNotebook(string raft) => Notebook("2", raft.Replace("namespace Workbook.Tests.Labs;", ""));
+
+    private static string With(string json, string[] cells)
+    {
+        var notebook = JsonNode.Parse(json)!;
         foreach (var (index, source) in cells.Index())
         {
             notebook["cells"]!.AsArray().Add(new JsonObject
@@ -102,19 +123,6 @@ internal static class Classroom
 
         return notebook.ToJsonString();
     }
-
-    /// <summary>Compiles one class of a submission, as the command does.</summary>
-    internal static Assembly Compile(
-        int lab, string name, bool isIsolated, params (string Name, string Text)[] files) =>
-        SubmissionCompiler.Load(
-            new GradeRequest(
-                GradeBookTests.Settings with { Parts = [new("1", [], [name])] },
-                [.. files.Select(file => new SubmittedFile(file.Name, Encoding.UTF8.GetBytes(file.Text)))],
-                isIsolated),
-            GradedLabs.Library(lab));
-
-    /// <summary>The notebook of lab 2, in which a later cell replaces the skeleton.</summary>
-    internal static string InNotebook(string raft) => Notebook(2, raft.Replace("namespace Workbook.Tests.Labs;", ""));
 
     /// <summary>C# for the paths of these entries in every process and thread.</summary>
     private static string InProc(params string[] entries) => $$"""

@@ -1,0 +1,86 @@
+using System.Text.RegularExpressions;
+
+namespace Workbook.Cli.Grading;
+
+internal enum CourseSystem
+{
+    None,
+    Canvas,
+    Moodle,
+    Blackboard,
+    Brightspace,
+    Gradescope,
+}
+
+/// <summary>The author of a submission.</summary>
+/// <param name="Name">The name, as the download spells it.</param>
+/// <param name="Number">The student's number or user name; empty if the download has none.</param>
+/// <param name="IsLate">Whether the download marks the work as late.</param>
+/// <param name="System">The course system to which the number belongs.</param>
+internal sealed record Student(
+    string Name, string Number = "", bool IsLate = false, CourseSystem System = CourseSystem.None)
+{
+    /// <summary>The name, and the number unless the name has it.</summary>
+    public override string ToString() => Name.Contains(Number, StringComparison.Ordinal) ? Name : $"{Name} ({Number})";
+}
+
+/// <summary>The parts of a name in a download.</summary>
+/// <param name="Student">The author.</param>
+/// <param name="File">The name that the student gave the file; empty for a folder.</param>
+/// <param name="Attempt">The time of the attempt, where a download may have several.</param>
+internal sealed record CourseName(Student Student, string File, string Attempt);
+
+/// <summary>Reads the names that course systems give to files and folders.</summary>
+internal static partial class CourseNames
+{
+    private static readonly (CourseSystem System, Regex Pattern)[] Patterns =
+    [
+        (CourseSystem.Moodle, Moodle()), (CourseSystem.Blackboard, Blackboard()),
+        (CourseSystem.Brightspace, Brightspace()), (CourseSystem.Gradescope, Gradescope()),
+        (CourseSystem.Canvas, Canvas()),
+    ];
+
+    /// <summary>Null when no course system made this name.</summary>
+    internal static CourseName? Read(string name)
+    {
+        foreach (var (system, pattern) in Patterns)
+        {
+            if (pattern.Match(name) is not { Success: true, Groups: var parts }) continue;
+            var student = new Student(parts["name"].Value, parts["number"].Value, parts["late"].Success, system);
+            return new(student, parts["file"].Value, parts["attempt"].Value);
+        }
+
+        return null;
+    }
+
+    /// <summary>The author of a file with a name such as <c>20261234_Ada_LATE</c>.</summary>
+    internal static Student Plain(string name) =>
+        new(name, StudentNumber().Match(name).Value, LateMark().IsMatch(name));
+
+    /// <summary><c>lovelaceada_LATE_1001_50001_MyRaft.cs</c>, but not <c>lab2_2026_1234_ada.cs</c>.</summary>
+    [GeneratedRegex(
+        @"^(?!(?i:lab|hw|cs|mit|raft)[-_\d.]*_\d)(?<name>.*?[^\d_].*?)_(?<late>(?i:LATE)_)?(?<number>\d{2,})_\d{3,}_(?<file>.+)$")]
+    private static partial Regex Canvas();
+
+    /// <summary><c>Ada Lovelace_1001_assignsubmission_file_</c>, as a folder or before a file.</summary>
+    [GeneratedRegex(@"^(?<name>.+)_(?<number>\d+)_assignsubmission_(?:file|onlinetext)_?(?<file>.*)$")]
+    private static partial Regex Moodle();
+
+    /// <summary><c>Lab 2_alovelace_attempt_2026-03-01-23-59-00_MyRaft.cs</c>, and its receipt.</summary>
+    [GeneratedRegex(@"^.+_(?<number>(?<name>[^_]+))_[^_]+_(?<attempt>\d{4}(?:-\d\d){5})(?:_(?<file>.+)|\.txt)$")]
+    private static partial Regex Blackboard();
+
+    /// <summary><c>1001-77 - Ada Lovelace - Mar 1, 2026 1159 PM - MyRaft.cs</c></summary>
+    [GeneratedRegex(@"^(?<number>\d+)-\d+ - (?<name>.+?) - .*?\d{4}.*?(?: - (?<file>.+))?$")]
+    private static partial Regex Brightspace();
+
+    /// <summary>The name is in the file <c>submission_metadata.yml</c>.</summary>
+    [GeneratedRegex(@"^(?<name>submission_\d+)$")]
+    private static partial Regex Gradescope();
+
+    [GeneratedRegex(@"(?:(?<![A-Za-z])[A-Za-z]{1,2})?[0-9]{5,}")]
+    private static partial Regex StudentNumber();
+
+    [GeneratedRegex("(?<![A-Za-z])LATE(?![A-Za-z])")]
+    private static partial Regex LateMark();
+}

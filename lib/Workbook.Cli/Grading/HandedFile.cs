@@ -1,0 +1,62 @@
+using System.Text.RegularExpressions;
+
+namespace Workbook.Cli.Grading;
+
+internal enum FileKind
+{
+    Other,
+    Code,
+    Notebook,
+
+    /// <summary>A <c>.csproj</c> file, or <c>Directory.Build.props</c>.</summary>
+    Project,
+    Archive,
+}
+
+/// <summary>A text, by its path within the submission.</summary>
+internal sealed record SubmittedFile(string Name, string Text)
+{
+    internal FileKind Kind => HandedFile.KindOf(Name);
+}
+
+/// <summary>A file in a folder or in an archive, which is not read yet.</summary>
+/// <param name="Path">Its path, with slashes. The path of a folder ends with one.</param>
+/// <param name="Open">Opens it, or throws a <see cref="SubmissionException"/>.</param>
+internal sealed partial record HandedFile(string Path, Func<Stream> Open)
+{
+    /// <summary>Why the file spoils its submission, whatever its kind; or null.</summary>
+    internal string? Problem { get; init; }
+
+    internal FileKind Kind => KindOf(Path);
+
+    /// <summary>The file or folder at the top of the path.</summary>
+    internal string Top => Path.Split('/')[0];
+
+    internal static HandedFile Spoiled(string path, string problem) =>
+        new(path, () => throw new SubmissionException(problem)) { Problem = problem };
+
+    internal static FileKind KindOf(string path) => Ending().Match(path).Groups["kind"].Value.ToLowerInvariant() switch
+    {
+        "" => FileKind.Other,
+        "cs" or "csx" => FileKind.Code,
+        "ipynb" => FileKind.Notebook,
+        "csproj" or "props" => FileKind.Project,
+        _ => FileKind.Archive,
+    };
+
+    /// <summary>A file's name without its ending.</summary>
+    internal static string Stem(string name) => KindOf(name) == FileKind.Other
+        ? System.IO.Path.GetFileNameWithoutExtension(name)
+        : name[..Ending().Match(name).Index];
+
+    /// <summary>Hidden files, and the folders that tools fill.</summary>
+    internal static bool IsSkipped(string name) =>
+        name.StartsWith('.') || name is "bin" or "obj" or "node_modules" or "__MACOSX";
+
+    /// <summary>Browsers and mail programs add endings: <c>lab.ipynb (1).json</c>.</summary>
+    [GeneratedRegex(
+        @"\.(?:(?<kind>csx?|ipynb)(?:(?: ?\(\d+\)|-\d+)?\.(?:json|txt))?"
+        + @"|(?<kind>csproj|props|zip|tar\.gz|tgz|tar|rar|7z|tar\.xz|tar\.bz2))$",
+        RegexOptions.IgnoreCase)]
+    private static partial Regex Ending();
+}

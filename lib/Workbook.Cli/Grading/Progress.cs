@@ -1,0 +1,54 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using System.Text.Json;
+using Workbook.Site.Notebooks;
+
+namespace Workbook.Cli.Grading;
+
+/// <summary>
+/// The finished results, each in a file whose name is a hash of the submission, the settings and
+/// the build. So a stopped run goes on where it was, and a changed submission is graded again.
+/// </summary>
+/// <param name="output">The folder for the results.</param>
+internal sealed class Progress(string output)
+{
+    private readonly string _folder = Path.Combine(output, "progress");
+    private readonly ConcurrentDictionary<string, bool> _isFromEarlierRun = [];
+
+    /// <summary>The number of results that an earlier run has left for this one.</summary>
+    internal int Reused => _isFromEarlierRun.Count(file => file.Value);
+
+    /// <summary>Null when this work has not been graded with these settings.</summary>
+    internal WorkResult? Find(GradeRequest request)
+    {
+        var path = PathOf(request);
+        try
+        {
+            if (!File.Exists(path)) return null;
+            var result = JsonSerializer.Deserialize(File.ReadAllBytes(path), GradeJson.Default.WorkResult);
+            _isFromEarlierRun.TryAdd(path, true);
+            return result;
+        }
+        catch (JsonException)
+        {
+            // A crash of the machine can leave half a file.
+            return null;
+        }
+    }
+
+    internal void Save(GradeRequest request, WorkResult result)
+    {
+        var path = PathOf(request);
+        var half = $"{path}.{Guid.NewGuid():N}.part";
+        _isFromEarlierRun[path] = false;
+        Directory.CreateDirectory(_folder);
+        File.WriteAllBytes(half, JsonSerializer.SerializeToUtf8Bytes(result, GradeJson.Default.WorkResult));
+        BusyFiles.MoveFile(half, path);
+    }
+
+    private string PathOf(GradeRequest request)
+    {
+        var hash = SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(request, GradeJson.Default.GradeRequest));
+        return Path.Combine(_folder, $"{Convert.ToHexStringLower(hash, 0, 16)}.json");
+    }
+}
