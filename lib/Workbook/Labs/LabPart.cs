@@ -18,8 +18,10 @@ public sealed class LabPart<TMake> : IDisplay
     internal LabPart(string name, string lab, TMake own, IReadOnlyList<LabScript<TMake>> scripts) =>
         (Name, _lab, _own, _scripts) = (name, lab, own, scripts);
 
-    /// <summary>The part's name: <c>2A</c>.</summary>
+    /// <summary>The part's name: <c>2A</c>, or <c>Lock A</c>.</summary>
     public string Name { get; }
+
+    private string Title => char.IsDigit(Name[0]) ? $"Lab {Name}" : Name;
 
     /// <summary>The names of its tests.</summary>
     public IReadOnlyList<string> Tests => [.. _scripts.Select(script => script.Name)];
@@ -32,7 +34,7 @@ public sealed class LabPart<TMake> : IDisplay
     /// </param>
     public LabReport Run(
         TMake? make = null, int seeds = 20, [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        LabReport.Of($"Lab {Name}", [.. _scripts.Select(script => On(script, make, expression))], seeds);
+        LabReport.Of(Title, [.. _scripts.Select(script => On(script, make, expression))], seeds);
 
     /// <summary>One of the tests in this part.</summary>
     /// <param name="name">The test's name.</param>
@@ -44,16 +46,16 @@ public sealed class LabPart<TMake> : IDisplay
     public LabTest Test(
         string name, TMake? make = null, [CallerArgumentExpression(nameof(make))] string expression = "") => On(
             _scripts.FirstOrDefault(script => script.Name == name)
-                ?? throw new ArgumentException($"Lab {Name} has no {name}; it has {string.Join(", ", Tests)}."),
+                ?? throw new ArgumentException($"{Title} has no {name}; it has {string.Join(", ", Tests)}."),
             make, expression);
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() =>
-        Draw.Table.Of($"Lab {Name}", _scripts, ("test", script => script.Name), ("asks for", script => script.Asks))
+        Draw.Table.Of(Title, _scripts, ("test", script => script.Name), ("asks for", script => script.Asks))
             .ToMimeBundle();
 
     /// <summary><c>Lab 2A: TestInitialElection, TestReElection, TestManyElections</c></summary>
-    public override string ToString() => $"Lab {Name}: {string.Join(", ", Tests)}";
+    public override string ToString() => $"{Title}: {string.Join(", ", Tests)}";
 
     internal LabTest On(LabScript<TMake> script, TMake? make, string expression) =>
         script.On(make ?? _own, _own, _lab, Name, make is null ? "" : expression);

@@ -31,8 +31,13 @@ public sealed class LabTest
     /// <summary>The part of a lab that it belongs to: <c>2A</c>.</summary>
     internal string Part { get; init; } = "0";
 
-    /// <summary>The number of its lab.</summary>
-    internal int Lab => Part[0] - '0';
+    /// <summary>The number of its lab. The labs that are named by subject follow lab 4.</summary>
+    internal int Lab => Part.Split(' ')[0] switch
+    {
+        "Lock" => LockLab.Number,
+        "Commit" => CommitLab.Number,
+        _ => Part[0] - '0',
+    };
 
     internal Func<ulong, string> Repeat { get; }
 

@@ -20,6 +20,10 @@ internal static class MessageShape
     /// <summary>The estimated size of a message: 8 bytes per number, and 1 per character.</summary>
     public static long Bytes(Message message) => Bytes(message, 0);
 
+    /// <summary>The estimated size of the fields that a process has added to its base.</summary>
+    public static long StateBytes(Process process) => FieldsOf(process.GetType())
+        .Where(field => field.DeclaringType != typeof(Process)).Sum(field => Bytes(field.GetValue(process), 0));
+
     /// <summary>
     /// A hash of the content, valid within one process; 0 for immutable messages.
     /// </summary>
@@ -36,6 +40,8 @@ internal static class MessageShape
         null => 1,
         string text => text.Length,
         NodeId node => node.Name?.Length ?? 0,
+        // These lead into the simulator.
+        IHost or Process or Alarm or Task or Delegate => 8,
         _ when depth > Deepest || value.GetType().IsPrimitive || value is Enum => 8,
         IEnumerable items => items.Cast<object?>().Sum(item => Bytes(item, depth + 1)),
         _ => FieldsOf(value.GetType()).Sum(field => Bytes(field.GetValue(value), depth + 1)),

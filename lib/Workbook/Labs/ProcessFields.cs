@@ -55,7 +55,8 @@ internal static class ProcessFields
         _ => OfReaders(service),
     };
 
-    private static IEnumerable<(string Field, ReplayView View)> OfReaders(Process process)
+    /// <summary>The fields that the reader has declared; none in the library's classes.</summary>
+    public static IEnumerable<(string Field, ReplayView View)> OfReaders(object process)
     {
         foreach (var (name, field) in Fields.GetOrAdd(process.GetType(), FieldsOf))
         {

@@ -28,16 +28,19 @@ public sealed record PutVersion(string Key, string Value, long Version) : Messag
 /// <param name="Result">The outcome.</param>
 /// <param name="Value">The key's current value; empty if it has none.</param>
 /// <param name="Version">The number of successful puts to the key.</param>
-public sealed record VersionReply(PutResult Result, string Value, long Version) : Message;
+public sealed record VersionReply(VersionResult Result, string Value = "", long Version = 0) : Message;
 
-/// <summary>The outcome of a versioned put.</summary>
-public enum PutResult
+/// <summary>The outcome of a get or a versioned put.</summary>
+public enum VersionResult
 {
-    /// <summary>The put succeeded. A get always has this result.</summary>
+    /// <summary>The put succeeded, or the get found the key.</summary>
     Done,
 
     /// <summary>The key has another version, so the put changed nothing.</summary>
     WrongVersion,
+
+    /// <summary>The key does not exist. Only a put with version 0 creates it.</summary>
+    NoKey,
 
     /// <summary>
     /// The key has another version, but the put was resent, so an earlier copy may have succeeded.

@@ -13,16 +13,20 @@ public sealed class VersionServer : Process
     /// <summary>A key's value; null if it was never written.</summary>
     public string? this[string key] => _data.GetValueOrDefault(key).Value;
 
+    internal IReadOnlyDictionary<string, (string Value, long Version)> Data => _data;
+
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
     {
-        if (message is GetVersion get) Answer(PutResult.Done, get.Key);
+        if (message is GetVersion get)
+            Answer(_data.ContainsKey(get.Key) ? VersionResult.Done : VersionResult.NoKey, get.Key);
         if (message is not PutVersion put) return;
         var isRight = put.Version == _data.GetValueOrDefault(put.Key).Version;
         if (isRight) _data[put.Key] = (put.Value, put.Version + 1);
-        Answer(isRight ? PutResult.Done : PutResult.WrongVersion, put.Key);
+        var refusal = _data.ContainsKey(put.Key) ? VersionResult.WrongVersion : VersionResult.NoKey;
+        Answer(isRight ? VersionResult.Done : refusal, put.Key);
 
-        void Answer(PutResult result, string key)
+        void Answer(VersionResult result, string key)
         {
             var (value, version) = _data.GetValueOrDefault(key);
             from.Reply(new VersionReply(result, value ?? "", version));
@@ -81,24 +85,25 @@ public sealed class LockClient(NodeId server, RpcRules rules) : Process
         {
             IsRefused = false;
             var (now, _) = await Ask(new GetVersion(Key));
-            var put = now.Value.Length == 0 ? await Put(UniqueName, now.Version) : PutResult.WrongVersion;
+            var put = now.Value.Length == 0 ? await Put(UniqueName, now.Version) : VersionResult.WrongVersion;
 
             // After Maybe, the client holds the lock if the key contains its name.
-            var isMine = put == PutResult.Done
-                || (put == PutResult.Maybe && (await Ask(new GetVersion(Key))).Reply.Value == UniqueName);
+            var isMine = put == VersionResult.Done
+                || (put == VersionResult.Maybe && (await Ask(new GetVersion(Key))).Reply.Value == UniqueName);
             IsRefused = !isMine;
             if (isMine) return now.Version + 1;
             await Sleep(50.Milliseconds());
         }
     }
 
-    private async Task<PutResult> Put(string value, long version)
+    private async Task<VersionResult> Put(string value, long version)
     {
         var (reply, tries) = await Ask(new PutVersion(Key, value, version));
 
         // The network may copy a request, too. Then the key has this put's own value.
         var isRepeated = tries > 1 || reply.Value == value;
-        return reply.Result == PutResult.WrongVersion && isRepeated && rules.SayMaybe ? PutResult.Maybe : reply.Result;
+        var isUnsure = reply.Result == VersionResult.WrongVersion && isRepeated;
+        return isUnsure && rules.SayMaybe ? VersionResult.Maybe : reply.Result;
     }
 
     private async Task<(VersionReply Reply, int Tries)> Ask(Message request)

@@ -18,6 +18,16 @@ public enum Verb
 /// <summary>One step of a transaction.</summary>
 public sealed record Step(Verb Verb, string Key, long Number = 0)
 {
+    /// <summary>The record as a transaction sees it after this step.</summary>
+    /// <param name="before">The record as the transaction saw it before.</param>
+    /// <param name="transaction">The transaction, which becomes the writer of a changed record.</param>
+    public Cell On(Cell before, string transaction) => Verb switch
+    {
+        Verb.Put => new(Number, transaction),
+        Verb.Add => new(before.Number + Number, transaction),
+        _ => before,
+    };
+
     /// <summary><c>add x 1</c></summary>
     public override string ToString() =>
         $"{Verb.ToString().ToLowerInvariant()} {Key}{(Verb == Verb.Get ? "" : $" {Number}")}";

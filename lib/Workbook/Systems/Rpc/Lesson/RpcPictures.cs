@@ -39,7 +39,7 @@ internal static class RpcPictures
             : $"{record.Node} finds the lock free at version {put.Version}, and tries to write its name there.",
         { Kind: TraceKind.Dropped, Message: VersionReply reply } when reply.Value == record.Node.Name =>
             $"{record.Node} now holds the lock, at version {reply.Version}. But the reply is lost.",
-        { Kind: TraceKind.Delivered, Message: VersionReply { Result: PutResult.WrongVersion } reply }
+        { Kind: TraceKind.Delivered, Message: VersionReply { Result: VersionResult.WrongVersion } reply }
             when reply.Value == record.Node.Name =>
             "The server refuses the second copy, because the first copy has changed the version.",
         _ => null,
@@ -50,7 +50,7 @@ internal static class RpcPictures
         RpcRequest { Body: var call } => $"#{call.Sequence}: {StoreWords.Of(call)}",
         GetVersion get => $"read “{get.Key}”",
         PutVersion put => $"put “{put.Value}” if version {put.Version}",
-        VersionReply { Result: PutResult.WrongVersion } => "wrong version",
+        VersionReply { Result: VersionResult.WrongVersion } => "wrong version",
         VersionReply reply => $"{(reply.Value.Length == 0 ? "free" : $"“{reply.Value}”")}, version {reply.Version}",
         _ => StoreWords.Of(message),
     };

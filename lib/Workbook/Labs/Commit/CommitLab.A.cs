@@ -1,0 +1,171 @@
+using System.Runtime.CompilerServices;
+using Workbook.Sim;
+
+namespace Workbook.Labs;
+
+// Part A: locks and votes. Nothing crashes, and no message is lost.
+public static partial class CommitLab
+{
+    /// <summary>Two-phase locking, and two-phase commit without faults.</summary>
+    public static LabPart<LabBank> A { get; } = new("Commit A", nameof(CommitLab), LabBank.Library,
+    [
+        Script(nameof(TestTransfer), "a transfer between two servers commits on both", OneTransfer),
+        Script(nameof(TestOwnWrites), "a transaction sees its own changes", OwnWrites),
+        Script(nameof(TestOneSaysNo), "one server votes no, so the others change nothing", OneSaysNo, hasRefuser: true),
+        Script(nameof(TestClientAborts), "an abort undoes the changes, and frees the locks", ClientAborts),
+        Script(nameof(TestSideBySide), "transactions on different records both commit", SideBySide),
+        Script(nameof(TestLostUpdate), "two transactions add to one record, and neither addition is lost", LostUpdate),
+        Script(nameof(TestAudit), "an audit that begins before a transfer sees all of it, or none", Audit),
+        Script(nameof(TestAuditBetweenPhases),
+            "a record stays locked between the vote and the decision", AuditBetweenPhases),
+        Script(nameof(TestWriteSkew), "each of two transactions reads what the other writes", WriteSkew),
+        Script(nameof(TestDeadlock), "two opposite transfers do not wait for each other for ever", Deadlock),
+        Script(nameof(TestManyClients),
+            "three clients run transfers and audits on three servers", harness => Load(harness, 6)),
+    ]);
+
+    /// <summary>A transfer between two servers commits on both.</summary>
+    /// <param name="seed">Decides the run.</param>
+    /// <param name="bank">Participant and coordinator; the library's own when left out.</param>
+    /// <param name="expression">That argument, as it was written; the compiler fills it in.</param>
+    public static LabRun TestTransfer(
+        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
+        Play(A, seed, bank, expression);
+
+    /// <summary>A transaction sees its own changes.</summary>
+    /// <inheritdoc cref="TestTransfer" path="/param"/>
+    public static LabRun TestOwnWrites(
+        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
+        Play(A, seed, bank, expression);
+
+    /// <summary>One server votes no, so the others change nothing.</summary>
+    /// <inheritdoc cref="TestTransfer" path="/param"/>
+    public static LabRun TestOneSaysNo(
+        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
+        Play(A, seed, bank, expression);
+
+    /// <summary>An abort undoes the changes, and frees the locks.</summary>
+    /// <inheritdoc cref="TestTransfer" path="/param"/>
+    public static LabRun TestClientAborts(
+        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
+        Play(A, seed, bank, expression);
+
+    /// <summary>Transactions on different records both commit.</summary>
+    /// <inheritdoc cref="TestTransfer" path="/param"/>
+    public static LabRun TestSideBySide(
+        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
+        Play(A, seed, bank, expression);
+
+    /// <summary>Two transactions add to one record, and neither addition is lost.</summary>
+    /// <inheritdoc cref="TestTransfer" path="/param"/>
+    public static LabRun TestLostUpdate(
+        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
+        Play(A, seed, bank, expression);
+
+    /// <summary>An audit that begins before a transfer sees all of it, or none.</summary>
+    /// <inheritdoc cref="TestTransfer" path="/param"/>
+    public static LabRun TestAudit(
+        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
+        Play(A, seed, bank, expression);
+
+    /// <summary>A record stays locked between the vote and the decision.</summary>
+    /// <inheritdoc cref="TestTransfer" path="/param"/>
+    public static LabRun TestAuditBetweenPhases(
+        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
+        Play(A, seed, bank, expression);
+
+    /// <summary>Each of two transactions reads what the other writes.</summary>
+    /// <inheritdoc cref="TestTransfer" path="/param"/>
+    public static LabRun TestWriteSkew(
+        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
+        Play(A, seed, bank, expression);
+
+    /// <summary>Two opposite transfers do not wait for each other for ever.</summary>
+    /// <inheritdoc cref="TestTransfer" path="/param"/>
+    public static LabRun TestDeadlock(
+        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
+        Play(A, seed, bank, expression);
+
+    /// <summary>Three clients run transfers and audits on three servers.</summary>
+    /// <inheritdoc cref="TestTransfer" path="/param"/>
+    public static LabRun TestManyClients(
+        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
+        Play(A, seed, bank, expression);
+
+    private static async Task OneTransfer(CommitHarness harness) => await harness.MustCommit(await Transfer(harness));
+
+    private static async Task OwnWrites(CommitHarness harness) => await harness.MustCommit(
+        await harness.Transact("c1", Add("x", 1), Add("x", 1), Get("x"), Put("y", 5), Get("y")));
+
+    private static async Task OneSaysNo(CommitHarness harness)
+    {
+        await harness.Transact("c1", Add("x", -1), Add("z", 1));
+        await harness.Transact("c1", Add("z", -1), Add("y", 1));
+    }
+
+    private static async Task ClientAborts(CommitHarness harness)
+    {
+        (await harness.Open("c1", Add("x", -1))).Abort();
+        await harness.Sleep(10.Milliseconds());
+        await harness.MustCommit(await harness.Transact("c2", Get("x")));
+    }
+
+    private static async Task SideBySide(CommitHarness harness)
+    {
+        var open = await harness.Open("c1", Add("x", 1));
+        var other = await harness.Transact("c2", Add("u", 1));
+        await open.Commit();
+        await harness.MustCommit(other);
+        await harness.MustCommit(open);
+    }
+
+    private static async Task Audit(CommitHarness harness)
+    {
+        var audit = await harness.Open("c2", Get("x"));
+        var transfer = Transfer(harness);
+        await harness.Sleep(20.Milliseconds());
+        await audit.Do(Get("y"));
+        await audit.Commit();
+        await transfer;
+    }
+
+    /// <summary>The audit finds x changed, and reaches B before the decision does.</summary>
+    private static async Task AuditBetweenPhases(CommitHarness harness)
+    {
+        var transfer = await harness.Open("c1", Add("x", -1), Add("y", 1));
+        harness.Run.Network.SetDelay(CommitHarness.Coordinator, "B", Delay.Constant(15.Milliseconds()));
+        var committing = transfer.Commit();
+        await harness.Until(() => harness.Log.Decided(transfer.Name, commit: true) is not null, 100.Milliseconds());
+        await harness.Transact("c2", Get("x"), Get("y"));
+        await committing;
+        harness.Run.Network.SetDelay(CommitHarness.Coordinator, "B", null);
+    }
+
+    private static async Task LostUpdate(CommitHarness harness)
+    {
+        var first = await harness.Open("c1", Add("x", 1));
+        var second = harness.Transact("c2", Add("x", 2));
+        await harness.Sleep(5.Milliseconds());
+        await first.Commit();
+        await second;
+    }
+
+    private static async Task WriteSkew(CommitHarness harness)
+    {
+        var (first, second) = (await harness.Open("c1", Get("x")), await harness.Open("c2", Get("y")));
+        await Task.WhenAll(first.Do(Put("y", 0)), second.Do(Put("x", 0)));
+        await Task.WhenAll(first.Commit(), second.Commit());
+    }
+
+    private static async Task Deadlock(CommitHarness harness)
+    {
+        // This is less than the clients' patience, whose aborts would end the deadlock.
+        var atMost = 2500.Milliseconds();
+        var (first, second) = (await harness.Open("c1", Add("x", -1)), await harness.Open("c2", Add("y", -1)));
+        Task[] steps = [first.Do(Add("y", 1)), second.Do(Add("x", 1))];
+        if (!await harness.Within(Task.WhenAny(steps), atMost))
+            new CommitProgress(harness).Deadlock(first, second, atMost);
+        await Task.WhenAll(steps);
+        await Task.WhenAll(first.Commit(), second.Commit());
+    }
+}

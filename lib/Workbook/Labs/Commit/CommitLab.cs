@@ -1,0 +1,65 @@
+using System.Runtime.CompilerServices;
+using Workbook.Sim;
+using Workbook.Transactions;
+
+namespace Workbook.Labs;
+
+/// <summary>
+/// The commit lab: a participant with two-phase locking, and a coordinator for two-phase commit.
+/// Part A has no faults, and part B has lost messages and crashes. The tests run on the library's
+/// two halves, or on your own; see <see cref="LabBank"/>.
+/// </summary>
+/// <example><code>
+/// CommitLab.A.Run(new() { Participant = records => new MyParticipant(records) })
+/// CommitLab.TestLostDecision(7, new() { Coordinator = () => new MyCoordinator() })
+/// </code></example>
+public static partial class CommitLab
+{
+    /// <summary>The lab's number in the table of symptoms.</summary>
+    internal const int Number = 6;
+
+    /// <summary>Runs all tests of both parts, each from many seeds.</summary>
+    /// <param name="bank">Participant and coordinator; the library's own when left out.</param>
+    /// <param name="seeds">The number of seeds per test.</param>
+    /// <param name="expression">The bank, as it was written; the compiler fills it in.</param>
+    public static LabReport Run(
+        LabBank? bank = null, int seeds = 20, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
+        LabReport.Of("The commit lab", Parts.Select(part => part.Run(bank, seeds, expression)));
+
+    internal static IReadOnlyList<LabPart<LabBank>> Parts => [A, B];
+
+    private static LabScript<LabBank> Script(
+        string name, string asks, Func<CommitHarness, Task> script, bool hasRefuser = false) =>
+        new(name, asks, (setting, bank) => new CommitHarness(setting, bank, script, hasRefuser));
+
+    private static LabRun Play(
+        LabPart<LabBank> part, ulong seed, LabBank? bank, string expression, [CallerMemberName] string test = "") =>
+        part.Test(test, bank, expression).Run(seed);
+
+    /// <summary>Moves 1 from x, on server A, to y, on server B.</summary>
+    private static Task<LabTransaction> Transfer(CommitHarness harness, string client = "c1") =>
+        harness.Transact(client, Add("x", -1), Add("y", 1));
+
+    private static Step Get(string key) => new(Verb.Get, key);
+
+    private static Step Put(string key, long number) => new(Verb.Put, key, number);
+
+    private static Step Add(string key, long number) => new(Verb.Add, key, number);
+
+    /// <summary>Three clients run transfers and audits on all servers, each tried once.</summary>
+    private static Task Load(CommitHarness harness, int rounds) =>
+        harness.InRounds(["c1", "c2", "c3"], rounds, async (client, random) =>
+        {
+            // Long timeouts are slow but not wrong, so they must not use up the test's time.
+            if (harness.Run.Now.SinceStart > 30.Seconds()) return;
+            await harness.Sleep(random.Next(TimeSpan.Zero, 30.Milliseconds()));
+            var (first, second) = (random.Pick(CommitHarness.Keys), random.Pick(CommitHarness.Keys));
+            var transaction = await harness.Transact(client, random.Next(4) switch
+            {
+                0 => [Get(first), Get(second)],
+                1 => [Get(first), Put(second, random.Next(20))],
+                _ => [Add(first, -1), Add(second, 1)],
+            });
+            harness.Came(transaction.IsCommitted == true ? "a commit under load" : "an abort under load");
+        });
+}

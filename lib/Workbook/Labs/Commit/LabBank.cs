@@ -1,0 +1,76 @@
+using System.Text;
+using Workbook.Parts;
+using Workbook.Raft;
+using Workbook.Sim;
+using Workbook.Transactions;
+
+namespace Workbook.Labs;
+
+/// <summary>
+/// The two halves of the commit lab. Each defaults to the library's own, so you can write one at a
+/// time. They exchange the messages of <c>Workbook.Transactions</c>.
+/// </summary>
+/// <example><code>
+/// var mine = new LabBank
+/// {
+///     Participant = records => new MyParticipant(records),
+///     Coordinator = () => new MyCoordinator(),
+/// };
+/// CommitLab.A.Run(mine)
+/// </code></example>
+public sealed record LabBank
+{
+    /// <summary>Both halves are the library's.</summary>
+    public static readonly LabBank Library = new();
+
+    /// <summary>Creates a participant, given its records as they were before any transaction.</summary>
+    public Func<IReadOnlyDictionary<string, Cell>, Process> Participant { get; init; } =
+        records => LibraryParticipant(records, TransactionRules.All);
+
+    /// <summary>Creates the coordinator.</summary>
+    public Func<Process> Coordinator { get; init; } = () => LibraryCoordinator(TransactionRules.All);
+
+    private static Groups Machines => new(CommitHarness.Machines.ToDictionary(
+        machine => machine.Name, machine => (IReadOnlyList<NodeId>)[machine]));
+
+    /// <summary>The library's two halves, with the given rules.</summary>
+    public static LabBank On(TransactionRules rules) => new()
+    {
+        Participant = records => LibraryParticipant(records, rules),
+        Coordinator = () => LibraryCoordinator(rules),
+    };
+
+    private static Replica LibraryParticipant(IReadOnlyDictionary<string, Cell> records, TransactionRules rules) =>
+        new(new OneDisk(), new TransactionServer(Machines, records, rules, new TransactionOptions()));
+
+    private static Replica LibraryCoordinator(TransactionRules rules) =>
+        new(new OneDisk(), new TransactionCoordinator(Machines, rules, new TransactionOptions()));
+}
+
+/// <summary>
+/// The base of a participant or a coordinator in the commit lab. A crash erases all its fields, and
+/// only what it has saved comes back.
+/// </summary>
+public abstract class BankServer : Process
+{
+    private const string File = "state";
+
+    /// <summary>The coordinator's node.</summary>
+    protected static NodeId Coordinator => CommitHarness.Coordinator;
+
+    /// <summary>
+    /// Replaces the saved state with a copy of this one. It is safe on the disk when the call
+    /// returns.
+    /// </summary>
+    /// <param name="state">A record, a list or a dictionary, which may contain more of these.</param>
+    protected void Save(object state)
+    {
+        Disk.Write(File, Encoding.UTF8.GetBytes(RecordText.Of(state)));
+        Disk.Flush();
+    }
+
+    /// <summary>The state that was saved last; null if none ever was.</summary>
+    /// <typeparam name="T">The type of the saved state.</typeparam>
+    protected T? Load<T>()
+        where T : class => Disk.Read(File) is { } bytes ? RecordText.Parse<T>(Encoding.UTF8.GetString(bytes)) : null;
+}
