@@ -71,10 +71,15 @@ public sealed record CourseMap(IReadOnlyList<MapPart> Parts)
     /// <summary>
     /// Puts the lectures in reading order. A lecture from another year has that year instead of a
     /// number, so it moves behind the lecture above it on the map. So does the second half of a
-    /// lecture, whatever its file is called.
+    /// lecture, whatever its file is called. Some labs have no number, so the map orders the labs.
     /// </summary>
-    internal static List<LectureCard> ReadingOrder(IReadOnlyList<LectureCard> lectures, CourseText text) =>
-        MovedBehindThoseAbove(lectures, text, card => card.Number is { Length: 4 });
+    internal static List<LectureCard> ReadingOrder(IReadOnlyList<LectureCard> lectures, CourseText text)
+    {
+        var labs = new Queue<LectureCard>(
+            Of(lectures, text).Stops.Select(stop => stop.Card).Where(card => card.IsLab).Distinct());
+        return [.. MovedBehindThoseAbove(lectures, text, card => card.Number is { Length: 4 })
+            .Select(card => card.IsLab ? labs.Dequeue() : card)];
+    }
 
     /// <summary>
     /// Puts the lectures in the order in which a student needs them. The site lists the labs last,

@@ -29,8 +29,9 @@ public sealed record LectureCard(string Name, string Title, string Summary, int 
     /// <summary>Whether it is a lab.</summary>
     internal bool IsLab => Name.StartsWith("lab-", StringComparison.Ordinal);
 
-    /// <summary>Its short name: <c>5</c>, <c>lab 2</c>, or its topic.</summary>
-    public string Short => IsLab ? string.Join(' ', Name.Split('-').Take(2))
+    /// <summary>Its short name: <c>5</c>, <c>lab 2</c>, <c>lock lab</c>, or its topic.</summary>
+    public string Short => IsLab && Name.Split('-')[1] is var lab
+        ? lab.All(char.IsAsciiDigit) ? $"lab {lab}" : $"{lab} lab"
         : Number is { Length: < 4 } number ? (number.TrimStart('0') is { Length: > 0 } digits ? digits : "0") : Topic;
 
     /// <summary>The page's address, relative to the site's folder.</summary>

@@ -5,9 +5,17 @@ internal static class KnownMistakes
 {
     /// <summary>The diagnosis for a rule; null where it looks like unfinished work.</summary>
     public static Diagnosis? Of(int lab, string rule) =>
-        (lab switch { 1 => OfLab1(rule), 2 => OfLab2(rule), 3 => OfLab3(rule), _ => OfLab4(rule) }) is { } words
-            ? new(rule, $"This behaves like {words}.")
-            : null;
+        Words(lab, rule) is { } words ? new(rule, $"This behaves like {words}.") : null;
+
+    private static string? Words(int lab, string rule) => lab switch
+    {
+        1 => OfLab1(rule),
+        2 => OfLab2(rule),
+        3 => OfLab3(rule),
+        LockLab.Number => LockMistakes.Of(rule),
+        CommitLab.Number => CommitMistakes.Of(rule),
+        _ => OfLab4(rule),
+    };
 
     private static string? OfLab1(string rule) => rule switch
     {

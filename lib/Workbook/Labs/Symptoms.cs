@@ -5,7 +5,7 @@ namespace Workbook.Labs;
 /// <summary>
 /// The way in which one wrong solution fails a lab's tests: a row of <c>symptoms.tsv</c>.
 /// </summary>
-/// <param name="Lab">The lab, from 1 to 4.</param>
+/// <param name="Lab">The lab: 1 to 4, then 5 for the lock lab and 6 for the commit lab.</param>
 /// <param name="Rule">The rule that the solution lacks.</param>
 /// <param name="Solution">The name of the solution.</param>
 /// <param name="Seeds">The number of seeds per test.</param>

@@ -46,6 +46,17 @@ public sealed class CourseMapTests
     }
 
     [Fact]
+    public void A_lab_without_a_number_is_called_by_its_subject_and_has_its_place_from_the_map()
+    {
+        LectureCard[] lectures = [.. ((string[])["01-mapreduce", "lab-1-mapreduce", "lab-2-raft", "lab-lock"])
+            .Select(name => new LectureCard(name, name, "", 1, 0, false))];
+        var map = CourseText.Parse("## One\n\n- 01\n- lab-1\n- lab-lock\n- lab-2\n");
+
+        Assert.Equal(
+            ["1", "lab 1", "lock lab", "lab 2"], CourseMap.ReadingOrder(lectures, map).Select(card => card.Short));
+    }
+
+    [Fact]
     public void A_student_needs_a_lab_right_behind_the_lecture_above_it() => Assert.Equal(
         ["00-start", "01-mapreduce", "lab-2-raft", "05-raft", "2020-craq"],
         CourseMap.StudyOrder(Lectures, CourseText.Parse("## One\n\n- 01\n- lab-2\n- 05\n- 2020-craq\n"))

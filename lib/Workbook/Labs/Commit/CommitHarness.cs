@@ -22,18 +22,13 @@ internal sealed class CommitHarness : PacketHarness
 
     private readonly LabBank _bank;
     private readonly Func<CommitHarness, Task> _script;
-    private readonly bool _hasRefuser;
     private readonly TransactionRecorder _history;
     private Func<Packet, TimeSpan?>? _crashes;
 
-    /// <param name="setting">The settings of the run.</param>
-    /// <param name="bank">The participant and the coordinator.</param>
-    /// <param name="script">The test.</param>
-    /// <param name="hasRefuser">Whether server C is the test's own, and always votes no.</param>
-    public CommitHarness(HarnessSetting setting, LabBank bank, Func<CommitHarness, Task> script, bool hasRefuser)
+    public CommitHarness(HarnessSetting setting, LabBank bank, Func<CommitHarness, Task> script)
         : base(setting, TransactionPictures.View with { Shows = _ => true, Label = CommitLog.Label })
     {
-        (_bank, _script, _hasRefuser) = (bank, script, hasRefuser);
+        (_bank, _script) = (bank, script);
         _history = new TransactionRecorder(Run);
         foreach (var key in Keys) _history.Initially(key, $"{Initially.Number}");
         Judge = new CommitJudge(this, _history);
@@ -45,6 +40,12 @@ internal sealed class CommitHarness : PacketHarness
     public static IReadOnlyList<NodeId> Machines { get; } = [Coordinator, "A", "B", "C"];
 
     public override IReadOnlyList<NodeId> Servers => Machines;
+
+    /// <summary>Whether server C is the test's own, and always votes no.</summary>
+    public bool HasRefuser { get; init; }
+
+    /// <summary>Whether a client sends a request again while it has no reply.</summary>
+    public bool ClientsResend { get; init; }
 
     public CommitLog Log { get; } = new();
 
@@ -69,7 +70,9 @@ internal sealed class CommitHarness : PacketHarness
         return transaction;
     }
 
-    /// <summary>Tries a transaction until it commits, and fails the test if it never does.</summary>
+    /// <summary>
+    /// Tries a transaction until it commits, and fails the test if it never does.
+    /// </summary>
     public async Task Insist(NodeId client, params Step[] steps)
     {
         var end = Run.Now + LongestRecovery;
@@ -80,14 +83,18 @@ internal sealed class CommitHarness : PacketHarness
         }
     }
 
-    /// <summary>Fails the test unless the transaction has committed, and lets its locks go.</summary>
+    /// <summary>
+    /// Fails the test unless the transaction has committed, and lets its locks go.
+    /// </summary>
     public async Task MustCommit(LabTransaction transaction)
     {
         if (transaction.IsCommitted != true) new CommitProgress(this).Stuck(transaction, "has no rival");
         await Sleep(20.Milliseconds());
     }
 
-    /// <summary>Sends a request from a client; null if no reply that counts has come in time.</summary>
+    /// <summary>
+    /// Sends a request from a client; null if no reply that counts has come in time.
+    /// </summary>
     public Task<Message?> Ask(NodeId client, NodeId server, Message request, Func<Message, bool> counts) =>
         On(client, () => Run.Process<BankClient>(client).Ask(server, request, counts));
 
@@ -127,18 +134,19 @@ internal sealed class CommitHarness : PacketHarness
         Use(Reliable);
         await Until(() => Machines.All(machine => Run[machine].IsUp), LongestTest);
         await Sleep(20.Milliseconds());
-        string[] keys = [.. Keys.Where(key => Log.Used.Contains(key) && !(_hasRefuser && key == "z"))];
-        await Insist("audit", [.. keys.Select(key => new Step(Verb.Get, key))]);
-        if (writes) await Insist("audit", [.. keys.Select(key => new Step(Verb.Add, key, 1))]);
+        string[] keys = [.. Keys.Where(key => Log.Used.Contains(key) && !(HasRefuser && key == "z"))];
+        await Insist("auditor", [.. keys.Select(key => new Step(Verb.Get, key))]);
+        if (writes) await Insist("auditor", [.. keys.Select(key => new Step(Verb.Add, key, 1))]);
     }
 
     protected override void Boot()
     {
-        foreach (var client in (NodeId[])["c1", "c2", "c3", "audit"]) Run.Add(client, () => new BankClient());
+        foreach (var client in (NodeId[])["c1", "c2", "c3", "auditor"])
+            Run.Add(client, () => new BankClient(ClientsResend));
         Run.Add(Coordinator, () => Made(_bank.Coordinator(), "coordinator"));
         foreach (var server in Machines.Skip(1))
         {
-            Run.Add(server, () => _hasRefuser && server == "C" ? new Refuser() : Made(
+            Run.Add(server, () => HasRefuser && server == "C" ? new Refuser() : Made(
                 _bank.Participant(Keys.Where(key => ServerOf(key) == server).ToDictionary(key => key, _ => Initially)),
                 "participant"));
         }

@@ -132,7 +132,7 @@ internal sealed class CommitJudge(CommitHarness harness, TransactionRecorder his
         var missed = Log.Of(name).Find(packet => packet.To == second.To && Decision(packet) == Decision(first));
         var (was, now) = Decision(first) == true ? ("commit", "abort") : ("abort", "commit");
         Break(
-            $"{(second.Message is Ended ? "Client hears " : "Turns to ")}{now}{(crash is null ? "" : " after a crash")}",
+            (second.Message is Ended ? "Client hears " : "Turns to ") + now + (crash is null ? "" : " after a crash"),
             new(OneDecision, $"the coordinator has said “{was}” for {name}, and now tells {second.To} “{now}”."),
             first.From,
             [
@@ -145,24 +145,25 @@ internal sealed class CommitJudge(CommitHarness harness, TransactionRecorder his
     /// <summary>
     /// Under two-phase locking, transactions seem to run in the order in which they ask to commit.
     /// So this runs them again in that order, and finds the first step that saw something else.
+    /// If that step saw an old value, another order may still explain it, and the checker decides.
     /// </summary>
     private void CheckHistory()
     {
         var writes = new Dictionary<string, Use>();
         var committed = new HashSet<(string Key, Cell Cell)>();
         foreach (var (transaction, _) in _named.Values
-            .Where(named => named.Transaction.Ending is not null && Log.Decided(named.Transaction.Name, true) is not null)
+            .Where(named => named.Transaction.Ending is not null)
+            .Where(named => Log.Decided(named.Transaction.Name, commit: true) is not null)
             .OrderBy(named => named.Transaction.Ending!.Order))
         {
             foreach (var (step, done, reply) in transaction.Steps)
             {
-                var (use, write) = (new Use(transaction.Name, step.Key, done, reply), writes.GetValueOrDefault(step.Key));
+                var use = new Use(transaction.Name, step.Key, done, reply);
+                var write = writes.GetValueOrDefault(step.Key);
                 if (step.Verb != Verb.Put && done.Before != (write?.Done.Result ?? CommitHarness.Initially))
                 {
                     var isOld = done.Before == CommitHarness.Initially || committed.Contains((step.Key, done.Before));
                     if (!isOld || write is null || write.Name == use.Name) WrongValue(use, write, isOld);
-
-                    // A participant without locks may have found another order that works.
                     else if (history.ToHistory().IsStrictlySerializable().Verdict != Verdict.Yes) Missed(use, write);
                     return;
                 }
@@ -174,7 +175,9 @@ internal sealed class CommitJudge(CommitHarness harness, TransactionRecorder his
         }
     }
 
-    /// <summary>A step saw a value that no transaction has left, or missed its own change.</summary>
+    /// <summary>
+    /// A step saw a value that no transaction has left, or missed its own change.
+    /// </summary>
     private void WrongValue(Use use, Use? write, bool isOld)
     {
         var (server, writer) = (use.Reply.From, isOld ? use.Name : use.Done.Before.Writer);
@@ -201,50 +204,69 @@ internal sealed class CommitJudge(CommitHarness harness, TransactionRecorder his
         else
         {
             Fail(isOld ? "Own write is missed" : "Wrong value",
-                isOld ? $"{use.Name} does not see its own change" : Isolation.Headline, Told(write?.Reply));
+                isOld ? $"{use.Name} does not see its own change" : Isolation.Headline,
+                Told(write?.Reply),
+                new(use.Reply.Sent, $"{server} begins a later step from {use.Key} = {use.Done.Before.Number}."));
         }
 
-        void Fail(string kind, string headline, params Caption?[] captions) => Break(
-            kind, new(Isolation, said) { Headline = headline }, server, [.. captions, Told(use.Reply)], use.Name, writer);
+        void Fail(string kind, string headline, params Caption?[] captions) =>
+            Break(kind, new(Isolation, said) { Headline = headline }, server, [.. captions, Told(use.Reply)],
+                use.Name, writer);
     }
 
-    /// <summary>A step saw an old value. The events at its server in between say why.</summary>
+    /// <summary>A step saw an old value, and missed a committed change.</summary>
     private void Missed(Use use, Use write)
+    {
+        var (server, key, seen) = (use.Reply.From, use.Key, use.Done.Before.Number);
+        var told = Log.Heard(write.Name, server, commit: true);
+        if (told is not null && use.Reply.Sent.IsBefore(told.Arrived)) told = null;
+        var (kind, vote, cause) = WhyMissed(use, write, told);
+        var decision = told ?? Log.Of(write.Name).Find(packet => packet.To == server && Decision(packet) == true)
+            ?? Log.Decided(write.Name, commit: true);
+        var done = $"{write.Name} changes {key} to {write.Done.Result.Number} and commits";
+        var violation = told is null
+            ? new Violation(Property.StrictSerializability, $"{done}. {use.Name} sees {key} = {seen}, and commits, "
+                + "too. No order of the transactions explains all that they have seen.")
+            {
+                Headline = $"{use.Name} misses {write.Name}'s change of {key}",
+            }
+            : new Violation(TransactionProperties.Atomicity, $"{done}. But afterwards {use.Name} sees {key} = {seen}.")
+            {
+                Headline = $"{write.Name}'s committed change of {key} is lost",
+            };
+        Break(kind, violation, server, [Told(write.Reply), Told(vote), cause, Told(decision), Told(use.Reply)],
+            use.Name, write.Name);
+    }
+
+    /// <summary>The events at the server between the change and the step say why.</summary>
+    /// <param name="use">The step.</param>
+    /// <param name="write">The change that it has missed.</param>
+    /// <param name="told">The change's commit, if it reached the server before the step.</param>
+    private (string Kind, Packet? Vote, Caption? Cause) WhyMissed(Use use, Use write, Packet? told)
     {
         var (server, seen) = (use.Reply.From, use.Reply.Sent);
         var (yes, ownYes) = (Log.Yes(write.Name, server), Log.Yes(use.Name, server));
-        var told = Log.Heard(write.Name, server, commit: true) is { } heard && heard.Arrived!.IsBefore(seen) ? heard : null;
-        var isPromised = yes?.Sent.IsBefore(seen) == true;
-        var stale = told is null ? null : Log.Of(use.Done.Before.Writer).FindLast(packet => packet.To == server
-            && Decision(packet) == true && packet.Arrivals.Exists(at => told.Arrived!.IsBefore(at) && at.IsBefore(seen)));
-        var (kind, cause) =
-            Log.Crash(server, write.Reply.Sent, yes?.Sent) is { } early ? ("Steps are lost", early)
-            : Log.Crash(server, seen, ownYes?.Sent) is { } own ? ("Lock is lost in a crash", own)
-            : Log.Crash(server, yes?.Sent, told?.Arrived ?? seen) is { } promised
-                ? (told is null ? "Promise has no lock" : "Promise is forgotten", promised)
-            : Log.Crash(server, told?.Arrived, seen) is { } late ? ("Commit is forgotten", late)
-            : stale is not null
-                ? ("Old commit is repeated", new(stale.Arrivals[^1], $"A copy of an older commit reaches {server}."))
-            : (told is not null ? "Commit is not applied"
-                : isPromised ? "Unlocked after yes"
-                : seen.IsBefore(write.Reply.Sent) ? (use.Done.Result == use.Done.Before ? "Read has no lock" : "Write has no lock")
-                : "Lock is ignored", (Caption?)null);
-        var decided = Told(told ?? Log.Decided(write.Name, commit: true));
-        var vote = kind == "Lock is lost in a crash" ? ownYes : isPromised ? yes : null;
-        Break(
-            kind,
-            new(Property.StrictSerializability,
-                $"{write.Name} changes {use.Key} to {write.Done.Result.Number} and commits. {use.Name} commits later, "
-                + $"but has seen {use.Key} = {use.Done.Before.Number}. No other order explains all reads.")
-            {
-                Headline = told is null
-                    ? $"{use.Name} misses {write.Name}'s change of {use.Key}"
-                    : $"{write.Name}'s committed change of {use.Key} is lost",
-            },
-            server,
-            [Told(write.Reply), Told(vote), cause, decided, Told(use.Reply)],
-            use.Name,
-            write.Name);
+        if (Log.Crash(server, write.Reply.Sent, yes?.Sent) is { } early) return ("Steps are lost", yes, early);
+        if (Log.Crash(server, seen, ownYes?.Sent) is { } own) return ("Lock is lost in a crash", ownYes, own);
+        if (Log.Crash(server, yes?.Sent, told?.Arrived ?? seen) is { } crash)
+        {
+            // A server that still knew of its promise would have asked for the decision by now.
+            var isForgotten = told is not null || seen.Time - crash.At.Time > 2.Seconds();
+            return (isForgotten ? "Promise is forgotten" : "Promise has no lock", yes, crash);
+        }
+
+        if (told?.Arrived is { } heard)
+        {
+            if (Log.Crash(server, heard, seen) is { } late) return ("Commit is forgotten", yes, late);
+            var stale = Log.Of(use.Done.Before.Writer).Where(packet => packet.To == server && Decision(packet) == true)
+                .SelectMany(packet => packet.Arrivals).LastOrDefault(at => heard.IsBefore(at) && at.IsBefore(seen));
+            return stale is null ? ("Commit is not applied", yes, null)
+                : ("Old commit is repeated", yes, new(stale, $"A copy of an older commit reaches {server}."));
+        }
+
+        if (yes?.Sent.IsBefore(seen) == true) return ("Unlocked after yes", yes, null);
+        if (write.Reply.Sent.IsBefore(seen)) return ("Lock is ignored", null, null);
+        return (use.Done.Result == use.Done.Before ? "Read has no lock" : "Write has no lock", null, null);
     }
 
     private static string Text(Cell? cell) => cell is null ? "null" : $"({cell.Number}, {cell.Writer ?? "null"})";

@@ -3,24 +3,25 @@ using Workbook.Sim;
 
 namespace Workbook.Labs;
 
-// Part A: locks and votes. Nothing crashes, and no message is lost.
+// Part A: locks and votes. Nothing crashes, no message is lost, and clients send each request once.
 public static partial class CommitLab
 {
     /// <summary>Two-phase locking, and two-phase commit without faults.</summary>
     public static LabPart<LabBank> A { get; } = new("Commit A", nameof(CommitLab), LabBank.Library,
     [
-        Script(nameof(TestTransfer), "a transfer between two servers commits on both", OneTransfer),
-        Script(nameof(TestOwnWrites), "a transaction sees its own changes", OwnWrites),
-        Script(nameof(TestOneSaysNo), "one server votes no, so the others change nothing", OneSaysNo, hasRefuser: true),
-        Script(nameof(TestClientAborts), "an abort undoes the changes, and frees the locks", ClientAborts),
-        Script(nameof(TestSideBySide), "transactions on different records both commit", SideBySide),
-        Script(nameof(TestLostUpdate), "two transactions add to one record, and neither addition is lost", LostUpdate),
-        Script(nameof(TestAudit), "an audit that begins before a transfer sees all of it, or none", Audit),
-        Script(nameof(TestAuditBetweenPhases),
+        Calm(nameof(TestTransfer), "a transfer between two servers commits on both", OneTransfer),
+        Calm(nameof(TestOwnWrites), "a transaction sees its own changes", OwnWrites),
+        Calm(nameof(TestOneSaysNo), "one server votes no, so the others change nothing", OneSaysNo, hasRefuser: true),
+        Calm(nameof(TestClientAborts), "an abort undoes the changes, and frees the locks", ClientAborts),
+        Calm(nameof(TestSideBySide), "transactions on different records both commit", SideBySide),
+        Calm(nameof(TestLostUpdate), "two transactions add to one record, and neither addition is lost", LostUpdate),
+        Calm(nameof(TestAudit), "an audit that begins before a transfer sees all of it, or none", Audit),
+        Calm(nameof(TestAuditBetweenPhases),
             "a record stays locked between the vote and the decision", AuditBetweenPhases),
-        Script(nameof(TestWriteSkew), "each of two transactions reads what the other writes", WriteSkew),
-        Script(nameof(TestDeadlock), "two opposite transfers do not wait for each other for ever", Deadlock),
-        Script(nameof(TestManyClients),
+        Calm(nameof(TestWriteSkew), "each of two transactions reads what the other writes", WriteSkew),
+        Calm(nameof(TestDeadlock),
+            "two opposite transfers do not wait for each other for ever", harness => Opposite(harness, "x", "y")),
+        Calm(nameof(TestManyClients),
             "three clients run transfers and audits on three servers", harness => Load(harness, 6)),
     ]);
 
@@ -157,15 +158,19 @@ public static partial class CommitLab
         await Task.WhenAll(first.Commit(), second.Commit());
     }
 
-    private static async Task Deadlock(CommitHarness harness)
+    private static async Task Opposite(CommitHarness harness, string one, string other)
     {
         // This is less than the clients' patience, whose aborts would end the deadlock.
         var atMost = 2500.Milliseconds();
-        var (first, second) = (await harness.Open("c1", Add("x", -1)), await harness.Open("c2", Add("y", -1)));
-        Task[] steps = [first.Do(Add("y", 1)), second.Do(Add("x", 1))];
+        var (first, second) = (await harness.Open("c1", Add(one, -1)), await harness.Open("c2", Add(other, -1)));
+        Task[] steps = [first.Do(Add(other, 1)), second.Do(Add(one, 1))];
         if (!await harness.Within(Task.WhenAny(steps), atMost))
             new CommitProgress(harness).Deadlock(first, second, atMost);
         await Task.WhenAll(steps);
         await Task.WhenAll(first.Commit(), second.Commit());
     }
+
+    private static LabScript<LabBank> Calm(
+        string name, string asks, Func<CommitHarness, Task> script, bool hasRefuser = false) =>
+        new(name, asks, (setting, bank) => new CommitHarness(setting, bank, script) { HasRefuser = hasRefuser });
 }

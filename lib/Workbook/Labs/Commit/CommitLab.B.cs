@@ -11,32 +11,37 @@ public static partial class CommitLab
     /// <summary>Two-phase commit with faults.</summary>
     public static LabPart<LabBank> B { get; } = new("Commit B", nameof(CommitLab), LabBank.Library,
     [
-        Script(nameof(TestDuplicates), "every message arrives twice, and each step is executed once", Duplicates),
-        Script(nameof(TestLostReplies), "a client that asks again gets the same answer", LostReplies),
-        Script(nameof(TestLateCopies), "copies of old requests change nothing, and hold no lock for ever", LateCopies),
-        Script(nameof(TestClientVanishes),
+        Faulty(nameof(TestDuplicates), "every message arrives twice, and each step is executed once", Duplicates),
+        Faulty(nameof(TestLostReplies), "a client that asks again gets the same answer", LostReplies),
+        Faulty(nameof(TestRepeatsWhileWaiting),
+            "a step that is repeated while it waits for a lock is executed once", RepeatsWhileWaiting),
+        Faulty(nameof(TestLateCopies), "copies of old requests change nothing, and hold no lock for ever", LateCopies),
+        Faulty(nameof(TestClientVanishes),
             "a transaction whose client is gone loses its locks", harness => harness.Open("c1", Add("x", -1))),
-        Script(nameof(TestCrashBeforeVote), "a participant that has lost steps in a crash votes no", CrashBeforeVote),
-        Script(nameof(TestCrashAndLateCopy),
+        Faulty(nameof(TestCrashBeforeVote), "a participant that has lost steps in a crash votes no", CrashBeforeVote),
+        Faulty(nameof(TestCrashAndLateCopy),
             "it also votes no if a late copy has opened the transaction again", CrashAndLateCopy),
-        Script(nameof(TestCrashAfterYes), "a participant that has voted yes can commit after a crash", CrashAfterYes),
-        Script(nameof(TestRivalAfterCrash), "after that crash, its records are still locked", RivalAfterCrash),
-        Script(nameof(TestCrashAfterAck), "an acknowledged commit survives a crash", CrashAfterAck),
-        Script(nameof(TestParticipantDown),
+        Faulty(nameof(TestCrashAfterYes), "a participant that has voted yes can commit after a crash", CrashAfterYes),
+        Faulty(nameof(TestRivalAfterCrash), "after that crash, its records are still locked", RivalAfterCrash),
+        Faulty(nameof(TestCrashAfterAck), "an acknowledged commit survives a crash", CrashAfterAck),
+        Faulty(nameof(TestParticipantDown),
             "a missing vote counts as no, and does not block the others", ParticipantDown),
-        Script(nameof(TestLostDecision), "a participant that misses the decision for 5 s still commits", LostDecision),
-        Script(nameof(TestEarlyInquiry),
+        Faulty(nameof(TestLostDecision), "a participant that misses the decision for 5 s still commits", LostDecision),
+        Faulty(nameof(TestLostDecisionAndCrash),
+            "it also commits if the coordinator restarts meanwhile", LostDecisionAndCrash),
+        Faulty(nameof(TestEarlyInquiry),
             "one participant asks for the decision before the other has voted", EarlyInquiry),
-        Script(nameof(TestCrashBeforeDecision),
+        Faulty(nameof(TestCrashBeforeDecision),
             "the coordinator crashes before it decides, and all locks are freed", CrashBeforeDecision),
-        Script(nameof(TestBothCrash), "a participant restarts as well, and still finds out the decision", BothCrash),
-        Script(nameof(TestCoordinatorCrash),
-            "the coordinator crashes after one “commit”, and keeps its word", harness => CoordinatorCrash(harness, Briefly)),
-        Script(nameof(TestLongSilence),
+        Faulty(nameof(TestBothCrash), "a participant restarts as well, and still finds out the decision", BothCrash),
+        Faulty(nameof(TestCoordinatorCrash),
+            "the coordinator crashes after one “commit”, and keeps its word",
+            harness => CoordinatorCrash(harness, Briefly)),
+        Faulty(nameof(TestLongSilence),
             "it stays down for 10 s, and the participants wait", harness => CoordinatorCrash(harness, 10.Seconds())),
-        Script(nameof(TestCrashEverywhere), "one crash after each message of a transfer, in turn", CrashEverywhere),
-        Script(nameof(TestUnreliable), "three clients, with lost, late and repeated messages", Unreliable),
-        Script(nameof(TestChaos), "the same, and servers crash", Chaos),
+        Faulty(nameof(TestCrashEverywhere), "one crash after each message of a transfer, in turn", CrashEverywhere),
+        Faulty(nameof(TestUnreliable), "three clients, with lost, late and repeated messages", Unreliable),
+        Faulty(nameof(TestChaos), "the same, and servers crash", Chaos),
     ]);
 
     /// <summary>Every message arrives twice, and each step is executed once.</summary>
@@ -50,6 +55,12 @@ public static partial class CommitLab
     /// <summary>A client that asks again gets the same answer.</summary>
     /// <inheritdoc cref="TestDuplicates" path="/param"/>
     public static LabRun TestLostReplies(
+        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
+        Play(B, seed, bank, expression);
+
+    /// <summary>A step that is repeated while it waits for a lock is executed once.</summary>
+    /// <inheritdoc cref="TestDuplicates" path="/param"/>
+    public static LabRun TestRepeatsWhileWaiting(
         ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
         Play(B, seed, bank, expression);
 
@@ -104,6 +115,12 @@ public static partial class CommitLab
     /// <summary>A participant that misses the decision for 5 s still commits.</summary>
     /// <inheritdoc cref="TestDuplicates" path="/param"/>
     public static LabRun TestLostDecision(
+        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
+        Play(B, seed, bank, expression);
+
+    /// <summary>It also commits if the coordinator restarts meanwhile.</summary>
+    /// <inheritdoc cref="TestDuplicates" path="/param"/>
+    public static LabRun TestLostDecisionAndCrash(
         ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
         Play(B, seed, bank, expression);
 
@@ -174,6 +191,18 @@ public static partial class CommitLab
         return harness.Insist("c1", Add("x", -1), Add("y", 1));
     }
 
+    /// <summary>
+    /// Repeats keep a transaction from looking idle, so a deadlock needs its own timeout.
+    /// </summary>
+    private static async Task RepeatsWhileWaiting(CommitHarness harness)
+    {
+        harness.Use(Harness.Reliable with { Duplication = 1 });
+        await LostUpdate(harness);
+        harness.Use(Harness.Reliable);
+        await harness.Sleep(2 * Briefly);
+        await Opposite(harness, "x", "u");
+    }
+
     private static async Task LateCopies(CommitHarness harness)
     {
         var first = await harness.Transact("c1", Add("x", 1));
@@ -215,10 +244,12 @@ public static partial class CommitLab
         await reader.Commit();
     }
 
-    private static Task CrashAfterYes(CommitHarness harness)
+    /// <summary>Nobody asks for y until B has had time to learn the decision.</summary>
+    private static async Task CrashAfterYes(CommitHarness harness)
     {
         harness.CrashAfter("B after its yes", Briefly, IsYesOfB);
-        return Transfer(harness);
+        await Transfer(harness);
+        await harness.Sleep(3.Seconds());
     }
 
     private static async Task RivalAfterCrash(CommitHarness harness)
@@ -232,11 +263,14 @@ public static partial class CommitLab
         await transfer;
     }
 
-    private static Task CrashAfterAck(CommitHarness harness)
+    /// <summary>The coordinator restarts, too, so that it knows only what it must.</summary>
+    private static async Task CrashAfterAck(CommitHarness harness)
     {
         harness.CrashAfter("B after its acknowledgement", 5 * Briefly,
             packet => packet.From == "B" && packet.Message is Acknowledged);
-        return Transfer(harness);
+        await Transfer(harness);
+        await harness.Sleep(2 * Briefly);
+        harness.CrashFor(CommitHarness.Coordinator, Briefly);
     }
 
     private static async Task ParticipantDown(CommitHarness harness)
@@ -252,6 +286,14 @@ public static partial class CommitLab
         harness.Lose("lose the decisions for B, for 5 s", TellsB);
         await Transfer(harness);
         await harness.Sleep(5.Seconds());
+    }
+
+    private static async Task LostDecisionAndCrash(CommitHarness harness)
+    {
+        harness.Lose("lose the decisions for B", TellsB);
+        await Transfer(harness);
+        await harness.Sleep(2.Seconds());
+        harness.CrashFor(CommitHarness.Coordinator, Briefly);
     }
 
     /// <summary>The test asks in A's name, because A may ask at any time after its yes.</summary>
@@ -322,4 +364,7 @@ public static partial class CommitLab
     private static bool IsYesOfB(Packet packet) => packet.From == "B" && packet.Message is Vote { IsYes: true };
 
     private static bool TellsB(Packet packet) => packet.To == "B" && CommitLog.Decision(packet) is not null;
+
+    private static LabScript<LabBank> Faulty(string name, string asks, Func<CommitHarness, Task> script) =>
+        new(name, asks, (setting, bank) => new CommitHarness(setting, bank, script) { ClientsResend = true });
 }

@@ -28,10 +28,6 @@ public static partial class CommitLab
 
     internal static IReadOnlyList<LabPart<LabBank>> Parts => [A, B];
 
-    private static LabScript<LabBank> Script(
-        string name, string asks, Func<CommitHarness, Task> script, bool hasRefuser = false) =>
-        new(name, asks, (setting, bank) => new CommitHarness(setting, bank, script, hasRefuser));
-
     private static LabRun Play(
         LabPart<LabBank> part, ulong seed, LabBank? bank, string expression, [CallerMemberName] string test = "") =>
         part.Test(test, bank, expression).Run(seed);

@@ -25,7 +25,9 @@ internal sealed class CommitLog
         _ => TransactionPictures.View.Label(message),
     };
 
-    /// <summary>Whether the coordinator says “commit” or “abort” with it; null if neither.</summary>
+    /// <summary>
+    /// Whether the coordinator says “commit” or “abort” with it; null if neither.
+    /// </summary>
     public static bool? Decision(Packet packet) => packet.From != CommitHarness.Coordinator ? null
         : (packet.Message as Decide)?.IsCommitted ?? (packet.Message as Ended)?.IsCommitted;
 
@@ -36,8 +38,8 @@ internal sealed class CommitLog
         var (from, to, name) = (packet.From, packet.To, NameOf(packet));
         var told = packet.Message switch
         {
-            Executed { Result: { } after, Before: { } before } when packet.Request?.Message is Execute { Step: var step } =>
-                step.Verb == Verb.Get
+            Executed { Result: { } after, Before: { } before }
+                when packet.Request?.Message is Execute { Step: var step } => step.Verb == Verb.Get
                     ? $"{from} lets {name} read {step.Key} = {after.Number}"
                     : $"{from} lets {name} change {step.Key} from {before.Number} to {after.Number}",
             Execute execute => $"{from} asks {to} to {execute.Step} for {name}",
@@ -53,7 +55,7 @@ internal sealed class CommitLog
             Acknowledged => $"{from} acknowledges the outcome of {name}",
             _ => $"{from} sends {Label(packet.Message)} to {to}",
         };
-        return packet.Told(packet.Arrived is null ? $"{told}, but the message has not arrived." : $"{told}.");
+        return new(packet.Sent, packet.Arrived is null ? $"{told}, but the message has not arrived." : $"{told}.");
     }
 
     public void Add(Packet packet)
@@ -88,7 +90,9 @@ internal sealed class CommitLog
 
     /// <summary>The messages that a picture of these transactions may show.</summary>
     public IEnumerable<Packet> Context(NodeId server, params string?[] names) => names.Distinct().SelectMany(Of)
-        .Where(packet => packet.Message is not (Begun or Acknowledged) && (packet.From == server || packet.To == server));
+        .Where(packet => packet.Message is not (Begun or Acknowledged))
+        .Where(packet => packet.From == server || packet.To == server)
+        .DistinctBy(packet => (packet.From, packet.To, NameOf(packet), packet.Message));
 
     private static string? NameOf(Message? message) => message switch
     {

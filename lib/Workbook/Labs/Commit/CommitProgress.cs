@@ -17,16 +17,28 @@ internal sealed class CommitProgress(CommitHarness harness)
         var latest = transaction.Latest!;
         var isAnswered = latest.To == transaction.Client;
         var request = isAnswered ? latest.Request ?? latest : latest;
-        var said = $"{transaction.Client} {effort}, but cannot commit. "
-            + $"Its “{Label(request.Message)}” {(isAnswered ? $"gets “{Label(latest.Message)}”" : "gets no answer")}.";
+        var asked = request.Message is Execute(_, _, var step) ? $"“{step}”" : request.Message.GetType().Name;
+        var said = $"{transaction.Client} {effort}, but cannot commit: " + (!isAnswered
+            ? $"{request.To} does not answer {asked}."
+            : latest.Message is Ended ? $"{latest.From} aborts the transaction." : $"{latest.From} refuses {asked}.");
+        var own = Log.Of(transaction.Name);
+        if (!isAnswered && own.Find(reply => reply.Request?.Message == request.Message) is { } lost)
+        {
+            var again = own.Find(packet => packet.Message == request.Message
+                && packet.Arrived is not null && lost.Sent.IsBefore(packet.Sent));
+            Break("Repeat is ignored", "A repeated request gets no answer", said,
+                [Told(lost), again?.Told($"{again.From} asks again, but {again.To} does not answer.")], []);
+            return;
+        }
+
         if (request.Message is Execute execute && LastUse(execute) is { } use)
         {
             Locked(use, execute.Step.Key, said);
             return;
         }
 
-        var packets = Log.Of(transaction.Name).FindAll(packet => packet.Message is Prepare or Vote);
-        var silent = packets.Find(asked => asked.Message is Prepare && !packets.Exists(vote => vote.From == asked.To));
+        var packets = own.FindAll(packet => packet.Message is Prepare or Vote);
+        var silent = packets.Find(sent => sent.Message is Prepare && !packets.Exists(vote => vote.From == sent.To));
         var no = packets.Find(packet => packet.Message is Vote { IsYes: false });
         Break(
             isAnswered ? "Needless abort" : "No answer",
@@ -66,17 +78,21 @@ internal sealed class CommitProgress(CommitHarness harness)
             later.Find(packet => packet is { Message: Decide, Arrived: not null }));
         var inquiry = later.FindLast(packet => packet is { Message: Inquire, Arrived: not null });
         var crash = Log.Crash(server, use.Sent, null);
+        var unanswered = Log.Of(holder).Find(packet => packet.Message is Prepare && !harness.Run[packet.To].IsUp);
         var (kind, headline) = (told?.Message, yes, inquiry) switch
         {
             (Decide decide, _, _) => (
-                crash is not null ? "Locked after a crash" : decide.IsCommitted ? "Locked after commit" : "Locked after abort",
+                $"Locked after {(crash is not null ? "a crash" : decide.IsCommitted ? "commit" : "abort")}",
                 $"{key} stays locked after {holder} has ended"),
             (_, null, _) => ("Locked for nobody", $"{key} stays locked for {holder}, which never votes"),
             (_, _, null) => (
-                crash is null ? "Never asks" : "Never asks after a crash", $"{server} never learns the outcome of {holder}"),
+                crash is null ? "Never asks" : "Never asks after a crash",
+                $"{server} never learns the outcome of {holder}"),
+            _ when unanswered is not null && Log.Decided(holder, commit: false) is null =>
+                ("Waits for a vote", $"{key} stays locked while {unanswered.To} is down"),
             _ => ("Inquiry is ignored", $"{server} never learns the outcome of {holder}"),
         };
-        var lost = told is null ? later.Find(packet => packet.Message is Decide) : null;
+        var missed = later.Find(packet => packet.Message is Decide) ?? unanswered;
         var next = harness.Packets.FirstOrDefault(packet => packet.Message is Execute other && other.Step.Key == key
             && other.Transaction != holder && packet.Arrived is not null
             && (told?.Arrived ?? crash?.At ?? use.Sent).IsBefore(packet.Sent));
@@ -85,7 +101,7 @@ internal sealed class CommitProgress(CommitHarness harness)
             headline,
             said,
             [
-                Told(use), Told(yes), crash, Told(told ?? lost),
+                Told(use), Told(yes), crash, Told(told ?? missed),
                 told is null ? Log.Crash(CommitHarness.Coordinator, use.Sent, null) : null,
                 told is null ? inquiry?.Told($"{server} asks for the outcome of {holder}, but gets no answer.") : null,
                 next?.Told($"{NameOf(next)} asks for {key}. No transaction gets it any more."),
@@ -100,5 +116,8 @@ internal sealed class CommitProgress(CommitHarness harness)
 
     private void Break(string kind, string headline, string said, Caption?[] captions, IEnumerable<Packet> context) =>
         harness.Break(
-            kind, new(TransactionProperties.Progress, said) { Headline = headline, IsLiveness = true }, captions, context);
+            kind,
+            new(TransactionProperties.Progress, said) { Headline = headline, IsLiveness = true },
+            captions,
+            context);
 }

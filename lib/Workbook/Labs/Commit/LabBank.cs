@@ -23,7 +23,9 @@ public sealed record LabBank
     /// <summary>Both halves are the library's.</summary>
     public static readonly LabBank Library = new();
 
-    /// <summary>Creates a participant, given its records as they were before any transaction.</summary>
+    /// <summary>
+    /// Creates a participant, given its records as they were before any transaction.
+    /// </summary>
     public Func<IReadOnlyDictionary<string, Cell>, Process> Participant { get; init; } =
         records => LibraryParticipant(records, TransactionRules.All);
 
@@ -62,7 +64,7 @@ public abstract class BankServer : Process
     /// Replaces the saved state with a copy of this one. It is safe on the disk when the call
     /// returns.
     /// </summary>
-    /// <param name="state">A record, a list or a dictionary, which may contain more of these.</param>
+    /// <param name="state">A record, list or dictionary, which may contain more of these.</param>
     protected void Save(object state)
     {
         Disk.Write(File, Encoding.UTF8.GetBytes(RecordText.Of(state)));

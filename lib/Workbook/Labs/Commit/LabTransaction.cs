@@ -98,13 +98,13 @@ internal sealed class LabTransaction(CommitHarness harness, NodeId client, Trans
     }
 }
 
-/// <summary>A client's machine. It sends a request again and again, but not for ever.</summary>
-internal sealed class BankClient : Process
+/// <summary>A client's machine. It does not wait for a reply for ever.</summary>
+internal sealed class BankClient(bool resends) : Process
 {
     /// <summary>The time after which a client gives up a request.</summary>
     public static readonly TimeSpan Patience = 3.Seconds();
 
-    private static readonly TimeSpan RetryAfter = 40.Milliseconds();
+    private TimeSpan RetryAfter => resends ? 40.Milliseconds() : Patience;
 
     public async Task<Message?> Ask(NodeId server, Message request, Func<Message, bool> counts)
     {

@@ -49,6 +49,8 @@ internal sealed class LibraryLock(VersionClerk clerk, string name) : LabLock
         }
     }
 
-    /// <summary>Only the holder changes a taken lock, so Maybe means that the put happened.</summary>
+    /// <summary>
+    /// Only the holder changes a taken lock, so Maybe means that the put happened.
+    /// </summary>
     public override async Task Release() => await clerk.Put(name, "", (await clerk.Get(name)).Version);
 }

@@ -128,7 +128,9 @@ internal sealed class LockHarness(
 
     private List<Packet> Of(Turn turn) => Of(turn.Client, turn.Asked, turn.Acquired);
 
-    /// <summary>Either one holder has never written the key, or somebody has overwritten it.</summary>
+    /// <summary>
+    /// Either one holder has never written the key, or somebody has overwritten it.
+    /// </summary>
     private void TwoHolders(Turn first, Turn second)
     {
         var (earlier, later) = (Of(first).FindLast(IsDonePut), Of(second).FindLast(IsDonePut));
@@ -190,13 +192,14 @@ internal sealed class LockHarness(
         if (writer is { Acquired: null })
         {
             var tries = Of(writer).FindAll(packet => (packet.Request ?? packet).Message == PutOf(put!));
-            var own = Of(writer).Find(packet => packet.Request?.Message is GetVersion && put!.Sent.IsBefore(packet.Sent));
+            var own = Of(writer)
+                .Find(packet => packet.Request?.Message is GetVersion && put!.Sent.IsBefore(packet.Sent));
             Fail(tries.Count > 2 ? "Waits for itself" : "Ignores its success", $"{writer.Client} waits for itself",
                 [Written(put), .. LockLabView.Loss(tries), Read(own)], tries);
         }
         else if (writer is { Released: null })
         {
-            Fail("Locks share a key", $"{writer.Name} blocks {turn.Name}",
+            Fail("Locks share a key", "One lock blocks another",
                 [Written(put), new(writer.Acquired, $"{writer.Client} holds {writer.Name}."), Read(again)], []);
         }
         else if (writer is not null && put!.Request!.Sent.IsBefore(writer.Released))

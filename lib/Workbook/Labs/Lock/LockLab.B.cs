@@ -89,8 +89,8 @@ public static partial class LockLab
         await harness.Put(client, Key, "old", 0);
         await harness.Get(client, Key);
         await harness.Put(client, Key, "late", 0);
-        await harness.Put(client, "missing", "early", 1);
-        await harness.Get(client, "missing");
+        await harness.Put(client, "k2", "early", 1);
+        await harness.Get(client, "k2");
     }
 
     private static async Task LostRequest(VersionHarness harness)
@@ -101,7 +101,7 @@ public static partial class LockLab
         harness.LoseOne("lose the get", packet => packet.Message is GetVersion);
         await harness.Get(client, Key);
         harness.LoseOne("lose the put", IsPut);
-        await harness.Put(client, "missing", "early", 1);
+        await harness.Put(client, "k2", "early", 1);
 
         // The retries of earlier calls say nothing about this one.
         await harness.Put(client, Key, "late", 0);
@@ -115,7 +115,9 @@ public static partial class LockLab
         await harness.Get(client, Key);
     }
 
-    /// <summary>Both put the same value, so a look at the key cannot tell whose put it was.</summary>
+    /// <summary>
+    /// Both put the same value, so a look at the key cannot tell whose put it was.
+    /// </summary>
     private static async Task Overtaken(VersionHarness harness)
     {
         var (slow, quick) = (harness.NewClerk(), harness.NewClerk());

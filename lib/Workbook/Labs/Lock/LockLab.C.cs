@@ -162,7 +162,9 @@ public static partial class LockLab
         return clients;
     }
 
-    /// <summary>One client holds the lock for that long, while another waits for its turn.</summary>
+    /// <summary>
+    /// One client holds the lock for that long, while another waits for its turn.
+    /// </summary>
     private static async Task Contend(LockHarness harness, NodeId holder, NodeId waiter, TimeSpan hold)
     {
         await harness.Acquire(holder);

@@ -42,10 +42,13 @@ internal static class LockLabView
         }
     }
 
-    /// <summary>The library's server shows its keys, and a reader's class shows its fields.</summary>
-    public static IEnumerable<(string Field, ReplayView View)> Fields(Process process) => process is VersionServer server
-        ? [("data", ReplayView.List(server.Data.Select(key => $"{key.Key}=“{key.Value.Value}” v{key.Value.Version}")))]
-        : ProcessFields.OfReaders(process);
+    /// <summary>
+    /// The library's server shows its keys, and a reader's class shows its fields.
+    /// </summary>
+    public static IEnumerable<(string Field, ReplayView View)> Fields(Process process) =>
+        process is VersionServer { Data: var data }
+            ? [("data", ReplayView.List(data.Select(key => $"{key.Key}=“{key.Value.Value}” v{key.Value.Version}")))]
+            : ProcessFields.OfReaders(process);
 
     private static bool IsAboutPut(Packet packet) => (packet.Request ?? packet).Message is PutVersion;
 

@@ -14,8 +14,8 @@ public abstract class VersionClerk : Process
     protected static NodeId Server => VersionHarness.Server;
 
     /// <summary>
-    /// Returns the key's value and version, or <see cref="VersionResult.NoKey"/> with an empty value
-    /// and version 0. It waits for as long as it takes.
+    /// Returns the key's value and version, or <see cref="VersionResult.NoKey"/> with an empty
+    /// value and version 0. It waits for as long as it takes.
     /// </summary>
     public abstract Task<VersionReply> Get(string key);
 

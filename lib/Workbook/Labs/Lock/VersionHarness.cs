@@ -5,7 +5,7 @@ using Workbook.Sim;
 namespace Workbook.Labs;
 
 /// <summary>
-/// The harness of the lock lab's parts A and B: one server, and clerks whose every answer is judged.
+/// The harness of the lock lab's parts A and B: one server, and clerks. It judges every answer.
 /// </summary>
 internal sealed class VersionHarness(
     HarnessSetting setting, Func<Process> server, Func<VersionClerk> clerk, Func<VersionHarness, Task> script)

@@ -33,7 +33,7 @@ internal static class VersionJudge
         {
             return call.Packets.Count == 0
                 ? new("No request", "A clerk answers without asking", $"{call} returns, but has sent nothing.", call)
-                : new("Gives up", "A clerk gives up", $"{call} returns {call.Outcome} before any reply has come.", call);
+                : new("Gives up", "A clerk gives up", $"{call} returns {call.Outcome} before any reply came.", call);
         }
 
         List<VersionCall> others = [.. calls.Where(other => other != call && other.Key == call.Key)];
@@ -90,7 +90,8 @@ internal static class VersionJudge
         bool Fits(VersionCall writer) => writer.Put!.Version + 1 == version;
     }
 
-    private static WrongAnswer? JudgePut(VersionCall call, PutVersion put, List<VersionCall> others, VersionCall? latest)
+    private static WrongAnswer? JudgePut(
+        VersionCall call, PutVersion put, List<VersionCall> others, VersionCall? latest)
     {
         // The key's version during the call is at least the lowest, and at most the highest.
         var possible = others.Where(other => other is { Put: not null, IsRefused: false })
@@ -112,7 +113,8 @@ internal static class VersionJudge
                 "Old version accepted", "A put succeeds with an old version",
                 $"{said}, although {put.Key} had reached version {lowest}.", latest, call),
             VersionResult.Done when put.Version > highest => new(
-                highest == 0 ? "Missing key accepted" : "Future version accepted", "A put succeeds with a wrong version",
+                highest == 0 ? "Missing key accepted" : "Future version accepted",
+                "A put succeeds with a wrong version",
                 $"{said}, although {put.Key} {(highest == 0 ? "does not exist" : $"has version {highest}")}.",
                 latest, call),
             VersionResult.Maybe when tries <= 1 => new(
@@ -129,7 +131,7 @@ internal static class VersionJudge
                 ? new("Retry claims failure", "A put that happened is reported as failed",
                     $"{said}, but only this put can have changed the version.", call)
                 : new("Right put refused", "A put with the right version is refused",
-                    $"{said}, although {(lowest == 0 ? "version 0 creates a key" : $"{put.Key} has version {lowest}")}.",
+                    $"{said}, but {(lowest == 0 ? "version 0 creates a key" : $"{put.Key} has version {lowest}")}.",
                     latest, call),
             VersionResult.WrongVersion when highest == 0 && put.Version > 0 => new(
                 "Missing key has a version", "A missing key seems to exist",
@@ -171,7 +173,7 @@ internal static class VersionJudge
         if (long.Parse(call.Expected!, CultureInfo.InvariantCulture) == key.Version)
             return ((call.Argument!, key.Version + 1), nameof(VersionResult.Done));
 
-        // The checker may leave out a put whose outcome is unknown, so it need not try to refuse it.
+        // The checker may leave out a put whose outcome is unknown, so none needs to be refused.
         return call.Function == MaybePut ? null : (key, key.Version == 0 ? NoKey : nameof(VersionResult.WrongVersion));
     }
 }

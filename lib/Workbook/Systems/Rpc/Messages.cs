@@ -20,7 +20,7 @@ public sealed record GetVersion(string Key) : Message;
 
 /// <summary>
 /// A put that names the version it replaces, or 0 for a new key. So it can take effect only once
-/// (lab 2 of 2025).
+/// (the lock lab).
 /// </summary>
 public sealed record PutVersion(string Key, string Value, long Version) : Message;
 

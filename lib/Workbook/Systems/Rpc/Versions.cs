@@ -4,7 +4,7 @@ namespace Workbook.Rpc;
 
 /// <summary>
 /// A key/value store that remembers no calls: every value has a version, and a put must name the
-/// one it replaces (lab 2 of 2025).
+/// one it replaces (the lock lab).
 /// </summary>
 public sealed class VersionServer : Process
 {
