@@ -203,7 +203,8 @@ internal sealed class GradeCommand
         lab.Name, GradedLabs.Parts(lab, parsed.GetValue(_parts) ?? [], parsed.GetValue(_with) ?? []),
         parsed.GetValue(_seeds), parsed.GetValue(_runTime), parsed.GetValue(_memory), GradedLabs.Build);
 
-    private Points PointsFor(ParseResult parsed, GradeSettings settings) => new(settings, parsed.GetValue(_points) ?? []);
+    private Points PointsFor(ParseResult parsed, GradeSettings settings) =>
+        new(settings, parsed.GetValue(_points) ?? []);
 
     private async Task<Sandbox> SandboxAsync(ParseResult parsed, bool warns)
     {

@@ -102,7 +102,7 @@ internal sealed partial class AnyEncoding : Encoding
 
     private static Encoding Page(int number) => CodePagesEncodingProvider.Instance.GetEncoding(number)!;
 
-    /// <summary>In a Western language, such bytes come singly, or as a pair inside a word.</summary>
+    /// <summary>In Western text, such bytes come singly, or as a pair inside a word.</summary>
     [GeneratedRegex(@"[\x80-\xff]{3}|(?<![A-Za-z])[\x80-\xff]{2}(?![A-Za-z])|([\x81-\x83][\x40-\x7e]){2}")]
     private static partial Regex ForeignWord();
 }

@@ -12,10 +12,10 @@ internal static class Archive
 {
     private const int MostEntries = 200_000;
 
-    /// <summary>The entries, each of which can be opened until the next one is asked for.</summary>
+    /// <summary>Goes through the entries. Each can be opened only while it is taken.</summary>
     /// <param name="name">The archive's name, for a sentence.</param>
     /// <param name="stream">The archive. It must be able to seek.</param>
-    /// <param name="mostBytes">Limits a tar file, whose unwanted entries must be unpacked, too.</param>
+    /// <param name="mostBytes">Limits a tar.gz file, which must be unpacked whole.</param>
     /// <param name="take">Takes each entry that isn't hidden.</param>
     /// <exception cref="SubmissionException">The archive can't be read.</exception>
     internal static void Read(string name, Stream stream, long mostBytes, Action<HandedFile> take)
@@ -99,8 +99,8 @@ internal static class Archive
     /// <summary>.NET doesn't compare the checksum, and damaged code must not be graded.</summary>
     private static Stream Open(ZipArchiveEntry entry)
     {
-        const long Checkable = 1L << 30;
-        if (entry.Length > Checkable) return entry.Open();
+        // Its reader refuses such an entry anyway.
+        if (entry.Length > Submission.MostPacked) return entry.Open();
         var checksum = new System.IO.Hashing.Crc32();
         using (var content = entry.Open()) checksum.Append(content);
         return checksum.GetCurrentHashAsUInt32() == entry.Crc32 ? entry.Open() : throw new InvalidDataException();

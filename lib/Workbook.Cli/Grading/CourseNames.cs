@@ -57,16 +57,16 @@ internal static partial class CourseNames
     internal static Student Plain(string name) =>
         new(name, StudentNumber().Match(name).Value, LateMark().IsMatch(name));
 
-    /// <summary><c>lovelaceada_LATE_1001_50001_MyRaft.cs</c>, but not <c>lab2_2026_1234_ada.cs</c>.</summary>
+    /// <summary><c>ada_LATE_1001_5001_MyRaft.cs</c>, but not <c>lab2_2026_1234_a.cs</c>.</summary>
     [GeneratedRegex(
         @"^(?!(?i:lab|hw|cs|mit|raft)[-_\d.]*_\d)(?<name>.*?[^\d_].*?)_(?<late>(?i:LATE)_)?(?<number>\d{2,})_\d{3,}_(?<file>.+)$")]
     private static partial Regex Canvas();
 
-    /// <summary><c>Ada Lovelace_1001_assignsubmission_file_</c>, as a folder or before a file.</summary>
+    /// <summary><c>Ada King_7_assignsubmission_file_</c>, as a folder or before a file.</summary>
     [GeneratedRegex(@"^(?<name>.+)_(?<number>\d+)_assignsubmission_(?:file|onlinetext)_?(?<file>.*)$")]
     private static partial Regex Moodle();
 
-    /// <summary><c>Lab 2_alovelace_attempt_2026-03-01-23-59-00_MyRaft.cs</c>, and its receipt.</summary>
+    /// <summary><c>Lab_ada_attempt_2026-03-01-23-59-00_MyRaft.cs</c>, and its receipt.</summary>
     [GeneratedRegex(@"^.+_(?<number>(?<name>[^_]+))_[^_]+_(?<attempt>\d{4}(?:-\d\d){5})(?:_(?<file>.+)|\.txt)$")]
     private static partial Regex Blackboard();
 

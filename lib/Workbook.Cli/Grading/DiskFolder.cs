@@ -38,7 +38,7 @@ internal sealed class DiskFolder(Func<string> newScratchPath)
         return found;
     }
 
-    /// <summary>A link has no path here. Nor has a pipe, because reading it would never end.</summary>
+    /// <summary>A link gets no path. Nor does a pipe, whose reading would never end.</summary>
     private List<(string Name, string? Path, bool IsFolder)> Entries(string folder)
     {
         var entries = new DirectoryInfo(folder).GetFileSystemInfos();

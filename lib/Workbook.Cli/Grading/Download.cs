@@ -1,10 +1,11 @@
+using System.Text.RegularExpressions;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Running;
 
 namespace Workbook.Cli.Grading;
 
 /// <summary>The work that the command line names: a class, or one student's files.</summary>
-internal sealed class Download : IDisposable
+internal sealed partial class Download : IDisposable
 {
     private const long MostBytes = 32L << 30;
 
@@ -60,7 +61,7 @@ internal sealed class Download : IDisposable
         IsOneStudent = isOneStudent || (!isFolder && files[0].Kind != FileKind.Archive);
         if (!IsOneStudent)
         {
-            files = isFolder ? ClassAmong(files) : Inside(Unpack(files[0]));
+            files = ClassAmong(isFolder ? files : Inside(Unpack(files[0])));
             IsOneStudent = files.Any(file => !file.Path.Contains('/') && IsOwnWork(file, isInArchive: !isFolder))
                 && !files.Any(file => CourseNames.Read(file.Top) is not null);
         }
@@ -83,13 +84,21 @@ internal sealed class Download : IDisposable
         || (isInArchive && GradedLabs.Classes.Contains(HandedFile.Stem(file.Path)));
 
     /// <summary>A student who grades a notebook also means the files that it loads.</summary>
-    private IEnumerable<HandedFile> LoadedBy(HandedFile notebook, string path)
+    private static List<HandedFile> LoadedBy(HandedFile notebook, string path)
     {
-        var text = new Submission(new(""), [notebook]).Read().Files[0].Text;
-        return text.Contains("#load", StringComparison.Ordinal)
-            ? new DiskFolder(NewScratchPath).Files(Path.GetDirectoryName(Path.GetFullPath(path))!).Where(file =>
-                file.Kind == FileKind.Code && text.Contains(file.Path, StringComparison.OrdinalIgnoreCase))
-            : [];
+        List<(HandedFile File, string Path)> found = [(notebook, Path.GetFullPath(path))];
+        for (var at = 0; at < found.Count; at++)
+        {
+            foreach (Match line in LoadLine().Matches(Roster.Text(found[at].File)))
+            {
+                var loaded = Path.GetFullPath(line.Groups[1].Value, Path.GetDirectoryName(found[at].Path)!);
+                var name = Path.GetRelativePath(Path.GetDirectoryName(found[0].Path)!, loaded).Replace('\\', '/');
+                if (File.Exists(loaded) && found.TrueForAll(known => known.Path != loaded))
+                    found.Add((new(name, () => File.OpenRead(loaded)), loaded));
+            }
+        }
+
+        return [.. found.Skip(1).Select(known => known.File)];
     }
 
     /// <summary>
@@ -127,7 +136,7 @@ internal sealed class Download : IDisposable
         return files;
     }
 
-    /// <summary>Unpacks the archive of a class. A bad entry spoils only its own submission.</summary>
+    /// <summary>Unpacks a class. A bad entry spoils only its own submission.</summary>
     private List<HandedFile> Unpack(HandedFile archive)
     {
         List<HandedFile> files = [];
@@ -155,10 +164,15 @@ internal sealed class Download : IDisposable
             catch (Exception error) when (error is SubmissionException || Archive.IsDamage(error))
             {
                 File.Delete(path);
-                return HandedFile.Spoiled(entry.Path, (error as SubmissionException ?? Archive.Damaged(entry.Path)).Message);
+                var problem = error as SubmissionException ?? Archive.Damaged(entry.Path);
+                return HandedFile.Spoiled(entry.Path, problem.Message);
             }
         }
     }
 
     private string NewScratchPath() => Path.Combine(_scratch.Value, $"{_scratchFiles++}");
+
+    /// <summary>In a notebook's JSON, the quotes are escaped.</summary>
+    [GeneratedRegex("""#load\s+(?:\\?"|\\u0022)([^"\0\n]+?\.csx?)(?:\\?"|\\u0022)""")]
+    private static partial Regex LoadLine();
 }

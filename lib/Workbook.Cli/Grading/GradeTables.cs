@@ -43,7 +43,7 @@ internal sealed class GradeTables(GradeSettings settings, Points points, IReadOn
     {
         var (title, possible) = ($"Lab {settings.Lab}", Points.Text(points.Possible()));
         var rows = results.Where(result => result.Student.System == Target)
-            .Select(result => (result.Student.Name, result.Student.Number, Earned: Points.Text(points.Earned(result.Work))));
+            .Select(row => (row.Student.Name, row.Student.Number, Earned: Points.Text(points.Earned(row.Work))));
         return Target switch
         {
             CourseSystem.Canvas =>

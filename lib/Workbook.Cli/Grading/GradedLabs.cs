@@ -52,6 +52,8 @@ internal static class GradedLabs
         typeof(Session), typeof(KeyValueState), typeof(Group), typeof(GroupId), typeof(ControllerState),
         typeof(ShardServerState), typeof(StoredShard), typeof(KeptShard), typeof(ArrivedShard),
         typeof(FollowerOfTerm), typeof(CandidateOfTerm), typeof(LeaderOfTerm),
+        typeof(VersionClerk), typeof(LabLock), typeof(BankServer),
+        typeof(Transactions.Cell), typeof(Transactions.Step), typeof(Transactions.Share),
     ];
 
     private static readonly Assembly[] Assemblies = [typeof(Lab1).Assembly, typeof(Message).Assembly];
@@ -75,6 +77,20 @@ internal static class GradedLabs
                 Of(Lab4.Challenges, [Server], Shards, "mine", name: "challenges"),
             ])
         { Optional = [Clerk, Raft] },
+        new("lock", nameof(LockLab), ["Sim", "Rpc", "Labs"],
+            Declares(@"(MyLock\b|MyServer\s*(\(\))?\s*:\s*Process\b|MyClerk\b[^{]*\bVersionClerk\b)"),
+            [
+                Of(LockLab.A, [Server], student => student.Make<Func<Process>>(Server), "() => new MyServer()", "A"),
+                Of(LockLab.B, [Clerk], student => student.Make<Func<VersionClerk>>(Clerk), "() => new MyClerk()", "B"),
+                Of(LockLab.C, ["MyLock"], student => student.Make<Func<VersionClerk, string, LabLock>>("MyLock"),
+                    "(clerk, name) => new MyLock(clerk, name)", "C"),
+            ]),
+        new("commit", nameof(CommitLab), ["Sim", "Transactions", "Labs"],
+            Declares(@"(MyParticipant\b|MyCoordinator\b[^{]*\bBankServer\b)"),
+            [
+                Of(CommitLab.A, ["MyParticipant", "MyCoordinator"], Bank, "mine", "A"),
+                Of(CommitLab.B, ["MyParticipant", "MyCoordinator"], Bank, "mine", "B"),
+            ]),
     ];
 
     internal static LabLibrary Library { get; } = new(
@@ -104,7 +120,8 @@ internal static class GradedLabs
         var code = files.SelectMany(file => file.Kind == FileKind.Notebook ? Copies.CellsOf(file) : [file]).ToList();
         var labs = All.Where(lab => code.Any(file => lab.Sign.IsMatch(file.Text))).ToList();
         // The work for lab 3 may hold the student's Raft, too.
-        var tested = labs.FindAll(lab => code.Any(file => file.Text.Contains($"{lab.Tests}.", StringComparison.Ordinal)));
+        var tested = labs.FindAll(lab =>
+            code.Any(file => file.Text.Contains($"{lab.Tests}.", StringComparison.Ordinal)));
         return (tested.Count > 0 ? tested : labs) switch
         {
             [var only] => only,
@@ -182,6 +199,12 @@ internal static class GradedLabs
         Server = student.Instead(LabShards.Library.Server, Server),
         Clerk = student.Instead(LabShards.Library.Clerk, Clerk),
         Raft = student.Instead(LabShards.Library.Raft, Raft),
+    };
+
+    private static LabBank Bank(StudentClasses student) => new()
+    {
+        Participant = student.Instead(LabBank.Library.Participant, "MyParticipant"),
+        Coordinator = student.Instead(LabBank.Library.Coordinator, "MyCoordinator"),
     };
 
     private static TestResult Result(GradedPart part, LabOutcome outcome, int seeds)

@@ -33,7 +33,7 @@ internal sealed class Grader(GradeSettings settings, Sandbox sandbox, Progress? 
         return new ShardFile(shard, settings, fingerprint, results);
     }
 
-    /// <summary>Grades one submission. Whatever it does, the result is a row of the table.</summary>
+    /// <summary>Grades one submission. Whatever it does, it gets a row of the table.</summary>
     public async Task<StudentResult> GradeAsync(Submission submission, CancellationToken stop)
     {
         string[] notes = submission.Note is { } note ? [note] : [];
@@ -60,7 +60,7 @@ internal sealed class Grader(GradeSettings settings, Sandbox sandbox, Progress? 
         }
     }
 
-    /// <summary>Parts that test other classes run apart, so one class can't spoil another.</summary>
+    /// <summary>Parts with other classes run apart, so one class can't spoil another.</summary>
     private async Task<WorkResult> GradeAsync(GradeRequest request, CancellationToken stop)
     {
         List<WorkResult> results = [];

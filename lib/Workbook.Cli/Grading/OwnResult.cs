@@ -6,6 +6,9 @@ namespace Workbook.Cli.Grading;
 /// <summary>One student's result as plain text: for the terminal, and for Gradescope.</summary>
 internal sealed class OwnResult(GradeSettings settings, Points points, WorkResult work)
 {
+    /// <summary>Per part. Later failures mostly have the same cause.</summary>
+    private const int FailuresTold = 3;
+
     private IEnumerable<string> Remarks =>
         ((string?[])[work.Problem, work.Rule?.Sentence, .. work.Notes]).OfType<string>().SelectMany(Lines);
 
@@ -16,12 +19,13 @@ internal sealed class OwnResult(GradeSettings settings, Points points, WorkResul
         {
             var hasRun = part.Any(test => work.Of(test) is not null);
             yield return $"{part.Key}: {(hasRun ? $"{points.Score(work, part)} points" : "not run")}";
+            var told = 0;
             foreach (var result in part.Select(work.Of).OfType<TestResult>())
             {
                 var mark = result.Passed == settings.Seeds ? '✓' : '✗';
                 yield return $"  {mark} {result.Name.PadRight(width)}  {result.Passed} of {settings.Seeds} seeds";
-                if (result.Counterexample is not { } run) continue;
-                yield return $"      {Lines(run.Story).First()}";
+                if (result.Counterexample is not { } run || ++told > FailuresTold) continue;
+                yield return $"      {Lines(run.Story).First().Replace($"✗ {result.Name}, seed", "Seed")}";
                 yield return $"      Repeat it: {SubmissionProcess.Line(run.Repeat)}";
             }
         }

@@ -24,18 +24,20 @@ internal sealed class Points
     {
         _settings = settings;
         var given = new Dictionary<string, decimal>(StringComparer.OrdinalIgnoreCase);
-        var lab = GradedLabs.Named(settings.Lab).Parts.Select(part => part.Graded).ToList();
+        var names = GradedLabs.Named(settings.Lab).Parts.Select(part => part.Graded).Concat(settings.Parts)
+            .SelectMany(part => part.Tests.Append(part.Name)).ToHashSet(given.Comparer);
         foreach (var rule in rules.SelectMany(list => list.Split(',', StringSplitOptions.RemoveEmptyEntries)))
         {
-            if (rule.Split('=', StringSplitOptions.TrimEntries) is not [var name, var number]
-                || !decimal.TryParse(number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var value)
+            if (rule.Split('=', StringSplitOptions.TrimEntries) is not [var name, var text]
+                || !decimal.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var value)
                 || value > Most)
             {
                 throw new SiteException($"--points takes a part or a test with its points, as in 2A=20, not '{rule}'.");
             }
 
-            if (!lab.Concat(settings.Parts).SelectMany(part => part.Tests.Append(part.Name)).Contains(name, given.Comparer))
-                throw new SiteException($"Lab {settings.Lab} has no part or test {name}; check its spelling in --points.");
+            if (!names.Contains(name))
+                throw new SiteException(
+                    $"Lab {settings.Lab} has no part or test {name}; check its spelling in --points.");
             given[name] = value;
         }
 
@@ -45,7 +47,8 @@ internal sealed class Points
             var others = part.Where(test => !given.ContainsKey(test.Name)).ToList();
             var left = given[part.Key] - part.Except(others).Sum(test => _weights[test]);
             if (left < 0 || (left > 0 && others.Count == 0))
-                throw new SiteException($"The points of the tests of {part.Key} don't add up to its own; change --points.");
+                throw new SiteException(
+                    $"The points of the tests of {part.Key} don't add up to its own; change --points.");
             foreach (var test in others) _weights[test] = left / others.Count;
         }
     }

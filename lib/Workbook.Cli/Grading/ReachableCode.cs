@@ -184,14 +184,27 @@ internal sealed class ReachableCode
         var members = DeclarationsOf(type).OfType<TypeDeclarationSyntax>().SelectMany(part => part.Members);
         foreach (var member in members.Where(member => member.Modifiers.Any(SyntaxKind.StaticKeyword)))
         {
-            if (member is ConstructorDeclarationSyntax or PropertyDeclarationSyntax { Initializer: not null }
-                || (member is BaseFieldDeclarationSyntax field
-                    && field.Declaration.Variables.Any(variable => variable.Initializer is not null)))
-            {
-                Keep(member);
-            }
+            var initializers = member.DescendantNodes(node => node == member || node is VariableDeclarationSyntax
+                or VariableDeclaratorSyntax).OfType<EqualsValueClauseSyntax>();
+            if (member is ConstructorDeclarationSyntax || initializers.Any(MayAct)) Keep(member);
         }
     }
+
+    /// <summary>
+    /// False for a value that only matters to code that reads it, such as a list of the lab's parts
+    /// or <c>new LabStore { Server = most => new MyServer(most) }</c>.
+    /// </summary>
+    private bool MayAct(EqualsValueClauseSyntax initializer) =>
+        initializer.DescendantNodes(node => node is not AnonymousFunctionExpressionSyntax).Any(node => node switch
+        {
+            InvocationExpressionSyntax or PrefixUnaryExpressionSyntax or PostfixUnaryExpressionSyntax => true,
+            AssignmentExpressionSyntax => node.Parent is not InitializerExpressionSyntax,
+            BaseObjectCreationExpressionSyntax { ArgumentList.Arguments.Count: > 0 } => true,
+            BaseObjectCreationExpressionSyntax or SimpleNameSyntax =>
+                _models[node.SyntaxTree].GetSymbolInfo(node).Symbol is (IMethodSymbol or IPropertySymbol) and var called
+                && DeclarationsOf(called).Any(),
+            _ => false,
+        });
 
     private void Keep(MemberDeclarationSyntax member)
     {
@@ -240,7 +253,8 @@ internal sealed class ReachableCode
     private IEnumerable<SyntaxNodeOrToken> InternalOfOverride(MemberDeclarationSyntax member) =>
         member.Modifiers.Any(SyntaxKind.ProtectedKeyword)
         && _models[member.SyntaxTree].GetDeclaredSymbol(member) is { IsOverride: true } symbol
-        && Bases(symbol.ContainingType).Any(type => !DeclarationsOf(type).Any() && !type.GetMembers(symbol.Name).IsEmpty)
+        && Bases(symbol.ContainingType)
+            .Any(type => !DeclarationsOf(type).Any() && !type.GetMembers(symbol.Name).IsEmpty)
             ? member.Modifiers.Where(word => word.IsKind(SyntaxKind.InternalKeyword))
                 .Select(word => (SyntaxNodeOrToken)word)
             : [];

@@ -18,7 +18,8 @@ internal static partial class Roster
         var known = Submitters(files.Find(file => file.Path == GradescopeList));
         var prefixes = files.Where(file => file.Path == file.Top).Select(file => Prefix(file.Path)).OfType<string>()
             .OrderByDescending(prefix => prefix.Length).ToList();
-        var groups = files.Where(file => file.Path != GradescopeList && (!HandedFile.IsSkipped(file.Top) || HasCode(file)))
+        var groups = files
+            .Where(file => file.Path != GradescopeList && (!HandedFile.IsSkipped(file.Top) || HasCode(file)))
             .Select(file => (File: file, Name: CourseNames.Read(file.Top) ?? Plain(file, prefixes)))
             .GroupBy(entry => entry.Name.Student with { IsLate = false })
             .ToLookup(group => group.Key.System != CourseSystem.None || group.Any(entry => IsWork(entry.File)));
@@ -72,7 +73,8 @@ internal static partial class Roster
     {
         var name = file.Path != file.Top ? file.Top : Prefix(file.Path) ?? prefixes.Find(prefix =>
                 file.Kind is FileKind.Code or FileKind.Project
-                && file.Path.StartsWith(prefix, StringComparison.Ordinal) && file.Path[prefix.Length..] is ['_' or '-' or ' ', ..]
+                && file.Path.StartsWith(prefix, StringComparison.Ordinal)
+                && file.Path[prefix.Length..] is ['_' or '-' or ' ', ..]
                 && !DeclaresGradedClass(Text(file)))
             ?? HandedFile.Stem(file.Path);
         return new(CourseNames.Plain(name), "", "");
@@ -118,11 +120,12 @@ internal static partial class Roster
             node is YamlMappingNode map && map.Children.TryGetValue(name, out var value) ? value : null;
 
         static string All(YamlSequenceNode team, string name) => string.Join(
-            " & ", team.Select(member => (Field(member, name) as YamlScalarNode)?.Value).Where(text => text?.Length > 0));
+            " & ",
+            team.Select(member => (Field(member, name) as YamlScalarNode)?.Value).Where(text => text?.Length > 0));
     }
 
     /// <summary>Empty if the file can't be read. Grading reports that later.</summary>
-    private static string Text(HandedFile file)
+    internal static string Text(HandedFile file)
     {
         try
         {

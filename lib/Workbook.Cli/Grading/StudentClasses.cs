@@ -6,15 +6,16 @@ namespace Workbook.Cli.Grading;
 /// <summary>The classes of a submission that are tested, by name.</summary>
 internal sealed class StudentClasses(IReadOnlyDictionary<string, Type> tested)
 {
-    /// <summary>
-    /// The constructor of the student's class, or the library's if it isn't tested. It may take
-    /// further parameters that have defaults.
-    /// </summary>
-    /// <exception cref="SubmissionException">The class has no such constructor.</exception>
+    /// <summary>The student's constructor, or the library's if the class isn't tested.</summary>
     public TMake Instead<TMake>(TMake library, string name)
+        where TMake : Delegate => tested.ContainsKey(name) ? Make<TMake>(name) : library;
+
+    /// <summary>The class's constructor. It may take further parameters with defaults.</summary>
+    /// <exception cref="SubmissionException">The class has no such constructor.</exception>
+    public TMake Make<TMake>(string name)
         where TMake : Delegate
     {
-        if (!tested.TryGetValue(name, out var type)) return library;
+        var type = tested[name];
         var shape = typeof(TMake).GetMethod(nameof(Action.Invoke))!;
         var given = shape.GetParameters().Select(parameter => Expression.Parameter(parameter.ParameterType)).ToList();
         var isServer = type is { IsAbstract: false, ContainsGenericParameters: false }

@@ -36,7 +36,7 @@ internal sealed record MissingRule(string Name, string Sentence);
 /// <param name="Rule">The missing rule, judged by all tests so far.</param>
 /// <param name="Problem">One sentence that says why grading stops here; null when it goes
 /// on.</param>
-/// <param name="Lines">In the first report the places of the copies, and in the second notes.</param>
+/// <param name="Lines">The places of the copies in the first report; notes in the second.</param>
 internal sealed record GradeReport(
     IReadOnlyList<TestResult> Tests, MissingRule? Rule = null, string? Problem = null,
     IReadOnlyList<string>? Lines = null);

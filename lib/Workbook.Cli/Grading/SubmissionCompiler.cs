@@ -101,8 +101,8 @@ internal sealed class SubmissionCompiler(GradeRequest request)
         yield return WithUsings(project.Usings);
         yield return WithUsings(project.Usings.Union(
             [.. CellLanguage.Imports, .. _lab.Imports, $"static {typeof(CellFunctions).FullName}"]));
-        if (project.Code.Trees.First().GetCompilationUnitRoot().Members.Any(top => top is BaseNamespaceDeclarationSyntax))
-            yield break;
+        var members = project.Code.Trees.First().GetCompilationUnitRoot().Members;
+        if (members.Any(member => member is BaseNamespaceDeclarationSyntax)) yield break;
         foreach (var cells in request.Files.Where(file => file.Kind == FileKind.Notebook).Select(CellsThatLoad))
         {
             if (cells.Count > 0) yield return Notebook(cells);
@@ -162,7 +162,8 @@ internal sealed class SubmissionCompiler(GradeRequest request)
             var dispensable = errors.Where(error => error.Location.IsInSource)
                 .Select(error => error.Location.SourceTree!.GetRoot().FindToken(error.Location.SourceSpan.Start).Parent)
                 .Select(node => node?.AncestorsAndSelf().FirstOrDefault(IsDispensable)).OfType<SyntaxNode>().ToList();
-            if (dispensable.Count == 0) return new(Graded(chain, names), errors, chain, images, [.. reachable.TypeNames]);
+            if (dispensable.Count == 0)
+                return new(Graded(chain, names), errors, chain, images, [.. reachable.TypeNames]);
             sources = sources.Without(dispensable.Select(node => (SyntaxNodeOrToken)node));
         }
 

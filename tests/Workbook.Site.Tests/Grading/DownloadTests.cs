@@ -22,10 +22,12 @@ public sealed class DownloadTests : IDisposable
     [Theory]
     [InlineData(
         "ada|1001|late|MyRaft.cs Times.cs; bob|1002||lab.ipynb.json",
-        "ada_LATE_1001_501_MyRaft.cs", "ada_1001_502_Times.cs", "bob_1002_503_lab.ipynb.json", "__MACOSX/._a.cs", "index.html")]
+        "ada_LATE_1001_501_MyRaft.cs", "ada_1001_502_Times.cs", "bob_1002_503_lab.ipynb.json",
+        "__MACOSX/._a.cs", "index.html")]
     [InlineData(
         "Li Wei|7||a.cs b.cs; Li Wei|8||a.cs",
-        "Li Wei_7_assignsubmission_file_/a.cs", "Li Wei_7_assignsubmission_file_/b.cs", "Li Wei_8_assignsubmission_file_a.cs")]
+        "Li Wei_7_assignsubmission_file_/a.cs", "Li Wei_7_assignsubmission_file_/b.cs",
+        "Li Wei_8_assignsubmission_file_a.cs")]
     [InlineData(
         "ada|ada||new.cs",
         "Lab 2_ada_attempt_2026-03-01-10-00-00_old.cs", "Lab 2_ada_attempt_2026-03-02-09-00-00_new.cs")]
@@ -239,7 +241,10 @@ public sealed class DownloadTests : IDisposable
         using (var tar = new TarWriter(new GZipStream(packed, CompressionLevel.Fastest)))
         {
             foreach (var (name, bytes) in files)
-                tar.WriteEntry(new PaxTarEntry(TarEntryType.RegularFile, name) { DataStream = new MemoryStream(bytes) });
+            {
+                using var content = new MemoryStream(bytes);
+                tar.WriteEntry(new PaxTarEntry(TarEntryType.RegularFile, name) { DataStream = content });
+            }
         }
 
         return packed.ToArray();

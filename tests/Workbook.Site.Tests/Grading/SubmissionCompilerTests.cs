@@ -30,7 +30,10 @@ public sealed class SubmissionCompilerTests
     [InlineData("Range", "const int Range = 42;")]
     [InlineData("(Id)42", "using Id = string;", "using Id = long;")]
     [InlineData("Low", "static class Times { public const int Low = 42; }", "using static Times;")]
-    [InlineData("new Log { new(42) }[0].Term", "record Entry(int Term);", "using Log = System.Collections.Generic.List<Entry>;")]
+    [InlineData(
+        "new Log { new(42) }[0].Term",
+        "record Entry(int Term);",
+        "using Log = System.Collections.Generic.List<Entry>;")]
     [InlineData("Old() + Low", "const int Low = 2; static int Old() => Low;", "const int Low = 40;")]
     [InlineData("Low", "const int Low = 42;", "const int Low = missing;")]
     [InlineData("Low", "const int Low = 42;", "const int Low = 1 +;")]
@@ -48,25 +51,68 @@ public sealed class SubmissionCompilerTests
 
     [Theory]
     [InlineData("Low", "using static Times; static class Times { public const int Low = 42; }")]
-    [InlineData("new Log { new(42) }[0].Term", "using Log = System.Collections.Generic.List<Entry>; record Entry(int Term);")]
+    [InlineData(
+        "new Log { new(42) }[0].Term",
+        "using Log = System.Collections.Generic.List<Entry>; record Entry(int Term);")]
     [InlineData("Times.Low", "file static class Times { public const int Low = 42; }")]
     [InlineData("Low", "using static Ada.Times; namespace Ada; static class Times { public const int Low = 42; }")]
     [InlineData("Program.Low", $"class Program {{ public static int Low = 42; static void Main() => {RunTests}; }}")]
     [InlineData("Program.Low", $"{RunTests}; partial class Program {{ public const int Low = 42; }}")]
-    [InlineData("Ada.Program.Low", $"namespace Ada {{ class Program {{ public const int Low = 42; object all = {RunTests}; }} }}")]
-    [InlineData("Tests.Low", $"using Xunit; [Collection(\"a\")] class Tests(ITestOutputHelper log) : IAsyncLifetime {{ public static int Low = 42; [Fact] public void A() => {RunTests}; }}")]
-    [InlineData("new Mine().Low()", $"class Mine {{ public int Low() => 42; public object Low(int seeds) => {RunTests}; }}")]
-    [InlineData("Low", "#!/usr/bin/env dotnet\n#:project ../Workbook.csproj\nusing static T; class T { public const int Low = 42; }")]
-    [InlineData("T.Low", "class T {\n#region a\nvoid Unused() {\n#endregion\n}\n#if DEBUG\npublic const int Low = 42;\n#endif\n}")]
-    [InlineData("21.Twice + 0.Same()", "static class More { extension(int n) { public int Twice => 2 * n; } public static int Same(this int n) => n; }")]
-    [InlineData("new Bag { 40, 2 }.Sum()", "class Bag : IEnumerable<int> { List<int> all = []; public void Add(int n) => all.Add(n); public IEnumerator<int> GetEnumerator() => all.GetEnumerator(); System.Collections.IEnumerator System.Collections.IEnumerable.GetEnumerator() => null; }")]
-    [InlineData("new[] { new Size(1), new Size(42) }.Max().N", "record Size(int N) : IComparable<Size> { public int CompareTo(Size other) => N - other.N; }")]
+    [InlineData(
+        "Ada.Program.Low",
+        $"namespace Ada {{ class Program {{ public const int Low = 42; object all = {RunTests}; }} }}")]
+    [InlineData(
+        "Tests.Low",
+        $"using Xunit; [Collection(\"a\")] class Tests(ITestOutputHelper log) : IAsyncLifetime {{ public static "
+            + $"int Low = 42; [Fact] public void A() => {RunTests}; }}")]
+    [InlineData(
+        "T.Low",
+        "class T { public static int Low = 42; static object[] parts = [Lab2.A, Lab2.B]; "
+            + "static readonly LabStore mine = new() { Server = most => null }; }")]
+    [InlineData(
+        "new Mine().Low()",
+        $"class Mine {{ public int Low() => 42; public object Low(int seeds) => {RunTests}; }}")]
+    [InlineData(
+        "Low",
+        "#!/usr/bin/env dotnet\n#:project ../Workbook.csproj\nusing static T; "
+            + "class T { public const int Low = 42; }")]
+    [InlineData(
+        "T.Low",
+        "class T {\n#region a\nvoid Unused() {\n#endregion\n}\n#if DEBUG\npublic const int Low = 42;\n#endif\n}")]
+    [InlineData(
+        "21.Twice + 0.Same()",
+        "static class More { extension(int n) { public int Twice => 2 * n; } "
+            + "public static int Same(this int n) => n; }")]
+    [InlineData(
+        "new Bag { 40, 2 }.Sum()",
+        "class Bag : IEnumerable<int> { List<int> all = []; public void Add(int n) => all.Add(n); "
+            + "public IEnumerator<int> GetEnumerator() => all.GetEnumerator(); "
+            + "System.Collections.IEnumerator System.Collections.IEnumerable.GetEnumerator() => null; }")]
+    [InlineData(
+        "new[] { new Size(1), new Size(42) }.Max().N",
+        "record Size(int N) : IComparable<Size> { public int CompareTo(Size other) => N - other.N; }")]
     [InlineData("Math.Abs(new Size() + 2)", "struct Size { public static implicit operator int(Size size) => 40; }")]
-    [InlineData("Pair.Sum()", "static class Pair { public static int Sum() { var (a, b) = 21; return a + b; } } static class More { public static void Deconstruct(this int n, out int a, out int b) => a = b = n; }")]
-    [InlineData("T.Low", "class T { public static int Low; static bool isSet = Set(); static bool Set() => (Low += 40) > 0; static T() => Low += 2; }")]
-    [InlineData("T.Low", "class T { public static int Low; } class U { [System.Runtime.CompilerServices.ModuleInitializer] internal static void Set() => T.Low = 42; }")]
-    [InlineData("T.Low()", "partial class T { public static partial int Low(); } partial class T { public static partial int Low() => 42; }")]
-    [InlineData("new T().Of(\"\")", "class T { int n; void On(int a) => n = 1; void On(string a) => n = 42; public int Of(object a) { On((dynamic)a); return n; } }")]
+    [InlineData(
+        "Pair.Sum()",
+        "static class Pair { public static int Sum() { var (a, b) = 21; return a + b; } } "
+            + "static class More { public static void Deconstruct(this int n, out int a, out int b) => a = b = n; }")]
+    [InlineData(
+        "T.Low",
+        "class T { public static int Low; static bool isSet = Set(); static bool Set() => (Low += 40) > 0; "
+            + "static T() => Low += 2; }")]
+    [InlineData(
+        "T.Low",
+        "class T { public static int Low; } "
+            + "class U { [System.Runtime.CompilerServices.ModuleInitializer] internal static void Set() => T.Low = "
+            + "42; }")]
+    [InlineData(
+        "T.Low()",
+        "partial class T { public static partial int Low(); } "
+            + "partial class T { public static partial int Low() => 42; }")]
+    [InlineData(
+        "new T().Of(\"\")",
+        "class T { int n; void On(int a) => n = 1; void On(string a) => n = 42; "
+            + "public int Of(object a) { On((dynamic)a); return n; } }")]
     [InlineData("System.Reflection.MethodBase.GetCurrentMethod().DeclaringType.Name.Length * 7", "")]
     [InlineData("Low", "#r \"Workbook.dll\"\nstatic int Low = (int)42.Seconds().TotalSeconds;")]
     [InlineData("new Session().Low", "using Ada; namespace Ada { class Session { public int Low = 42; } }")]
@@ -74,15 +120,16 @@ public sealed class SubmissionCompilerTests
         Assert.Equal("42", Answer(Compile(("a.cs", $"{code}\n{Answering(answer)}"))));
 
     [Fact]
-    public void A_project_brings_its_usings_symbols_and_references_and_nothing_else() => Assert.Equal("42", Answer(Compile(
+    public void A_project_brings_its_usings_symbols_and_references_only() => Assert.Equal("42", Answer(Compile(
         ("lab2/Lab2.csproj", $"""
             {Project}<PropertyGroup><DefineConstants>$(DefineConstants);FAST</DefineConstants></PropertyGroup>
             <ItemGroup><Using Include="Xunit" /><Using Include="Ada.Size" Static="true" />
             <ProjectReference Include="..\parts\Parts.csproj" /></ItemGroup></Project>
             """),
         ("lab2/Usings.cs", "global using System.Globalization;\n[assembly: Xunit.CaptureConsole]"),
-        ("lab2/RaftTests.cs", $"public class RaftTests {{ [Fact] public void A() => Assert.True({RunTests}.Passed); }}"),
-        ("lab2/src/Raft.cs", $"namespace Ada.Raft;\n{Answering("(Full + Low).ToString(CultureInfo.InvariantCulture)")}"),
+        ("lab2/LabTests.cs", $"public class LabTests {{ [Fact] public void A() => Assert.True({RunTests}.Passed); }}"),
+        ("lab2/src/Raft.cs",
+            $"namespace Ada.Raft;\n{Answering("(Full + Low).ToString(CultureInfo.InvariantCulture)")}"),
         ("lab2/src/Raft.Log.cs", "namespace Ada.Raft;\npartial class MyRaft {\n#if FAST\nint Low = 2;\n#endif\n}"),
         ("parts/Parts.csproj", $"{Project}</Project>"),
         ("parts/Size.cs", "namespace Ada; public class Size { public const int Full = 40; }"),
@@ -130,7 +177,10 @@ public sealed class SubmissionCompilerTests
     [InlineData("new T()", $"record T {{ public object Real => {Borrow}; }}")]
     [InlineData("new T()", $"class T : U; class U {{ ~U() => {Borrow}; }}")]
     [InlineData("new T()", $"class T : ICloneable {{ public object Clone() => {Borrow}; }}")]
-    [InlineData("1", $"class U {{ [System.Runtime.CompilerServices.ModuleInitializer] internal static void Set() => {Borrow}; }}")]
+    [InlineData(
+        "1",
+        $"class U {{ [System.Runtime.CompilerServices.ModuleInitializer] internal static void Set() => "
+            + $"{Borrow}; }}")]
     public void Reachable_code_is_judged_wherever_it_hides(string answer, string code) =>
         Assert.Contains("RaftServer (a.cs, line 1), which belongs to", Refusal(("a.cs", code + Answering(answer))));
 
@@ -141,9 +191,11 @@ public sealed class SubmissionCompilerTests
 
         Assert.Contains("code cell 1, line 1), which belongs", Refusal(Cells($"{Holder} = {Borrow};")));
         Assert.Contains("code cell 2, line 1), which belongs", Refusal(Cells($"{Holder};", $"Real = {Borrow};")));
-        Assert.Contains("(b.cs, line 1), which belongs", Refusal(Cells("#load \"b.cs\""), ("b.cs", $"{Holder} = {Borrow};")));
+        Assert.Contains("(b.cs, line 1), which belongs",
+            Refusal(Cells("#load \"b.cs\""), ("b.cs", $"{Holder} = {Borrow};")));
 
-        static (string, string) Cells(params string[] cells) => ("a.ipynb", Classroom.Cells([.. cells, Answering("Real")]));
+        static (string, string) Cells(params string[] cells) =>
+            ("a.ipynb", Classroom.Cells([.. cells, Answering("Real")]));
     }
 
     [Fact]
@@ -178,7 +230,8 @@ public sealed class SubmissionCompilerTests
     public void A_constructor_may_take_more_than_the_skeleton_does()
     {
         var raft = Compile(("a.cs", Classroom.Raft("")
-            .Replace("IReadOnlyList<NodeId> servers", "IEnumerable<NodeId> servers, bool isVerbose = true, Role role = Role.Leader")));
+            .Replace("IReadOnlyList<NodeId> servers",
+                "IEnumerable<NodeId> servers, bool isVerbose = true, Role role = Role.Leader")));
 
         var make = new StudentClasses(new Dictionary<string, Type> { ["MyRaft"] = raft })
             .Instead(Labs.LabStore.Library.Raft, "MyRaft");
