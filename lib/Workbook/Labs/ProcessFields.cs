@@ -73,7 +73,8 @@ internal static class ProcessFields
         _ => OfReaders(service),
     };
 
-    private static IEnumerable<(string Field, ReplayView View)> OfReaders(Process process, OwnLogs? logs = null)
+    /// <summary>The fields that the reader has declared; none in the library's classes.</summary>
+    public static IEnumerable<(string Field, ReplayView View)> OfReaders(object process, OwnLogs? logs = null)
     {
         var fields = Nested(process, MostLevels).ToList();
         foreach (var (name, value) in fields)
