@@ -31,6 +31,8 @@ public static partial class CommitLab
             "it also commits if the coordinator restarts meanwhile", LostDecisionAndCrash),
         Faulty(nameof(TestEarlyInquiry),
             "one participant asks for the decision before the other has voted", EarlyInquiry),
+        Faulty(nameof(TestCrashAfterOnePrepare),
+            "the coordinator crashes after asking only one participant, so all abort", CrashAfterOnePrepare),
         Faulty(nameof(TestCrashBeforeDecision),
             "the coordinator crashes before it decides, and all locks are freed", CrashBeforeDecision),
         Faulty(nameof(TestBothCrash), "a participant restarts as well, and still finds out the decision", BothCrash),
@@ -127,6 +129,12 @@ public static partial class CommitLab
     /// <summary>One participant asks for the decision before the other has voted.</summary>
     /// <inheritdoc cref="TestDuplicates" path="/param"/>
     public static LabRun TestEarlyInquiry(
+        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
+        Play(B, seed, bank, expression);
+
+    /// <summary>The coordinator crashes after asking only one participant, so all abort.</summary>
+    /// <inheritdoc cref="TestDuplicates" path="/param"/>
+    public static LabRun TestCrashAfterOnePrepare(
         ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
         Play(B, seed, bank, expression);
 
@@ -306,6 +314,12 @@ public static partial class CommitLab
             _ = harness.Run["A"].Life!.Call(CommitHarness.Coordinator, new Inquire(transfer.Name), Briefly);
         await committing;
         harness.Run.Network.SetDelay("B", CommitHarness.Coordinator, null);
+    }
+
+    private static Task CrashAfterOnePrepare(CommitHarness harness)
+    {
+        harness.CrashAfter("tc after its first “prepare”", Briefly, packet => packet.Message is Prepare);
+        return Transfer(harness);
     }
 
     private static async Task CrashBeforeDecision(CommitHarness harness)
