@@ -13,7 +13,7 @@ import { cellRuns } from "./running.js";
   if (!runner.isPossible || !codes.length || !parts.length) return;
 
   const address = "#workbench", runKey = /^(Mac|iP)/.test(navigator.platform) ? "⌘ Enter" : "Ctrl+Enter";
-  const nameOf = cell => cell.dataset.workbenchName.replace(/^Lab /, "");
+  const nameOf = cell => cell.dataset.workbenchName.replace(/^.*lab (?=\d?[A-Z]$)/i, "");
   const button = (text, action, attributes = {}) => Object.assign(element("button", { type: "button", ...attributes }, text), { onclick: action });
   const tasks = new Map(parts.map(part => [part, taskOf(part)]));
   const homes = new Map();
@@ -47,6 +47,12 @@ import { cellRuns } from "./running.js";
     const all = [...document.querySelectorAll("article .prose, .cell[data-workbench]")];
     const above = all.slice(all.indexOf(parts[parts.indexOf(cell) - 1] ?? codes[0]) + 1, all.indexOf(cell));
     return above.filter(each => each.matches(".prose.exercise"));
+  }
+
+  // Whether a part names a class or a variable of a code cell.
+  function isUsedBy(cell, user) {
+    const words = cellText.text(user).split(/\W+/);
+    return [...cellText.text(cell).matchAll(/^(?:class|var) (\w+)/gm)].some(([, name]) => words.includes(name));
   }
 
   function copies(texts) {
@@ -92,6 +98,7 @@ import { cellRuns } from "./running.js";
   function choosePart(cell) {
     if (code) tint([]);
     borrow(part = cell, results);
+    chooseCode(codes.findLast(each => isUsedBy(each, cell)) ?? code ?? codes[0]);
     root.dataset.role = cell.dataset.workbench;
     task.replaceChildren(...copies(tasks.get(cell)));
     chooseView(cell.querySelector(".output") || !task.firstChild ? results : task);
@@ -142,14 +149,13 @@ import { cellRuns } from "./running.js";
     close();
   }
 
-  // A part opens with the nearest code above it, and code with the first open part below it.
-  function open(cell = codes[0]) {
-    const isAbove = (one, other) => cellText.number(one) < cellText.number(other);
-    const below = parts.filter(each => isAbove(cell, each));
+  // Without a part, the workbench opens at the first one that is not done yet, and that uses the code.
+  function open(cell = null) {
+    const users = parts.filter(each => !cell || isUsedBy(cell, each));
     showPage(false);
     reference.replaceChildren(...copies(references));
-    choosePart(parts.includes(cell) ? cell : below.find(each => !isDone(each)) ?? below[0] ?? parts[0]);
-    chooseCode(codes.includes(cell) ? cell : codes.findLast(each => isAbove(each, cell)) ?? codes[0]);
+    choosePart(parts.includes(cell) ? cell : users.find(each => !isDone(each)) ?? users[0] ?? parts[0]);
+    if (codes.includes(cell)) chooseCode(cell);
     cellProblems.focus(code);
   }
 
