@@ -13,7 +13,7 @@ import { cellRuns } from "./running.js";
   if (!runner.isPossible || !codes.length || !parts.length) return;
 
   const address = "#workbench", runKey = /^(Mac|iP)/.test(navigator.platform) ? "⌘ Enter" : "Ctrl+Enter";
-  const nameOf = cell => cell.dataset.workbenchName.replace(/^.*lab (?=\d?[A-Z]$)/i, "");
+  const nameOf = cell => cell.dataset.workbenchName.replace(/^Lab (?=\d[A-Z]$)/, "");
   const button = (text, action, attributes = {}) => Object.assign(element("button", { type: "button", ...attributes }, text), { onclick: action });
   const tasks = new Map(parts.map(part => [part, taskOf(part)]));
   const homes = new Map();
