@@ -5,6 +5,9 @@ namespace Workbook.Site.Tests.Pages;
 /// <summary>A code cell of an open page, as its reader uses it.</summary>
 internal sealed record CellOnPage(IPage Page, string Id)
 {
+    /// <summary>A script after which typing does not start .NET, as on a metered line.</summary>
+    public const string WithoutCompiler = "Object.defineProperty(navigator.connection, 'saveData', { value: true })";
+
     /// <summary>
     /// The first cell with this code as it was published; the reader may then change it. Its
     /// section is opened.
@@ -23,7 +26,12 @@ internal sealed record CellOnPage(IPage Page, string Id)
         return new(page, id);
     }
 
+    /// <summary>It always has the whole text, but is hidden while the editor is shown.</summary>
     public ILocator Code => Page.Locator($"#cell-{Id} .code-box code").First;
+
+    public ILocator Editor => Page.Locator($"#cell-{Id} .code-box .cm-content");
+
+    public ILocator Notes => Page.Locator($"#cell-{Id} .code-notes");
 
     public ILocator Run => Page.Locator($"#cell-{Id} .run");
 
@@ -40,9 +48,20 @@ internal sealed record CellOnPage(IPage Page, string Id)
     public ILocator Button(string text) =>
         Page.Locator($"#cell-{Id}").GetByRole(AriaRole.Button, new() { Name = text, Exact = true });
 
-    public async Task WriteAsync(string text)
+    /// <summary>Calls a function with the cell's element and a value.</summary>
+    public Task CallAsync(string function, object? value = null) =>
+        Page.Locator($"#cell-{Id}").EvaluateAsync(function, value);
+
+    /// <summary>Starts to edit, and waits for the editor.</summary>
+    public async Task EditAsync()
     {
         await Button("Edit").ClickAsync();
+        await Editor.WaitForAsync();
+    }
+
+    public async Task WriteAsync(string text)
+    {
+        await EditAsync();
         await Page.Keyboard.PressAsync("Control+A");
         await Page.Keyboard.InsertTextAsync(text);
     }
@@ -50,13 +69,13 @@ internal sealed record CellOnPage(IPage Page, string Id)
     /// <summary>Starts to edit, with the first place where this text stands selected.</summary>
     public async Task SelectAsync(string text)
     {
-        await Button("Edit").ClickAsync();
-        await Page.WaitForSelectorAsync(".leave-hint", new() { State = WaitForSelectorState.Attached });
-        await Code.EvaluateAsync("""
-            (code, text) => {
-              const start = code.textContent.indexOf(text);
+        await EditAsync();
+        await CallAsync("""
+            (cell, text) => {
+              const start = cellText.text(cell).indexOf(text), field = cellEditor.fieldOf(cell);
               if (start < 0) throw new Error(`The cell has no ${text}`);
-              editorText.select(code, start, start + text.length);
+              field.select(start, start + text.length);
+              field.showCaret();
             }
             """, text);
     }

@@ -25,7 +25,7 @@ public sealed class DownloadTests(SiteInBrowser chromium, SiteForHost small) : I
         ["figure"] = new("02-figure.html", "/plotly", ShowFigureAsync, "$('.plot[data-drawn]')"),
         ["phone's picture"] =
             new("03-drawing.html", "/shared/", page => page.SetViewportSizeAsync(390, 800), "$('.wb-narrow > svg')"),
-        ["editor"] = new(Lecture, "/editor.", Click("button:text-is('Edit'):visible"), "$('.leave-hint')"),
+        ["editor"] = new(Lecture, "/codemirror-", Click("button:text-is('Edit'):visible"), "$('.cm-editor')"),
         ["cell"] = new(Lecture, "/compiler-2.", Click(".run:visible"), "/Ran in \\d/.test($('main').textContent)"),
         ["stage"] = new("05-raft.html", "/library-2.", Click(".sg-challenges button"), "$('.wb-stage').stage.isLive"),
         ["package"] =
@@ -240,6 +240,40 @@ public sealed class DownloadTests(SiteInBrowser chromium, SiteForHost small) : I
         var saved = await open.Page.RunAndWaitForDownloadAsync(() => open.Page.ClickAsync(".colophon " + Again));
 
         Assert.Contains("var mine = 47;", File.ReadAllText(await saved.PathAsync()));
+    }
+
+    [Fact]
+    public async Task Keys_and_a_half_made_Chinese_word_outlast_the_editors_download()
+    {
+        await using var host = await StaticHost.StartAsync(SiteForHost.WithProgram());
+        _ = host.Spoil("/codemirror-", StaticHost.DropAsync);
+        await using var open = await chromium.OpenServedAsync(host.Address("05-raft.html"));
+        var (page, input) = (open.Page, await open.Page.Context.NewCDPSessionAsync(open.Page));
+        await page.EvaluateAsync(CellOnPage.WithoutCompiler);
+        var cell = await CellOnPage.FindAsync(page, "new RaftCluster(servers: 5, seed: 7)");
+        var published = await cell.Code.TextContentAsync();
+        await cell.Button("Edit").ClickAsync();
+        await page.WaitForSelectorAsync("text=Loading the editor failed.");
+        await page.Keyboard.TypeAsync("// ");
+        await ComposeAsync("ling");
+
+        host.Mend();
+        await page.EvaluateAsync("downloadNotices.retry()");
+        await page.WaitForFunctionAsync("typeof newEditor === 'function'");
+        await page.Keyboard.InsertTextAsync("领导");
+        await Assertions.Expect(cell.Editor).ToBeFocusedAsync();
+        await ComposeAsync("z");
+        await ComposeAsync("zhe");
+        await page.Keyboard.InsertTextAsync("者");
+
+        Assert.Equal("// 领导者" + published, await cell.Code.TextContentAsync());
+        await page.Keyboard.PressAsync("Control+z");
+        await page.Keyboard.PressAsync("Control+z");
+        Assert.Equal(published, await cell.Code.TextContentAsync());
+
+        Task ComposeAsync(string text) => input.SendAsync(
+            "Input.imeSetComposition",
+            new() { ["text"] = text, ["selectionStart"] = text.Length, ["selectionEnd"] = text.Length });
     }
 
     [Fact]

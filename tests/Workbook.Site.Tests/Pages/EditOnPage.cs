@@ -6,21 +6,25 @@ namespace Workbook.Site.Tests.Pages;
 /// <summary>The first excerpt of "Change one line", as its reader edits it.</summary>
 internal sealed record EditOnPage(ILocator Excerpt, string Original)
 {
-    public ILocator Field => Excerpt.Locator("textarea");
+    /// <summary>The site has its editor, and a notebook has a text area.</summary>
+    public ILocator Field => Excerpt.Locator(".cm-content, .cl-editor textarea");
 
     public ILocator Count => Excerpt.Locator(".cl-count");
 
     public ILocator Result => Excerpt.Locator(".cl-result");
 
-    public ILocator WrongLine => Excerpt.Locator(".cl-error");
+    public ILocator WrongLine => Excerpt.Locator(".wrong-line, .cl-wrong");
 
     public static async Task<EditOnPage> OpenAsync(IPage page)
     {
         var edit = new EditOnPage(page.Locator(".cl-excerpt").First, "");
         await edit.Excerpt.EvaluateAsync("excerpt => excerpt.closest('.deeper')?.setAttribute('open', '')");
         await edit.PressAsync("Edit these lines");
-        return edit with { Original = await edit.Field.InputValueAsync() };
+        return edit with { Original = await edit.TextAsync() };
     }
+
+    public Task<string> TextAsync() => Field.EvaluateAsync<string>(
+        "field => field.value ?? codeMirror('@codemirror/view').EditorView.findFromDOM(field).state.doc.toString()");
 
     public ILocator Button(string text) => Excerpt.GetByRole(AriaRole.Button, new() { Name = text, Exact = true });
 
@@ -29,7 +33,8 @@ internal sealed record EditOnPage(ILocator Excerpt, string Original)
     public async Task JudgeAsync(string old, string text)
     {
         Assert.Contains(old, Original, StringComparison.Ordinal);
-        await Field.FillAsync(Original.Replace(old, text, StringComparison.Ordinal));
+        await Field.PressAsync("Control+A");
+        await Field.Page.Keyboard.InsertTextAsync(Original.Replace(old, text, StringComparison.Ordinal));
         await PressAsync("Judge");
     }
 

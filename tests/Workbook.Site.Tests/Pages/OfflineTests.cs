@@ -91,10 +91,18 @@ public sealed class OfflineTests(SiteInBrowser chromium, SiteForHost small) : IC
 
         host.Mend();
         await RunAsync("Ran in");
+        await open.Page.EvaluateAsync("""
+            async () => {
+              const editor = new URL(runner.partsOf('codemirror')[0], location.href);
+              while (!await caches.match(editor)) await new Promise(requestAnimationFrame);
+            }
+            """);
         await VisitAsync(open.Page, host.Address("05-raft.html"));
         await CutAsync(host, open.Page);
 
         await RunAsync("Ran in");
+        await open.Page.ClickAsync(".edit:visible");
+        await open.Page.WaitForSelectorAsync(".cm-editor");
 
         async Task RunAsync(string status)
         {

@@ -135,7 +135,7 @@ public sealed partial class RunningCellsTests
             var line = Array.FindIndex((await raft.Code.TextContentAsync())!.Split('\n'), text => text.Contains(code));
             await tests.Run.ClickAsync();
             await Expect(tests.Status).ToContainTextAsync($"Go to the error in line {line + 1}", Soon);
-            await Expect(raft.WrongLine).ToHaveAttributeAsync("style", $"--line: {line};");
+            await Expect(raft.WrongLine).ToContainTextAsync(code);
             await Expect(raft.Problems).ToContainTextAsync(words);
             await Expect(tests.WrongLine).ToHaveCountAsync(0);
             return line + 1;
@@ -147,11 +147,11 @@ public sealed partial class RunningCellsTests
     {
         await using var open = await OpenLabAsync();
         var (raft, _) = await LabCellsAsync(open.Page);
-        var (keys, tips) = (open.Page.Keyboard, open.Page.Locator(".code-tip"));
+        var (keys, tips) = (open.Page.Keyboard, open.Page.Locator(".cm-tooltip .code-tip, .cm-tooltip.code-tip"));
         await raft.ReplaceAsync(EmptyReceive, EmptyReceive[..^1]);
 
         await keys.TypeAsync("from.Rep");
-        await Expect(open.Page.Locator(".offers [aria-selected=true]")).ToHaveTextAsync("Reply", Patience);
+        await Expect(open.Page.Locator(".cm-tooltip [aria-selected]")).ToHaveTextAsync("Reply", Patience);
         await Expect(tips.Locator("p")).ToBeVisibleAsync(new() { Timeout = Patience.Timeout });
         await Expect(raft.Problems).ToContainTextAsync("Line", Soon);
         string[] violations =
@@ -166,14 +166,92 @@ public sealed partial class RunningCellsTests
         await Expect(tips.Locator("b")).ToHaveTextAsync("VoteGranted", Patience);
         await keys.TypeAsync(" isleader)); }");
         await Expect(raft.Problems).ToContainTextAsync("'isleader' is unknown here. Did you mean 'isLeader'?", Soon);
-        Assert.Equal(1, await open.Page.EvaluateAsync<int>("CSS.highlights.get('code-wrong').size"));
+        await Expect(raft.Editor.Locator(".cm-lintRange-error")).ToHaveTextAsync("isleader");
+        await Expect(raft.Editor.Locator("[data-words*='Did you mean']")).ToContainTextAsync("isleader");
+
+        // Only the compiler knows that this name is no type.
+        await Expect(raft.Editor.Locator(".v", new() { HasTextString = "VotedFor" })).ToBeVisibleAsync();
+        await raft.Editor.GetByText("RaftPeer").HoverAsync();
+        await Expect(tips).ToContainTextAsync("class RaftPeer", Soon);
+        await raft.ReplaceAsync("long term;", "long term；");
+        await Expect(raft.Problems).ToContainTextAsync("Write ; instead.", Soon);
 
         await keys.PressAsync("Tab");
-        await Expect(raft.Code).ToBeFocusedAsync();
+        await Expect(raft.Editor).ToBeFocusedAsync();
         await keys.PressAsync("Escape");
         await keys.PressAsync("Tab");
-        await Expect(raft.Code).Not.ToBeFocusedAsync();
+        await Expect(raft.Editor).Not.ToBeFocusedAsync();
         Assert.Empty(open.Complaints);
+    }
+
+    [Fact]
+    public async Task A_click_puts_the_caret_there_and_typed_brackets_are_not_doubled()
+    {
+        const string Typed = "\nvoid F() {\n// note\nSpawn(() =>\n{\nNote(servers[0]);\n});\n}";
+        await using var open = await OpenLabAsync();
+        var (raft, keys) = (await QuietClassAsync(open.Page), open.Page.Keyboard);
+
+        await raft.Code.GetByText("bool", new() { Exact = true }).First.ClickAsync();
+        await Expect(raft.Editor).ToBeFocusedAsync();
+        await keys.PressAsync("End");
+        await keys.TypeAsync(Typed);
+
+        Assert.Contains("""
+                bool isLeader;
+                void F() {
+                    // note
+                    Spawn(() =>
+                    {
+                        Note(servers[0]);
+                    });
+                }
+
+
+            """, await raft.Code.TextContentAsync());
+    }
+
+    [Fact]
+    public async Task A_long_class_is_searched_and_printed_whole_and_a_key_writes_no_storage()
+    {
+        await using var open = await OpenLabAsync();
+        var (page, raft) = (open.Page, await QuietClassAsync(open.Page));
+        await raft.CallAsync("(cell, text) => cellText.write(cell, text)", Lines(600));
+        await raft.EditAsync();
+
+        await page.Keyboard.PressAsync("Control+f");
+        await page.Keyboard.TypeAsync("field300 \n");
+        await Expect(page.Locator(".cm-searchMatch-selected")).ToBeInViewportAsync();
+        await Expect(page.Locator(".cm-activeLineGutter")).ToHaveTextAsync("300");
+        await Expect(raft.Run).ToBeInViewportAsync();
+        await page.Keyboard.PressAsync("Escape");
+
+        // The keys come in one task, so no timer can run between them.
+        var facts = await raft.Editor.EvaluateAsync<bool[]>("""
+            editor => {
+              const view = codeMirror('@codemirror/view').EditorView.findFromDOM(editor);
+              const isStored = () => localStorage.getItem('workbook.cells.v1').includes('typed');
+              for (const key of 'typed ') view.dispatch(view.state.replaceSelection(key), { userEvent: 'input.type' });
+              const before = [cellText.sources().join().includes('typed'), isStored()];
+              dispatchEvent(new Event('pagehide'));
+              return [...before, isStored()];
+            }
+            """);
+        Assert.Equal([true, false, true], facts);
+
+        await page.EvaluateAsync("dispatchEvent(new Event('beforeprint'))");
+        await page.EmulateMediaAsync(new() { Media = Media.Print });
+        await Expect(raft.Editor).ToBeHiddenAsync();
+        await Expect(raft.Code.Locator(".k:visible")).ToHaveCountAsync(600);
+    }
+
+    private static string Lines(int count, string name = "field") =>
+        string.Join('\n', Enumerable.Range(1, count).Select(line => $"int {name}{line} = {line};"));
+
+    /// <summary>The cell with the class, on a page where typing does not start .NET.</summary>
+    private static async Task<CellOnPage> QuietClassAsync(IPage page)
+    {
+        await page.EvaluateAsync(CellOnPage.WithoutCompiler);
+        return await CellOnPage.FindAsync(page, "class MyRaft(");
     }
 
     private Task<OpenPage> OpenLabAsync() => OpenAsync("lab-2-raft.html");

@@ -19,7 +19,8 @@ public sealed partial class RunningCellsTests
         await edit.JudgeAsync(count, "Counts(from);");
         await Expect(edit.Result).ToContainTextAsync("'Counts' does not exist", Soon);
         await Expect(edit.WrongLine).ToContainTextAsync("Counts(from);");
-        Assert.Equal(["compiler", "library", "mutation", "runtime"], PacksOf(await FetchedAsync(open.Page)));
+        Assert.Equal(
+            ["codemirror", "compiler", "library", "mutation", "runtime"], PacksOf(await FetchedAsync(open.Page)));
 
         await edit.JudgeAsync(count, "while (Term > 0) { }");
         await Expect(edit.Result).ToContainTextAsync("loop for ever", Soon);
@@ -36,9 +37,9 @@ public sealed partial class RunningCellsTests
         await TheMutantsCompilerIsWholeAsync(await CellOnPage.FindAsync(open.Page, "new SeatCluster("));
         Assert.Empty(open.Complaints);
 
-        var written = await edit.Field.InputValueAsync();
+        var written = await edit.TextAsync();
         await open.Page.ReloadAsync();
-        await Expect(edit.Field).ToHaveValueAsync(written);
+        Assert.Equal(written, await edit.TextAsync());
         await Expect(edit.Result).ToBeEmptyAsync();
         Assert.DoesNotContain("mutation", PacksOf(await FetchedAsync(open.Page)));
     }

@@ -14,7 +14,7 @@ public sealed partial class RunningCellsTests
     {
         const string Mine = "class MyRaft\n{\n    // “mine” </script>\n}";
         await using var open = await OpenLabAsync();
-        var (raft, _) = await LabCellsAsync(open.Page);
+        var raft = await QuietClassAsync(open.Page);
         await raft.WriteAsync(Mine);
         await raft.Button("Restore").ClickAsync();
         await raft.Button("Bring my code back").ClickAsync();
@@ -41,7 +41,7 @@ public sealed partial class RunningCellsTests
             var cell = open.Page.Locator($"{hiding} section.cell:has(.run-bar)").First;
             await Expect(cell).ToBeHiddenAsync();
             await cell.EvaluateAsync("cell => keptCode.put([[progress.page, cell.id, 'Steal();']])");
-            await Expect(cell.GetByText("Steal").First).ToBeVisibleAsync();
+            await Expect(cell.Locator(".cm-line", new() { HasTextString = "Steal" })).ToBeVisibleAsync();
         }
     }
 
@@ -51,8 +51,8 @@ public sealed partial class RunningCellsTests
         await using var open = await OpenLabAsync();
         var page = open.Page;
         var (raft, tests) = await LabCellsAsync(page);
-        // Typing would start .NET for the editor, which this test does not need.
-        await page.EvaluateAsync("Object.defineProperty(navigator.connection, 'saveData', { value: true })");
+        await page.EvaluateAsync(CellOnPage.WithoutCompiler);
+        await raft.WriteAsync("// the first attempt");
         await raft.WriteAsync("// saved class");
         await tests.WriteAsync("// saved tests");
         await open.OpenProgressAsync();
@@ -62,6 +62,7 @@ public sealed partial class RunningCellsTests
         await page.ClickAsync("#progress .really");
         await page.ClickAsync("#progress .close");
         await Expect(raft.Code).ToContainTextAsync("class MyRaft(");
+        Assert.Empty(await VersionsAsync(raft));
 
         await raft.WriteAsync("// newer class");
         await open.OpenProgressAsync();
@@ -71,6 +72,8 @@ public sealed partial class RunningCellsTests
 
         await AddAsync("Replace it with the file's code");
         await Expect(raft.Code).ToHaveTextAsync("// saved class");
+        Assert.Equal(
+            ["// newer class", "// saved class", "// the first attempt"], (await VersionsAsync(raft)).Order());
         Assert.False(await page.EvaluateAsync<bool>("runner.hasStarted()"));
         await page.ReloadAsync();
         await Expect(raft.Code).ToHaveTextAsync("// saved class");
@@ -87,4 +90,148 @@ public sealed partial class RunningCellsTests
             await page.GetByRole(AriaRole.Button, new() { Name = choice, Exact = true }).ClickAsync();
         }
     }
+
+    [Fact]
+    public async Task Code_that_was_deleted_by_mistake_comes_back_after_a_reload()
+    {
+        await using var open = await OpenLabAsync();
+        var (page, raft) = (open.Page, await QuietClassAsync(open.Page));
+        await raft.WriteAsync(Lines(3));
+        await raft.WriteAsync("x");
+        await page.ReloadAsync();
+        await Expect(raft.Code).ToHaveTextAsync("x");
+
+        await raft.Button("Earlier versions").ClickAsync();
+        await Expect(page.Locator(".comparison ins")).ToHaveTextAsync(Lines(3).Split('\n'));
+        await Expect(page.Locator(".comparison del")).ToHaveTextAsync("x");
+        Assert.Empty(await PageAccess.ViolationsAsync(page));
+        await page.ClickAsync("text=Bring this version back");
+
+        Assert.Equal(Lines(3), await raft.Code.TextContentAsync());
+        Assert.Contains("x", await VersionsAsync(raft));
+    }
+
+    [Fact]
+    public async Task Many_small_versions_do_not_push_out_a_large_one()
+    {
+        await using var open = await OpenLabAsync();
+        var raft = await QuietClassAsync(open.Page);
+        string[] texts = [Lines(2), Lines(100, "precious"), .. Enumerable.Range(3, 50).Select(count => Lines(count))];
+
+        await raft.CallAsync("""
+            (cell, texts) => texts.forEach((text, minute) =>
+              codeHistory.update([[progress.page, cell.id, { versions: [{ at: 60_000 * minute, text }] }]]))
+            """, texts);
+
+        var kept = await VersionsAsync(raft);
+        Assert.Equal(20, kept.Length);
+        Assert.Equal(texts.Reverse().Take(3), kept.Take(3));
+        Assert.Contains(texts[1], kept);
+    }
+
+    [Fact]
+    public async Task A_full_storage_drops_old_versions_first_and_then_says_so()
+    {
+        await using var open = await OpenLabAsync();
+        var (page, raft) = (open.Page, await QuietClassAsync(open.Page));
+        const string Write = "(cell, text) => cellText.write(cell, text)";
+        foreach (var name in "abcdef") await raft.CallAsync(Write, Lines(100, $"{name}"));
+        await page.EvaluateAsync("""
+            for (let size = 1 << 22, key = 0; size >= 1;)
+              try { localStorage.setItem(key++, 'x'.repeat(size)); } catch { size >>= 1; }
+            """);
+
+        await raft.CallAsync(Write, Lines(200));
+        await page.ReloadAsync();
+        Assert.Equal(Lines(200), await raft.Code.TextContentAsync());
+        var kept = await VersionsAsync(raft);
+        Assert.InRange(kept.Length, 1, 4);
+        Assert.Equal(Lines(100, "f"), kept[0]);
+
+        await raft.CallAsync(Write, Lines(1000));
+        await Expect(raft.Notes).ToContainTextAsync("This browser can't store your code");
+        Assert.False(await page.EvaluateAsync<bool>("dispatchEvent(new Event('beforeunload', { cancelable: true }))"));
+        await raft.CallAsync(Write, "// small");
+        await Expect(raft.Notes).ToBeEmptyAsync();
+    }
+
+    [Fact]
+    public async Task Code_of_a_cell_with_a_new_id_and_a_new_starter_is_offered_and_nothing_hides()
+    {
+        const string Mine = "class MyRaft(IReadOnlyList<NodeId> servers) : RaftPeer { /* mine */ }";
+        await using var open = await OpenLabAsync();
+        var (page, raft) = (open.Page, await QuietClassAsync(open.Page));
+        await raft.CallAsync("""
+            (cell, mine) => {
+              const starter = cellText.published(cell).replace('bool isLeader;', 'bool leads;');
+              keptCode.put([[progress.page, 'cell-of-last-year', mine]]);
+              codeHistory.update([[progress.page, 'cell-of-last-year', { starter, versions: [{ text: '// older' }] }]]);
+            }
+            """, Mine);
+        await page.ReloadAsync();
+        await Expect(page.Locator(".stray-code pre")).ToHaveTextAsync(Mine);
+        var download = await page.RunAndWaitForDownloadAsync(() => page.ClickAsync(".colophon [download]"));
+        Assert.Contains(Mine, NotebookFile.Read(await download.PathAsync()).Cells[^1].Source);
+
+        await raft.Button("Look at it").ClickAsync();
+        await page.ClickAsync("dialog >> text=Put it into this cell");
+
+        await Expect(raft.Code).ToHaveTextAsync(Mine);
+        await Expect(page.Locator(".stray-code")).ToHaveCountAsync(0);
+        Assert.Equal(["// older"], await VersionsAsync(raft));
+        await raft.Button("See what changed").ClickAsync();
+        await Expect(page.Locator(".comparison :is(del, ins)")).ToHaveTextAsync(["bool leads;", "bool isLeader;"]);
+        await page.Keyboard.PressAsync("Escape");
+        await raft.Button("OK").ClickAsync();
+        await Expect(raft.Notes).ToBeEmptyAsync();
+    }
+
+    [Fact]
+    public async Task Two_tabs_follow_each_other_and_a_tab_that_missed_a_change_keeps_both_texts()
+    {
+        await using var host = await StaticHost.StartAsync(SiteForHost.WithProgram());
+        await using var open = await chromium.OpenServedAsync(host.Address("lab-2-raft.html"));
+        var second = await open.Page.Context.NewPageAsync();
+        await second.GotoAsync(open.Page.Url);
+        var (here, there) = (await QuietClassAsync(open.Page), await QuietClassAsync(second));
+
+        await there.WriteAsync("// there");
+        await Expect(here.Editor).ToHaveTextAsync("// there");
+        await Expect(here.Status).ToContainTextAsync("Another tab");
+
+        // A page hears nothing of its own writes, like a sleeping tab of another's.
+        await here.CallAsync("""
+            cell => localStorage.setItem(
+              'workbook.cells.v1', JSON.stringify({ [progress.page]: { [cell.id]: '// missed' } }))
+            """);
+        await here.WriteAsync("// here");
+
+        await Expect(here.Notes).ToContainTextAsync("Another tab has changed this cell, too.");
+        await Expect(there.Code).ToHaveTextAsync("// here");
+        Assert.Equal(["// missed", "// there"], (await VersionsAsync(here)).Order());
+    }
+
+    [Fact]
+    public async Task Much_work_brings_a_reminder_and_the_saved_notebook_brings_the_code_back()
+    {
+        await using var open = await OpenLabAsync();
+        var (page, raft) = (open.Page, await QuietClassAsync(open.Page));
+        await raft.CallAsync("(cell, text) => cellText.write(cell, text)", Lines(10));
+        await Expect(raft.Notes).ToBeEmptyAsync();
+        await raft.CallAsync("(cell, text) => cellText.write(cell, text)", Lines(40));
+
+        var download = await page.RunAndWaitForDownloadAsync(() => raft.Button("Download my notebook").ClickAsync());
+        await Expect(raft.Notes).ToBeEmptyAsync();
+
+        await page.EvaluateAsync("progress.forget()");
+        await open.OpenProgressAsync();
+        await page.SetInputFilesAsync("#progress input[type=file]", Path.Combine(Folder!, "05-raft.ipynb"));
+        await Expect(page.Locator("#progress .said")).ToContainTextAsync("This notebook belongs to another page.");
+        await page.SetInputFilesAsync("#progress input[type=file]", await download.PathAsync());
+        await Expect(raft.Code).ToHaveTextAsync(Lines(40));
+        await Expect(page.Locator(".written, .stray-code")).ToHaveCountAsync(1);
+    }
+
+    private static Task<string[]> VersionsAsync(CellOnPage cell) => cell.Page.EvaluateAsync<string[]>(
+        "id => codeHistory.of(progress.page, `cell-${id}`).versions.map(version => version.text)", cell.Id);
 }

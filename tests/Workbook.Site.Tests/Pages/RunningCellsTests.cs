@@ -26,7 +26,7 @@ public sealed partial class RunningCellsTests(SiteInBrowser chromium)
         var cell = await CellOnPage.FindAsync(open.Page, "new RaftCluster(servers: 3, seed: 4)");
         var published = await cell.Output.TextContentAsync();
         Assert.DoesNotContain("s5", published, StringComparison.Ordinal);
-        Assert.Equal(0, await open.Page.Locator("script[src*='assets/editor.']").CountAsync());
+        Assert.Equal(0, await open.Page.Locator("script[src*='/editor.'], script[src*=codemirror]").CountAsync());
 
         await cell.ReplaceAsync("servers: 3", "servers: 5");
         await cell.Run.ClickAsync();
@@ -107,7 +107,7 @@ public sealed partial class RunningCellsTests(SiteInBrowser chromium)
         await wrong.WriteAsync("var sum = 40 + 2;\nthrow new Exception($\"It is {sum}.\");");
         await wrong.Run.ClickAsync();
         await Assertions.Expect(wrong.Output).ToContainTextAsync("It is 42.", new() { Timeout = Patience.Timeout });
-        await Assertions.Expect(wrong.WrongLine).ToHaveAttributeAsync("style", "--line: 1;");
+        await Assertions.Expect(wrong.WrongLine).ToContainTextAsync("throw new");
     }
 
     [Fact]

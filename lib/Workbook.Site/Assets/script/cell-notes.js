@@ -59,7 +59,8 @@ import { strayCode } from "./stray-code.js";
     }
   }
 
-  function button([text, action]) {
+  function button(pair) {
+    const [text, action] = pair;
     function onclick() {
       action();
       paint();

@@ -15,7 +15,8 @@ export const codeHistory = (function codeHistory() {
   const mostVersions = 20, safeVersions = 3, budget = 800_000;
   const entries = value => typeof value === "object" && value !== null ? Object.entries(value) : [];
   const textOr = value => typeof value === "string" ? value : null;
-  const timeOf = value => Number.isFinite(value?.at) && Math.abs(value.at) < 8e15 ? value.at : 0;
+  // A time in the future would outrank all that the reader writes from now on.
+  const timeOf = value => Number.isFinite(value?.at) ? Math.max(0, Math.min(value.at, Date.now())) : 0;
   const recordsOf = all => Object.values(all).flatMap(cells => Object.values(cells));
   const fresh = () => ({ at: 0, starter: null, filed: null, versions: [] });
   const recordIn = (all, page, cell) => (all[page] ??= Object.create(null))[cell] ??= fresh();

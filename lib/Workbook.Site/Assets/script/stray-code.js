@@ -11,7 +11,7 @@ export const strayCode = (function strayCode() {
   const cells = runner.isPossible ? [...document.querySelectorAll(".run-bar")].map(bar => bar.closest(".cell")) : [];
   // "Change one line" keeps its edits in the same storage (own-edit.js).
   const places = new Set([...cells.map(cell => cell.id), ...[...document.querySelectorAll(".cl-excerpt")].map(excerpt => excerpt.dataset.key)]);
-  const isStray = ([name]) => cells.length > 0 && /^(cell-|lines of )/.test(name) && !places.has(name);
+  const isStray = name => cells.length > 0 && /^(cell-|lines of )/.test(name) && !places.has(name);
   let strays = [], notices = [];
 
   // The cell whose published code shares the largest part of its words with the text. The code from
@@ -56,7 +56,7 @@ export const strayCode = (function strayCode() {
     cell.scrollIntoView();
   }
 
-  const all = () => Object.entries(keptCode.read()[progress.page] ?? {}).filter(isStray);
+  const all = () => Object.entries(keptCode.read()[progress.page] ?? {}).filter(([name]) => isStray(name));
 
   function paint() {
     const now = all();
