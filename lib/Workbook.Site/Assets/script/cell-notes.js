@@ -31,7 +31,7 @@ import { strayCode } from "./stray-code.js";
     if (isChanged && keptCode.isAtRisk())
       notes.push(["This browser can't store your code, so it lasts only until you leave the page.", download]);
     else if (isReminded)
-      notes.push(["Only this browser has your latest work. Save a copy.", download, ["Later", () => { putOffAt = unfiledNow; }]]);
+      notes.push(["Only this browser has your latest work.", download, ["Later", () => { putOffAt = unfiledNow; }]]);
     if (clashes.has(cell))
       notes.push(["Another tab has changed this cell, too. The other text is under “Earlier versions”.", ["OK", () => clashes.delete(cell)]]);
     if (isChanged && starter !== null && starter.trimEnd() !== cellText.published(cell).trimEnd()) {

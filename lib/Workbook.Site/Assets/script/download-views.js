@@ -53,6 +53,12 @@ export const downloadNotices = (function downloadNotices() {
         let row = null;
         try {
           const result = await attempt(progress => {
+            // The attempt may go on long after its last byte.
+            if (progress.share === 1) {
+              row?.remove();
+              meter = null;
+              return;
+            }
             if (!meter) row = show(what, "going", `Loading ${what}…`, meter = downloadMeter());
             meter.show(progress);
           });
