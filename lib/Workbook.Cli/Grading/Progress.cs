@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text.Json;
-using Workbook.Site.Notebooks;
 
 namespace Workbook.Cli.Grading;
 

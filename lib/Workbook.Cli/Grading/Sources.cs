@@ -92,7 +92,7 @@ internal sealed record CellSources(IReadOnlyList<SubmittedFile> Files, IReadOnly
 
     internal override List<CSharpCompilation> Compile(IReadOnlyList<MetadataReference> references)
     {
-        var options = Options.WithUsings([.. CellLanguage.Imports, typeof(CellFunctions).FullName!, .. Imports])
+        var options = Options.WithUsings(CellLanguage.Imports.Append(typeof(CellFunctions).FullName!).Concat(Imports))
             .WithSourceReferenceResolver(new Loader(Loadable));
         List<CSharpCompilation> chain = [];
         foreach (var cell in Files.Where(cell => !string.IsNullOrWhiteSpace(cell.Text)))
