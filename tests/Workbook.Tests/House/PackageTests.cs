@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.RegularExpressions;
 
 namespace Workbook.Tests.House;
@@ -58,26 +57,9 @@ public sealed class PackageTests : IDisposable
         return folder;
     }
 
-    private async Task<string> DotnetAsync(string folder, string[] arguments, int exitCode = 0)
-    {
-        var start = new ProcessStartInfo("dotnet", arguments)
-        {
-            WorkingDirectory = folder,
-            RedirectStandardOutput = true,
-            StandardOutputEncoding = System.Text.Encoding.UTF8,
-        };
-        // The user's cache may hold an older package of the same version.
-        start.Environment["NUGET_PACKAGES"] = Path.Combine(_outside.FullName, "cache");
-        start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
-        start.Environment["UseSharedCompilation"] = "false";
-        using var dotnet = Process.Start(start)!;
-        var output = await dotnet.StandardOutput.ReadToEndAsync();
-        await dotnet.WaitForExitAsync();
-        Assert.True(
-            dotnet.ExitCode == exitCode,
-            $"dotnet {string.Join(' ', arguments)} ended with {dotnet.ExitCode}:\n{output}");
-        return output;
-    }
+    /// <summary>The user's cache may hold an older package of the same version.</summary>
+    private Task<string> DotnetAsync(string folder, string[] arguments, int exitCode = 0) => Dotnet.RunAsync(
+        folder, arguments, exitCode, ("NUGET_PACKAGES", Path.Combine(_outside.FullName, "cache")));
 
     private static string[] Blocks(string language) =>
         [.. Regex.Matches(Readme, $"(?s)```{language}\n(.*?)```").Select(block => block.Groups[1].Value)];
