@@ -1,5 +1,3 @@
-using Workbook.Raft;
-
 namespace Workbook.Labs;
 
 /// <summary>
@@ -24,6 +22,15 @@ public sealed record Diagnosis(string Rule, string Sentence)
     /// </summary>
     private const double LeastFailures = 0.25;
 
+    /// <summary>
+    /// Other common mistakes fail the same tests in the same way, so only a monitor may name these.
+    /// </summary>
+    private static readonly string[] Confusable =
+    [
+        "RandomizedTimeouts", "HeartbeatsResetTimer", "OneVotePerTerm", "WinByMajority", "ElectionRestriction",
+        "ConsistencyCheck", "TruncateOnlyOnConflict", "KeepLogAfterSnapshot", "AskUntilDone",
+    ];
+
     /// <summary>The sentence.</summary>
     public override string ToString() => Sentence;
 
@@ -32,15 +39,16 @@ public sealed record Diagnosis(string Rule, string Sentence)
     {
         var failed = outcomes.Where(outcome => outcome.Counterexample?.Failure is not null).ToList();
         var alike = FromTable(outcomes, table);
-        return FromBreaches(failed, alike?.Rule)
-            ?? (alike is null || failed.TrueForAll(outcome => Failure(outcome).KeptRules.Contains(alike.Rule))
-                ? null
-                : alike);
+        if (FromBreaches(failed, alike?.Rule) is { } seen) return seen;
+        return alike is null || Confusable.Contains(alike.Rule)
+            || failed.TrueForAll(outcome => Failure(outcome).KeptRules.Contains(alike.Rule))
+            ? null
+            : alike;
     }
 
     /// <summary>Names the rule that explains the most failed runs.</summary>
     /// <param name="failed">The tests that failed.</param>
-    /// <param name="alike">The table's rule, which settles a tie.</param>
+    /// <param name="alike">The table's rule. It wins if it explains most of them, too.</param>
     private static Diagnosis? FromBreaches(List<LabOutcome> failed, string? alike)
     {
         var breaches = failed.Where(outcome => Failure(outcome).Breach is not null)
@@ -50,16 +58,18 @@ public sealed record Diagnosis(string Rule, string Sentence)
         // Where nothing works yet, a breach in one or two tests is the smallest problem.
         if (breaches.Count == 0 || (2 * breaches.Count < failed.Count && failed.Count > 2 && failed.All(DoesNothing)))
             return null;
-        var counts = breaches.SelectMany(breach => breach.Rules).CountBy(rule => rule).ToList();
-        var best = counts.Where(count => count.Value == counts.Max(other => other.Value)).Select(count => count.Key);
-        var (outcome, fact, rules) = breaches.Find(breach => breach.Rules.Contains(best.First()));
+        var counts = breaches.SelectMany(breach => breach.Rules).CountBy(rule => rule).ToDictionary();
+        var most = counts.Values.Max();
+        var isAlike = alike is not null && 2 * counts.GetValueOrDefault(alike) > most;
+        var (outcome, fact, rules) = breaches.Find(breach => breach.Rules.Any(IsBest));
 
-        // One special rule that always fits is likelier than the general one. Two cancel out.
-        var tied = rules.Intersect(best).ToList();
-        var rule = tied.Find(rule => rule == alike) ?? (tied.Count > 2 ? tied[^1] : tied[0]);
+        // A special rule needs the support of the table, or of half of the failed tests.
+        var rule = isAlike || 2 * most >= failed.Count ? rules.First(IsBest) : rules[^1];
         return KnownMistakes.Of(outcome.Test.Lab, rule) is { } known
             ? new(rule, $"{known.Sentence} In {outcome.Test.Name} with seed {outcome.Counterexample!.Seed}, {fact}.")
             : null;
+
+        bool IsBest(string other) => isAlike ? other == alike : counts[other] == most;
     }
 
     /// <summary>Compares the results with those of known wrong solutions.</summary>
@@ -87,9 +97,7 @@ public sealed record Diagnosis(string Rule, string Sentence)
             .OrderByDescending(match => match.Likeness)
             .DistinctBy(match => match.Rule)
             .ToList();
-
-        // Without random timeouts nobody leads, and that has many other causes.
-        return ranked is [{ Rule: not nameof(RaftRules.RandomizedTimeouts) } best, var next, ..]
+        return ranked is [var best, var next, ..]
             && best.Likeness >= LeastLikeness && best.Likeness - next.Likeness >= LeastLead
             && best.Known.Values.Sum(weight => weight * weight) >= LeastFailures
             ? KnownMistakes.Of(lab, best.Rule)

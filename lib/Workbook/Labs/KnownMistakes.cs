@@ -18,7 +18,7 @@ internal static class KnownMistakes
         "WaitBeforeReissue" => "a coordinator that hands a task out again in less than ten seconds. See §3.3",
         "FreshTemporaryFiles" => "a worker that writes into the file of an earlier attempt. See §3.3",
         "RememberDoneTasks" => "a coordinator that hands out a task which is done. See §3.2",
-        "KeepPhasesApart" => "a coordinator that takes a late report of a map task for that of a reduce task. See §3.3",
+        "KeepPhasesApart" => "a coordinator that counts a late report of a map task for a reduce task. See §3.3",
         "WaitWhenIdle" => "a worker that exits when no task is free, although the job is not done. See §3.3",
         "ExitWhenDone" => "a worker that keeps asking for tasks after the job is done. See §3.1",
         _ => null,
@@ -36,12 +36,17 @@ internal static class KnownMistakes
         "CommitOnlyOwnTerm" => "a Raft that commits entries of earlier terms by counting copies. See §5.4.2",
         "ConsistencyCheck" => "a Raft that accepts entries without checking the entry before them. See §5.3",
         "TruncateOnlyOnConflict" => "a Raft that deletes entries which do not conflict. See Figure 2",
-        "IgnoreOldReplies" => "a leader whose matchIndex covers more than the request that the reply answers. See §5.3",
+        "IgnoreOldReplies" => "a leader whose matchIndex covers more than the answered request. See §5.3",
         "ConflictTermBackup" => "a Raft that repairs a log one entry at a time. See the end of §5.3",
         "PersistVote" => "a Raft that forgets its term or its vote in a crash. See Figure 2",
         "PersistLog" => "a Raft that forgets entries in a crash. See Figure 2",
         "IgnoreOldSnapshots" => "a Raft that installs a snapshot which is older than its state. See §7",
         "RandomizedTimeouts" => "a Raft that does not draw a new random timeout for each election. See §5.2",
+        "NewTermPerElection" => "a candidate that does not increment its term. See §5.2",
+        "TakeOffice" => "a candidate that does not lead although it has a majority. Check the count, and step down "
+            + "only for a later term or for a leader. See §5.2",
+        "OnlyLeaderStarts" => "a follower that takes commands from its service. See §5.3",
+        "SendCommitIndex" => "a leader that does not tell its followers what is committed. See §5.3",
         "KeepTimerRunning" => "a Raft whose timer stops after a lost election, or when a leader steps down. See §5.2",
         "LeaderHasNoTimer" => "a leader whose own election timer runs out. See §5.2",
         "SendHeartbeats" => "a leader that sends heartbeats too rarely, or only once. See §5.2",
@@ -69,7 +74,8 @@ internal static class KnownMistakes
         "KeepLogAfterSnapshot" => "a follower that drops the entries after an installed snapshot. See Figure 13",
         "MatchSentSnapshot" => "a leader that counts more than the snapshot which it has sent. See §7",
         "CountFromSnapshot" => "a Raft that miscounts after a snapshot. Check lastApplied and the trimming. See §7",
-        "KeepSnapshotWithState" => "a Raft whose snapshot, on disk or in memory, does not fit its log. See §7",
+        "KeepSnapshotWithState" => "a Raft whose snapshot does not fit its log: on disk, in memory, or in the "
+            + "service. See §7",
         _ => null,
     };
 
@@ -83,6 +89,9 @@ internal static class KnownMistakes
         "DuplicateTableInSnapshot" => "a server whose snapshots lack the duplicate table. See §7 and §8",
         "ConfirmGets" => "a server that answers gets without going through the log. See §8",
         "AskUntilDone" => "a clerk that returns before a leader has done its request. See §8",
+        "ChangeOnlyWhenApplied" => "a server that changes its data outside Applied. See §8",
+        "AnswerEachEntry" => "a server that does not answer when a request is applied. A duplicate needs an answer, "
+            + "too. See §8",
         "TryOtherServers" => "a clerk that keeps asking a server which does not lead. See §8",
         "NumberEachRequest" => "a clerk that gives two requests the same ID and number. See §8",
         "ApplyEachWrite" => "a server that skips or undoes a write. Every server must apply each new request, also "
@@ -102,7 +111,8 @@ internal static class KnownMistakes
         "CheckShardWhenApplied" => "a group that checks the owner only when a request arrives. See “Your groups”",
         "OneConfigurationAtATime" => "a group that skips configurations. See “Your groups”",
         "FinishBeforeNext" => "a group that moves on before its shards have arrived. See “Your groups”",
-        "ServeOnlyArrivedShards" => "a group that serves a shard before it has arrived. See “Your groups”",
+        "ServeOnlyArrivedShards" => "a group that serves a shard before all its data has arrived. Check that the new "
+            + "owner waits, and that the old owner sends every write that it has answered. See “Your groups”",
         "MoveDuplicateTable" => "a group that sends a shard without its duplicate table. See “Your groups”",
         "InstallOnce" => "a group that installs a shard again when it arrives twice. See “Your groups”",
         "KeepUntilInstalled" => "a group that deletes a shard before the new owner has it. See “Your groups”",

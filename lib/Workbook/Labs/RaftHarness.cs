@@ -53,7 +53,7 @@ public sealed class RaftHarness : GroupHarness
         _given.Add(command);
         RaftMonitor?.Starting(server, command);
         var started = Ask(server, peer => peer.Start(command));
-        RaftMonitor?.Started(server, started.Index, started.IsLeader);
+        RaftMonitor?.Started(server, command, started.Index, started.IsLeader);
         if (started is { IsLeader: true, Index: < 1 })
         {
             Fail(

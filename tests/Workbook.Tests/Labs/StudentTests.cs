@@ -21,7 +21,9 @@ public sealed class StudentTests
 
     [Fact]
     public void Every_mutant_is_in_the_collection() => Assert.Equal(
-        Enum.GetNames<Mutant>().Skip(1).Order(), Solution.OfStudents.Select(solution => solution.Name).Order());
+        Enum.GetNames<Mutant>().Skip(1).Order(),
+        Solution.OfStudents.Select(solution => solution.Name)
+            .Concat(MonitorTests.NotInTheTable.Select(row => $"{row.Mutant}")).Order());
 
     [Theory]
     [MemberData(nameof(WrongSolutions))]

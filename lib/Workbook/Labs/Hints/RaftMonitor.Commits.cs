@@ -75,8 +75,16 @@ internal sealed partial class RaftMonitor
     private void Learns(Server server, long commit)
     {
         if (commit > server.Applied && ++server.Reminders == ManyTimes && Run.Network.Options == Harness.Reliable)
-            Suspect(Stuck, $"{server} has learned {ManyTimes} times that index {commit} is committed, but has applied "
-                + $"only {server.Applied} entries", "ApplyCommitted");
+            Suspect(Stuck, $"{server} has learned {ManyTimes} times that index {commit} is committed, but its service "
+                + $"is still at index {server.Applied}", "ApplyCommitted");
+    }
+
+    private void CheckLeaderCommit(Server server, Office office, long commit)
+    {
+        CheckCommit(server, commit);
+        if (commit < server.Applied && server.Applied > server.Restored && ++office.LowCommits == ManyTimes)
+            Suspect(Stuck, $"{server} has applied index {server.Applied}, but sends {commit} as leaderCommit",
+                "SendCommitIndex");
     }
 
     /// <summary>The leader treats this index as committed.</summary>
@@ -99,7 +107,7 @@ internal sealed partial class RaftMonitor
             Broke($"{server} commits index {index} in term {office.Term}, but replies of that term prove only {copies} "
                 + $"of {_servers.Count} copies, counting its own",
                 If(Explains(office.FromEarlierTerms), "IgnoreEarlierTerms"),
-                If(!Explains(office.FromEarlierTerms) && Explains(office.Earlier), "ResetLeaderState"),
+                If(Explains(office.Earlier), "ResetLeaderState"),
                 If(Explains(office.LastAtReply), "IgnoreOldReplies"),
                 If(Explains(office.LastAtSnapshotReply), "MatchSentSnapshot"),
                 "CommitByMajority");
@@ -118,7 +126,9 @@ internal sealed partial class RaftMonitor
         {
             if (index != server.Applied + 1)
                 Broke($"{server} applies index {index} when its service is at index {server.Applied}",
-                    server.Restored > 0 && server.Applied == server.Restored ? "CountFromSnapshot" : "ApplyInOrder");
+                    index > server.Start && server.Applied < server.Start ? "KeepSnapshotWithState"
+                    : server.Restored > 0 && server.Applied == server.Restored ? "CountFromSnapshot"
+                    : "ApplyInOrder");
             else if (_knowsLogs)
                 CheckApplied(server, index, command);
             (server.Applied, server.Reminders) = (index, 0);
@@ -185,6 +195,9 @@ internal sealed partial class RaftMonitor
 
         /// <summary>The same for replies to InstallSnapshot.</summary>
         public Dictionary<NodeId, long> LastAtSnapshotReply { get; } = [];
+
+        /// <summary>The number of requests that hid a committed entry from a follower.</summary>
+        public int LowCommits { get; set; }
 
         public Dictionary<NodeId, Instant> SentAt { get; } = [];
 

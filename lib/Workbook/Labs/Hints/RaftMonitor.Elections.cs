@@ -17,7 +17,7 @@ internal sealed partial class RaftMonitor
     {
         if (kind != "No leader" || _lastCampaign.Term == 0) return;
         string[] kinds = [kind];
-        if (_ties >= 5)
+        if (_ties >= 5 && Run.Now - _lastCampaign.At < 2.Seconds())
             Suspect(kinds, $"servers have started an election at the same instant {_ties} times", "RandomizedTimeouts");
         var quiet = Run.Now - harness.Connected.Select(id => _servers[id].Campaign?.At ?? default)
             .DefaultIfEmpty(Run.Now).Max();
@@ -32,13 +32,15 @@ internal sealed partial class RaftMonitor
     {
         if (server.Campaign?.Term == request.Term) return;
         if (server.Campaign is { IsWon: false } lost && lost.Voters.Count >= Majority && lost.Term == server.Term
-            && server.Heard?.Term != lost.Term)
+            && lost.LastVoteAt - lost.At < Heartbeat && server.Heard?.Term != lost.Term)
         {
             Suspect(["No leader"],
                 $"{server} gives up term {lost.Term}, although it got {lost.Voters.Count} of {_servers.Count} votes",
-                "WinByMajority");
+                "TakeOffice");
         }
 
+        if (request.Term < 1 || (server.Vote is { } vote && vote.Term >= request.Term && vote.Life == server.Life))
+            Broke($"{server} starts an election in term {request.Term}, which is not a new term", "NewTermPerElection");
         CheckTimer(server);
         CheckLastEntry(server, request);
         var hadVotes = server.Campaign is { } last && (last.Voters.Count > 1 || last.HadVotesBefore);
@@ -61,7 +63,8 @@ internal sealed partial class RaftMonitor
             if (Run.Now - at < Heartbeat)
                 Suspect(kinds, $"{server} starts an election only {silence} after it has heard from its leader",
                     "HeartbeatsResetTimer");
-            else if (Run.Now - at > 2 * Heartbeat && _servers[leader] is { Leads: true, Office: { } office }
+            else if (Run.Now - at > 2 * Heartbeat && Run[leader].IsUp
+                && _servers[leader] is { Leads: true, Office: { } office }
                 && office.SentAt.GetValueOrDefault(server.Id) <= at)
                 Suspect(kinds, $"{server} starts an election, because {leader} has sent it nothing for {silence}",
                     "SendHeartbeats");
@@ -71,7 +74,9 @@ internal sealed partial class RaftMonitor
     private void Voted(Server server, NodeId candidate, RequestVote request, RequestVoteReply reply)
     {
         var (theirs, ours) = ((Term: Math.Max(0, request.LastLogTerm), Index: request.LastLogIndex), server.LastEntry);
-        var logs = $"{candidate}'s log {Ends(theirs)}, and its own {Ends(ours)}";
+        var logs = theirs == ours
+            ? "Their logs are equally up to date"
+            : $"The candidate's log {Ends(theirs)}, and the voter's {Ends(ours)}";
         var lostSnapshot = If(server.Start > 0 && server.Start == server.Last, "RememberLastIncluded");
         if (reply.VoteGranted)
         {
@@ -80,14 +85,14 @@ internal sealed partial class RaftMonitor
                     "RefuseOldTerms");
             Votes(server, candidate, request.Term);
             if (_knowsLogs && theirs.CompareTo(ours) < 0)
-                Broke($"{server} votes for {candidate}, although {logs}", lostSnapshot, "ElectionRestriction");
+                Broke($"{server} votes for {candidate}, whose log is older. {logs}", lostSnapshot, "ElectionRestriction");
             return;
         }
 
         // A server may also refuse while it hears from a leader (§6).
         var hasReason = request.Term < server.Term || server.Vote?.Term >= request.Term || server.Leads
             || (server.Heard is { } heard && (heard.Term == request.Term || Run.Now - heard.At < 3 * Heartbeat))
-            || (server.Heard is not null && reply.Term < request.Term)
+            || (reply.Term < request.Term && server is not { Heard: null, Life: 1, Office: null })
             || !_knowsLogs || theirs.CompareTo(ours) < 0;
         if (hasReason) return;
         var refuses = $"{server} refuses to vote for {candidate} in term {request.Term}, although it has not voted in "
@@ -115,12 +120,12 @@ internal sealed partial class RaftMonitor
         (server.Vote, server.HasHeardSinceVote) = ((term, candidate, server.Life), false);
     }
 
-    private static void CountVote(Server server, NodeId voter, long term, RequestVoteReply reply)
+    private void CountVote(Server server, NodeId voter, long term, RequestVoteReply reply)
     {
         if (server.Campaign is not { } campaign) return;
         if (!reply.VoteGranted) campaign.Refusals += term == campaign.Term ? 1 : 0;
-        else if (term == campaign.Term) campaign.Voters.Add(voter);
-        else campaign.OldVotes++;
+        else if (term != campaign.Term) campaign.OldVotes++;
+        else if (campaign.Voters.Add(voter)) campaign.LastVoteAt = Run.Now;
     }
 
     /// <summary>The server says that it leads, or sends what only a leader may send.</summary>
@@ -168,6 +173,8 @@ internal sealed partial class RaftMonitor
     private sealed record Campaign(long Term, Instant At, bool HadVotesBefore)
     {
         public HashSet<NodeId> Voters { get; } = [];
+
+        public Instant LastVoteAt { get; set; }
 
         public int OldVotes { get; set; }
 

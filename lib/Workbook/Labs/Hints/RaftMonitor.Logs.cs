@@ -1,4 +1,4 @@
-using System.Reflection;
+using Workbook.Draw;
 using Workbook.Raft;
 using Workbook.Sim;
 
@@ -9,10 +9,7 @@ namespace Workbook.Labs;
 internal sealed partial class RaftMonitor
 {
     private static readonly string[] LogRules =
-    [
-        "ElectionRestriction", "CommitOnlyOwnTerm", "ConsistencyCheck", "TruncateOnlyOnConflict", "PersistLog",
-        "KeepLogAfterSnapshot",
-    ];
+        ["CommitOnlyOwnTerm", "PersistLog", "IgnoreOldReplies", "IgnoreEarlierTerms", "IgnoreOldSnapshots"];
 
     /// <summary>False once a server stores or numbers its entries in a way of its own.</summary>
     private bool _knowsLogs = true;
@@ -25,22 +22,31 @@ internal sealed partial class RaftMonitor
         if (Touch(id) is { Leads: true } server) server.Log.Add(new LogEntry(server.Term, command));
     }
 
-    public void Started(NodeId id, long index, bool isLeader)
+    public void Started(NodeId id, string command, long index, bool isLeader)
     {
         var server = _servers[id];
-        if (IsOver || !_knowsLogs || !Run[id].IsUp || (!isLeader && !server.Leads)) return;
+        if (IsOver || !_knowsLogs || !Run[id].IsUp) return;
+        if (!isLeader && !server.Leads)
+        {
+            if (!server.Log.Exists(IsIt) && Lists(server).Any(list => list.Any(IsIt)))
+                Broke($"{server} does not lead, but Start adds the command to its log", "OnlyLeaderStarts");
+            return;
+        }
+
         if (isLeader != server.Leads || !HasLog(server, server.Log)) _knowsLogs = false;
         else if (index != server.Last)
             Broke($"{server} stores a command at index {server.Last}, but Start returns {index}",
                 server.Start > 0 ? "CountFromSnapshot" : "CountFromOne");
         _hasSeenEntries = true;
+
+        bool IsIt(LogEntry? entry) => entry?.Command == command;
     }
 
     /// <summary>The service is about to hand the server a snapshot.</summary>
     public void Snapshotting(NodeId id, long index)
     {
         var server = Touch(id);
-        (server.Start, server.HasTrimmed) = (Math.Max(server.Start, index), true);
+        (server.Start, server.HasTrimmed, server.IsTrimmed) = (Math.Max(server.Start, index), true, null);
     }
 
     private void CheckLastEntry(Server server, RequestVote request)
@@ -67,13 +73,13 @@ internal sealed partial class RaftMonitor
         else if (index > server.Last)
             Broke($"{server} sends entries after index {index}, but its log {Ends(server.LastEntry)}",
                 server.Office.Earlier is null ? numbering : "ResetLeaderState");
-        else if (index > 0 && term != server.At(index)!.Term)
-            Broke($"{server} says that its entry {index} has term {term}, but it has term {server.At(index)!.Term}",
-                index == server.Start ? "RememberLastIncluded" : numbering);
+        else if ((server.At(index)?.Term ?? 0) is var right && right != Math.Max(0, term))
+            Broke($"{server} tells a follower that index {index} has term {term}, but it has term {right}",
+                index > 0 && index == server.Start ? "RememberLastIncluded" : numbering);
         else if (!entries.SequenceEqual(server.Log.Skip((int)index).Take(entries.Count)))
             Broke($"{server} sends entries for index {index + 1} onwards that its log does not have there", numbering);
         else if (message is AppendEntries { LeaderCommit: var commit })
-            CheckCommit(server, commit);
+            CheckLeaderCommit(server, server.Office, commit);
         server.Promised = Math.Max(server.Promised, index + entries.Count);
     }
 
@@ -103,14 +109,14 @@ internal sealed partial class RaftMonitor
         }
         else
         {
-            Stored(server, request);
+            Stored(server, request, reply.MatchIndex);
             server.Promised = Math.Max(server.Promised, Math.Min(end, server.Last));
             Learns(server, Math.Min(request.LeaderCommit, end));
         }
     }
 
     /// <summary>Steps 3 and 4 of AppendEntries in Figure 2.</summary>
-    private void Stored(Server server, AppendEntries request)
+    private void Stored(Server server, AppendEntries request, long match)
     {
         var (previous, end) = (request.PrevLogIndex, request.PrevLogIndex + request.Entries.Count);
         var known = request.Entries.TakeWhile((entry, at) => server.At(previous + at + 1)?.Term == entry.Term).Count();
@@ -123,15 +129,17 @@ internal sealed partial class RaftMonitor
             return;
         }
 
-        // A follower may ignore a request that begins among its committed entries.
-        if (previous < Math.Max(server.StartBefore, server.Applied) && HasLog(server, server.Log)) return;
-        var answers = $"{server} answers success to {request.Entries.Count} entries after index {previous}";
+        // A follower may ignore a request that begins among its committed entries, if it says so.
+        if (previous < Math.Max(server.StartBefore, server.Applied) && match < end && HasLog(server, server.Log))
+            return;
+        var sent = Words.Count(request.Entries.Count, "entry", "entries");
+        var answers = $"{server} accepts {sent} after index {previous}";
         var shortened = server.Log[..(int)Math.Min(end, server.Last)];
         if (!hasNew && end < server.Last && HasLog(server, shortened))
         {
             // Entries of earlier terms beyond the request may be stale, and then no harm is done.
             if (server.Log[^1].Term < request.Term && end >= _committed) server.Keep(end);
-            else Broke($"{answers}, and deletes its entries from index {end + 1} on, which do not conflict with them",
+            else Broke($"{answers}, and deletes its entries from index {end + 1} on, although none conflicts",
                 "TruncateOnlyOnConflict");
         }
         else if (previous < server.StartBefore)
@@ -147,7 +155,7 @@ internal sealed partial class RaftMonitor
         else if (server.HasTrimmed)
             CheckLogAfterSnapshot(server, right);
         else
-            Broke($"{answers}, but its log is then not the one that Figure 2 asks for, with {right.Count} entries",
+            Broke($"{answers}. Its log should then end at index {right.Count}, and agree with the request. It does not",
                 If(server.Start > 0, "CountFromSnapshot"), "StoreEachEntryOnce");
     }
 
@@ -155,6 +163,7 @@ internal sealed partial class RaftMonitor
     {
         var index = request.LastIncludedIndex;
         if (!_knowsLogs || index <= server.Start) return;
+        server.IsTrimmed = null;
         if (server.At(index)?.Term == request.LastIncludedTerm)
         {
             server.Start = index;
@@ -200,25 +209,12 @@ internal sealed partial class RaftMonitor
     {
         var count = (int)Math.Max(0, log.Count - server.Start);
         return (log.Count == 0 && !_hasSeenEntries) || Lists(server).Any(list =>
-            list.Count >= count && list.Count <= log.Count + 1
+            list.Count >= count && list.Count <= (server.IsTrimmed == true ? count : log.Count) + 1
             && (list.Count <= log.Count || list[0] is not { Term: > 0 })
             && Enumerable.Range(1, count).All(back => list[^back] == log[^back]));
     }
 
-    private IEnumerable<IReadOnlyList<LogEntry>> Lists(Server server) => ListsIn(harness.Peer(server.Id)!, depth: 2);
-
-    /// <summary>The lists of entries in an object's fields, and in those of its parts.</summary>
-    private static IEnumerable<IReadOnlyList<LogEntry>> ListsIn(object owner, int depth) =>
-        MessageShape.FieldsOf(owner.GetType()).Where(IsOwn).SelectMany(field => field.GetValue(owner) switch
-        {
-            IReadOnlyList<LogEntry> list => [list],
-            { } part when depth > 1 && part.GetType().Assembly == field.DeclaringType!.Assembly =>
-                ListsIn(part, depth - 1),
-            _ => [],
-        });
-
-    private static bool IsOwn(FieldInfo field) =>
-        !field.FieldType.IsValueType && !field.DeclaringType!.IsAssignableFrom(typeof(RaftPeer));
+    private IEnumerable<IReadOnlyList<LogEntry>> Lists(Server server) => OwnRecords.Lists(harness.Peer(server.Id)!);
 
     private sealed partial class Server
     {
@@ -233,6 +229,9 @@ internal sealed partial class RaftMonitor
 
         /// <summary>Whether its service has taken a snapshot in the present event.</summary>
         public bool HasTrimmed { get; set; }
+
+        /// <summary>Whether it dropped what its snapshot covers; null if not yet known.</summary>
+        public bool? IsTrimmed { get; set; }
 
         /// <summary>It has told others that it has the entries up to this index.</summary>
         public long Promised { get; set; }

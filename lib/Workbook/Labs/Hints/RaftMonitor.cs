@@ -19,14 +19,11 @@ internal sealed partial class RaftMonitor(RaftHarness harness) : RuleMonitor(har
     /// <summary>The request that each reply answers, by the reply's number.</summary>
     private readonly Dictionary<long, RaftMessage> _answered = [];
 
-    private Delivery? _arrived;
+    private (NodeId From, NodeId To, RaftMessage? Message)? _arrived;
     private RaftMessage? _reply;
 
     protected override IReadOnlyList<string> Watched =>
-    [
-        "IgnoreOldVotes", "OneVotePerTerm", "WinByMajority", "CountVotesAnew", "KeepVoteForTerm", "PersistVote",
-        .. _knowsLogs ? LogRules : [],
-    ];
+        ["IgnoreOldVotes", "CountVotesAnew", "KeepVoteForTerm", "PersistVote", .. _knowsLogs ? LogRules : []];
 
     private int Majority => (_servers.Count / 2) + 1;
 
@@ -35,21 +32,24 @@ internal sealed partial class RaftMonitor(RaftHarness harness) : RuleMonitor(har
         var server = Touch(id);
         (server.Life, server.IsBooting, server.Leads, server.Office) = (server.Life + 1, true, false, null);
         (server.Applied, server.Restored, server.Reminders) = (0, 0, 0);
+        server.IsTrimmed = null;
     }
 
     protected override void OnArrival(Delivery delivery)
     {
         var (server, sender) = (Touch(delivery.To.Id), delivery.From.Id);
-        (_arrived, server.StartBefore) = (delivery, server.Start);
+        var message = OwnRecords.Message(delivery.Message);
+        (_arrived, server.StartBefore) = ((sender, server.Id, message), server.Start);
         if (!_answered.TryGetValue(delivery.MessageId, out var request)) return;
-        if (delivery.Message is RequestVoteReply vote) CountVote(server, sender, request.Term, vote);
-        else CountCopies(server, sender, request, (RaftMessage)delivery.Message);
+        if (message is RequestVoteReply vote) CountVote(server, sender, request.Term, vote);
+        else CountCopies(server, sender, request, message!);
     }
 
     protected override void OnSend(Delivery delivery)
     {
         var server = Touch(delivery.From.Id);
-        switch (delivery.Message)
+        var message = OwnRecords.Message(delivery.Message);
+        switch (message)
         {
             case RequestVote { IsPreVote: true } or RequestVoteReply { IsPreVote: true }:
                 return;
@@ -57,26 +57,26 @@ internal sealed partial class RaftMonitor(RaftHarness harness) : RuleMonitor(har
                 Campaigns(server, request);
                 break;
             case AppendEntries { Entries: not null } or InstallSnapshot:
-                Leads(server, ((RaftMessage)delivery.Message).Term);
+                Leads(server, message.Term);
                 server.Office?.SentAt[delivery.To.Id] = Run.Now;
-                Replicates(server, (RaftMessage)delivery.Message);
+                Replicates(server, message);
                 break;
-            case RaftMessage reply when IsReplyToArrival(delivery):
-                (_reply, _answered[delivery.MessageId]) = (reply, (RaftMessage)_arrived!.Message);
+            case not null when IsReplyToArrival(delivery, message):
+                (_reply, _answered[delivery.MessageId]) = (message, _arrived!.Value.Message!);
                 break;
             default:
-                // The server has messages of its own, or it answers later.
+                // The message is not from the paper, or the server answers later.
                 IsLost = true;
                 return;
         }
 
-        server.SpokenTerm = Math.Max(server.SpokenTerm, ((RaftMessage)delivery.Message).Term);
+        server.SpokenTerm = Math.Max(server.SpokenTerm, message.Term);
     }
 
     protected override void OnEventEnd()
     {
         if (Run.LastRan is { } node) Touch(node.Id);
-        if (_arrived is { } arrived) Handled(_servers[arrived.To.Id], arrived.From.Id, arrived.Message);
+        if (_arrived is { } arrived) Handled(_servers[arrived.To], arrived.From, arrived.Message);
         foreach (var server in _touched.Where(server => Run[server.Id].IsUp).ToList())
         {
             var (term, isLeader) = harness.GetState(server.Id);
@@ -88,6 +88,8 @@ internal sealed partial class RaftMonitor(RaftHarness harness) : RuleMonitor(har
             if (server.IsBooting) CheckLogAfterBoot(server);
             else if (server.HasTrimmed) CheckLogAfterSnapshot(server);
             CheckApplied(server);
+            if (_knowsLogs && server.Start > 0)
+                server.IsTrimmed ??= Lists(server).All(list => list.Count <= server.Last - server.Start + 1);
             server.IsBooting = server.HasTrimmed = false;
         }
 
@@ -95,16 +97,16 @@ internal sealed partial class RaftMonitor(RaftHarness harness) : RuleMonitor(har
         (_arrived, _reply) = (null, null);
     }
 
-    private bool IsReplyToArrival(Delivery sent) =>
-        _reply is null && _arrived is { } arrived && (arrived.From, arrived.To) == (sent.To, sent.From)
-        && (arrived.Message, sent.Message) is (RequestVote, RequestVoteReply) or (AppendEntries, AppendEntriesReply)
+    private bool IsReplyToArrival(Delivery sent, RaftMessage reply) =>
+        _reply is null && _arrived is { } arrived && (arrived.From, arrived.To) == (sent.To.Id, sent.From.Id)
+        && (arrived.Message, reply) is (RequestVote, RequestVoteReply) or (AppendEntries, AppendEntriesReply)
             or (InstallSnapshot, InstallSnapshotReply);
 
-    private void Handled(Server server, NodeId sender, Message message)
+    private void Handled(Server server, NodeId sender, RaftMessage? message)
     {
         if (message is RequestVote { IsPreVote: false } ballot && _reply is RequestVoteReply vote)
             Voted(server, sender, ballot, vote);
-        if (message is not ((AppendEntries or InstallSnapshot) and RaftMessage request)) return;
+        if (message is not ((AppendEntries or InstallSnapshot) and var request)) return;
         if (request.Term >= server.Term)
         {
             (server.Heard, server.HasHeardSinceVote) = ((sender, request.Term, Run.Now), true);

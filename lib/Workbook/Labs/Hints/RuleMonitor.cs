@@ -6,7 +6,7 @@ namespace Workbook.Labs;
 /// <summary>Something that a server did in a failed run, although a rule forbids it.</summary>
 /// <param name="Fact">What happened, with the server and the virtual time.</param>
 /// <param name="Rules">
-/// The rules whose absence would explain it. The last one is the most general.
+/// The rules whose absence would explain it, the likeliest first. A general rule comes last.
 /// </param>
 internal sealed record Breach(string Fact, IReadOnlyList<string> Rules);
 

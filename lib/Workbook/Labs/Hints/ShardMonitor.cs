@@ -10,7 +10,7 @@ namespace Workbook.Labs;
 /// </summary>
 internal sealed class ShardMonitor(ShardHarness harness) : StoreMonitor(harness)
 {
-    private readonly Dictionary<long, (Configuration Configuration, string Text)> _known = [];
+    private readonly Dictionary<long, (Configuration Configuration, string Text, Life From)> _known = [];
     private readonly List<(Entry Entry, Configuration Configuration)> _taken = [];
     private readonly HashSet<(int Group, long Num)> _asked = [];
     private Breach? _movedOn;
@@ -20,18 +20,18 @@ internal sealed class ShardMonitor(ShardHarness harness) : StoreMonitor(harness)
         base.OnSend(delivery);
         var sender = delivery.From.Id;
         if (delivery.Message is Configuration { Shards.Count: Configuration.ShardCount, Groups: not null } made
-            && harness.Controller.Contains(sender) && !_known.ContainsKey(made.Num))
+            && harness.Controller.Contains(sender))
         {
-            // Inside another record, the text lacks the record's name.
-            var text = RecordText.Of(made);
-            _known[made.Num] = (made, text[(text.IndexOf(',', StringComparison.Ordinal) + 1)..]);
+            Announced(delivery.From.Life!, made);
         }
-        else if (delivery.Message is Query { Num: > 2 and var next } && harness.Servers.Contains(sender)
+        else if (delivery.Message is Query { Num: > 2 and var next } && HoldsKeys(sender)
             && _asked.Add((harness.GroupOf(sender), next)))
         {
             CheckArrived(harness.GroupOf(sender), next - 2);
         }
     }
+
+    protected override bool HoldsKeys(NodeId node) => base.HoldsKeys(node) && !harness.Controller.Contains(node);
 
     protected override void OnCommit(Entry entry)
     {
@@ -85,12 +85,32 @@ internal sealed class ShardMonitor(ShardHarness harness) : StoreMonitor(harness)
     protected override Breach? Repeated(Operation append, IReadOnlyList<Entry> entries, string fact)
     {
         if (entries.Where(Owns).ToList() is not [var first, .., var last]) return null;
-        return first.Group == last.Group
+        var hasMoved = first.Group != last.Group
+            || LogOf(first.Group)[(int)first.Index..(int)last.Index].Exists(entry => !Owns(entry, append.Key));
+        return !hasMoved
             ? base.Repeated(append, [first, last], fact)
-            : Now($"{fact}. Group {Id(first.Group)} has applied it, and after the shard's move group {Id(last.Group)}",
+            : Now($"{fact}. Group {Id(first.Group)} has applied it before the shard moved, and group "
+                    + $"{Id(last.Group)} afterwards",
                 "MoveDuplicateTable",
                 If(HasRestored(first.Group, first.At) || HasRestored(last.Group, first.At), "DuplicateTableInSnapshot"),
                 "DuplicateTable");
+    }
+
+    private void Announced(Life controller, Configuration made)
+    {
+        if (!_known.TryGetValue(made.Num, out var known))
+        {
+            // Inside another record, the text lacks the record's name.
+            var text = RecordText.Of(made);
+            _known[made.Num] = (made with { Shards = [.. made.Shards] }, text.Split(',', 2)[1], controller);
+        }
+        else if (!known.Configuration.Shards.SequenceEqual(made.Shards))
+        {
+            if (known.From == controller)
+                Broke($"{controller.Self} gives configuration {made.Num} other owners than it did before",
+                    "KeepOldConfigurations");
+            IsLost = true;
+        }
     }
 
     /// <summary>The group has taken the configuration after this one.</summary>
@@ -103,11 +123,16 @@ internal sealed class ShardMonitor(ShardHarness harness) : StoreMonitor(harness)
                     copy => Owns(copy) && At(copy).Num < num)
                 && !LogOf(group).Exists(other => write.IsIn(other.Command)));
         if (missing is null) return;
+
+        // If something has arrived, the old owner may have sent too little.
+        var hasNothing = LogOf(group).Skip((int)entry.Index).TakeWhile(other => At(other).Num == num)
+            .All(other => other.Operation is not null || _known.Values.Any(known => Holds(other, known.Text)));
         _movedOn = Now(
-            $"group {Id(group)} has gone on to configuration {num + 1}, although shard "
-                + $"{Configuration.ShardOf(missing.Key)} of configuration {num} has not arrived with {missing}",
-            If(HasRestored(group, entry.At), "MovesInSnapshot"), "FinishBeforeNext");
-        Suspect(["No answer"], _movedOn);
+            $"group {Id(group)} has gone on to configuration {num + 1}, but {missing} has not arrived yet. Its "
+                + $"shard belongs to that group in configuration {num}",
+            If(HasRestored(group, entry.At), "MovesInSnapshot"), If(!hasNothing, "ServeOnlyArrivedShards"),
+            "FinishBeforeNext");
+        if (hasNothing) Suspect(["No answer"], _movedOn);
     }
 
     /// <summary>The entry of an operation that its answer stands for.</summary>

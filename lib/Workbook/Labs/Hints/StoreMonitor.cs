@@ -33,9 +33,10 @@ internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
         raft.Applying = (index, command) =>
         {
             if (IsOver || index != LogOf(group).Count + 1) return;
-            var entry = new Entry(group, index, command, Run.Events, _proposed.GetValueOrDefault((group, index, command)));
+            var operation = _proposed.GetValueOrDefault((group, index, command));
+            var entry = new Entry(group, index, command, Run.Events, operation);
             LogOf(group).Add(entry);
-            entry.Operation?.Entries.Add(entry);
+            operation?.Entries.Add(entry);
             OnCommit(entry);
         };
         raft.Restoring = index => _restores.Add((group, index, Run.Events));
@@ -61,6 +62,7 @@ internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
 
     protected override void OnSend(Delivery delivery)
     {
+        if (!HoldsKeys(delivery.From.Id) && !HoldsKeys(delivery.To.Id)) return;
         if (_open.TryGetValue(delivery.To.Id, out var waiting)) _messages[delivery.MessageId] = (waiting, Run.Events);
         if (!_open.TryGetValue(delivery.From.Id, out var operation)) return;
         _messages[delivery.MessageId] = (operation, Run.Events);
@@ -80,9 +82,14 @@ internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
     {
         if (!_messages.TryGetValue(delivery.MessageId, out var sent)) return;
         if (delivery.To.Id == sent.Operation.Clerk)
+        {
             sent.Operation.Answer = (delivery.From.Id, delivery.Message, sent.SentAt);
+            sent.Operation.WasAnswered |= delivery.Message is not KeyValueReply { Err: Err.WrongLeader };
+        }
         else if (harness.Peer(delivery.To.Id) is RaftServer raft)
+        {
             _arrived = (sent.Operation, delivery.To.Id, raft.Log.LastIndex);
+        }
     }
 
     protected override void OnEventEnd()
@@ -99,10 +106,16 @@ internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
 
     protected override void OnFailure(string kind)
     {
-        if (_open.Values.FirstOrDefault(open => open.Asked.Count > 20 && open.Asked.Distinct().Count() == 1) is { } stuck)
+        foreach (var stuck in _open.Values.Where(open => open.Asked.Count > 20 && open.Asked.Distinct().Count() == 1))
             Suspect(["No answer"], $"{stuck} has gone to {stuck.Asked[0]} {stuck.Asked.Count} times, and to no other "
                 + "server", "TryOtherServers");
+        foreach (var stuck in _open.Values.Where(open => open is { Entries.Count: >= 10, WasAnswered: false }))
+            Suspect(["No answer"], $"{stuck} has been committed {stuck.Entries.Count} times, and still has no answer",
+                "AnswerEachEntry");
     }
+
+    /// <summary>Whether the node is a server that executes operations.</summary>
+    protected virtual bool HoldsKeys(NodeId node) => harness.Servers.Contains(node);
 
     /// <summary>A server applies an entry that no other server of its group has applied.</summary>
     protected virtual void OnCommit(Entry entry)
@@ -110,8 +123,8 @@ internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
     }
 
     /// <summary>Explains a get that lacks a write, although both went through a log.</summary>
-    protected virtual Breach? Lost(Operation write, Operation get, string fact) =>
-        Now(fact, If(HasRestored(get.Entries[^1].Group, since: write.BeganAt), "SnapshotEqualsState"), "ApplyEachWrite");
+    protected virtual Breach? Lost(Operation write, Operation get, string fact) => Now(
+        fact, If(HasRestored(get.Entries[^1].Group, since: write.BeganAt), "SnapshotEqualsState"), "ApplyEachWrite");
 
     /// <summary>Explains an append that took effect twice, and has several entries.</summary>
     protected virtual Breach? Repeated(Operation append, IReadOnlyList<Entry> entries, string fact)
@@ -129,7 +142,7 @@ internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
     protected bool HasRestored(int group, long since) =>
         _restores.Exists(restore => restore.Group == group && restore.At >= since);
 
-    /// <summary>The writes that ended before that event, and that no put may have replaced.</summary>
+    /// <summary>The writes that had ended by then, and that no put may have replaced.</summary>
     protected IEnumerable<Operation> Due(long at, Func<string, bool> hasKey) =>
         from key in _writes
         where hasKey(key.Key)
@@ -151,9 +164,14 @@ internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
             Broke(cause);
             IsLost = true;
         }
-        else if (writes.Find(write => write.Entries.Count > 1 && IsTwiceIn(value, write, writes)) is { } twice)
+        else if (writes.Find(write => IsTwiceIn(value, write, writes)) is { } twice)
         {
-            Broke(twice.Renumbered ?? Repeated(twice, twice.Entries, $"{get} shows {twice} twice"));
+            var fact = $"{get} shows {twice} twice";
+            if (twice.Entries is [var only])
+                Broke($"{fact}, although it is in the log only once",
+                    If(HasRestored(only.Group, only.At), "SnapshotEqualsState"), "ChangeOnlyWhenApplied");
+            else if (twice.Entries.Count > 1)
+                Broke(twice.Renumbered ?? Repeated(twice, twice.Entries, fact));
             IsLost = true;
         }
     }
@@ -218,6 +236,9 @@ internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
 
         /// <summary>The last message that has reached its clerk.</summary>
         public (NodeId Server, Message Message, long SentAt)? Answer { get; set; }
+
+        /// <summary>Whether a server has said more than “ask another server”.</summary>
+        public bool WasAnswered { get; set; }
 
         /// <summary>Whether the answer was not sent when its first entry was applied.</summary>
         public bool IsRetried => Entries is [var first, ..] && Asked.Count > 1 && Answer?.SentAt > first.At;

@@ -25,6 +25,7 @@ internal sealed class StudentCoordinator(IReadOnlyList<string> files, int reduce
     {
         if (message is Completed report)
         {
+            if (mutant == Mutant.IgnoresKindOfReport) report = report with { IsMap = _mapsDone < files.Count };
             if (!_done.Add((report.IsMap, report.Number)) && mutant != Mutant.CountsEveryReport) return;
             if (report.IsMap) _mapsDone++;
             else _reducesDone++;
@@ -40,7 +41,7 @@ internal sealed class StudentCoordinator(IReadOnlyList<string> files, int reduce
         var patience = mutant == Mutant.ReissuesAfterTwoSeconds ? 2.Seconds() : 10.Seconds();
         for (var number = 0; number < (isMap ? files.Count : reducers); number++)
         {
-            if (_done.Contains((isMap, number))) continue;
+            if (_done.Contains((isMap, number)) && mutant != Mutant.ForgetsDoneTasks) continue;
             if (_given.TryGetValue((isMap, number), out var since)
                 && (Now - since < patience || mutant == Mutant.NeverReissues)) continue;
             _given[(isMap, number)] = Now;
@@ -60,10 +61,14 @@ internal sealed class StudentWorker(Mutant mutant) : LabWorker
         {
             var answer = await Call<Message>(Coordinator, new WantWork(), 1.Seconds());
             if (answer is null or NoWork { IsOver: true } && mutant != Mutant.NeverExits) return;
+            if (answer is NoWork && mutant == Mutant.ExitsWhenIdle) return;
             if (answer is Assignment task)
             {
                 await (task.IsMap ? DoMap(task) : DoReduce(task));
                 Send(Coordinator, new Completed(task.IsMap, task.Number));
+
+                // The next request must not overtake the report, or this worker would exit, too.
+                if (mutant == Mutant.ExitsWhenIdle) await Sleep(10.Milliseconds());
             }
             else
             {

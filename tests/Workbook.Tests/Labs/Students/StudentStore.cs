@@ -27,7 +27,7 @@ internal abstract class StudentService(Message askAnother, Mutant mutant) : Repl
     protected internal sealed override void Applied(long index, string command)
     {
         var reply = Execute(index, command);
-        if (!_waiting.Remove(index, out var client)) return;
+        if (!_waiting.Remove(index, out var client) || reply is null) return;
         var isMine = mutant switch
         {
             Mutant.TrustsTheIndex => true,
@@ -37,7 +37,7 @@ internal abstract class StudentService(Message askAnother, Mutant mutant) : Repl
         client.From.Reply(isMine ? reply : askAnother);
     }
 
-    protected abstract Message Execute(long index, string command);
+    protected abstract Message? Execute(long index, string command);
 
     protected void Submit(object request, Sender from)
     {
@@ -70,14 +70,20 @@ internal sealed class StudentServer(long? most, Mutant mutant)
             Mutant.DuplicatesCheckedOnArrival => _shelf.HasSeen(request),
             _ => false,
         };
+        if (_mutant == Mutant.WritesOnArrival && Raft.GetState().IsLeader && request is not Get)
+            _shelf.Data[request.Key] = request.On(_shelf.Data.GetValueOrDefault(request.Key)).Value!;
         if (isAnsweredAtOnce) from.Reply(request.On(_shelf.Data.GetValueOrDefault(request.Key)).Reply);
         else Submit(request, from);
     }
 
-    protected override Message Execute(long index, string command)
+    protected override Message? Execute(long index, string command)
     {
+        if (_mutant == Mutant.LeavesDuplicatesUnanswered && _shelf.HasSeen(RecordText.Parse<KeyValueRequest>(command)))
+            return null;
         if (Raft.LogBytes >= most && _mutant == Mutant.SnapshotsBeforeApplying)
             Raft.Snapshot(index, RecordText.Of(_shelf));
+        if (_mutant == Mutant.AppliesOnlyAsLeader && !Raft.GetState().IsLeader)
+            return new KeyValueReply(Err.WrongLeader);
         var reply = _shelf.Execute(
             RecordText.Parse<KeyValueRequest>(command),
             skipsDuplicates: _mutant is not (Mutant.NoDuplicateTable or Mutant.DuplicatesCheckedOnArrival));
@@ -94,11 +100,13 @@ internal sealed class StudentClerk(IReadOnlyList<NodeId> servers, Mutant mutant)
     private long _sequence;
     private int _leader;
 
-    public override Task<string> Get(string key) => Ask(number => new Get(Self.Name, number, key));
+    private string Id => mutant == Mutant.SharesClientId ? "clerk" : Self.Name;
 
-    public override Task Put(string key, string value) => Ask(number => new Put(Self.Name, number, key, value));
+    public override Task<string> Get(string key) => Ask(number => new Get(Id, number, key));
 
-    public override Task Append(string key, string value) => Ask(number => new Append(Self.Name, number, key, value));
+    public override Task Put(string key, string value) => Ask(number => new Put(Id, number, key, value));
+
+    public override Task Append(string key, string value) => Ask(number => new Append(Id, number, key, value));
 
     private async Task<string> Ask(Func<long, KeyValueRequest> request)
     {
@@ -108,6 +116,7 @@ internal sealed class StudentClerk(IReadOnlyList<NodeId> servers, Mutant mutant)
             var reply = await Call<KeyValueReply>(servers[_leader], request(_sequence), 250.Milliseconds());
             if (reply is { Err: not Err.WrongLeader }) return reply.Value ?? "";
             if (reply is not null && mutant == Mutant.TakesRefusalForAnswer) return "";
+            if (reply is null && mutant == Mutant.StaysWithSilentServer) _leader += servers.Count - 1;
             if (mutant == Mutant.RenumbersRetries) _sequence++;
             await Sleep(20.Milliseconds());
         }

@@ -1,0 +1,171 @@
+using Workbook.Labs;
+using Workbook.Raft;
+using Workbook.Sim;
+using Workbook.Tests.Labs.Students;
+
+namespace Workbook.Tests.Labs;
+
+/// <summary>One failed test is enough for a hint, and a correct solution gets none.</summary>
+public sealed class MonitorTests
+{
+    /// <summary>Mistakes that the table of symptoms has never seen.</summary>
+    internal static readonly (Mutant Mutant, int Lab, string Test, string Rule)[] NotInTheTable =
+    [
+        (Mutant.ExitsWhenIdle, 1, "TestCrash", "WaitWhenIdle"),
+        (Mutant.ForgetsDoneTasks, 1, "TestJobCount", "RememberDoneTasks"),
+        (Mutant.IgnoresKindOfReport, 1, "TestCrash", "KeepPhasesApart"),
+        (Mutant.NeverClearsVote, 2, "TestReElection", "ClearVoteInNewTerm"),
+        (Mutant.WantsLongerLog, 2, "TestRejoin", "GrantVotes"),
+        (Mutant.ComparesOnlyLogTerms, 2, "TestFollowerFailure", "ElectionRestriction"),
+        (Mutant.CountsRefusals, 2, "TestManyElections", "WinByMajority"),
+        (Mutant.FixedTimeout, 2, "TestInitialElection", "RandomizedTimeouts"),
+        (Mutant.CampaignsOnce, 2, "TestReElection", "KeepTimerRunning"),
+        (Mutant.LeaderTimesOut, 2, "TestInitialElection", "LeaderHasNoTimer"),
+        (Mutant.SlowHeartbeats, 2, "TestInitialElection", "SendHeartbeats"),
+        (Mutant.FollowsOldLeader, 2, "TestRejoin", "RefuseOldTerms"),
+        (Mutant.KeepsConflicts, 2, "TestRejoin", "DeleteConflicts"),
+        (Mutant.AppendsBlindly, 2, "TestUnreliableAgree", "StoreEachEntryOnce"),
+        (Mutant.RefusesLastEntry, 2, "TestBasicAgree", "AcceptMatchingEntries"),
+        (Mutant.NeverBacksUp, 2, "TestBackup", "BackUpAfterRefusal"),
+        (Mutant.CommitsWithMinority, 2, "TestFailNoAgree", "CommitByMajority"),
+        (Mutant.CommitsUncheckedEntries, 2, "TestRejoin", "CommitOnlyCheckedEntries"),
+        (Mutant.FollowerNeverApplies, 2, "TestBasicAgree", "ApplyCommitted"),
+        (Mutant.AppliesLastEntryAgain, 2, "TestBasicAgree", "ApplyInOrder"),
+        (Mutant.StartReturnsNextIndex, 2, "TestBasicAgree", "CountFromOne"),
+        (Mutant.LeaderDoesNotSave, 2, "TestPersist3", "PersistLog"),
+        (Mutant.StepsDownInOwnTerm, 2, "TestInitialElection", "TakeOffice"),
+        (Mutant.KeepsItsTerm, 2, "TestReElection", "NewTermPerElection"),
+        (Mutant.FollowerTakesCommands, 2, "TestBasicAgree", "OnlyLeaderStarts"),
+        (Mutant.HidesCommitIndex, 2, "TestBasicAgree", "SendCommitIndex"),
+        (Mutant.WritesOnArrival, 3, "TestBasic", "ChangeOnlyWhenApplied"),
+        (Mutant.LeavesDuplicatesUnanswered, 3, "TestUnreliable", "AnswerEachEntry"),
+        (Mutant.SharesClientId, 3, "TestConcurrent", "NumberEachRequest"),
+        (Mutant.StaysWithSilentServer, 3, "TestOnePartition", "TryOtherServers"),
+        (Mutant.AppliesOnlyAsLeader, 3, "TestManyPartitionsOneClient", "ApplyEachWrite"),
+        (Mutant.SendsEmptyShards, 4, "TestJoinLeave", "ServeOnlyArrivedShards"),
+    ];
+
+    /// <summary>Mistakes that the table has, but can't name from a single test.</summary>
+    private static readonly (Mutant Mutant, int Lab, string Test, string Rule)[] InTheTable =
+    [
+        (Mutant.CountsEveryReport, 1, "TestCrash", "CountEachTaskOnce"),
+        (Mutant.OneTemporaryName, 1, "TestCrash", "FreshTemporaryFiles"),
+        (Mutant.ComparesOnlyLogLengths, 2, "TestRejoin", "ElectionRestriction"),
+        (Mutant.HeartbeatClearsVote, 2, "TestLateCandidate", "KeepVoteForTerm"),
+        (Mutant.IgnoresPreviousTerm, 2, "TestRejoin", "ConsistencyCheck"),
+        (Mutant.AlwaysTruncates, 2, "TestLateAppend", "TruncateOnlyOnConflict"),
+        (Mutant.KeepsMatchIndex, 2, "TestLeadsAgain", "ResetLeaderState"),
+        (Mutant.MatchesWholeLog, 2, "TestSnapshotBehindLog", "IgnoreOldReplies"),
+        (Mutant.CommitsOldTerms, 2, "TestOldTermCommit", "CommitOnlyOwnTerm"),
+        (Mutant.EmptyLogHasTermZero, 2, "TestSnapshotVote", "RememberLastIncluded"),
+        (Mutant.TrustsTheIndex, 3, "TestOverwrittenEntry", "CheckEntryIsMine"),
+        (Mutant.SnapshotsOnlyData, 3, "TestSnapshotLateRetry", "DuplicateTableInSnapshot"),
+        (Mutant.AsksForLatestConfiguration, 4, "TestConcurrent1", "OneConfigurationAtATime"),
+        (Mutant.InstallsEveryCopy, 4, "TestLateShards", "InstallOnce"),
+    ];
+
+    public static TheoryData<string, int, string, string> Mistakes =>
+        [.. NotInTheTable.Concat(InTheTable).Select(row => ($"{row.Mutant}", row.Lab, row.Test, row.Rule))];
+
+    [Theory]
+    [MemberData(nameof(Mistakes))]
+    public void One_failed_test_names_the_mistake(string mutant, int lab, string name, string rule)
+    {
+        var test = Solution.TestsOn(lab, Enum.Parse<Mutant>(mutant)).Single(test => test.Name == name);
+
+        var report = Report(test, seeds: lab switch { 1 => 30, 2 => 10, _ => 2 });
+
+        Assert.False(report.Passed);
+        Assert.Equal(rule, report.Diagnosis?.Rule);
+    }
+
+    [Fact]
+    public void A_hint_says_which_server_did_what_in_which_run() => Assert.Matches(
+        @"See §5\.4\.1\. In TestRejoin with seed 0, at \d\.\d{3} s, s\d votes for s\d, whose log is older\. "
+            + @"The candidate's log ends at index \d in term 1, and the voter's ends at index 2 in term \d\.$",
+        Report(Lab2.B.Test("TestRejoin", servers => new StudentRaft(servers, Mutant.ComparesOnlyLogLengths)), seeds: 1)
+            .Diagnosis?.Sentence);
+
+    [Fact]
+    public void Records_of_a_reader_are_understood_if_they_have_the_names_of_the_paper()
+    {
+        var request = Assert.IsType<AppendEntries>(OwnRecords.Message(new OwnAppend(3, 1, 2, [new(3, "x")], 1)));
+
+        Assert.Equal((3, 1, 2, 1), (request.Term, request.PrevLogIndex, request.PrevLogTerm, request.LeaderCommit));
+        Assert.Equal([new LogEntry(3, "x")], request.Entries);
+        Assert.Equal(new RequestVoteReply(3, true), OwnRecords.Message(new OwnVote(3, true)));
+        Assert.Null(OwnRecords.Message(new OwnPing(3)));
+        Assert.Equal(
+            [new LogEntry(1, "a"), new LogEntry(2, "b")],
+            Assert.Single(OwnRecords.Lists(new OwnState(new() { [10] = new(2, "b"), [9] = new(1, "a") }))));
+    }
+
+    [Fact]
+    public void The_table_does_not_name_a_rule_that_the_monitor_has_seen_kept()
+    {
+        var outcomes = Solution.TestsOn(2, Mutant.AnyMessageResetsTimer).Where(test => test.Part == "2A")
+            .Select(test => Report(test, seeds: 2).Outcomes[0]).ToList();
+        Symptoms[] table =
+            [new(2, "KeepVoteForTerm", "", 1, [("TestOldRequests", "No timer runs out", 1)]), new(2, "", "", 1, [])];
+
+        Assert.Equal("KeepVoteForTerm", Diagnosis.FromTable(outcomes, table)?.Rule);
+        Assert.Null(Diagnosis.Of(outcomes, table));
+    }
+
+    [Theory]
+    [InlineData("handlers")]
+    [InlineData("async")]
+    [InlineData("pre-vote")]
+    public void A_correct_Raft_breaks_no_rule(string style)
+    {
+        Func<IReadOnlyList<NodeId>, RaftPeer> make = servers => style switch
+        {
+            "handlers" => new StudentRaft(servers, Mutant.None),
+            "async" => new SmallRaft(servers),
+            _ => new RaftServer(servers, RaftOptions.Lab with { PreVote = true }),
+        };
+        var tests = from part in Lab2.Parts
+                    from name in part.Tests
+                    // These take as long as all others together.
+                    where !name.Contains("Figure8") && !name.Contains("Churn")
+                    select part.Test(name, make);
+
+        Assert.All(tests, test => Assert.Contains("PersistLog", AssertNoBreach(test).KeptRules));
+    }
+
+    [Theory]
+    [InlineData(1, "TestCrash")]
+    [InlineData(3, "TestOldWaiters")]
+    [InlineData(3, "TestSnapshotUnreliableRecover")]
+    [InlineData(4, "TestMissChange")]
+    [InlineData(4, "TestUnreliable2")]
+    public void A_correct_solution_of_another_lab_breaks_no_rule(int lab, string name) =>
+        AssertNoBreach(Solution.TestsOn(lab, Mutant.None).Single(test => test.Name == name));
+
+    private static LabReport Report(LabTest test, int seeds) =>
+        new(test.Name, [LabOutcome.Of(test, seeds, Figure3Watch.Off, isDrawn: _ => false)]);
+
+    /// <summary>Asks the monitor of a good run, as if that had failed in each way.</summary>
+    private static LabFailure AssertNoBreach(LabTest test)
+    {
+        var watchdog = new WatchdogHandle();
+        var run = test.Play(new HarnessSetting(0) { IsMonitored = true, GuardMessages = false, Watchdog = watchdog });
+        string[] kinds = ["No leader", "No agreement", "Needless election", "No answer", "Wrong output"];
+        var failures = kinds.Select(kind => watchdog.Harness!.Monitor!.Explain(new(kind, "", false))).ToList();
+
+        Assert.True(run.Passed, run.ToString());
+        Assert.All(failures, failure => Assert.Null(failure.Breach));
+        return failures[0];
+    }
+
+    private sealed record OwnEntry(int Term, string Command);
+
+    private sealed record OwnState(Dictionary<int, OwnEntry> Log);
+
+    private sealed record OwnAppend(long Term, int PrevLogIndex, int PrevLogTerm, OwnEntry[] Entries, int LeaderCommit)
+        : RaftMessage;
+
+    private sealed record OwnVote(long Term, bool Granted) : RaftMessage;
+
+    private sealed record OwnPing(long Term) : RaftMessage;
+}
