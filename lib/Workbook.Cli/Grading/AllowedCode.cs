@@ -2,7 +2,6 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Operations;
-using Workbook.Site.Running.Host;
 
 namespace Workbook.Cli.Grading;
 
@@ -52,7 +51,7 @@ internal sealed class AllowedCode(LabLibrary library, bool mayUseFiles)
         .. In("System.Runtime.Serialization", "DataContractAttribute DataMemberAttribute IgnoreDataMemberAttribute"),
         "System.Diagnostics.Contracts.PureAttribute", "System.Runtime.ExceptionServices.ExceptionDispatchInfo",
         "System.Runtime.InteropServices.CollectionsMarshal",
-        typeof(CellFunctions).FullName!, typeof(DisplayedValue).FullName!,
+        typeof(SilentOutput).FullName!,
     ];
 
     /// <summary>Outside a sandbox, the grader's pipe and the process's memory are files.</summary>

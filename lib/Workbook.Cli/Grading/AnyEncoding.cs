@@ -82,7 +82,7 @@ internal sealed partial class AnyEncoding : Encoding
             .MaxBy(scored => scored.Item2);
         var high = bytes.Where(value => value >= 0x80).ToList();
         // Its small letters begin at E0, and look like rare Chinese characters.
-        var isCyrillic = likelihood < 0.7 && high.Count(value => value >= 0xe0) > 0.6 * high.Count;
+        var isCyrillic = likelihood < 0.85 && high.Count(value => value >= 0xe0) > 0.7 * high.Count;
         return Page(isCyrillic ? Cyrillic : likelihood > 0 ? page : western);
     }
 

@@ -79,7 +79,7 @@ internal sealed class Grader(GradeSettings settings, Sandbox sandbox, Progress? 
     private async Task<WorkResult> BestCopyAsync(GradeRequest request, CancellationToken stop)
     {
         var (best, copies) = await SubmissionProcess.GradeAsync(request, toBeat: -1, sandbox, stop);
-        var (chosen, isDoubtful) = (0, best.IsDoubtful);
+        var (chosen, isDoubtful, firstProblem) = (0, best.IsDoubtful, best.Problem);
         var tests = request.Settings.Tests().Count();
         for (var copy = 1; copy < Math.Min(copies.Count, MostCopies) && best.Passed(settings) < tests; copy++)
         {
@@ -93,7 +93,8 @@ internal sealed class Grader(GradeSettings settings, Sandbox sandbox, Progress? 
         var others = string.Join("; ", copies.Where((_, index) => index != chosen));
         var choice = $"The class {request.Settings.Classes().First()} has {copies.Count} copies. "
             + $"The one in {copies[chosen]} counted (not {others}).";
-        return best with { Notes = [choice, .. best.Notes], IsDoubtful = isDoubtful };
+        string[] why = chosen > 0 && firstProblem is not null ? [$"About the one in {copies[0]}: {firstProblem}"] : [];
+        return best with { Notes = [choice, .. why, .. best.Notes], IsDoubtful = isDoubtful };
     }
 
     /// <summary>

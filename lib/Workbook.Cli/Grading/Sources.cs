@@ -4,7 +4,6 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.Text;
 using Workbook.Site.Notebooks;
-using Workbook.Site.Running.Host;
 
 namespace Workbook.Cli.Grading;
 
@@ -92,7 +91,7 @@ internal sealed record CellSources(IReadOnlyList<SubmittedFile> Files, IReadOnly
 
     internal override List<CSharpCompilation> Compile(IReadOnlyList<MetadataReference> references)
     {
-        var options = Options.WithUsings(CellLanguage.Imports.Append(typeof(CellFunctions).FullName!).Concat(Imports))
+        var options = Options.WithUsings(CellLanguage.Imports.Append(typeof(SilentOutput).FullName!).Concat(Imports))
             .WithSourceReferenceResolver(new Loader(Loadable));
         List<CSharpCompilation> chain = [];
         foreach (var cell in Files.Where(cell => !string.IsNullOrWhiteSpace(cell.Text)))

@@ -6,7 +6,6 @@ using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Emit;
 using Workbook.Site.Notebooks;
-using Workbook.Site.Running.Host;
 
 namespace Workbook.Cli.Grading;
 
@@ -32,7 +31,7 @@ internal sealed class SubmissionCompiler(GradeRequest request)
     private static readonly MetadataReference[] References =
     [
         .. AssemblyFiles.Runtime,
-        .. GradedLabs.Library.Assemblies.Append(typeof(CellFunctions).Assembly)
+        .. GradedLabs.Library.Assemblies.Append(typeof(SilentOutput).Assembly)
             .Select(assembly => AssemblyFiles.Reference(assembly.Location)),
     ];
 
@@ -100,7 +99,7 @@ internal sealed class SubmissionCompiler(GradeRequest request)
     {
         yield return WithUsings(project.Usings);
         yield return WithUsings(project.Usings.Union(
-            [.. CellLanguage.Imports, .. _lab.Imports, $"static {typeof(CellFunctions).FullName}"]));
+            [.. CellLanguage.Imports, .. _lab.Imports, $"static {typeof(SilentOutput).FullName}"]));
         var members = project.Code.Trees.First().GetCompilationUnitRoot().Members;
         if (members.Any(member => member is BaseNamespaceDeclarationSyntax)) yield break;
         foreach (var cells in request.Files.Where(file => file.Kind == FileKind.Notebook).Select(CellsThatLoad))
@@ -167,7 +166,8 @@ internal sealed class SubmissionCompiler(GradeRequest request)
             sources = sources.Without(dispensable.Select(node => (SyntaxNodeOrToken)node));
         }
 
-        static bool IsDispensable(SyntaxNode node) => node is UsingDirectiveSyntax or AttributeListSyntax;
+        static bool IsDispensable(SyntaxNode node) =>
+            node is UsingDirectiveSyntax or ExternAliasDirectiveSyntax or AttributeListSyntax;
 
         static bool Imports(SyntaxTree tree) => tree.GetCompilationUnitRoot() is var root
             && (root.GetLoadDirectives().Count > 0 || root.Usings.Any(line =>

@@ -18,15 +18,16 @@ public sealed class SubmissionCompilerTests
             "#r \"nuget: Acme, 1.0\"\nusing Acme;\nusing System.Globalization;\nEnvironment.Exit(1);\nclass Scratch { Unknown a; }",
             "#!time\nthis is no C# {",
             "const int Answer = 21;\nstatic int Twice(this int number) => 2 * number;\nvar unused = Missing();",
-            Answering("Answer.Twice().ToString(CultureInfo.InvariantCulture)") + RunTests)));
+            $"public class Unused;\n{Answering("Answer.Twice().ToString(CultureInfo.InvariantCulture)")}\n{RunTests}")));
 
         Assert.Equal("42", Answer(raft));
-        Assert.Equal(["MyRaft"], raft.DeclaringType!.GetNestedTypes().Select(type => type.Name));
+        Assert.Null(raft.DeclaringType!.GetNestedType("Unused"));
     }
 
     [Theory]
     [InlineData("(int)Role.Leader", "using Workbook.Raft;", "private enum Role { Leader = 42 }")]
     [InlineData("Sum(40) + Sum(1, 1)", "static int Sum(int a) => a;", "static int Sum(int a, int b) => a + b;")]
+    [InlineData("Low()", "static int Low() { display(1).Update(HTML(\"2\")); 3.Display(); return 42; }")]
     [InlineData("Range", "const int Range = 42;")]
     [InlineData("(Id)42", "using Id = string;", "using Id = long;")]
     [InlineData("Low", "static class Times { public const int Low = 42; }", "using static Times;")]
@@ -115,6 +116,11 @@ public sealed class SubmissionCompilerTests
             + "public int Of(object a) { On((dynamic)a); return n; } }")]
     [InlineData("System.Reflection.MethodBase.GetCurrentMethod().DeclaringType.Name.Length * 7", "")]
     [InlineData("Low", "#r \"Workbook.dll\"\nstatic int Low = (int)42.Seconds().TotalSeconds;")]
+    [InlineData("T.Low", "extern alias other; class T { public const int Low = 42; }")]
+    [InlineData(
+        "T.Low()",
+        "using Xunit.Abstractions; class T { public static ITestOutputHelper Log; "
+            + "public static int Low() { Log?.WriteLine(\"{0}\", 1); return 42; } }")]
     [InlineData("new Session().Low", "using Ada; namespace Ada { class Session { public int Low = 42; } }")]
     public void A_file_means_what_it_means_in_a_project(string answer, string code) =>
         Assert.Equal("42", Answer(Compile(("a.cs", $"{code}\n{Answering(answer)}"))));
