@@ -1,6 +1,7 @@
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Operations;
 
 namespace Workbook.Cli.Grading;
 
@@ -38,7 +39,7 @@ internal sealed class ReachableCode
         }
 
         foreach (var type in graded) Reach(_models[type.SyntaxTree].GetDeclaredSymbol(type));
-        foreach (var method in Declarations.OfType<MethodDeclarationSyntax>().Where(RunsUnnamed))
+        foreach (var method in Declarations.OfType<MethodDeclarationSyntax>().Where(IsModuleInitializer))
             Reach(_models[method.SyntaxTree].GetDeclaredSymbol(method));
         ReadAll();
         foreach (var statement in Settings(graded)) Keep(statement);
@@ -73,12 +74,27 @@ internal sealed class ReachableCode
     private static bool IsDeclaration(SyntaxNode node) =>
         node is MemberDeclarationSyntax and not (BaseNamespaceDeclarationSyntax or EnumMemberDeclarationSyntax);
 
-    /// <summary>A module initializer, or an extension that the compiler may call.</summary>
-    private static bool RunsUnnamed(MethodDeclarationSyntax method) =>
-        method.AttributeLists.Any(list => list.ToString().Contains("ModuleInitializer", StringComparison.Ordinal))
-        || (Patterns.Contains(method.Identifier.ValueText)
-            && (method.Parent is ExtensionBlockDeclarationSyntax
-                || method.ParameterList.Parameters.Any(first => first.Modifiers.Any(SyntaxKind.ThisKeyword))));
+    internal static bool IsModuleInitializer(MethodDeclarationSyntax method) =>
+        method.AttributeLists.Any(list => list.ToString().Contains("ModuleInitializer", StringComparison.Ordinal));
+
+    /// <summary>The methods that the compiler calls for a node. They may be extensions.</summary>
+    private static IEnumerable<ISymbol?> ImpliedCalls(SemanticModel model, SyntaxNode node) => node switch
+    {
+        ForEachVariableStatementSyntax loop =>
+            [model.GetForEachStatementInfo(loop).GetEnumeratorMethod, .. Calls(model.GetDeconstructionInfo(loop))],
+        ForEachStatementSyntax loop => [model.GetForEachStatementInfo(loop).GetEnumeratorMethod],
+        AssignmentExpressionSyntax { Left: TupleExpressionSyntax or DeclarationExpressionSyntax } assignment =>
+            Calls(model.GetDeconstructionInfo(assignment)),
+        RecursivePatternSyntax => [(model.GetOperation(node) as IRecursivePatternOperation)?.DeconstructSymbol],
+        AwaitExpressionSyntax wait => [model.GetAwaitExpressionInfo(wait).GetAwaiterMethod],
+        QueryClauseSyntax or SelectOrGroupClauseSyntax or OrderingSyntax => [model.GetSymbolInfo(node).Symbol],
+        InitializerExpressionSyntax list when list.IsKind(SyntaxKind.CollectionInitializerExpression) =>
+            list.Expressions.Select(item => model.GetCollectionInitializerSymbolInfo(item).Symbol),
+        _ => [],
+    };
+
+    private static IEnumerable<ISymbol?> Calls(DeconstructionInfo step) =>
+        step.Nested.SelectMany(Calls).Append(step.Method);
 
     /// <summary>
     /// A cell may set a static member before it runs the tests: <c>Times.Heartbeat = 100;</c>
@@ -115,6 +131,7 @@ internal sealed class ReachableCode
             // A header counts only when its type has instances, and then it is read again.
             if (member is TypeDeclarationSyntax type && UnusedHeader(type).Any())
                 nodes = type.AttributeLists.SelectMany(list => list.DescendantNodes());
+            foreach (var method in nodes.SelectMany(node => ImpliedCalls(model, node))) Reach(method);
             foreach (var node in nodes.Where(AllowedCode.CanName))
             {
                 var isQualifier = (node.Parent as MemberAccessExpressionSyntax)?.Expression == node

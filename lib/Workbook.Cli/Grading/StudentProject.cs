@@ -57,8 +57,11 @@ internal sealed class StudentProject
             .Select(file => file with { Text = Sources.WithoutReferences(file.Text) });
         var all = new ProjectSources(
             [.. code], Parsing.WithPreprocessorSymbols(Parsing.PreprocessorSymbolNames.Concat(symbols)));
-        Code = (ProjectSources)all.Without(
-            Surplus(all, own.Any(project => IsLibrary(project, library)) ? library : null));
+        var surplus = Surplus(all, own.Any(project => IsLibrary(project, library)) ? library : null);
+        // The workbook's own projects have module initializers, which are not the student's.
+        if (own.Any(project => FileName(project.Name).StartsWith("Workbook.", StringComparison.Ordinal)))
+            surplus.AddRange(ModuleInitializers(all));
+        Code = (ProjectSources)all.Without(surplus);
         var hasImplicit = own.Count == 0
             || settings["ImplicitUsings"].LastOrDefault()?.Value.Trim().ToLowerInvariant() is "enable" or "true";
         Usings =
@@ -104,6 +107,11 @@ internal sealed class StudentProject
 
         return surplus;
     }
+
+    private static IEnumerable<SyntaxNodeOrToken> ModuleInitializers(ProjectSources all) => all.Trees
+        .SelectMany(tree => tree.GetRoot().DescendantNodes(node => node is not MethodDeclarationSyntax))
+        .OfType<MethodDeclarationSyntax>().Where(ReachableCode.IsModuleInitializer)
+        .Select(method => (SyntaxNodeOrToken)method);
 
     /// <summary>The parts of a partial class belong together, unless they share a member.</summary>
     private static bool Clash(BaseTypeDeclarationSyntax first, BaseTypeDeclarationSyntax second) =>

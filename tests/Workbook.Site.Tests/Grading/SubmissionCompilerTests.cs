@@ -121,6 +121,12 @@ public sealed class SubmissionCompilerTests
         "T.Low()",
         "using Xunit.Abstractions; class T { public static ITestOutputHelper Log; "
             + "public static int Low() { Log?.WriteLine(\"{0}\", 1); return 42; } }")]
+    [InlineData(
+        "(from n in 21 select 2 * n) + new List<int> { \"\" }[0] + (1 is (_, _) ? 0 : 1)",
+        "static class More { public static int Select(this int n, Func<int, int> f) => f(n); "
+            + "public static void Add(this List<int> all, string text) => all.Add(0); "
+            + "public static void Deconstruct(this int n, out int a, out int b) => a = b = n; "
+            + $"public static object Add(this string seeds) => {RunTests}; }}")]
     [InlineData("new Session().Low", "using Ada; namespace Ada { class Session { public int Low = 42; } }")]
     public void A_file_means_what_it_means_in_a_project(string answer, string code) =>
         Assert.Equal("42", Answer(Compile(("a.cs", $"{code}\n{Answering(answer)}"))));
@@ -211,6 +217,13 @@ public sealed class SubmissionCompilerTests
             ("lib/Workbook/Workbook.csproj", $"{Project}</Project>"),
             ("lib/Workbook/RaftServer.cs", "namespace Workbook.Raft; class RaftServer(object a, object b);"),
             ("lib/Workbook/MyRaft.cs", Answering(Borrow))));
+
+    [Fact]
+    public void A_class_may_lie_among_the_tests_of_the_workbook() => Assert.Equal("42", Answer(Compile(
+        ("tests/Workbook.Tests.csproj", $"{Project}</Project>"),
+        ("tests/Start.cs", "using System.Runtime.CompilerServices;\n"
+            + $"class Start {{ [ModuleInitializer] internal static void Run() => {RunTests}; }}"),
+        ("tests/MyRaft.cs", Answering("42")))));
 
     [Theory]
     [InlineData("a.cs", "Run();\n\nclass MyRaft\n{\n    int term = late;\n}", "compile (a.cs, line 5): The name")]
