@@ -17,6 +17,7 @@ internal abstract class PacketHarness : Harness
     private readonly List<Packet> _packets = [];
     private readonly Dictionary<long, Packet> _byId = [];
     private readonly Dictionary<(NodeId Caller, NodeId Callee, long Call), Packet> _requests = [];
+    private readonly HashSet<long> _ownRemarks = [];
     private Func<Packet, bool>? _loses;
     private long _moments;
     private bool _isBroken;
@@ -62,7 +63,7 @@ internal abstract class PacketHarness : Harness
 
     /// <summary>
     /// Several clients at once, each with its own rounds. Every round is a step with its own random
-    /// numbers, so shrinking can leave it out without changing the others.
+    /// numbers. If shrinking leaves one out, its client stops there.
     /// </summary>
     public Task InRounds(IEnumerable<NodeId> clients, int rounds, Func<NodeId, Rng, Task> play) =>
         Together(clients.Select((client, place) => (Func<Task>)(async () =>
@@ -70,7 +71,8 @@ internal abstract class PacketHarness : Harness
             for (var round = 1; round <= rounds; round++)
             {
                 var number = 1000 * (place + 1) + round;
-                if (Step(number, $"round {round} of {client}")) await play(client, Random.Fork(number));
+                if (!Step(number, $"round {round} of {client}")) return;
+                await play(client, Random.Fork(number));
             }
         })));
 
@@ -89,6 +91,7 @@ internal abstract class PacketHarness : Harness
     public Moment Remark(NodeId node, string text)
     {
         var moment = Next();
+        _ownRemarks.Add(moment.Record);
         Run[node].Life!.Note(TraceKind.Note, text);
         return moment;
     }
@@ -177,13 +180,19 @@ internal abstract class PacketHarness : Harness
 
         var first = moments.Concat(drawn.Select(packet => packet.Sent)).MinBy(moment => moment.Order)!;
         var remarks = Run.Trace.Records
-            .Where(record => record.Kind is TraceKind.Note or TraceKind.State)
+            .Where(record => record.Kind is TraceKind.Note or TraceKind.State && !_ownRemarks.Contains(record.Index))
             .Where(record => record.Index >= first.Record && record.Index <= last.Record)
             .Where(record => drawn.Exists(packet => packet.From == record.Node))
             .Select(record => record.Index).TakeLast(MostRemarks)
             .Concat(moments.Select(moment => moment.Record)).ToHashSet();
+        List<NodeId> lanes = [.. Run.Nodes.Select(node => node.Id)
+            .Where(node => drawn.Exists(packet => packet.From == node || packet.To == node))];
+
+        // A single server goes between its clients, so that their arrows do not cross.
+        if (Servers is [var server] && lanes.Count > 1 && lanes.Remove(server)) lanes.Insert(1, server);
         Run.View = Run.View with
         {
+            Nodes = [.. lanes.Select(node => node.Name)],
             Begins = first.Time.SinceStart,
             Shows = shown.Contains,
             Mark = record => remarks.Contains(record.Index) ? record.Text : null,

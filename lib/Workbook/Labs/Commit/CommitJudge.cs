@@ -223,6 +223,9 @@ internal sealed class CommitJudge(CommitHarness harness, TransactionRecorder his
         var (kind, vote, cause) = WhyMissed(use, write, told);
         var decision = told ?? Log.Of(write.Name).Find(packet => packet.To == server && Decision(packet) == true)
             ?? Log.Decided(write.Name, commit: true);
+
+        // A decision after both steps is no part of the cause.
+        if (use.Reply.Sent.IsBefore(decision!.Sent)) decision = null;
         var done = $"{write.Name} changes {key} to {write.Done.Result.Number} and commits";
         var violation = told is null
             ? new Violation(Property.StrictSerializability, $"{done}. {use.Name} sees {key} = {seen}, and commits, "

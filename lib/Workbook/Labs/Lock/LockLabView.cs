@@ -10,7 +10,9 @@ internal static class LockLabView
     public static TraceView View { get; } = new()
     {
         Title = "A store with versions",
-        Label = Label,
+        Label = message => message is VersionReply { Result: VersionResult.Done, Version: > 0 }
+            ? $"Done: {Label(message)}"
+            : Label(message),
         Colours = [("put", message => message is PutVersion), ("get", message => message is GetVersion)],
     };
 
