@@ -64,7 +64,8 @@ public sealed record Diagnosis(string Rule, string Sentence)
         var (outcome, fact, rules) = breaches.Find(breach => breach.Rules.Any(IsBest));
 
         // A special rule needs the support of the table, or of half of the failed tests.
-        var rule = isAlike || 2 * most >= failed.Count ? rules.First(IsBest) : rules[^1];
+        var rule = rules.First(IsBest);
+        if (rule != rules[^1] && !isAlike && 2 * most < failed.Count) return null;
         return KnownMistakes.Of(outcome.Test.Lab, rule) is { } known
             ? new(rule, $"{known.Sentence} In {outcome.Test.Name} with seed {outcome.Counterexample!.Seed}, {fact}.")
             : null;

@@ -31,7 +31,8 @@ public sealed class OwnProjectTests : IDisposable
         File.WriteAllText($"{Project}/Skeleton.cs", Skeleton().Replace("class MyRaft", "class Skeleton"));
         File.WriteAllText($"{Project}/MyRaft.cs", Raft().Replace("(term, null, false)", vote));
         var output = await DotnetAsync(Project, Commands(1)[0], exitCode: 1);
-        Assert.All(Blocks("text")[0].Split(['\n', '…'], StringSplitOptions.TrimEntries), line => Assert.Contains(line, output));
+        var shown = Blocks("text")[0].Split(['\n', '…'], StringSplitOptions.TrimEntries);
+        Assert.All(shown, piece => Assert.Contains(piece, output));
         Assert.Contains("Failed LabTests.Part2A(name: \"TestManyElections\")", output);
         Assert.Contains("_vote", File.ReadAllText($"{Project}/replay.html"));
 

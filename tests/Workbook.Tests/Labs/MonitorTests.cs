@@ -101,6 +101,14 @@ public sealed class MonitorTests
     }
 
     [Fact]
+    public void A_message_that_the_monitor_cannot_read_leaves_the_failure_as_it_is()
+    {
+        var test = Lab2.A.Test("TestInitialElection", servers => new Unreadable(servers));
+
+        Assert.Contains("found no leader", Report(test, seeds: 1).Outcomes[0].Sentence);
+    }
+
+    [Fact]
     public void The_table_does_not_name_a_rule_that_the_monitor_has_seen_kept()
     {
         var outcomes = Solution.TestsOn(2, Mutant.AnyMessageResetsTimer).Where(test => test.Part == "2A")
@@ -168,4 +176,14 @@ public sealed class MonitorTests
     private sealed record OwnVote(long Term, bool Granted) : RaftMessage;
 
     private sealed record OwnPing(long Term) : RaftMessage;
+
+    private sealed record Throwing(long Term) : RaftMessage
+    {
+        public bool Success => throw new InvalidOperationException($"Term {Term} has no result.");
+    }
+
+    private sealed class Unreadable(IReadOnlyList<NodeId> servers) : Silent
+    {
+        protected override void Start() => After(10.Milliseconds(), () => Send(servers[0], new Throwing(1)));
+    }
 }

@@ -85,7 +85,8 @@ internal sealed partial class RaftMonitor
                     "RefuseOldTerms");
             Votes(server, candidate, request.Term);
             if (_knowsLogs && theirs.CompareTo(ours) < 0)
-                Broke($"{server} votes for {candidate}, whose log is older. {logs}", lostSnapshot, "ElectionRestriction");
+                Broke($"{server} votes for {candidate}, whose log is older. {logs}",
+                    lostSnapshot, "ElectionRestriction");
             return;
         }
 

@@ -22,10 +22,10 @@ internal sealed partial class RaftMonitor
         if (Touch(id) is { Leads: true } server) server.Log.Add(new LogEntry(server.Term, command));
     }
 
-    public void Started(NodeId id, string command, long index, bool isLeader)
+    public void Started(NodeId id, string command, long index, bool isLeader) => Watch(() =>
     {
         var server = _servers[id];
-        if (IsOver || !_knowsLogs || !Run[id].IsUp) return;
+        if (!_knowsLogs || !Run[id].IsUp) return;
         if (!isLeader && !server.Leads)
         {
             if (!server.Log.Exists(IsIt) && Lists(server).Any(list => list.Any(IsIt)))
@@ -40,7 +40,7 @@ internal sealed partial class RaftMonitor
         _hasSeenEntries = true;
 
         bool IsIt(LogEntry? entry) => entry?.Command == command;
-    }
+    });
 
     /// <summary>The service is about to hand the server a snapshot.</summary>
     public void Snapshotting(NodeId id, long index)

@@ -25,7 +25,7 @@ internal abstract class RuleMonitor
         Run = run;
         run.BeforeEach += next =>
         {
-            if (!IsOver && next is Delivery { To.IsUp: true } delivery) OnArrival(delivery);
+            if (next is Delivery { To.IsUp: true } delivery) Watch(() => OnArrival(delivery));
         };
     }
 
@@ -40,26 +40,37 @@ internal abstract class RuleMonitor
     /// <summary>Whether the servers work in a way that the monitor cannot follow.</summary>
     protected bool IsLost { get; set; }
 
-    public void Sent(Delivery delivery)
-    {
-        if (!IsOver) OnSend(delivery);
-    }
+    public void Sent(Delivery delivery) => Watch(() => OnSend(delivery));
 
-    public void AfterEvent()
-    {
-        if (!IsOver) OnEventEnd();
-    }
+    public void AfterEvent() => Watch(OnEventEnd);
 
     /// <summary>Adds what the monitor has seen to the run's failure.</summary>
     public LabFailure Explain(LabFailure failure)
     {
-        if (!IsOver) OnFailure(failure.Kind);
+        Watch(() => OnFailure(failure.Kind));
         return failure with
         {
             Breach = _first ?? _suspicions.Find(suspicion => suspicion.Kinds.Contains(failure.Kind)).Breach,
             // An exception ends a handler before its mistake can show.
             KeptRules = IsLost || failure.Kind == "Exception" ? [] : Watched,
         };
+    }
+
+    /// <summary>
+    /// Takes one step, unless the watch is over. A wrong server's messages and fields may hold
+    /// anything, and its getters may throw. That must cost only the hint, and not change the run.
+    /// </summary>
+    protected void Watch(Action step)
+    {
+        if (IsOver) return;
+        try
+        {
+            step();
+        }
+        catch (Exception error) when (error is not SimulationException)
+        {
+            IsLost = true;
+        }
     }
 
     protected abstract void OnSend(Delivery delivery);

@@ -30,15 +30,15 @@ internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
     {
         var group = harness.GroupOf(server);
         IsLost |= raft is not RaftServer;
-        raft.Applying = (index, command) =>
+        raft.Applying = (index, command) => Watch(() =>
         {
-            if (IsOver || index != LogOf(group).Count + 1) return;
+            if (index != LogOf(group).Count + 1) return;
             var operation = _proposed.GetValueOrDefault((group, index, command));
             var entry = new Entry(group, index, command, Run.Events, operation);
             LogOf(group).Add(entry);
             operation?.Entries.Add(entry);
             OnCommit(entry);
-        };
+        });
         raft.Restoring = index => _restores.Add((group, index, Run.Events));
     }
 
@@ -50,15 +50,15 @@ internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
         writes.Add(operation);
     }
 
-    public void Returns(NodeId clerk, string? value)
+    public void Returns(NodeId clerk, string? value) => Watch(() =>
     {
-        if (!_open.Remove(clerk, out var operation) || IsOver) return;
+        if (!_open.Remove(clerk, out var operation)) return;
         operation.ReturnedAt = Run.Events;
         operation.Unlogged = Unlogged(operation);
         if (operation.Unlogged is { } early) Suspect(["Progress in a minority"], early);
         if (operation.Value is null && _writes.TryGetValue(operation.Key, out var writes))
             CheckValue(operation, value ?? "", writes);
-    }
+    });
 
     protected override void OnSend(Delivery delivery)
     {
@@ -153,7 +153,8 @@ internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
 
     private void CheckValue(Operation get, string value, List<Operation> writes)
     {
-        if (Due(get.BeganAt, key => key == get.Key).FirstOrDefault(write => !write.IsIn(value)) is { } lost)
+        var due = Due(get.BeganAt, key => key == get.Key);
+        if (due.FirstOrDefault(write => IsMissing(value, write, writes)) is { } lost)
         {
             var fact = $"{get} lacks {lost}";
             var cause = lost.Reused ?? lost.Unlogged ?? get.Unlogged;
@@ -175,6 +176,13 @@ internal class StoreMonitor(ClerkHarness harness) : RuleMonitor(harness.Run)
             IsLost = true;
         }
     }
+
+    /// <summary>An empty put is missing if the value begins with something older.</summary>
+    private static bool IsMissing(string value, Operation write, List<Operation> writes) =>
+        write is { Function: "put", Value: "" } && value.Length > 0
+            ? !writes.Exists(later => later.ReturnedAt > write.BeganAt && later.Value is { Length: > 0 } text
+                && value.StartsWith(text, StringComparison.Ordinal))
+            : !write.IsIn(value);
 
     private static bool IsTwiceIn(string value, Operation append, List<Operation> writes) =>
         append is { Function: "append", Value: { Length: > 0 } text }
