@@ -54,7 +54,8 @@ internal static class CodeMirrorScript
         var modules = Packages.Zip(files, (package, file) =>
             $"\"{package.Package}\"(module, exports, require) {{\n{File.ReadAllText(file)}\n}},\n");
         return $$"""
-            // CodeMirror. Copyright (C) Marijn Haverbeke and others. This site's licence page has its MIT license.
+            // CodeMirror. Copyright (C) Marijn Haverbeke and others.
+            // This site's third-party notices have its MIT license.
             window.codeMirror = ((modules, loaded) => function require(name) {
               if (!loaded[name]) modules[name](loaded[name] = { exports: {} }, loaded[name].exports, require);
               return loaded[name].exports;

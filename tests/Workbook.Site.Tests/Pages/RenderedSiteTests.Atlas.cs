@@ -64,7 +64,7 @@ public sealed partial class RenderedSiteTests
         await open.Page.EvaluateAsync("progress.forget()");
         await CollectionSaysAsync(open, "Can you cause all");
         await open.Page.EvaluateAsync(
-            "file => progress.update(state => progress.merge(state, progress.fromFile(file)))", file);
+            "file => progress.update(state => progress.merge(state, progress.fromFile(JSON.parse(file))))", file);
         await CollectionSaysAsync(open, sentence);
     }
 
