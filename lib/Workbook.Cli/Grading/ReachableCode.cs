@@ -188,7 +188,7 @@ internal sealed class ReachableCode
         static bool IsCalledUnnamed(ISymbol member) => member switch
         {
             { IsOverride: true } or { IsVirtual: true } or { IsAbstract: true } => member is not ITypeSymbol,
-            IMethodSymbol { MethodKind: MethodKind.Ordinary } => Patterns.Contains(member.Name),
+            IMethodSymbol { MethodKind: MethodKind.Ordinary } => !member.IsStatic && Patterns.Contains(member.Name),
             IMethodSymbol { MethodKind: MethodKind.UserDefinedOperator or MethodKind.Conversion } => true,
             _ => member is { IsStatic: false } and not ITypeSymbol,
         };
