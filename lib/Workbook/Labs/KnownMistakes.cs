@@ -110,8 +110,6 @@ internal static class KnownMistakes
         "ConfigureThroughLog" => "a group that takes a configuration without its log. See “Your groups”",
         "CheckShardWhenApplied" => "a group that checks the owner only when a request arrives. See “Your groups”",
         "OneConfigurationAtATime" => "a group that skips configurations. See “Your groups”",
-        "IgnoreOldConfigurations" => "a group that applies a configuration again. Check its number when the entry is "
-            + "applied. See “Your groups”",
         "FinishBeforeNext" => "a group that moves on before its shards have arrived. See “Your groups”",
         "ServeOnlyArrivedShards" => "a group that serves a shard before all its data has arrived. Check that the new "
             + "owner waits, and that the old owner sends every write that it has answered. See “Your groups”",

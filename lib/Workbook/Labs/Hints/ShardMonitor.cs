@@ -65,25 +65,17 @@ internal sealed class ShardMonitor(ShardHarness harness) : StoreMonitor(harness)
             && !Owns(taken.Entry, write.Key)).Entry;
         var snapshot = If(HasRestored(read.Group, gained.At), "MovesInSnapshot");
         var since = log[(int)gained.Index..(int)(read.Index - 1)].FindAll(entry => entry.Operation is null);
-        var again = since.Find(entry => _known.Values.Any(
-            known => known.Configuration.Num <= At(entry).Num && Holds(entry, known.Text)));
-        if (again is not null && snapshot is not null) return null;
-        if (again is not null)
-        {
-            // A correct group may log a configuration twice, so this counts only for a fresh write.
-            return written.Group == read.Group && written.Index > gained.Index && written.Index < again.Index
-                && since[^1] == again
-                ? Now($"{fact}. Between the two, group {Id(read.Group)} has logged a configuration that it already "
-                    + $"had, at index {again.Index}", "IgnoreOldConfigurations")
-                : null;
-        }
-
         if (written.At < gained.At || written.Group != read.Group)
         {
-            if (!log.Take((int)read.Index).Any(entry => entry.Operation is null && write.IsIn(entry.Command)))
-                return Now($"{fact}. Group {Id(read.Group)} has answered before that write had reached its log",
+            // A group that applies a configuration twice may lose shards in the same way.
+            var hasRepeated = since.Exists(entry => _known.Values.Any(
+                known => known.Configuration.Num <= At(entry).Num && Holds(entry, known.Text)));
+            var hasArrived = log.Take((int)read.Index)
+                .Any(entry => entry.Operation is null && write.IsIn(entry.Command));
+            return hasRepeated || hasArrived
+                ? null
+                : Now($"{fact}. Group {Id(read.Group)} has answered before that write had reached its log",
                     snapshot, "ServeOnlyArrivedShards");
-            return null;
         }
 
         var copies = since.FindAll(entry => Holds(entry, $"\"{write.Key}\"") && !write.IsIn(entry.Command));
