@@ -134,7 +134,7 @@ public sealed class MonitorTests
         };
         var tests = from part in Lab2.Parts
                     from name in part.Tests
-                    // These take as long as all others together.
+                        // These take as long as all others together.
                     where !name.Contains("Figure8") && !name.Contains("Churn")
                     select part.Test(name, make);
 
