@@ -4,7 +4,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Workbook.Site.Tests.Pages;
 
-// A lab's workbench: code beside its tests, the replay of a failed row, and the student's own stage.
+// A lab's workbench: code beside its tests, the replay of a failed row, and one's own stage.
 public sealed partial class RunningCellsTests
 {
     private const string Conflict = "(index <= Last && TermAt(index) == entry.Term)";

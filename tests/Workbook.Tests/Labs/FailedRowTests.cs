@@ -6,7 +6,6 @@ using Workbook.Raft;
 using Workbook.Sim;
 using Workbook.Tests.Labs.Students;
 using Workbook.Topics;
-using Xunit;
 
 namespace Workbook.Tests.Labs;
 

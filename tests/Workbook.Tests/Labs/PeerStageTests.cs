@@ -3,7 +3,6 @@ using Workbook.Parts;
 using Workbook.Raft;
 using Workbook.Sim;
 using Workbook.Tests.Labs.Students;
-using Xunit;
 
 namespace Workbook.Tests.Labs;
 
