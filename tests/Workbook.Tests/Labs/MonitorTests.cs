@@ -132,9 +132,10 @@ public sealed class MonitorTests
             "async" => new SmallRaft(servers),
             _ => new RaftServer(servers, RaftOptions.Lab with { PreVote = true }),
         };
+
+        // The tests of Figure 8 and of churn take as long as all others together.
         var tests = from part in Lab2.Parts
                     from name in part.Tests
-                        // These take as long as all others together.
                     where !name.Contains("Figure8") && !name.Contains("Churn")
                     select part.Test(name, make);
 
