@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.RegularExpressions;
 
 namespace Workbook.Browser;
@@ -23,13 +24,25 @@ public static partial class CellLine
     /// </summary>
     private const int MostStackAfterRecursion = 40_000;
 
+    /// <summary>A loop looks at the clock once in so many turns.</summary>
+    private const int TurnsPerLook = 256;
+
+    /// <summary>A busy or sleeping machine alone makes no loop endless.</summary>
+    private const int FewestLooks = 40;
+
+    private const string Endless = "This loop does not end, and virtual time stands still meanwhile. "
+        + "A loop that waits for something needs an await, such as await Sleep(…).";
+
     private const string TooDeep = "The calls go too deep. Does this method call itself for ever?";
 
+    private static readonly TimeSpan LongestEvent = TimeSpan.FromSeconds(2);
     private static readonly HashSet<(int Cell, int Line)> Callers = [];
     private static readonly Dictionary<string, Thrown> Seen = [];
     private static readonly HashSet<(int Cell, int Line)> Watched = [];
     private static nint _bottom;
     private static int _mostStack;
+    private static int _turns;
+    private static (object? Event, long Since, int Looks) _looped;
 
     /// <summary>
     /// Whether a replay wants to know the lines that run. Each statement asks, so it is a field.
@@ -46,6 +59,19 @@ public static partial class CellLine
 
     /// <summary>A line of a function runs while <see cref="IsWatched"/> is set.</summary>
     public static void Runs(int cell, int line) => Watched.Add((cell, line));
+
+    /// <summary>
+    /// Each turn of a function's loop calls this. It throws if one event of a lab's run does not
+    /// end (<c>Labs/LabRunner.cs</c>).
+    /// </summary>
+    public static void Turn()
+    {
+        if (++_turns % TurnsPerLook != 0) return;
+        var now = (AppContext.GetData("Workbook.CurrentEvent") as Func<object?>)?.Invoke();
+        if (now is null || !now.Equals(_looped.Event)) _looped = (now, Stopwatch.GetTimestamp(), 0);
+        else if (++_looped.Looks > FewestLooks && Stopwatch.GetElapsedTime(_looped.Since) > LongestEvent)
+            throw new TimeoutException(Endless) { Source = "endless loop" };
+    }
 
     /// <summary>Each function calls this first. It throws before the stack is full.</summary>
     public static void Enter()

@@ -114,7 +114,7 @@ internal sealed class TracedCell
         };
         var isListed = statement.Parent is BlockSyntax or SwitchSectionSyntax or LabeledStatementSyntax;
         var needsBraces = loop is not null || (!isListed && statement is not BlockSyntax);
-        if (needsBraces) Put(statement.SpanStart, "{");
+        if (needsBraces) Put(statement.SpanStart, loop is null ? "{" : $"{{{Tracer}.Turn();");
         if (statement is not BlockSyntax) Put(statement.SpanStart, $"{Line}={LineOf(statement)};{Watch}");
         VisitChildren(statement, hasLine: true);
 

@@ -1,5 +1,6 @@
-using System.Net;
 using Workbook.Draw;
+using Workbook.Sim;
+using static System.Net.WebUtility;
 
 namespace Workbook.Labs;
 
@@ -36,11 +37,22 @@ internal static class FailedRuns
         var words = question.Split(' ');
         LabRun? run;
         lock (Kept) run = Kept.Find(kept => kept.Key == words[0]).Run;
-        if (run is null) throw new FormatException("This run is no longer in memory: run the cell again.");
-        run = (words[^1] == "shrunk" ? run.Shrunk() : run).Recorded();
+        if (run?.Origin is not var (test, setting))
+            throw new FormatException("This run is no longer in memory: run the cell again.");
+        var events = run.Scenario.Run.Events;
+        var isSmaller = words[^1] == "shrunk" && !run.IsShrunk;
+        if (words[^1] != "shrunk") run = test.Run(setting with { Trace = TraceLimit.Whole, IsMonitored = true });
+        else run = (isSmaller ? run.Shrunk() : run).Recorded();
         if (run.Passed || run.Scenario.Recorded is null)
             throw new FormatException("The same seed gives another run now. Does your code keep static state?");
-        return $"<div data-sentence=\"{WebUtility.HtmlEncode(run.Sentence)}\">"
+
+        // Only the whole run has the moment that a monitor has found.
+        var breach = run.IsShrunk ? null : run.Failure?.Breach;
+        var remark = breach is not null ? $"The trouble begins {breach.Fact}."
+            : isSmaller && run.Scenario.Run.Events >= events ? "The failure needs all of this run."
+            : "";
+        return $"<div data-sentence=\"{HtmlEncode(run.Sentence)}\" data-remark=\"{HtmlEncode(remark)}\" "
+            + $"data-trouble=\"{breach?.At.SinceStart.Ticks}\">"
             + $"{run.Replay().ToMimeBundle().Html}\n{run.PrintedFold()}\n{run.Pictures()}</div>";
     }
 }

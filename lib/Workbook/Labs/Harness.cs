@@ -48,6 +48,7 @@ public abstract class Harness
         _context = new ScriptContext(Run);
         Traffic = new Traffic(this);
         PrintedLines.Catch(Run);
+        if (OperatingSystem.IsBrowser()) LabRunner.TellPageOfEvents();
         setting.Watchdog?.Enter(this);
     }
 
@@ -188,7 +189,7 @@ public abstract class Harness
         catch (SimulationException error)
         {
             Report("Exception", Thrown.Sentence(error));
-            if (error.InnerException is InsufficientExecutionStackException)
+            if (error.InnerException is InsufficientExecutionStackException or { Source: "endless loop" })
                 _failure = _failure! with { CanBeRepeated = false };
         }
         finally

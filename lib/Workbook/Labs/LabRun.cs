@@ -39,6 +39,8 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
     /// <summary>The test and the settings that made this run, before any shrinking.</summary>
     internal (LabTest Test, HarnessSetting Setting)? Origin { get; init; }
 
+    internal bool IsShrunk { get; private init; }
+
     /// <summary>The number of lines that the servers have printed.</summary>
     internal long Printed => Scenario.Run.Printed?.Total ?? 0;
 
@@ -50,7 +52,9 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
     /// returned unchanged.
     /// </summary>
     public LabRun Shrunk() =>
-        Passed || Scenario.WithFaults is null ? this : this with { Scenario = Shrink.Run(Scenario) };
+        Passed || Scenario.WithFaults is null
+            ? this
+            : this with { Scenario = Shrink.Run(Scenario), IsShrunk = true };
 
     /// <summary>
     /// Lets you step through the run, and shows your servers' fields after each event.
@@ -114,6 +118,7 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
         Paragraphs = [Sentence!, Origin is var (test, _) ? $"The test checks: {test.Asks}." : "", Steps()],
         Pictures = Scenario.Run.Trace.Kept > 0 ? Pictures() + PrintedFold() : "",
         Key = Failure?.CanBeRepeated == false ? null : FailedRuns.Keep(this),
+        IsShrunk = IsShrunk,
         Repeat = Origin?.Test.Repeat(Seed),
     };
 

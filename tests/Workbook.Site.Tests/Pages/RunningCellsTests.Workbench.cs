@@ -39,23 +39,49 @@ public sealed partial class RunningCellsTests
         await Expect(row).ToBeVisibleAsync(Appears);
         Assert.True(await page.EvaluateAsync<bool>("[...headings].some(text => /test 5 of/.test(text))"));
         await Expect(bench.Locator(".output.console")).ToHaveCountAsync(0);
-        await Expect(bench.Locator("header [data-passed=false]")).ToHaveTextAsync("2B");
+        await Expect(bench.Locator("header [data-result=failed]")).ToHaveTextAsync("2B");
 
         await row.Locator("> summary").ClickAsync();
         await Expect(row.Locator(".rp-log").Last).ToBeVisibleAsync(Appears);
         await Expect(row.Locator(".rp-log").Last).ToBeInViewportAsync();
+        await Expect(row.Locator(".tt-remark")).ToContainTextAsync("The trouble begins at");
         await Expect(row.Locator(".rp-key", new() { HasTextString = "_commit" })).ToHaveCountAsync(3);
         await Expect(row.Locator(".tt-fold pre")).ToContainTextAsync("I take 101");
         await Expect(bench.Locator(".bench-code .shown-line").Last).ToBeVisibleAsync();
         Assert.Equal(0, await page.EvaluateAsync<int>("document.documentElement.scrollHeight - innerHeight"));
 
         await TypeAllAsync(bench.Locator(".bench-code"), StudentsRaft);
+        await Expect(bench.Locator("header [data-result=failed]")).ToHaveCountAsync(0);
         await page.Keyboard.PressAsync("Control+Enter");
         await Expect(bench.Locator(".bench-next")).ToBeVisibleAsync(Appears);
         await page.GoBackAsync();
         await Expect(page.Locator("article .passed:visible")).ToHaveCountAsync(1);
         await Expect(page.Locator("article .cell[data-workbench]")).ToHaveCountAsync(6);
         Assert.Empty(open.Complaints);
+    }
+
+    [Fact]
+    public async Task A_loop_without_an_await_fails_its_test_and_no_other_part_runs_first()
+    {
+        await using var open = await OpenWorkbenchAsync("""
+            class MyRaft(IReadOnlyList<NodeId> servers) : RaftPeer
+            {
+                protected override void Start() { while (servers.Count > 0) { } }
+                protected override void Receive(Message message, Sender from) { }
+                public override (long Term, bool IsLeader) GetState() => (0, false);
+                public override (long Index, long Term, bool IsLeader) Start(string command) => default;
+            }
+            """);
+        await ChoosePartAsync(open.Page, "2A", "Lab2.A.Run(servers => new MyRaft(servers), seeds: 0)");
+        await ChoosePartAsync(open.Page, "2B", "Lab2.TestBasicAgree(0, servers => new MyRaft(servers))");
+        await open.Page.Keyboard.PressAsync("Control+Enter");
+
+        await Expect(open.Page.Locator(".workbench .tt-why"))
+            .ToContainTextAsync("line 3): This loop does not end", new() { Timeout = Patience.Timeout });
+        await open.Page.ReloadAsync();
+        await Expect(open.Page.Locator(".workbench header [aria-pressed=true]")).ToHaveTextAsync("2B");
+        await open.Page.SetViewportSizeAsync(390, 750);
+        await Expect(open.Page.Locator("article .cell[data-workbench]")).ToHaveCountAsync(6);
     }
 
     [Fact]

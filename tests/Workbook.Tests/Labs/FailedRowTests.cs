@@ -33,6 +33,16 @@ public sealed class FailedRowTests
     }
 
     [Fact]
+    public void The_whole_run_says_where_the_trouble_begins_and_a_shrunk_one_does_not()
+    {
+        var test = Lab2.B.Test("TestRejoin", servers => new StudentRaft(servers, Mutant.IgnoresPreviousTerm));
+        var key = Assert.Single(Keys(test.Explore(2)));
+
+        Assert.Matches("data-remark=\"The trouble begins at [^\"]+\" data-trouble=\"\\d+\"", Ask(key, "whole"));
+        Assert.Contains("data-trouble=\"\"", Ask(key, "shrunk"));
+    }
+
+    [Fact]
     public void A_run_that_is_forgotten_asks_for_the_cell_to_run_again() =>
         Assert.Contains("run the cell again", Assert.Throws<FormatException>(() => Ask("0", "whole")).Message);
 

@@ -27,6 +27,9 @@ internal sealed record TestRow(string Name, TestState State, string Words, strin
     /// <summary>The key by which the library finds the failed run; null if it can't.</summary>
     public string? Key { get; init; }
 
+    /// <summary>Whether the failed run has lost the steps that it does not need.</summary>
+    public bool IsShrunk { get; init; }
+
     /// <summary>The code that repeats the failed run.</summary>
     public string? Repeat { get; init; }
 }
@@ -83,7 +86,8 @@ internal sealed record TestTable(string Heading, IReadOnlyList<TestRow> Rows)
             + $"<b>{HtmlEncode(row.Name)}</b> <span class=\"tt-words\">{HtmlEncode(row.Words)}</span> "
             + $"<span class=\"tt-runs\">{HtmlEncode(row.Runs)}</span>";
         var facts = $"class=\"tt-row\" data-state=\"{Name(row.State)}\""
-            + Attribute("data-key", row.Key) + Attribute("data-repeat", row.Repeat);
+            + Attribute("data-key", row.Key) + Attribute("data-repeat", row.Repeat)
+            + Attribute("data-form", row.IsShrunk ? "shrunk" : null);
         if (row.State != TestState.Failed || !IsOver) return $"<div {facts}><div class=\"tt-line\">{line}</div></div>";
 
         var paragraphs = row.Paragraphs.Select((text, place) => Paragraph(place == 0 ? "tt-why" : "tt-small", text));

@@ -9,18 +9,19 @@ export function openTestTables() {
 function prepare(row) {
   const channel = openChannel(row, true), drawer = row.querySelector(".tt-drawer");
   const bar = tag("p", { class: "tt-bar", role: "status" });
+  const remark = tag("span", { class: "tt-remark" }), firstForm = row.dataset.form ?? "whole";
   let isAsked = false;
   row.dataset.ready = "";
   drawer.before(bar);
-  bar.append(button("Step through this run", () => show("whole")));
+  bar.append(button("Step through this run", () => show(firstForm)));
   // A row that was open from the start waits for its button.
-  row.querySelector("summary").addEventListener("click", () => { if (!row.open && !isAsked) show("whole"); });
+  row.querySelector("summary").addEventListener("click", () => { if (!row.open && !isAsked) show(firstForm); });
 
   async function show(form) {
     isAsked = true;
     if (channel.whyNot) await channel.reach();
     if (channel.whyNot) return say("Run this cell, and then you can step through the run here.");
-    say(form === "whole" ? "The run is being repeated, event by event…" : "The search for a smaller run is under way…");
+    say(form === firstForm || form === "whole" ? "The run is being repeated, event by event…" : "The search for a smaller run is under way…");
     try {
       const hear = wait => { if (wait?.stop) bar.append(" ", button("Stop", wait.stop)); };
       const html = await channel.ask("failed run", `${row.dataset.key} ${form}`, hear);
@@ -28,13 +29,15 @@ function prepare(row) {
     } catch (error) {
       return say(`The replay could not be made. ${error.message} `, button("Try again", () => show(form)));
     }
-    say(form === "whole" ? button("Leave out what the failure does not need", () => show("shrunk"))
-      : button("Show the whole run", () => show("whole")));
-    const { replay } = drawer.querySelector(".wb-replay");
+    const { replay } = drawer.querySelector(".wb-replay"), facts = drawer.querySelector("[data-sentence]").dataset;
+    const trouble = facts.trouble ? replay.runs[0].times.findLastIndex(time => time <= Number(facts.trouble)) : -1;
     // No link can lead to this replay, so it leaves the page's address alone.
     replay.onMove = () => {};
-    replay.go(replay.count - 1);
-    row.querySelector(".tt-why").textContent = drawer.querySelector("[data-sentence]").dataset.sentence;
+    replay.go(trouble >= 0 ? trouble : replay.count - 1);
+    remark.textContent = facts.remark;
+    row.querySelector(".tt-why").replaceChildren(facts.sentence, " ", remark);
+    say(...trouble >= 0 ? [button("Where it begins", () => replay.go(trouble)), " ", button("Where the test fails", () => replay.last()), " "] : [],
+      form === "whole" ? button("Leave out what it does not need", () => show("shrunk")) : button("Show the whole run", () => show("whole")));
     row.dispatchEvent(new Event("workbook:replay", { bubbles: true }));
     dispatchEvent(new CustomEvent("workbook:output", { detail: [] }));
   }

@@ -23,7 +23,7 @@ export const cellEditor = (function cellEditor() {
       onRun: () => cell.dispatchEvent(new Event("workbook:run", { bubbles: true, cancelable: true })),
     });
     code.parentElement.after(field.box);
-    cell.querySelector(".run-status")?.after(element("span", { class: "leave-hint", "aria-hidden": true }, "Esc, then Tab, leaves"));
+    cell.querySelector(".run-status")?.after(element("span", { class: "leave-hint", "aria-hidden": true }, "To leave the code: Esc, then Tab"));
     // The focus may be on its way to a button that would move.
     cell.addEventListener("focusout", event => { if (!cell.contains(event.relatedTarget)) setTimeout(leave); });
     const leave = () => { if (document.hasFocus() && !cell.contains(document.activeElement)) settle(cell); };

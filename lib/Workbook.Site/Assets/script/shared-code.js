@@ -72,7 +72,7 @@ import { cellRuns } from "./running.js";
     if (cell.closest(".covered")) document.documentElement.classList.add("has-own-code");
     cell.scrollIntoView({ block: "center" });
     if (!await cellRuns.run(cell, each => texts.get(each) ?? cellText.published(each))) return;
-    cell.querySelector(".run-status").textContent = "This stage runs the code from the link. Run the cell to get your own.";
+    cell.querySelector(".wb-stage .sg-title")?.after(element("p", { class: "notice" }, "This stage runs the code from the link, and not yours."));
     location.hash = hash;
   }
 

@@ -16,7 +16,7 @@ import { cellRuns } from "./running.js";
   const nameOf = cell => cell.dataset.workbenchName.replace(/^Lab (?=\d[A-Z]$)/, "");
   const button = (text, action, attributes = {}) => Object.assign(element("button", { type: "button", ...attributes }, text), { onclick: action });
   const tasks = new Map(parts.map(part => [part, taskOf(part)]));
-  const homes = new Map();
+  const homes = new Map(), isWide = matchMedia("(min-width: 800px)");
   let code = null, part = null, opener = null;
 
   const [partTabs, codeTabs, viewTabs] = ["Parts of the lab", "Your classes", "Results and texts"]
@@ -100,6 +100,8 @@ import { cellRuns } from "./running.js";
     borrow(part = cell, results);
     chooseCode(codes.findLast(each => isUsedBy(each, cell)) ?? code ?? codes[0]);
     root.dataset.role = cell.dataset.workbench;
+    // A reload comes back to this part.
+    history.replaceState({ ...history.state, part: cell.id }, "");
     task.replaceChildren(...copies(tasks.get(cell)));
     chooseView(cell.querySelector(".output") || !task.firstChild ? results : task);
     paint();
@@ -122,18 +124,22 @@ import { cellRuns } from "./running.js";
   // Whether a cell's code is still the one from which an output came.
   const isAsRun = (cell, output) => cellRuns.sourcesOf(output)?.[cellText.number(cell)] === cellText.text(cell);
 
+  // A verdict holds only for the code that has run.
+  function resultOf(cell) {
+    const verdict = cell.querySelector("[data-ran] [data-passed]");
+    if (cellRuns.isRunning(cell)) return "running";
+    if (!verdict || codes.some(each => isUsedBy(each, cell) && !isAsRun(each, verdict))) return "";
+    return verdict.dataset.passed === "true" ? "passed" : "failed";
+  }
+
   function paint() {
     if (root.hidden) return;
-    const output = part.querySelector("[data-ran]"), following = parts[parts.indexOf(part) + 1];
+    const following = parts[parts.indexOf(part) + 1];
     press(partTabs, parts.indexOf(part));
-    // A tab shows the latest result. Without one, it shows whether the part has ever passed.
-    parts.forEach((each, place) => {
-      const passed = each.querySelector("[data-ran] [data-passed]")?.dataset.passed ?? (isDone(each) ? "true" : "");
-      partTabs.children[place].setAttribute("data-passed", passed);
-    });
+    parts.forEach((each, place) => partTabs.children[place].setAttribute("data-result", resultOf(each)));
     const verb = part.dataset.workbench === "stage" ? "Put my code on the stage" : `Run ${nameOf(part)}`;
     run.replaceChildren(...cellRuns.isRunning(part) ? ["Stop"] : [verb, element("kbd", {}, runKey)]);
-    next.hidden = !following || !output?.querySelector("[data-passed=true]") || !codes.every(each => isAsRun(each, output));
+    next.hidden = !following || resultOf(part) !== "passed";
     next.textContent = following ? `Next: ${nameOf(following)} ›` : "";
   }
 
@@ -173,8 +179,9 @@ import { cellRuns } from "./running.js";
   }
 
   function followAddress() {
-    if (location.hash === address && root.hidden) open();
-    else if (location.hash !== address && !root.hidden) close();
+    const isWanted = location.hash === address && isWide.matches;
+    if (isWanted && root.hidden) open(parts.find(each => each.id === history.state?.part));
+    else if (!isWanted && !root.hidden) close();
   }
 
   // The lines that ran in a replay's step: "cell 7, lines 12, 14; cell 9, line 3" (CellLine.cs).
@@ -211,5 +218,6 @@ import { cellRuns } from "./running.js";
   for (const name of ["workbook:edited", "workbook:began", "workbook:ran", "workbook:progress"]) addEventListener(name, paint);
   for (const name of ["workbook:edited", "workbook:began"]) root.addEventListener(name, () => legend.hidden || tint([]));
   for (const name of ["popstate", "hashchange"]) addEventListener(name, followAddress);
+  isWide.addEventListener("change", followAddress);
   followAddress();
 })();

@@ -8,7 +8,8 @@ namespace Workbook.Labs;
 /// <param name="Rules">
 /// The rules whose absence would explain it, the likeliest first. A general rule comes last.
 /// </param>
-internal sealed record Breach(string Fact, IReadOnlyList<string> Rules);
+/// <param name="At">The virtual time of the fact.</param>
+internal sealed record Breach(string Fact, IReadOnlyList<string> Rules, Instant At);
 
 /// <summary>
 /// Watches a failed run from outside while it is played again, and finds the first moment at which
@@ -108,7 +109,8 @@ internal abstract class RuleMonitor
     /// <summary>A breach at the present time. Rules that are null are left out.</summary>
     protected Breach Now(string fact, params IEnumerable<string?> rules) => new(
         string.Create(CultureInfo.InvariantCulture, $"at {Run.Now.SinceStart.TotalSeconds:0.000} s, {fact}"),
-        [.. rules.OfType<string>()]);
+        [.. rules.OfType<string>()],
+        Run.Now);
 
     /// <summary>The rule, if the run fits its absence.</summary>
     protected static string? If(bool fits, string rule) => fits ? rule : null;
