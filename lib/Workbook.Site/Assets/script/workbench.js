@@ -49,10 +49,10 @@ import { cellRuns } from "./running.js";
     return above.filter(each => each.matches(".prose.exercise"));
   }
 
-  // Whether a part names a class or a variable of a code cell.
+  // Whether a part names a class or a variable of a code cell's skeleton.
   function isUsedBy(cell, user) {
-    const words = cellText.text(user).split(/\W+/);
-    return [...cellText.text(cell).matchAll(/^(?:class|var) (\w+)/gm)].some(([, name]) => words.includes(name));
+    const words = `${cellText.published(user)} ${cellText.text(user)}`.split(/\W+/);
+    return [...cellText.published(cell).matchAll(/^(?:class|var) (\w+)/gm)].some(([, name]) => words.includes(name));
   }
 
   function copies(texts) {
