@@ -48,7 +48,7 @@ internal static class FailedRuns
 
         // Only the whole run has the moment that a monitor has found.
         var breach = run.IsShrunk ? null : run.Failure?.Breach;
-        var remark = breach is not null ? $"The trouble begins {breach.Fact}."
+        var remark = breach is not null ? $"The first sign of trouble: {breach.Fact}."
             : isSmaller && run.Scenario.Run.Events >= events ? "The failure needs all of this run."
             : "";
         return $"<div data-sentence=\"{HtmlEncode(run.Sentence)}\" data-remark=\"{HtmlEncode(remark)}\" "

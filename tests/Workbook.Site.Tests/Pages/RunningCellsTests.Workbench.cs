@@ -44,7 +44,7 @@ public sealed partial class RunningCellsTests
         await row.Locator("> summary").ClickAsync();
         await Expect(row.Locator(".rp-log").Last).ToBeVisibleAsync(Appears);
         await Expect(row.Locator(".rp-log").Last).ToBeInViewportAsync();
-        await Expect(row.Locator(".tt-remark")).ToContainTextAsync("The trouble begins at");
+        await Expect(row.Locator(".tt-remark")).ToContainTextAsync("The first sign of trouble: at");
         await Expect(row.Locator(".rp-key", new() { HasTextString = "_commit" })).ToHaveCountAsync(3);
         await Expect(row.Locator(".tt-fold pre")).ToContainTextAsync("I take 101");
         await Expect(bench.Locator(".bench-code .shown-line").Last).ToBeVisibleAsync();

@@ -38,7 +38,7 @@ public sealed class FailedRowTests
         var test = Lab2.B.Test("TestRejoin", servers => new StudentRaft(servers, Mutant.IgnoresPreviousTerm));
         var key = Assert.Single(Keys(test.Explore(2)));
 
-        Assert.Matches("data-remark=\"The trouble begins at [^\"]+\" data-trouble=\"\\d+\"", Ask(key, "whole"));
+        Assert.Matches("sign of trouble: at [^\"]+\" data-trouble=\"\\d+\"", Ask(key, "whole"));
         Assert.Contains("data-trouble=\"\"", Ask(key, "shrunk"));
     }
 

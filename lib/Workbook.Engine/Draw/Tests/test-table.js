@@ -36,7 +36,7 @@ function prepare(row) {
     replay.go(trouble >= 0 ? trouble : replay.count - 1);
     remark.textContent = facts.remark;
     row.querySelector(".tt-why").replaceChildren(facts.sentence, " ", remark);
-    say(...trouble >= 0 ? [button("Where it begins", () => replay.go(trouble)), " ", button("Where the test fails", () => replay.last()), " "] : [],
+    say(...trouble >= 0 ? [button("The first sign", () => replay.go(trouble)), " ", button("The failure", () => replay.last()), " "] : [],
       form === "whole" ? button("Leave out what it does not need", () => show("shrunk")) : button("Show the whole run", () => show("whole")));
     row.dispatchEvent(new Event("workbook:replay", { bubbles: true }));
     dispatchEvent(new CustomEvent("workbook:output", { detail: [] }));
