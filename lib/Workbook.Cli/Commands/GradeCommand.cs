@@ -176,7 +176,7 @@ internal sealed class GradeCommand
         // A folder that can't be made should stop the command now, not after hours of grading.
         Directory.CreateDirectory(output);
         foreach (var stray in download.Strays)
-            Console.WriteLine($"{SubmissionProcess.Line(stray)} is skipped, because it is no code.");
+            Console.WriteLine($"{SubmissionProcess.Line(stray)} is skipped: it is no notebook, .cs file or archive.");
         var progress = new Progress(output);
         var results = await new Grader(settings, sandbox, progress)
             .GradeAsync(download.Submissions, shard ?? new(1, 1), parsed.GetValue(_jobs), Tell, stop);

@@ -48,6 +48,7 @@ internal sealed class AllowedCode(LabLibrary library, bool mayUseFiles)
         .. In("System.Security.Cryptography", "HashAlgorithm IncrementalHash MD5 RandomNumberGenerator SHA"),
         .. In("System.ComponentModel", "DefaultValueAttribute DescriptionAttribute InvalidEnumArgumentException"),
         .. In("System.Runtime.CompilerServices", "ModuleInitializerAttribute RuntimeHelpers.GetHashCode"),
+        "System.Runtime.CompilerServices.CollectionBuilderAttribute",
         .. In("System.Runtime.Serialization", "DataContractAttribute DataMemberAttribute IgnoreDataMemberAttribute"),
         "System.Diagnostics.Contracts.PureAttribute", "System.Runtime.ExceptionServices.ExceptionDispatchInfo",
         "System.Runtime.InteropServices.CollectionsMarshal",

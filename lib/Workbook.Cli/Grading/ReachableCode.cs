@@ -29,9 +29,11 @@ internal sealed class ReachableCode
     private readonly HashSet<ISymbol> _instantiated = new(SymbolEqualityComparer.Default);
 
     private readonly HashSet<ISymbol> _initialized = new(SymbolEqualityComparer.Default);
+    private readonly HashSet<string> _gradedNames;
 
     internal ReachableCode(IEnumerable<CSharpCompilation> compilations, IReadOnlyList<ClassDeclarationSyntax> graded)
     {
+        _gradedNames = [.. graded.Select(type => type.Identifier.ValueText)];
         foreach (var compilation in compilations)
         {
             _trees.AddRange(compilation.SyntaxTrees);
@@ -97,30 +99,61 @@ internal sealed class ReachableCode
         step.Nested.SelectMany(Calls).Append(step.Method);
 
     /// <summary>
-    /// A cell may set a static member before it runs the tests: <c>Times.Heartbeat = 100;</c>
+    /// The first place beside the tests that sets a member of the graded code, and does not run
+    /// here: <c>new MyRaft(servers) { Beat = 100 }</c>. Null if there is none.
+    /// </summary>
+    internal AssignmentExpressionSyntax? SkippedSetting() => Declarations
+        .Where(member => !_kept.Contains(member)
+            && (member is GlobalStatementSyntax || (member is not TypeDeclarationSyntax && RunsTests(member))))
+        .SelectMany(member => member.DescendantNodes().OfType<AssignmentExpressionSyntax>())
+        .FirstOrDefault(set => IsState(set.Left, mustBeStatic: set.Parent is not InitializerExpressionSyntax));
+
+    /// <summary>
+    /// A cell may change static state before it runs the tests: <c>Times.Heartbeat = 100;</c>
     /// </summary>
     private List<GlobalStatementSyntax> Settings(IReadOnlyList<ClassDeclarationSyntax> graded)
     {
-        var names = graded.Select(type => type.Identifier.ValueText).ToHashSet();
         var last = graded.Max(type => _trees.IndexOf(type.SyntaxTree));
         return
         [
             .. _trees.Where(tree => tree.Options.Kind == SourceCodeKind.Script)
                 .SelectMany(tree => tree.GetCompilationUnitRoot().Members).OfType<GlobalStatementSyntax>()
                 .TakeWhile(statement => _trees.IndexOf(statement.SyntaxTree) < last || !RunsTests(statement))
-                .Where(statement =>
-                    statement.Statement is ExpressionStatementSyntax { Expression: AssignmentExpressionSyntax set }
-                    && _models[set.SyntaxTree].GetSymbolInfo(set.Left).Symbol is { IsStatic: true } member
-                    && DeclarationsOf(member).Any(_kept.Contains)),
+                .Where(statement => ChangesState(statement, [])),
         ];
+    }
 
-        bool RunsTests(GlobalStatementSyntax statement) => statement.DescendantNodes().Any(node => node switch
+    private bool RunsTests(SyntaxNode code) => code.DescendantNodes().Any(node => node switch
+    {
+        ObjectCreationExpressionSyntax creation => _gradedNames.Contains(creation.Type.ToString()),
+        MemberAccessExpressionSyntax access => GradedLabs.All.Any(
+            lab => lab.Tests == $"{access.Expression}" || lab.Tests == access.Name.Identifier.ValueText),
+        _ => false,
+    });
+
+    /// <summary>Whether code, or a method that it calls, writes to reachable static state.</summary>
+    private bool ChangesState(SyntaxNode code, HashSet<SyntaxNode> seen) => seen.Add(code) && !RunsTests(code)
+        && code.DescendantNodes().Any(node => node switch
         {
-            ObjectCreationExpressionSyntax creation => names.Contains(creation.Type.ToString()),
-            MemberAccessExpressionSyntax access => GradedLabs.All.Any(lab => lab.Tests == $"{access.Expression}"),
+            AssignmentExpressionSyntax set => IsState(set.Left),
+            PostfixUnaryExpressionSyntax { Parent: ExpressionStatementSyntax } step => IsState(step.Operand),
+            InvocationExpressionSyntax { Parent: ExpressionStatementSyntax or ArrowExpressionClauseSyntax } call =>
+                IsState(call.Expression) || (_models[call.SyntaxTree].GetSymbolInfo(call).Symbol is { } method
+                    && DeclarationsOf(method).Any(declaration => ChangesState(declaration, seen))),
             _ => false,
         });
-    }
+
+    /// <summary>Whether an expression begins with a reachable field or property.</summary>
+    private bool IsState(ExpressionSyntax place, bool mustBeStatic = true) =>
+        (_models[place.SyntaxTree].GetSymbolInfo(place).Symbol is (IFieldSymbol or IPropertySymbol) and var member
+            && (member.IsStatic || !mustBeStatic) && DeclarationsOf(member).Any(_kept.Contains))
+        || place switch
+        {
+            MemberAccessExpressionSyntax access => IsState(access.Expression),
+            ElementAccessExpressionSyntax element => IsState(element.Expression),
+            TupleExpressionSyntax tuple => tuple.Arguments.Any(part => IsState(part.Expression)),
+            _ => false,
+        };
 
     private void ReadAll()
     {
@@ -184,6 +217,13 @@ internal sealed class ReachableCode
         foreach (var member in type.GetMembers().Where(IsCalledUnnamed)) Reach(member);
         foreach (var member in type.AllInterfaces.SelectMany(contract => contract.GetMembers()))
             Reach(type.FindImplementationForInterfaceMember(member));
+        foreach (var attribute in type.GetAttributes())
+        {
+            // CollectionBuilder names its method by a string.
+            if (attribute.ConstructorArguments is not [{ Value: INamedTypeSymbol builder }, { Value: string name }])
+                continue;
+            foreach (var method in builder.GetMembers(name)) Reach(method);
+        }
 
         static bool IsCalledUnnamed(ISymbol member) => member switch
         {

@@ -16,7 +16,7 @@ internal sealed record LabLibrary(IReadOnlyList<Assembly> Assemblies, IReadOnlyL
 
 /// <summary>A student's classes, ready to be tested.</summary>
 /// <param name="Classes">The classes, by name.</param>
-/// <param name="Notes">Sentences that say which of two copies of a type counted.</param>
+/// <param name="Notes">Sentences about copies of a type, and about code that did not run.</param>
 internal sealed record CompiledWork(IReadOnlyDictionary<string, Type> Classes, IReadOnlyList<string> Notes);
 
 /// <summary>
@@ -81,7 +81,11 @@ internal sealed class SubmissionCompiler(GradeRequest request)
 
             if (attempt.Errors.Count > 0) continue;
             if (attempt.Graded.Any(type => type.Identifier.ValueText == names[0]))
-                return new(Run(attempt), [.. project?.NotesOn(attempt.Types.Except([names[0]]).ToHashSet()) ?? []]);
+            {
+                var copies = project?.NotesOn(attempt.Types.Except([names[0]]).ToHashSet()) ?? [];
+                return new(Run(attempt), [.. copies, .. attempt.Notes]);
+            }
+
             failed.RemoveAt(failed.Count - 1);
         }
 
@@ -151,6 +155,10 @@ internal sealed class SubmissionCompiler(GradeRequest request)
         if (syntax.Count > 0) return new(graded, syntax, [], [], []);
         var needed = reachable.Trees.Concat(whole.SelectMany(compilation => compilation.SyntaxTrees).Where(Imports))
             .Select(tree => tree.FilePath).ToHashSet();
+        string[] notes = reachable.SkippedSetting() is { } set
+            ? [$"The grader does not run the line that sets {set.Left} ({Place(set.GetLocation())}). "
+                + "If the class needs that value, give it where the member is declared."]
+            : [];
         sources = sources.Without(reachable.Rest().Where(piece => needed.Contains(piece.SyntaxTree!.FilePath)))
             .Change(file => needed.Contains(file.Name) ? file.Text : "");
         while (true)
@@ -162,7 +170,7 @@ internal sealed class SubmissionCompiler(GradeRequest request)
                 .Select(error => error.Location.SourceTree!.GetRoot().FindToken(error.Location.SourceSpan.Start).Parent)
                 .Select(node => node?.AncestorsAndSelf().FirstOrDefault(IsDispensable)).OfType<SyntaxNode>().ToList();
             if (dispensable.Count == 0)
-                return new(Graded(chain, names), errors, chain, images, [.. reachable.TypeNames]);
+                return new(Graded(chain, names), errors, chain, images, [.. reachable.TypeNames]) { Notes = notes };
             sources = sources.Without(dispensable.Select(node => (SyntaxNodeOrToken)node));
         }
 
@@ -256,5 +264,8 @@ internal sealed class SubmissionCompiler(GradeRequest request)
     /// <summary>The outcome of compiling. After a syntax error, the chain is empty.</summary>
     private sealed record Attempt(
         List<ClassDeclarationSyntax> Graded, List<Diagnostic> Errors, List<CSharpCompilation> Chain,
-        List<Image> Images, List<string> Types);
+        List<Image> Images, List<string> Types)
+    {
+        public string[] Notes { get; init; } = [];
+    }
 }

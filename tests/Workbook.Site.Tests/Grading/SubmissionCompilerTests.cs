@@ -210,6 +210,50 @@ public sealed class SubmissionCompilerTests
             ("a.ipynb", Classroom.Cells([.. cells, Answering("Real")]));
     }
 
+    [Theory]
+    [InlineData("Set.Now.Beat", "Set.Now.Beat = 42;")]
+    [InlineData("Set.Beats[0]", "Set.Beats.Add(42);")]
+    [InlineData("Set.Beats.Count", "for (var i = 0; i < 42; i++) Set.Beats.Add(i);")]
+    [InlineData("Set.Times[\"beat\"]", "var beat = 42;\nSet.Times[\"beat\"] = beat;")]
+    [InlineData("Set.Now.Beat", "Set.Use(41);\nSet.Now.Beat++;")]
+    [InlineData("Set.Now.Beat + 42", "Unknown(Set.Now.Beat);\nSet.Test();")]
+    public void A_statement_that_changes_static_state_before_the_tests_runs(string answer, string statement)
+    {
+        const string Set = $$"""
+            class Set
+            {
+                public int Beat;
+                public static Set Now = new();
+                public static List<int> Beats = [];
+                public static Dictionary<string, int> Times = [];
+                public static void Use(int beat) => Now.Beat = beat;
+                public static void Test() { Use(1); {{RunTests}}; }
+            }
+            """;
+
+        Assert.Equal("42", Answer(Compile(("a.ipynb", Classroom.Cells([Set, Answering(answer), statement])))));
+    }
+
+    [Theory]
+    [InlineData("MyRaft.Beat = 100;\n" + RunTests + ";", "MyRaft.Beat (Program.cs, line 1)")]
+    [InlineData("class Tests { void Run() => Use(() => new MyRaft { Own = 1 }); }", "Own (Program.cs, line 1)")]
+    public void A_setting_that_does_not_run_gets_a_remark(string program, string place)
+    {
+        var compiler = Classroom.Compiler("3", ["MyRaft"], isIsolated: true,
+            ("a.cs", Answering("Beat + Own") + "partial class MyRaft { public static int Beat; public int Own; }"),
+            ("Program.cs", program));
+
+        Assert.Contains($"the line that sets {place}", Assert.Single(compiler.Load(compiler.FindCopies()[0]).Notes));
+    }
+
+    [Fact]
+    public void A_collection_builder_is_reached_through_its_attribute() => Assert.Equal("42", Answer(Compile(("a.cs",
+        """
+        [System.Runtime.CompilerServices.CollectionBuilder(typeof(Bags), "Make")]
+        record Bag(int First) { public IEnumerator<int> GetEnumerator() => null; }
+        static class Bags { public static Bag Make(ReadOnlySpan<int> items) => new(items[0]); }
+        """ + Answering("new Func<Bag>(() => [42])().First")))));
+
     [Fact]
     public void The_library_in_a_whole_repository_is_not_the_students_code() => Assert.Contains(
         "belongs to the workbook's own solution",
