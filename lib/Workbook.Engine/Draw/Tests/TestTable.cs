@@ -54,7 +54,7 @@ internal sealed record TestTable(string Heading, IReadOnlyList<TestRow> Rows)
     {
         var state = !IsOver ? TestState.Running : Rows.Select(row => row.State).DefaultIfEmpty(TestState.Passed).Max();
         var open = Rows.FirstOrDefault(row => row.Pictures.Length > 0);
-        var script = IsOver && state == TestState.Failed
+        var script = IsOver && Rows.Any(row => row.Key is not null)
             ? $$"""
 
                 <script data-shared="">
