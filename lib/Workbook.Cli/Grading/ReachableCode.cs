@@ -131,7 +131,7 @@ internal sealed class ReachableCode
         _ => false,
     });
 
-    /// <summary>Whether code, or a method that it calls, writes to reachable static state.</summary>
+    /// <summary>Whether code, or a method that it calls, changes reachable static state.</summary>
     private bool ChangesState(SyntaxNode code, HashSet<SyntaxNode> seen) => seen.Add(code) && !RunsTests(code)
         && code.DescendantNodes().Any(node => node switch
         {
