@@ -105,7 +105,7 @@ public abstract class PeerStage : SystemStage
 
     private string AddEntry(NodeId server)
     {
-        var command = $"{(char)('A' + _commands % 26)}{(_commands < 26 ? "" : _commands / 26 + 1)}";
+        var command = ReplicationStage.LetterAfter(_commands);
         if (_harness.Start(server, command) is not { IsLeader: true, Index: var index })
         {
             Say($"{server} refuses the command, because it does not lead.");

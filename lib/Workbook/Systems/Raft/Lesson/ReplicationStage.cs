@@ -67,8 +67,11 @@ public abstract class ReplicationStage : SystemStage<RaftCluster, RaftRules>
     /// The command that comes after so many others. A2 follows Z, because the sentences tell
     /// entries apart by their commands.
     /// </summary>
-    private protected virtual string CommandAfter(int earlier) =>
+    internal static string LetterAfter(int earlier) =>
         $"{(char)('A' + earlier % 26)}{(earlier < 26 ? "" : earlier / 26 + 1)}";
+
+    /// <inheritdoc cref="LetterAfter"/>
+    private protected virtual string CommandAfter(int earlier) => LetterAfter(earlier);
 
     protected internal override string NameOfRule(string rule) => RuleNames.Of(rule);
 
