@@ -73,12 +73,12 @@ public sealed class DownloadTests : IDisposable
     {
         (string, byte[])[] files =
         [
-            ("all/ada.zip", Zip(("work\\inner.tgz", Tar(("./a.cs", Code), ("b.cs", Code))), ("bin/c.cs", Code))),
+            ("all/ada.zip", Zip(("code\\inner.tgz", Tar(("./a.cs", Code), ("b.cs", Code))), ("bin/c.cs", Code))),
             ("all/学生甲/a.cs", Code), ("all/notes.txt", Code),
         ];
         File.WriteAllBytes(PathOf(name), name.EndsWith(".zip") ? Zip(files) : Tar(files));
 
-        Assert.Equal("ada|||ada.zip/work/inner.tgz/a.cs ada.zip/work/inner.tgz/b.cs; 学生甲|||a.cs", Summary(name));
+        Assert.Equal("ada|||ada.zip/code/inner.tgz/a.cs ada.zip/code/inner.tgz/b.cs; 学生甲|||a.cs", Summary(name));
     }
 
     [Fact]
