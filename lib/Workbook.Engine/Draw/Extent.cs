@@ -27,14 +27,4 @@ internal readonly record struct Extent(double Min, double Max)
     public Extent With(Extent other) => new(Math.Min(Min, other.Min), Math.Max(Max, other.Max));
 
     public Extent With(double value) => With(new Extent(value, value));
-
-    /// <summary>
-    /// Adds a small margin at both ends. On a logarithmic axis the margin is a factor.
-    /// </summary>
-    public Extent Padded(bool isLog)
-    {
-        if (isLog && Min > 0) return new(Min / 1.2, Max * 1.2);
-        var air = Max > Min ? 0.04 * (Max - Min) : Math.Max(1, Math.Abs(Max) * 0.1);
-        return new(Min < 0 || Min - air > 0 ? Min - air : 0, Max + air);
-    }
 }

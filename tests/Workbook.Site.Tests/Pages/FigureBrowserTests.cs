@@ -36,29 +36,12 @@ public sealed class FigureBrowserTests(SiteInBrowser site)
     [Theory]
     [InlineData(1280)]
     [InlineData(390)]
-    public async Task The_buttons_of_an_animation_do_not_lie_on_its_slider_and_its_long_title_is_not_cut(int width)
+    public async Task A_long_title_is_not_cut(int width)
     {
-        await using var open = await DrawnAsync("moving", width);
-
-        // One script measures them all: the page may still be moving under a scroll, and then two
-        // boxes of two moments do not compare.
-        var boxes = await open.Page.EvaluateAsync<double[][]>("""
-            () => ['.main-svg', '.slider-group', '.updatemenu-button'].flatMap((name, kind) =>
-                [...document.querySelectorAll('#cell-moving ' + name)].slice(0, kind === 0 ? 1 : undefined)
-                    .map(found => found.getBoundingClientRect()).map(box => [box.left, box.top, box.right, box.bottom]))
-            """);
-        var (plot, slider) = (boxes[0], boxes[1]);
-
-        Assert.Equal(4, boxes.Length);
-        foreach (var button in boxes[2..])
-        {
-            Assert.True(button[1] >= slider[3] || button[2] <= slider[0],
-                $"The button at {button[0]}, {button[1]} lies on the slider, which ends at {slider[3]}.");
-            Assert.InRange(button[3], plot[1], plot[3]);
-        }
+        await using var open = await DrawnAsync("long", width);
 
         var edges = await open.Page.EvaluateAsync<double[]>("""
-            () => ['.gtitle', '.main-svg'].map(name => document.querySelector('#cell-moving ' + name).getBoundingClientRect()).flatMap(box => [box.left, box.right])
+            () => ['.gtitle', '.main-svg'].map(name => document.querySelector('#cell-long ' + name).getBoundingClientRect()).flatMap(box => [box.left, box.right])
             """);
         Assert.InRange(edges[0], edges[2], edges[3]);
         Assert.InRange(edges[1], edges[0] + 100, edges[3]);

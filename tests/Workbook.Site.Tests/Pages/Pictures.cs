@@ -54,9 +54,7 @@ internal static class Pictures
                 LogRow.Of("S1", "3", 10),
                 LogRow.Of("S2", "3 3 4", 10),
                 LogRow.Of("S3", "3 3 5", 10))),
-        Shown("moving", Figure.Animate(
-            "The load that each round of the run brings", "round",
-            Enumerable.Range(1, 20).Select(round => ($"{round}", new Figure("load").Line([0, 1], [0, round]))))),
+        Shown("long", new Figure("The load that each round of the run brings").Line([0, 1], [0, 20])),
         Shown("crowded", Crowded()),
     ];
 

@@ -74,7 +74,7 @@ public sealed class SiteInBrowser : IAsyncLifetime
     }
 
     /// <summary>
-    /// Opens a page of the site, or a place in one (<c>03-pictures.html#moving</c>), in a browser
+    /// Opens a page of the site, or a place in one (<c>03-pictures.html#curves</c>), in a browser
     /// that remembers nothing of others.
     /// </summary>
     public async Task<OpenPage> OpenAsync(
@@ -90,7 +90,7 @@ public sealed class SiteInBrowser : IAsyncLifetime
             Path.Combine(_repository.Site, name[..place]), name[place..], width, height, scheme, scripts);
     }
 
-    /// <summary>Opens any file, at a place in it (<c>#moving</c>) unless that is empty.</summary>
+    /// <summary>Opens any file, at a place in it (<c>#curves</c>) unless that is empty.</summary>
     internal async Task<OpenPage> OpenFileAsync(
         string file,
         string place,

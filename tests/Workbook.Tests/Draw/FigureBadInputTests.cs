@@ -45,11 +45,6 @@ public sealed class FigureBadInputTests
         () => Empty.Gantt([new("w2", 1.0, 2.0, "map")], rows: ["w1"]));
 
     [Fact]
-    public void Frames_with_other_series_are_refused() => Refused(
-        "Frame '2' has different series from frame '1'; give every frame the same ones in the same order.",
-        () => Figure.Animate("t", "step", [("1", Empty.Line([1], [1])), ("2", Empty.Bars(["a"], [1]))]));
-
-    [Fact]
     public void A_stack_of_nothing_or_of_stacks_is_refused()
     {
         Assert.Throws<ArgumentException>(() => Figure.Stack("t"));

@@ -31,7 +31,6 @@ public sealed class FigureHtmlTests
     {
         var figure = new Figure("A <b> title").Line([1], [1]);
         Assert.Contains("role=\"img\" aria-label=\"A &lt;b&gt; title.", figure.ToMimeBundle().Html);
-        Assert.Contains("role=\"group\"", Figure.Animate("t", "step", [("1", figure)]).ToMimeBundle().Html);
     }
 
     [Fact]

@@ -84,22 +84,6 @@ public sealed class FigurePanelsTests
         Assert.False((bool)layout["yaxis2"]!["showgrid"]!);
     }
 
-    [Fact]
-    public void An_animation_has_a_frame_and_a_step_for_each_figure_and_its_axes_stand_still()
-    {
-        var figure = Figure.Animate("Load", "round", Enumerable.Range(1, 3)
-            .Select(i => ($"{i}", new Figure("f").Line([0, 1], [0, i * 10], "load"))));
-        var json = figure.ToJsonObject();
-        Assert.Equal(["1", "2", "3"], json["frames"]!.AsArray().Select(frame => (string)frame!["name"]!));
-        Assert.Equal("[0,30]", json["frames"]![2]!["data"]![0]!["y"]!.ToJsonString());
-        Assert.Equal("[0,10]", json["data"]![0]!["y"]!.ToJsonString());
-        var step = json["layout"]!["sliders"]![0]!["steps"]![1]!;
-        Assert.Equal(
-            ("2", "animate", """["2"]"""),
-            ((string)step["label"]!, (string)step["method"]!, step["args"]![0]!.ToJsonString()));
-        Assert.True((double)json["layout"]!["yaxis"]!["range"]![1]! >= 30);
-    }
-
     private static Figure Rate(string title, string? name = null) =>
         new Figure(title).Line([0, 1], [1, 2], name).XAxis("time", "s").YAxis("rate", "MB/s");
 

@@ -9,8 +9,6 @@ public sealed partial record Figure
 {
     internal ImmutableArray<Panel> Panels { get; private init; } = [];
 
-    internal ImmutableArray<(string Name, Figure Figure)> Moments { get; private init; } = [];
-
     /// <summary>
     /// Stacks figures vertically. Figures whose horizontal axes have the same name and unit share
     /// that axis: they zoom together, and only the lowest shows numbers. Series with the same name
@@ -35,15 +33,13 @@ public sealed partial record Figure
     /// <param name="columns">
     /// Figures, or results of <see cref="Stack"/>. Each title becomes its column's heading.
     /// </param>
-    /// <exception cref="ArgumentException">There is no column, or one is an animation or has
-    /// columns itself.</exception>
+    /// <exception cref="ArgumentException">There is no column, or one has columns itself.</exception>
     public static Figure Columns(string title, params IReadOnlyList<Figure> columns)
     {
-        if (columns.Count == 0
-            || columns.Any(column => !column.Moments.IsEmpty || column.Panels.Any(panel => panel.Column > 0)))
+        if (columns.Count == 0 || columns.Any(column => column.Panels.Any(panel => panel.Column > 0)))
         {
             throw new ArgumentException("Columns are made of figures or of stacks of figures, at least one; "
-                + "animations and other columns cannot go in them.");
+                + "other columns cannot go in them.");
         }
 
         return new(title)
@@ -54,32 +50,8 @@ public sealed partial record Figure
         };
     }
 
-    /// <summary>Animates figures, with a slider and a play button. The axes stay fixed.</summary>
-    /// <param name="title">The title above the animation.</param>
-    /// <param name="what">The slider's quantity: <c>round</c>, <c>time</c>.</param>
-    /// <param name="frames">The slider's places and their figures, each with the same series in the
-    /// same order.</param>
-    /// <exception cref="ArgumentException">There is no frame, or the frames' series differ in
-    /// number or kind.</exception>
-    public static Figure Animate(string title, string what, IEnumerable<(string Name, Figure Figure)> frames)
-    {
-        var moments = frames.ToImmutableArray();
-        Single([.. moments.Select(moment => moment.Figure)]);
-        var kinds = moments[0].Figure.Traces.Select(trace => trace.Kind).ToList();
-        if (moments.FirstOrDefault(moment => !moment.Figure.Traces.Select(trace => trace.Kind).SequenceEqual(kinds))
-            is { Figure: not null } odd)
-        {
-            throw new ArgumentException($"Frame '{odd.Name}' has different series from frame '{moments[0].Name}'; "
-                + "give every frame the same ones in the same order.");
-        }
-
-        return new(title) { Moments = moments, MomentsCount = what };
-    }
-
-    internal string MomentsCount { get; private init; } = "";
-
     private static IReadOnlyList<Figure> Single(IReadOnlyList<Figure> figures) =>
-        figures.Count > 0 && figures.All(figure => figure.Panels.IsEmpty && figure.Moments.IsEmpty)
+        figures.Count > 0 && figures.All(figure => figure.Panels.IsEmpty)
             ? figures
             : throw new ArgumentException("Give at least one figure, and none that is itself made of figures.");
 }

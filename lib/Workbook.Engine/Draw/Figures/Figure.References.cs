@@ -20,7 +20,7 @@ public sealed partial record Figure
     public Figure Note(double x, double y, string text) =>
         Refer(new(ReferenceKind.Note, Placed(x), Placed(y), Wanted(text, "a note")));
 
-    private Figure Refer(Reference reference) => Panels.IsEmpty && Moments.IsEmpty
+    private Figure Refer(Reference reference) => Panels.IsEmpty
         ? this with { References = References.Add(reference) }
         : throw new InvalidOperationException("This figure is made of figures; "
             + "draw the line or the note on one of those before you put them together.");

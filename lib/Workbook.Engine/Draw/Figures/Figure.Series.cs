@@ -105,7 +105,7 @@ public sealed partial record Figure
     /// <summary>Puts bars of the same category on each other instead of side by side.</summary>
     public Figure Stacked() => Layout("barmode", "stack");
 
-    private Figure Add(Trace trace) => Panels.IsEmpty && Moments.IsEmpty
+    private Figure Add(Trace trace) => Panels.IsEmpty
         ? this with { Traces = Traces.Add(trace) }
         : throw new InvalidOperationException(
             "This figure is made of figures; add to those before you put them together.");

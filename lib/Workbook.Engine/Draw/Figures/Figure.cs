@@ -99,10 +99,7 @@ public sealed partial record Figure : IDisplay
     /// </summary>
     public Figure Config(string path, object? value) => this with { ConfigMembers = ConfigMembers.With(path, value) };
 
-    /// <summary>
-    /// Plotly's own JSON: <c>data</c>, <c>layout</c>, <c>frames</c> (if the figure is animated) and
-    /// <c>config</c>.
-    /// </summary>
+    /// <summary>Plotly's own JSON: <c>data</c>, <c>layout</c> and <c>config</c>.</summary>
     public string ToJson() => FigureJson.Of(this);
 
     /// <summary>
@@ -114,7 +111,7 @@ public sealed partial record Figure : IDisplay
     public MimeBundle ToMimeBundle()
     {
         var json = ToJson();
-        return new(FigureHtml.Of(json, Alt, moves: !Moments.IsEmpty), Alt, json);
+        return new(FigureHtml.Of(json, Alt), Alt, json);
     }
 
     public override string ToString() => Alt;

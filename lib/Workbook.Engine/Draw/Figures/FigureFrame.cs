@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Workbook.Draw;
 
 /// <summary>
-/// A figure's height in pixels, and the margins for its title, legend, labels and slider.
+/// A figure's height in pixels, and the margins for its title, legend and labels.
 /// </summary>
 internal sealed record FigureFrame(int Height, int Top, int Bottom, int Right, bool HasLegend)
 {
@@ -26,7 +26,7 @@ internal sealed record FigureFrame(int Height, int Top, int Bottom, int Right, b
         var hasLegend = names > 1 && panels.Index().Any(panel => panel.Item.Figure.Traces.Index()
             .Any(trace => trace.Item.Name is not null && !labels.Has(panel.Index, trace.Index)));
         var headings = !isGrid ? 6 : panels.Any(panel => panel.Heading.Length > 0) ? 42 : 22;
-        var (top, bottom) = (Title + headings, figure.Moments.IsEmpty ? 56 : 186);
+        var (top, bottom) = (Title + headings, 56);
         var body = isGrid ? (panels.Max(panel => panel.Row) + 1) * PanelHeight : 320;
         var wanted = figure.Pixels ?? (isGrid ? null : panels[0].Figure.Pixels);
         var height = wanted is { } pixels

@@ -26,15 +26,12 @@ internal static class FigureHtml
 
     /// <param name="json">The figure's JSON, with every <c>&lt;</c> escaped.</param>
     /// <param name="words">The text alternative.</param>
-    /// <param name="moves">Whether the figure is an animation.</param>
-    public static string Of(string json, string words, bool moves)
+    public static string Of(string json, string words)
     {
         var hash = Hash(json);
         var alt = WebUtility.HtmlEncode(words);
-        // A figure that moves has controls, which `img` would hide from a screen reader.
-        var role = moves ? "group" : "img";
         return string.Create(CultureInfo.InvariantCulture, $"""
-            <div class="wb-figure" data-figure="{hash}" role="{role}" aria-label="{alt}">{alt}</div>
+            <div class="wb-figure" data-figure="{hash}" role="img" aria-label="{alt}">{alt}</div>
             <script>
             {Script.Value.TrimEnd()}({json}, "{hash}", "{Source}", "{Integrity}");
             </script>

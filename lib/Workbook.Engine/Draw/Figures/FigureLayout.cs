@@ -22,7 +22,6 @@ internal static class FigureLayout
             .With(frame.ToMembers(notes.RowsAbove));
         layout = panels.Select((_, at) => Axes(panels, at, isGrid, frame.Share(FigureFrame.PanelGap)))
             .Aggregate(layout, (all, axes) => all.With(axes));
-        if (!figure.Moments.IsEmpty) layout = layout.With(FigureMotion.Still(figure)).With(FigureMotion.Slider(figure));
         layout = layout.With(notes.ToMembers());
         layout = panels.Select((panel, at) => Moved(panel.Figure.LayoutMembers, at))
             .Aggregate(layout, (all, own) => all.With(own));

@@ -38,7 +38,7 @@ internal static class ForeignChart
     {
         var json = FigureJson.Of(chart);
         var alt = ForeignChartAlt.Of(chart);
-        return new(FigureHtml.Of(json, alt, moves: false), alt, json);
+        return new(FigureHtml.Of(json, alt), alt, json);
     }
 
     /// <summary>Size and template stay only if the chart's author has chosen them.</summary>

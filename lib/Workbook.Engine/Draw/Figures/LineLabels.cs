@@ -35,7 +35,7 @@ internal sealed record LineLabels(ImmutableList<LineLabel> Labels)
     {
         var frame = FigureFrame.Of(figure, panels, None);
         var settings = panels.Select(panel => panel.Figure.LayoutMembers).Append(figure.LayoutMembers);
-        if (!frame.HasLegend || !figure.Moments.IsEmpty || panels.Any(panel => panel.Column > 0)) return None;
+        if (!frame.HasLegend || panels.Any(panel => panel.Column > 0)) return None;
         if (settings.Any(layout => Overrides.Any(layout.Has))) return None;
 
         var height = frame.PanelPixels(panels.Length);
