@@ -38,17 +38,6 @@ public sealed class KeyValueStoriesTests
     }
 
     [Fact]
-    public void A_client_whose_index_has_another_entry_is_sent_away()
-    {
-        var story = KeyValueStories.OtherEntryAtMyIndex();
-        Assert.Null(story.Violation);
-        Assert.Contains("sent c1 away", Assert.Single(story.Met));
-        var without = KeyValueStories.OtherEntryAtMyIndex(checkEntryIsMine: false);
-        Assert.Equal("Linearizability", without.Property);
-        Assert.Contains("told c1 that its put is done", Assert.Single(without.Met));
-    }
-
-    [Fact]
     public void Reads_by_lease_are_faster_and_cost_nothing_but_the_question_and_the_answer()
     {
         var (log, index, lease) =

@@ -66,12 +66,9 @@ public static class StoreJudge
     public static Linearizability Verdict(History history) => history.IsLinearizable(Model.KeyValue, Limits);
 
     /// <summary>
-    /// One sentence when a get found the same append in a value twice; null when none did. It holds
-    /// for histories in which no two appends have the same value and no value is part of another,
-    /// as those of <see cref="StoreWorkload"/>.
+    /// Finds a get that saw the same append twice. No two appends may have the same value, and no
+    /// value may be part of another, as in <see cref="StoreWorkload"/>.
     /// </summary>
-    public static string? AppendedTwice(History history) => Duplicate(history)?.Sentence;
-
     private static Violation? Duplicate(History history)
     {
         var pieces = history.Operations.Where(operation => operation is { Function: "append", Argument.Length: > 0 })

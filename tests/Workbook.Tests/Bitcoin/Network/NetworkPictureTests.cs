@@ -86,7 +86,6 @@ public sealed class NetworkPictureTests
 
         Assert.Contains("difficulty", history.Difficulty().Alt);
         Assert.Contains("interval", history.Intervals().Alt);
-        Assert.Contains("m1", history.ShareBars().ToJson());
         Assert.Contains("approximation", BitcoinPictures.ForkRates(("ten peers", rates)).Alt);
         Assert.Contains("formula", BitcoinPictures.SelfishRevenue([0, 0.5], 1_000).Alt);
         Assert.Contains("stale, of all blocks", ForkRate.ToTable(rates).ToString());

@@ -37,11 +37,6 @@ public sealed class PooledTransaction : IDisplay
     /// <summary>The transactions of the pool that spend from it.</summary>
     public IReadOnlyList<PooledTransaction> Children => ChildList;
 
-    /// <summary>
-    /// The fee in satoshis per virtual byte (four units of weight). Miners sort by it.
-    /// </summary>
-    public double FeeRate => 4.0 * Fee / Weight;
-
     internal List<PooledTransaction> ParentList { get; }
 
     internal List<PooledTransaction> ChildList { get; } = [];

@@ -8,9 +8,6 @@ namespace Workbook.Bitcoin;
 /// <param name="Position">Its offset in the script, in bytes.</param>
 public sealed record ScriptOperation(Opcode Opcode, ReadOnlyMemory<byte> Data, int Position)
 {
-    /// <summary>Whether it only pushes an item: bytes, or a number from -1 to 16.</summary>
-    public bool IsPush => Opcode <= Opcode.OP_16;
-
     /// <summary>
     /// The name, or the bytes that are pushed in hexadecimal; a push that is longer than it need be
     /// shows how it is written.

@@ -55,32 +55,6 @@ public static class KeyValueStories
     }
 
     /// <summary>
-    /// A leader logs c1's put while it is cut off, and the next leader commits another put at the
-    /// same index. The old leader returns and applies that entry while c1 is waiting. The run fails
-    /// if c1 hears that its own put is done.
-    /// </summary>
-    /// <param name="checkEntryIsMine">
-    /// If false, the server answers any client that waits for the index.
-    /// </param>
-    public static ScenarioRun OtherEntryAtMyIndex(bool checkEntryIsMine = true)
-    {
-        // As in the labs, a new leader adds no empty entry. So its first command gets the same
-        // index as the old leader's.
-        var raft = new RaftOptions { Rules = RaftRules.All with { NoOpAtTermStart = false } };
-        var options = new KeyValueOptions { Raft = raft, LookEvery = 10.Seconds() };
-        var store = new KeyValueCluster(
-            3, 2, seed: 1, options, KeyValueRules.All with { CheckEntryIsMine = checkEntryIsMine });
-        var old = Begin(store);
-        store.Partition(old, "c1");
-        store.Put("x", "other", "c2");
-        store.Do("c1", client => client.Put("x", "mine")).RunFor(5.Milliseconds());
-        store.Heal().RunFor(0.2.Seconds());
-        var sentAway = store[old].Displaced > 0;
-        store.Get("x", "c1");
-        return Told(store, sentAway ? $"{old} sent c1 away, which asked again" : $"{old} told c1 that its put is done");
-    }
-
-    /// <summary>
     /// Tests lease-based reads when the leader's clock runs slow. In each of five rounds, the
     /// leader and a reading client are cut off, while the others elect a new leader and write. The
     /// run fails if the read is stale, which requires a slower clock than

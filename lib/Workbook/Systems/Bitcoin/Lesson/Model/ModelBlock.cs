@@ -33,11 +33,6 @@ public sealed class ModelBlock
     public TimeSpan Time => new(Ticks);
 
     /// <summary>
-    /// The time that its header claims: when it was found, unless its miner lies.
-    /// </summary>
-    public TimeSpan ClaimedTime => new(ClaimedTicks);
-
-    /// <summary>
     /// Its difficulty, which is also its expected work, relative to the first block.
     /// </summary>
     public double Difficulty { get; }

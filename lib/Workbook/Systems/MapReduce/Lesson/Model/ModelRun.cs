@@ -66,13 +66,6 @@ public sealed record ModelRun(
     ClusterModel Cluster, Workload Workload, TimeSpan Elapsed, IReadOnlyList<TaskAttempt> Attempts, ByteCounters Bytes)
     : IDisplay
 {
-    /// <summary>
-    /// The time at which all but <paramref name="rest"/> reduce tasks had finished.
-    /// </summary>
-    public TimeSpan AllButReduces(int rest) => Attempts
-        .Where(attempt => attempt is { Kind: TaskKind.Reduce, Outcome: AttemptOutcome.Completed })
-        .Select(attempt => attempt.End!.Value.SinceStart).Order().SkipLast(rest).LastOrDefault();
-
     /// <summary>The time at which the last map task finished.</summary>
     public TimeSpan MapsDone => Attempts
         .Where(attempt => attempt is { Kind: TaskKind.Map, Outcome: AttemptOutcome.Completed })
@@ -91,37 +84,10 @@ public sealed record ModelRun(
         }
     }
 
-    /// <summary>
-    /// The share of machine time, from the first task to the end, in which a machine had no task.
-    /// </summary>
-    public double IdleShare
-    {
-        get
-        {
-            var busy = Attempts.GroupBy(attempt => attempt.Worker)
-                .Sum(worker => Covered([.. worker.OrderBy(attempt => attempt.Start.Ticks)]));
-            return 1 - busy / (Elapsed.TotalSeconds * Cluster.Machines);
-        }
-    }
-
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,
         $"{Workload.Name}: {Elapsed.TotalSeconds:0} s on {Cluster.Machines:N0} machines, {LocalShare:P0} of the maps local, {BackupShare:P1} backups");
-
-    private double Covered(IReadOnlyList<TaskAttempt> attempts)
-    {
-        var (covered, until) = (0.0, 0.0);
-        foreach (var attempt in attempts)
-        {
-            var start = Math.Max(until, attempt.Start.SinceStart.TotalSeconds);
-            var end = Math.Min((attempt.End?.SinceStart ?? Elapsed).TotalSeconds, Elapsed.TotalSeconds);
-            covered += Math.Max(0, end - start);
-            until = Math.Max(until, end);
-        }
-
-        return covered;
-    }
 }
