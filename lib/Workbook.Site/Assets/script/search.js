@@ -113,8 +113,9 @@ import { element, siteFolder } from "./element.js";
 
   // Without the engine: all words must be there, headings come first.
   function plain(documents) {
-    const texts = documents.map(({ title, section, text, code }) => [title + "\n" + section, text + "\n" + code].map(part => part.toLowerCase()));
+    let texts;
     return words => {
+      texts ??= documents.map(({ title, section, text, code }) => [title + "\n" + section, text + "\n" + code].map(part => part.toLowerCase()));
       const terms = words.toLowerCase().split(/\s+/).filter(Boolean);
       const score = ([heading, body]) => terms.reduce((sum, term) => sum && (heading.includes(term) ? sum + 4 : body.includes(term) ? sum + 1 : 0), 1);
       return texts.map((text, id) => ({ id, terms, score: score(text) })).filter(found => found.score > 0).sort((a, b) => b.score - a.score);
