@@ -161,10 +161,11 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
             throw new ArgumentException("A timeout or an interval is too long for the clock: give at most 365 days.");
     }
 
-    /// <summary>Refuses a number of clients that is too small, or too large to boot.</summary>
+    /// <summary>The names c1, c2… for a number of clients.</summary>
     /// <exception cref="ArgumentException">The number is not between 1 and 1,000.</exception>
-    private protected static int CheckClients(int count) =>
-        count is >= 1 and <= 1000 ? count : throw new ArgumentException("Give at least 1 client, and at most 1,000.");
+    private protected static NodeId[] ClientNames(int count) => count is >= 1 and <= 1000
+        ? [.. Enumerable.Range(1, count).Select(number => (NodeId)$"c{number}")]
+        : throw new ArgumentException("Give at least 1 client, and at most 1,000.");
 
     /// <summary>
     /// Refuses a key or a value that would end a server, or would come back changed from a disk.
@@ -207,10 +208,7 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     /// <returns>False if the run is cut off first.</returns>
     protected internal bool Mend(params IEnumerable<NodeId> nodes)
     {
-        if (run.FaultsEnd > run.Now) RunFor(run.FaultsEnd - run.Now);
-        if (run.IsCutOff) return false;
-        Heal();
-        foreach (var node in run.Nodes) run.Resume(node.Id);
+        if (!OutlastFaults()) return false;
         run.Network.Options = new NetworkOptions { InOrder = run.Network.Options.InOrder };
         foreach (var node in nodes) Restart(node);
         return true;
@@ -231,10 +229,7 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     /// </summary>
     public virtual TSelf Quiesce()
     {
-        if (run.FaultsEnd > run.Now) RunFor(run.FaultsEnd - run.Now);
-        if (run.IsCutOff) return Self;
-        Heal();
-        foreach (var node in run.Nodes) run.Resume(node.Id);
+        if (!OutlastFaults()) return Self;
         run.Network.Options =
             run.Network.Options with { Loss = 0, Duplication = 0, Reordering = 0, AnswerReordering = 0 };
         foreach (var node in run.Nodes) Restart(node.Id);
@@ -242,6 +237,17 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
         foreach (var look in run.Operations.Where(operation => operation.IsRead)) run.Ask(look);
         AwaitAnswers(Property.Answered, run.Unanswered, Patience);
         return Self;
+    }
+
+    /// <summary>Waits for the planned faults, heals all cuts, and resumes paused nodes.</summary>
+    /// <returns>False if the run is cut off first.</returns>
+    private bool OutlastFaults()
+    {
+        if (run.FaultsEnd > run.Now) RunFor(run.FaultsEnd - run.Now);
+        if (run.IsCutOff) return false;
+        Heal();
+        foreach (var node in run.Nodes) run.Resume(node.Id);
+        return true;
     }
 
     /// <summary>Waits until nothing is missing. Every answer renews the patience.</summary>

@@ -140,12 +140,12 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     }
 
     /// <summary>Boots clients c1, c2…; a system does so when its servers are up.</summary>
-    /// <param name="count">The number of clients.</param>
+    /// <param name="count">The number of clients, from 1 to 1,000.</param>
     /// <param name="client">Builds a new client at every boot.</param>
     /// <param name="script">The script that each client runs at boot; none by default.</param>
     protected void AddClients(int count, Func<StoreClient> client, Func<StoreClient, Task>? script = null)
     {
-        for (var number = 1; number <= count; number++) AddClient($"c{number}", client, script);
+        foreach (var name in ClientNames(count)) AddClient(name, client, script);
     }
 
     /// <summary>Boots one client, for a system whose clients differ or have other names.</summary>

@@ -93,7 +93,7 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
             throw new ArgumentException("At least one server is needed; each one more survives one more crash.");
         _server = server;
         var first = new Configuration(1, [.. Enumerable.Range(1, servers).Select(number => new NodeId($"s{number}"))]);
-        NodeId[] told = [.. Enumerable.Range(1, clients).Select(number => new NodeId($"c{number}"))];
+        var told = ClientNames(clients);
         Run.Add(Master, () => _master = master(first, told));
         foreach (var name in first.Servers) Add(name, first);
         AddClients(clients, () => client(first));

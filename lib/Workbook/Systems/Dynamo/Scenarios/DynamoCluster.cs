@@ -50,7 +50,6 @@ public sealed partial class DynamoCluster : Cluster<DynamoCluster>
         NetworkOptions? network)
         : base(new Simulation(seed ?? 1UL, network))
     {
-        CheckClients(clients);
         (_rules, Options) = (rules ?? DynamoRules.All, options ?? new DynamoOptions());
         if (Options.Mistake(names.Count) is { } mistake) throw new ArgumentException(mistake);
         CheckWaits(Options.Timeout, Options.HandOffEvery, Options.CompareEvery, Options.GossipEvery);
@@ -58,7 +57,7 @@ public sealed partial class DynamoCluster : Cluster<DynamoCluster>
         foreach (var (place, name) in names.Index())
             Record(name, Options.Tokens is null ? [(place + 0.5) / names.Count] : RandomPositions(name));
 
-        Clients = [.. Enumerable.Range(1, clients).Select(number => (NodeId)$"c{number}")];
+        Clients = ClientNames(clients);
         List<NodeId> contacts = [.. names.Index().OrderBy(node => node.Index % 2).Select(node => node.Item)];
         foreach (var (place, client) in Clients.Index())
         {

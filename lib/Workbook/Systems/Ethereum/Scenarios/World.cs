@@ -252,7 +252,7 @@ public sealed class World : Cluster<World>
 
     private static NodeId[] Numbered(int nodes)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(nodes, 1);
+        if (nodes < 1) throw new ArgumentException("Give 1 node or more.");
         return [.. Enumerable.Range(1, nodes).Select(number => (NodeId)$"n{number}")];
     }
 

@@ -42,7 +42,7 @@ public sealed class MultiPaxosCluster : StoreCluster<MultiPaxosCluster>
         Run.View = PaxosPictures.StoreView;
         foreach (var (place, name) in names.Index())
             Run.Add(name, () => new MultiPaxosServer(names, new(place + 1, servers), rules, options));
-        AddClients(CheckClients(clients), () => new MultiPaxosClient(names, options));
+        AddClients(clients, () => new MultiPaxosClient(names, options));
     }
 
     /// <inheritdoc/>

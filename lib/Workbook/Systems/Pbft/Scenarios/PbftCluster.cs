@@ -118,7 +118,4 @@ public sealed class PbftCluster : StoreCluster<PbftCluster>
     internal NodeId Known(NodeId replica) => Servers.Contains(replica)
         ? replica
         : throw new ArgumentException($"There is no replica {replica}: name one of r0 to {Servers[^1]}.");
-
-    private static NodeId[] ClientNames(int count) =>
-        [.. Enumerable.Range(1, CheckClients(count)).Select(number => (NodeId)$"c{number}")];
 }

@@ -17,7 +17,7 @@ internal sealed class LockCluster : Cluster<LockCluster>
     public LockCluster(Simulation run, int clients, RpcRules? rules = null)
         : base(run)
     {
-        _clients = [.. Enumerable.Range(1, clients).Select(number => (NodeId)$"c{number}")];
+        _clients = ClientNames(clients);
         run.View = RpcPictures.View with
         {
             Title = "A lock with versions",
