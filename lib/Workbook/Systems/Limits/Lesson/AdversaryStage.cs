@@ -65,6 +65,9 @@ public abstract class AdversaryStage<TCluster, TRules> : SystemStage<TCluster, T
 
     private protected Adversary Adversary { get; private set; } = null!;
 
+    /// <summary>The numbers of the rounds that have ended without a decision.</summary>
+    private protected HashSet<long> Spoiled { get; } = [];
+
     /// <summary>Whether the reader has played without the script's help.</summary>
     private protected bool IsByHand => _plays == 0;
 
@@ -93,12 +96,15 @@ public abstract class AdversaryStage<TCluster, TRules> : SystemStage<TCluster, T
         return cluster;
     }
 
+    private protected static TileView AsSpoiled(TileView round) =>
+        round with { Note = "spoiled", Hue = Hue.Gold, Finality = Finality.Final };
+
     /// <summary>A scoreboard with the safety property, and the adversary's score.</summary>
-    private protected Scoreboard ScoreOf(string safety, int spoiled, string rounds) => new(
+    private protected Scoreboard ScoreOf(string safety, string rounds) => new(
         safety,
         Broken is null,
         ($"{Adversary.Held.Count}", "held"),
-        ($"{spoiled}", $"{rounds} spoiled"));
+        ($"{Spoiled.Count}", $"{rounds} spoiled"));
 
     /// <summary>Boots the cluster, with its first attempt under way.</summary>
     private protected abstract TCluster Begin(Schedule schedule, TRules rules);

@@ -11,7 +11,6 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
     private const int NumbersShown = 4;
 
     private readonly List<(long Number, NodeId Proposer)> _tries = [(1, "p1")];
-    private readonly HashSet<long> _spoiled = [];
 
     protected internal override string Title => "Can you stop Paxos?";
 
@@ -58,7 +57,7 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
             }),
     ];
 
-    protected internal override Scoreboard Score => ScoreOf("At most one value is chosen.", _spoiled.Count, "tries");
+    protected internal override Scoreboard Score => ScoreOf("At most one value is chosen.", "tries");
 
     protected internal override string Cast => "p1 p2 a1 a2 a3";
 
@@ -96,7 +95,7 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
                 """,
             Missed = () => Disqualified ?? (Cluster.Chosen == Alice ? "Alice is chosen, and that is final." : null),
         },
-        new("spoil five tries before a value is chosen", () => IsByHand && _spoiled.Count >= 5)
+        new("spoil five tries before a value is chosen", () => IsByHand && Spoiled.Count >= 5)
         {
             Hint = "Hold each “accept”, and release it when it turns grey. Pause if you need time.",
             Lesson = "You could go on for ever. Each failed try makes a proposer start another, and that one gives "
@@ -179,7 +178,7 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
         if (record.Kind != TraceKind.Delivered) return null;
         if (Observer.Chosen is [.., var chosen])
             return Once($"Two of three acceptors have accepted {chosen.Value}: a decision.");
-        var spoiled = _tries.Where(IsSpoiled).Select(attempt => attempt.Number).Where(_spoiled.Add).ToList();
+        var spoiled = _tries.Where(IsSpoiled).Select(attempt => attempt.Number).Where(Spoiled.Add).ToList();
         return spoiled is [.., var last]
             ? $"Number {last} is spoiled: its messages have arrived, and nothing is chosen."
             : null;
@@ -239,7 +238,7 @@ public sealed class PaxosAdversaryStage() : AdversaryStage<PaxosCluster, PaxosRu
             return tile with { Finality = Finality.Final, IsRinged = Broken is not null };
         }
 
-        return _spoiled.Contains(number) ? tile with { Note = "spoiled", Hue = Hue.Gold, Finality = Finality.Final }
+        return Spoiled.Contains(number) ? AsSpoiled(tile)
             : Observer.Chosen is [] ? tile with { Note = "open", Finality = Finality.Tentative }
             : tile with { Note = "too late", Hue = Hue.Grey };
     }

@@ -10,7 +10,6 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
 {
     private const int TermsShown = 4;
 
-    private readonly HashSet<long> _spoiled = [];
     private readonly List<(long Term, NodeId Leader)> _wins = [];
     private long _term = 1;
 
@@ -59,7 +58,7 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
             }),
     ];
 
-    protected internal override Scoreboard Score => ScoreOf("No term has two leaders.", _spoiled.Count, "terms");
+    protected internal override Scoreboard Score => ScoreOf("No term has two leaders.", "terms");
 
     protected internal override string Cast => "s1 s2 s3";
 
@@ -72,7 +71,7 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("spoil one term", () => IsByHand && _spoiled.Count > 0)
+        new("spoil one term", () => IsByHand && Spoiled.Count > 0)
         {
             Hint = "A term counts when nobody can win it any more, and all its messages have arrived.",
             Lesson = "A vote counts only in its own term. You have lost no message, and yet the election has failed.",
@@ -83,7 +82,7 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
                 """,
             Missed = () => Disqualified,
         },
-        new("spoil five terms before anybody leads", () => IsByHand && _spoiled.Count >= 5 && _wins is [])
+        new("spoil five terms before anybody leads", () => IsByHand && Spoiled.Count >= 5 && _wins is [])
         {
             Hint = "Hold the votes of each term, and release them when they turn grey. Pause if you need time.",
             Lesson = "Five terms or five million: each ends in the position in which it began. Random timeouts don't "
@@ -171,7 +170,7 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
         }
 
         if (record is not { Kind: TraceKind.Delivered, Message: RaftMessage }) return null;
-        var spoiled = Enumerable.Range(1, (int)_term).Where(term => IsSpoiled(term) && _spoiled.Add(term)).ToList();
+        var spoiled = Enumerable.Range(1, (int)_term).Where(term => IsSpoiled(term) && Spoiled.Add(term)).ToList();
         return spoiled is [.., var last]
             ? $"Term {last} is spoiled: all its messages have arrived, and nobody has won."
             : null;
@@ -199,7 +198,7 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
     private bool IsOpen(long term) =>
         Cluster.Up.Any(server => server.CurrentTerm == term && server.Role != Role.Follower);
 
-    private bool IsSpoiled(long term) => !_spoiled.Contains(term) && !IsOpen(term)
+    private bool IsSpoiled(long term) => !Spoiled.Contains(term) && !IsOpen(term)
         && !_wins.Exists(win => win.Term == term)
         && Cluster.Up.All(server => server.CurrentTerm >= term)
         && !Outstanding.Any(message => ((RaftMessage)message).Term == term);
@@ -212,7 +211,7 @@ public sealed class RaftAdversaryStage() : AdversaryStage<RaftCluster, RaftRules
         if (leaders is [_, ..])
             return tile with { Note = Words.List(leaders), Finality = Finality.Final, IsRinged = true };
         if (term > _term) return tile with { Note = "not begun", Hue = Hue.Grey, IsHatched = true };
-        if (_spoiled.Contains(term)) return tile with { Note = "spoiled", Hue = Hue.Gold, Finality = Finality.Final };
+        if (Spoiled.Contains(term)) return AsSpoiled(tile);
         return tile with { Note = IsOpen(term) ? "open" : "undelivered", Finality = Finality.Tentative };
     }
 }
