@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -15,8 +16,10 @@ internal sealed record Copy(SubmittedFile File, string Place, IReadOnlyList<Subm
 /// Finds the copies of a class in a submission. Students hand in the skeleton beside their work,
 /// keep backups, and declare a class again in a later cell.
 /// </summary>
-internal static class Copies
+internal static partial class Copies
 {
+    private const string NoCSharp = "meta|markdown|fsharp|pwsh|javascript|html|mermaid|sql|kql|http|value";
+
     /// <summary>The copies, the most promising one first. Equal copies count as one.</summary>
     /// <exception cref="SubmissionException">There is none.</exception>
     internal static List<Copy> Of(string name, IReadOnlyList<SubmittedFile> files, GradedLab lab)
@@ -53,9 +56,12 @@ internal static class Copies
     /// <exception cref="NotebookException">The notebook is damaged.</exception>
     internal static List<SubmittedFile> CellsOf(SubmittedFile notebook)
     {
-        var cells = NotebookJson.Cells(notebook.Name, NotebookJson.Parse(notebook.Name, notebook.Text));
-        return [.. new Notebook(notebook.Name, cells).CellsToRun()
-            .Select((cell, index) => new SubmittedFile($"{notebook.Name}, code cell {index + 1}", cell.Source))];
+        var (name, text) = notebook;
+        var sources = DibCell().Matches(text) is [{ Index: 0 }, ..] dib
+            ? dib.Where(cell => cell.Groups["csharp"].Success).Select(cell => cell.Groups["source"].Value)
+            : new Notebook(name, NotebookJson.Cells(name, NotebookJson.Parse(name, text))).CellsToRun()
+                .Select(cell => cell.Source);
+        return [.. sources.Select((source, index) => new SubmittedFile($"{name}, code cell {index + 1}", source))];
     }
 
     private static List<(Copy Copy, ClassDeclarationSyntax Class)> InCode(string name, SubmittedFile file) =>
@@ -87,4 +93,10 @@ internal static class Copies
         code.Text.Contains(name, StringComparison.Ordinal)
             ? Declarations(CSharpSyntaxTree.ParseText(code.Text, StudentProject.Parsing), name).FirstOrDefault()
             : null;
+
+    /// <summary>A cell of Polyglot Notebooks' own format, which begins with its language.</summary>
+    [GeneratedRegex(
+        $@"^#!((?<csharp>csharp)|{NoCSharp})\s*\n(?<source>.*?)(?=^#!(csharp|{NoCSharp})\s*$|\z)",
+        RegexOptions.Multiline | RegexOptions.Singleline)]
+    private static partial Regex DibCell();
 }

@@ -39,7 +39,7 @@ internal sealed partial record HandedFile(string Path, Func<Stream> Open)
     {
         "" => FileKind.Other,
         "cs" or "csx" => FileKind.Code,
-        "ipynb" => FileKind.Notebook,
+        "ipynb" or "dib" => FileKind.Notebook,
         "csproj" or "props" => FileKind.Project,
         _ => FileKind.Archive,
     };
@@ -55,7 +55,7 @@ internal sealed partial record HandedFile(string Path, Func<Stream> Open)
 
     /// <summary>Browsers and mail programs add endings: <c>lab.ipynb (1).json</c>.</summary>
     [GeneratedRegex(
-        @"\.(?:(?<kind>csx?|ipynb)(?:(?: ?\(\d+\)|-\d+)?\.(?:json|txt))?"
+        @"\.(?:(?<kind>csx?|ipynb|dib)(?:(?: ?\(\d+\)|-\d+)?\.(?:json|txt))?"
         + @"|(?<kind>csproj|props|zip|tar\.gz|tgz|tar|rar|7z|tar\.xz|tar\.bz2))$",
         RegexOptions.IgnoreCase)]
     private static partial Regex Ending();

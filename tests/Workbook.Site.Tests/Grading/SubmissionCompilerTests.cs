@@ -43,6 +43,15 @@ public sealed class SubmissionCompilerTests
     public void Cells_mean_what_they_mean_in_the_kernel(string answer, params string[] cells) =>
         Assert.Equal("42", Answer(Compile(("lab.ipynb", Classroom.Cells([.. cells, Answering(answer)])))));
 
+    [Theory]
+    [InlineData("\n")]
+    [InlineData("\r\n")]
+    public void Only_the_CSharp_cells_of_a_dib_file_count(string lineEnd) => Assert.Equal("42", Answer(Compile((
+        "lab.dib",
+        string.Join(
+            "\n\n", "#!meta", "{}", "#!csharp", "const int Low = 42;", "#!markdown", "const int Low = 1;",
+            "#!csharp", "#!time", Answering("Low")).ReplaceLineEndings(lineEnd)))));
+
     [Fact]
     public void Cells_after_the_tests_change_nothing() => Assert.Equal("42", Answer(Compile((
         "lab.ipynb",
