@@ -114,9 +114,10 @@ public sealed partial class RenderedSiteTests
     }
 
     [Fact]
-    public async Task A_handout_has_the_code_that_is_not_folded()
+    public async Task A_handout_has_the_code_that_is_not_folded_and_squeezes_nothing()
     {
         await using var open = await VisitAsync("05-raft.html");
+        await open.Page.SetViewportSizeAsync(680, 1000);
         await open.Page.EvaluateAsync("dispatchEvent(new Event('beforeprint'))");
         await open.Page.EmulateMediaAsync(new() { Media = Media.Print });
 
@@ -124,6 +125,9 @@ public sealed partial class RenderedSiteTests
 
         Assert.Contains("var cluster = new RaftCluster(", text);
         Assert.DoesNotMatch("ElectionStage|Show the code", text);
+        Assert.Empty(await open.Page.Locator(".cell:has(.wb-table):visible, h1 + p").EvaluateAllAsync<string[]>(
+            "boxes => boxes.filter(box => box.clientWidth < 640 || box.scrollWidth > box.clientWidth)"
+            + ".map(box => box.innerText)"));
     }
 
     [Fact]
