@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Pages;
@@ -12,7 +13,7 @@ namespace Workbook.Site.Pages;
 /// <param name="Elapsed">Real time its cells took; null when they were not run.</param>
 /// <param name="Failure">One sentence when the notebook could not be read or run at all; otherwise
 /// null.</param>
-public sealed record LecturePage(
+public sealed partial record LecturePage(
     LectureCard Card,
     IReadOnlyList<PageBlock> Blocks,
     IReadOnlyList<Heading> Contents,
@@ -63,9 +64,9 @@ public sealed record LecturePage(
                 .TakeWhile(block =>
                     block is TextBlock { Kind: null } or CodeCellBlock { IsInputRemoved: true, Outputs.Count: 0 })
                 .ToList();
-            var paragraphs = above.OfType<TextBlock>().Sum(text => text.Html.AsSpan().Count("<p>"));
+            var html = string.Concat(above.OfType<TextBlock>().Select(text => text.Html));
             var isStageNext = Blocks.ElementAtOrDefault(above.Count) is CodeCellBlock { HasStage: true };
-            return HasHeading && isStageNext && paragraphs <= 1 ? above.Count : 0;
+            return HasHeading && isStageNext && TitleAndByline().IsMatch(html) ? above.Count : 0;
         }
     }
 
@@ -78,6 +79,10 @@ public sealed record LecturePage(
         DeeperBlock section => All(section.Blocks),
         _ => [block],
     });
+
+    /// <summary>Headings, and perhaps a paragraph in italics. Other text needs room.</summary>
+    [GeneratedRegex(@"\A(<h\d.*\n)+(<p><em>(?s:(?!</p>).)*</em></p>\n)?(<h\d.*\n)*\z")]
+    private static partial Regex TitleAndByline();
 }
 
 /// <summary>One block of a page: a cell, or several cells folded together.</summary>

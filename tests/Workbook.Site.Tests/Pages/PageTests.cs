@@ -53,13 +53,18 @@ public sealed partial class PageTests
     }
 
     [Theory]
-    [InlineData("## Word count", true)]
-    [InlineData("A paragraph that needs the column.", false)]
-    public async Task Above_an_opening_stage_only_title_paper_and_heading_share_a_row(string text, bool isRow)
+    [InlineData("*Lecture 1.*", "## Word count", true)]
+    [InlineData("*Lecture 1.\nA paper.*", "## Word count", true)]
+    [InlineData("", "## Word count", true)]
+    [InlineData("*Lecture 1.*", "A paragraph that needs the column.", false)]
+    [InlineData("An introduction, which a phone would cut off.", "## Word count", false)]
+    [InlineData("- a goal\n- another", "## Word count", false)]
+    public async Task Above_an_opening_stage_only_title_paper_and_heading_share_a_row(
+        string first, string text, bool isRow)
     {
         var html = await Rendering.HtmlAsync(Notebook(
             "01-sample",
-            (Text("# MapReduce\n\n*Lecture 1.*"), null),
+            (Text($"# MapReduce\n\n{first}"), null),
             (Code("setup", "using System;", "remove-cell"), Ran("setup")),
             (Text(text), null),
             (Code("stage", "stage"), Ran("stage", Shown(("text/html", "<div class=\"wb-stage\"></div>"))))));
