@@ -36,7 +36,7 @@ internal sealed class GradeCommand
 
     private readonly Option<string[]> _points = new("--points")
     {
-        Description = "Points for parts or tests, as in 2A=20,TestFigure8=5. Any other test has one point.",
+        Description = "Points for parts or tests, as in \"2A=20,TestFigure8=5\". Any other test has one point.",
         HelpName = "NAME=N",
     };
 
