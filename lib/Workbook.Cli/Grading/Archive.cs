@@ -12,6 +12,9 @@ internal static class Archive
 {
     private const int MostEntries = 200_000;
 
+    /// <summary>A name can be a bomb, too: it may have any length, and it packs well.</summary>
+    private const int LongestPath = 1000;
+
     /// <summary>Goes through the entries. Each can be opened only while it is taken.</summary>
     /// <param name="name">The archive's name, for a sentence.</param>
     /// <param name="stream">The archive. It must be able to seek.</param>
@@ -72,8 +75,15 @@ internal static class Archive
 
     private static HandedFile? Checked(string name, HandedFile entry)
     {
+        if (entry.Path.Length > LongestPath)
+        {
+            return HandedFile.Spoiled(
+                entry.Path[..LongestPath], TooLarge(name, $"{LongestPath} characters in a path").Message);
+        }
+
         var path = entry.Path.Replace('\\', '/');
         var steps = path.Split('/', StringSplitOptions.RemoveEmptyEntries).Where(step => step != ".").ToList();
+        if (steps.Count == 0) return null;
         if (steps.Contains("..") || path is ['/', _, ..] or [_, ':', '/', ..])
         {
             // The problem goes to the folder in which the path starts.
@@ -83,7 +93,7 @@ internal static class Archive
                 $"{name} has a path that leaves its folder ({entry.Path}); pack the files again.");
         }
 
-        return steps.Count == 0 || path.EndsWith('/') || steps.Any(HandedFile.IsSkipped)
+        return path.EndsWith('/') || steps.Any(HandedFile.IsSkipped)
             ? null
             : entry with { Path = string.Join('/', steps) };
     }
@@ -112,6 +122,7 @@ internal static class Archive
         using var tar = new TarReader(stream, leaveOpen: true);
         while (tar.GetNextEntry() is { } entry)
         {
+            unpacked?.Expect(entry.Length);
             if (entry.EntryType is not (TarEntryType.RegularFile or TarEntryType.V7RegularFile)) continue;
             var path = (entry.Name.Contains('\ufffd') ? unpacked?.NameInHeader() : null) ?? entry.Name;
             yield return new(path, () => entry.DataStream ?? Stream.Null);
@@ -127,16 +138,24 @@ internal static class Archive
     {
         private const int NameLength = 100;
 
+        /// <summary>.NET keeps a header in memory, however long it is.</summary>
+        private const int LongestHeader = 16 << 20;
+
         private readonly byte[] _header = new byte[512];
         private long _count;
+        private long _nextHeader;
 
         public override int Read(byte[] buffer, int offset, int count)
         {
             var read = base.Read(buffer, offset, count);
             for (var at = Math.Max(0, read - _header.Length); at < read; at++)
                 _header[(_count + at) % _header.Length] = buffer[offset + at];
-            return (_count += read) <= mostBytes ? read : throw TooLarge(name, ByteSize.Text(mostBytes));
+            if ((_count += read) > mostBytes) throw TooLarge(name, ByteSize.Text(mostBytes));
+            return _count - _nextHeader <= LongestHeader ? read : throw new InvalidDataException();
         }
+
+        /// <summary>Notes that a header has ended, and that so many bytes of data follow.</summary>
+        internal void Expect(long length) => _nextHeader = _count + length;
 
         /// <summary>Null when the name is too long for the header.</summary>
         internal string? NameInHeader() => Array.IndexOf(_header, (byte)0) is > 0 and < NameLength and var end

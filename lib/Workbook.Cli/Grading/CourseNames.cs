@@ -28,9 +28,16 @@ internal sealed record Student(
 /// <param name="Student">The author.</param>
 /// <param name="File">The name that the student gave the file; empty for a folder.</param>
 /// <param name="Attempt">The time of the attempt, where a download may have several.</param>
-internal sealed record CourseName(Student Student, string File, string Attempt);
+/// <param name="Sender">
+/// Blackboard's name up to the user name's end. It tells <c>ann_li</c> from <c>wei_li</c>.
+/// </param>
+internal sealed record CourseName(Student Student, string File, string Attempt, string Sender = "");
 
 /// <summary>Reads the names that course systems give to files and folders.</summary>
+/// <remarks>
+/// A student chooses the end of such a name, and could make it look like another student's. So each
+/// pattern takes the shortest beginning that fits.
+/// </remarks>
 internal static partial class CourseNames
 {
     private static readonly (CourseSystem System, Regex Pattern)[] Patterns =
@@ -40,14 +47,20 @@ internal static partial class CourseNames
         (CourseSystem.Canvas, Canvas()),
     ];
 
+    /// <summary>The system whose pattern fits the most names of a download.</summary>
+    internal static CourseSystem Likeliest(IReadOnlyList<string> names) =>
+        Patterns.MaxBy(known => names.Count(known.Pattern.IsMatch)).System;
+
     /// <summary>Null when no course system made this name.</summary>
-    internal static CourseName? Read(string name)
+    /// <param name="name">The name of a file or a folder.</param>
+    /// <param name="likeliest">The system that counts if the name fits several.</param>
+    internal static CourseName? Read(string name, CourseSystem likeliest = CourseSystem.None)
     {
-        foreach (var (system, pattern) in Patterns)
+        foreach (var (system, pattern) in Patterns.OrderBy(known => known.System != likeliest))
         {
             if (pattern.Match(name) is not { Success: true, Groups: var parts }) continue;
             var student = new Student(parts["name"].Value, parts["number"].Value, parts["late"].Success, system);
-            return new(student, parts["file"].Value, parts["attempt"].Value);
+            return new(student, parts["file"].Value, parts["attempt"].Value, parts["sender"].Value);
         }
 
         return null;
@@ -63,11 +76,12 @@ internal static partial class CourseNames
     private static partial Regex Canvas();
 
     /// <summary><c>Ada King_7_assignsubmission_file_</c>, as a folder or before a file.</summary>
-    [GeneratedRegex(@"^(?<name>.+)_(?<number>\d+)_assignsubmission_(?:file|onlinetext)_?(?<file>.*)$")]
+    [GeneratedRegex(@"^(?<name>.+?)_(?<number>\d+)_assignsubmission_(?:file|onlinetext)_?(?<file>.*)$")]
     private static partial Regex Moodle();
 
     /// <summary><c>Lab_ada_attempt_2026-03-01-23-59-00_MyRaft.cs</c>, and its receipt.</summary>
-    [GeneratedRegex(@"^.+_(?<number>(?<name>[^_]+))_[^_]+_(?<attempt>\d{4}(?:-\d\d){5})(?:_(?<file>.+)|\.txt)$")]
+    [GeneratedRegex(
+        @"^(?<sender>.+?_(?<number>(?<name>[^_]+)))_[^_]+_(?<attempt>\d{4}(?:-\d\d){5})(?:_(?<file>.+)|\.txt)$")]
     private static partial Regex Blackboard();
 
     /// <summary><c>1001-77 - Ada Lovelace - Mar 1, 2026 1159 PM - MyRaft.cs</c></summary>

@@ -56,7 +56,7 @@ internal sealed class Grader(GradeSettings settings, Sandbox sandbox, Progress? 
         }
         catch (SubmissionException error)
         {
-            return new(submission.Student, new([], null, SubmissionProcess.Line(error.Message), notes));
+            return new(submission.Student, new([], null, error.Message, notes));
         }
     }
 

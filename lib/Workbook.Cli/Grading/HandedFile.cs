@@ -1,3 +1,6 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 
 namespace Workbook.Cli.Grading;
@@ -14,9 +17,19 @@ internal enum FileKind
 }
 
 /// <summary>A text, by its path within the submission.</summary>
-internal sealed record SubmittedFile(string Name, string Text)
+internal sealed record SubmittedFile(string Name, [property: JsonConverter(typeof(Base64Text))] string Text)
 {
     internal FileKind Kind => HandedFile.KindOf(Name);
+}
+
+/// <summary>JSON's escapes could make a text six times as long, and fill the memory.</summary>
+internal sealed class Base64Text : JsonConverter<string>
+{
+    public override string Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        Encoding.UTF8.GetString(reader.GetBytesFromBase64());
+
+    public override void Write(Utf8JsonWriter writer, string value, JsonSerializerOptions options) =>
+        writer.WriteBase64StringValue(Encoding.UTF8.GetBytes(value));
 }
 
 /// <summary>A file in a folder or in an archive, which is not read yet.</summary>

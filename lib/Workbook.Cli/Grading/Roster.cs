@@ -10,7 +10,7 @@ internal static partial class Roster
     private const string GradescopeList = "submission_metadata.yml";
 
     /// <summary>Whether a file says who the students are.</summary>
-    internal static bool Describes(string name) => name == GradescopeList || IsReceipt(name);
+    internal static bool Describes(string name) => name == GradescopeList || IsReceipt(CourseNames.Read(name));
 
     /// <summary>The submissions, and the names of the files that belong to nobody.</summary>
     internal static (List<Submission> Submissions, List<string> Strays) Of(List<HandedFile> files)
@@ -18,11 +18,13 @@ internal static partial class Roster
         var known = Submitters(files.Find(file => file.Path == GradescopeList));
         var prefixes = files.Where(file => file.Path == file.Top).Select(file => Prefix(file.Path)).OfType<string>()
             .OrderByDescending(prefix => prefix.Length).ToList();
+        var system = CourseNames.Likeliest([.. files.Select(file => file.Top).Distinct()]);
         var groups = files
             .Where(file => file.Path != GradescopeList && (!HandedFile.IsSkipped(file.Top) || HasCode(file)))
-            .Select(file => (File: file, Name: CourseNames.Read(file.Top) ?? Plain(file, prefixes)))
-            .GroupBy(entry => entry.Name.Student with { IsLate = false })
-            .ToLookup(group => group.Key.System != CourseSystem.None || group.Any(entry => IsWork(entry.File)));
+            .Select(file => (File: file, Name: CourseNames.Read(file.Top, system) ?? Plain(file, prefixes)))
+            .GroupBy(entry => (Student: entry.Name.Student with { IsLate = false }, entry.Name.Sender))
+            .ToLookup(group =>
+                group.Key.Student.System != CourseSystem.None || group.Any(entry => IsWork(entry.File)));
         return (
             [
                 .. groups[true].Select(group => Latest([.. group], known))
@@ -45,7 +47,7 @@ internal static partial class Roster
         var last = attempts[^1];
         var student = entries[0].Name.Student with { IsLate = last.Any(entry => entry.Name.Student.IsLate) };
         student = known.GetValueOrDefault(student.Name, student);
-        if (last.Select(entry => entry.File).FirstOrDefault(file => IsReceipt(file.Path)) is { } receipt
+        if (last.FirstOrDefault(entry => IsReceipt(entry.Name)).File is { } receipt
             && NameOnReceipt().Match(Text(receipt)) is { Success: true } line)
         {
             student = student with { Name = line.Groups["name"].Value, Number = line.Groups["user"].Value };
@@ -90,8 +92,7 @@ internal static partial class Roster
             ? parts["prefix"].Value
             : null;
 
-    private static bool IsReceipt(string name) =>
-        CourseNames.Read(name) is { Student.System: CourseSystem.Blackboard, File: "" };
+    private static bool IsReceipt(CourseName? name) => name is { Student.System: CourseSystem.Blackboard, File: "" };
 
     /// <summary>The students behind Gradescope's folders. A team is one submission.</summary>
     private static Dictionary<string, Student> Submitters(HandedFile? list)

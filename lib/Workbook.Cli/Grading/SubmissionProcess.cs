@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text;
 using System.Text.Json;
 using Workbook.Site.Running;
 using Workbook.Site.Running.Host;
@@ -75,7 +76,7 @@ internal sealed class SubmissionProcess : IAsyncDisposable
         }
         catch (SubmissionException error)
         {
-            return (result with { Problem = Line(error.Message), IsDoubtful = process._hasDied }, copies);
+            return (result with { Problem = error.Message, IsDoubtful = process._hasDied }, copies);
         }
         catch (InvalidDataException)
         {
@@ -100,12 +101,16 @@ internal sealed class SubmissionProcess : IAsyncDisposable
     }
 
     /// <summary>
-    /// One line of limited length, without characters that would steer a terminal.
+    /// One line of limited length, without characters that would steer a terminal or reverse the
+    /// text behind them.
     /// </summary>
     internal static string Line(string text) =>
         string.Concat(text.EnumerateRunes().Take(LongestSentence)
-            .Select(letter => System.Text.Rune.IsControl(letter) ? " " : letter.ToString()))
+            .Select(letter => Steers(letter) ? " " : letter.ToString()))
         + (text.EnumerateRunes().Skip(LongestSentence).Any() ? "…" : "");
+
+    private static bool Steers(Rune letter) =>
+        Rune.IsControl(letter) || letter.Value is (>= 0x2028 and <= 0x202e) or (>= 0x2066 and <= 0x2069);
 
     private async Task AskAsync()
     {

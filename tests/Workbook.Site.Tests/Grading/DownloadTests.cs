@@ -1,6 +1,7 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text;
+using System.Text.Json;
 using Workbook.Cli.Grading;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Tests.Running;
@@ -31,6 +32,9 @@ public sealed class DownloadTests : IDisposable
     [InlineData(
         "ada|ada||new.cs",
         "Lab 2_ada_attempt_2026-03-01-10-00-00_old.cs", "Lab 2_ada_attempt_2026-03-02-09-00-00_new.cs")]
+    [InlineData(
+        "li|li||a.cs; li|li||b.cs",
+        "Lab_ann_li_attempt_2026-03-01-10-00-00_a.cs", "Lab_wei_li_attempt_2026-03-02-09-00-00_b.cs")]
     [InlineData("Ada King|12||a.cs", "12-77 - Ada King - Mar 1, 2026 1159 PM - a.cs")]
     [InlineData("ada|1001||a.cs; bob|1002||a.cs", "all/ada_1001_501_a.cs", "all/bob_1002_502_a.cs")]
     [InlineData(
@@ -46,6 +50,37 @@ public sealed class DownloadTests : IDisposable
         foreach (var path in paths) _folder.Write($"class/{path}", "code");
 
         Assert.Equal(expected, Summary("class"));
+    }
+
+    [Theory]
+    [InlineData("{0}_{1}_501_{2}")]
+    [InlineData("{0}_{1}_assignsubmission_file_{2}")]
+    [InlineData("Lab_{0}_attempt_2026-03-01-10-00-00_{2}")]
+    [InlineData("{1}-77 - {0} - Mar 1, 2026 1159 PM - {2}")]
+    public void No_name_of_a_file_gives_it_to_another_student(string form)
+    {
+        string[] forged =
+        [
+            "ada_11_502_a.cs", "ada_11_assignsubmission_file_a.cs", "x_ada_attempt_2099-01-01-00-00-00_a.cs",
+            "x_ada_attempt_2099-01-01-00-00-00.txt", "11-77 - ada - Mar 2, 2099 1159 PM - a.cs",
+        ];
+        _folder.Write($"class/{string.Format(null, form, "ada", 11, "a.cs")}", "Ada's");
+        foreach (var name in forged) _folder.Write($"class/{string.Format(null, form, "eve", 12, name)}", "Eve's");
+
+        using var download = Download.Open(PathOf("class"));
+
+        Assert.Equal(["ada", "eve"], download.Submissions.Select(submission => submission.Student.Name));
+        Assert.Equal("Ada's", Assert.Single(download.Submissions[0].Read().Files).Text);
+    }
+
+    [Fact]
+    public void Of_two_files_with_one_name_the_grader_reads_the_one_that_unpacking_leaves()
+    {
+        File.WriteAllBytes(PathOf("ada.zip"), Zip(("a.cs", "hidden"u8.ToArray()), ("a.cs", Code)));
+
+        using var download = Download.Open(PathOf("ada.zip"), isOneStudent: true);
+
+        Assert.Equal(Raft, Assert.Single(download.Submissions[0].Read().Files).Text);
     }
 
     [Fact]
@@ -94,7 +129,9 @@ public sealed class DownloadTests : IDisposable
             ("deep.zip", Enumerable.Range(0, 5).Aggregate(Zip(("a.cs", Code)), (inner, _) => Zip(("a.zip", inner)))),
             ("eve/../ada.cs", Code),
             ("flipped.zip", flipped),
-            ("leaves.zip", Zip(("a.cs", Code), ("../../a.cs", Code))),
+            ("header.tgz", Tar((new string('a', 17 << 20), Code))),
+            ("leaves.zip", Zip(("a.cs", Code), ("../../\e[2J\u202ea.cs", Code))),
+            ("long.tgz", Tar((new string('a', 2000) + ".cs", Code))),
             ("rar.rar", "Rar!"u8.ToArray()),
             ("text.zip", Code)));
 
@@ -106,11 +143,25 @@ public sealed class DownloadTests : IDisposable
                 "deep|||The submission has too many archives inside each other",
                 "eve|||class.zip has a path that leaves its folder (eve/../ada.cs)",
                 "flipped|||flipped.zip is damaged or has a password",
-                "leaves|||leaves.zip has a path that leaves its folder (../../a.cs)",
+                "header|||header.tgz is damaged or has a password",
+                "leaves|||leaves.zip has a path that leaves its folder (../../ [2J a.cs)",
+                "long|||long.tgz holds more than 1000 characters in a path",
                 "rar|||rar.rar is no zip or tar.gz file",
                 "text|||text.zip is damaged or has a password",
             ],
             Summary("class.zip").Split("; "));
+    }
+
+    [Fact]
+    public void No_text_swells_on_its_way_to_the_submissions_process()
+    {
+        var text = string.Concat(Enumerable.Repeat("\0<\"任", 10_000));
+        var request = new GradeRequest(GradeBookTests.Settings, [new("a.cs", text)], IsIsolated: false);
+
+        var json = JsonSerializer.Serialize(request, GradeJson.Default.GradeRequest);
+
+        Assert.InRange(json.Length, 0, 3 * text.Length);
+        Assert.Equal(request.Files, JsonSerializer.Deserialize(json, GradeJson.Default.GradeRequest)!.Files);
     }
 
     [Fact]
