@@ -95,10 +95,13 @@ public sealed class SearchTests
         Refusal<FormatException>("COPS", $"c1: {string.Join("; ", Enumerable.Repeat("get x", steps))}"),
         StringComparison.Ordinal);
 
-    [Fact]
-    public void A_store_refuses_a_formula() => Assert.Contains(
-        "can't compute “y+1”",
-        Assert.Throws<FormatException>(() => WhatCanHappen.On("GFS", "c1: get y; put x y+1 / c2: get x")).Message,
+    [Theory]
+    [InlineData("y+1")]
+    [InlineData("y-99999999")]
+    [InlineData("-99999999")]
+    public void A_store_refuses_a_formula(string value) => Assert.Contains(
+        $"can't compute “{value}”",
+        Refusal<FormatException>("GFS", $"c1: get y; put x {value} / c2: get x"),
         StringComparison.Ordinal);
 
     [Theory]

@@ -73,10 +73,6 @@ internal sealed class Execution
     /// <summary>Whether this step of a cycle stands for real time.</summary>
     public static bool IsRealTime(Precedence step) => step.Key.StartsWith(RealTime);
 
-    /// <summary>Whether it has the same outcome as these results.</summary>
-    public bool Gives(IReadOnlyList<string> results) => _test.Transactions.All(transaction =>
-        transaction.Steps.All(step => transaction.Shown(step, Results) == transaction.Shown(step, results)));
-
     /// <summary>The transactions, as the checker takes them.</summary>
     /// <param name="withRealTime">
     /// Whether a transaction must follow those that are always over before it begins. Times would

@@ -85,7 +85,7 @@ public abstract class LitmusSystem
     /// <exception cref="FormatException">The message names the step.</exception>
     internal virtual void Check(LitmusTest test)
     {
-        var formula = test.Steps.FirstOrDefault(step => step.Value.Contains('+'));
+        var formula = test.Steps.FirstOrDefault(step => !step.Value.All(char.IsAsciiLetterOrDigit));
         if (formula is not null && !Verbs.Contains(LitmusVerb.Begin) && !test.HasTransactions)
             throw new FormatException(
                 $"{Name} can't compute {LitmusParser.Quoted(formula.Value)}: write a plain value, such as 1.");

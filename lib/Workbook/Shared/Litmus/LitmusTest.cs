@@ -44,6 +44,11 @@ public sealed class LitmusTest
     /// <summary>The transactions. Every step but <c>after</c> belongs to one.</summary>
     internal IReadOnlyList<LitmusTransaction> Transactions { get; }
 
+    /// <summary>The conceivable executions of the transactions, by their outcome.</summary>
+    /// <exception cref="FormatException">There are too many.</exception>
+    internal ILookup<string, Execution> Executions =>
+        field ??= Execution.All(this).ToLookup(execution => Describe(execution.Results));
+
     /// <summary>Whether a transaction has several steps.</summary>
     internal bool HasTransactions => Transactions.Any(transaction => transaction.Steps.Count > 1);
 

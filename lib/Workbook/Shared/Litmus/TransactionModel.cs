@@ -19,16 +19,13 @@ internal sealed class TransactionModel(string name, string meaning, bool isStric
         "The committed transactions take effect one at a time, but their order need not agree with real time.",
         isStrict: false);
 
-    public override List<string[]> Conceivable(LitmusTest test)
-    {
-        List<string[]> outcomes =
-            [.. Execution.All(test).Select(execution => execution.Results).DistinctBy(test.Describe)];
-        return outcomes.Count <= MostOutcomes ? outcomes : throw Execution.TooMany();
-    }
+    public override List<string[]> Conceivable(LitmusTest test) => test.Executions.Count <= MostOutcomes
+        ? [.. test.Executions.Select(alike => alike.First().Results)]
+        : throw Execution.TooMany();
 
     public override string? WhyForbidden(LitmusTest test, IReadOnlyList<string> results)
     {
-        var reasons = Execution.All(test).Where(execution => execution.Gives(results)).Select(Objection).ToList();
+        var reasons = test.Executions[test.Describe(results)].Select(Objection).ToList();
         if (reasons.Count == 0) return "No transaction can write these values, whatever it reads.";
         return reasons.Contains(null) ? null : reasons[0];
     }
@@ -37,7 +34,7 @@ internal sealed class TransactionModel(string name, string meaning, bool isStric
     public override IReadOnlyList<LitmusStep>? SerialOrder(LitmusTest test, IReadOnlyList<string> results)
     {
         if (test.Transactions.Any(tried => !tried.RollsBack && tried.IsAborted(results))) return null;
-        var serial = Execution.All(test).Where(execution => execution.Gives(results))
+        var serial = test.Executions[test.Describe(results)]
             .Select(execution => execution.History(withRealTime: true).IsSerializable())
             .FirstOrDefault(verdict => verdict.Verdict == Verdict.Yes);
         if (serial is null) return null;
