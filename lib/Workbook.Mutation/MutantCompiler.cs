@@ -6,6 +6,7 @@ using System.Runtime.Loader;
 using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.Text;
 
 namespace Workbook.Mutation;
 
@@ -44,15 +45,27 @@ internal sealed class MutantCompiler(Assembly library)
     /// <param name="systems">The file's system, and those that are compiled on top of it.</param>
     public CompiledMutant Compile(string file, string text, IReadOnlyList<string> systems)
     {
-        var edited = Parse(file, Moved(text, systems));
+        if (EditLimits.TooDeepLine(text) is { } line) return TooDeep(line);
+        var (before, after) = (Moved(SystemSources.Read(file)!, systems), Moved(text, systems));
+        var (edited, edit) = (Parse(file, after), Changed(before, after));
         if (ErrorsOf(edited.GetDiagnostics()) is { Count: > 0 } misspelt) return new(null, misspelt, false);
         var others = Others(new() { [file] = text }, systems);
 
         // Most errors are in the edited file, and checking one file takes a fraction of the time.
-        var own = others.AddSyntaxTrees(edited).GetSemanticModel(edited).GetDiagnostics();
-        if (ErrorsOf(own) is { Count: > 0 } mistakes) return new(null, mistakes, false);
-        var probed = Probes.AddToEdited(others, edited, Moved(SystemSources.Read(file)!, systems), out var isProbed);
-        return Emit(others.AddSyntaxTrees(probed), isProbed);
+        var model = others.AddSyntaxTrees(edited).GetSemanticModel(edited);
+        if (ErrorsOf(model.GetDiagnostics()) is { Count: > 0 } mistakes) return new(null, mistakes, false);
+        if (EditLimits.Escapes(model, edit).Take(1).ToList() is { Count: > 0 } escape) return new(null, escape, false);
+        try
+        {
+            return Emit(others.AddSyntaxTrees(Probes.AddToEdited(model, edit, out var isProbed)), isProbed);
+        }
+        catch (InsufficientExecutionStackException)
+        {
+            return TooDeep(after[..edit.Start].Split('\n').Length);
+        }
+
+        CompiledMutant TooDeep(int line) =>
+            new(null, [(file, line, "The code is nested too deeply: split it into several statements.")], false);
     }
 
     /// <summary>Compiles many edits into one assembly, each behind its switch.</summary>
@@ -70,6 +83,17 @@ internal sealed class MutantCompiler(Assembly library)
     /// </summary>
     private static string Moved(string source, IReadOnlyList<string> systems) =>
         Regex.Replace(source, $@"\bWorkbook(?=\.({string.Join('|', systems)})\b)", Namespace);
+
+    /// <summary>
+    /// The part of the new text that remains without the common beginning and end.
+    /// </summary>
+    private static TextSpan Changed(string before, string after)
+    {
+        var (start, same) = (after.AsSpan().CommonPrefixLength(before), 0);
+        while (start + same < Math.Min(before.Length, after.Length) && before[^(same + 1)] == after[^(same + 1)])
+            same++;
+        return TextSpan.FromBounds(start, after.Length - same);
+    }
 
     /// <summary>The unchanged files that the edited ones and the scenarios need.</summary>
     private CSharpCompilation Others(Dictionary<string, string> edited, IReadOnlyList<string> systems)

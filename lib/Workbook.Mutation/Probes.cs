@@ -13,7 +13,7 @@ namespace Workbook.Mutation;
 /// </summary>
 /// <param name="edit">The changed text; null in a file without the edit.</param>
 /// <param name="model">Gives the types of expressions; needed only in the edit.</param>
-internal sealed class Probes(TextSpan? edit, Lazy<SemanticModel>? model) : CSharpSyntaxRewriter
+internal sealed class Probes(TextSpan? edit, SemanticModel? model) : CSharpSyntaxRewriter
 {
     public const string Probe = "global::Workbook.Mutants.Probe";
 
@@ -38,14 +38,13 @@ internal sealed class Probes(TextSpan? edit, Lazy<SemanticModel>? model) : CShar
     public static SyntaxTree AddToSwitched(SyntaxTree tree) =>
         tree.WithRootAndOptions(new Probes(default(TextSpan), null).Visit(tree.GetRoot())!, tree.Options);
 
-    /// <param name="others">The mutant's other files.</param>
-    /// <param name="tree">The edited file.</param>
-    /// <param name="before">Its text before the edit.</param>
+    /// <param name="model">The edited file.</param>
+    /// <param name="edit">The changed text in it.</param>
     /// <param name="isProbed">False if the edit is not within one body, as in a field.</param>
-    public static SyntaxTree AddToEdited(Compilation others, SyntaxTree tree, string before, out bool isProbed)
+    public static SyntaxTree AddToEdited(SemanticModel model, TextSpan edit, out bool isProbed)
     {
-        var (root, edit) = (tree.GetRoot(), Changed(before, tree.GetText().ToString()));
-        var probes = new Probes(edit, new(() => others.AddSyntaxTrees(tree).GetSemanticModel(tree)))
+        var (tree, root) = (model.SyntaxTree, model.SyntaxTree.GetRoot());
+        var probes = new Probes(edit, model)
         {
             Place = root.DescendantNodes(node => node.Span.Contains(edit))
                 .LastOrDefault(node => Inside(node)?.Contains(edit) == true),
@@ -68,8 +67,6 @@ internal sealed class Probes(TextSpan? edit, Lazy<SemanticModel>? model) : CShar
                 WithReach(old, old.Statements, block.Statements).InsertRange(0, Statements(FuelOf(old)))),
             (SwitchSectionSyntax old, SwitchSectionSyntax section) =>
                 section.WithStatements(WithReach(old, old.Statements, section.Statements)),
-            (LabeledStatementSyntax, LabeledStatementSyntax label) =>
-                label.WithStatement(Block(ExpressionStatement(BurnInEdit), label.Statement)),
             (StatementSyntax old, StatementSyntax body) when CallsBefore(old) is { Count: > 0 } calls =>
                 Block(Statements(calls).Append(body)),
             (MethodDeclarationSyntax { ExpressionBody: { } old }, MethodDeclarationSyntax method) when IsVoid(old) =>
@@ -84,17 +81,6 @@ internal sealed class Probes(TextSpan? edit, Lazy<SemanticModel>? model) : CShar
                 when edit?.Contains(old.SpanStart) == true => Fuelled((LambdaExpressionSyntax)node, lambda),
             _ => visited,
         };
-    }
-
-    /// <summary>
-    /// The part of the new text that remains without the common beginning and end.
-    /// </summary>
-    private static TextSpan Changed(string before, string after)
-    {
-        var (start, same) = (after.AsSpan().CommonPrefixLength(before), 0);
-        while (start + same < Math.Min(before.Length, after.Length) && before[^(same + 1)] == after[^(same + 1)])
-            same++;
-        return TextSpan.FromBounds(start, after.Length - same);
     }
 
     /// <summary>The text in which a body can report an edit; null for other nodes.</summary>
@@ -136,7 +122,7 @@ internal sealed class Probes(TextSpan? edit, Lazy<SemanticModel>? model) : CShar
     private bool Blocks(MemberAccessExpressionSyntax access) =>
         IsEdited(access) && access.Name.Identifier.Text is "Wait" or "Result" or "GetAwaiter"
         && !access.ToString().StartsWith('.') // After “?.” the task is no whole expression.
-        && model!.Value.GetSymbolInfo(access).Symbol is { ContainingType.Name: nameof(Task) };
+        && model!.GetSymbolInfo(access).Symbol is { ContainingType.Name: nameof(Task) };
 
     private bool IsEdited(SyntaxNode node) => model is not null && edit!.Value.IntersectsWith(node.Span);
 
@@ -149,7 +135,7 @@ internal sealed class Probes(TextSpan? edit, Lazy<SemanticModel>? model) : CShar
             .WithCloseBraceToken(Token(SyntaxKind.CloseBraceToken).WithTriviaFrom(end));
 
     private LambdaExpressionSyntax Fuelled(LambdaExpressionSyntax old, LambdaExpressionSyntax lambda) =>
-        model!.Value.GetSymbolInfo(old).Symbol is not IMethodSymbol method || lambda.Body is ThrowExpressionSyntax
+        model!.GetSymbolInfo(old).Symbol is not IMethodSymbol method || lambda.Body is ThrowExpressionSyntax
             ? lambda
             : method.ReturnsVoid || (method.IsAsync && method.ReturnType is INamedTypeSymbol { Arity: 0 })
                 ? lambda.WithBody(Block(ExpressionStatement(Burn), StatementOf(lambda.ExpressionBody!)))
@@ -169,6 +155,7 @@ internal sealed class Probes(TextSpan? edit, Lazy<SemanticModel>? model) : CShar
     /// </summary>
     private List<ExpressionSyntax> FuelOf(SyntaxNode body) => body.Parent switch
     {
+        _ when body is GotoStatementSyntax => [BurnInEdit],
         // Only a process's Receive refills the fuel, and not that of a channel between threads.
         MethodDeclarationSyntax { Identifier.Text: "Receive", ParameterList.Parameters.Count: > 0 } => [Received],
         WhileStatementSyntax or ForStatementSyntax or DoStatementSyntax or CommonForEachStatementSyntax =>

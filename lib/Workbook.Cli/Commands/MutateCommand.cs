@@ -71,6 +71,7 @@ internal static class MutateCommand
             .Where(pair => pair.Edits.Count > 0).ToList();
         if (only.Except(chosen.SelectMany(pair => pair.Edits).Select(MutationSweep.IdOf)).FirstOrDefault() is { } id)
             return Refuse($"No mutant has the id {id}; copy one from the first column of this command's output.");
+        if (chosen.Count == 0) return Refuse("The draw has no mutants; give a larger --count, or a smaller --skip.");
         return chosen.Sum(pair => Report(pair.Sweep, pair.Edits, setAside)) == 0 ? 0 : 1;
 
         List<SourceEdit> EditsOf(MutationSweep sweep) => only.Length > 0

@@ -14,6 +14,7 @@ public sealed class MutantTests
     [InlineData("while (_votes.Count < 2) _votes.Add(voter);", "loop")]
     [InlineData("for (var text = \"x\"; ; text += text) { }", "loop")]
     [InlineData("async Task Again() { await Again(); } Spawn(Again);", "loop")]
+    [InlineData("again: var next = 1; switch (next) { case 1: goto case 1; case 2: goto again; } _ = next;", "loop")]
     [InlineData("Sleep(1.Seconds()).Wait();", "write await")]
     [InlineData("CountVote(voter);", "calls itself")]
     public void An_endless_edit_is_stopped(string edit, string words)
@@ -34,6 +35,22 @@ public sealed class MutantTests
         Assert.Equal(Votes, error.File);
         Assert.Contains(CountVote, lines[error.Line - 1], StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("Thread.Sleep(100);", 1, "use Sleep")]
+    [InlineData("Environment.Exit(1);", 1, "System.Environment reaches outside")]
+    [InlineData("System.IO.File.Delete(\"no such file\");", 1, "use the process's Disk")]
+    [InlineData("(", 100_000, "nested too deeply")]
+    public void An_edit_that_no_probe_could_stop_is_refused(string edit, int times, string words)
+    {
+        var verdict = Mutant.Of(Votes, CountVote, string.Concat(Enumerable.Repeat(edit, times))).Judge();
+
+        Assert.Contains(words, Assert.Single(verdict.Errors).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_edit_that_changes_nothing_is_refused() =>
+        Assert.Throws<ArgumentException>(() => Mutant.Of(Votes, $"{CountVote}\n", $"{CountVote}\r\n"));
 
     [Fact]
     public void A_new_method_is_not_said_to_be_reached() => Assert.Contains(

@@ -42,7 +42,8 @@ public sealed class Mutant
     /// compiled with the edit, and their scenarios judge it, too.
     /// </param>
     /// <exception cref="ArgumentException">
-    /// There is no such file or system, or the old text does not occur exactly once.
+    /// There is no such file or system, the old text does not occur exactly once, or the new text
+    /// is the same.
     /// </exception>
     public static Mutant Of(string file, string old, string @new, params string[] above)
     {
@@ -51,9 +52,11 @@ public sealed class Mutant
         if (above.Except(SystemSources.Systems).FirstOrDefault() is { } unknown)
             throw new ArgumentException($"There is no system {unknown}; name a folder of lib/Workbook/Systems.");
         if (old.Length == 0) throw new ArgumentException("The old text is empty; copy the text that you change.");
-        return text.Split(old.ReplaceLineEndings("\n")) switch
+        (old, @new) = (old.ReplaceLineEndings("\n"), @new.ReplaceLineEndings("\n"));
+        if (old == @new) throw new ArgumentException("The new text is the same as the old one; change something.");
+        return text.Split(old) switch
         {
-            [var before, var after] => new(file, before + @new.ReplaceLineEndings("\n") + after, above),
+            [var before, var after] => new(file, before + @new + after, above),
             [_] => throw new ArgumentException($"“{old}” is not in {file}; copy the old text exactly."),
             var parts => throw new ArgumentException(
                 $"“{old}” occurs {parts.Length - 1} times in {file}; add some of the text around it."),
