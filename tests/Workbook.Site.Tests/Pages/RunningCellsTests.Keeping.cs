@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using Microsoft.Playwright;
 using Workbook.Site.Notebooks;
 using Xunit;
@@ -230,6 +231,35 @@ public sealed partial class RunningCellsTests
         await page.SetInputFilesAsync("#progress input[type=file]", await download.PathAsync());
         await Expect(raft.Code).ToHaveTextAsync(Lines(40));
         await Expect(page.Locator(".written, .stray-code")).ToHaveCountAsync(1);
+    }
+
+    [Fact]
+    public async Task A_flood_in_a_file_pushes_out_none_of_the_readers_work()
+    {
+        await using var open = await OpenLabAsync();
+        var (page, raft) = (open.Page, await QuietClassAsync(open.Page));
+        await raft.CallAsync(
+            "(cell, text) => codeHistory.update([[progress.page, cell.id, { versions: [{ text }] }]])", "mine");
+        var junk = Enumerable.Range(0, 70).Select(number => new { at = long.MaxValue, text = $"junk {number}" });
+        Dictionary<string, object> history = new() { [$"cell-{raft.Id}"] = new { versions = junk } };
+        for (var cell = 0; cell < 50_000; cell++) history[$"c{cell}"] = new { filed = new string('x', 20) };
+
+        await AddAsync("history", history, "Added");
+        await AddAsync("code", new { other = new string('x', 2_000_000) }, "nothing was added");
+
+        Assert.Contains("mine", await VersionsAsync(raft));
+        Assert.InRange(await page.EvaluateAsync<int>("JSON.stringify(localStorage).length"), 0, 2_000_000);
+
+        async Task AddAsync(string part, object cells, string words)
+        {
+            var json = JsonSerializer.Serialize(cells);
+            var file = $$"""{"kind": "workbook progress", "version": 1, "{{part}}": {"lab-2-raft": {{json}} } }""";
+            await page.SetInputFilesAsync(
+                "#progress input[type=file]",
+                new FilePayload { Name = "a.json", MimeType = "text/plain", Buffer = Encoding.UTF8.GetBytes(file) });
+            await Expect(page.Locator("#progress .said"))
+                .ToContainTextAsync(words, new() { Timeout = Patience.Timeout });
+        }
     }
 
     private static Task<string[]> VersionsAsync(CellOnPage cell) => cell.Page.EvaluateAsync<string[]>(

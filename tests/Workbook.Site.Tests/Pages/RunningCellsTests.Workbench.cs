@@ -1,3 +1,5 @@
+using System.IO.Compression;
+using System.Text.Json;
 using Microsoft.Playwright;
 using Xunit;
 using static Microsoft.Playwright.Assertions;
@@ -102,7 +104,7 @@ public sealed partial class RunningCellsTests
         await friend.Page.GotoAsync(link[..^20]);
         await Expect(friend.Page.Locator("dialog[open]")).ToContainTextAsync("This link does not work");
         await friend.Page.GotoAsync(link);
-        await Expect(friend.Page.Locator("dialog[open] pre")).ToContainTextAsync("I take {command}");
+        await Expect(friend.Page.Locator("dialog[open] pre").First).ToContainTextAsync("I take {command}");
         await Expect(friend.Page.Locator(".wb-stage, .cell.running")).ToHaveCountAsync(0);
 
         await friend.Page.ClickAsync("text=Run this code");
@@ -113,6 +115,24 @@ public sealed partial class RunningCellsTests
             .ToHaveTextAsync("// my own work");
         Assert.DoesNotContain("I take", await friend.Page.EvaluateAsync<string>("JSON.stringify(localStorage)"));
         Assert.Empty(open.Complaints.Concat(friend.Complaints));
+    }
+
+    [Fact]
+    public async Task No_code_of_a_link_can_hide_from_the_reader_who_is_asked()
+    {
+        await using var open = await OpenLabAsync();
+        var hiding = "// note\u0085A(); //\rB(); //\u2028C(\"\u202e<b>\");" + new string('\n', 900) + $"{"D();",900}";
+        var cell = await open.Page.Locator("[data-workbench=code]").First.GetAttributeAsync("id");
+        var packed = new MemoryStream();
+        await using (var zip = new GZipStream(packed, CompressionLevel.Fastest))
+            JsonSerializer.Serialize(zip, new { cell, code = new[] { new[] { cell, hiding } }, hash = "#stage-" });
+
+        await open.Page.EvaluateAsync(
+            "text => location.hash = `#code:${text}`", Convert.ToBase64String(packed.ToArray()));
+
+        Assert.Equal(
+            "// note\nA(); //\nB(); //\nC(\"‹U+202E›<b>\");\n\n D();",
+            await open.Page.Locator("dialog[open] pre").TextContentAsync());
     }
 
     [Fact]

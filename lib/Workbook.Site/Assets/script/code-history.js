@@ -19,6 +19,9 @@ export const codeHistory = (function codeHistory() {
   const timeOf = value => Number.isFinite(value?.at) ? Math.max(0, Math.min(value.at, Date.now())) : 0;
   const recordsOf = all => Object.values(all).flatMap(cells => Object.values(cells));
   const fresh = () => ({ at: 0, starter: null, filed: null, versions: [] });
+  const weigh = texts => texts.reduce((sum, text) => sum + (text?.length ?? 0), 0);
+  const ofVersions = record => weigh(record.versions.map(version => version.text));
+  const size = record => ofVersions(record) + weigh([record.starter, record.filed]);
   const recordIn = (all, page, cell) => (all[page] ??= Object.create(null))[cell] ??= fresh();
 
   // Where storage is forbidden or full, `unstored` holds the rest as long as the page lasts.
@@ -58,9 +61,6 @@ export const codeHistory = (function codeHistory() {
 
   // Shrinks the largest records first. Versions go before the other texts.
   function trim(all, room) {
-    const weigh = texts => texts.reduce((sum, text) => sum + (text?.length ?? 0), 0);
-    const ofVersions = record => weigh(record.versions.map(version => version.text));
-    const size = record => ofVersions(record) + weigh([record.starter, record.filed]);
     const records = recordsOf(all), total = () => records.reduce((sum, record) => sum + size(record), 0);
     const largest = measure => records.reduce((best, record) => measure(record) > measure(best) ? record : best);
     while (total() > room) {
@@ -93,12 +93,12 @@ export const codeHistory = (function codeHistory() {
 
   // Stores as much as fits.
   function store(all) {
-    let size = trim(all, budget);
+    let used = trim(all, budget);
     unstored = null;
     while (!isStored(JSON.stringify(all))) {
       unstored ??= structuredClone(all);
-      if (size === 0) break;
-      size = trim(all, 0.8 * size);
+      if (used === 0) break;
+      used = trim(all, 0.8 * used);
     }
     changed();
   }
@@ -120,15 +120,29 @@ export const codeHistory = (function codeHistory() {
     store(all);
   }
 
+  // Adds the history from a file, as far as there is room. It pushes out none of the reader's own.
+  function add(raw) {
+    const all = load(), leastSize = 100;
+    let room = recordsOf(all).reduce((left, record) => left - Math.max(size(record), leastSize), budget);
+    for (const [page, cells] of entries(merge(Object.create(null), raw))) {
+      for (const [cell, record] of entries(cells)) {
+        const own = (all[page]?.[cell] ?? fresh()).versions.map(({ text }) => text);
+        record.versions = record.versions.filter(({ text }) => !own.includes(text)).slice(0, mostVersions - own.length);
+        const needed = Math.max(size(record) + weigh([page, cell]), leastSize);
+        if (needed > room) continue;
+        room -= needed;
+        merge(all, { [page]: { [cell]: record } });
+      }
+    }
+    store(all);
+  }
+
   addEventListener("storage", event => { if (event.key === key || event.key === null) changed(); });
   addEventListener("pageshow", event => { if (event.persisted) changed(); });
   const read = () => known ??= load();
   return {
-    read, update,
+    read, update, add,
     of: (page, cell) => read()[page]?.[cell] ?? fresh(),
-
-    // Adds the history from a file.
-    add: raw => store(merge(load(), raw)),
 
     // Gives the versions of one cell to another.
     move(page, from, to) {

@@ -45,7 +45,7 @@ import { progress } from "./progress-store.js";
     try {
       if (chosen.size > 5_000_000) throw new Error("This is not a progress file: it is far too large.");
       const raw = parse(await chosen.text());
-      const code = Array.isArray(raw?.cells) ? await ownNotebook.codeIn(raw) : addProgress(progress.fromFile(raw));
+      const code = Array.isArray(raw?.cells) ? modest({ code: await ownNotebook.codeIn(raw) }).code : addProgress(modest(progress.fromFile(raw)));
       const hasCode = Object.keys(code).length > 0;
       const clashes = keptCode.add(code);
       saidIfKept(`Added ${chosen.name} to your progress.${hasCode ? " Its code runs only when you run a cell. If the file isn't yours, read the code first." : ""}`);
@@ -62,6 +62,13 @@ import { progress } from "./progress-store.js";
     } catch {
       throw new Error("This is not a progress file: it is not JSON.");
     }
+  }
+
+  // A file must leave room in the storage for the reader's own work. Its history has its own limit.
+  function modest(theirs) {
+    const cells = Object.values(theirs.code).flatMap(code => Object.keys(code)).length;
+    if (cells <= 2000 && JSON.stringify({ ...theirs, history: null }).length <= 1_000_000) return theirs;
+    throw new Error("This file holds more than the site can keep, so nothing was added. Copy what you need from it with an editor.");
   }
 
   // Adds all of a file but its code, which it returns.

@@ -7,7 +7,7 @@ import { cellRuns } from "./running.js";
 // runs only after the reader has seen it and agreed. It is never saved, and replaces nothing.
 (function sharedCode() {
   if (!runner.isPossible) return;
-  const address = "#code:", mostBytes = 1 << 20;
+  const address = "#code:", mostBytes = 1 << 20, sliceBytes = 1024, readingTime = 1000;
   const cells = () => cellText.sources().map((_, number) => cellText.cellAt(number));
 
   // The part of a link behind the page's name. `hash` leads to the run on the stage.
@@ -19,8 +19,11 @@ import { cellRuns } from "./running.js";
     return address + btoa(bytes.map(byte => String.fromCharCode(byte)).join("")).replace(/=+$/, "").replaceAll("+", "-").replaceAll("/", "_");
   }
 
+  // A browser unpacks each slice whole, and a slice may grow a thousandfold. So the slices are small.
   async function through(stream, bytes) {
-    const reader = new ReadableStream({ start(source) { source.enqueue(bytes); source.close(); } }).pipeThrough(stream).getReader();
+    let at = 0;
+    const pull = source => at < bytes.length ? source.enqueue(bytes.slice(at, at += sliceBytes)) : source.close();
+    const reader = new ReadableStream({ pull }).pipeThrough(stream).getReader();
     let all = [];
     for (let piece = await reader.read(); !piece.done; piece = await reader.read()) {
       all = all.concat([...piece.value]);
@@ -43,16 +46,29 @@ import { cellRuns } from "./running.js";
     }
   }
 
+  // A cell's code, in which nothing can hide. Lines end where they do for C#, blank space shrinks,
+  // and a character that is unseen or reorders the text appears as its number.
+  function listing([cell, code]) {
+    const lines = code.split(/[\n\r\u0085\u2028\u2029]/).map(line => line.trimEnd().replace(/[ \t]{41,}/g, " ")
+      .replace(/(?![ \t])[\p{C}\p{Z}\p{Default_Ignorable_Code_Point}\u2800]/gu, letter => `‹U+${letter.codePointAt(0).toString(16).toUpperCase()}›`))
+      .filter((line, place, all) => line || all[place - 1]);
+    const title = `Cell ${cellText.number(cell) + 1}, ${lines.length} ${lines.length === 1 ? "line" : "lines"}`;
+    return [element("p", {}, element("b", {}, title)), element("pre", {}, lines.join("\n"))];
+  }
+
   async function offer() {
     if (!location.hash.startsWith(address)) return;
     const shared = await read(location.hash.slice(address.length));
     const dialog = element("dialog", { class: "shared-code", "aria-labelledby": "shared-title" });
-    const no = element("button", { type: "button", autofocus: "" }, shared ? "Don't run it" : "Close");
-    const yes = element("button", { type: "button" }, "Run this code");
+    const no = element("button", { type: "button" }, shared ? "Don't run it" : "Close");
+    const yes = element("button", { type: "button", disabled: "" }, "Run this code");
+    // The page that opened this one can change the link just before a click.
+    setTimeout(() => { yes.disabled = false; }, readingTime);
     dialog.append(...shared ? [
-      element("h2", { id: "shared-title" }, "This link holds somebody's code"),
+      // The buttons are below all the code, so the keyboard starts here.
+      element("h2", { id: "shared-title", tabindex: -1, autofocus: "" }, "This link holds somebody's code"),
       element("p", {}, "Nothing has run yet. The code could do all that this site can, such as read or change the work that you have saved here. Run it only if you trust its sender. Your own code stays in its cells."),
-      element("pre", { tabindex: 0 }, [...shared.texts.values()].join("\n\n") || "The sender has changed no code."),
+      ...shared.texts.size > 0 ? [...shared.texts].flatMap(listing) : [element("p", {}, "The sender has changed no code.")],
       element("p", {}, no, " ", yes),
     ] : [
       element("h2", { id: "shared-title" }, "This link does not work"),
