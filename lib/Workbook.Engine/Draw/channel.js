@@ -32,6 +32,8 @@ function pageChannel(page, needsCells) {
 // The other side is Workbook.Site/Jupyter/EditorChannel.cs, which explains the signatures.
 class KernelChannel {
   static longWait = 1000;
+  // Bytes. The kernel takes 64 KB, and the signature needs some of them.
+  static longestQuestion = 65_000;
   static gone = "its kernel has ended, or runs on another computer. Run the notebook on this computer to make it live.";
   static away = "this page comes from another computer. Run the notebook on this computer to make it live.";
 
@@ -57,6 +59,7 @@ class KernelChannel {
   }
 
   async ask(topic, question, tell) {
+    if (new Blob([question]).size > KernelChannel.longestQuestion) throw new Error("This is too long for the kernel: shorten it.");
     const stopper = new AbortController();
     const timer = setTimeout(() => tell({ stop: () => stopper.abort() }), KernelChannel.longWait);
     const [outcome, text] = await this.post(topic, question, stopper.signal).catch(() => []);

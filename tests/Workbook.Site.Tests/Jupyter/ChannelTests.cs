@@ -82,7 +82,8 @@ public sealed class ChannelTests
         Assert.Contains("second look", await second.CrashAsync(Stop));
         Assert.Contains("wb-replay", await first.AskAsync("replay", ShownStage.Question(first.Name), Stop));
         var other = second.Name.Replace("Mine", "Other", StringComparison.Ordinal);
-        Assert.StartsWith("refusal\nThe class", await second.AskAsync("segment", ShownStage.Question(other), Stop));
+        foreach (var name in (string[])[other, typeof(ElectionStage).FullName + new string('*', 60_000)])
+            Assert.StartsWith("refusal\nThe class", await second.AskAsync("segment", ShownStage.Question(name), Stop));
         Assert.StartsWith("refusal\nThe library does not know", await second.AskAsync("editor", "", Stop));
 
         Assert.False(running.IsCompleted);

@@ -17,8 +17,8 @@ internal static class StageName
     /// <exception cref="FormatException">No stage has this name.</exception>
     public static Type Find(string name)
     {
-        // Type arguments may name an assembly, which the runtime would load.
-        var found = name.Contains('[', StringComparison.Ordinal) ? null : name.Split('@') switch
+        // The runtime would load an assembly that a type argument names, and make a type per star.
+        var found = name.AsSpan().ContainsAny("[*&") ? null : name.Split('@') switch
         {
             [{ Length: > 0 } type] => Library.GetType(type),
             [{ Length: > 0 } type, var compilation] => Loaded(compilation)?.GetType(type),
