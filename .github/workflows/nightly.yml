@@ -36,6 +36,28 @@ jobs:
         env:
           WORKBOOK_SEEDS: ${{ inputs.seeds || 500 }}
 
+  spark:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          environment-name: spark
+          create-args: --channel conda-forge pyspark=4.1 openjdk=17
+      # Without Spark, these tests skip themselves. Here a skipped test fails, and so does a lost one.
+      - run: >-
+          dotnet test --project tests/Workbook.Tests --no-progress
+          --filter-method "*.A_real_Spark_*" --fail-skips on --minimum-expected-tests 3
+        shell: micromamba-shell {0}
+        env:
+          WORKBOOK_SPARK: local[2]
+
   combinations:
     uses: ./.github/workflows/check.yml
     with:

@@ -11,6 +11,13 @@ internal static class Notebooks
     public static IReadOnlyList<CodeCell> CodeCells { get; } =
         [.. Repository.Under("notebooks", ".ipynb").SelectMany(CodeCellsOf)];
 
+    /// <summary>The one block of code in a lecture's text that contains the given words.</summary>
+    public static string Block(string lecture, string language, string words) =>
+        JsonNode.Parse(Repository.Text($"notebooks/{lecture}.ipynb"))!["cells"]!.AsArray()
+            .SelectMany(cell => string.Concat(cell!["source"]!.AsArray().GetValues<string>()).Split("```"))
+            .Single(block => block.StartsWith($"{language}\n", StringComparison.Ordinal) && block.Contains(words))
+            [language.Length..];
+
     private static IEnumerable<CodeCell> CodeCellsOf(string file)
     {
         var cells = JsonNode.Parse(Repository.Text(file))!["cells"]!.AsArray()

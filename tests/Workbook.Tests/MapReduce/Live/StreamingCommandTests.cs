@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Text;
-using System.Text.Json.Nodes;
 using Workbook.Live;
 using Workbook.MapReduce;
 using Workbook.Tests.House;
+using static Workbook.Tests.House.Notebooks;
 
 namespace Workbook.Tests.MapReduce.Live;
 
@@ -92,13 +92,6 @@ public sealed class StreamingCommandTests : IDisposable
         .RunSequentially(Repository.Under("data/harbour", ".txt")
             .Select(file => MapReduceInputs.Input(file, Repository.Text(file))))
         .Lines().Select(line => line.Replace(' ', '\t'));
-
-    /// <summary>The one block of code in a lecture's text that contains the given words.</summary>
-    private static string Block(string lecture, string language, string words) =>
-        JsonNode.Parse(Repository.Text($"notebooks/{lecture}.ipynb"))!["cells"]!.AsArray()
-            .SelectMany(cell => string.Concat(cell!["source"]!.AsArray().GetValues<string>()).Split("```"))
-            .Single(block => block.StartsWith($"{language}\n", StringComparison.Ordinal) && block.Contains(words))
-            [language.Length..];
 
     private static Task<(int Code, string Output, string Errors)> Shell(string script)
     {

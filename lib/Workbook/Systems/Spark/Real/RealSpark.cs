@@ -1,0 +1,102 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Text.Json;
+using Workbook.Draw;
+using static System.FormattableString;
+
+namespace Workbook.Spark;
+
+/// <summary>Runs PageRank on Apache Spark, and compares its ranks with ours.</summary>
+public static class RealSpark
+{
+    private const int PagesShown = 5;
+
+    /// <summary>Gives a graph to a PySpark program, and compares the rank of every page.</summary>
+    /// <param name="master">
+    /// Spark's address: <c>local[2]</c> for two cores of this machine, or a cluster's URL. If it is
+    /// null, the table says how to get Spark.
+    /// </param>
+    /// <param name="program">The path of a program such as <c>data/spark/pagerank.py</c>.</param>
+    /// <param name="links">The graph.</param>
+    /// <param name="ranks">The ranks that our engine computes for that graph.</param>
+    /// <returns>The highest ranks, the sum of all, and the largest difference.</returns>
+    /// <exception cref="SparkException">Spark is not installed, or the program failed.</exception>
+    public static Table CompareRanks(
+        string? master, string program, Rdd<(int From, int To)> links, Rdd<(int Key, double Value)> ranks)
+    {
+        if (master is null)
+        {
+            string[] steps = ["Install Spark, so that spark-submit is on the PATH.", "Set WORKBOOK_SPARK to local[2]."];
+            return Table.Of("This comparison needs a real Spark", steps, ("what to do", step => step));
+        }
+
+        var (version, theirs) = Rank(master, program, links);
+        var ours = ranks.CollectAsMap();
+        var rows = ours.Keys.Union(theirs.Keys)
+            .Select(page => new Row($"{page}", ours.GetValueOrDefault(page), theirs.GetValueOrDefault(page)))
+            .OrderByDescending(row => row.Ours)
+            .ToList();
+        var largest = rows.Select(row => row.Difference).DefaultIfEmpty().Max();
+        var sum = new Row("all pages", rows.Sum(row => row.Ours), rows.Sum(row => row.Theirs));
+        return Table.Of(
+            Invariant($"All {rows.Count:N0} ranks, beside Spark {version}: ")
+                + Invariant($"the largest relative difference is {largest:0.0e0}"),
+            rows.Take(PagesShown).Append(sum),
+            ("page", row => row.Page),
+            ("our Spark", row => Invariant($"{row.Ours:G16}")),
+            ("real Spark", row => Invariant($"{row.Theirs:G16}")));
+    }
+
+    private static Answer Rank(string master, string program, Rdd<(int From, int To)> links)
+    {
+        var folder = Directory.CreateTempSubdirectory("workbook-ranks-");
+        try
+        {
+            // Spark reads a program's path as a URL, so it gets a copy with a plain name.
+            File.Copy(program, Path.Combine(folder.FullName, "pagerank.py"));
+            File.WriteAllLines(
+                Path.Combine(folder.FullName, "links.txt"), links.Collect().Select(link => $"{link.From} {link.To}"));
+            Submit(folder.FullName, "--master", master, "pagerank.py", "links.txt", "ranks.json");
+            return JsonSerializer.Deserialize<Answer>(
+                File.ReadAllText(Path.Combine(folder.FullName, "ranks.json")), JsonSerializerOptions.Web)!;
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    private static void Submit(string folder, params string[] arguments)
+    {
+        var start = new ProcessStartInfo("spark-submit", arguments)
+        {
+            WorkingDirectory = folder,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        try
+        {
+            using var spark = Process.Start(start)!;
+            var (output, log) = (spark.StandardOutput.ReadToEndAsync(), spark.StandardError.ReadToEndAsync());
+            spark.WaitForExit();
+            if (spark.ExitCode == 0) return;
+
+            // Python's errors are in the output. Java's are in the log, among many other lines.
+            var words = output.Result.Length > 0 ? output.Result : log.Result;
+            throw new SparkException($"spark-submit failed, and said:\n{words.Trim()}");
+        }
+        catch (Win32Exception error)
+        {
+            throw new SparkException(
+                "There is no spark-submit on the PATH: install Spark as lecture 15 says (on Windows, in WSL).", error);
+        }
+    }
+
+    private sealed record Answer(string Version, Dictionary<int, double> Ranks);
+
+    /// <summary>A page's two ranks. A missing rank counts as 0.</summary>
+    private sealed record Row(string Page, double Ours, double Theirs)
+    {
+        public double Difference => Math.Abs(Ours - Theirs) / Math.Max(Ours, Theirs);
+    }
+}
