@@ -1,40 +1,25 @@
 using Workbook.Benchmarks;
 
-switch (args.FirstOrDefault())
+switch (args)
 {
-    case "sim":
-        SimBenchmark.Run();
+    case ["table"]:
+        return SpeedTable.Run();
+    case ["compete", var name, var input, var output] when Contests.Programs.TryGetValue(name, out var program):
+        Console.WriteLine(program(input, output));
         return 0;
-    case "explore":
+    case ["soak", .. var rest]:
+        return Soak.Run(rest);
+    case ["explore"]:
         ExploreBenchmark.Run();
         return 0;
-    case "live":
+    case ["live"]:
         await LiveBenchmark.Run();
         return 0;
-    case "wordcount":
-        return WordCountBenchmark.Run(args[1..]);
-    case "spark":
-        return SparkBenchmark.Run(args[1..]);
-    case "linearizability":
-        return LinearizabilityBenchmark.Run(args[1..]);
-    case "serializability":
-        return SerializabilityBenchmark.Run(args[1..]);
-    case "mining":
-        return MiningBenchmark.Run(args[1..]);
-    case "bitcoin-year":
-        return BitcoinYearBenchmark.Run(args[1..]);
-    case "chain":
-        return ChainBenchmark.Run(args[1..]);
-    case "memcache":
-        return MemcacheBenchmark.Run();
-    case "proofs":
-        return ProofBenchmark.Run();
-    case "evm":
-        return EvmBenchmark.Run(args[1..]);
-    case "soak":
-        return Soak.Run(args[1..]);
+    case ["bitcoin-year", .. var rest]:
+        return BitcoinYearBenchmark.Run(rest);
+    case ["chain", .. var rest]:
+        return ChainBenchmark.Run(rest);
     default:
-        Console.Error.WriteLine(
-            "Say which: wordcount, spark, sim, explore, live, linearizability, serializability, mining, bitcoin-year, chain, memcache, proofs, evm, soak.");
+        Console.Error.WriteLine("Name a benchmark after `--`: table, soak, explore, live, bitcoin-year or chain.");
         return 2;
 }

@@ -25,7 +25,7 @@ internal sealed partial class NotebookKeys(string root, string engine = "")
     /// course, which only pages need.
     /// </summary>
     private static readonly string[] NotInputs =
-        ["glossary", "course", "bin", "obj", "site", "node_modules", "TestResults", "BenchmarkDotNet.Artifacts"];
+        ["glossary", "course", "bin", "obj", "site", "node_modules", "TestResults"];
 
     private readonly ConcurrentDictionary<string, string> _hashes = new(StringComparer.Ordinal);
 

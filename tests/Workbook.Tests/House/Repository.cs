@@ -9,7 +9,7 @@ namespace Workbook.Tests.House;
 internal static class Repository
 {
     private static readonly string[] Made =
-        [".git", "bin", "obj", "node_modules", ".workbook", ".vs", ".idea", "TestResults", "BenchmarkDotNet.Artifacts"];
+        [".git", "bin", "obj", "node_modules", ".workbook", ".vs", ".idea", "TestResults"];
 
     /// <summary>The folder of <c>Workbook.sln</c>.</summary>
     public static string Root { get; } = FindRoot();

@@ -74,7 +74,7 @@ public static class PublishedTests
         using var parsed = JsonDocument.Parse(line);
         var test = parsed.RootElement;
         var state = State(test.GetProperty("pre"));
-        var ended = Prepare(test, state)();
+        var ended = Execute(test, state);
         bool isRight;
         if (test.TryGetProperty("post", out var post))
         {
@@ -92,17 +92,17 @@ public static class PublishedTests
         return new(Text(test, "group"), Text(test, "name"), 1, isRight ? 1 : 0);
     }
 
-    /// <summary>Prepares a published program, to measure the machine's speed.</summary>
-    /// <returns>Its name, and a function that runs it and returns the gas used.</returns>
-    public static (string Name, Func<long> Run) Program(string line)
+    /// <summary>Runs a published program, for a comparison with another machine.</summary>
+    /// <returns>Its name, the gas that it used, and the bytes that it returned.</returns>
+    public static (string Name, long Gas, byte[] Output) Execute(string line)
     {
         using var parsed = JsonDocument.Parse(line);
-        var (gas, run) =
-            (Long(parsed.RootElement.GetProperty("exec"), "gas"), Prepare(parsed.RootElement, new WorldState()));
-        return (Text(parsed.RootElement, "name"), () => gas - run().Gas);
+        var test = parsed.RootElement;
+        var ended = Execute(test, State(test.GetProperty("pre")));
+        return (Text(test, "name"), Long(test.GetProperty("exec"), "gas") - ended.Gas, ended.Output);
     }
 
-    private static Func<CallResult> Prepare(JsonElement test, WorldState state)
+    private static CallResult Execute(JsonElement test, WorldState state)
     {
         var exec = test.GetProperty("exec");
         var evm = new Evm(state, Block(test.GetProperty("env")), Fork.Frontier)
@@ -113,7 +113,7 @@ public static class PublishedTests
         var call = new Call(
             Account(exec, "caller"), Account(exec, "address"), new Code(Bytes(exec, "code")), Bytes(exec, "data"),
             Word(exec, "value"), Long(exec, "gas"));
-        return () => evm.Run(call with { MovesValue = false });
+        return evm.Run(call with { MovesValue = false });
     }
 
     private static bool IsRight(JsonElement test, BlockContext block, JsonElement result)
