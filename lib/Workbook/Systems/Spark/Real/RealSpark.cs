@@ -54,8 +54,9 @@ public static class RealSpark
         {
             // Spark reads a program's path as a URL, so it gets a copy with a plain name.
             File.Copy(program, Path.Combine(folder.FullName, "pagerank.py"));
-            File.WriteAllLines(
-                Path.Combine(folder.FullName, "links.txt"), links.Collect().Select(link => $"{link.From} {link.To}"));
+            File.WriteAllText(
+                Path.Combine(folder.FullName, "links.txt"),
+                string.Concat(links.Collect().Select(link => $"{link.From} {link.To}\n")));
             Submit(folder.FullName, "--master", master, "pagerank.py", "links.txt", "ranks.json");
             return JsonSerializer.Deserialize<Answer>(
                 File.ReadAllText(Path.Combine(folder.FullName, "ranks.json")), JsonSerializerOptions.Web)!;
