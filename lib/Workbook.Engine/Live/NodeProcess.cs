@@ -43,28 +43,9 @@ internal sealed class NodeProcess : IDisposable
     {
         get
         {
-            const string program = "lib/Workbook.Cli/bin/Release/net10.0/Workbook.Cli.dll";
-            foreach (var begin in new[]
-            {
-                Path.GetDirectoryName(typeof(NodeProcess).Assembly.Location),
-                Environment.CurrentDirectory,
-            })
-            {
-                for (var folder = begin; folder is not null; folder = Path.GetDirectoryName(folder))
-                {
-                    var path = Path.Combine(folder, program);
-                    if (File.Exists(path))
-                    {
-                        return [
-                            Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../../dotnet")),
-                            path,
-                        ];
-                    }
-                }
-            }
-
-            throw new PlatformNotSupportedException(
+            var program = Places().FirstOrDefault(File.Exists) ?? throw new PlatformNotSupportedException(
                 "This starts programs of its own, and finds none: run it on your own machine, in the workbook's folder, after `dotnet build`.");
+            return [Path.GetFullPath("../../../dotnet", RuntimeEnvironment.GetRuntimeDirectory()), program];
         }
     }
 
@@ -97,6 +78,19 @@ internal sealed class NodeProcess : IDisposable
     }
 
     public void Dispose() => _process.Dispose();
+
+    /// <summary>The tool has the program beside the library; a clone has it in its build.</summary>
+    private static IEnumerable<string> Places()
+    {
+        const string program = "Workbook.Cli.dll";
+        var library = Path.GetDirectoryName(typeof(NodeProcess).Assembly.Location);
+        if (library is not null) yield return Path.Combine(library, program);
+        foreach (var begin in (string?[])[library, Environment.CurrentDirectory])
+        {
+            for (var folder = begin; folder is not null; folder = Path.GetDirectoryName(folder))
+                yield return Path.Combine(folder, "lib/Workbook.Cli/bin/Release/net10.0", program);
+        }
+    }
 
     private void Hear(string? line, Action<string> log)
     {

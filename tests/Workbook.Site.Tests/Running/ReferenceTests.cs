@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+using Workbook.Site.Tests.Exporting;
 using Xunit;
 
 namespace Workbook.Site.Tests.Running;
@@ -35,5 +37,37 @@ public sealed class ReferenceTests : IDisposable
         Assert.Equal($"[{Path.Combine(_folder.Path, "built", "Workbook.dll")}]", run.Cells[3].Text());
         Assert.Equal("[True]", run.Cells[4].Text());
         Assert.Equal("[1]", run.Cells[5].Text());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Only_outside_a_clone_does_the_program_supply_a_missing_library_and_missing_data(bool isClone)
+    {
+        if (isClone) _folder.Write("Workbook.sln", "");
+        _folder.Write("data/spark/links.txt", "mine");
+
+        var run = await Sketch.RunAsync(
+            Directory.CreateDirectory(Path.Combine(_folder.Path, "downloads")).FullName,
+            "#r \"../lib/Workbook/bin/Release/net10.0/Workbook.dll\"\ntypeof(Workbook.Raft.RaftCluster).Name",
+            "Directory.Exists(\"../data/harbour\").ToString()",
+            "File.ReadAllText(\"../data/spark/links.txt\")");
+
+        Assert.Equal(isClone ? 1 : 0, run.Failed);
+        Assert.Equal($"[{!isClone}]", run.Cells[1].Text());
+        Assert.Equal("[mine]", run.Cells[2].Text());
+    }
+
+    [Fact]
+    public void The_program_has_a_copy_of_all_data_that_lectures_read()
+    {
+        var paths = Directory.GetFiles(Path.Combine(Exports.Root, "notebooks"), "*.ipynb")
+            .SelectMany(notebook => Regex.Matches(File.ReadAllText(notebook), @"""\.\./(data/[^""]*)\\"""))
+            .Select(path => path.Groups[1].Value).ToList();
+
+        Assert.NotEmpty(paths);
+        Assert.All(paths, path => Assert.True(
+            Path.Exists(Path.Combine(AppContext.BaseDirectory, path)),
+            $"The tool lacks {path}: add its folder to lib/Workbook.Cli/Tool/Tool.props."));
     }
 }
