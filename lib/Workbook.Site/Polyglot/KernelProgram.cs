@@ -38,20 +38,10 @@ internal static class KernelProgram
         }
     }
 
-    private static string Folder()
-    {
-        try
-        {
-            return Path.Combine(RepositoryRoot.Find(AppContext.BaseDirectory), "lib", Name);
-        }
-        catch (SiteException error)
-        {
-            throw new EngineException(
-                "The polyglot engine is built from the workbook's repository, and this program is not in it: "
-                    + $"{error.Message}",
-                error);
-        }
-    }
+    private static string Folder() => RepositoryRoot.Around(AppContext.BaseDirectory) is { } root
+        ? Path.Combine(root, "lib", Name)
+        : throw new EngineException(
+            "Only a clone of the workbook's repository can build the polyglot engine: leave out --engine, or use a clone's program.");
 
     private static bool IsNewest(string program, string folder) =>
         File.Exists(program) && Directory.EnumerateFiles(folder)

@@ -65,14 +65,16 @@ public sealed class NoticeTests
                 .Select(line => line.Groups[1].Value)));
 
     [Fact]
-    public void The_package_of_the_engine_has_the_licence()
+    public void Every_package_inside_the_tool_has_a_notice()
     {
-        var project = XDocument.Parse(Read("lib/Workbook.Engine/Workbook.Engine.csproj"));
-        var packed = project.Descendants("None").Where(item => (bool?)item.Attribute("Pack") == true)
-            .Select(item => (string?)item.Attribute("Include"));
+        using var list = JsonDocument.Parse(
+            File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Workbook.Cli.deps.json")));
 
-        Assert.StartsWith($"{project.Descendants("PackageLicenseExpression").Single().Value} License", Read("LICENSE"));
-        Assert.Contains("../../LICENSE", packed);
+        AssertNamed(
+            Shipped,
+            from library in list.RootElement.GetProperty("libraries").EnumerateObject()
+            where library.Value.GetProperty("type").GetString() == "package"
+            select library.Name.Split('/')[0]);
     }
 
     private static string Read(string file) => File.ReadAllText(Path.Combine(Exports.Root, file));

@@ -1,0 +1,39 @@
+using System.CommandLine;
+using Workbook.Cli.Commands;
+
+namespace Workbook.Cli.Tool;
+
+/// <summary>What differs when <c>dotnet tool install</c> has installed this program.</summary>
+internal static class InstalledTool
+{
+    /// <summary>Whether this program came from the tool's package, and not from a build.</summary>
+    internal static bool IsRunning => File.Exists(Path.Combine(AppContext.BaseDirectory, "DotnetToolSettings.xml"));
+
+    /// <summary>
+    /// The file <c>workbook</c> that has started this program; null if <c>dotnet</c> has. It keeps
+    /// its path through an update, while the program's own folder has the version in its name.
+    /// </summary>
+    internal static string? Launcher =>
+        Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "workbook" ? Environment.ProcessPath : null;
+
+    /// <summary>
+    /// A command that works on a clone's sources. The tool refuses it even inside a clone, because
+    /// the tool's own copy of the library may differ from those sources.
+    /// </summary>
+    internal static Command NeedsClone(Command command)
+    {
+        if (!IsRunning) return command;
+        var refusal = new Command(command.Name, "Needs a clone of the workbook's repository.")
+        {
+            TreatUnmatchedTokensAsErrors = false,
+        };
+        refusal.SetAction(_ =>
+        {
+            Console.Error.WriteLine(
+                $"`workbook {command.Name}` needs a clone of the workbook's repository: in that folder, "
+                + $"run `dotnet run --project lib/Workbook.Cli -c Release -- {command.Name}`.");
+            return BadArguments.NotTried;
+        });
+        return refusal;
+    }
+}
