@@ -1,0 +1,106 @@
+# Publishes the packages Workbook.Engine and Workbook.Cli. CONTRIBUTING.md says how to make a release.
+name: Release
+
+on:
+  push:
+    tags: ["v*"]
+
+permissions: {}
+
+concurrency:
+  group: release
+
+env:
+  DOTNET_NOLOGO: 1
+  DOTNET_CLI_TELEMETRY_OPTOUT: 1
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  pack:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - name: Compare the tag with the version
+        run: |
+          version=$(dotnet msbuild lib/Workbook.Cli -getProperty:Version)
+          if [[ $GITHUB_REF_NAME != "v$version" ]]; then
+            echo "::error::The tag is $GITHUB_REF_NAME, but Directory.Build.props says $version: change one of them."
+            exit 1
+          fi
+          if ! grep -qFx "## $version" .github/CHANGELOG.md; then
+            echo "::error::.github/CHANGELOG.md has no heading for $version: write that section first."
+            exit 1
+          fi
+      - run: dotnet pack -o "$RUNNER_TEMP/packages"
+        env:
+          ToolRuntimes: linux-x64;linux-arm64;osx-arm64;win-x64;any
+      - uses: actions/upload-artifact@v4
+        with:
+          name: packages
+          path: ${{ runner.temp }}/packages
+          if-no-files-found: error
+
+  # A published package can't be replaced, so the tool must first run on each system, without a clone.
+  try:
+    needs: pack
+    strategy:
+      matrix:
+        system: [ubuntu-latest, windows-latest, macos-latest]
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 15
+    steps:
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - uses: actions/download-artifact@v5
+        with:
+          name: packages
+          path: packages
+      - name: Install the tool, check a history, and run a notebook
+        run: |
+          dotnet tool install Workbook.Cli --version "${GITHUB_REF_NAME#v}" --tool-path tool --source packages
+          echo 'c1: Wx1 Rx1' >history.txt
+          tool/workbook check history.txt --model sequential
+          cat >own.ipynb <<'END'
+          {"nbformat": 4, "nbformat_minor": 4, "metadata": {}, "cells": [{"cell_type": "code", "metadata": {},
+            "source": "#r \"Workbook.dll\"\nnew Workbook.Raft.ElectionStage()", "outputs": [], "execution_count": null}]}
+          END
+          tool/workbook run own.ipynb
+          tool/workbook jupyter install
+
+  # Only this job has the key, and it runs none of our code.
+  publish:
+    needs: try
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    environment: release
+    steps:
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - uses: actions/download-artifact@v5
+        with:
+          name: packages
+      # The tool's main package goes last, because it can't be installed without those for the runtimes.
+      - name: Push the packages
+        run: |
+          : "${SOURCE:?Set the variable NUGET_SOURCE in the environment release.}"
+          : "${KEY:?Set the secret NUGET_API_KEY in the environment release.}"
+          version=${GITHUB_REF_NAME#v}
+          for package in "Workbook.Engine.$version.nupkg" Workbook.Cli.*."$version.nupkg" "Workbook.Cli.$version.nupkg"; do
+            dotnet nuget push "$package" --source "$SOURCE" --api-key "$KEY" --skip-duplicate
+          done
+        env:
+          SOURCE: ${{ vars.NUGET_SOURCE }}
+          KEY: ${{ secrets.NUGET_API_KEY }}
