@@ -35,8 +35,8 @@ public sealed record Mishap(string Where, string What, Instant From)
 public sealed record Recording(
     History History, TransactionHistory Transactions, IReadOnlyList<Mishap> Mishaps, DateOnly Date)
 {
-    /// <summary>The most frequent reason why a call failed; files do not keep it.</summary>
-    internal string? CommonFailure { get; init; }
+    /// <summary>The most frequent reasons why calls failed; files do not keep them.</summary>
+    internal IReadOnlyList<string> CommonFailures { get; init; } = [];
 
     /// <summary>
     /// Whether the trial was judged before a plan had begun; files do not keep it.

@@ -220,7 +220,9 @@ public sealed partial class Trial : IAsyncDisposable
         string[] lines =
         [
             $"{missed()} within {limit.TotalSeconds:0.###} s. {last?.Message}".TrimEnd(),
-            .. Failures.Take(3).Select(failure => $"{failure.Times} × {failure.Why}"),
+            .. Recorder.CommonFailures,
+            .. Nodes.Where(node => Failures.Any() && node is { IsUp: true, HasPorts: true, WasReached: false })
+                .Select(node => $"Nobody has reached {node.Id}. Check that it listens on 127.0.0.1, at node.Port()."),
             .. Nodes.OrderBy(node => node.Id.Name).Select(node => $"{node.Id}: {node.LastWords}"),
         ];
         throw new TimeoutException(string.Join('\n', lines), last);

@@ -27,6 +27,9 @@ internal sealed class TrialRecorder(Func<Instant> now)
     public IEnumerable<(string Why, int Times)> Failures =>
         _failures.ToArray().OrderByDescending(failure => failure.Value).Select(failure => (failure.Key, failure.Value));
 
+    /// <summary>Crashes cause several kinds of failures, which must not hide a wrong address.</summary>
+    public IEnumerable<string> CommonFailures => Failures.Take(5).Select(failure => $"{failure.Times} × {failure.Why}");
+
     public string NextValue() => $"{Interlocked.Increment(ref _value)}";
 
     public void Answered() => Interlocked.Increment(ref _answers);
@@ -56,7 +59,7 @@ internal sealed class TrialRecorder(Func<Instant> now)
     public Recording ToRecording() =>
         new(Calls.ToHistory(), Transactions.ToHistory(), Mishaps, DateOnly.FromDateTime(DateTime.UtcNow))
         {
-            CommonFailure = Failures.Select(failure => failure.Why).FirstOrDefault(),
+            CommonFailures = [.. CommonFailures],
         };
 
     private int Open(string where, string what) =>

@@ -19,9 +19,7 @@ public sealed class TrialVerdict : IDisplay
         (Recording, Evidence, _property) = (recording, evidence, property);
         _isUntested = evidence.Answers == 0 || (found == Verdict.Yes && evidence.Gap is not null);
         Verdict = _isUntested ? Verdict.Unknown : found;
-        Reason = !_isUntested ? reason
-            : recording.CommonFailure is { } failure ? $"{evidence.Gap} The most frequent failure was {failure}"
-            : evidence.Gap!;
+        Reason = _isUntested ? string.Join('\n', [evidence.Gap, .. recording.CommonFailures]) : reason;
     }
 
     /// <summary>Yes, no or unknown.</summary>

@@ -10,7 +10,7 @@ public abstract class ShopTests
     {
         var shop = Path.Combine(AppContext.BaseDirectory, "Shop.dll");
         await using var trial = new Trial();
-        trial.Add("shop", node => $"dotnet '{shop}' --urls http://127.0.0.1:{node.Port()}");
+        trial.Add("shop", node => $"dotnet \"{shop}\" --urls http://127.0.0.1:{node.Port()}");
         await trial.RunUntil(async () => (await trial.Http("shop").GetAsync("x")).IsSuccessStatusCode);
 
         trial.Clients(3, async client =>
