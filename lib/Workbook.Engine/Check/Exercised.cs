@@ -17,6 +17,12 @@ internal readonly record struct Exercised(
     /// <summary>Code of a process that starts a thread, in words; null if there is none.</summary>
     public string? Thread { get; init; }
 
+    /// <summary>The reason why some run's history proves nothing; null if there is none.</summary>
+    public string? HistoryGap { get; init; }
+
+    /// <summary>The runs that have a history without such a gap.</summary>
+    public long Histories { get; init; }
+
     /// <summary>The runs whose checker gave up.</summary>
     public long Undecided { get; init; }
 
@@ -34,6 +40,7 @@ internal readonly record struct Exercised(
     {
         { Thread: { } code } => $"{code}, which a run cannot follow. Use Spawn, Sleep, After and Call instead.",
         { Events: 0 } => "No event happened. Add nodes that do something, and call RunFor.",
+        { Histories: 0, HistoryGap: { } gap } => gap,
         { Checks: 0 } =>
             "No property was checked. Call Always or Eventually before RunFor, or Judge or Breaking after it.",
         { Asked: > 0, Answered: 0 } => "No operation was answered. Let the runs last longer, or plan fewer faults.",
@@ -56,6 +63,8 @@ internal readonly record struct Exercised(
             run.IsCutOff || run.Chosen is { IsCut: true } ? 0 : 1)
         {
             Thread = run.Nodes.Select(OwnThreads.StartedBy).OfType<string>().FirstOrDefault(),
+            HistoryGap = scenario.HistoryGap,
+            Histories = scenario is { History: not null, HistoryGap: null } ? 1 : 0,
             Sent = run.Network.Sent,
             Planned = run.Faults.Count,
             Begun = run.Faults.Count(fault => fault.At <= run.Now.SinceStart),
@@ -74,6 +83,8 @@ internal readonly record struct Exercised(
         Finished + other.Finished)
     {
         Thread = Thread ?? other.Thread,
+        HistoryGap = HistoryGap ?? other.HistoryGap,
+        Histories = Histories + other.Histories,
         Sent = Sent + other.Sent,
         Planned = Planned + other.Planned,
         Begun = Begun + other.Begun,

@@ -80,7 +80,7 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
 
         // A test notices a wrong value, but only the checker knows which answers prove it wrong.
         var broken = Scenario is { Broken: { IsLiveness: false, Explains: null } plain, History: { } history }
-            ? plain with { Explains = StoreJudge.Violation(history)?.Explains }
+            ? plain with { Explains = StoreJudge.Judge(history).Violation?.Explains }
             : Scenario.Broken;
         if (broken?.Explains is { } explains)
             broken = broken with { Explains = record => explains(record) is { } told ? WithCause(record, told) : null };

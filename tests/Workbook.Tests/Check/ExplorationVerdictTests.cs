@@ -1,4 +1,5 @@
 using Workbook.Check;
+using Workbook.Parts;
 using Workbook.Sim;
 using Workbook.Tests.Sim;
 
@@ -43,6 +44,52 @@ public sealed class ExplorationVerdictTests
         Assert.Equal(Verdict.Unknown, found.Verdict);
         Assert.StartsWith(
             $"unknown: 5 runs prove nothing. {gap}", Assert.Throws<ExplorationException>(found.AssertYes).Message);
+    }
+
+    [Theory]
+    [InlineData("c1: |-Wx1-| |-Rx1-|", Verdict.Yes, "2 answered operations")]
+    [InlineData("c1: |-Wx1-| |-Rxnil-|", Verdict.No, "Rxnil")]
+    [InlineData("c1: |-Wx1-| |-Wx2-|", Verdict.Unknown, "Let a client read.")]
+    [InlineData("c1: |-Wx1-| |-Rynil-|", Verdict.Unknown, "Check the keys")]
+    [InlineData(null, Verdict.Unknown, "No operation was answered")]
+    public void One_telling_history_among_empty_ones_decides_and_a_true_invariant_is_no_substitute(
+        string? drawing, Verdict verdict, string words)
+    {
+        var found = Explore.Seeds(5, schedule => Scenario(schedule, run => Watched(Pinged(run)).RunFor(1.Seconds()))
+            .JudgeLinearizable(schedule.Seed == 3 && drawing is not null ? History.Parse(drawing) : new History([])));
+
+        Assert.Equal(verdict, found.Verdict);
+        Assert.Contains(words, found.ToString());
+    }
+
+    [Fact]
+    public void A_history_that_no_model_fits_is_a_mistake_in_the_scenario()
+    {
+        var calls = new HistoryRecorder();
+        calls.Invoke("c1", "frobnicate").Return();
+        var played = Scenario(1, run => Pinged(run).RunFor(1.Seconds()));
+
+        Assert.Contains(
+            "No model has a function frobnicate",
+            Assert.Throws<ArgumentException>(() => played.JudgeLinearizable(calls.ToHistory())).Message);
+        Assert.Throws<ArgumentException>(() => StoreJudge.Violation(calls.ToHistory()));
+    }
+
+    [Fact]
+    public void A_failure_that_needs_a_lost_message_lists_it_once()
+    {
+        var found = Explore.Seeds(20, schedule => ScenarioRun.Play(schedule, null, run =>
+        {
+            run.Add("server", () => new Forwarder());
+            run.Add("backup", () => new Forwarder());
+            run.Add("client", () => new Forwarder());
+            run.Plan([new CutFault(TimeSpan.Zero, 1.Seconds(), "server", "backup")]).RunFor(1.Seconds());
+            var isLost = run.Process<Forwarder>("server").HasHeard && !run.Process<Forwarder>("backup").HasHeard;
+            run.Judge("the backup has it", isLost && run.Now.SinceStart >= 1.Seconds() ? "No copy" : null);
+        }));
+
+        var lines = Assert.Throws<ExplorationException>(found.AssertYes).Message.Split('\n');
+        Assert.Contains("server ✕ backup", Assert.Single(lines, line => line.Contains('✕')));
     }
 
     [Fact]
@@ -118,4 +165,25 @@ public sealed class ExplorationVerdictTests
     }
 
     private sealed record Named(string Name) : Message;
+
+    private sealed record Datum : Message;
+
+    /// <summary>The client sends a datum to the server, which sends it to the backup twice.</summary>
+    private sealed class Forwarder : Process
+    {
+        public bool HasHeard { get; private set; }
+
+        protected override void Start()
+        {
+            if (Self == "client") Send("server", new Datum());
+        }
+
+        protected override void Receive(Message message, Sender from)
+        {
+            HasHeard = true;
+            if (Self != "server") return;
+            Send("backup", message);
+            Send("backup", message);
+        }
+    }
 }

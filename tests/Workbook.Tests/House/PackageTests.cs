@@ -29,7 +29,11 @@ public sealed class PackageTests : IDisposable
         await DotnetAsync(project, ["test"]);
 
         File.WriteAllText(testFile, test.Replace("[\"w1\", ", "[\"locks\", \"w1\", ", StringComparison.Ordinal));
-        Assert.Contains("crash locks", await DotnetAsync(project, ["test"], exitCode: 1));
+        File.WriteAllText($"{project}/RegisterTests.cs", Blocks("csharp")[3]);
+        output = await DotnetAsync(project, ["test"], exitCode: 1);
+        Assert.Contains("crash locks", output);
+        Assert.Contains("Rxnil", output);
+        Assert.DoesNotContain("warning", output);
     }
 
     /// <summary>Runs the README's commands, and returns the folder in which they end.</summary>

@@ -199,6 +199,15 @@ public sealed record Linearizability : IDisplay
 /// <summary>The resources that a search may use before it says <em>unknown</em>.</summary>
 public sealed record SearchLimits
 {
+    /// <summary>For one run of many. Steps, unlike seconds, are the same on every machine.</summary>
+    internal static readonly SearchLimits ForRuns = new()
+    {
+        Steps = 200_000,
+        Memory = 100 << 20,
+        Time = TimeSpan.FromHours(1),
+        Workers = 1,
+    };
+
     /// <summary>
     /// Real time; 30 seconds when not set. It bounds the search for an order; the reason for a no
     /// takes at most as long again.

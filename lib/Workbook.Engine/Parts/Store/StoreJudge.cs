@@ -12,20 +12,14 @@ public static class StoreJudge
     internal static readonly Property ExactlyOnce =
         new(Once, "A request takes effect once, however often it is sent.", "An append takes effect twice");
 
-    // Bounded in steps, not in seconds: the same verdict on every machine.
-    internal static readonly SearchLimits Limits = new()
-    {
-        Steps = 200_000,
-        Memory = 100 << 20,
-        Time = TimeSpan.FromHours(1),
-        Workers = 1,
-    };
-
     /// <summary>
     /// The violation; null if there is none. A duplicate append gets its own sentence, and the
     /// linearizability checker explains all others.
     /// </summary>
-    public static Violation? Violation(History history) => Judge(history).Violation;
+    /// <exception cref="ArgumentException">The calls are not a key/value store's.</exception>
+    public static Violation? Violation(History history) => Model.KeyValue.Refusal(history) is { } refusal
+        ? throw new ArgumentException(refusal)
+        : Judge(history).Violation;
 
     /// <summary>
     /// The violation, and whether the checker reached its limits without a verdict.
@@ -63,7 +57,8 @@ public static class StoreJudge
     /// <summary>
     /// Whether the history is linearizable, within bounds that are the same on every machine.
     /// </summary>
-    public static Linearizability Verdict(History history) => history.IsLinearizable(Model.KeyValue, Limits);
+    public static Linearizability Verdict(History history) =>
+        history.IsLinearizable(Model.KeyValue, SearchLimits.ForRuns);
 
     /// <summary>
     /// One sentence when a get found the same append in a value twice; null when none did. It holds

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Workbook.Check;
-using Workbook.Parts;
 using Workbook.Rpc;
 using Workbook.Sim;
 
@@ -46,9 +45,9 @@ internal static class VersionJudge
     public static WrongAnswer? JudgeAll(IReadOnlyList<VersionCall> calls)
     {
         var operations = calls.ToDictionary(call => call.Invoked.Order);
-        var verdict = new History(calls.Select(ToOperation)).IsLinearizable(Versions, StoreJudge.Limits);
+        var verdict = new History(calls.Select(ToOperation)).IsLinearizable(Versions, SearchLimits.ForRuns);
         if (verdict.Verdict != Verdict.No) return null;
-        VersionCall[] proof = [.. verdict.Smallest(StoreJudge.Limits).Select(call => operations[call.Invoked])];
+        VersionCall[] proof = [.. verdict.Smallest(SearchLimits.ForRuns).Select(call => operations[call.Invoked])];
         return new("Not linearizable", Property.Linearizability.Headline,
             $"no order of the calls on {proof[0].Key} explains their answers.", [.. proof.TakeLast(5)]);
     }

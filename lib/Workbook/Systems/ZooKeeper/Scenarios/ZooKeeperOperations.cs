@@ -1,5 +1,4 @@
 using Workbook.Check;
-using Workbook.Parts;
 using Workbook.Sim;
 
 namespace Workbook.ZooKeeper;
@@ -27,7 +26,7 @@ internal sealed class ZooKeeperOperations(Simulation run)
     ];
 
     /// <summary>Checks that the counter has lost no addition, and counted none twice.</summary>
-    public Linearizability Verdict() => _sums.ToHistory().IsLinearizable(Model.Counter, StoreJudge.Limits);
+    public Linearizability Verdict() => _sums.ToHistory().IsLinearizable(Model.Counter, SearchLimits.ForRuns);
 
     /// <summary>Adds to the counter until an addition is known to be done, and reads it.</summary>
     public async Task AddAndRead(ZooKeeperClient client)
