@@ -50,8 +50,8 @@ public sealed class ReferenceTests : IDisposable
         var run = await Sketch.RunAsync(
             Directory.CreateDirectory(Path.Combine(_folder.Path, "downloads")).FullName,
             "#r \"../lib/Workbook/bin/Release/net10.0/Workbook.dll\"\ntypeof(Workbook.Raft.RaftCluster).Name",
-            "Directory.Exists(\"../data/harbour\").ToString()",
-            "File.ReadAllText(\"../data/spark/links.txt\")");
+            "System.IO.Directory.Exists(\"../data/harbour\").ToString()",
+            "System.IO.File.ReadAllText(\"../data/spark/links.txt\")");
 
         Assert.Equal(isClone ? 1 : 0, run.Failed);
         Assert.Equal($"[{!isClone}]", run.Cells[1].Text());
