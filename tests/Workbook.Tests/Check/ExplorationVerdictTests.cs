@@ -168,7 +168,7 @@ public sealed class ExplorationVerdictTests
 
     private sealed record Datum : Message;
 
-    /// <summary>The client sends a datum to the server, which sends it to the backup twice.</summary>
+    /// <summary>The client sends a datum, and the server passes it on twice.</summary>
     private sealed class Forwarder : Process
     {
         public bool HasHeard { get; private set; }

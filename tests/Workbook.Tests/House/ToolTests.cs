@@ -6,7 +6,7 @@ using System.Text.Json.Nodes;
 
 namespace Workbook.Tests.House;
 
-/// <summary>Packs the tool for this machine, and uses it in a folder outside the repository.</summary>
+/// <summary>Packs the tool for this machine, and uses it outside the repository.</summary>
 public sealed class ToolTests : IDisposable
 {
     private static readonly string Version = typeof(ToolTests).Assembly.GetName().Version!.ToString(3);

@@ -199,7 +199,7 @@ public sealed record Linearizability : IDisplay
 /// <summary>The resources that a search may use before it says <em>unknown</em>.</summary>
 public sealed record SearchLimits
 {
-    /// <summary>For one run of many. Steps, unlike seconds, are the same on every machine.</summary>
+    /// <summary>For simulated runs. Steps, unlike seconds, are equal on all machines.</summary>
     internal static readonly SearchLimits ForRuns = new()
     {
         Steps = 200_000,

@@ -27,7 +27,7 @@ internal sealed class TrialRecorder(Func<Instant> now)
     public IEnumerable<(string Why, int Times)> Failures =>
         _failures.ToArray().OrderByDescending(failure => failure.Value).Select(failure => (failure.Key, failure.Value));
 
-    /// <summary>Crashes cause several kinds of failures, which must not hide a wrong address.</summary>
+    /// <summary>Five, so that the failures after a crash can't hide a wrong route.</summary>
     public IEnumerable<string> CommonFailures => Failures.Take(5).Select(failure => $"{failure.Times} × {failure.Why}");
 
     public string NextValue() => $"{Interlocked.Increment(ref _value)}";
