@@ -83,7 +83,8 @@ internal readonly record struct Exercised(
         Finished + other.Finished)
     {
         Thread = Thread ?? other.Thread,
-        HistoryGap = HistoryGap ?? other.HistoryGap,
+        // A run with answers tells more about the gap than a run without.
+        HistoryGap = HistoryGap is null or HistoryGaps.NoAnswer ? other.HistoryGap ?? HistoryGap : HistoryGap,
         Histories = Histories + other.Histories,
         Sent = Sent + other.Sent,
         Planned = Planned + other.Planned,

@@ -40,6 +40,27 @@ public sealed class TrialTests
     }
 
     [Fact]
+    public async Task A_timeout_names_a_server_that_does_not_listen_and_a_verdict_lists_rarer_failures_too()
+    {
+        await using var trial = TinyServer.NewTrial();
+        trial.Add("deaf", node => $"sleep 600 # {node.Port()}");
+        var done = new TaskCompletionSource();
+        trial.Clients(1, async client =>
+        {
+            foreach (var why in (string[])["often", "often", "rarely"])
+                await client.Read("x", () => throw new IOException(why));
+            done.SetResult();
+        });
+        await done.Task;
+
+        var error = await Assert.ThrowsAsync<TimeoutException>(
+            () => trial.RunUntil(() => Task.FromResult(false), 1.Milliseconds()));
+
+        Assert.Contains("Nobody has reached deaf.", error.Message);
+        Assert.EndsWith("2 × IOException: often\n1 × IOException: rarely", trial.JudgeLinearizable().Reason);
+    }
+
+    [Fact]
     public async Task A_paused_node_answers_only_after_it_is_resumed()
     {
         await using var trial = TinyServer.NewTrial();
