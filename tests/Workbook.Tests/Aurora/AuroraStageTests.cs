@@ -26,7 +26,7 @@ public sealed class AuroraStageTests
         WithoutFirstRecords(TileSketch.Of<AuroraStage>(
             "seed 1 until 0.03s; without ReadWhereComplete; 0ms crash C1; 0ms crash C2; 0.1ms c1 put x; "
             + "1.2ms crash A1; 1.2ms crash A2; 1.2ms crash B1; 1.2ms crash B2; 1.5ms restart C1; "
-            + "1.7ms db1 forget x; 2ms c1 get x")));
+            + "1.7ms db1 drop cached x; 2ms c1 get x")));
 
     [Fact]
     public void Four_nodes_take_a_write_while_a_zone_is_down() => Assert.Equal(

@@ -49,14 +49,14 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
     [
         new("c1", "put x", _x.Put),
         new("c1", "get x", _picture.Get) { IsRead = true },
-        new("db1", "forget x", Forget),
+        new("db1", "drop cached x", DropCached),
     ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
         new("read x from storage while five disks are down", () => _explanation.HasReadAlone)
         {
-            Hint = "db1 asks storage only for a page that it does not have in memory.",
+            Hint = "db1 asks storage only for a page that it does not have in its cache.",
             Lesson = "A normal read needs no quorum. db1 remembers which nodes have confirmed which records, so it "
                 + "can ask a single node that is up to date. Only recovery needs three answers.",
             Solution = """
@@ -66,7 +66,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
                 0.3ms crash B2 — Three. Puts would have to wait now.
                 0.4ms crash B1 — Two.
                 0.5ms crash A2 — One.
-                0.6ms db1 forget x — Make db1 depend on storage.
+                0.6ms db1 drop cached x — Make db1 depend on storage.
                 0.7ms c1 get x — Is one disk enough?
                 """,
         },
@@ -105,7 +105,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
                 0ms crash C1; 0ms crash C2; 0.1ms c1 put x
                 1.2ms crash A1; 1.2ms crash A2; 1.2ms crash B1; 1.2ms crash B2
                 1.5ms restart C1 — Bring back a node that has missed the put.
-                1.7ms db1 forget x — Make db1 depend on storage.
+                1.7ms db1 drop cached x — Make db1 depend on storage.
                 2ms c1 get x — Only C1 can answer.
                 """,
             Missed = () => _picture.NewestCopies == AuroraCluster.Storage.Count && _x.Written > 0
@@ -190,7 +190,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
     internal static int Copies(AuroraDatabase writer, LogRecord record) =>
         AuroraCluster.Storage.Count(node => writer.Marks.CompleteAt(node, Group) >= record.Lsn);
 
-    private static async Task<string> Forget(Process process)
+    private static async Task<string> DropCached(Process process)
     {
         await ((AuroraDatabase)process).Drop(PageOfX);
         return ((AuroraDatabase)process).Cache.ContainsKey(PageOfX) ? "not before x is stored" : "";

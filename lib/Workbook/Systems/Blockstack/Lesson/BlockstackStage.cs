@@ -46,8 +46,8 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
     [
-        Button(Ann, "preorder", Preorder), Button(Ann, "register", Register),
-        Button(Eve, "preorder", Preorder), Button(Eve, "register", Register),
+        Button(Ann, "preorder", Preorder), Button(Ann, "claim", Claim),
+        Button(Eve, "preorder", Preorder), Button(Eve, "claim", Claim),
         .. People[1..].Select(miner => Button(miner, "mine", peer =>
         {
             peer.Mine();
@@ -66,8 +66,8 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
                 seed 1 until 36s; 1ms ann preorder
                 100ms eve preorder — By chance, eve wants the same name.
                 6000ms bob mine — Both have paid. Put their preorders into a block.
-                12000ms ann register — Neither knows that the other wants the same name.
-                13000ms eve register — Let eve claim it, too.
+                12000ms ann claim — Neither knows that the other wants the same name.
+                13000ms eve claim — Let eve claim it, too.
                 18000ms bob mine — Will the miner reject one of them?
                 24000ms bob mine — Confirm that block.
                 """,
@@ -80,9 +80,9 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
                 + "preorder in an earlier block. By the time a thief learns the name, the owner is a block ahead.",
             Solution = """
                 seed 1 until 42s; without PreorderInEarlierBlock
-                1ms ann preorder; 6000ms bob mine; 12000ms ann register
+                1ms ann preorder; 6000ms bob mine; 12000ms ann claim
                 16000ms eve preorder — eve has just learned which name ann wants.
-                20000ms eve register — She does not wait for a block.
+                20000ms eve claim — She does not wait for a block.
                 25000ms bob mine — Miners put the highest fee first.
                 30000ms bob mine — Confirm that block.
                 """,
@@ -91,18 +91,18 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
                 : null,
             Stopped = record => record.Kind == TraceKind.State && Cluster.Server(record.Node).Names.Rejected.Any(
                 ignored => _contest.Sent[ignored.Txid].Peer.Name == Eve && ignored.LacksPreorder)
-                ? "eve's register is in the chain, but it does not count: she has no preorder in an earlier block."
+                ? "eve's claim is in the chain, but it does not count: she has no preorder in an earlier block."
                 : null,
         },
         new("take the name away from its owner", () => Broken?.Property == Stable)
         {
-            Hint = "eve has been cut off since before ann registered. Which chain do peers believe?",
+            Hint = "eve has been cut off since before ann's claim. Which chain do peers believe?",
             Lesson = "A name is only as safe as the chain under it. Blockstack left Namecoin for Bitcoin "
                 + "because one mining pool had more than half of Namecoin's power, and could have done this.",
             Solution = """
                 seed 1 until 90s; 1ms ann preorder; 100ms eve preorder; 6000ms bob mine; 11000ms isolate eve
-                12000ms ann register; 17000ms bob mine; 18000ms bob mine
-                24000ms eve register — ann owns the name. But in eve's chain it is still free.
+                12000ms ann claim; 17000ms bob mine; 18000ms bob mine
+                24000ms eve claim — ann owns the name. But in eve's chain it is still free.
                 26000ms eve mine — eve is two blocks behind.
                 28000ms eve mine — She is one block behind.
                 30000ms eve mine — A tie is not enough.
@@ -136,7 +136,7 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
 
     protected internal override string? Label(Message message) => message switch
     {
-        TransactionMessage sent => IsPreorder(_contest.Sent[sent.Txid]) ? "preorder (a hash)" : $"register {Name}",
+        TransactionMessage sent => IsPreorder(_contest.Sent[sent.Txid]) ? "preorder (a hash)" : $"claim {Name}",
         BlockMessage sent => $"block {_contest.Number(sent.Block.CoinbaseHeight ?? 0)}",
         Inventory => "",
         _ => null,
@@ -153,7 +153,7 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
     internal static bool IsPreorder(NameClaim claim) => claim.Bytes.Span[2] == (byte)NameOperationKind.Preorder;
 
     private static string NoCoin(BitcoinPeer peer) =>
-        $"{peer.Self}'s money is tied up until a block has her last claim.";
+        $"{peer.Self}'s money is tied up until a block has her last transaction.";
 
     private ClientOperation Button(string person, string name, Func<BitcoinPeer, string?> act) =>
         Button<BitcoinPeer>(person, name, act);
@@ -173,11 +173,11 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
         return null;
     }
 
-    private string Register(BitcoinPeer peer)
+    private string Claim(BitcoinPeer peer)
     {
         var waiting = _contest.Sent.Values
             .LastOrDefault(sent => sent.Peer == peer.Self && peer.Pool.Find(sent.Txid) is not null);
-        if (waiting is not null && !IsPreorder(waiting)) return $"{peer.Self}'s register still waits for a block.";
+        if (waiting is not null && !IsPreorder(waiting)) return $"{peer.Self}'s claim still waits for a block.";
 
         // It spends the change of a waiting preorder, so that miners keep the two in order.
         var change = waiting is null ? null : Coin.Of(waiting.Transaction, waiting.Transaction.Outputs.Count - 1);

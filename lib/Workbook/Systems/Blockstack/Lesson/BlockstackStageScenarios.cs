@@ -21,8 +21,8 @@ internal static class BlockstackStageScenarios
             + "sends her own claim, and offers miners ten times the fee.")
         {
             Button = "Send ann's claim",
-            Move = "ann register",
-            Script = "1ms ann register; 4000ms eve register",
+            Move = "ann claim",
+            Script = "1ms ann claim; 4000ms eve claim",
             Until = 9.Seconds(),
         },
         new("eve owns ann's name.",
@@ -47,8 +47,8 @@ internal static class BlockstackStageScenarios
             + "no preorder, so everybody ignores her claim.")
         {
             Button = "Reveal the name",
-            Move = "ann register",
-            Script = "11000ms ann register; 15000ms eve register; 20000ms bob mine; 25000ms bob mine",
+            Move = "ann claim",
+            Script = "11000ms ann claim; 15000ms eve claim; 20000ms bob mine; 25000ms bob mine",
             Until = 30.Seconds(),
             Seconds = 8,
         },

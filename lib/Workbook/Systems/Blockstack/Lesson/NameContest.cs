@@ -16,7 +16,7 @@ internal sealed class NameContest(BlockstackCluster cluster)
     private readonly HashSet<Hash256> _ignored = [], _heard = [];
     private readonly HashSet<string> _mined = [];
 
-    /// <summary>All preorders and registers, oldest first.</summary>
+    /// <summary>All preorders and claims, oldest first.</summary>
     public OrderedDictionary<Hash256, NameClaim> Sent { get; } = [];
 
     /// <summary>Each person's latest preorder.</summary>
@@ -28,7 +28,7 @@ internal sealed class NameContest(BlockstackCluster cluster)
     /// <summary>Whether a name server has rejected this claim.</summary>
     public bool IsIgnored(NameClaim claim) => _ignored.Contains(claim.Txid);
 
-    /// <summary>Whether any block holds a register of this person's.</summary>
+    /// <summary>Whether any block holds a claim by this person.</summary>
     public bool IsClaimMined(string person) => _mined.Contains(person);
 
     /// <summary>The first owner that a person has seen, or null.</summary>
@@ -61,7 +61,7 @@ internal sealed class NameContest(BlockstackCluster cluster)
     {
         var claims = miner.Chain.Tip.Block!.Transactions.Skip(1).Select(sent => Sent[sent.Txid]).ToList();
         _mined.UnionWith(claims.Where(claim => !IsPreorder(claim)).Select(claim => claim.Peer.Name));
-        var texts = claims.Select(claim => $"{claim.Peer}'s {(IsPreorder(claim) ? "preorder" : "register")}");
+        var texts = claims.Select(claim => $"{claim.Peer}'s {(IsPreorder(claim) ? "preorder" : "claim")}");
         var isEarly = cluster.Confirmations > 1 && !claims.TrueForAll(IsPreorder);
         return $"{miner.Self} mines block {Number(miner.Chain.Height)}"
             + (claims.Count == 0 ? ". No new claim has reached it." : $" with {string.Join(", then ", texts)}.")
@@ -87,8 +87,8 @@ internal sealed class NameContest(BlockstackCluster cluster)
             var (claim, loser) = (Sent[ignored.Txid], Sent[ignored.Txid].Peer.Name);
             HasPaidInVain |= Preorders.ContainsKey(loser) && Owner(peer) is { } winner && winner != loser;
             news.Add(IsPreorder(claim) ? $"{loser}'s preorder is ignored: it refers to an old or abandoned block."
-                : ignored.LacksPreorder ? $"{loser}'s register is ignored: no earlier block has its preorder."
-                : $"{loser}'s register is ignored: the name is already taken.");
+                : ignored.LacksPreorder ? $"{loser}'s claim is ignored: no earlier block has its preorder."
+                : $"{loser}'s claim is ignored: the name is already taken.");
         }
 
         return news.Count > 0 ? string.Join(' ', news) : null;
