@@ -39,6 +39,11 @@ public abstract class Harness
     private readonly List<LabStep> _steps = [];
     private int _next;
 
+    static Harness()
+    {
+        if (OperatingSystem.IsBrowser()) LabRunner.TellPageOfEvents();
+    }
+
     /// <summary>A harness without servers yet.</summary>
     protected Harness(HarnessSetting setting)
     {
@@ -48,7 +53,6 @@ public abstract class Harness
         _context = new ScriptContext(Run);
         Traffic = new Traffic(this);
         PrintedLines.Catch(Run);
-        if (OperatingSystem.IsBrowser()) LabRunner.TellPageOfEvents();
         setting.Watchdog?.Enter(this);
     }
 
