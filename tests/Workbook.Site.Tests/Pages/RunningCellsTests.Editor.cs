@@ -119,11 +119,11 @@ public sealed partial class RunningCellsTests
         await raft.ReplaceAsync("_ = servers.Cuont;", "string name = null;\nNote(Own + name.Trim());");
         await raft.ReplaceAsync("long term;", "long term;\nstring Own => Self.ToString();");
         var thrown = await FailsAsync("name.Trim()", "NullReferenceException");
-        await Expect(tests.Output).ToContainTextAsync($", line {thrown})");
+        await Expect(tests.Output).ToContainTextAsync($"(line {thrown} of MyRaft)");
 
         await raft.ReplaceAsync("Note(Own + name.Trim());", "Note(Own);\nStart(); // again");
         var endless = await FailsAsync("// again", "Does this method call itself for ever?");
-        await Expect(tests.Output).ToContainTextAsync($", line {endless})");
+        await Expect(tests.Output).ToContainTextAsync($"(line {endless} of MyRaft)");
 
         await tests.Button($"Go to the error in line {endless}").ClickAsync();
         await raft.Page.Keyboard.InsertTextAsync("// ");

@@ -77,7 +77,7 @@ public sealed partial class RunningCellsTests
         await open.Page.Keyboard.PressAsync("Control+Enter");
 
         await Expect(open.Page.Locator(".workbench .tt-why"))
-            .ToContainTextAsync("line 3): This loop does not end", new() { Timeout = Patience.Timeout });
+            .ToContainTextAsync("(line 3 of MyRaft): This loop does not end", new() { Timeout = Patience.Timeout });
         await open.Page.ReloadAsync();
         await Expect(open.Page.Locator(".workbench header [aria-pressed=true]")).ToHaveTextAsync("2B");
         await open.Page.SetViewportSizeAsync(390, 750);

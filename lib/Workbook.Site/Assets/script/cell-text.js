@@ -98,6 +98,15 @@ export const cellText = (function cellText() {
       change(each, text, "typing");
     },
 
+    // .NET names a place as "cell 8, line 3" (CellLine.cs), but a page shows no numbers of cells.
+    namePlaces: (text, running = null) => text.replace(/(\(|\bat |\bin )cell (\d+), (line \d+)/g, (whole, before, number, line) => {
+      const cell = cells[Number(number) - 1]?.cell;
+      if (!cell) return whole;
+      const { workbench, workbenchName } = cell.dataset;
+      if (workbench === "code") return `${before}${line} of ${/^\w+$/.test(workbenchName ?? "") ? workbenchName : "your code"}`;
+      return `${before}${line}${running && cell !== running ? " of an earlier cell" : ""}`;
+    }),
+
     // Keeps the text of each cell that the reader has changed since its last version.
     keepVersions(why) {
       storeNow();

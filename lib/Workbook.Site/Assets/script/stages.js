@@ -1,3 +1,4 @@
+import { cellText } from "./cell-text.js";
 import { codeField } from "./code-field.js";
 import { keptCode } from "./code-store.js";
 import { progress } from "./progress-store.js";
@@ -7,7 +8,7 @@ import { runner } from "./runner.js";
 // and for the reader's edits.
 if (runner.isPossible) {
   window.workbookPage = {
-    ask: runner.ask,
+    ask: async (topic, question, tell) => cellText.namePlaces(await runner.ask(topic, question, tell)),
     remembers: challenge => progress.read().challenges.includes(challenge),
     remember: challenge => progress.update(state => state.challenges.push(challenge)),
     kept: key => keptCode.read()[progress.page]?.[key],

@@ -41,6 +41,10 @@ import { cellRuns } from "./running.js";
     const open = button("Open the workbench", () => enter(cell, open), { class: "open-workbench" });
     cell.querySelector(".run-bar .run")?.after(open);
   }
+  for (const cell of codes) {
+    cell.querySelector(".run-bar")?.append(element("span", { class: "no-workbench" },
+      "Write your code here, and run the tests below. A wider window can show both side by side."));
+  }
 
   // The texts that ask for a part: the exercises since the part before it.
   function taskOf(cell) {
@@ -116,7 +120,6 @@ import { cellRuns } from "./running.js";
   function runPart() {
     chooseView(results);
     cellRuns.run(part);
-    paint();
   }
 
   const isDone = cell => progress.read().lectures[progress.page]?.exercises.includes(cell.dataset.checks) ?? false;
@@ -215,7 +218,7 @@ import { cellRuns } from "./running.js";
     event.preventDefault();
     runPart();
   });
-  for (const name of ["workbook:edited", "workbook:began", "workbook:ran", "workbook:progress"]) addEventListener(name, paint);
+  for (const name of ["workbook:edited", "workbook:began", "workbook:ran"]) addEventListener(name, paint);
   for (const name of ["workbook:edited", "workbook:began"]) root.addEventListener(name, () => legend.hidden || tint([]));
   for (const name of ["popstate", "hashchange"]) addEventListener(name, followAddress);
   isWide.addEventListener("change", followAddress);
