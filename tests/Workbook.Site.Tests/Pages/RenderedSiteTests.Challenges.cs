@@ -87,6 +87,28 @@ public sealed partial class RenderedSiteTests
             await Assertions.Expect(open.Page.Locator(part).First).ToBeInViewportAsync(new() { Ratio = 0.9f });
     }
 
+    [Theory]
+    [InlineData("extra-pbft.html")]
+    [InlineData("extra-dynamo.html")]
+    public async Task On_a_phone_the_words_of_a_challenge_hide_no_button_of_its_picture(string page)
+    {
+        await using var open = await site.OpenFileAsync(
+            Path.Combine(Rendered, page), "", 390, 750, ColorScheme.Light, scripts: true);
+
+        // The layout is there at once, so the test need not wait for .NET.
+        var covered = await open.Page.EvaluateAsync<string[]>("""
+            () => {
+              const root = document.querySelector('.wb-stage'), box = part => part.getBoundingClientRect();
+              root.stage.challenges.choose(root.stage.challenges.all[0]);
+              return [...root.querySelectorAll('.sg-picture :is(button, [role=button])')]
+                .filter(button => box(button).bottom > box(root.querySelector('.sg-talk')).top)
+                .map(button => button.dataset.move);
+            }
+            """);
+
+        Assert.Empty(covered);
+    }
+
     [Fact]
     public async Task A_strangers_link_wins_nothing_and_one_with_an_unknown_input_opens_the_published_run()
     {

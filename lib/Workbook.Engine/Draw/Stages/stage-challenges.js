@@ -44,7 +44,9 @@ export class Challenges {
     this.draw();
     if (!this.current) return;
     this.stage.controls.say.focus({ preventScroll: true });
-    for (const part of [this.stage.picture.root, this.heading]) part.scrollIntoView({ block: "nearest" });
+    for (const part of [this.stage.picture.root, this.heading])
+      part.scrollIntoView({ block: "nearest", behavior: "instant" });
+    this.stage.picture.uncover();
   }
 
   // The solution's first moves set up the scenario. At its first cue, the reader takes over.

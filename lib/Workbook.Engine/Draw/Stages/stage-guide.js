@@ -63,6 +63,7 @@ export class Guide {
     this.close();
     this.stage.challenges.showList("challenges");
     this.stage.goLive();
+    this.stage.picture.uncover();
   }
 
   words() {

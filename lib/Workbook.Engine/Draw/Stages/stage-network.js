@@ -1,5 +1,6 @@
 import { svgTag } from "./markup.js";
 import { interpolate, routineTime } from "./stage-recording.js";
+import { placeEnvelope, placeLabel } from "./stage-spacing.js";
 /** @import { Stage } from "./stage.js" */
 /** @import { Flight } from "./stage-data.js" */
 
@@ -11,6 +12,8 @@ export const isSameMove = (one, other) => one === other || one.replace(/^(cut|me
 
 export class Network {
   centres = [];
+  // The boxes of all that a label should not hide.
+  things = [];
   width = 0;
   cables = new Map();
   dots = new Map();
@@ -103,7 +106,7 @@ export class Network {
   drawMessages(wanted) {
     const { recording, now, chosen, guide } = this.stage;
     const shown = recording.toShown(now), recent = recording.toRun(shown - 2 * routineTime);
-    const gone = new Set(this.dots.keys()), labels = [], busy = new Set();
+    const gone = new Set(this.dots.keys()), envelopes = new Map(), busy = new Set();
     for (const flight of recording.flights.values()) {
       // A step that waits is a still picture, in which routine would be clutter.
       if (flight.sent > now || flight.ended < recent || guide.isWaiting && !flight.label) continue;
@@ -117,13 +120,15 @@ export class Network {
       gone.delete(flight);
       busy.add(cable);
       const dot = this.dots.get(flight) ?? this.dot(flight);
-      const [x, y] = place;
+      if (flight.label)
+        envelopes.set(dot, placeEnvelope(tried => this.placeOf(flight, cable, tried), share, [...envelopes.values()]));
+      const { x, y } = envelopes.get(dot) ?? { x: place[0], y: place[1] };
       dot.setAttribute("transform", `translate(${x.toFixed(1)} ${y.toFixed(1)})`);
       dot.classList.toggle("sg-dropped", flight.isLost && (isAtCut ? age >= 1 : now >= flight.ended));
       dot.classList.toggle("sg-held", recording.isHeld(flight, now));
       dot.classList.toggle("sg-wanted", flight.key === chosen?.key || wanted.endsWith(this.stage.nameOf(flight)));
-      if (flight.label) this.placeLabel(dot.lastChild, x, y, labels);
     }
+    this.drawLabels(envelopes);
     for (const flight of gone) {
       this.dots.get(flight).remove();
       this.dots.delete(flight);
@@ -139,17 +144,15 @@ export class Network {
     return sender < receiver ? cable.point(far, 4) : cable.point(1 - far, -4);
   }
 
-  // A label stays inside the picture, and gives way to the labels that are there already.
-  placeLabel(label, x, y, taken) {
-    const half = 3.6 * label.textContent.length + 4, middle = Math.max(half, Math.min(this.width - half, x));
-    const isFree = rise => taken.every(([otherX, otherY, otherHalf]) =>
-      Math.abs(otherX - middle) > half + otherHalf || Math.abs(otherY - y - rise) > 14);
-    // Messages that travel together need their label only once.
-    const isRepeated = !isFree(24) && taken.at(-1)[3] === label.textContent;
-    const rise = isRepeated ? undefined : [24, -14].find(isFree);
-    label.setAttribute("transform", `translate(${middle - x} ${rise ?? 0})`);
-    label.setAttribute("visibility", rise ? "visible" : "hidden");
-    if (rise) taken.push([middle, y + rise, half, label.textContent]);
+  drawLabels(envelopes) {
+    const taken = [...envelopes.values()];
+    for (const [{ lastChild: label }, envelope] of envelopes) {
+      const box = placeLabel(label.textContent, envelope, taken, this.things, this.width);
+      label.setAttribute("visibility", box ? "visible" : "hidden");
+      if (!box) continue;
+      label.setAttribute("transform", `translate(${box.x - envelope.x} ${box.y - envelope.y})`);
+      taken.push(box);
+    }
   }
 
   /** @param {Flight} flight */
@@ -161,7 +164,7 @@ export class Network {
     }, svgTag("circle", { class: "sg-reach", r: 16 }),
     flight.label ? svgTag("path", { class: "sg-letter", d: "M-10 -7h20v14h-20zM-10 -7L0 1L10 -7" })
       : svgTag("circle", { class: "sg-dot", r: 3.5 }),
-    cross(), svgTag("text", {}, flight.label));
+    cross(), svgTag("text", { y: 5 }, flight.label));
     this.messageLayer.append(dot);
     this.dots.set(flight, dot);
     return dot;

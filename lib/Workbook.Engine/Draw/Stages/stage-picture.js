@@ -5,8 +5,9 @@ import { Pen } from "./Views/pen.js";
 import "./Views/views.js";
 /** @import { Stage } from "./stage.js" */
 
-// A board that is narrower than this, in pixels, gets the layout for a phone.
-const narrowBoard = 560;
+// A board that is narrower than this, in pixels, gets the layout for a phone. So does one
+// in an editor's column, where the words of the wide layout would not fit their tiles.
+const narrowBoard = 620;
 
 // One moment of a recording: the scoreboard, the picture, and the stage's own controls.
 export class Picture {
@@ -125,6 +126,16 @@ export class Picture {
     patch(this.links, pen.links.filter(({ start, end }) => boxOf(start) && boxOf(end))
       .map(link => linkBetween(link, boxOf(link.start), boxOf(link.end), pen.isNarrow)));
     this.network.wire(centres, width);
+    this.network.things = [...pen.root.querySelectorAll(".sg-disc, .sg-state > *, .sg-asks > *, .sg-tile")]
+      .map(thing => pen.boxOf(thing));
     return true;
+  }
+
+  // On a short screen, the words lie over the end of the picture. They must not hide its buttons.
+  uncover() {
+    const bottomOf = control => control.getBoundingClientRect().bottom;
+    [...this.root.querySelectorAll("button, input, [role=button], [role=slider]")]
+      .filter(control => control.getClientRects().length).sort((one, other) => bottomOf(other) - bottomOf(one))[0]
+      ?.scrollIntoView({ block: "nearest", behavior: "instant" });
   }
 }
