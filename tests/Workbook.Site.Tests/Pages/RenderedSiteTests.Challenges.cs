@@ -88,23 +88,29 @@ public sealed partial class RenderedSiteTests
     }
 
     [Theory]
-    [InlineData("extra-pbft.html")]
-    [InlineData("extra-dynamo.html")]
-    public async Task On_a_phone_the_words_of_a_challenge_hide_no_button_of_its_picture(string page)
+    [InlineData("extra-pbft.html", "PbftStage")]
+    [InlineData("extra-dynamo.html", "DynamoStage")]
+    [InlineData("extra-dynamo.html", "RingToy")]
+    public async Task On_a_phone_the_words_of_a_challenge_hide_no_button_of_its_picture(string page, string stage)
     {
         await using var open = await site.OpenFileAsync(
             Path.Combine(Rendered, page), "", 390, 750, ColorScheme.Light, scripts: true);
 
         // The layout is there at once, so the test need not wait for .NET.
         var covered = await open.Page.EvaluateAsync<string[]>("""
-            () => {
-              const root = document.querySelector('.wb-stage'), box = part => part.getBoundingClientRect();
+            async name => {
+              const root = [...document.querySelectorAll('.wb-stage')].find(each => each.stage.name === name);
+              const box = part => part.getBoundingClientRect();
+              for (const fold of document.querySelectorAll('details')) fold.open ||= fold.contains(root);
+              await new Promise(requestAnimationFrame);
+              root.stage.picture.measure();
               root.stage.challenges.choose(root.stage.challenges.all[0]);
+              await Promise.allSettled(root.getAnimations({ subtree: true }).map(motion => motion.finished));
               return [...root.querySelectorAll('.sg-picture :is(button, [role=button])')]
                 .filter(button => box(button).bottom > box(root.querySelector('.sg-talk')).top)
-                .map(button => button.dataset.move);
+                .map(button => button.textContent);
             }
-            """);
+            """, stage);
 
         Assert.Empty(covered);
     }

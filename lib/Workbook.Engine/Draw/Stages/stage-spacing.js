@@ -36,8 +36,9 @@ export function placeLabel(text, { x, y }, taken, things, pictureWidth) {
   const width = 7.2 * text.length + 8, inside = wanted => Math.max(width / 2, Math.min(pictureWidth - width / 2, wanted));
   const sides = [[0, 19], [0, -19], [width / 2 + 13, 0], [-width / 2 - 13, 0]]
     .map(([right, down]) => ({ x: inside(x + right), y: y + down, width, height: 15, text }));
-  // Messages that travel together need their label only once.
-  if (areaCovered(sides[0], taken.filter(other => other.text === text))) return undefined;
-  return sides.filter(side => !areaCovered(side, taken))
-    .sort((one, other) => areaCovered(one, things) - areaCovered(other, things))[0];
+  const [best] = sides.filter(side => !areaCovered(side, taken))
+    .sort((one, other) => areaCovered(one, things) - areaCovered(other, things));
+  // A text that is there already is repeated only where it has room.
+  const same = taken.filter(other => other.text === text);
+  return best && same.length && (areaCovered(sides[0], same) || areaCovered(best, things)) ? undefined : best;
 }

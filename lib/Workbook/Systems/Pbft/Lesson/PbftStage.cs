@@ -46,12 +46,12 @@ public sealed class PbftStage() : SystemStage<PbftCluster, PbftRules>(PbftRules.
         new BallotSheets(Cluster, _requests, _told).Draw(Broken is not null);
 
     protected internal override StageView Controls => StackView.Column(
+        new SliderView("group", "Replicas", _group, 0, [.. Groups.Select(group => group.Name)]),
         StackView.Row(
             new ButtonView($"{Alice} complains") { Move = $"{Alice} complain", IsSmall = true },
             new ButtonView($"{Bob} complains") { Move = $"{Bob} complain", IsSmall = true },
             new ButtonView("Ask for a new primary") { Move = "r0 ask for a view", IsSmall = true }) with
-        { Wraps = true },
-        new SliderView("group", "Replicas", _group, 0, [.. Groups.Select(group => group.Name)]));
+        { Wraps = true });
 
     protected internal override string Cast => $"{Alice} {string.Join(' ', Cluster.Servers)} {Bob}";
 
