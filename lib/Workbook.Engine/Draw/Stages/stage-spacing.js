@@ -15,7 +15,7 @@ export function areaCovered(box, others) {
 // full, the envelope lies beside it.
 /** @param {(share: number) => number[]} pointAt @param {number} share @param {Box[]} taken */
 export function placeEnvelope(pointAt, share, taken) {
-  const boxAt = ([x, y], down = 0) => ({ x, y: y + down, width: 23, height: 17 });
+  const boxAt = (point, down = 0) => ({ x: point[0], y: point[1] + down, width: 23, height: 17 });
   for (let turn = 0; turn <= 2 * stops; turn++) {
     const tried = share + swing(turn) / stops, box = tried >= 0 && tried <= 1 && boxAt(pointAt(tried));
     if (box && !areaCovered(box, taken)) return box;
@@ -33,7 +33,8 @@ const swing = turn => turn % 2 ? (turn + 1) / 2 : -turn / 2;
 // on which it hides the least of the picture's things. Without a free side, it gets no place.
 /** @param {string} text @param {Box} envelope @param {(Box & { text?: string })[]} taken @param {Box[]} things */
 export function placeLabel(text, { x, y }, taken, things, pictureWidth) {
-  const width = 7.2 * text.length + 8, inside = wanted => Math.max(width / 2, Math.min(pictureWidth - width / 2, wanted));
+  const width = 7.2 * text.length + 8;
+  const inside = wanted => Math.max(width / 2, Math.min(pictureWidth - width / 2, wanted));
   const sides = [[0, 19], [0, -19], [width / 2 + 13, 0], [-width / 2 - 13, 0]]
     .map(([right, down]) => ({ x: inside(x + right), y: y + down, width, height: 15, text }));
   const [best] = sides.filter(side => !areaCovered(side, taken))
