@@ -1,4 +1,5 @@
 using Workbook.Ethereum;
+using Workbook.Parts;
 using Workbook.Tests.Systems;
 
 namespace Workbook.Tests.Ethereum;
@@ -26,4 +27,16 @@ public sealed class EthereumStageTests
     [Fact]
     public void The_robbery_nests_four_calls_and_the_rule_leaves_two() =>
         Assert.Equal([4, 2], Steps[3..].Select(parts => parts.Length - 2));
+
+    [Theory]
+    [InlineData("1ms mallory loop forever; 1000ms m1 mine", true)]
+    [InlineData("1ms crash m1", false)]
+    public void A_miner_in_an_endless_loop_looks_stuck_and_a_crashed_one_does_not(string moves, bool isStuck)
+    {
+        var script = StageScript.Read($"seed 1 until 2s; without ChargeGas; {moves}");
+
+        var segment = StageRecording.Of(typeof(EthereumStage), script).TakeSegment().Text;
+
+        Assert.Equal(isStuck, segment.Contains("[\"stuck in the loop\",", StringComparison.Ordinal));
+    }
 }

@@ -156,7 +156,7 @@ internal sealed class StageRecording
     private void Look(int place, bool withCables)
     {
         var machine = Machines[place];
-        var look = machine.Process is { } process ? Stage.Look(process) : null;
+        var look = machine.Process is { } process ? Stage.Look(process) : Stage.LookWhileDown(machine);
         Note(LookTrack, look is null ? null : (look.Status, look.Emphasis, (Hue)look.Hue, look.Rows.Select(
             row => (row.Name, row.Chips.Select(chip => (chip.Text, (Hue)(chip.Hue ?? -1), chip.IsTentative))))));
         Note(CountdownTrack, look?.Countdown is var (since, length) ? (Run.OnClock(since), length) : null);

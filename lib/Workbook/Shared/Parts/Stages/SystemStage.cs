@@ -183,6 +183,9 @@ public abstract class SystemStage : IDisplay
     /// </summary>
     protected internal virtual MachineLook Look(Process process) => new("");
 
+    /// <summary>The look of a machine whose process has ended; null draws it as crashed.</summary>
+    internal virtual MachineLook? LookWhileDown(Node machine) => null;
+
     /// <summary>
     /// A sentence that says what just happened and why; null for most records. The stage asks once
     /// for each record of the trace, when the event that wrote it is over.

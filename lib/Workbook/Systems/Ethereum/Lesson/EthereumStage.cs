@@ -151,6 +151,10 @@ public sealed class EthereumStage() : SystemStage<World, EthereumRules>(Ethereum
         return new MachineLook($"block\u00a0{head.Number}", emphasis).With("", waiting);
     }
 
+    /// <summary>The simulator halts a node in an endless loop, but a real one would run on.</summary>
+    internal override MachineLook? LookWhileDown(Node machine) =>
+        machine.Halted is null ? null : new("stuck in the loop", Emphasis.Alarm);
+
     protected internal override string? Label(Message message) => message switch
     {
         NewTransactions calls => NameOf(calls.Transactions[^1]),
