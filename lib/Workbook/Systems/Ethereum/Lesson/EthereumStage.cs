@@ -151,7 +151,7 @@ public sealed class EthereumStage() : SystemStage<World, EthereumRules>(Ethereum
         return new MachineLook($"block\u00a0{head.Number}", emphasis).With("", waiting);
     }
 
-    /// <summary>The simulator halts a node in an endless loop, but a real one would run on.</summary>
+    /// <summary>The simulator halts a node in an endless loop. A real one runs on.</summary>
     internal override MachineLook? LookWhileDown(Node machine) =>
         machine.Halted is null ? null : new("stuck in the loop", Emphasis.Alarm);
 
