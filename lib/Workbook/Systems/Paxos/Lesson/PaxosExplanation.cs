@@ -80,11 +80,13 @@ internal sealed class PaxosExplanation
         (var arrival, _arrival) = (_arrival, null);
         if (arrival is null || _phases.Count > StopsAfter) return;
         var (machine, message) = (arrival.To.Id, arrival.Message);
-        if (message is Prepare or Accept { Proposal: not null })
+        if (((message as Prepare)?.Number ?? (message as Accept)?.Proposal?.Number) is { } asked)
         {
             if (_phases is not [.., var latest] || !message.Equals(latest.Request))
                 _phases.Add(new(message, _grid.ToDiagram()));
-            _phases[^1].Answers.Add((machine, _answers.Find(answer => answer is Promise or Accepted)));
+            var consent = _answers.Find(answer => answer is Promise or Accepted);
+            _phases[^1].Answers.Add((machine, consent));
+            if (consent is null) _grid.NoteRefusal(machine, asked);
         }
 
         if (_phases is not [.., var current]) return;

@@ -20,6 +20,8 @@ internal sealed class PaxosGrid
     /// <summary>Each acceptor's latest process. After a crash, it stands for the disk.</summary>
     private readonly Dictionary<NodeId, PaxosAcceptor> _acceptors = [];
 
+    private readonly HashSet<(NodeId Acceptor, long Number)> _refusals = [];
+
     /// <summary>Begins to follow a cluster, whose acceptors are up.</summary>
     public PaxosGrid(PaxosCluster cluster)
         : this(cluster.Run, cluster.Observer)
@@ -55,13 +57,20 @@ internal sealed class PaxosGrid
         };
     }
 
-    /// <summary>The grid as a still picture, with a last row for the chosen proposals.</summary>
+    /// <summary>Notes a refusal for the still picture.</summary>
+    public void NoteRefusal(NodeId acceptor, long number) => _refusals.Add((acceptor, number));
+
+    /// <summary>
+    /// The grid as a still picture, with a last row for the chosen proposals. As on the stage, a
+    /// dashed cell is accepted, but not chosen.
+    /// </summary>
     public StripDiagram ToDiagram()
     {
         var columns = Columns();
         var rows = _observer.Acceptors.Select(acceptor => Strip(acceptor.Name, column =>
             HasAccepted(acceptor, column) ? Cell(column.Proposal!, Remembered(acceptor) == column.Proposal)
-            : _observer.HasPromised(acceptor, column.Number) ? ("promised", null, Accent.Pale)
+            : _refusals.Contains((acceptor, column.Number)) ? ("✗ refused", null, Accent.Normal)
+            : _observer.HasPromised(acceptor, column.Number) ? ("promised", null, Accent.Normal)
             : null));
         var chosen = Strip("chosen", column =>
             IsChosen(column) ? (column.Proposal!.Value, HueOf(column.Proposal.Value), Accent.Strong) : null);
@@ -70,9 +79,10 @@ internal sealed class PaxosGrid
             Ticks = [(0, ""), .. columns.Select((column, at) => (at + 0.5, $"{column.Number}")), (columns.Count, "")],
         };
 
-        static (string, int?, Accent) Cell(Proposal proposal, bool isRemembered) => isRemembered
-            ? (proposal.Value, HueOf(proposal.Value), Accent.Normal)
-            : ($"was {proposal.Value}", HueOf(proposal.Value), Accent.Pale);
+        (string, int?, Accent) Cell(Proposal proposal, bool isRemembered) => (
+            isRemembered ? proposal.Value : $"was {proposal.Value}",
+            HueOf(proposal.Value),
+            _observer.Chosen.Contains(proposal) ? Accent.Normal : Accent.Pale);
 
         Strip Strip(string name, Func<Column, (string Label, int? Hue, Accent Accent)?> content) => new(name,
         [
