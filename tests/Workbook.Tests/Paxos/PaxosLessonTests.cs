@@ -1,4 +1,5 @@
 using Workbook.Check;
+using Workbook.Draw;
 using Workbook.Parts;
 using Workbook.Paxos;
 using Workbook.Sim;
@@ -33,6 +34,19 @@ public sealed class PaxosLessonTests
             "holds: Bob Bob | Bob | Bob",
         ],
         TileSketch.OfSteps<PaxosStage>(1).Skip(2).Select(WithoutClosedCells));
+
+    [Fact]
+    public void A_storys_grid_shows_refusals_and_dashes_only_what_is_accepted_but_not_chosen()
+    {
+        var script = new PaxosScript()
+            .Prepare("p1", "a1", "a2").Accept(1, "a1")
+            .Prepare("p2", "a1", "a2", "a3").Accept(2, "a2", "a3").Accept(1, "a2");
+
+        var rows = ((StripDiagram)script.Story().Frames[^1].Picture).Strips.Select(strip => string.Join(
+            ", ", strip.Cells.Select(cell => cell.Accent == Accent.Pale ? $"({cell.Label})" : cell.Label)));
+
+        Assert.Equal(["(Alice), promised", "✗ refused, Alice", "Alice", "Alice"], rows);
+    }
 
     [Fact]
     public void A_correct_Paxos_passes_all_orders_and_hears_the_bounds() => Assert.StartsWith(
