@@ -15,7 +15,7 @@ public sealed class ToolTests : IDisposable
         (OperatingSystem.IsWindows() ? "win" : OperatingSystem.IsMacOS() ? "osx" : "linux")
         + $"-{RuntimeInformation.ProcessArchitecture}".ToLowerInvariant();
 
-    private readonly DirectoryInfo _outside = Directory.CreateTempSubdirectory("O'Brien, 课程 ");
+    private readonly DirectoryInfo _outside = Directory.CreateTempSubdirectory("tool's 课程 ");
 
     private string Tool => Outside(OperatingSystem.IsWindows() ? "workbook.exe" : "workbook");
 
