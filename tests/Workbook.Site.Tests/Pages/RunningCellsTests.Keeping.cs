@@ -242,12 +242,16 @@ public sealed partial class RunningCellsTests
             "(cell, text) => codeHistory.update([[progress.page, cell.id, { versions: [{ text }] }]])", "mine");
         var junk = Enumerable.Range(0, 70).Select(number => new { at = long.MaxValue, text = $"junk {number}" });
         Dictionary<string, object> history = new() { [$"cell-{raft.Id}"] = new { versions = junk } };
-        for (var cell = 0; cell < 50_000; cell++) history[$"c{cell}"] = new { filed = new string('x', 20) };
+        for (var cell = 0; cell < 30_000; cell++) history[$"c{cell}"] = new { filed = new string('x', 100) };
 
         await AddAsync("history", history, "Added");
         await AddAsync("code", new { other = new string('x', 2_000_000) }, "nothing was added");
+        await raft.CallAsync(
+            "(cell, text) => codeHistory.update([[progress.page, 'later', { versions: [{ text }, { text: 'b' }] }]])",
+            new string('a', 100_000));
 
         Assert.Contains("mine", await VersionsAsync(raft));
+        Assert.Equal(2, await page.EvaluateAsync<int>("codeHistory.of(progress.page, 'later').versions.length"));
         Assert.InRange(await page.EvaluateAsync<int>("JSON.stringify(localStorage).length"), 0, 2_000_000);
 
         async Task AddAsync(string part, object cells, string words)

@@ -120,10 +120,10 @@ export const codeHistory = (function codeHistory() {
     store(all);
   }
 
-  // Adds the history from a file, as far as there is room. It pushes out none of the reader's own.
+  // Adds the history from a file, into half of the free room. So it pushes out none of the reader's own.
   function add(raw) {
     const all = load(), leastSize = 100;
-    let room = recordsOf(all).reduce((left, record) => left - Math.max(size(record), leastSize), budget);
+    let room = recordsOf(all).reduce((left, record) => left - Math.max(size(record), leastSize), budget) / 2;
     for (const [page, cells] of entries(merge(Object.create(null), raw))) {
       for (const [cell, record] of entries(cells)) {
         const own = (all[page]?.[cell] ?? fresh()).versions.map(({ text }) => text);
