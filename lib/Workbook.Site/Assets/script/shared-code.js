@@ -48,11 +48,11 @@ import { cellRuns } from "./running.js";
 
   // A cell's code, in which nothing can hide. Lines end where they do for C#, blank space shrinks,
   // and a character that is unseen or reorders the text appears as its number.
-  function listing([cell, code]) {
+  function listing(code) {
     const lines = code.split(/[\n\r\u0085\u2028\u2029]/).map(line => line.trimEnd().replace(/[ \t]{41,}/g, " ")
       .replace(/(?![ \t])[\p{C}\p{Z}\p{Default_Ignorable_Code_Point}\u2800]/gu, letter => `‹U+${letter.codePointAt(0).toString(16).toUpperCase()}›`))
       .filter((line, place, all) => line || all[place - 1]);
-    const title = `Cell ${cellText.number(cell) + 1}, ${lines.length} ${lines.length === 1 ? "line" : "lines"}`;
+    const title = `A changed cell, with ${lines.length} ${lines.length === 1 ? "line" : "lines"}`;
     return [element("p", {}, element("b", {}, title)), element("pre", {}, lines.join("\n"))];
   }
 
@@ -68,7 +68,7 @@ import { cellRuns } from "./running.js";
       // The buttons are below all the code, so the keyboard starts here.
       element("h2", { id: "shared-title", tabindex: -1, autofocus: "" }, "This link holds somebody's code"),
       element("p", {}, "Nothing has run yet. The code could do all that this site can, such as read or change the work that you have saved here. Run it only if you trust its sender. Your own code stays in its cells."),
-      ...shared.texts.size > 0 ? [...shared.texts].flatMap(listing) : [element("p", {}, "The sender has changed no code.")],
+      ...shared.texts.size > 0 ? [...shared.texts.values()].flatMap(listing) : [element("p", {}, "The sender has changed no code.")],
       element("p", {}, no, " ", yes),
     ] : [
       element("h2", { id: "shared-title" }, "This link does not work"),
