@@ -9,6 +9,8 @@ namespace Workbook.Tests.House;
 /// <summary>Packs the tool for this machine, and uses it outside the repository.</summary>
 public sealed class ToolTests : IDisposable
 {
+    private const string NbConvert = "/usr/lib/python3/dist-packages/nbconvert/__init__.py";
+
     private static readonly string Version = typeof(ToolTests).Assembly.GetName().Version!.ToString(3);
 
     private static readonly string Runtime =
@@ -23,7 +25,7 @@ public sealed class ToolTests : IDisposable
 
     /// <summary>The test is explicit, because it compiles the program ahead.</summary>
     [Fact(Explicit = true)]
-    public async Task The_installed_tool_checks_a_history_and_runs_a_notebook_without_a_clone()
+    public async Task The_installed_tool_checks_grades_and_runs_notebooks_without_a_clone()
     {
         // Other tests may be using the built libraries, so they are left as they are.
         await Dotnet.RunAsync(
@@ -47,10 +49,20 @@ public sealed class ToolTests : IDisposable
             """);
         Assert.Contains("8 years", await WorkbookAsync(["run", "own.ipynb"]));
 
+        File.Copy(Repository.FullPath("notebooks/lab-lock.ipynb"), Outside("lab.ipynb"));
+        Assert.Contains("TestMissingKey(0", await WorkbookAsync(["grade", "lab.ipynb", "--part", "A", "--seeds", "1"]));
+
         // The tool's own folder has the version in its name, so an update would break that path.
         await WorkbookAsync(["jupyter", "install"]);
         var start = (string)JsonNode.Parse(File.ReadAllText(Outside("kernels/.net-csharp/kernel.json")))!["argv"]![0]!;
         Assert.EndsWith(Path.Combine(_outside.Name, Path.GetFileName(Tool)), start);
+
+        Assert.SkipUnless(File.Exists(NbConvert), "Only the kernel is untested: install Debian's python3-nbconvert.");
+        Assert.Contains("8 years", await Dotnet.RunAsync(
+            "/usr/bin/python3", _outside.FullName,
+            ["-m", "nbconvert", "--execute", "--ExecutePreprocessor.kernel_name=.net-csharp", "--to", "notebook",
+                "--stdout", "own.ipynb"],
+            exitCode: 0, ("JUPYTER_DATA_DIR", _outside.FullName)));
     }
 
     private static void AssertCompiledAndLicensed(string file)
