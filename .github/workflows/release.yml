@@ -52,11 +52,12 @@ jobs:
           if-no-files-found: error
 
   # A published package can't be replaced, so the tool must first run on each system, without a clone.
+  # Windows on Arm has no package of its own, so it tries the one for `any`.
   try:
     needs: pack
     strategy:
       matrix:
-        system: [ubuntu-latest, windows-latest, macos-latest]
+        system: [ubuntu-latest, ubuntu-24.04-arm, windows-latest, macos-latest, windows-11-arm]
     runs-on: ${{ matrix.system }}
     timeout-minutes: 15
     steps:
