@@ -12,7 +12,7 @@ internal static class SpeedTable
     /// <summary>The relative difference that the order of a floating-point sum may cause.</summary>
     private const double Rounding = 1e-12;
 
-    /// <summary>A program runs three times, unless its runs have already taken this long.</summary>
+    /// <summary>A program runs three times, unless its first run takes this long.</summary>
     private const double EnoughSeconds = 10;
 
     public static int Run()
@@ -61,10 +61,11 @@ internal static class SpeedTable
 
         Timing Median(Contestant contestant)
         {
-            var runs = new List<Timing>();
-            while (runs.Count < 3 && runs.Sum(run => run.Wall) < EnoughSeconds)
-                runs.Add(contestant.Run(input, Path.Combine(folder, $"output-{Guid.NewGuid()}")));
-            return runs.OrderBy(run => run.Processor).ElementAt(runs.Count / 2);
+            var first = Once();
+            if (first.Wall > EnoughSeconds) return first;
+            return new[] { first, Once(), Once() }.OrderBy(run => run.Processor).ElementAt(1);
+
+            Timing Once() => contestant.Run(input, Path.Combine(folder, $"output-{Guid.NewGuid()}"));
         }
     }
 
