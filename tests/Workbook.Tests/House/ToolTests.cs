@@ -86,7 +86,8 @@ public sealed class ToolTests : IDisposable
 
     private void WriteNotebook(string code) => File.WriteAllText(Outside("own.ipynb"), $$"""
         {"nbformat": 4, "nbformat_minor": 4, "metadata": {}, "cells": [
-          {"cell_type": "code", "metadata": {}, "outputs": [], "source": {{JsonSerializer.Serialize(code)}} }]}
+          {"cell_type": "code", "metadata": {}, "outputs": [], "execution_count": null,
+           "source": {{JsonSerializer.Serialize(code)}} }]}
         """);
 
     private Task<string> WorkbookAsync(string[] arguments, int exitCode = 0) => Dotnet.RunAsync(
