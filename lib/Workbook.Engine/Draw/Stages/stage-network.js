@@ -148,7 +148,7 @@ export class Network {
     const taken = [...envelopes.values()];
     for (const [{ lastChild: label }, envelope] of envelopes) {
       const box = placeLabel(label.textContent, envelope, taken, this.things, this.width);
-      label.setAttribute("visibility", box ? "visible" : "hidden");
+      label.setAttribute("display", box ? "inline" : "none");
       if (!box) continue;
       label.setAttribute("transform", `translate(${box.x - envelope.x} ${box.y - envelope.y})`);
       taken.push(box);
