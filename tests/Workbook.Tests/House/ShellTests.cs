@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.IO.Enumeration;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
@@ -35,7 +34,7 @@ public sealed partial class ShellTests
     public async Task Both_shells_hand_dotnet_the_same_words_with_the_shortcuts_of_the_README()
     {
         Assert.SkipWhen(
-            OperatingSystem.IsWindows() || await RunAsync("sh", "command -v pwsh") is [], "There is no pwsh.");
+            OperatingSystem.IsWindows() || await RunAsync("sh", "command -v pwsh || true") is [], "There is no pwsh.");
         var readme = Repository.Lines("README.md").Select(line => line.Text).ToList();
         var commands = Shown.Select(command => command.Text)
             .Where(text => text.Split(' ')[0] is "workbook" or "dotnet" && !Unix().IsMatch(text)).Distinct().ToList();
@@ -134,13 +133,7 @@ public sealed partial class ShellTests
     {
         var folder = Directory.CreateTempSubdirectory("workbook-");
         string[] arguments = shell == "pwsh" ? ["-NoProfile", "-Command", script] : ["-c", script];
-        using var process = Process.Start(new ProcessStartInfo(shell, arguments)
-        {
-            WorkingDirectory = folder.FullName,
-            RedirectStandardOutput = true,
-        })!;
-        var output = await process.StandardOutput.ReadToEndAsync();
-        await process.WaitForExitAsync();
+        var output = await Dotnet.RunAsync(shell, folder.FullName, arguments, exitCode: 0);
         folder.Delete(recursive: true);
         return output.Split('\n')[..^1];
     }
