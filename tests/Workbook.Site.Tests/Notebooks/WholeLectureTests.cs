@@ -15,8 +15,8 @@ namespace Workbook.Site.Tests.Notebooks;
 /// </summary>
 public sealed class WholeLectureTests
 {
-    public WholeLectureTests() => Assert.SkipWhen(
-        Environment.GetEnvironmentVariable("WORKBOOK_SITE") is null,
+    public WholeLectureTests() => Assert.SkipUnless(
+        Pages.RenderedSite.Exists,
         "Whole lectures run with the tests of the rendered site, and WORKBOOK_SITE names none.");
 
     [Theory]

@@ -227,7 +227,7 @@ public sealed class DownloadTests(SiteInBrowser chromium, SiteForHost small) : I
     [Fact]
     public async Task The_notebook_with_a_readers_code_is_saved_after_a_failed_download_is_tried_again()
     {
-        await using var host = await StaticHost.StartAsync(SiteForHost.WithProgram());
+        await using var host = await StaticHost.StartAsync(RenderedSite.WithProgram());
         _ = host.Spoil("/assets/notebooks/", StaticHost.DropAsync);
         await using var open = await chromium.OpenServedAsync(host.Address("05-raft.html"));
         var cell = await CellOnPage.FindAsync(open.Page, "new RaftCluster(servers: 5, seed: 7)");
@@ -245,7 +245,7 @@ public sealed class DownloadTests(SiteInBrowser chromium, SiteForHost small) : I
     [Fact]
     public async Task Keys_and_a_half_made_Chinese_word_outlast_the_editors_download()
     {
-        await using var host = await StaticHost.StartAsync(SiteForHost.WithProgram());
+        await using var host = await StaticHost.StartAsync(RenderedSite.WithProgram());
         _ = host.Spoil("/codemirror-", StaticHost.DropAsync);
         await using var open = await chromium.OpenServedAsync(host.Address("05-raft.html"));
         var (page, input) = (open.Page, await open.Page.Context.NewCDPSessionAsync(open.Page));
@@ -279,7 +279,7 @@ public sealed class DownloadTests(SiteInBrowser chromium, SiteForHost small) : I
     [Fact]
     public async Task A_long_wait_for_a_cell_is_told_in_whole_sentences()
     {
-        await using var host = await StaticHost.StartAsync(SiteForHost.WithProgram());
+        await using var host = await StaticHost.StartAsync(RenderedSite.WithProgram());
         await using var open = await chromium.OpenServedAsync(host.Address("05-raft.html"));
         var cell = await CellOnPage.FindAsync(open.Page, "new RaftCluster(servers: 5, seed: 7)");
         await open.Page.Clock.PauseAtAsync(DateTime.UtcNow.AddDays(1));
@@ -314,7 +314,7 @@ public sealed class DownloadTests(SiteInBrowser chromium, SiteForHost small) : I
 
     private Task<StaticHost> HostAsync(LatePart part)
     {
-        var folder = File.Exists(Path.Combine(small.Folder, part.Page)) ? small.Folder : SiteForHost.WithProgram();
+        var folder = File.Exists(Path.Combine(small.Folder, part.Page)) ? small.Folder : RenderedSite.WithProgram();
         Assert.SkipWhen(
             part.File is "/plotly" or "/minisearch"
                 && Directory.GetFiles(Path.Combine(folder, "assets"), part.File[1..] + "*").Length == 0,

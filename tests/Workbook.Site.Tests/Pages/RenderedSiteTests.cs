@@ -10,23 +10,13 @@ namespace Workbook.Site.Tests.Pages;
 /// </summary>
 public sealed partial class RenderedSiteTests(SiteInBrowser site)
 {
-    private static string? Folder => Environment.GetEnvironmentVariable("WORKBOOK_SITE");
-
-    /// <summary>The site's folder; whatever asks for it is skipped when there is none.</summary>
-    private static string Rendered
-    {
-        get
-        {
-            Assert.SkipWhen(Folder is null, "WORKBOOK_SITE names no rendered site.");
-            return Folder!;
-        }
-    }
+    private static string Rendered => RenderedSite.Folder;
 
     /// <summary>
     /// Without a site one row that is skipped: xunit takes a theory without rows for a mistake.
     /// </summary>
     public static TheoryData<string> AllPages =>
-        Folder is null ? [""] : [.. Directory.EnumerateFiles(Folder, "*.html")
+        !RenderedSite.Exists ? [""] : [.. Directory.EnumerateFiles(Rendered, "*.html")
             .Select(file => Path.GetFileName(file))
             .Except(["404.html"]) // It has none of the site's scripts; see MissingPageTests.
             .Order(StringComparer.Ordinal)];

@@ -9,9 +9,8 @@ public sealed partial class RunningCellsTests
     [Fact]
     public async Task A_stage_answers_without_the_compiler_and_a_cell_fetches_only_the_rest()
     {
-        SkipWithoutProgram();
         await using var open = await chromium.OpenFileAsync(
-            Path.Combine(Folder!, "05-raft.html"), "", 1280, 900, ColorScheme.Light, scripts: true);
+            Path.Combine(Folder, "05-raft.html"), "", 1280, 900, ColorScheme.Light, scripts: true);
         Assert.Empty(await FetchedAsync(open.Page));
 
         await open.Page.ClickAsync(".wb-stage button:has-text('get two leaders into one term')");
@@ -50,9 +49,8 @@ public sealed partial class RunningCellsTests
         """, "Ys0=60, Ys1=50")]
     public async Task Jobs_and_records_survive_trimming(string page, string published, string code, string result)
     {
-        SkipWithoutProgram();
         await using var open = await chromium.OpenFileAsync(
-            Path.Combine(Folder!, page), "", 1280, 900, ColorScheme.Light, scripts: true);
+            Path.Combine(Folder, page), "", 1280, 900, ColorScheme.Light, scripts: true);
         var cell = await CellOnPage.FindAsync(open.Page, published);
         await cell.WriteAsync(code);
         await cell.Run.ClickAsync();

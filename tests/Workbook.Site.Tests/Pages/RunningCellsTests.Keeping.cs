@@ -24,7 +24,7 @@ public sealed partial class RunningCellsTests
 
         Assert.Equal("lab-2-raft.ipynb", download.SuggestedFilename);
         Assert.Equal(
-            NotebookFile.Read(Path.Combine(Folder!, "lab-2-raft.ipynb")).Cells
+            NotebookFile.Read(Path.Combine(Folder, "lab-2-raft.ipynb")).Cells
                 .Select(cell => (cell.Id, cell.Id == raft.Id ? Mine : cell.Source)),
             NotebookFile.Read(await download.PathAsync()).Cells.Select(cell => (cell.Id, cell.Source)));
     }
@@ -33,9 +33,8 @@ public sealed partial class RunningCellsTests
     [Fact]
     public async Task Saved_code_hides_neither_in_a_solution_nor_behind_a_prediction()
     {
-        SkipWithoutProgram();
         await using var open = await chromium.OpenFileAsync(
-            Path.Combine(Folder!, "05-raft.html"), "", 1280, 900, ColorScheme.Light, scripts: true);
+            Path.Combine(Folder, "05-raft.html"), "", 1280, 900, ColorScheme.Light, scripts: true);
 
         foreach (var hiding in new[] { "details.solution", ".covered" })
         {
@@ -190,7 +189,7 @@ public sealed partial class RunningCellsTests
     [Fact]
     public async Task Two_tabs_follow_each_other_and_a_tab_that_missed_a_change_keeps_both_texts()
     {
-        await using var host = await StaticHost.StartAsync(SiteForHost.WithProgram());
+        await using var host = await StaticHost.StartAsync(RenderedSite.WithProgram());
         await using var open = await chromium.OpenServedAsync(host.Address("lab-2-raft.html"));
         var second = await open.Page.Context.NewPageAsync();
         await second.GotoAsync(open.Page.Url);
@@ -226,7 +225,7 @@ public sealed partial class RunningCellsTests
 
         await page.EvaluateAsync("progress.forget()");
         await open.OpenProgressAsync();
-        await page.SetInputFilesAsync("#progress input[type=file]", Path.Combine(Folder!, "05-raft.ipynb"));
+        await page.SetInputFilesAsync("#progress input[type=file]", Path.Combine(Folder, "05-raft.ipynb"));
         await Expect(page.Locator("#progress .said")).ToContainTextAsync("This notebook belongs to another page.");
         await page.SetInputFilesAsync("#progress input[type=file]", await download.PathAsync());
         await Expect(raft.Code).ToHaveTextAsync(Lines(40));

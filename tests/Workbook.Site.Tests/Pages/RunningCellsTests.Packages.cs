@@ -134,11 +134,8 @@ public sealed partial class RunningCellsTests
     private static Task<string> WordsAsync(CellOnPage cell) => cell.Output.EvaluateAsync<string>(
         "output => output.querySelector('.plot')?.getAttribute('aria-label') ?? output.innerText.trim()");
 
-    private Task<OpenPage> OpenAsync(string page)
-    {
-        SkipWithoutProgram();
-        return chromium.OpenFileAsync(Path.Combine(Folder!, page), "", 1280, 900, ColorScheme.Light, scripts: true);
-    }
+    private Task<OpenPage> OpenAsync(string page) =>
+        chromium.OpenFileAsync(Path.Combine(Folder, page), "", 1280, 900, ColorScheme.Light, scripts: true);
 
     [GeneratedRegex(@"(Plotly|NBitcoin|Nethereum)\.")]
     private static partial Regex PackageName();

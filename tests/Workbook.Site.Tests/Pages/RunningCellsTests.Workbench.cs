@@ -15,7 +15,7 @@ public sealed partial class RunningCellsTests
 
     /// <summary>A correct Raft as a student's cell. It prints each command that it takes.</summary>
     private static string StudentsRaft => File
-        .ReadAllText(Path.Combine(Folder!, "..", "tests", "Workbook.Tests", "Labs", "SmallRaft.cs"))
+        .ReadAllText(Path.Combine(Folder, "..", "tests", "Workbook.Tests", "Labs", "SmallRaft.cs"))
         .Split("namespace Workbook.Tests.Labs;")[1]
         .Replace("SmallRaft", "MyRaft", StringComparison.Ordinal)
         .Replace("return (Last, _term, true);", "Console.WriteLine($\"I take {command}\"); return (Last, _term, true);",
@@ -138,8 +138,7 @@ public sealed partial class RunningCellsTests
     [Fact]
     public async Task Every_lab_has_a_workbench_and_each_part_has_its_task_and_no_failure_yet()
     {
-        SkipWithoutProgram();
-        var labs = Directory.GetFiles(Folder!, "lab-*.html");
+        var labs = Directory.GetFiles(Folder, "lab-*.html");
         Assert.NotEmpty(labs);
         foreach (var lab in labs)
         {
@@ -174,9 +173,8 @@ public sealed partial class RunningCellsTests
 
     private async Task<OpenPage> OpenWorkbenchAsync(string raft)
     {
-        SkipWithoutProgram();
         var open = await chromium.OpenFileAsync(
-            Path.Combine(Folder!, "lab-2-raft.html"), "", 1366, 650, ColorScheme.Light, scripts: true);
+            Path.Combine(Folder, "lab-2-raft.html"), "", 1366, 650, ColorScheme.Light, scripts: true);
         await open.Page.Locator(".open-workbench").First.ClickAsync();
         await TypeAllAsync(open.Page.Locator(".bench-code"), raft);
         return open;

@@ -15,14 +15,13 @@ public sealed partial class RunningCellsTests(SiteInBrowser chromium)
     /// </summary>
     private static readonly LocatorAssertionsToHaveTextOptions Patience = new() { Timeout = 120_000 };
 
-    private static string? Folder => Environment.GetEnvironmentVariable("WORKBOOK_SITE");
+    private static string Folder => RenderedSite.WithProgram();
 
     [Fact]
     public async Task A_reader_changes_a_number_and_sees_another_run()
     {
-        SkipWithoutProgram();
         await using var open = await chromium.OpenFileAsync(
-            Path.Combine(Folder!, "07-raft-logs.html"), "", 1280, 900, ColorScheme.Light, scripts: true);
+            Path.Combine(Folder, "07-raft-logs.html"), "", 1280, 900, ColorScheme.Light, scripts: true);
         var cell = await CellOnPage.FindAsync(open.Page, "new RaftCluster(servers: 3, seed: 4)");
         var published = await cell.Output.TextContentAsync();
         Assert.DoesNotContain("s5", published, StringComparison.Ordinal);
@@ -47,9 +46,8 @@ public sealed partial class RunningCellsTests(SiteInBrowser chromium)
     [Fact]
     public async Task A_result_stays_above_its_code_and_the_buttons_stay_where_they_are()
     {
-        SkipWithoutProgram();
         await using var open = await chromium.OpenFileAsync(
-            Path.Combine(Folder!, "05-raft.html"), "", 1280, 900, ColorScheme.Light, scripts: true);
+            Path.Combine(Folder, "05-raft.html"), "", 1280, 900, ColorScheme.Light, scripts: true);
         var cell = await CellOnPage.FindAsync(open.Page, "cluster.SpaceTime()");
         var above = open.Page.Locator($"#cell-{cell.Id} > .output:has(+ .input)");
         await cell.WriteAsync("40 + 2");
@@ -67,9 +65,8 @@ public sealed partial class RunningCellsTests(SiteInBrowser chromium)
     [Fact]
     public async Task An_exercise_fails_only_when_it_is_run_and_is_done_when_its_check_passes()
     {
-        SkipWithoutProgram();
         await using var open = await chromium.OpenFileAsync(
-            Path.Combine(Folder!, "13-spanner.html"), "", 1280, 900, ColorScheme.Light, scripts: true);
+            Path.Combine(Folder, "13-spanner.html"), "", 1280, 900, ColorScheme.Light, scripts: true);
         var cell = await CellOnPage.FindAsync(open.Page, "SpannerExercises.CheckTimestamp(");
         await open.Page.EvaluateAsync($"location.hash = 'cell-{cell.Id}'");
         var (untried, done) = (open.Page.Locator($"#cell-{cell.Id} .untried"), open.Page.Locator(".passed:visible"));
@@ -91,8 +88,7 @@ public sealed partial class RunningCellsTests(SiteInBrowser chromium)
     [Fact]
     public async Task A_cell_that_never_ends_is_stopped_and_another_one_runs()
     {
-        SkipWithoutProgram();
-        await using var server = new LiveSite(Folder!, new PageNews());
+        await using var server = new LiveSite(Folder, new PageNews());
         await server.StartAsync(null, TestContext.Current.CancellationToken);
         await using var open = await chromium.OpenServedAsync(new Uri(server.Address, "05-raft.html"));
         var endless = await CellOnPage.FindAsync(open.Page, "new RaftCluster(servers: 5, seed: 7)");
@@ -113,9 +109,8 @@ public sealed partial class RunningCellsTests(SiteInBrowser chromium)
     [Fact]
     public async Task A_cell_gets_no_input_and_its_endless_value_is_cut()
     {
-        SkipWithoutProgram();
         await using var open = await chromium.OpenFileAsync(
-            Path.Combine(Folder!, "05-raft.html"), "", 1280, 900, ColorScheme.Light, scripts: true);
+            Path.Combine(Folder, "05-raft.html"), "", 1280, 900, ColorScheme.Light, scripts: true);
         var cell = await CellOnPage.FindAsync(open.Page, "new RaftCluster(servers: 5, seed: 7)");
 
         await cell.WriteAsync("var self = new List<object>();\nself.Add(self);\nConsole.ReadLine();\nself");
@@ -128,9 +123,8 @@ public sealed partial class RunningCellsTests(SiteInBrowser chromium)
     [Fact]
     public async Task Editing_a_cell_includes_its_hidden_using_lines()
     {
-        SkipWithoutProgram();
         await using var open = await chromium.OpenFileAsync(
-            Path.Combine(Folder!, "extra-certificate-transparency.html"), "", 1280, 900, ColorScheme.Light, true);
+            Path.Combine(Folder, "extra-certificate-transparency.html"), "", 1280, 900, ColorScheme.Light, true);
         var cell = await CellOnPage.FindAsync(open.Page, "using System.Security.Cryptography;");
         await open.Page.EvaluateAsync($"location.hash = 'cell-{cell.Id}'");
         await Assertions.Expect(cell.Code).ToBeVisibleAsync();
@@ -140,12 +134,5 @@ public sealed partial class RunningCellsTests(SiteInBrowser chromium)
         Assert.Equal("40 + 2", await cell.Code.TextContentAsync());
         await cell.Button("Restore").ClickAsync();
         Assert.StartsWith("using System", await cell.Code.InnerTextAsync());
-    }
-
-    private static void SkipWithoutProgram()
-    {
-        Assert.SkipWhen(Folder is null, "WORKBOOK_SITE names no rendered site.");
-        Assert.SkipUnless(Directory.Exists(Path.Combine(Folder!, "assets", "run")),
-            "The site has nothing that runs cells: `render` says why.");
     }
 }

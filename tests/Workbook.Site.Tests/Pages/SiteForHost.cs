@@ -12,16 +12,6 @@ public sealed class SiteForHost : IAsyncLifetime
 
     public string Folder => _repository.Site;
 
-    /// <summary>The site that WORKBOOK_SITE names. Skips the test if it can't run cells.</summary>
-    internal static string WithProgram()
-    {
-        var folder = Environment.GetEnvironmentVariable("WORKBOOK_SITE");
-        Assert.SkipWhen(folder is null, "WORKBOOK_SITE names no rendered site.");
-        Assert.SkipUnless(Directory.Exists(Path.Combine(folder!, "assets", "run")),
-            "The site has nothing that runs cells: `render` says why.");
-        return folder!;
-    }
-
     public async ValueTask InitializeAsync()
     {
         var drawing = new SpaceTimeDiagram(

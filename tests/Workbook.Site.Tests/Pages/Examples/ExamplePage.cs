@@ -1,5 +1,4 @@
 using Microsoft.Playwright;
-using Xunit;
 
 namespace Workbook.Site.Tests.Pages.Examples;
 
@@ -13,13 +12,11 @@ internal static class ExamplePage
     public static Task<OpenPage> OpenExampleAsync(
         this SiteInBrowser site, string address, int width, int height, ReducedMotion motion = ReducedMotion.Null)
     {
-        var folder = Environment.GetEnvironmentVariable("WORKBOOK_SITE");
-        Assert.SkipWhen(folder is null, "WORKBOOK_SITE names no rendered site.");
         var place = address.IndexOf('#') is var at and >= 0 ? at : address.Length;
-        var file = Path.GetFullPath(Path.Combine(folder, address[..place]));
+        var file = Path.Combine(RenderedSite.Folder, address[..place]);
         return site.OpenFileAsync(file, address[place..], width, height, ColorScheme.Light, scripts: true, motion);
     }
 
     /// <summary>Skips the test if the site can't run .NET.</summary>
-    public static void SkipUnlessLive() => SiteForHost.WithProgram();
+    public static void SkipUnlessLive() => RenderedSite.WithProgram();
 }
