@@ -37,7 +37,6 @@ internal static class RenderCommand
         HelpName = "ADDRESS",
     };
 
-    private static readonly Option<string> Engine = EngineOption.Create();
 
     private static readonly Option<int> Jobs = new("--jobs", "-j")
     {
@@ -69,7 +68,7 @@ internal static class RenderCommand
             + "Exit code: 0 nothing failed, 1 a cell, a link or the build of the live parts failed, "
             + "2 the render could not start or write the site, 130 interrupted.")
         {
-            Output, Url, Only, NoCache, Engine, Jobs, Report,
+            Output, Url, Only, NoCache, Jobs, Report,
         };
         Limits.AddTo(command);
         command.SetAction(RenderAsync);
@@ -88,7 +87,6 @@ internal static class RenderCommand
             report = arguments.GetValue(Report) is { } file ? ReportFile.Begin(file) : null;
             var options = Options(arguments) with
             {
-                Engine = await EngineOption.FindAsync(arguments.GetValue(Engine)!, cancellationToken),
                 Reader = new WaitingReader(Invite),
             };
             var renderer = new SiteRenderer(options);

@@ -23,7 +23,6 @@ internal static class RunCommand
     {
         var file = new Argument<string>("file") { Description = "The notebook, an .ipynb file." };
         var limits = new LimitOptions();
-        var engine = EngineOption.Create();
         var json = new Option<bool>("--json") { Description = "Print a report as JSON instead of text." };
         var ownMachine = new Option<bool>("--own-machine")
         {
@@ -32,12 +31,11 @@ internal static class RunCommand
         var command = new Command("run",
             "Run a notebook here and print what its cells show. Exit code: 0 no cell failed, 1 some did, 2 there was nothing to run, 130 interrupted.")
         {
-            file, engine, json, ownMachine,
+            file, json, ownMachine,
         };
         limits.AddTo(command);
         command.SetAction((parsed, cancellationToken) => RunAsync(
             parsed.GetRequiredValue(file),
-            parsed.GetValue(engine)!,
             limits.Read(parsed) with { WithPlainText = true },
             parsed.GetValue(json),
             parsed.GetValue(ownMachine),
@@ -47,7 +45,6 @@ internal static class RunCommand
 
     private static async Task<int> RunAsync(
         string file,
-        string engine,
         RunOptions options,
         bool asJson,
         bool ownMachine,
@@ -59,11 +56,10 @@ internal static class RunCommand
         {
             var notebook = NotebookFile.Read(file);
             if (ownMachine) notebook = notebook.OnOwnMachine();
-            var run = (await EngineOption.FindAsync(engine, cancellationToken)).Run;
             var paths = RenderOptions.PathsAround(Path.GetDirectoryName(notebook.Path)!);
             var result = asJson
-                ? await run(notebook, options, null, cancellationToken)
-                : await WatchAsync(notebook, run, options, paths, cancellationToken);
+                ? await NotebookRunner.RunAsync(notebook, options, null, cancellationToken)
+                : await WatchAsync(notebook, options, paths, cancellationToken);
             result = result with { Cells = [.. result.Cells.Select(paths.HideInErrors)] };
             if (asJson)
                 Console.WriteLine(JsonSerializer.Serialize(
@@ -85,7 +81,6 @@ internal static class RunCommand
 
     private static async Task<NotebookRun> WatchAsync(
         Notebook notebook,
-        RunNotebook runNotebook,
         RunOptions options,
         PrivatePaths paths,
         CancellationToken cancellationToken)
@@ -94,12 +89,12 @@ internal static class RunCommand
             (AnsiConsole.Profile.Capabilities.Ansi, AnsiConsole.Profile.Width) = (false, int.MaxValue / 2);
         var transcript = new RunTranscript(AnsiConsole.Console, paths);
         var run = AnsiConsole.Profile.Capabilities.Interactive
-            ? await AnsiConsole.Status().StartAsync(notebook.Name, status => runNotebook(
+            ? await AnsiConsole.Status().StartAsync(notebook.Name, status => NotebookRunner.RunAsync(
                 notebook,
                 options,
                 new Reporter(transcript, text => status.Status(Markup.Escape(text))),
                 cancellationToken))
-            : await runNotebook(notebook, options, new Reporter(transcript, _ => { }), cancellationToken);
+            : await NotebookRunner.RunAsync(notebook, options, new Reporter(transcript, _ => { }), cancellationToken);
         transcript.Summary(notebook, run);
         return run;
     }

@@ -38,26 +38,23 @@ internal static class ServeCommand
             HelpName = "DIR",
         };
         var open = new Option<bool>("--open") { Description = "Open the site in the browser." };
-        var engine = EngineOption.Create();
         var command = new Command(
             "serve", "Serve the site locally. When a notebook changes, run it again and reload its page.")
         {
             port,
             output,
             open,
-            engine,
         };
         command.SetAction((parsed, cancellationToken) => ServeAsync(
             parsed.GetValue(port),
             parsed.GetValue(output),
             parsed.GetValue(open),
-            parsed.GetValue(engine)!,
             cancellationToken));
         return command;
     }
 
     private static async Task<int> ServeAsync(
-        int? port, string? output, bool opens, string engine, CancellationToken cancellationToken)
+        int? port, string? output, bool opens, CancellationToken cancellationToken)
     {
         try
         {
@@ -65,7 +62,6 @@ internal static class ServeCommand
             {
                 Root = RepositoryRoot.Find(Environment.CurrentDirectory),
                 Output = output,
-                Engine = await EngineOption.FindAsync(engine, cancellationToken),
             };
             await using var server = new SiteServer(new ServeOptions { Render = render, Port = port }, told: Tell);
             await server.StartAsync(cancellationToken);

@@ -8,15 +8,15 @@ namespace Workbook.Site.Publishing;
 
 /// <summary>
 /// A key for all that a notebook's run depends on: its bytes, the libraries and files that it
-/// names, everything in <c>data/</c>, this program, the engine that runs it and the runtime. When
-/// the key is the same, so is the run.
+/// names, everything in <c>data/</c>, this program and the runtime. When the key is the same, so is
+/// the run.
 /// </summary>
 /// <remarks>
 /// Every string in a notebook is checked. If it is the path of a file, or of a folder in the
 /// repository, that path counts as an input. Paths that a cell builds from pieces, and data that it
 /// downloads, are not detected.
 /// </remarks>
-internal sealed partial class NotebookKeys(string root, string engine = "")
+internal sealed partial class NotebookKeys(string root)
 {
     private const long Huge = 64 << 20;
 
@@ -47,7 +47,6 @@ internal sealed partial class NotebookKeys(string root, string engine = "")
         {
             typeof(NotebookKeys).Module.ModuleVersionId.ToString(),
             Environment.Version.ToString(),
-            engine,
             Path.GetFileName(notebook.File),
             Convert.ToHexStringLower(SHA256.HashData(notebook.Bytes)),
             HashOf(Path.Combine(root, "data")),

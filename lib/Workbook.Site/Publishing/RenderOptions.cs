@@ -44,9 +44,6 @@ public sealed record RenderOptions
     /// <summary>Whether the result lists each cell, also those of cached notebooks.</summary>
     public bool TellsCells { get; init; }
 
-    /// <summary>The engine that runs the notebooks.</summary>
-    public NotebookEngine Engine { get; init; } = NotebookEngine.Own;
-
     /// <summary>The limits for one notebook.</summary>
     public RunOptions Limits { get; init; } = new();
 

@@ -19,7 +19,7 @@ public sealed class SiteRenderer
     private readonly PublishedFacts _facts;
 
     /// <param name="options">The options of the render.</param>
-    /// <param name="run">Runs one notebook; null for the engine that the options name.</param>
+    /// <param name="run">Runs one notebook; null for <see cref="NotebookRunner"/>.</param>
     public SiteRenderer(RenderOptions options, RunNotebook? run = null)
     {
         _options = options with { Root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(options.Root)) };
@@ -27,7 +27,7 @@ public sealed class SiteRenderer
         _cache = new ContentCache(Path.Combine(kept, "cache"), options.IgnoresCache);
         _pages = new PageProcess(_options.PageTimeout);
         _source = new LectureSource(
-            _options, _cache, new NotebookKeys(_options.Root, options.Engine.Key), run ?? options.Engine.Run, _pages);
+            _options, _cache, new NotebookKeys(_options.Root), run ?? NotebookRunner.RunAsync, _pages);
         _times = new RememberedTimes(new ContentCache(Path.Combine(kept, "cache"), ignoresOldEntries: false));
         _facts = new PublishedFacts(_options.Root);
         _scripts = new ScriptStore(options.Scripts ?? Path.Combine(kept, "scripts"))

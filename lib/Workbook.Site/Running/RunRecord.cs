@@ -4,8 +4,7 @@ using Workbook.Site.Running.Host;
 namespace Workbook.Site.Running;
 
 /// <summary>
-/// Records a notebook's run for either engine: each cell's outputs and outcome. It also reports the
-/// progress.
+/// Records a notebook's run: each cell's outputs and outcome. It also reports the progress.
 /// </summary>
 internal sealed class RunRecord(IReadOnlyList<Cell> cells, RunOptions options, IProgress<CellProgress>? progress)
 {

@@ -22,7 +22,7 @@ public sealed class SiteServer : IAsyncDisposable
     private Task _work = Task.CompletedTask;
 
     /// <param name="options">The site to serve, and the port.</param>
-    /// <param name="run">Runs one notebook; null for the engine that the options name.</param>
+    /// <param name="run">Runs one notebook; null for <see cref="NotebookRunner"/>.</param>
     /// <param name="told">Receives the result of each render, on any thread.</param>
     public SiteServer(ServeOptions options, RunNotebook? run = null, Action<ServeNews>? told = null)
     {

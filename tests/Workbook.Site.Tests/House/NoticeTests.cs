@@ -59,7 +59,6 @@ public sealed class NoticeTests
     public void Every_package_that_a_project_or_a_notebook_uses_is_named() => AssertNamed(
         Notices,
         PackagesOf("Directory.Packages.props")
-            .Concat(PackagesOf("lib/Workbook.Kernel/Workbook.Kernel.csproj"))
             .Concat(Directory.GetFiles(Path.Combine(Exports.Root, "notebooks"), "*.ipynb")
                 .SelectMany(notebook => Regex.Matches(File.ReadAllText(notebook), @"#r \\""nuget: *(\w[\w.]*)"))
                 .Select(line => line.Groups[1].Value)));

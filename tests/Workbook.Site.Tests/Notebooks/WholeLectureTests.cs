@@ -1,17 +1,15 @@
 using System.Text.Json.Nodes;
 using Workbook.Site.Notebooks;
-using Workbook.Site.Publishing;
 using Workbook.Site.Tests.Exporting;
 using Workbook.Site.Tests.House;
 using Workbook.Site.Tests.Jupyter;
 using Workbook.Site.Tests.Running;
-using Workbook.Site.Tests.Running.Polyglot;
 using Xunit;
 
 namespace Workbook.Site.Tests.Notebooks;
 
 /// <summary>
-/// The course's own lectures outside the site: in Jupyter, in the second engine, and as programs.
+/// The course's own lectures outside the site: in Jupyter, and as programs.
 /// </summary>
 public sealed class WholeLectureTests
 {
@@ -37,25 +35,6 @@ public sealed class WholeLectureTests
         Assert.DoesNotContain("\"application/vnd.workbook", executed);
     }
 
-    [Fact]
-    public async Task A_lecture_and_a_mutant_show_the_same_in_both_engines()
-    {
-        const string mutant = """
-            Workbook.Mutants.Mutant.Of("Seats/SeatServer.cs", "rules.LearnFromVoters", "false").Judge()
-            """;
-        var lecture = NotebookFile.Read(PathOf("04-virtual-machine-ft.ipynb"));
-        var notebook = lecture with { Cells = [.. lecture.Cells, new("mutant", CellKind.Code, mutant, [])] };
-        var options = BothEnginesTests.Options;
-        var polyglot = await BothEnginesTests.PolyglotAsync();
-
-        var ours = await NotebookEngine.Own.Run(notebook, options, null, TestContext.Current.CancellationToken);
-        var theirs = await polyglot.Run(notebook, options, null, TestContext.Current.CancellationToken);
-
-        Assert.Equal(ours.Cells.Select(Shown), theirs.Cells.Select(Shown));
-        Assert.Equal(0, ours.Failed);
-        Assert.Contains("Unsafe", Shown(theirs.Cells[^1]));
-    }
-
     [Theory]
     [MemberData(nameof(NotebookTests.Notebooks), MemberType = typeof(NotebookTests))]
     public async Task Every_notebook_of_the_course_is_a_program_that_compiles(string name)
@@ -71,11 +50,4 @@ public sealed class WholeLectureTests
     }
 
     private static string PathOf(string name) => Path.Combine(Exports.Root, "notebooks", name);
-
-    /// <summary>All that a cell shows, in all its forms.</summary>
-    private static string Shown(CellRun cell) =>
-        string.Join('\n', cell.Outputs.Select(output => output is DisplayOutput display
-            ? string.Join('\n', display.Data.OrderBy(form => form.Key, StringComparer.Ordinal)
-                .Select(form => $"{form.Key}: {form.Value}"))
-            : output.ToString()));
 }

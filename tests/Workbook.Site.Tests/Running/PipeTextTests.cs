@@ -1,6 +1,5 @@
 using System.IO.Pipelines;
 using System.Text;
-using Workbook.Site.Polyglot;
 using Workbook.Site.Running;
 using Xunit;
 
@@ -10,16 +9,6 @@ namespace Workbook.Site.Tests.Running;
 public sealed class PipeTextTests
 {
     public static TheoryData<int> BufferSizes => [1 << 10, 4 << 10, 16 << 10, 64 << 10];
-
-    [Theory, MemberData(nameof(BufferSizes))]
-    public async Task An_event_of_the_kernel_arrives_when_it_just_fills_a_buffer(int bytes)
-    {
-        var line = LineOf(bytes);
-
-        var read = new KernelLines(await OpenPipeAsync(line), longest: bytes).ReadAsync();
-
-        Assert.Equal(line.TrimEnd(), await read.WaitAsync(TimeSpan.FromMinutes(1)));
-    }
 
     [Theory, MemberData(nameof(BufferSizes))]
     public async Task Native_output_arrives_when_it_just_fills_a_buffer(int bytes)

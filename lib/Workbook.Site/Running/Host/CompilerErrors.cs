@@ -23,7 +23,7 @@ internal static partial class CompilerErrors
     /// <summary>Advice on C# that works in programs but not in cells; otherwise null.</summary>
     /// <param name="id">The compiler's number for the error.</param>
     /// <param name="line">The line with the error.</param>
-    internal static string? NotInScripts(string id, string line) => id switch
+    private static string? NotInScripts(string id, string line) => id switch
     {
         "CS7021" => "A cell can't declare a namespace: remove it, and keep the types that are in it.",
         "CS1109" => "A cell can't declare a class of extension methods: "

@@ -33,15 +33,10 @@ internal sealed class SkippedCells
     /// <summary>
     /// Why a cell with these errors is to be skipped, or null when the errors are its own.
     /// </summary>
-    internal string? ReasonToSkip(IReadOnlyList<Diagnostic> errors, IReadOnlyList<string> tags) =>
-        _reason is null ? null : ReasonToSkip(errors.Select(error => (error.Id, NameAt(error.Location))), tags);
-
-    /// <param name="errors">Each error's id, and the name that it is about.</param>
-    /// <param name="tags">The cell's tags.</param>
-    internal string? ReasonToSkip(IEnumerable<(string Id, string Name)> errors, IReadOnlyList<string> tags)
+    internal string? ReasonToSkip(IReadOnlyList<Diagnostic> errors, IReadOnlyList<string> tags)
     {
         var isEcosystem = tags.Contains(CellTag.Ecosystem);
-        return _reason is not null && errors.All(error => Explains(error.Id, error.Name, isEcosystem)) ? _reason : null;
+        return errors.All(error => Explains(error.Id, NameAt(error.Location), isEcosystem)) ? _reason : null;
     }
 
     /// <summary>

@@ -71,7 +71,7 @@ internal static class ValueForms
     }
 
     /// <summary>A plain text within its limit, with a notice if it was cut.</summary>
-    internal static string Cut(string text) => Write(LongestText, context => context.Writer.Write(text)).WithNotice;
+    private static string Cut(string text) => Write(LongestText, context => context.Writer.Write(text)).WithNotice;
 
     private static string LeftOut(string mimeType) => $"\n… The value is too large for {mimeType}: show a part of it.";
 

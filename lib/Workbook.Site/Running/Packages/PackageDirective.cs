@@ -29,12 +29,6 @@ internal sealed partial record PackageDirective(string Text, string Name, string
                 text, groups["name"].Value, groups["version"] is { Success: true, Value: var version } ? version : null)
             : null;
 
-    /// <summary>
-    /// A cell's source with its packages as comments; lines and columns stay what they are.
-    /// </summary>
-    internal static string LeaveOut(string source) =>
-        Line().Replace(source, line => line.Value.Replace("#r", "//", StringComparison.OrdinalIgnoreCase));
-
     /// <summary>Whether the text between the quotes names a package, and not a file.</summary>
     internal static bool IsMeant(string text) =>
         text.TrimStart().StartsWith(Prefix, StringComparison.OrdinalIgnoreCase);
