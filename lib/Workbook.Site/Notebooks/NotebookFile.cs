@@ -47,7 +47,7 @@ public static class NotebookFile
     /// <summary>The bytes of a file that may be a notebook.</summary>
     /// <exception cref="NotebookException">The file is missing, too large, or can't be
     /// read.</exception>
-    internal static byte[] ReadBytes(string path)
+    internal static byte[] ReadBytes(string path, long largest = LargestFile)
     {
         try
         {
@@ -58,9 +58,9 @@ public static class NotebookFile
             // A pipe or a device has no length either, and reading it might never end.
             if (file.Length == 0)
                 throw new NotebookException($"{path} is empty; write a notebook there, or delete it.");
-            if (file.Length > LargestFile)
+            if (file.Length > largest)
                 throw new NotebookException(
-                    $"{path} has {file.Length >> 20} MiB; clear its outputs, a notebook may have {LargestFile >> 20} MiB.");
+                    $"{path} has {file.Length >> 20} MiB; clear its outputs, a notebook may have {largest >> 20} MiB.");
             return File.ReadAllBytes(path);
         }
         catch (FileNotFoundException error)
@@ -74,7 +74,7 @@ public static class NotebookFile
         }
     }
 
-    private static string Decode(string path, byte[] bytes)
+    internal static string Decode(string path, byte[] bytes)
     {
         if (bytes is [0xff, 0xfe, ..] or [0xfe, 0xff, ..])
             throw new NotebookException($"{path} is written in UTF-16; save it as UTF-8.");

@@ -1,0 +1,78 @@
+using System.Text.Json.Nodes;
+using Workbook.Live;
+
+namespace Workbook.Site.Notebooks;
+
+/// <summary>Removes the traces of a run that an editor has saved in a notebook's file.</summary>
+internal static class SavedOutputs
+{
+    /// <summary>Bytes. A notebook that is too large to run can still be cleaned.</summary>
+    private const long LargestFile = 512 << 20;
+
+    /// <summary>
+    /// Removes outputs, run counts and run times. Text, code, attachments and the author's metadata
+    /// stay. A C# notebook in the course's folder also gets back the form that git holds.
+    /// </summary>
+    /// <returns>Whether the file has changed.</returns>
+    /// <exception cref="NotebookException">The file can't be read or written.</exception>
+    internal static bool Remove(string path)
+    {
+        var text = NotebookFile.Decode(path, NotebookFile.ReadBytes(path, LargestFile));
+        var saved = NotebookJson.Parse(path, text);
+        var cells = NotebookJson.Cells(path, saved);
+        try
+        {
+            var isLecture = IsInCourse(path) && cells.All(cell => cell.Language is null);
+            var clean = isLecture ? Canonical(saved, cells) : WithoutOutputs(saved);
+            var cleaned = CanonicalNotebook.Text(clean);
+            if (isLecture ? cleaned == text : JsonNode.DeepEquals(clean, saved)) return false;
+            Replace(new FileInfo(path).ResolveLinkTarget(returnFinalTarget: true)?.FullName ?? path, cleaned);
+            return true;
+        }
+        catch (Exception error) when (
+            error is IOException or UnauthorizedAccessException or ArgumentException or InvalidOperationException)
+        {
+            throw new NotebookException($"{path} stays as it is: {error.Message}", error);
+        }
+    }
+
+    private static bool IsInCourse(string path) => new FileInfo(path).Directory is { Name: "notebooks" } folder
+        && RepositoryRoot.Around(folder.FullName) == folder.Parent?.FullName;
+
+    private static JsonObject Canonical(JsonObject saved, IReadOnlyList<Cell> cells)
+    {
+        var root = CanonicalNotebook.Root(
+            cells.Zip(saved["cells"]!.AsArray(), (cell, node) => CanonicalNotebook.Cell(cell, node as JsonObject)));
+        foreach (var (key, value) in saved["metadata"] as JsonObject ?? [])
+            root["metadata"]![key] ??= value?.DeepClone();
+        return root;
+    }
+
+    private static JsonObject WithoutOutputs(JsonObject saved)
+    {
+        var root = saved.DeepClone().AsObject();
+        foreach (var cell in root["cells"]!.AsArray().OfType<JsonObject>().Where(cell => cell.ContainsKey("outputs")))
+        {
+            (cell["outputs"], cell["execution_count"]) = (new JsonArray(), null);
+            (cell["metadata"] as JsonObject)?.Remove("execution");
+        }
+
+        return root;
+    }
+
+    /// <summary>A full disk or a crash leaves the old file whole.</summary>
+    private static void Replace(string path, string text)
+    {
+        var temporary = $"{path}.{Environment.ProcessId}.tmp";
+        try
+        {
+            File.WriteAllText(temporary, text);
+            if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(temporary, File.GetUnixFileMode(path));
+            BusyFiles.MoveFile(temporary, path);
+        }
+        finally
+        {
+            File.Delete(temporary);
+        }
+    }
+}

@@ -1,0 +1,64 @@
+using System.Text.Json.Nodes;
+using Workbook.Site.Tests.Exporting;
+using Workbook.Site.Tests.Running;
+using Xunit;
+
+namespace Workbook.Site.Tests.Notebooks;
+
+/// <summary><c>workbook clean</c> removes the traces of a run, and nothing else.</summary>
+public sealed class CleanCommandTests : IDisposable
+{
+    private const string Python = """
+        {"nbformat": 4, "nbformat_minor": 2, "metadata": {"kernelspec": {"name": "python3"}, "title": "课"}, "cells": [
+          {"cell_type": "markdown", "metadata": {}, "source": "![](a)", "attachments": {"a": {"image/png": "AA=="}}},
+          {"cell_type": "code", "metadata": {"mine": 1}, "source": "1", "outputs": [], "execution_count": null}]}
+        """;
+
+    private readonly TemporaryFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task A_saved_lecture_gets_back_the_bytes_that_git_holds()
+    {
+        var lecture = File.ReadAllText(Path.Combine(Exports.Root, "notebooks", "01-mapreduce.ipynb"));
+        var saved = AfterRun(lecture);
+        saved["metadata"]!["language_info"] = new JsonObject { ["name"] = "polyglot-notebook" };
+        _folder.Write("Workbook.sln", "");
+        var file = _folder.Write("notebooks/01-mapreduce.ipynb", saved.ToJsonString());
+
+        var (exitCode, _, errors) = await CommandLine.RunAsync(_folder.Path, "clean");
+
+        Assert.Equal((0, ""), (exitCode, errors));
+        Assert.Equal(lecture, File.ReadAllText(file));
+    }
+
+    [Fact]
+    public async Task Other_notebooks_lose_only_their_outputs_and_a_broken_one_is_named()
+    {
+        var broken = _folder.Write("a.ipynb", Python[..99]);
+        var saved = _folder.Write("b.ipynb", AfterRun(Python).ToJsonString());
+        var clean = _folder.Write("c.ipynb", Python);
+
+        var (exitCode, output, errors) = await CommandLine.RunAsync(_folder.Path, "clean");
+
+        Assert.Equal(2, exitCode);
+        Assert.Contains("a.ipynb", errors);
+        Assert.EndsWith("b.ipynb\n1 notebook cleaned.\n", output);
+        Assert.True(JsonNode.DeepEquals(JsonNode.Parse(Python), JsonNode.Parse(File.ReadAllText(saved))));
+        Assert.Equal((Python[..99], Python), (File.ReadAllText(broken), File.ReadAllText(clean)));
+    }
+
+    private static JsonNode AfterRun(string notebook)
+    {
+        var root = JsonNode.Parse(notebook)!;
+        foreach (var cell in root["cells"]!.AsArray().OfType<JsonObject>().Where(cell => cell.ContainsKey("outputs")))
+        {
+            cell["outputs"] = JsonNode.Parse("""[{"output_type": "stream", "name": "stdout", "text": "1"}]""");
+            cell["execution_count"] = 1;
+            cell["metadata"]!["execution"] = new JsonObject();
+        }
+
+        return root;
+    }
+}
