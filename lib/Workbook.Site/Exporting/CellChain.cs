@@ -63,7 +63,8 @@ internal sealed partial class CellChain(string folder, IReadOnlyList<ExportedCel
     private static string? Refusal(SyntaxTree tree)
     {
         var root = (CompilationUnitSyntax)tree.GetRoot();
-        if (Directives.Refuse(tree) is { } magic) return magic.Message;
+        if (CellPart.Of($"{tree}").FirstOrDefault(part => part.Magic is not null) is { Magic: var magic })
+            return $"“{magic}” is a directive, which only works in notebooks";
         if (tree.GetDiagnostics().FirstOrDefault(found => found.Severity == DiagnosticSeverity.Error) is { } error)
         {
             var line = error.Location.GetLineSpan().StartLinePosition.Line + 1;

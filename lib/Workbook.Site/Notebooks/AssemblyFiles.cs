@@ -58,12 +58,16 @@ internal static class AssemblyFiles
 
         public override PortableExecutableReference? ResolveMissingAssembly(
             MetadataReference definition, AssemblyIdentity referenceIdentity) =>
-            Own.TryGetValue(referenceIdentity.Name, out var file)
-                ? Reference(file).WithAliases([Implicit])
-                : others.ResolveMissingAssembly(definition, referenceIdentity);
+            !Own.TryGetValue(referenceIdentity.Name, out var file)
+                ? others.ResolveMissingAssembly(definition, referenceIdentity)
+                : IsOfKernel(referenceIdentity.Name) ? null : Reference(file).WithAliases([Implicit]);
 
         public override bool Equals(object? other) => ReferenceEquals(this, other);
 
         public override int GetHashCode() => others.GetHashCode();
+
+        /// <summary>Cells don't see the kernel's packages, so they can bring their own.</summary>
+        private static bool IsOfKernel(string assembly) =>
+            assembly is "Microsoft.DotNet.Interactive" or "Microsoft.DotNet.Interactive.CSharp" or "System.Reactive";
     }
 }

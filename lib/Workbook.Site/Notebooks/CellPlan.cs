@@ -66,8 +66,10 @@ internal sealed class CellPlan
             .Any(cell => AsksForPackage(plan._cells[cell]))).Select(cell => cell.Id)];
     }
 
+    /// <summary>A magic command counts, too: a page lacks .NET Interactive's kernel.</summary>
     private static bool AsksForPackage(CompilationUnitSyntax cell) =>
-        cell.GetReferenceDirectives()
+        cell.GetFirstDirective(line => $"{line}" is ['#', '!', ..]) is not null
+        || cell.GetReferenceDirectives()
             .Any(directive => directive.File.ValueText.StartsWith("nuget:", StringComparison.OrdinalIgnoreCase));
 
     /// <summary>

@@ -22,7 +22,7 @@ public sealed record Notebook(string Path, IReadOnlyList<Cell> Cells)
     [
         .. from cell in Cells
            where cell.Kind == CellKind.Code
-           select cell with { Source = cell.WhyNotRun is null ? CellLanguage.WithoutChoice(cell.Source) : "" },
+           select cell with { Source = cell.WhyNotRun is null ? cell.Submission : "" },
     ];
 }
 
@@ -68,9 +68,14 @@ public sealed record Cell(string Id, CellKind Kind, string Source, IReadOnlyList
     /// <summary>Whether editors should fold the code: a tag says so, or it only sets up.</summary>
     internal bool IsCodeFolded => Has(CellTag.FoldingCode) || SetupLines.AreAll(Source);
 
+    /// <summary>The code for the kernel. A language in the metadata becomes a line.</summary>
+    internal string Submission => Language is null || Source.TrimStart().StartsWith("#!", StringComparison.Ordinal)
+        ? CellLanguage.WithoutChoice(Source)
+        : $"#!{Language}\n{Source}";
+
     /// <summary>One sentence when the code is only shown; null when it runs.</summary>
     internal string? WhyNotRun =>
-        Language is not null
+        Language is not (null or "html" or "value")
             ? $"This cell is written in {CellLanguage.Title(Language) ?? $"“{Language}”"}, and only C# runs here."
             : Has(CellTag.SkipExecution) ? $"This cell has the tag “{CellTag.SkipExecution}”."
             : Has(CellTag.OwnMachine) ? "This cell is for your own machine: add --own-machine to include it." : null;

@@ -123,8 +123,8 @@ public static partial class LectureReader
         {
             var html = cell.Kind == CellKind.Code ? painted.Dequeue() : null;
             if (string.IsNullOrWhiteSpace(cell.Source)) continue;
-            if (cell.WhyNotRun is not null)
-                html = cell.Language is null ? highlighter.ToHtml(cell.Source) : WebUtility.HtmlEncode(cell.Source);
+            if (cell.Language is not null) html = WebUtility.HtmlEncode(cell.Source);
+            else if (cell.WhyNotRun is not null) html = highlighter.ToHtml(cell.Source);
             links.Attachments = cell.Attachments;
             var canRun = runnable.Contains(cell.Id) && cell.WhyNotRun is null;
             IEnumerable<PageBlock> read = cell.Kind switch

@@ -21,6 +21,7 @@ internal sealed class RunLimits : IDisposable
     private readonly Timer _look;
     private readonly long _start = Stopwatch.GetTimestamp();
     private CancellationTokenSource? _cell;
+    private bool _isCellTimeout;
     private string _timeIsUp = "";
     private volatile ErrorOutput? _exceeded;
 
@@ -37,6 +38,9 @@ internal sealed class RunLimits : IDisposable
     /// <summary>Cancelled when the caller stops the run.</summary>
     internal CancellationToken Stop { get; }
 
+    /// <summary>Whether later cells may run, because only one cell's time can be up.</summary>
+    internal bool MayContinue => _isCellTimeout && _exceeded is null && !Stop.IsCancellationRequested;
+
     /// <summary>Begins a cell.</summary>
     /// <returns>Cancelled as soon as the cell has exceeded something.</returns>
     internal CancellationToken ForCell()
@@ -44,11 +48,11 @@ internal sealed class RunLimits : IDisposable
         _cell?.Dispose();
         _cell = CancellationTokenSource.CreateLinkedTokenSource(Stop, _excess.Token);
         var left = _options.NotebookTimeout - Stopwatch.GetElapsedTime(_start);
-        var isCells = left is null || left > _options.CellTimeout;
-        _timeIsUp = isCells
+        _isCellTimeout = left is null || left > _options.CellTimeout;
+        _timeIsUp = _isCellTimeout
             ? $"it ran longer than {Durations.Seconds(_options.CellTimeout)}"
             : $"the notebook ran longer than {Durations.Seconds(_options.NotebookTimeout!.Value)}";
-        _cell.CancelAfter(isCells ? _options.CellTimeout : TimeSpan.FromTicks(Math.Max(0, left!.Value.Ticks)));
+        _cell.CancelAfter(_isCellTimeout ? _options.CellTimeout : TimeSpan.FromTicks(Math.Max(0, left!.Value.Ticks)));
         return _cell.Token;
     }
 

@@ -254,6 +254,13 @@ class Kernel(jupyter_kernel_test.KernelTests):
             self.assertEqual("Name? ", question["text"])
             self.assertIn("<details>", result["data"]["text/html"])
 
+    def test_a_cell_before_the_set_up_cells_says_which_to_run(self):
+        self.run_cell("Environment.Exit(0);")
+        self.assertIn("first code cell loads the library", self.failure("new GfsCluster()"))
+        self.run_cell('#r "Workbook.dll"')
+        self.assertIn("`using` lines in a folded cell", self.failure("new GfsCluster()"))
+        self.assertNotIn("Hint", self.failure("misspelt"))
+
     def test_a_silent_cell_shows_nothing(self):
         self.assertEqual([], self.run_cell("Console.Write(1); 2", silent=True)[1])
 

@@ -1,10 +1,7 @@
 using System.Text;
-using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp;
 using Workbook.Site.Exporting;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Running;
-using Workbook.Site.Running.Host;
 using Workbook.Site.Tests.Running;
 using Xunit;
 using static Workbook.Site.Notebooks.CellOutcome;
@@ -63,13 +60,12 @@ public sealed class OrdinaryNotebookTests
         Assert.StartsWith(beginning, Assert.Throws<NotebookException>(() => Read($"{One}, {cell}, {One}")).Message);
 
     [Fact]
-    public void Every_retired_directive_of_a_cell_is_named()
+    public void A_cell_whose_metadata_says_HTML_runs_as_HTML_but_not_in_the_page()
     {
-        var refusal = Directives.Refuse(CSharpSyntaxTree.ParseText(
-            "#!csharp\n#i \"nuget: feed\"\n#!share x\n#if A\n#endif\n1", new(kind: SourceCodeKind.Script)))!;
+        var cells = new Notebook("n", [Code("a", "<hr>") with { Language = "html" }, Code("b", "1")]).CellsToRun();
 
-        Assert.Matches("^“#i” [^“]*NuGet.Config[^“]*“#!share” [^“]*$", refusal.Message);
-        Assert.Equal("line 2", refusal.Trace);
+        Assert.Equal("#!html\n<hr>", cells[0].Source);
+        Assert.Equal(["b"], CellPlan.WithoutPackage(cells.Select(cell => (cell.Id, cell.Source))));
     }
 
     [Fact]

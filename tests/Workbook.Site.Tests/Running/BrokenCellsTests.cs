@@ -97,6 +97,22 @@ public sealed class BrokenCellsTests : IDisposable
     }
 
     [Fact]
+    public async Task A_cell_that_awaits_forever_is_given_up_and_the_variables_survive()
+    {
+        var run = await Sketch.RunAsync(
+            _folder.Path,
+            new RunOptions { CellTimeout = TimeSpan.FromSeconds(20) },
+            "var gate = new TaskCompletionSource(); var word = \"kept\";",
+            "await gate.Task; word = \"overwritten\";",
+            "var later = \"too\"; gate.SetResult();",
+            "$\"{word} {later}\"");
+
+        Assert.Equal(
+            ["", "!TimeLimit: The cell was stopped: it ran longer than 20 s.!", "", "[kept too]"],
+            run.Cells.Select(cell => cell.Text()));
+    }
+
+    [Fact]
     public async Task A_cell_that_wants_too_much_memory_fails_and_the_next_one_runs()
     {
         var options = new RunOptions { MemoryLimitBytes = 300 << 20 };

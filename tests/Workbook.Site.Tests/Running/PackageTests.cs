@@ -159,7 +159,7 @@ public sealed class PackageTests : IDisposable
     }
 
     [Theory]
-    [InlineData("nuget: Plotly.NET, 5.1.0", "Plotly.NET", "5.1.0")]
+    [InlineData("nuget: Polly.Core, 5.1.0", "Polly.Core", "5.1.0")]
     [InlineData("nuget:Acme", "Acme", null)]
     [InlineData("nuget: Acme , 1.*", "Acme", "1.*")]
     [InlineData("nuget: Acme, [1.0, 2.0)", "Acme", "[1.0, 2.0)")]

@@ -1,3 +1,5 @@
+using Microsoft.DotNet.Interactive.Formatting;
+
 namespace Workbook.Site.Running.Host;
 
 /// <summary>
@@ -17,6 +19,9 @@ internal static class CurrentSink
     /// </summary>
     [ThreadStatic]
     private static CellSink? _ofDriver;
+
+    /// <summary>Libraries show values through .NET Interactive's own <c>Display</c>.</summary>
+    static CurrentSink() => Formatter.SubscribeToDisplayedValues(shown => ValueForms.Show(shown.FormattedValues));
 
     /// <summary>The sink of the last cell that began.</summary>
     internal static CellSink? Latest { get; private set; }

@@ -9,23 +9,26 @@ namespace Workbook.Site.Running.Host;
 /// </summary>
 internal static class FinalValue
 {
-    internal static bool IsIn(Compilation cell)
+    internal static bool IsIn(Compilation cell) => In(cell).Count > 0;
+
+    /// <summary>The candidates, without a last expression of type <c>void</c>.</summary>
+    internal static IReadOnlyList<ExpressionSyntax> In(Compilation cell)
     {
         // `#load` brings trees of its own; the cell's is the last.
         var tree = cell.SyntaxTrees.Last();
-        var root = (CompilationUnitSyntax)tree.GetRoot();
-        return Returns(root) || EndsInExpression(root, cell.GetSemanticModel(tree));
+        return [.. Candidates(tree).Where(value => value.Parent is ReturnStatementSyntax
+            || cell.GetSemanticModel(tree).GetTypeInfo(value).ConvertedType?.SpecialType != SpecialType.System_Void)];
     }
 
-    private static bool Returns(CompilationUnitSyntax root) => root
-        .DescendantNodes(node => node is CompilationUnitSyntax
-            or GlobalStatementSyntax
-            or StatementSyntax
-            and not LocalFunctionStatementSyntax)
-        .Any(node => node is ReturnStatementSyntax { Expression: not null });
+    /// <summary>The expressions that a cell returns, and a last one without a semicolon.</summary>
+    internal static IEnumerable<ExpressionSyntax> Candidates(SyntaxTree cell) =>
+        cell.GetRoot().DescendantNodes(IsTopLevel).OfType<ExpressionSyntax>().Where(value => value.Parent
+            is ReturnStatementSyntax
+            or ExpressionStatementSyntax { SemicolonToken.IsMissing: true, Parent: GlobalStatementSyntax });
 
-    private static bool EndsInExpression(CompilationUnitSyntax root, SemanticModel model) =>
-        root.Members.OfType<GlobalStatementSyntax>()
-            .LastOrDefault()?.Statement is ExpressionStatementSyntax { SemicolonToken.IsMissing: true } last
-        && model.GetTypeInfo(last.Expression).ConvertedType?.SpecialType != SpecialType.System_Void;
+    /// <summary>Whether a node's code runs with the cell, and not in a function or type.</summary>
+    internal static bool IsTopLevel(SyntaxNode node) => node
+        is GlobalStatementSyntax
+        or FieldDeclarationSyntax
+        or not (MemberDeclarationSyntax or LocalFunctionStatementSyntax or AnonymousFunctionExpressionSyntax);
 }

@@ -63,6 +63,10 @@ internal static class ValueForms
         return forms;
     }
 
+    /// <summary>Shows a value that .NET Interactive has formatted itself.</summary>
+    internal static void Show(IEnumerable<FormattedValue> forms) => CurrentSink.Value.Show(
+        forms.SelectMany(form => OfText(form.Value, form.MimeType)).DistinctBy(form => form.Key).ToDictionary());
+
     /// <summary>A text that is a form already.</summary>
     internal static Dictionary<string, string> OfText(string text, string mimeType)
     {

@@ -18,6 +18,11 @@ internal sealed class WithoutClone(string folder)
     /// <summary>In a clone, a missing file is a mistake that a copy would only hide.</summary>
     private readonly bool _isOutside = RepositoryRoot.Around(folder) is null;
 
+    /// <summary>The library for a notebook that names none: the clone's, or the copy.</summary>
+    internal string NearestLibrary => RepositoryRoot.Around(folder) is { } root
+        ? Path.Combine(root, "lib", "Workbook", "bin", "Release", "net10.0", "Workbook.dll")
+        : Path.Combine(AppContext.BaseDirectory, "Workbook.dll");
+
     /// <summary>The copy of the library, if a <c>#r</c> needs it; otherwise null.</summary>
     internal string? Library(string reference) =>
         LibraryFiles.IsWorkbook(reference) ? Copy(reference, $"{LibraryFiles.Workbook}.dll") : null;

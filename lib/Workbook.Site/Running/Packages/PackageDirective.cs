@@ -10,16 +10,25 @@ internal sealed partial record PackageDirective(string Text, string Name, string
 {
     private const string Prefix = "nuget:";
 
+    /// <summary>
+    /// Whether the library takes this package's place. It has the chart packages, and draws their
+    /// charts, which is the job of the two extensions in Polyglot Notebooks.
+    /// </summary>
+    internal bool IsForCharts => Name.ToLowerInvariant()
+        is "plotly.net" or "plotly.net.csharp" or "plotly.net.interactive"
+        or "xplot.plotly" or "xplot.plotly.interactive";
+
     /// <summary>Name and version as one would say them.</summary>
     public override string ToString() => Version is null ? Name : $"{Name} {Version}";
 
     /// <summary>
-    /// The packages that a cell asks for, in order; directives that can't be understood are not
-    /// among them.
+    /// The packages that a cell needs restored, in order; directives that can't be understood are
+    /// not among them.
     /// </summary>
     internal static IReadOnlyList<PackageDirective> In(string source) =>
         source.Contains(Prefix, StringComparison.OrdinalIgnoreCase)
-            ? [.. Line().Matches(source).Select(match => Parse(match.Groups["text"].Value)).OfType<PackageDirective>()]
+            ? [.. Line().Matches(source).Select(match => Parse(match.Groups["text"].Value)).OfType<PackageDirective>()
+                .Where(package => !package.IsForCharts)]
             : [];
 
     /// <summary>Parses the text between the quotes; null when it names no valid package.</summary>
