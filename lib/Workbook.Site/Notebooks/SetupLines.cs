@@ -2,7 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace Workbook.Site.Notebooks;
 
-/// <summary>The <c>#r</c> and <c>using</c> lines that open a cell. The page hides them.</summary>
+/// <summary>
+/// The <c>#r</c> and <c>using</c> lines that open a cell, and the library's set-up call. The page
+/// hides them.
+/// </summary>
 internal static partial class SetupLines
 {
     /// <summary>The number of these lines, including the blank lines that follow them.</summary>
@@ -12,6 +15,6 @@ internal static partial class SetupLines
     /// <summary>Whether the cell has nothing else.</summary>
     public static bool AreAll(string code) => Count(code) == code.TrimEnd().Split('\n').Length;
 
-    [GeneratedRegex("""\A((#r "[^"\n]*"|using (static |\w+ = )?[\w.]+;)\s*\n)+""")]
+    [GeneratedRegex("""\A((#r "[^"\n]*"|using (static |\w+ = )?[\w.]+;|[\w.]*NotebookSetup\.Run\(\);)\s*\n)+""")]
     private static partial Regex Setup();
 }

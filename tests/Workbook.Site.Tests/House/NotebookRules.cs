@@ -137,6 +137,8 @@ internal static partial class NotebookRules
         var lines = cell.Source.Split('\n');
         if (lines.FirstOrDefault(line => line.TrimStart().StartsWith("#!", StringComparison.Ordinal)) is { } magic)
             yield return $"Cell {cell.Id} holds “{magic.Trim()}”: cells are plain C#, which every host runs.";
+        if (ClumsyChart().Match(cell.Source) is { Success: true, Value: var clumsy })
+            yield return $"Cell {cell.Id} says “{clumsy}”: use the methods of ChartExtensions.";
         if (cell.Language is { } language) yield return $"Cell {cell.Id} is written in {language}; only C# runs.";
         if (cell.Tags.Contains(CellTag.Solution) && lines[0] != CellTag.SolutionLine)
             yield return $"Cell {cell.Id} is a solution: begin it with the line “{CellTag.SolutionLine}”.";
@@ -179,6 +181,9 @@ internal static partial class NotebookRules
     /// <summary>A line that is indented, empty, a comment, a brace or the head of a type.</summary>
     [GeneratedRegex("^( |$|//|[{}]$|(class|record) )")]
     private static partial Regex ClassLine();
+
+    [GeneratedRegex(@"(?<!\?)\.Invoke\(|(Chart\.\w+|AxisStyle)<")]
+    private static partial Regex ClumsyChart();
 
     [GeneratedRegex("^using Workbook\\.", RegexOptions.Multiline)]
     private static partial Regex LibraryUsing();

@@ -34,7 +34,10 @@ public sealed class PackageLoadingTests
     {
         const BindingFlags All = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance
             | BindingFlags.Static | BindingFlags.DeclaredOnly;
-        foreach (var member in typeof(PrivateKey).Assembly.GetTypes().SelectMany(type => type.GetMembers(All)))
+        // Extension methods must name the package's types. No page reflects over them.
+        var types = typeof(PrivateKey).Assembly.GetTypes()
+            .Where(type => !type.FullName!.StartsWith(nameof(ChartExtensions), StringComparison.Ordinal));
+        foreach (var member in types.SelectMany(type => type.GetMembers(All)))
         {
             // The text of a member names the types of its signature.
             _ = member.ToString();
@@ -73,7 +76,8 @@ public sealed class PackageLoadingTests
             var name = assemblyName.Name!;
             var file = Path.Combine(AppContext.BaseDirectory, $"{name}.dll");
             if (name.StartsWith("Workbook", StringComparison.Ordinal)) return LoadFromAssemblyPath(file);
-            if (File.Exists(file))
+            // The library asks for a kernel's formatter once another test has loaded Plotly.NET.
+            if (File.Exists(file) && name != "Microsoft.DotNet.Interactive.Formatting")
             {
                 lock (Packages) Packages.Add(name);
             }

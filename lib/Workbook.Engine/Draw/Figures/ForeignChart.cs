@@ -52,6 +52,7 @@ internal static class ForeignChart
         }
 
         if ((string?)layout["template"]?["layout"]?["plot_bgcolor"] == PlotlyNetBackground) layout.Remove("template");
+        WrapTitles(layout);
         return chart;
     }
 
@@ -76,7 +77,7 @@ internal static class ForeignChart
         return JsonNode.Parse(ref json);
     }
 
-    /// <summary>XPlot writes titles as bare strings, which today's plotly.js ignores.</summary>
+    /// <summary>Both packages allow a bare string as a title, which plotly.js ignores.</summary>
     private static void WrapTitles(JsonObject members)
     {
         foreach (var inner in members.Select(member => member.Value).OfType<JsonObject>()) WrapTitles(inner);

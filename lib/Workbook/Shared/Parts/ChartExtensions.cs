@@ -1,0 +1,84 @@
+using Plotly.NET.CSharp;
+using Workbook.Parts;
+using GenericChart = Plotly.NET.GenericChart;
+
+// C# prefers the global namespace to any `using`. So this Show hides the one of Plotly.NET, which
+// opens a browser, and a cell needs no other `using` line than the one from Plotly.NET's guide.
+// Names that break our conventions are those of Plotly.NET.
+#pragma warning disable CA1050, IDE1006
+
+/// <summary>
+/// Titles, inferred type arguments and an inline <c>Show</c> for the charts of Plotly.NET. A
+/// coordinate may be a number, a string or a date. For more options, call Plotly.NET's own method
+/// of the same name, with its three type arguments.
+/// </summary>
+public static class ChartExtensions
+{
+    extension(Chart)
+    {
+        /// <summary>A line through the points (x, y), with its name in the legend.</summary>
+        public static GenericChart Line<TX, TY>(IEnumerable<TX> x, IEnumerable<TY> y, string? Name = null)
+            where TX : IConvertible where TY : IConvertible => Named(Chart.Line<TX, TY, string>(x, y), Name);
+
+        /// <summary>A dot at each point (x, y), with their name in the legend.</summary>
+        public static GenericChart Point<TX, TY>(IEnumerable<TX> x, IEnumerable<TY> y, string? Name = null)
+            where TX : IConvertible where TY : IConvertible => Named(Chart.Point<TX, TY, string>(x, y), Name);
+
+        /// <summary>A vertical bar for each value, above its key.</summary>
+        public static GenericChart Column<TValue, TKey>(
+            IEnumerable<TValue> values, IEnumerable<TKey> Keys, string? Name = null)
+            where TValue : IConvertible where TKey : IConvertible =>
+            Named(Chart.Column<TValue, TKey, string>(values, Keys: Keys.ToArray()), Name);
+
+        /// <summary>A horizontal bar for each value, beside its key. The first is lowest.</summary>
+        public static GenericChart Bar<TValue, TKey>(
+            IEnumerable<TValue> values, IEnumerable<TKey> Keys, string? Name = null)
+            where TValue : IConvertible where TKey : IConvertible =>
+            Named(Chart.Bar<TValue, TKey, string>(values, Keys: Keys.ToArray()), Name);
+    }
+
+    extension(Plotly.NET.Title)
+    {
+        /// <summary>A title, as the guide makes it. Plotly.NET 6 wants 12 arguments.</summary>
+        public static Plotly.NET.Title init(string Text)
+        {
+            var title = new Plotly.NET.Title();
+            title.SetProperty("text", Text);
+            return title;
+        }
+    }
+
+    /// <summary>Writes a title above the chart.</summary>
+    public static GenericChart WithTitle(this GenericChart chart, string title) =>
+        Plotly.NET.Chart.withTitle(title, null).Invoke(chart);
+
+    /// <summary>Names the horizontal axis (x) and the vertical axis (y).</summary>
+    public static GenericChart WithAxisTitles(this GenericChart chart, string x, string y) =>
+        chart.WithXAxisStyle<int, int, string>(TitleText: x).WithYAxisStyle<int, int, string>(TitleText: y);
+
+    /// <summary>Sets attributes of all the chart's traces, and returns the same chart.</summary>
+    /// <param name="chart">The chart to change.</param>
+    /// <param name="attributes">
+    /// An object with the names from https://plotly.com/javascript/reference, such as
+    /// <c>new { line = new { width = 4 } }</c>. plotly.js ignores a name that it doesn't know.
+    /// </param>
+    public static GenericChart WithTraceStyle(this GenericChart chart, object attributes)
+    {
+        foreach (var trace in chart.GetTraces())
+        {
+            foreach (var attribute in attributes.GetType().GetProperties())
+                trace.SetProperty(attribute.Name, attribute.GetValue(attributes));
+        }
+
+        return chart;
+    }
+
+    /// <summary>Draws the chart under the running cell. A program opens it in a browser.</summary>
+    public static void Show(this GenericChart chart)
+    {
+        if (!NotebookSetup.TryDisplay(chart)) GenericChartExtensions.Show(chart);
+    }
+
+    private static GenericChart Named(GenericChart chart, string? name) =>
+        name is null ? chart : chart.WithTraceInfo(name);
+}

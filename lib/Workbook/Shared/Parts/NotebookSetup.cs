@@ -1,0 +1,105 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Runtime.Loader;
+using Workbook.Draw;
+
+namespace Workbook.Parts;
+
+/// <summary>
+/// Prepares a notebook's kernel for Plotly.NET and XPlot, which come with the library. A cell can
+/// use them without <c>#r "nuget: …"</c>, and a chart at the end of a cell is drawn.
+/// </summary>
+public static class NotebookSetup
+{
+    private const string Interactive = "Microsoft.DotNet.Interactive";
+    private const string Formatting = $"{Interactive}.Formatting";
+
+    private static readonly string[] Forms = [MimeTypes.Plotly, MimeTypes.Html, MimeTypes.Plain];
+
+    /// <summary>
+    /// A cell sees only those assemblies beside the library that the library refers to. This list
+    /// makes it refer to both packages.
+    /// </summary>
+    internal static Type[] Entrances => [typeof(Plotly.NET.CSharp.Chart), typeof(XPlot.Plotly.Chart)];
+
+    /// <summary>
+    /// Makes charts work in Polyglot Notebooks. Call it in the cell that loads the library, and
+    /// begin your own code in the next cell. Other kernels don't need the call, and ignore it.
+    /// </summary>
+    public static void Run()
+    {
+        if (Assembly.GetEntryAssembly()?.GetName().Name == $"{Interactive}.App") UseOwnFSharp();
+    }
+
+    /// <summary>Shows a value under the running cell; false outside a notebook.</summary>
+    internal static bool TryDisplay(object value) =>
+        Type.GetType($"System.DisplayExtensions, {Formatting}")?.GetMethod("Display")!
+            .Invoke(null, [value, Array.Empty<string>()]) is not null;
+
+    /// <summary>
+    /// Tells the notebook how to show charts, as soon as a cell loads one of the packages. .NET
+    /// calls this before any other code of the library.
+    /// </summary>
+    [ModuleInitializer]
+    [SuppressMessage("Usage", "CA2255", Justification = "No attribute of ours can be put on a package's type.")]
+    internal static void Register()
+    {
+        AppDomain.CurrentDomain.AssemblyLoad += Notice;
+        foreach (var assembly in AppDomain.CurrentDomain.GetAssemblies()) RegisterChartOf(assembly);
+    }
+
+    /// <summary>
+    /// Polyglot Notebooks has an older FSharp.Core than Plotly.NET needs. So its compiler gets our
+    /// copy, and all assemblies that are written in F# are loaded together with that copy.
+    /// </summary>
+    private static void UseOwnFSharp()
+    {
+        if (AssemblyLoadContext.All.Any(context => context.Name == nameof(NotebookSetup))) return;
+        var folder = Path.GetDirectoryName(typeof(NotebookSetup).Assembly.Location)!;
+        string[] names =
+        [
+            "FSharp.Core", "Fable.Core", "Giraffe.ViewEngine", "DynamicObj", "Plotly.NET", "Plotly.NET.CSharp",
+            "XPlot.Plotly",
+        ];
+        var files = names.Select(name => Path.Combine(folder, $"{name}.dll")).ToList();
+        var loaded = files.ConvertAll(new AssemblyLoadContext(nameof(NotebookSetup)).LoadFromAssemblyPath);
+        AssemblyLoadContext.Default.Resolving +=
+            (_, wanted) => loaded.Find(assembly => assembly.GetName().Name == wanted.Name);
+
+        var kernel = Type.GetType($"{Interactive}.Kernel, {Interactive}")!.GetProperty("Current")!.GetValue(null)!;
+        kernel.GetType().GetMethod("AddAssemblyReferences")?.Invoke(kernel, [files.Take(1)]);
+    }
+
+    private static void Notice(object? sender, AssemblyLoadEventArgs loaded) => RegisterChartOf(loaded.LoadedAssembly);
+
+    /// <summary>
+    /// Each kernel has its own version of the formatter, and a program has none. This method also
+    /// runs while Workbook.Engine is loading, so it may use only that assembly's constants.
+    /// </summary>
+    private static void RegisterChartOf(Assembly assembly)
+    {
+        var name = assembly.GetName().Name switch
+        {
+            "Plotly.NET" => ForeignChart.PlotlyNet,
+            "XPlot.Plotly" => ForeignChart.XPlot,
+            _ => null,
+        };
+        if (name is null
+            || Type.GetType($"{Formatting}.Formatter, {Formatting}") is not { } formatter
+            || assembly.GetType(name) is not { } chart)
+        {
+            return;
+        }
+
+        var register = formatter.GetMethod(
+            "Register", [typeof(Type), typeof(Action<object, TextWriter>), typeof(string)])!;
+        foreach (var form in Forms)
+        {
+            Action<object, TextWriter> write = (value, writer) => writer.Write(ForeignChart.Of(value)![form]);
+            register.Invoke(null, [chart, write, form]);
+        }
+
+        formatter.GetMethod("SetPreferredMimeTypesFor", [typeof(Type), typeof(string[])])!.Invoke(null, [chart, Forms]);
+    }
+}
