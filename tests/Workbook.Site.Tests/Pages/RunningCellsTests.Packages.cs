@@ -137,6 +137,6 @@ public sealed partial class RunningCellsTests
     private Task<OpenPage> OpenAsync(string page) =>
         chromium.OpenFileAsync(Path.Combine(Folder, page), "", 1280, 900, ColorScheme.Light, scripts: true);
 
-    [GeneratedRegex(@"(Plotly|NBitcoin|Nethereum)\.")]
+    [GeneratedRegex(@"(Chart|NBitcoin|Nethereum)\.")]
     private static partial Regex PackageName();
 }
