@@ -9,11 +9,9 @@
 //   hasLinks                    is true if the page's address can be passed on.
 //   linkWithCode(output, hash)  gives a link that also holds the reader's code. Only the site has it.
 //   remember(key), remembers(key), watch(listener) keep what the reader has achieved.
-//   keep(key, text), kept(key)  keep what the reader has written; null forgets it.
+//   keep(key, text), kept(key)  keep what the reader has written; null forgets it. Only the site has them.
 //   codeField(options)          makes an editor for code. Only the site has it.
-//   patience                    is the time in milliseconds after which a search pauses.
-//   permit                      is a secret that no notebook saves. Only a kernel needs it, before
-//                               it runs a reader's edit (Mutants/Lesson/LiveEdits.cs).
+//   patience                    is the time in milliseconds after which a search pauses. Only the site has it.
 //   light(rule)                 notes a failure for the atlas. Only the site has it.
 export function openChannel(output, needsCells) {
   const frame = output.closest("[data-kernel]");
@@ -40,8 +38,6 @@ class KernelChannel {
   whyNot = "its kernel has not answered yet. If it stays so, run the notebook again.";
   starting = "The kernel is starting the real system…";
   hasLinks = false;
-  patience = 10_000;
-  permit = crypto.getRandomValues(new Uint32Array(6)).join("-");
 
   constructor(address) {
     const [url, secret, publicKey] = address.split(" ");
@@ -96,13 +92,6 @@ class KernelChannel {
   remembers(key) { return this.withStorage(storage => storage.getItem(`workbook: ${key}`)); }
 
   remember(key) { this.withStorage(storage => storage.setItem(`workbook: ${key}`, "done")); }
-
-  kept(key) { return this.withStorage(storage => storage.getItem(`workbook text: ${key}`)); }
-
-  keep(key, text) {
-    const name = `workbook text: ${key}`;
-    this.withStorage(storage => text === null ? storage.removeItem(name) : storage.setItem(name, text));
-  }
 
   withStorage(use) {
     try { return use(localStorage); } catch { return null; /* an editor may forbid storage */ }

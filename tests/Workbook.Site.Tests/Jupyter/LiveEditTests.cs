@@ -1,50 +1,39 @@
-using System.Text.RegularExpressions;
-using Microsoft.Playwright;
 using Workbook.Site.Tests.Pages;
 using Workbook.Site.Tests.Running;
 using Xunit;
-using static Microsoft.Playwright.Assertions;
 
 namespace Workbook.Site.Tests.Jupyter;
 
 /// <summary>
-/// In an editor, "Change one line" sends code to the kernel, and nobody else can.
+/// In an editor, "Change one line" hands out a cell, and the channel runs no code.
 /// </summary>
 public sealed class LiveEditTests(SiteInBrowser site) : IDisposable
 {
-    private static readonly LocatorAssertionsToContainTextOptions Soon = new() { Timeout = StagePage.Patience };
-
     private readonly TemporaryFolder _folder = new();
 
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task An_edit_runs_after_the_reader_has_allowed_it_and_a_saved_notebook_does_not_give_that_away()
+    public async Task An_edit_runs_in_the_cell_that_the_output_copies_and_never_through_the_channel()
     {
         await using var open = await site.OpenServedAsync(new Uri("about:blank"));
         await using var notebook = await OpenNotebook.StartAsync();
         var html = await notebook.ShowAsync("Workbook.Mutants.Proposals.For(\"Seats\")");
         var file = _folder.Write("editor.html", $"<!doctype html><meta charset='utf-8'>{html}");
         await open.Page.GotoAsync(new Uri(file).AbsoluteUri);
-        var edit = await EditOnPage.OpenAsync(open.Page);
+        await open.Page.Context.GrantPermissionsAsync(["clipboard-read", "clipboard-write"]);
 
-        await edit.JudgeAsync("rules.LearnFromVoters", "false");
-        await Expect(edit.Result).ToContainTextAsync("run this line in a new cell", Soon);
-        var permission = await edit.Result.Locator("code").InnerTextAsync();
-        await notebook.ShowAsync(permission);
-        await edit.PressAsync("Judge");
-        await edit.KeepLookingUntilAsync("Unsafe");
-        await Expect(edit.Result.Locator("svg:visible").First).ToBeVisibleAsync();
+        await open.Page.GetByText("Edit these lines in a cell").First.ClickAsync();
 
-        // A thief has all that the notebook saves: the channel's secret, and the cell with the
-        // hash.
-        var (thief, hash) = (new ShownStage(html), Regex.Match(permission, "[0-9a-f]{32}").Value);
-        var question = $"Seats 0\n{hash}\n1\nSystem.Environment.Exit(1);";
-        Assert.Contains("needs your permission", await thief.AskAsync("judge", question, Stop));
+        await open.Page.GetByText("This code is copied").WaitForAsync();
+        var cell = await open.Page.InputValueAsync(".cl-cell");
+        Assert.Contains("change something", $"{await notebook.RunAsync(cell.ReplaceLineEndings("\r\n"))}");
+        Assert.Matches("(?s)Unsafe.*<svg", await notebook.ShowAsync(cell.Replace("rules.LearnFromVoters", "false")));
 
-        await open.Page.ReloadAsync();
-        await Expect(edit.Field).Not.ToHaveValueAsync(edit.Original);
-        await Expect(edit.Result).ToBeEmptyAsync();
+        // A thief has all that the notebook saves.
+        Assert.StartsWith(
+            "refusal\nThe library does not know",
+            await new ShownStage(html).AskAsync("judge", "Seats 0\n1\nSystem.Environment.Exit(1);", Stop));
     }
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

@@ -6,14 +6,13 @@ namespace Workbook.Site.Tests.Pages;
 /// <summary>The first excerpt of "Change one line", as its reader edits it.</summary>
 internal sealed record EditOnPage(ILocator Excerpt, string Original)
 {
-    /// <summary>The site has its editor, and a notebook has a text area.</summary>
-    public ILocator Field => Excerpt.Locator(".cm-content, .cl-editor textarea");
+    public ILocator Field => Excerpt.Locator(".cm-content");
 
     public ILocator Count => Excerpt.Locator(".cl-count");
 
     public ILocator Result => Excerpt.Locator(".cl-result");
 
-    public ILocator WrongLine => Excerpt.Locator(".wrong-line, .cl-wrong");
+    public ILocator WrongLine => Excerpt.Locator(".wrong-line");
 
     public static async Task<EditOnPage> OpenAsync(IPage page)
     {
@@ -24,7 +23,7 @@ internal sealed record EditOnPage(ILocator Excerpt, string Original)
     }
 
     public Task<string> TextAsync() => Field.EvaluateAsync<string>(
-        "field => field.value ?? codeMirror('@codemirror/view').EditorView.findFromDOM(field).state.doc.toString()");
+        "field => codeMirror('@codemirror/view').EditorView.findFromDOM(field).state.doc.toString()");
 
     public ILocator Button(string text) => Excerpt.GetByRole(AriaRole.Button, new() { Name = text, Exact = true });
 

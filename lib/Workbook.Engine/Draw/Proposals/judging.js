@@ -42,8 +42,6 @@ export class Judging {
 
   async look() {
     const { channel } = this, began = performance.now();
-    await channel.reach();
-    if (channel.whyNot) throw new Error(`Your edit can't be judged here: ${channel.whyNot}`);
     let verdict = await this.ask("0");
 
     // A slow download or compiler must leave some time for the runs.
@@ -81,7 +79,7 @@ export class Judging {
         else if (!stop) this.tell({ status: "Loading the compiler…", count: amount, share });
       };
       const timer = limit && setTimeout(() => giveUp("A run did not end, so it was stopped. Look for an endless loop."), limit);
-      this.channel.ask("judge", [this.place, this.channel.permit ?? "", step, this.text].join("\n"), hear)
+      this.channel.ask("judge", [this.place, step, this.text].join("\n"), hear)
         .then(JSON.parse).then(done, failed).finally(() => {
           clearTimeout(timer);
           force = null;

@@ -1,6 +1,5 @@
 import { button, setText, tag } from "../Stages/markup.js";
 import { Judging } from "./judging.js";
-import { PlainLines } from "./plain-lines.js";
 
 // The editor of one excerpt, and what the library says about the edit. Only the reader's press on
 // Judge runs an edit. One that was kept, or that came with a file of progress, is only shown.
@@ -15,7 +14,7 @@ export class OwnEdit {
     this.title = excerpt.querySelector(".cl-title").textContent;
     this.opener = button("Edit these lines", () => { this.open(this.original); this.field.focus(); });
     excerpt.querySelector(".cl-head").append(this.opener);
-    const kept = channel.kept?.(this.key);
+    const kept = channel.kept(this.key);
     if (kept) this.open(kept);
   }
 
@@ -24,7 +23,7 @@ export class OwnEdit {
       text, label: `${this.title}: lines ${this.firstLine} and on`, firstLine: this.firstLine,
       onChange: () => this.change(), onRun: () => { if (!this.judging?.isBusy) this.act(); },
     };
-    this.field = this.channel.codeField?.(options) ?? new PlainLines(options);
+    this.field = this.channel.codeField(options);
     this.main = button("Judge", () => this.act(), { class: "cl-primary" });
     this.restorer = button("", () => this.restore());
     this.status = tag("span", { role: "status" });
@@ -41,7 +40,7 @@ export class OwnEdit {
   change() {
     const text = this.field.text(), isChanged = text !== this.original;
     this.field.mark("wrong", []);
-    this.channel.keep?.(this.key, isChanged ? text : null);
+    this.channel.keep(this.key, isChanged ? text : null);
     setText(this.restorer, isChanged ? "Restore the original" : "Bring my edit back");
     this.restorer.hidden = !isChanged && !this.putAside;
     this.judging?.forget();

@@ -1,5 +1,6 @@
 import { openChannel } from "../channel.js";
 import { button, tag } from "../Stages/markup.js";
+import { offerCell } from "./edit-cell.js";
 import { OwnEdit } from "./own-edit.js";
 
 // "Change one line". The markup of ProposalsHtml.cs is complete without this script, which hides
@@ -10,7 +11,7 @@ export function openProposals() {
     root.classList.add("cl-live");
     const channel = openChannel(root, false);
     root.querySelectorAll(".cl-proposal").forEach(askFirst);
-    root.querySelectorAll(".cl-excerpt").forEach(excerpt => new OwnEdit(excerpt, channel));
+    root.querySelectorAll(".cl-excerpt").forEach(excerpt => "codeField" in channel ? new OwnEdit(excerpt, channel) : offerCell(excerpt));
   }
 }
 

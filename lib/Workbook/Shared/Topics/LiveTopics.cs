@@ -11,7 +11,7 @@ namespace Workbook.Topics;
 /// </summary>
 /// <remarks>
 /// A question may come from a stranger's link. It is data: it must never name a file, an assembly
-/// or code to run. The one exception is <see cref="LiveEdits"/>, which has its own guard.
+/// or code to run. The one exception is <see cref="LiveEdits"/>, inside a browser's sandbox.
 /// An instance gets one question at a time, and may remember the last one.
 /// </remarks>
 internal sealed class LiveTopics
@@ -23,7 +23,7 @@ internal sealed class LiveTopics
     /// <exception cref="FormatException">The question makes no sense.</exception>
     public string Answer(string topic, string question) => topic switch
     {
-        "judge" => _edits.Answer(question),
+        "judge" when OperatingSystem.IsBrowser() => _edits.Answer(question),
         "segment" => _stages.Segment(question),
         "replay" => LiveStages.ReplayOf(question),
         "outcomes" => _outcomes.Search(question),

@@ -1,7 +1,4 @@
-using System.Collections.Concurrent;
 using System.Globalization;
-using System.Security.Cryptography;
-using System.Text;
 using Workbook.Draw;
 
 namespace Workbook.Mutants;
@@ -11,31 +8,22 @@ namespace Workbook.Mutants;
 /// </summary>
 /// <remarks>
 /// An edit is code. In a page it runs in the browser's sandbox, and only that page can send one.
-/// A kernel has all the reader's rights, and a saved notebook holds its channel's secret. So a
-/// kernel also wants a permit that is never saved, and whose hash the reader has run in a cell.
+/// A kernel has all the reader's rights, so it takes edits only from cells.
 /// </remarks>
 internal sealed class LiveEdits
 {
     private const string Nonsense = "The library can't read this edit: run the cell again.";
 
-    private static readonly ConcurrentDictionary<string, bool> Allowed = [];
-
     private (string Place, string Lines, Excerpt Excerpt, MutantVerdict Verdict)? _last;
 
-    public static void Allow(string hash) => Allowed[hash] = true;
-
     /// <param name="question">
-    /// Has the lines <c>system and excerpt, permit, step</c>, and then the edited lines. The step
+    /// Has the lines <c>system and excerpt, step</c>, and then the edited lines. The step
     /// is a number of further runs, or <c>draw</c> for the counterexample.
     /// </param>
     /// <exception cref="FormatException">The question makes no sense.</exception>
     public string Answer(string question)
     {
-        if (question.Split('\n', 4) is not [var place, var permit, var step, var lines])
-            throw new FormatException(Nonsense);
-        var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(permit)))[..32];
-        if (!OperatingSystem.IsBrowser() && !Allowed.ContainsKey(hash)) return AskForPermission(hash);
-
+        if (question.Split('\n', 3) is not [var place, var step, var lines]) throw new FormatException(Nonsense);
         var (_, _, excerpt, verdict) = _last is { } last && (last.Place, last.Lines) == (place, lines)
             ? last
             : Compile(place, lines);
@@ -78,10 +66,4 @@ internal sealed class LiveEdits
                 ? ProposalsHtml.Introduction(verdict.Kind) + run.Story().ToMimeBundle().Html
                 : "");
     }
-
-    private static string AskForPermission(string hash) => StageJson.Object(
-        ("headline", "The kernel needs your permission"),
-        ("lines", Array.Empty<int>()),
-        ("html", ProposalsHtml.Permission($"{typeof(Proposals).FullName}.{nameof(Proposals.AllowEdits)}(\"{hash}\")")))
-        .Text;
 }

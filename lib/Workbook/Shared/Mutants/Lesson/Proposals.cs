@@ -29,17 +29,13 @@ public sealed class Proposals : IDisplay
     public static Proposals For(string system) => new(FileOf(system) ?? throw new ArgumentException(
         $"There are no proposals for “{system}”; name a folder of lib/Workbook/Systems, such as Raft."));
 
-    /// <summary>
-    /// Lets one output in an editor send edits to this kernel, which compiles and runs them. The
-    /// output shows this call when you first press Judge. Never run it with somebody else's text.
-    /// </summary>
-    /// <param name="output">The text by which the output has named itself.</param>
-    /// <returns>A sentence that says what to do next.</returns>
-    public static string AllowEdits(string output)
-    {
-        LiveEdits.Allow(output);
-        return "The output may now run your edits. Press Judge again.";
-    }
+    /// <summary>The system with your own lines in place of an excerpt, ready to judge.</summary>
+    /// <param name="excerpt">The excerpt's number, from 1.</param>
+    /// <param name="lines">All its lines after your edit.</param>
+    /// <exception cref="ArgumentException">There is no such excerpt, or no change.</exception>
+    public Mutant Edit(int excerpt, string lines) =>
+        _file.Excerpts.ElementAtOrDefault(excerpt - 1)?.ReplacedBy(lines.ReplaceLineEndings("\n"))
+        ?? throw new ArgumentException($"There is no excerpt {excerpt}; count from 1 to {_file.Excerpts.Count}.");
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => new(ProposalsHtml.Of(_file, _verdicts), ToString());

@@ -46,13 +46,6 @@ internal static partial class ProposalsHtml
         ? Sentence("A stuck run has no single bad step. The pictures show its end, where the scenario gave up.")
         : "";
 
-    /// <summary>Asks the reader of an editor to run a line of code.</summary>
-    public static string Permission(string code) => $"""
-        <div class="cl-verdict" data-hue="gold">{Sentence("An edit is a program, and the kernel runs it with all your "
-            + "rights. To allow that for this output, run this line in a new cell. Then press Judge again.")}
-        <p class="cl-text"><code class="cl-permission">{Encode(code)}</code></p></div>
-        """;
-
     /// <summary>Paragraphs with Markdown's code and italics.</summary>
     private static string Text(string markdown, string start = "") => string.Concat(
         markdown.Split("\n\n", StringSplitOptions.RemoveEmptyEntries).Select((paragraph, place) =>
