@@ -13,9 +13,14 @@ public sealed class TypeFormatterSourceAttribute : Attribute
 
     /// <summary>
     /// The forms that a cell outputs together. Without this, a host outputs only <c>text/html</c>,
-    /// and a page has no text alternative.
+    /// and a page has no text alternative. An editor gets only HTML and text: it would prefer a
+    /// figure's JSON, and draw that without its own theme.
     /// </summary>
-    public string[] PreferredMimeTypes { get; set; } = [MimeTypes.Html, MimeTypes.Plain];
+    public string[] PreferredMimeTypes
+    {
+        get => DisplayFormatter.ForEditor is null ? field : [MimeTypes.Html, MimeTypes.Plain];
+        set;
+    } = [MimeTypes.Html, MimeTypes.Plain];
 }
 
 /// <summary>
@@ -34,12 +39,19 @@ internal sealed class DisplayFormatters
 /// </summary>
 internal sealed class DisplayFormatter(string mimeType)
 {
+    /// <summary>Adapts HTML to the editor that shows it; null outside an editor's kernel.</summary>
+    internal static Func<string, string>? ForEditor { get; set; }
+
     public string MimeType => mimeType;
+
+    /// <summary>One of a value's forms, as the host gets it; null when there is none.</summary>
+    internal static string? Text(MimeBundle forms, string type) =>
+        type == MimeTypes.Html && ForEditor is { } adapt ? adapt(forms.Html) : forms[type];
 
     /// <summary>Returns false to make the host use its own formatter for the type.</summary>
     public bool Format(object instance, TextWriter writer)
     {
-        if (instance is not IDisplay display || display.ToMimeBundle()[mimeType] is not { } text) return false;
+        if (instance is not IDisplay display || Text(display.ToMimeBundle(), mimeType) is not { } text) return false;
         writer.Write(text);
         return true;
     }

@@ -27,7 +27,7 @@ function pageChannel(page, needsCells) {
   return { ...page, whyNot, reach: async () => {}, starting, hasLinks: true, patience: 30_000 };
 }
 
-// The other side is Workbook.Site/Jupyter/EditorChannel.cs, which explains the signatures.
+// The other side is Topics/EditorChannel.cs, which explains the signatures.
 class KernelChannel {
   static longWait = 1000;
   // Bytes. The kernel takes 64 KB, and the signature needs some of them.

@@ -44,6 +44,9 @@ public sealed record RunOptions
     /// </summary>
     public bool WithPlainText { get; init; }
 
+    /// <summary>Whether an editor shows the outputs. Only then may stages open a port.</summary>
+    internal bool IsForEditor { get; init; }
+
     /// <summary>
     /// The folder that remembers restored packages; null for the user's own cache folder.
     /// </summary>

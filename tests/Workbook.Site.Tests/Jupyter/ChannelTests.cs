@@ -1,16 +1,19 @@
 using System.Net;
 using System.Net.NetworkInformation;
+using System.Net.Sockets;
+using System.Text;
 using System.Text.Json.Nodes;
 using Workbook.Raft;
-using Workbook.Site.Jupyter;
 using Workbook.Site.Notebooks;
+using Workbook.Site.Running;
 using Workbook.Site.Tests.Pages;
 using Workbook.Site.Tests.Publishing;
+using Workbook.Topics;
 using Xunit;
 
 namespace Workbook.Site.Tests.Jupyter;
 
-/// <summary>The kernel's end of the channel through which stages are live in editors.</summary>
+/// <summary>The library's end of the channel through which stages are live in editors.</summary>
 public sealed class ChannelTests
 {
     private const string Crashes = "s2 crashes";
@@ -18,18 +21,19 @@ public sealed class ChannelTests
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Only_a_small_request_from_this_computer_that_proves_the_secret_is_answered()
+    public async Task Only_a_small_request_from_this_computer_that_proves_the_secret_is_answered_and_only_once()
     {
-        await using var outputs = new EditorOutputs("");
+        using var outputs = new EditorOutputs("");
         var stage = new ShownStage(Election(outputs));
         var hello = ShownStage.Request(stage.Secret, "hello", "");
         async Task<HttpStatusCode> StatusAsync(string body, string? host = null) =>
             (await stage.PostAsync(body, host, Stop)).Status;
 
-        Assert.Equal(HttpStatusCode.OK, await StatusAsync(hello));
-        Assert.Equal(HttpStatusCode.Forbidden, await StatusAsync(""));
-        Assert.Equal(HttpStatusCode.Forbidden, await StatusAsync(ShownStage.Request(KernelSecret.New(), "hello", "")));
         Assert.Equal(HttpStatusCode.Forbidden, await StatusAsync(hello + "another question"));
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(hello));
+        Assert.Equal(HttpStatusCode.Forbidden, await StatusAsync(hello));
+        Assert.Equal(HttpStatusCode.Forbidden, await StatusAsync(""));
+        Assert.Equal(HttpStatusCode.Forbidden, await StatusAsync(ShownStage.Request("another secret", "hello", "")));
         Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(hello, $"rebound.example:{stage.Url.Port}"));
         Assert.Equal(
             HttpStatusCode.RequestEntityTooLarge,
@@ -40,10 +44,72 @@ public sealed class ChannelTests
                 .Where(listener => listener.Port == stage.Url.Port).Select(listener => listener.Address));
     }
 
+    [Theory]
+    [InlineData("\r\n\r\n", "HTTP/1.1 400 BadRequest")]
+    [InlineData("POST /ask HTTP/1.1\r\nContent-Length: -1\r\n\r\n", "HTTP/1.1 400 BadRequest")]
+    [InlineData("POST /ask HTTP/1.1\r\n\r\n", "HTTP/1.1 404 NotFound")]
+    [InlineData("POST /ask HTTP/1.1\r\nContent-Length: 9\r\n\r\nhalf", null)]
+    [InlineData("POST /a", null)]
+    public async Task Junk_and_idle_connections_do_no_harm(string junk, string? reply)
+    {
+        using var outputs = new EditorOutputs("");
+        var stage = new ShownStage(Election(outputs));
+        using var idle = new TcpClient(stage.Url.Host, stage.Url.Port);
+        using var client = new TcpClient(stage.Url.Host, stage.Url.Port);
+        using var reader = new StreamReader(client.GetStream());
+
+        client.Client.Send(Encoding.ASCII.GetBytes(junk));
+        client.Client.Shutdown(SocketShutdown.Send);
+
+        Assert.Equal(reply, await reader.ReadLineAsync(Stop));
+        Assert.Contains(Crashes, await stage.CrashAsync(Stop));
+    }
+
+    [Fact]
+    public async Task A_stage_outside_an_editor_gets_no_channel()
+    {
+        var notebook = new Notebook(
+            Path.Combine(AppContext.BaseDirectory, "raft.ipynb"),
+            [Samples.Code("setup", OpenNotebook.Setup), Samples.Code("stage", OpenNotebook.Election)]);
+
+        var run = await NotebookRunner.RunAsync(notebook, new() { CellTimeout = Timeout.InfiniteTimeSpan }, null, Stop);
+
+        var html = Assert.IsType<DisplayOutput>(Assert.Single(run.Cells[1].Outputs)).Data["text/html"];
+        Assert.Contains("wb-stage", html);
+        Assert.DoesNotContain("data-kernel=", html);
+    }
+
+    [Fact]
+    public async Task A_simulated_process_may_show_the_first_stage()
+    {
+        await using var notebook = await OpenNotebook.StartAsync();
+
+        var html = await notebook.ShowAsync(OpenNotebook.ElectionInSimulation);
+
+        Assert.Contains(Crashes, await new ShownStage(html).CrashAsync(Stop));
+    }
+
+    [Fact]
+    public async Task A_question_over_its_time_limit_is_interrupted_and_refused_even_if_it_never_ends()
+    {
+        var (interrupt, end) = (new TaskCompletionSource<CancellationToken>(), new ManualResetEventSlim());
+        var questions = new OutputQuestions(limitSeconds: 0, (_, token) =>
+        {
+            interrupt.SetResult(token);
+            end.Wait(Stop);
+        });
+
+        var reply = questions.Ask("segment", "", isStopped: () => false);
+
+        end.Set();
+        Assert.StartsWith("The stage is stuck after 0 s", reply.Text);
+        Assert.True((await interrupt.Task).IsCancellationRequested);
+    }
+
     [Fact]
     public async Task A_notebook_that_was_saved_with_its_outputs_is_published_without_the_secret()
     {
-        await using var outputs = new EditorOutputs("");
+        using var outputs = new EditorOutputs("");
         var html = Election(outputs);
         using var repository = new SmallRepository();
         var file = repository.Add(
@@ -111,7 +177,6 @@ public sealed class ChannelTests
     {
         await using var notebook = await OpenNotebook.StartAsync();
         var election = new ShownStage(await notebook.ShowAsync(OpenNotebook.Election));
-        var stuck = new ShownStage(await notebook.ShowAsync(OpenNotebook.Declaring("", "Thread.Sleep(-1);")));
         var endless = new ShownStage(await notebook.ShowAsync(
             OpenNotebook.Declaring("", "try { Entered.Release(); while (true); } finally { Left.Release(); }")));
         using var reader = new CancellationTokenSource();
@@ -123,35 +188,26 @@ public sealed class ChannelTests
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => asked);
         await notebook.ShowAsync("await Mine.Left.WaitAsync();");
-        foreach (var stage in new[] { endless, stuck })
-        {
-            var reply = await notebook.Outputs.Questions.AskAsync(
-                "segment", ShownStage.Question(stage.Name), TimeSpan.FromSeconds(0.5), Stop);
-            Assert.Matches("^The stage (was stopped|is stuck) after 0.5 s", reply.Text);
-        }
-
         Assert.Contains(Crashes, await election.CrashAsync(Stop));
         Assert.StartsWith("answer", await endless.AskAsync("segment", ShownStage.Question(endless.Name, ""), Stop));
     }
 
     [Fact]
-    public async Task A_fresh_process_plays_the_librarys_stages_and_takes_no_new_class_for_an_old_one()
+    public async Task A_fresh_process_has_a_new_secret_and_takes_no_new_class_for_an_old_one()
     {
         await using var notebook = await OpenNotebook.StartAsync();
         var old = new ShownStage(await notebook.ShowAsync(OpenNotebook.Declaring("old", "Environment.Exit(3);")));
-        var election = new ShownStage(await notebook.ShowAsync(OpenNotebook.Election));
 
-        Assert.StartsWith("refusal\nThe process that runs the cells has ended", await old.CrashAsync(Stop));
+        await Assert.ThrowsAsync<HttpRequestException>(() => old.CrashAsync(Stop));
         Assert.Contains("fresh process", $"{await notebook.RunAsync("1")}");
-        Assert.Contains(Crashes, await election.CrashAsync(Stop));
 
         await notebook.ShowAsync(OpenNotebook.Setup);
         var again = new ShownStage(await notebook.ShowAsync(OpenNotebook.Declaring("new look")));
         Assert.Equal(old.Name.Split('@')[0], again.Name.Split('@')[0]);
         Assert.Contains("new look", await again.CrashAsync(Stop));
-        Assert.EndsWith("run the cells up to this one again.", await old.CrashAsync(Stop));
+        Assert.NotEqual(old.Secret, again.Secret);
+        Assert.EndsWith("up to this one again.", await again.AskAsync("segment", ShownStage.Question(old.Name), Stop));
     }
 
-    private static string Election(EditorOutputs outputs) =>
-        outputs.Prepare(new() { ["text/html"] = new ElectionStage().ToMimeBundle().Html })["text/html"];
+    private static string Election(EditorOutputs outputs) => outputs.Prepare(new ElectionStage().ToMimeBundle().Html);
 }

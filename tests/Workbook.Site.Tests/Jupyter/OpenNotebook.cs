@@ -10,21 +10,31 @@ internal sealed class OpenNotebook : IAsyncDisposable
 {
     internal const string Election = "new Workbook.Raft.ElectionStage()";
 
+    /// <summary>A cell whose simulation would fail if a thread or a socket escaped it.</summary>
+    internal const string ElectionInSimulation = """
+        class Showing : Process
+        {
+            protected override void Start() => display(new ElectionStage());
+            protected override void Receive(Message message, Sender from) { }
+        }
+        var run = new Simulation(1);
+        run.Add("s1", () => new Showing());
+        run.RunFor(TimeSpan.FromSeconds(1));
+        """;
+
     private readonly CancellationTokenSource _end = new();
     private readonly KernelInput _input = new(_ => { }, new MessageFormat("key"));
     private readonly KernelNotebook _notebook;
     private string _html = "";
 
     private OpenNotebook() => _notebook = new(
-        AppContext.BaseDirectory, new KernelOutput(Take, Outputs), _input, _end.Token);
+        AppContext.BaseDirectory, new KernelOutput(Take), _input, _end.Token);
 
     /// <summary>The first cell of a notebook.</summary>
     internal static string Setup { get; } = $"""
         #r "{Exports.Library}"
         using System.Threading; using Workbook.Parts; using Workbook.Raft; using Workbook.Sim;
         """;
-
-    internal EditorOutputs Outputs { get; } = new("");
 
     /// <summary>Gives the code of the first cell under which text appears.</summary>
     internal TaskCompletionSource<string> Printed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -75,7 +85,6 @@ internal sealed class OpenNotebook : IAsyncDisposable
         if (_end.IsCancellationRequested) return;
         await _end.CancelAsync();
         await _notebook.DisposeAsync();
-        await Outputs.DisposeAsync();
         _end.Dispose();
     }
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
+using Workbook.Topics;
 
 namespace Workbook.Site.Tests.Jupyter;
 
@@ -24,7 +25,7 @@ internal sealed partial class ShownStage(string html)
 
     internal static string Request(string secret, string topic, string question)
     {
-        var request = $"nonce\n{topic}\n{question}";
+        var request = $"{Guid.NewGuid()}\n{topic}\n{question}";
         var proof = HMACSHA256.HashData(Encoding.UTF8.GetBytes(secret), Encoding.UTF8.GetBytes(request));
         return $"{Convert.ToBase64String(proof)}\n{request}";
     }
@@ -40,7 +41,7 @@ internal sealed partial class ShownStage(string html)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, Url) { Content = new StringContent(body) };
         // A server that refuses a large body must get the chance to say so.
-        (request.Headers.Host, request.Headers.ExpectContinue) = (host, true);
+        (request.Headers.Host, request.Headers.ExpectContinue) = (host, body.Length > LoopbackServer.LargestRequest);
         using var response = await Http.SendAsync(request, stop);
         return (response.StatusCode, await response.Content.ReadAsStringAsync(stop));
     }

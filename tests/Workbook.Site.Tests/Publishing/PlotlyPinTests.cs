@@ -1,5 +1,7 @@
 using Workbook.Draw;
+using Workbook.Site.Jupyter;
 using Workbook.Site.Pages;
+using Workbook.Topics;
 using Xunit;
 
 namespace Workbook.Site.Tests.Publishing;
@@ -17,5 +19,6 @@ public sealed class PlotlyPinTests
         var html = new Figure("Load").Line([1], [2]).ToMimeBundle().Html;
 
         Assert.Contains($"\"{PlotlyScript.Remote.Source}\", \"{PlotlyScript.Remote.Integrity}\"", html);
+        Assert.Equal(KernelSpec.PlotlyFile, EditorOutputs.InstalledPlotly);
     }
 }

@@ -18,7 +18,7 @@ public sealed partial class FenceTests
     /// <summary>
     /// Sections of .editorconfig in which the fence is down: what runs for real, what spreads whole
     /// runs, searches or nonces over the cores, what gives up on servers that loop, what looks up a
-    /// line of the source for a picture, and what puts pictures into a file.
+    /// line of the source for a picture, what puts pictures into a file, and what serves editors.
     /// </summary>
     private static readonly string[] Exempt =
     [
@@ -27,6 +27,7 @@ public sealed partial class FenceTests
         "lib/Workbook/Systems/{MapReduce,Memcache,Spark,ZooKeeper}/Real/**.cs",
         "lib/Workbook/Systems/{Bitcoin/Mining/MiningRun,Rpc/Lesson/RpcProcesses}.cs",
         "lib/Workbook/{Labs/LabRunner,Shared/Data/AllCores,Shared/Data/OutputFolder,Shared/Data/TextInput}.cs",
+        "lib/Workbook/Shared/Topics/*.cs",
     ];
 
     [Theory]
@@ -60,6 +61,7 @@ public sealed partial class FenceTests
     /// <summary>
     /// The same seed gives the same run only if no earlier run has left a setting in the library.
     /// Caches may stay, and so may the numbers of temporary files and a benchmark's result.
+    /// The formatter learns once whether it writes for an editor, which no run can see.
     /// </summary>
     [Fact]
     public void No_static_field_can_be_changed() =>
@@ -68,7 +70,7 @@ public sealed partial class FenceTests
             where !type.FullName!.Contains('<')
             from field in type.GetFields(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic)
             where field is { IsInitOnly: false, IsLiteral: false } && !field.IsDefined(typeof(ThreadStaticAttribute))
-            where type.Name is not ("TemporaryFiles" or "TemporaryOutput" or "BusyWork")
+            where type.Name is not ("TemporaryFiles" or "TemporaryOutput" or "BusyWork" or "DisplayFormatter")
             select $"{type}.{field.Name} is static and not readonly.");
 
     /// <summary>

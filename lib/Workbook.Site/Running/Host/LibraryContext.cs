@@ -14,9 +14,8 @@ internal sealed class LibraryContext : AssemblyLoadContext
     private readonly string _folder;
 
     /// <param name="file">The path of <c>Workbook.dll</c>.</param>
-    /// <param name="name">The context's name.</param>
-    internal LibraryContext(string file, string name = "library")
-        : base(name)
+    internal LibraryContext(string file)
+        : base("library")
     {
         _folder = Path.GetDirectoryName(file)!;
         Library = LoadFromAssemblyPath(file);

@@ -15,7 +15,9 @@ public static class NotebookSetup
     private const string Interactive = "Microsoft.DotNet.Interactive";
     private const string Formatting = $"{Interactive}.Formatting";
 
-    private static readonly string[] Forms = [MimeTypes.Plotly, MimeTypes.Html, MimeTypes.Plain];
+    private static readonly string[] Forms = EditorKernel.IsPresent
+        ? [MimeTypes.Html, MimeTypes.Plain]
+        : [MimeTypes.Plotly, MimeTypes.Html, MimeTypes.Plain];
 
     /// <summary>
     /// A cell sees only those assemblies beside the library that the library refers to. This list
@@ -29,7 +31,7 @@ public static class NotebookSetup
     /// </summary>
     public static void Run()
     {
-        if (Assembly.GetEntryAssembly()?.GetName().Name == $"{Interactive}.App") UseOwnFSharp();
+        if (EditorKernel.IsDotNetInteractive) UseOwnFSharp();
     }
 
     /// <summary>Shows a value under the running cell; false outside a notebook.</summary>
@@ -96,7 +98,8 @@ public static class NotebookSetup
             "Register", [typeof(Type), typeof(Action<object, TextWriter>), typeof(string)])!;
         foreach (var form in Forms)
         {
-            Action<object, TextWriter> write = (value, writer) => writer.Write(ForeignChart.Of(value)![form]);
+            Action<object, TextWriter> write = (value, writer) =>
+                writer.Write(DisplayFormatter.Text(ForeignChart.Of(value)!, form));
             register.Invoke(null, [chart, write, form]);
         }
 

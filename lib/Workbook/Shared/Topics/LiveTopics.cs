@@ -6,8 +6,8 @@ using Workbook.Parts;
 namespace Workbook.Topics;
 
 /// <summary>
-/// All questions that an output may ask the library, by topic. A page's WebAssembly and an editor's
-/// kernel both find this class by its name, so a new topic is one more line here.
+/// All questions that an output may ask the library, by topic. A page's WebAssembly finds this
+/// class by its name, and an editor's channel ends here, too. A new topic is one more line.
 /// </summary>
 /// <remarks>
 /// A question may come from a stranger's link. It is data: it must never name a file, an assembly

@@ -1,0 +1,33 @@
+using System.Collections.Concurrent;
+
+namespace Workbook.Site.Running.Host;
+
+/// <summary>
+/// Tells the library that an editor shows its outputs, so that it makes stages live. It plays them
+/// on its own threads, which get the console of the stage's cell and an interrupt here.
+/// </summary>
+internal sealed class StageThreads
+{
+    /// <summary>The cell that loaded each compilation. A stage's name ends in such a key.</summary>
+    private readonly ConcurrentDictionary<string, CellSink> _loaders = [];
+
+    internal StageThreads()
+    {
+        AppContext.SetData("Workbook.AdoptThread", new Action<string, CancellationToken>(Adopt));
+        AppDomain.CurrentDomain.AssemblyLoad += (_, loaded) =>
+        {
+            if (!loaded.LoadedAssembly.IsDynamic && LatestCell is { } cell)
+                _loaders[$"{loaded.LoadedAssembly.ManifestModule.ModuleVersionId:N}"] = cell;
+        };
+    }
+
+    /// <summary>The cell that is being compiled or run, or that ran last.</summary>
+    internal CellSink? LatestCell { get; set; }
+
+    private void Adopt(string compilation, CancellationToken interrupt)
+    {
+        // A reader's stage may print or read, which must not disturb the cell that runs now.
+        if (_loaders.TryGetValue(compilation, out var cell)) CurrentSink.Join(cell);
+        Interruption.Obey(interrupt);
+    }
+}

@@ -1,0 +1,113 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Net;
+using System.Runtime.CompilerServices;
+using Workbook.Draw;
+using Workbook.Parts;
+
+namespace Workbook.Topics;
+
+/// <summary>
+/// Prepares outputs for editors: figures get plotly.js, widgets keep their keys, and stages get the
+/// channel to the library. A render does not come here, so its pages hold no secret.
+/// </summary>
+internal sealed class EditorOutputs : IDisposable
+{
+    private const int LongestAnswerSeconds = 30;
+
+    /// <summary>
+    /// An editor takes End, Enter and single letters for its own commands, and "dd" deletes a cell.
+    /// It still gets Escape, Tab, function keys, Shift+Enter, and shortcuts such as Ctrl+S.
+    /// Outside a field or a box that scrolls, the browser itself would scroll the whole notebook.
+    /// </summary>
+    private const string KeepKeys = """
+        const { key, target } = event, moves = /^(Arrow|Page|Home|End|Backspace|Delete)/.test(key);
+        if (/^(Escape|Tab|F\d+)$/.test(key) || (key === 'Enter' && event.shiftKey)) return;
+        if (!moves && (event.ctrlKey || event.metaKey || event.altKey)) return;
+        event.stopPropagation();
+        const scrolls = getComputedStyle(target).overflowY !== 'visible' && target.scrollHeight > target.clientHeight;
+        if (scrolls || target.matches('input, select, textarea')) return;
+        if (/^(Home|End)$/.test(key) || (key === ' ' && !target.matches('button, summary'))) event.preventDefault();
+        """;
+
+    /// <summary>The channel's script removes this sentence.</summary>
+    private const string NoScripts = "<p class=\"wb-no-scripts\">This viewer runs none of the notebook's scripts, "
+        + "so you see only text. Run the cell in an editor to make it live.</p>";
+
+    private readonly string _plotlyFile;
+    private readonly Lazy<EditorChannel> _channel =
+        new(() => new(new OutputQuestions(LongestAnswerSeconds, EditorKernel.AdoptThread)));
+
+    /// <summary>The port opens when the first output needs it.</summary>
+    private readonly Lazy<LoopbackServer> _server;
+
+    /// <param name="plotlyFile">This machine's copy of plotly.js, which may be missing.</param>
+    internal EditorOutputs(string plotlyFile)
+    {
+        _plotlyFile = plotlyFile;
+        _server = new(() => new(Answer));
+    }
+
+    /// <summary>The copy of plotly.js that <c>workbook jupyter install</c> has fetched.</summary>
+    internal static string InstalledPlotly =>
+        Path.Combine(JupyterData.Folder(), "kernels", ".net-csharp", "workbook-scripts", "plotly-4.1.2.min.js");
+
+    /// <summary>A value's HTML, as an editor needs it.</summary>
+    internal string Prepare(string html)
+    {
+        if (html.Contains("window.workbookPlotly", StringComparison.Ordinal)) html = PlotlyLoader() + html;
+        var keys = $"class=\"wb-editor\" onkeydown=\"{WebUtility.HtmlEncode(KeepKeys.ReplaceLineEndings(" "))}\"";
+        if (!html.Contains("function openChannel(", StringComparison.Ordinal)) return $"<div {keys}>{html}</div>";
+
+        var address = $"{_server.Value.Url}/ask {_channel.Value.Keys}";
+        // With a tabindex, a click on a cable or a message takes the keyboard from the editor, too.
+        return $"<div {keys} tabindex=\"-1\" style=\"outline:0\" data-kernel=\"{address}\">{NoScripts}{html}</div>";
+    }
+
+    public void Dispose()
+    {
+        if (_server.IsValueCreated) _server.Value.Dispose();
+    }
+
+    private LoopbackReply Answer(LoopbackRequest request) => request.Path switch
+    {
+        "/ask" => _channel.Value.Answer(request),
+        // The script is public, so a request for it needs no secret.
+        "/plotly.js" => new(HttpStatusCode.OK, File.ReadAllText(_plotlyFile), "text/javascript"),
+        _ => new(HttpStatusCode.NotFound),
+    };
+
+    /// <summary>
+    /// Tries this machine's copy before the public one. A saved notebook names a port that another
+    /// program may have by then. The browser checks the hash, so that program can't slip in code.
+    /// </summary>
+    private string PlotlyLoader()
+    {
+        var nearest = File.Exists(_plotlyFile) ? $"{_server.Value.Url}/plotly.js" : FigureHtml.Source;
+        return $$"""
+            <script>
+            (load => window.workbookPlotly ??= load('{{nearest}}').catch(() => load('{{FigureHtml.Source}}'))
+              .catch(error => { delete window.workbookPlotly; throw error; })
+            )(src => new Promise((onload, onerror) => document.head.append(Object.assign(
+              document.createElement('script'),
+              { integrity: '{{FigureHtml.Integrity}}', crossOrigin: 'anonymous', onload, onerror, src }))));
+            </script>
+
+            """;
+    }
+}
+
+/// <summary>Sends all HTML through <see cref="EditorOutputs"/>, if an editor shows it.</summary>
+internal static class EditorRegistration
+{
+    [ModuleInitializer]
+    [SuppressMessage("Usage", "CA2255", Justification = "A kernel loads the library without calling it.")]
+    internal static void Register()
+    {
+        if (EditorKernel.IsPresent) AdaptOutputs();
+    }
+
+    /// <summary>A browser has no sockets, so it must not even load the server's types.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static void AdaptOutputs() =>
+        DisplayFormatter.ForEditor = new EditorOutputs(EditorOutputs.InstalledPlotly).Prepare;
+}

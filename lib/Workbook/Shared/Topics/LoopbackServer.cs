@@ -1,0 +1,128 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+
+namespace Workbook.Topics;
+
+/// <summary>A request from an output. <c>IsAborted</c> says whether its sender has left.</summary>
+internal sealed record LoopbackRequest(string Path, string Body, Func<bool> IsAborted);
+
+internal sealed record LoopbackReply(HttpStatusCode Status, string Body = "", string MimeType = "text/plain");
+
+/// <summary>
+/// A web server that only this computer can reach. It takes one request per connection.
+/// </summary>
+/// <remarks>
+/// Kestrel would make every user of the library need ASP.NET. <c>HttpListener</c> does not notice
+/// that a client has left, and on Windows it depends on the URL reservations of http.sys.
+/// The server has its own threads, so it answers even when cells fill the thread pool.
+/// </remarks>
+internal sealed class LoopbackServer : IDisposable
+{
+    /// <summary>Bytes. A script of 300 moves has about a fifth of that.</summary>
+    internal const int LargestRequest = 64 << 10;
+
+    private const int MostConnections = 64;
+    private const int TimeoutMilliseconds = 30_000;
+
+    private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+    private readonly SemaphoreSlim _connections = new(MostConnections);
+    private readonly Func<LoopbackRequest, LoopbackReply> _answer;
+    private readonly string _host;
+
+    internal LoopbackServer(Func<LoopbackRequest, LoopbackReply> answer)
+    {
+        _listener.Start();
+        (_answer, _host) = (answer, $"{_listener.LocalEndpoint}");
+        // The thread must inherit nothing from the cell or the simulation that runs now.
+        new Thread(Listen) { IsBackground = true }.UnsafeStart();
+    }
+
+    internal string Url => $"http://{_host}";
+
+    public void Dispose() => _listener.Dispose();
+
+    private void Listen()
+    {
+        while (true)
+        {
+            _connections.Wait();
+            try
+            {
+                var socket = _listener.AcceptSocket();
+                new Thread(() => Serve(socket)) { IsBackground = true }.Start();
+            }
+            catch (SocketException)
+            {
+                // A client has left before it was accepted.
+                _connections.Release();
+            }
+            catch (InvalidOperationException)
+            {
+                // The server is disposed.
+                return;
+            }
+        }
+    }
+
+    private void Serve(Socket socket)
+    {
+        try
+        {
+            socket.ReceiveTimeout = socket.SendTimeout = TimeoutMilliseconds;
+            socket.NoDelay = true;
+            using var stream = new NetworkStream(socket);
+            Write(stream, Answer(new BufferedStream(stream), () => socket.Poll(0, SelectMode.SelectRead)));
+        }
+        catch (Exception error) when (error is IOException or SocketException or UnauthorizedAccessException)
+        {
+            // The client has left, or its file can't be read. Neither may end the kernel.
+        }
+        finally
+        {
+            socket.Dispose();
+            _connections.Release();
+        }
+    }
+
+    private LoopbackReply Answer(Stream stream, Func<bool> isAborted)
+    {
+        var head = ReadHead(stream);
+        if (head[0].Split(' ') is not [_, var path, _]
+            || !long.TryParse(Header(head, "Content-Length:") ?? "0", NumberStyles.None, null, out var length))
+        {
+            return new(HttpStatusCode.BadRequest);
+        }
+
+        if (length > LargestRequest) return new(HttpStatusCode.RequestEntityTooLarge);
+        var body = new byte[length];
+        stream.ReadExactly(body);
+        // A web site can point its name at 127.0.0.1 (DNS rebinding), but the name gives it away.
+        return Header(head, "Host:") == _host
+            ? _answer(new(path, Encoding.UTF8.GetString(body), isAborted))
+            : new(HttpStatusCode.NotFound);
+    }
+
+    private static string[] ReadHead(Stream stream)
+    {
+        var head = new StringBuilder();
+        while (head is not [.., '\r', '\n', '\r', '\n'])
+        {
+            var next = head.Length < LargestRequest ? stream.ReadByte() : -1;
+            head.Append(next >= 0 ? (char)next : throw new IOException("The request's head has no end."));
+        }
+
+        return head.ToString().Split("\r\n");
+    }
+
+    private static string? Header(string[] head, string name) =>
+        Array.Find(head, line => line.StartsWith(name, StringComparison.OrdinalIgnoreCase))?[name.Length..].Trim();
+
+    /// <summary>Any origin may read a reply, because VS Code gives outputs a random one.</summary>
+    private static void Write(Stream stream, LoopbackReply reply) => stream.Write(Encoding.UTF8.GetBytes(
+        $"HTTP/1.1 {reply.Status:D} {reply.Status}\r\n"
+        + $"Content-Type: {reply.MimeType}; charset=utf-8\r\n"
+        + $"Content-Length: {Encoding.UTF8.GetByteCount(reply.Body)}\r\n"
+        + $"Access-Control-Allow-Origin: *\r\nConnection: close\r\n\r\n{reply.Body}"));
+}

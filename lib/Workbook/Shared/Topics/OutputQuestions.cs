@@ -1,0 +1,66 @@
+using System.Diagnostics;
+using System.Reflection;
+using Workbook.Parts;
+
+namespace Workbook.Topics;
+
+internal sealed record QuestionReply(string Text, bool IsRefusal);
+
+/// <summary>
+/// Passes the questions of an editor's outputs to <see cref="LiveTopics"/>. Each question has a
+/// thread of its own, so it waits neither for a cell nor for a stage that never ends.
+/// </summary>
+/// <param name="limitSeconds">The work on a question is stopped after this time.</param>
+/// <param name="adoptThread">See <see cref="EditorKernel.AdoptThread"/>.</param>
+internal sealed class OutputQuestions(int limitSeconds, Action<string, CancellationToken>? adoptThread)
+{
+    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan LongestStop = TimeSpan.FromSeconds(3);
+
+    /// <summary>The session that answered last. It can go on with a run where it ended.</summary>
+    private Session? _idle;
+
+    internal QuestionReply Ask(string topic, string question, Func<bool> isStopped)
+    {
+        var session = Interlocked.Exchange(ref _idle, null) ?? new(new(), new());
+        QuestionReply? reply = null;
+        var worker = new Thread(() => reply = Answer(session, topic, question)) { IsBackground = true };
+        var clock = Stopwatch.StartNew();
+        worker.Start();
+        while (!worker.Join(LookEvery))
+        {
+            if (!isStopped() && clock.Elapsed.TotalSeconds < limitSeconds) continue;
+            session.Interrupt.Cancel();
+            return Refusal(worker.Join(LongestStop)
+                ? $"The stage was stopped after {limitSeconds} s: look for an endless loop in its code."
+                : $"The stage is stuck after {limitSeconds} s, and can't be stopped: restart the kernel.");
+        }
+
+        if (!reply!.IsRefusal) _idle = session;
+        return reply;
+    }
+
+    private QuestionReply Answer(Session session, string topic, string question)
+    {
+        try
+        {
+            // A stage's name comes first, and ends in the compilation that declared it.
+            adoptThread?.Invoke(question.Split('\n', 2)[0].Split('@')[^1], session.Interrupt.Token);
+            return new(session.Topics.Answer(topic, question), IsRefusal: false);
+        }
+        catch (Exception error)
+        {
+            // A reader's stage may throw anything, and that must not cost the reader's variables.
+            var cause = error is TargetInvocationException { InnerException: { } inner } ? inner : error;
+            return Refusal(cause is FormatException ? cause.Message : $"{cause.GetType().Name}: {cause.Message}");
+        }
+    }
+
+    private static QuestionReply Refusal(string sentence) => new(sentence, IsRefusal: true);
+
+    /// <summary>
+    /// All its questions share one interrupt, because a run that goes on has async methods that
+    /// still obey the interrupt of the question that began it.
+    /// </summary>
+    private sealed record Session(LiveTopics Topics, CancellationTokenSource Interrupt);
+}
