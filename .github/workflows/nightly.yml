@@ -58,6 +58,21 @@ jobs:
         env:
           WORKBOOK_SPARK: local[2]
 
+  polyglot:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - run: dotnet tool restore --tool-manifest tests/.config/dotnet-tools.json
+      - run: >-
+          dotnet test --project tests/Workbook.Site.Tests --no-progress
+          --explicit only --filter-method "*.Every_notebook_runs_in_the_real_tool"
+
   combinations:
     uses: ./.github/workflows/check.yml
     with:

@@ -1,0 +1,85 @@
+using Microsoft.Playwright;
+using Workbook.Site.Notebooks;
+using Workbook.Site.Tests.House;
+using Workbook.Site.Tests.Pages;
+using Workbook.Site.Tests.Running;
+using Xunit;
+
+namespace Workbook.Site.Tests.Jupyter;
+
+/// <summary>Notebooks in the real tool of Polyglot Notebooks, and outputs in a browser.</summary>
+public sealed class PolyglotNotebooksTests(SiteInBrowser site) : IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory(Explicit = true)]
+    [MemberData(nameof(NotebookTests.Notebooks), MemberType = typeof(NotebookTests))]
+    public async Task Every_notebook_runs_in_the_real_tool(string name)
+    {
+        using var tool = new PolyglotTool(_folder.Path);
+
+        foreach (var cell in CellsOf(name)) await tool.ShowAsync(cell.Source);
+    }
+
+    [Theory(Explicit = true)]
+    [InlineData("01-mapreduce.ipynb", "813f4aac", "7077f8b4")]
+    [InlineData("07-raft-logs.ipynb", "election-times")]
+    [InlineData("07-linearizability.ipynb", "chart")]
+    [InlineData("15-spark.ipynb", "rank-chart")]
+    [InlineData("19-bitcoin.ipynb", "mining-chart")]
+    public async Task An_example_runs_whole_and_its_plots_are_drawn_without_a_network(
+        string name, params string[] plots)
+    {
+        using var tool = new PolyglotTool(_folder.Path);
+        await using var open = await site.OpenServedAsync(new Uri("about:blank"));
+        var copy = _folder.Write($"kernels/.net-csharp/workbook-scripts/{Path.GetFileName(site.PlotlyFile)}", "");
+        File.Copy(site.PlotlyFile, copy, overwrite: true);
+        var shown = new Dictionary<string, string>();
+
+        foreach (var cell in CellsOf(name)) shown[cell.Id] = await tool.ShowAsync(cell.Source);
+
+        foreach (var plot in plots)
+        {
+            await ShowAsync(open.Page, shown[plot]);
+            await Assertions.Expect(open.Page.Locator(".wb-figure .trace path").First).ToBeAttachedAsync();
+        }
+
+        Assert.All(open.RequestsElsewhere, url => Assert.StartsWith("http://127.0.0.1:", url));
+    }
+
+    [Fact(Explicit = true)]
+    public async Task A_stage_answers_a_click_that_no_recording_has_and_the_channel_takes_no_edit()
+    {
+        using var tool = new PolyglotTool(_folder.Path);
+        await tool.ShowAsync(OpenNotebook.Setup);
+        var first = new ShownStage(await tool.ShowAsync(OpenNotebook.ElectionInSimulation));
+        await using var open = await site.OpenServedAsync(new Uri("about:blank"));
+        await ShowAsync(open.Page, await tool.ShowAsync(OpenNotebook.Declaring("up", "while (true) Left.Wait();")));
+        await Assertions.Expect(open.Page.Locator(".sg-invitation")).Not.ToContainTextAsync("recording");
+
+        await open.Page.ClickAsync("[data-move='crash s2']");
+        await open.Page.PressOnStageAsync("Stop");
+        await open.Page.StageSaysAsync("You stopped it");
+        await open.Page.ClickAsync("[data-move='crash s1']");
+        await open.Page.WaitForSelectorAsync("[data-move='restart s1']");
+
+        Assert.StartsWith(
+            "refusal\nThe library does not know",
+            await first.AskAsync("judge", "Seats 0\n1\n;", TestContext.Current.CancellationToken));
+        Assert.Contains("Unsafe", await tool.ShowAsync(
+            """Workbook.Mutants.Mutant.Of("Seats/SeatServer.cs", "rules.LearnFromVoters", "false").Judge()"""));
+    }
+
+    private static List<Cell> CellsOf(string name) =>
+        NotebookFile.Read(Path.Combine(PolyglotTool.Notebooks, name)).CellsToRun();
+
+    /// <summary>
+    /// The extension loads require.js beside the outputs. A script that handed itself to its
+    /// <c>define</c> would never run.
+    /// </summary>
+    private async Task ShowAsync(IPage page, string html) => await page.GotoAsync(new Uri(_folder.Write(
+        "editor.html",
+        $"<!doctype html><meta charset='utf-8'><script>(define = () => 0).amd = true</script>{html}")).AbsoluteUri);
+}
