@@ -1,5 +1,6 @@
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
+using System.Text.RegularExpressions;
 
 namespace Workbook.Site.Notebooks;
 
@@ -7,13 +8,18 @@ namespace Workbook.Site.Notebooks;
 /// Finds the files that one <c>#r</c> brings: the library that it names, and the assemblies beside
 /// that library which it refers to, at any depth. C# scripting gives cells the types of them all.
 /// </summary>
-internal static class LibraryFiles
+internal static partial class LibraryFiles
 {
     /// <summary>The assembly name of the workbook's library.</summary>
     internal const string Workbook = "Workbook";
 
     internal static bool IsWorkbook(string? file) =>
         string.Equals(Path.GetFileName(file), $"{Workbook}.dll", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>The existing files that a cell names with <c>#r</c>.</summary>
+    internal static IEnumerable<string> NamedIn(string source, string folder) => Directive().Matches(source)
+        .Select(match => Path.GetFullPath(match.Groups[1].Value, folder))
+        .Where(File.Exists);
 
     /// <summary>The library's own file, and then the others.</summary>
     internal static IReadOnlyList<string> With(string library)
@@ -45,4 +51,7 @@ internal static class LibraryFiles
             return [];
         }
     }
+
+    [GeneratedRegex(@"^[ \t]*#r[ \t]+\x22([^\x22\n\0]+\.dll)\x22", RegexOptions.Multiline | RegexOptions.IgnoreCase)]
+    private static partial Regex Directive();
 }

@@ -38,6 +38,10 @@ internal sealed partial record PackageDirective(string Text, string Name, string
                 text, groups["name"].Value, groups["version"] is { Success: true, Value: var version } ? version : null)
             : null;
 
+    /// <summary>Comments out the packages that need a restore. All positions stay.</summary>
+    internal static string LeaveOut(string source) =>
+        Line().Replace(source, line => In(line.Value) is [] ? line.Value : "//" + line.Value[2..]);
+
     /// <summary>Whether the text between the quotes names a package, and not a file.</summary>
     internal static bool IsMeant(string text) =>
         text.TrimStart().StartsWith(Prefix, StringComparison.OrdinalIgnoreCase);

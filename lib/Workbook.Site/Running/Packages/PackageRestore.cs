@@ -24,7 +24,7 @@ internal sealed class PackageRestore(string notebookFolder, RunOptions options)
         IReadOnlyList<PackageDirective> packages, CancellationToken cancellationToken)
     {
         var project = new RestoreProject(notebookFolder, packages);
-        var file = Path.Combine(_cacheFolder, project.Key + ".json");
+        var file = CacheFile(project);
         if (project.IsRepeatable && ReadCache(file) is { } known)
             return new RestoreResult(known with { Directives = [.. packages.Select(package => package.Text)] }, null);
         var restore = Join(project.Key, stop => RestoreNowAsync(project, file, stop));
@@ -37,6 +37,12 @@ internal sealed class PackageRestore(string notebookFolder, RunOptions options)
             await LeaveAsync(project.Key, restore);
         }
     }
+
+    /// <summary>The result of the latest restore of these packages; null without one.</summary>
+    internal RestoredPackages? Latest(IReadOnlyList<PackageDirective> packages) =>
+        ReadCache(CacheFile(new RestoreProject(notebookFolder, packages)));
+
+    private string CacheFile(RestoreProject project) => Path.Combine(_cacheFolder, project.Key + ".json");
 
     private static SharedRestore Join(string key, Func<CancellationToken, Task<RestoreResult>> begin)
     {
@@ -75,7 +81,7 @@ internal sealed class PackageRestore(string notebookFolder, RunOptions options)
             if (project.Problem(exitCode, output + errors) is { } problem) return Failed(project, problem + ".");
             var directives = project.Packages.Select(package => package.Text).ToList();
             var restored = AssetsFile.Read(Path.Combine(folder, "obj", "project.assets.json"), directives);
-            if (project.IsRepeatable) WriteCache(cacheFile, restored);
+            WriteCache(cacheFile, restored);
             return new RestoreResult(restored, null);
         }
         catch (Exception error) when (error is IOException

@@ -1,0 +1,27 @@
+using System.Text.RegularExpressions;
+
+namespace Workbook.Site.Running.Host;
+
+/// <summary>The C# of a <see cref="CellPart"/>, and its place in the notebook.</summary>
+/// <param name="Cell">The cell's index; null for code that stands in for a magic command.</param>
+/// <param name="Start">The part's position in the cell.</param>
+/// <param name="Source">The code, after blanks that keep all lines and positions.</param>
+internal sealed partial record DraftPart(int? Cell, int Start, string Source)
+{
+    internal static IEnumerable<DraftPart> In(string source, int cell)
+    {
+        var blanks = "";
+        // The added line gives the cursor a part, even in an empty cell or below a command.
+        foreach (var part in CellPart.Of(source + "\n"))
+        {
+            if (part.Magic is null) yield return new(cell, blanks.Length, blanks + part.Text);
+            // Only a run finds the variable's type. The compiler allows any use of an unknown type.
+            if (part.Magic is "#!set" or "#!share" && SharedVariable().Match(part.Text) is { Success: true } shared)
+                yield return new(null, 0, $"TypeOfSharedValue {shared.Groups["name"].Value};");
+            blanks += string.Concat(part.Text.Select(letter => letter == '\n' ? '\n' : ' '));
+        }
+    }
+
+    [GeneratedRegex(@"#!.*--(name|as) +\x22?(?<name>\w+)|#!share( +--\S+ +\S+)* +(?<name>\w+)")]
+    private static partial Regex SharedVariable();
+}
