@@ -3,6 +3,7 @@ import globals from "globals";
 
 const [draw, site] = ["lib/Workbook.Engine/Draw", "lib/Workbook.Site"];
 const serviceWorker = `${site}/Assets/script/service-worker.js`;
+const predictions = ".vscode/extensions/workbook/predictions.js";
 const modules = [`${draw}/**/*.js`, `${site}/Assets/script/*.js`];
 
 // Joined modules share one scope. So a top-level `open` in one file would hide the browser's `open`
@@ -26,8 +27,8 @@ export default [
   { languageOptions: { ecmaVersion: 2022 }, rules: { eqeqeq: "error" } },
 
   {
-    files: ["lib/**/*.js"],
-    ignores: [serviceWorker, `${site}/Jupyter/VsCode/folds.js`],
+    files: ["lib/**/*.js", predictions],
+    ignores: [serviceWorker],
     languageOptions: { globals: globals.browser },
   },
   { files: [serviceWorker], languageOptions: { globals: globals.serviceworker } },
@@ -53,7 +54,8 @@ export default [
   // Node runs these.
   { files: ["tests/**/*.{js,mjs}"], languageOptions: { globals: globals.nodeBuiltin } },
   {
-    files: ["data/**/*.js", `${site}/Jupyter/VsCode/folds.js`],
+    files: ["data/**/*.js", ".vscode/**/*.js"],
+    ignores: [predictions],
     languageOptions: { sourceType: "commonjs", globals: globals.node },
   },
 ];

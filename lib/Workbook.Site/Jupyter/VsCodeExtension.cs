@@ -5,8 +5,8 @@ using System.Xml.Linq;
 namespace Workbook.Site.Jupyter;
 
 /// <summary>
-/// Packs the files of the folder <c>VsCode</c> as a <c>.vsix</c>, the zip file from which VS Code
-/// installs an extension.
+/// Packs <c>.vscode/extensions/workbook</c> as a <c>.vsix</c>, the zip file from which VS Code
+/// installs an extension. Notebooks outside a clone need that file.
 /// </summary>
 public static class VsCodeExtension
 {

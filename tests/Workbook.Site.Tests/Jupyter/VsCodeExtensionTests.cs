@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using Markdig;
 using Workbook.Site.Jupyter;
@@ -39,6 +40,21 @@ public sealed class VsCodeExtensionTests(SiteInBrowser site) : IDisposable
     }
 
     [Fact]
+    public void The_task_and_the_container_run_the_command_of_the_guide()
+    {
+        var task = JsonNode.Parse(Text(".vscode/tasks.json"))!["tasks"]![0]!;
+        var container = JsonNode.Parse(Text(".devcontainer/devcontainer.json"))!;
+        var command = $"{task["command"]} {Words(task["args"])}";
+
+        Assert.Equal(command, Words(container["postCreateCommand"]));
+        Assert.Contains($"{command}\n", Text("lib/Workbook.Site/Jupyter/README.md"));
+        Assert.Contains((string)task["label"]!, Text("README.md"));
+
+        static string Text(string file) => File.ReadAllText(Path.Combine(Exports.Root, file));
+        static string Words(JsonNode? words) => string.Join(' ', words!.AsArray().GetValues<string>());
+    }
+
+    [Fact]
     public void The_package_holds_the_files_that_it_names_and_no_others()
     {
         var files = Packed();
@@ -49,9 +65,11 @@ public sealed class VsCodeExtensionTests(SiteInBrowser site) : IDisposable
         [
             "[Content_Types].xml", "extension.vsixmanifest", "extension/package.json", $"extension/{package["main"]}",
             $"extension/{package["contributes"]!["notebookRenderer"]![0]!["entrypoint"]!["path"]}",
+            .. Regex.Matches(string.Concat(files.Values), @"require\(""\./(.+?)""\)")
+                .Select(required => $"extension/{required.Groups[1].Value}"),
         ];
 
-        Assert.Equal(named.Order(), files.Keys.Order());
+        Assert.Equal(named.Distinct().Order(), files.Keys.Order());
         Assert.Equal(VsCodeExtension.Id, $"{identity.Attribute("Publisher")!.Value}.{identity.Attribute("Id")!.Value}");
         Assert.All(files.Keys.Except(["[Content_Types].xml"]),
             name => Assert.Contains($"Extension=\"{Path.GetExtension(name)}\"", files["[Content_Types].xml"]));

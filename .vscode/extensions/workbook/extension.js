@@ -1,0 +1,3 @@
+const parts = [require("./set-up.js"), require("./folds.js"), require("./polyglot.js"), require("./code-help.js")];
+
+exports.activate = context => Promise.all(parts.map(part => part.activate(context)));
