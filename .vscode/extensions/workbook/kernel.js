@@ -6,7 +6,7 @@ const { homedir } = require("node:os");
 const { join } = require("node:path");
 const { createInterface } = require("node:readline");
 
-// KernelSpec.cs chooses the same folder.
+// JupyterData.cs chooses the same folder.
 function dataFolder() {
   const { env, platform } = process;
   if (env.JUPYTER_DATA_DIR) return env.JUPYTER_DATA_DIR;

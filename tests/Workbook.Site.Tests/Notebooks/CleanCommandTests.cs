@@ -24,6 +24,7 @@ public sealed class CleanCommandTests : IDisposable
         var lecture = File.ReadAllText(Path.Combine(Exports.Root, "notebooks", "01-mapreduce.ipynb"));
         var saved = AfterRun(lecture);
         saved["metadata"]!["language_info"] = new JsonObject { ["name"] = "polyglot-notebook" };
+        saved["cells"]![1]!["metadata"]!["language_info"] = saved["metadata"]!["language_info"]!.DeepClone();
         _folder.Write("Workbook.sln", "");
         var file = _folder.Write("notebooks/01-mapreduce.ipynb", saved.ToJsonString());
 
