@@ -72,6 +72,18 @@ public sealed class PolyglotNotebooksTests(SiteInBrowser site) : IDisposable
             """Workbook.Mutants.Mutant.Of("Seats/SeatServer.cs", "rules.LearnFromVoters", "false").Judge()"""));
     }
 
+    [Fact(Explicit = true)]
+    public async Task After_the_set_up_cell_a_chart_shows_inline_and_a_cell_may_use_types_of_FSharp()
+    {
+        using var tool = new PolyglotTool(_folder.Path);
+        await tool.ShowAsync(CellsOf("00-start.ipynb")[0].Source);
+
+        Assert.Contains("Lag. Scatter plot", await tool.ShowAsync("""
+            using Plotly.NET.CSharp;
+            Plotly.NET.Chart.withTitle("Lag", null).Invoke(Chart.Point<int, int, string>([1], [2])).Show();
+            """));
+    }
+
     private static List<Cell> CellsOf(string name) =>
         NotebookFile.Read(Path.Combine(PolyglotTool.Notebooks, name)).CellsToRun();
 
