@@ -218,7 +218,7 @@ public static partial class LectureReader
             Setup = SetupLines.Count(cell.Source),
             RecordedOn = run?.RecordedOn,
             IsProtocol = cell.Has(CellTag.Protocol),
-            IsInert = cell.WhyNotRun is not null,
+            IsInert = cell.WhyNotRun is not null || cell.Language is not null,
             IsInputRemoved = !hasFailed && (cell.Has(CellTag.RemoveInput, CellTag.RemoveCell) || isOnlySetup),
             IsPictureFirst = !isAboutCode && blocks.Any(IsPicture),
             IsOutputFolded = !hasFailed && (cell.IsOutputHidden || cell.Has(CellTag.HideOutput)),
