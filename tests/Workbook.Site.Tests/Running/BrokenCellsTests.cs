@@ -102,9 +102,9 @@ public sealed class BrokenCellsTests : IDisposable
         var run = await Sketch.RunAsync(
             _folder.Path,
             new RunOptions { CellTimeout = TimeSpan.FromSeconds(20) },
-            "var gate = new TaskCompletionSource(); var word = \"kept\";",
-            "await gate.Task; word = \"overwritten\";",
-            "var later = \"too\"; gate.SetResult();",
+            "var gate = new TaskCompletionSource<string>(); var word = \"kept\";",
+            "async Task Later() { await gate.Task; word = \"by a task\"; } _ = Later(); word = await gate.Task;",
+            "var later = \"too\"; gate.SetResult(\"overwritten\");",
             "$\"{word} {later}\"");
 
         Assert.Equal(

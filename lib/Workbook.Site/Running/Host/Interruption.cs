@@ -8,7 +8,7 @@ namespace Workbook.Site.Running.Host;
 /// <summary>
 /// Lets a reader interrupt a cell and keep the variables. .NET can't abort a thread, and
 /// <c>ControlledExecution</c> often crashes the runtime on Linux. So the cell's code gets a check
-/// in every loop and before every simple statement.
+/// in every loop, before every simple statement, and before it uses an awaited value.
 /// </summary>
 public static class Interruption
 {
@@ -22,10 +22,8 @@ public static class Interruption
     private static readonly AsyncLocal<CancellationToken> OfThisCell = new();
 
     /// <summary>Throws when the cell that started the caller has been interrupted.</summary>
-    public static void Check()
-    {
-        if (OfThisCell.Value.IsCancellationRequested) throw new InterruptedException();
-    }
+    /// <returns>Always true, so that a <c>when</c> clause can call it.</returns>
+    public static bool Check() => OfThisCell.Value.IsCancellationRequested ? throw new InterruptedException() : true;
 
     /// <summary>Suspends the checks until the result is disposed.</summary>
     public static IDisposable Spare()
@@ -61,8 +59,14 @@ public static class Interruption
         ExpressionStatementSyntax or LocalDeclarationStatementSyntax or FieldDeclarationSyntax
             when node.Parent is BlockSyntax or GlobalStatementSyntax or CompilationUnitSyntax =>
             [(node.SpanStart, Call)],
+        // A generic method in place of the switch would fail on a dynamic null.
+        AwaitExpressionSyntax { Parent: not AwaitExpressionSyntax } when !MayBeVoid(node) =>
+            [(node.SpanStart, "("), (node.Span.End, $" switch{{var __value when {Self}.{nameof(Check)}()=>__value}})")],
         _ => [],
     };
+
+    private static bool MayBeVoid(SyntaxNode expression) => expression.Parent
+        is ExpressionStatementSyntax or ArrowExpressionClauseSyntax or LambdaExpressionSyntax or ForStatementSyntax;
 
     /// <summary>Code that cleans up, or that initializes a type, gets no second chance.</summary>
     private static BlockSyntax? MustFinish(SyntaxNode node) => node switch

@@ -27,7 +27,7 @@ internal sealed class WithoutClone(string folder)
     internal string? Library(string reference) =>
         LibraryFiles.IsWorkbook(reference) ? Copy(reference, $"{LibraryFiles.Workbook}.dll") : null;
 
-    /// <summary>The cell with the paths of the copies of its data; null when it needs none.</summary>
+    /// <summary>The cell with the paths of its data's copies; null when it needs none.</summary>
     internal string? WithData(SyntaxTree cell)
     {
         List<TextChange> changes = [..
