@@ -17,6 +17,12 @@ internal sealed partial record CellPart(string? Magic, string Text, int Line)
     /// <summary>The text behind empty lines, so that each line keeps its number.</summary>
     internal string Code => new string('\n', Line - 1) + Text;
 
+    /// <summary>A magic command's own line.</summary>
+    internal string Command => Text.Split('\n')[0].Trim();
+
+    /// <summary>The lines that <c>#!html</c> or <c>#!value</c> takes; otherwise empty.</summary>
+    internal string Body => Text.Split('\n', 2) is [_, var body] ? body.TrimEnd('\r', '\n') : "";
+
     /// <summary>Cuts a cell at its magic commands. Their texts add up to the cell.</summary>
     internal static IReadOnlyList<CellPart> Of(string source)
     {
@@ -72,6 +78,7 @@ internal sealed partial record CellPart(string? Magic, string Text, int Line)
 
     /// <summary>Two commands take the lines up to the next command. The others have one.</summary>
     [GeneratedRegex(
-        @"^[ \t]*((?<name>#!(html|value))(?!\S).*(\n(?!#!).*)*|(?<name>#!\S*|#i\b).*)\n?", RegexOptions.Multiline)]
+        @"^[ \t]*((?<name>#!(html|value))(?!\S|.* --from-).*(\n(?!#!).*)*|(?<name>#!\S*|#i\b).*)\n?",
+        RegexOptions.Multiline)]
     private static partial Regex MagicLines();
 }

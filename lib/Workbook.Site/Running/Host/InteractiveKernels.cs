@@ -54,14 +54,28 @@ internal sealed partial class InteractiveKernels
     /// <summary>Runs one magic command with its lines. The error is null on success.</summary>
     /// <exception cref="OperationCanceledException">The command was interrupted.</exception>
     internal async Task<(ScriptState State, string? Error)> RunMagicAsync(
-        string text, ScriptState state, ScriptOptions options, CancellationToken interrupt)
+        CellPart magic, ScriptState state, ScriptOptions options, CancellationToken interrupt)
     {
         var csharp = ForMagics.OfType<CSharpKernel>().Single();
         csharp.ContinueFrom(state, options);
-        var events = (await ForMagics.SendAsync(new SubmitCode(text), interrupt)).Events;
+        var events = (await ForMagics.SendAsync(CommandOf(magic), interrupt)).Events;
         interrupt.ThrowIfCancellationRequested();
         foreach (var shown in events.OfType<DisplayedValueProduced>()) ValueForms.Show(shown.FormattedValues);
-        return (csharp.ScriptState, events.OfType<CommandFailed>().Select(Sentence).FirstOrDefault());
+        var error = events.OfType<CommandFailed>().Select(Sentence).FirstOrDefault();
+        if (magic.Magic == "#!share" && csharp.ScriptState == state)
+            error ??= $"“{magic.Command}” finds no such value: check its name.";
+        return (csharp.ScriptState, error);
+    }
+
+    /// <summary>The package's parser would end a value at a line such as <c>#r a</c>.</summary>
+    private static KernelCommand CommandOf(CellPart magic)
+    {
+        return magic.Body != "" && Option("--name") is { } name
+            ? new SendValue(name, null, new(Option("--mime-type") ?? "text/plain", magic.Body), "value")
+            : new SubmitCode(magic.Text.Trim());
+
+        string? Option(string option) => magic.Command.Split([' ', '"'], StringSplitOptions.RemoveEmptyEntries)
+            .SkipWhile(word => word != option).ElementAtOrDefault(1);
     }
 
     private static string Sentence(CommandFailed failed) =>
@@ -69,7 +83,7 @@ internal sealed partial class InteractiveKernels
 
     private static CompositeKernel StartForMagics()
     {
-        CompositeKernel all = [new CSharpKernel().UseValueSharing(), new KeyValueStoreKernel(), new HtmlKernel()];
+        CompositeKernel all = [new CSharpKernel().UseValueSharing(), new KeyValueStoreKernel()];
         all.DefaultKernelName = "csharp";
         return all;
     }
