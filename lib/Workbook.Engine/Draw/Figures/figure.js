@@ -38,7 +38,7 @@
       script.integrity = integrity;
       script.crossOrigin = 'anonymous';
       script.onload = done;
-      script.onerror = failed;
+      script.onerror = function (error) { delete window.workbookPlotly; failed(error); };
       document.head.appendChild(script);
     });
     return window.workbookPlotly;

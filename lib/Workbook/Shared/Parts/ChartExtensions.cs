@@ -59,7 +59,7 @@ public static class ChartExtensions
     /// <summary>Sets attributes of all the chart's traces, and returns the same chart.</summary>
     /// <param name="chart">The chart to change.</param>
     /// <param name="attributes">
-    /// An object with the names from https://plotly.com/javascript/reference, such as
+    /// An anonymous object with names from https://plotly.com/javascript/reference, such as
     /// <c>new { line = new { width = 4 } }</c>. plotly.js ignores a name that it doesn't know.
     /// </param>
     public static GenericChart WithTraceStyle(this GenericChart chart, object attributes)
