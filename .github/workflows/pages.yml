@@ -32,7 +32,7 @@ jobs:
       - uses: actions/configure-pages@v5
         id: pages
       # A failed cell or link ends the job, so the old site stays.
-      - run: dotnet run --project lib/Workbook.Cli -c Release -- render --url "$ADDRESS"
+      - run: dotnet run -v m --project lib/Workbook.Cli -c Release -- render --url "$ADDRESS"
         env:
           ADDRESS: ${{ steps.pages.outputs.base_url }}
       - uses: actions/upload-pages-artifact@v4

@@ -11,6 +11,8 @@ internal static class RenderCommand
     private const string NoEditor =
         "CodeMirror could not be fetched, so cells are plain text fields; check your connection, and render again.";
 
+    private const string ExamplesReady = "The first page and its examples are ready: reload, and they are live.";
+
     private const int Failed = 1;
     private const int NotTried = 2;
     private const int Interrupted = 130;
@@ -87,7 +89,7 @@ internal static class RenderCommand
             report = arguments.GetValue(Report) is { } file ? ReportFile.Begin(file) : null;
             var options = Options(arguments) with
             {
-                Reader = new WaitingReader(Invite),
+                Reader = new WaitingReader(Invite) { ExamplesReady = () => RenderScreen.Say(ExamplesReady) },
             };
             var renderer = new SiteRenderer(options);
             var result = await RenderScreen.ShowAsync(

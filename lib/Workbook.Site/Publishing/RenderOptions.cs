@@ -66,7 +66,11 @@ public sealed record RenderOptions
 /// Returns the name of the notebook that should run next; null, or any other name, keeps the
 /// reading order. It is called on any thread.
 /// </param>
-public sealed record WaitingReader(Action<string>? Invite = null, Func<string?>? Wants = null);
+public sealed record WaitingReader(Action<string>? Invite = null, Func<string?>? Wants = null)
+{
+    /// <summary>Called once, when the first page, its examples and the live parts work.</summary>
+    public Action? ExamplesReady { get; init; }
+}
 
 /// <summary>The progress of a render.</summary>
 /// <param name="Name">The notebook.</param>

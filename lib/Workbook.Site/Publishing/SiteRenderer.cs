@@ -118,7 +118,10 @@ public sealed class SiteRenderer
         };
         if (first is null) return (pages, null);
         var lectures = texts.InReadingOrder(await course.PreviewAsync(cancellationToken));
-        return (pages, new EarlySite(pages with { Folder = folder.Path }, _scripts, lectures, _program.Exists));
+        return (pages, new EarlySite(pages with { Folder = folder.Path }, _scripts, lectures, _program.Exists)
+        {
+            ExamplesReady = _options.Reader?.ExamplesReady,
+        });
     }
 
     private static RenderProgress WaitingForProgram(int notebooks) =>

@@ -45,6 +45,19 @@ public sealed class EarlySiteTests : IDisposable
     }
 
     [Fact]
+    public async Task The_examples_run_first_and_are_announced_once_they_can_be_read()
+    {
+        _repository.Write("data/course/first-page.md", "## Examples\n\n- [Three](../../notebooks/03-three.ipynb): Go.");
+        List<bool[]> announced = [];
+
+        await _repository.RenderAsync(
+            options => options with { Jobs = 1, Reader = new() { ExamplesReady = () => announced.Add(Ready()) } });
+
+        Assert.Equal(["01-one", "03-three", "02-two"], _repository.Order);
+        Assert.Equal([true, true, false, true], Assert.Single(announced));
+    }
+
+    [Fact]
     public async Task A_source_comes_with_its_first_lecture_and_finally_names_all_its_lectures()
     {
         const string source = "source/lib/Shared.cs.html";
