@@ -57,7 +57,7 @@ internal static class RenderScreen
     private static string Ending(NotebookResult result) => result switch
     {
         { Failures.Count: > 0 } => $"{result.Failures.Count} failed",
-        { FromCache: true } => "unchanged",
+        { FromCache: true } => "code unchanged",
         _ => Seconds(result.Elapsed),
     };
 

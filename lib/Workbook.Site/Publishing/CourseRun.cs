@@ -88,7 +88,8 @@ internal sealed class CourseRun
                 news.Begin(name);
                 var text = _texts.First(text => text.File == file);
                 lecture = await _source.RunAsync(text, news.Of(name), cancelled);
-                times.Keep(name, news.End(lecture.Result(options.TellsCells)));
+                var took = news.End(lecture.Result(options.TellsCells));
+                if (!lecture.FromCache) times.Keep(name, took);
                 _lectures[file] = lecture;
             }
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text;
 using System.Text.Json;
 using Workbook.Site.Layout;
 using Workbook.Site.Notebooks;
@@ -20,29 +21,23 @@ internal sealed class LectureSource(
     private readonly ConcurrentDictionary<NotebookText, Task<LectureCard>> _cards = new();
 
     /// <summary>
-    /// The cache for cards of runs with skipped cells. It lasts one day, because the missing
-    /// package may be available tomorrow.
+    /// The cache for runs with skipped cells. It lasts one day, because the missing package may be
+    /// available tomorrow.
     /// </summary>
-    private static string CardsOfToday => $"{Cards}-{DateTime.UtcNow:yyyy-MM-dd}";
+    private static string RunsOfToday => $"{Runs}-{DateTime.UtcNow:yyyy-MM-dd}";
 
-    /// <summary>The cached run of an unchanged notebook; null when the notebook must run.</summary>
+    /// <summary>An unchanged notebook from the cache; null when any of its text is new.</summary>
     public RenderedLecture? Remembered(NotebookText text)
     {
         try
         {
             var key = keys.Of(text);
-            var lasting = cache.Read(Cards, key);
-            if (cache.Find(Runs, key) is not { } run || cache.Read(Facts, key) is not { } facts
-                || (lasting ?? cache.Read(CardsOfToday, key)) is not { } card)
-            {
-                return null;
-            }
-
+            if (FindRun(key) is not var (kind, run)) return null;
+            var page = KeyOfPage(text, kind, key);
+            if (cache.Read(Facts, page) is not { } facts || cache.Read(Cards, page) is not { } card) return null;
             return new RenderedLecture(
-                text.File, JsonSerializer.Deserialize(card, CacheJson.Default.LectureCard)!,
-                KeyOfPage(key, hasSkipped: lasting is null),
-                () => (text.Read(), JsonSerializer.Deserialize(run(), CacheJson.Default.NotebookRun)!),
-                [], true, TimeSpan.Zero)
+                text.File, JsonSerializer.Deserialize(card, CacheJson.Default.LectureCard)!, page,
+                () => (text.Read(), run()), [], true, TimeSpan.Zero)
             {
                 Facts = JsonSerializer.Deserialize(facts, CacheJson.Default.LectureFacts)!.Facts,
             };
@@ -72,7 +67,7 @@ internal sealed class LectureSource(
         return new RenderedLecture(text.File, card, null, null, [], false, TimeSpan.Zero);
     }
 
-    /// <summary>Runs a notebook. Failures are reported in the result, not thrown.</summary>
+    /// <summary>Runs a notebook, unless its run is cached. Failures are in the result.</summary>
     public async Task<RenderedLecture> RunAsync(
         NotebookText text, IProgress<CellProgress> progress, CancellationToken cancellationToken)
     {
@@ -87,8 +82,9 @@ internal sealed class LectureSource(
             var notebook = text.Read();
             var card = await CardAsync(text, cancellationToken);
             var limits = options.Limits with { WithPlainText = true };
-            var result = paths.Hide(await runNotebook(notebook, limits, progress, cancellationToken));
-            result = new Recordings(options.Root).FillIn(notebook, result);
+            var cached = FindRun(key)?.Read();
+            var result = cached ?? new Recordings(options.Root).FillIn(
+                notebook, paths.Hide(await runNotebook(notebook, limits, progress, cancellationToken)));
             card = LectureReader.WithRun(card, result);
             var facts = CourseFact.Of(notebook, result);
             var failures = Failures(notebook, result);
@@ -100,14 +96,14 @@ internal sealed class LectureSource(
                 };
             }
 
-            cache.Write(Runs, key, JsonSerializer.Serialize(result, CacheJson.Default.NotebookRun));
+            var kind = result.Cells.Any(cell => cell.Outcome == CellOutcome.Skipped) ? RunsOfToday : Runs;
+            var page = KeyOfPage(text, kind, key);
+            if (cached is null) cache.Write(kind, key, JsonSerializer.Serialize(result, CacheJson.Default.NotebookRun));
             cache.Write(
-                Facts, key, JsonSerializer.Serialize(new LectureFacts(facts, []), CacheJson.Default.LectureFacts));
-            var hasSkipped = result.Cells.Any(cell => cell.Outcome == CellOutcome.Skipped);
-            cache.Write(
-                hasSkipped ? CardsOfToday : Cards, key, JsonSerializer.Serialize(card, CacheJson.Default.LectureCard));
+                Facts, page, JsonSerializer.Serialize(new LectureFacts(facts, []), CacheJson.Default.LectureFacts));
+            cache.Write(Cards, page, JsonSerializer.Serialize(card, CacheJson.Default.LectureCard));
             return new RenderedLecture(
-                file, card, KeyOfPage(key, hasSkipped), () => (notebook, result), [], false, result.Elapsed)
+                file, card, page, () => (notebook, result), [], cached is not null, result.Elapsed)
             {
                 Facts = facts,
             };
@@ -147,8 +143,20 @@ internal sealed class LectureSource(
         };
     }
 
-    /// <summary>A page with skipped cells lasts no longer than its run.</summary>
-    private static string KeyOfPage(string key, bool hasSkipped) => hasSkipped ? $"{key} {CardsOfToday}" : key;
+    private (string Kind, Func<NotebookRun> Read)? FindRun(string key)
+    {
+        foreach (var kind in (string[])[Runs, RunsOfToday])
+        {
+            if (cache.Find(kind, key) is { } json)
+                return (kind, () => JsonSerializer.Deserialize(json(), CacheJson.Default.NotebookRun)!);
+        }
+
+        return null;
+    }
+
+    /// <summary>A page also depends on the prose, and lasts no longer than its run.</summary>
+    private static string KeyOfPage(NotebookText text, string kindOfRun, string keyOfRun) =>
+        TextHash.Of($"{kindOfRun} {keyOfRun} {Encoding.UTF8.GetString(text.Bytes)}");
 
     /// <summary>Reads a card only once, because a bad text takes the whole time limit.</summary>
     private Task<LectureCard> CardAsync(NotebookText text, CancellationToken cancellationToken) =>

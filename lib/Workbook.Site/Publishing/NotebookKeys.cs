@@ -1,18 +1,18 @@
 using System.Collections.Concurrent;
+using System.Reflection.PortableExecutable;
 using System.Security.Cryptography;
-using System.Text;
 using System.Text.RegularExpressions;
 using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Publishing;
 
 /// <summary>
-/// A key for all that a notebook's run depends on: its bytes, the libraries and files that it
-/// names, everything in <c>data/</c>, this program and the runtime. When the key is the same, so is
-/// the run.
+/// A key for all that a notebook's run depends on: its code cells, the libraries and files that
+/// they name, the data in <c>data/</c>, this program's code and the runtime. When the key is the
+/// same, so is the run.
 /// </summary>
 /// <remarks>
-/// Every string in a notebook is checked. If it is the path of a file, or of a folder in the
+/// Every string in a cell is checked. If it is the path of a file, or of a folder in the
 /// repository, that path counts as an input. Paths that a cell builds from pieces, and data that it
 /// downloads, are not detected.
 /// </remarks>
@@ -20,17 +20,20 @@ internal sealed partial class NotebookKeys(string root)
 {
     private const long Huge = 64 << 20;
 
-    /// <summary>
-    /// Folders that are not inputs: the output of builds and renders, and the texts about the
-    /// course, which only pages need.
-    /// </summary>
-    private static readonly string[] NotInputs =
-        ["glossary", "course", "bin", "obj", "site", "node_modules", "TestResults"];
+    /// <summary>The folders that builds and renders write.</summary>
+    private static readonly string[] Outputs = ["bin", "obj", "site", "node_modules", "TestResults"];
+
+    /// <summary>The parts of <c>data/</c> that count only if a cell names them.</summary>
+    private static readonly string[] OnlyForPages =
+        ["glossary", "course", "fonts", "pictures", "README.md", "NOTICES.md"];
+
+    private static readonly string ProgramCode =
+        $"{CodeOf(typeof(NotebookKeys).Assembly.Location) ?? typeof(NotebookKeys).Module.ModuleVersionId}";
 
     private readonly ConcurrentDictionary<string, string> _hashes = new(StringComparer.Ordinal);
 
-    /// <summary>A string literal, escaped as in a notebook's JSON.</summary>
-    [GeneratedRegex("""\\"([^"\\\r\n]{1,300})(?=\\")""")]
+    /// <summary>The text between two quotes.</summary>
+    [GeneratedRegex("""(?<=")([^"\\\r\n]{1,300})(?=")""")]
     private static partial Regex Literals();
 
     /// <summary>A script's directive that names another file.</summary>
@@ -43,22 +46,36 @@ internal sealed partial class NotebookKeys(string root)
     public string Of(NotebookText notebook)
     {
         var folder = Path.GetDirectoryName(Path.GetFullPath(notebook.File))!;
+        var code = string.Join('\0',
+            from cell in notebook.Read().Cells
+            where cell.Kind == CellKind.Code
+            select $"{cell.Id} {cell.Language} {string.Join(' ', cell.Tags)}\n{cell.Source}");
         var parts = new List<string>
         {
-            typeof(NotebookKeys).Module.ModuleVersionId.ToString(),
+            ProgramCode,
             Environment.Version.ToString(),
             Path.GetFileName(notebook.File),
-            Convert.ToHexStringLower(SHA256.HashData(notebook.Bytes)),
-            HashOf(Path.Combine(root, "data")),
+            code,
+            _hashes.GetOrAdd("", _ => HashOfFolder(Path.Combine(root, "data"), [.. Outputs, .. OnlyForPages])),
         };
-        var json = Encoding.UTF8.GetString(notebook.Bytes);
-        parts.AddRange(WithLoaded([.. Named(json, folder)]).Select(path => path + " " + HashOf(path)));
-        parts.AddRange(OutsideCell.AvailableServers(json));
+        parts.AddRange(WithLoaded([.. Named(code, folder)]).Select(path => path + " " + HashOf(path)));
+        parts.AddRange(OutsideCell.AvailableServers(code));
         return TextHash.Of(string.Join('\n', parts));
     }
 
-    private IEnumerable<string> Named(string json, string folder) =>
-        Literals().Matches(json)
+    /// <summary>
+    /// The module's own id changes with each embedded style. The id of its symbols is a hash of
+    /// only the sources, the references and the compiler's options.
+    /// </summary>
+    internal static Guid? CodeOf(string assembly)
+    {
+        using var reader = new PEReader(File.OpenRead(assembly));
+        return reader.ReadDebugDirectory().Where(entry => entry.IsPortableCodeView)
+            .Select(entry => (Guid?)reader.ReadCodeViewDebugDirectoryData(entry).Guid).FirstOrDefault();
+    }
+
+    private IEnumerable<string> Named(string code, string folder) =>
+        Literals().Matches(code)
             .Select(match => match.Groups[1].Value)
             .Distinct(StringComparer.Ordinal)
             .Select(literal => PathOf(literal, folder))
@@ -93,7 +110,7 @@ internal sealed partial class NotebookKeys(string root)
 
     private string HashOf(string path) => _hashes.GetOrAdd(path, path =>
     {
-        if (Directory.Exists(path)) return HashOfFolder(path);
+        if (Directory.Exists(path)) return HashOfFolder(path, Outputs);
         if (!File.Exists(path)) return "missing";
 
         // A library may call others that lie beside it.
@@ -104,13 +121,14 @@ internal sealed partial class NotebookKeys(string root)
             : HashOfFile(path);
     });
 
-    private string HashOfFolder(string folder)
+    private string HashOfFolder(string folder, string[] except)
     {
+        if (!Directory.Exists(folder)) return "missing";
         var entries = new DirectoryInfo(folder).EnumerateFileSystemInfos()
-            .Where(entry => !entry.Name.StartsWith('.') && !NotInputs.Contains(entry.Name) && entry.LinkTarget is null)
+            .Where(entry => !entry.Name.StartsWith('.') && !except.Contains(entry.Name) && entry.LinkTarget is null)
             .OrderBy(entry => entry.Name, StringComparer.Ordinal)
             .Select(entry => entry.Name + " " + (entry is DirectoryInfo
-                ? HashOfFolder(entry.FullName)
+                ? HashOfFolder(entry.FullName, except)
                 : HashOfFile(entry.FullName)));
         return TextHash.Of(string.Join('\n', entries));
     }

@@ -35,7 +35,10 @@ internal sealed class SiteStamp(string root, string site, SiteAddress address, C
             ? null
             : TextHash.Of(string.Join(
                 ' ',
-                [_repository, FilesIn(site), address.Url, texts.Version, .. lectures.Select(lecture => lecture.Key)]));
+                [
+                    $"{typeof(SiteStamp).Module.ModuleVersionId}", _repository, FilesIn(site), address.Url,
+                    texts.Version, .. lectures.Select(lecture => lecture.Key),
+                ]));
 
     /// <summary>
     /// Leaves out hidden files, npm's packages, and a project's <c>obj</c>, which builds touch.

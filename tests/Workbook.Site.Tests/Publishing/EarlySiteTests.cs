@@ -167,7 +167,10 @@ public sealed class EarlySiteTests : IDisposable
     private void Write(string version)
     {
         foreach (var name in Names)
-            _repository.Add(name, (Text($"# Title of {name}\n\n{version} text of {name}"), null));
+        {
+            _repository.Add(
+                name, (Text($"# Title of {name}\n\n{version} text of {name}"), null), (Code("c", version), Ran("c")));
+        }
     }
 
     private Task<RenderResult> RenderAsync()

@@ -1,3 +1,6 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.Emit;
 using Workbook.Site.Publishing;
 using Xunit;
 using static Workbook.Site.Tests.Pages.Samples;
@@ -38,7 +41,8 @@ public sealed class NotebookKeysTests : IDisposable
     [InlineData("data/known/answers.txt")]
     [InlineData("notebooks/more/inner.csx")]
     [InlineData("data/new.txt")]
-    [InlineData("notebooks/01-one.ipynb")]
+    [InlineData("lib/Raft/README.md")]
+    [InlineData("lib/Raft/pictures/named.svg")]
     public void The_key_changes_with_all_that_the_notebook_depends_on(string path)
     {
         var before = Key();
@@ -51,12 +55,38 @@ public sealed class NotebookKeysTests : IDisposable
     [InlineData("notebooks/unused.txt")]
     [InlineData("lib/Raft/bin/Output.cs")]
     [InlineData("lib/Gfs/Master.cs")]
+    [InlineData("data/known/README.md")]
+    [InlineData("data/fonts/new.woff2")]
     public void The_key_stays_when_something_else_changes(string path)
     {
         var before = Key();
         _repository.Write(path, "two");
 
         Assert.Equal(before, Key());
+    }
+
+    [Theory]
+    [InlineData("# New", "1", "tag", 1)]
+    [InlineData("# Old", "2", "tag", 2)]
+    [InlineData("# Old", "1", "raises-exception", 2)]
+    public async Task Prose_reaches_the_page_and_only_code_runs_again(string prose, string code, string tag, int runs)
+    {
+        _repository.Add("01-one", (Text("# Old"), null), (Code("a", "1", "tag"), Ran("a")));
+        await _repository.RenderAsync();
+        _repository.Add("01-one", (Text(prose), null), (Code("a", code, tag), Ran("a")));
+
+        await _repository.RenderAsync();
+
+        Assert.Equal(runs, _repository.Started);
+        Assert.Contains($"<title>{prose[2..]}", _repository.ReadSite("01-one.html"));
+    }
+
+    [Fact]
+    public void The_programs_code_counts_and_its_embedded_styles_do_not()
+    {
+        Assert.NotNull(NotebookKeys.CodeOf(typeof(NotebookKeys).Assembly.Location));
+        Assert.Equal(CodeOf(number: 1, style: 1), CodeOf(number: 1, style: 2));
+        Assert.NotEqual(CodeOf(number: 1, style: 1), CodeOf(number: 2, style: 1));
     }
 
     [Fact]
@@ -73,6 +103,26 @@ public sealed class NotebookKeysTests : IDisposable
         var endless = _repository.Add("03-endless", (Code("a", "Read(\"/dev/zero\")"), Ran("a")));
 
         Assert.NotEmpty(new NotebookKeys(_repository.Root).Of(new NotebookText(endless)));
+    }
+
+    private Guid? CodeOf(int number, byte style)
+    {
+        var file = Path.Combine(_repository.Root, "Program.dll");
+        var compilation = CSharpCompilation.Create(
+            "Program",
+            [CSharpSyntaxTree.ParseText($"class C {{ int N => {number}; }}", null, "C.cs", System.Text.Encoding.UTF8)],
+            [MetadataReference.CreateFromFile(typeof(object).Assembly.Location)],
+            new(OutputKind.DynamicallyLinkedLibrary, deterministic: true));
+        using (var stream = File.Create(file))
+        {
+            compilation.Emit(
+                stream,
+                new MemoryStream(),
+                manifestResources: [new("style.css", () => new MemoryStream([style]), isPublic: true)],
+                options: new(debugInformationFormat: DebugInformationFormat.PortablePdb));
+        }
+
+        return NotebookKeys.CodeOf(file);
     }
 
     private string Key() => new NotebookKeys(_repository.Root).Of(new NotebookText(_notebook));

@@ -154,7 +154,7 @@ public sealed partial class SiteFaultsTests : IDisposable
         await _repository.RenderAsync();
         _repository.Gate = _ =>
         {
-            _repository.Add("01-one", (Text("# Saved again"), null), (Code("a", "1"), Ran("a")));
+            _repository.Add("01-one", (Text("# Saved again"), null), (Code("a", "2"), Ran("a")));
             return Task.CompletedTask;
         };
         await _repository.RenderAsync(options => options with { IgnoresCache = true });

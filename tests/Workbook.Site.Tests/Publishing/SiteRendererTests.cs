@@ -100,8 +100,8 @@ public sealed class SiteRendererTests : IDisposable
         await _repository.RenderAsync();
         await _repository.RenderAsync();
         var cache = Path.Combine(_repository.Root, ".workbook", "cache");
-        var today = Assert.Single(Directory.GetDirectories(cache, "cards*"));
-        Directory.Move(today, Path.Combine(cache, "cards-2020-01-01"));
+        var today = Assert.Single(Directory.GetDirectories(cache, "runs*"));
+        Directory.Move(today, Path.Combine(cache, "runs-2020-01-01"));
         var started = _repository.Started;
 
         await _repository.RenderAsync();
@@ -123,7 +123,7 @@ public sealed class SiteRendererTests : IDisposable
 
         await _repository.RenderAsync();
 
-        Assert.Equal(kind == "pages" ? 2 : 4, _repository.Started);
+        Assert.Equal(kind == "runs" ? 4 : 2, _repository.Started);
         Assert.Equal(before, _repository.ReadSite("01-one.html"));
     }
 
@@ -136,7 +136,7 @@ public sealed class SiteRendererTests : IDisposable
 
         await _repository.RenderAsync();
 
-        Assert.Equal(3, _repository.Started);
+        Assert.Equal(2, _repository.Started);
         Assert.Contains("<span>Renamed</span>", _repository.ReadSite("01-one.html"));
     }
 
@@ -190,7 +190,7 @@ public sealed class SiteRendererTests : IDisposable
         AddTwo();
         await _repository.RenderAsync();
         var before = _repository.ReadSite("01-one.html");
-        _repository.Add("01-one", (Text("# Changed"), null), (Code("a", "1"), Ran("a")));
+        _repository.Add("01-one", (Text("# Changed"), null), (Code("a", "2"), Ran("a")));
         using var cancel = new CancellationTokenSource();
         _repository.Gate = async cancelled =>
         {

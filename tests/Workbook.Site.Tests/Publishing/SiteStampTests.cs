@@ -60,7 +60,7 @@ public sealed class SiteStampTests : IDisposable
         await _repository.RenderAsync();
         Assert.Contains("No package here.", _repository.ReadSite("01-one.html"));
         var cache = Path.Combine(_repository.Root, ".workbook", "cache");
-        Directory.Delete(Assert.Single(Directory.GetDirectories(cache, "cards-*")), recursive: true);
+        Directory.Delete(Assert.Single(Directory.GetDirectories(cache, "runs-*")), recursive: true);
 
         _repository.Add("01-one", (cell, Ran("x")));
         await _repository.RenderAsync();

@@ -63,7 +63,7 @@ public sealed class SiteServerTests(SiteInBrowser chromium) : IAsyncLifetime
         var (before, other) = (await StateAsync(one), await StateAsync(two));
         Assert.Contains($"data-version=\"{before.Version}\"", await GetAsync("01-one.html"));
 
-        _repository.Add("01-one", (Text("# One\n\nIt is another."), null), (Code("a", "1"), Ran("a")));
+        _repository.Add("01-one", (Text("# One\n\nIt is another."), null), (Code("a", "2"), Ran("a")));
         var result = await NextAsync();
 
         Assert.Equal("01-one", Assert.Single(result.Result!.Notebooks).Name);
@@ -105,7 +105,7 @@ public sealed class SiteServerTests(SiteInBrowser chromium) : IAsyncLifetime
         await using var other = await chromium.OpenServedAsync(new Uri(_server!.Address, "02-two.html"));
         foreach (var page in new[] { open.Page, other.Page }) await page.EvaluateAsync("window.isTheSame = true");
 
-        _repository.Add("01-one", (Text("# One\n\nIt is another."), null), (Code("a", "1"), Ran("a")));
+        _repository.Add("01-one", (Text("# One\n\nIt is another."), null), (Code("a", "2"), Ran("a")));
         await NextAsync();
         await open.Page.GetByText("It is another.").WaitForAsync();
         Assert.False(await open.Page.EvaluateAsync<bool>("'isTheSame' in window"));
