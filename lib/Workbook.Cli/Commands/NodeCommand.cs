@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Workbook.Live;
-using Workbook.MapReduce;
 
 namespace Workbook.Cli.Commands;
 
@@ -14,9 +13,6 @@ internal static class NodeCommand
 
     public static Command Create() => new("node", "Run one of the library's nodes as a separate process.")
     {
-        CoordinatorCommand.Create(),
-        WorkerCommand.Create(),
-        NodeJobCommand.Create(),
         StreamingCommands.CreateMap(),
         StreamingCommands.CreateReduce(),
         ZooKeeperCommand.Create(),
@@ -31,7 +27,7 @@ internal static class NodeCommand
         {
             return await node();
         }
-        catch (Exception error) when (error is MapReduceException or LiveNodeException
+        catch (Exception error) when (error is LiveNodeException
             or IOException or ArgumentException or UnauthorizedAccessException)
         {
             await Console.Error.WriteLineAsync(error.Message);
@@ -42,37 +38,5 @@ internal static class NodeCommand
             await Console.Error.WriteLineAsync(whenInterrupted);
             return Interrupted;
         }
-    }
-
-    internal static JobCatalog Jobs(string? library) =>
-        library is null ? JobCatalog.BuiltIn : JobCatalog.BuiltIn.With(library);
-
-    internal static Option<string> App() => new("--app")
-    {
-        Description = $"The job: {string.Join(", ", JobCatalog.BuiltIn.Names)}, or a job from --apps-from.",
-        HelpName = "NAME",
-        Required = true,
-    };
-
-    internal static Option<string?> AppsFrom() => new("--apps-from")
-    {
-        Description = "A .NET library with jobs of your own; give it to every process of the job.",
-        HelpName = "DLL",
-    };
-
-    internal static Option<double> Seconds(string name, string description, TimeSpan standard)
-    {
-        var option = new Option<double>(name)
-        {
-            Description = description,
-            HelpName = "SECONDS",
-            DefaultValueFactory = _ => standard.TotalSeconds,
-        };
-        option.Validators.Add(result =>
-        {
-            if (result.GetValueOrDefault<double>() is not (> 0 and <= 86_400))
-                result.AddError($"{name} takes a number of seconds above 0, at most a day (86400).");
-        });
-        return option;
     }
 }

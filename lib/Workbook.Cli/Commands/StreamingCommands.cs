@@ -9,8 +9,17 @@ namespace Workbook.Cli.Commands;
 /// </summary>
 internal static class StreamingCommands
 {
-    private static readonly Option<string> App = NodeCommand.App();
-    private static readonly Option<string?> AppsFrom = NodeCommand.AppsFrom();
+    private static readonly Option<string> App = new("--app")
+    {
+        Description = $"The job: {string.Join(", ", JobCatalog.BuiltIn.Names)}, or a job from --apps-from.",
+        HelpName = "NAME",
+        Required = true,
+    };
+    private static readonly Option<string?> AppsFrom = new("--apps-from")
+    {
+        Description = "A .NET library with jobs of your own; give it to both map and reduce.",
+        HelpName = "DLL",
+    };
     private static readonly Argument<string[]> Files = new("FILE")
     {
         Description = "The input files. Without any, the lines come from standard input.",
@@ -45,8 +54,8 @@ internal static class StreamingCommands
     {
         try
         {
-            var job = NodeCommand.Jobs(arguments.GetValue(AppsFrom)).Find(arguments.GetRequiredValue(App));
-            return job.RunStreaming(half);
+            var jobs = arguments.GetValue(AppsFrom) is { } own ? JobCatalog.BuiltIn.With(own) : JobCatalog.BuiltIn;
+            return jobs.Find(arguments.GetRequiredValue(App)).RunStreaming(half);
         }
         catch (MapReduceException error)
         {

@@ -5,7 +5,7 @@ namespace Workbook.Live;
 
 /// <summary>
 /// The bytes that follow a message's JSON. The JSON holds only <c>[offset, length]</c> for each
-/// byte array, so megabytes of map output need not become text.
+/// byte array, so megabytes of data need not become text.
 /// </summary>
 internal sealed class ByteTail
 {

@@ -51,9 +51,6 @@ internal sealed class NodeProcess : IDisposable
 
     public string Name { get; }
 
-    /// <summary>The operating system's number for it.</summary>
-    public int Id => _process.Id;
-
     /// <summary>Completes with its exit code, when all that it printed has been heard.</summary>
     public Task<int> Ended { get; }
 

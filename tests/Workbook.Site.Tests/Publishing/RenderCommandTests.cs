@@ -83,12 +83,9 @@ public sealed class RenderCommandTests : IDisposable
         _repository.Add("01-one", (Text("# One"), null));
 
         var mapped = await RunAsync("node", "map", "--app", "wc", "data/*.txt");
-        var job = await RunAsync("node", "job", "--app", "wc", "--workers", "1", "--output", "out", "data/?.txt");
         var recorded = await RunAsync("record", "notebooks/01-*");
 
         Assert.Equal(["raft\t1", "paxos\t1"], mapped.Lines);
-        Assert.Equal(0, job.ExitCode);
-        Assert.Equal(2, Directory.GetFiles(Path.Combine(_repository.Root, "out")).SelectMany(File.ReadLines).Count());
         Assert.Contains("01-one", recorded.Errors + string.Concat(recorded.Lines));
     }
 

@@ -36,8 +36,7 @@ public sealed class CommandPathsTests : IDisposable
             RefusedAsync("export", _notebook, "--output", source),
             RefusedAsync("export", _notebook, "--output", _notebook, "--force"),
             RefusedAsync("check", _history, "--html", page),
-            RefusedAsync("check", _history, "--html", _notebook),
-            RefusedAsync("node", "coordinator", "--app", "wc", "--output", _notebook, _history));
+            RefusedAsync("check", _history, "--html", _notebook));
 
         Assert.Equal(before, Files());
     }

@@ -142,11 +142,11 @@ public sealed partial class BadInputTests
     [Fact]
     public void A_job_is_known_by_its_name()
     {
-        Assert.Same(Jobs.WordCount, Jobs.Named("wc"));
-        Assert.Equal(["f a b"], Jobs.Named("grep a b").RunSequentially([Input("f", "a b\nab")]).Lines());
+        Assert.Same(Jobs.WordCount, JobCatalog.BuiltIn.Find("wc"));
+        Assert.Equal(["f a b"], JobCatalog.BuiltIn.Find("grep a b").RunSequentially([Input("f", "a b\nab")]).Lines());
         Assert.Equal(
             "There is no job named 'word count': name grep PATTERN, indexer, reverse-links, url-count or wc.",
-            Refused(() => Jobs.Named("word count")).Message);
+            Refused(() => JobCatalog.BuiltIn.Find("word count")).Message);
     }
 
     [Fact]

@@ -23,7 +23,8 @@ public sealed class StreamingTests
 
     [Theory]
     [MemberData(nameof(Apps))]
-    public void Map_sort_and_reduce_give_the_output_of_our_engine(string app) => AssertSameAsEngine(Jobs.Named(app));
+    public void Map_sort_and_reduce_give_the_output_of_our_engine(string app) =>
+        AssertSameAsEngine(JobCatalog.BuiltIn.Find(app));
 
     [Fact]
     public void A_job_without_keys_writes_only_its_results() => AssertSameAsEngine(Jobs.Sort([]));
@@ -46,7 +47,7 @@ public sealed class StreamingTests
         const string mark = "\u00ef\u00bb\u00bf";
 
         Assert.Equal($"a\ta\n{mark}b\t{mark}b\n", Map(Echo, $"{mark}a\n{mark}b\n"));
-        Assert.Equal("a\t2\n", Reduce(Jobs.Named("wc"), $"{mark}a\t1\r\na\t1\r\n"));
+        Assert.Equal("a\t2\n", Reduce(JobCatalog.BuiltIn.Find("wc"), $"{mark}a\t1\r\na\t1\r\n"));
     }
 
     [Theory]

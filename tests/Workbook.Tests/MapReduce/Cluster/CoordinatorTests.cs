@@ -14,14 +14,13 @@ public sealed class CoordinatorTests
 {
     private static readonly NodeId Address = "coordinator";
 
-    private static readonly CoordinatorSettings OneTaskEach = new(
-        new JobDescription("wc", [Split.Whole("a.txt", 2)], 1));
+    private static readonly CoordinatorSettings OneTaskEach = new(new JobDescription([Split.Whole("a.txt", 2)], 1));
 
     private readonly Simulation _run = new(1);
 
-    private Coordinator Start(CoordinatorSettings settings, Action? finished = null)
+    private Coordinator Start(CoordinatorSettings settings)
     {
-        _run.Add(Address, () => new Coordinator(settings) { Finished = finished });
+        _run.Add(Address, () => new Coordinator(settings));
         return _run.Process<Coordinator>(Address);
     }
 
@@ -45,28 +44,6 @@ public sealed class CoordinatorTests
         Assert.IsType<JobIsDone>(answer);
         Assert.Empty(coordinator.Attempts);
         Assert.Equal(0, coordinator.MapsDone);
-    }
-
-    [Fact]
-    public void Idle_and_busy_workers_hear_that_the_job_is_done_only_after_the_Finished_callback()
-    {
-        var order = new List<string>();
-        var coordinator = Start(OneTaskEach, () => order.Add("finished"));
-        Script("w1", async me => await WholeJob(me), (_, message, _) => Hear("w1", message));
-        Script("w2", async me =>
-        {
-            await Ask<JobDescription>(me, new AskJob());
-            me.Send(Address, new Pong(2));
-        }, (_, message, _) => Hear("w2", message));
-        _run.RunFor(1.Seconds());
-        Assert.True(coordinator.IsDone);
-        Assert.Equal(["finished", "w1", "w2"], order.Order());
-        Assert.Equal("finished", order[0]);
-
-        void Hear(string who, Message message)
-        {
-            if (message is JobIsDone) order.Add(who);
-        }
     }
 
     [Fact]

@@ -11,7 +11,7 @@ namespace Workbook.Tests.MapReduce.Cluster;
 public sealed class SessionTests
 {
     private readonly Simulation _run = new(1);
-    private readonly MapReduceCoordinator _coordinator = new(new(new("wc", [Split.Whole("a.txt", 2)], 1)));
+    private readonly MapReduceCoordinator _coordinator = new(new(new([Split.Whole("a.txt", 2)], 1)));
 
     public SessionTests()
     {

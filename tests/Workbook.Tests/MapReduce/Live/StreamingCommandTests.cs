@@ -73,6 +73,12 @@ public sealed class StreamingCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task Map_runs_a_job_from_another_library() => Assert.Equal(
+        (0, "4\t1\n", ""),
+        await Shell(
+            $"echo salt | workbook node map --app line-lengths --apps-from '{typeof(OwnJobs).Assembly.Location}'"));
+
+    [Fact]
     public async Task Map_ends_quietly_when_the_pipe_is_closed() => Assert.Equal(
         (0, "salt\tstdin\n", "141\n"),
         await Shell("""

@@ -5,8 +5,8 @@ using System.Text;
 namespace Workbook.MapReduce;
 
 /// <summary>
-/// Finds jobs by name. A coordinator sends a job's name, because it can't send a function to
-/// another process. A catalog is immutable: <see cref="With(Assembly)"/> returns a new one.
+/// Finds jobs by the names that a command line gives them. A catalog is immutable:
+/// <see cref="With(Assembly)"/> returns a new one.
 /// </summary>
 public sealed class JobCatalog
 {

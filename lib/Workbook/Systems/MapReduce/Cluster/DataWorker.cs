@@ -2,60 +2,49 @@ using Workbook.Sim;
 
 namespace Workbook.MapReduce.Cluster;
 
-/// <summary>
-/// The virtual time that a worker needs for each part of a task. Real workers add no delay to their
-/// actual work.
-/// </summary>
+/// <summary>The virtual time that a worker needs for each part of a task.</summary>
 /// <param name="Map">The time for a map task.</param>
 /// <param name="Reduce">The time for a reduce task, without waiting and writing.</param>
 /// <param name="Write">The time to write one chunk of an output file.</param>
 /// <param name="Chunks">The number of chunks per output file.</param>
-public sealed record TaskCosts(TimeSpan Map, TimeSpan Reduce, TimeSpan Write, int Chunks = 4)
-{
-    /// <summary>No delays, for real workers.</summary>
-    public static readonly TaskCosts None = new(TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero, 1);
-}
+public sealed record TaskCosts(TimeSpan Map, TimeSpan Reduce, TimeSpan Write, int Chunks = 4);
 
 /// <summary>The settings of a worker.</summary>
 /// <param name="Coordinator">The node that hands out tasks.</param>
-/// <param name="FindJob">Finds the map and reduce functions by name.</param>
-/// <param name="FindFiles">Finds the file system with the job's input and output.</param>
-public sealed record WorkerSettings(
-    NodeId Coordinator, Func<string, Job> FindJob, Func<JobDescription, IGlobalFiles> FindFiles)
+/// <param name="Job">The map and reduce functions.</param>
+/// <param name="Files">The file system with the job's input and output.</param>
+/// <param name="Costs">The time that tasks take.</param>
+public sealed record WorkerSettings(NodeId Coordinator, Job Job, GlobalFiles Files, TaskCosts Costs)
 {
     /// <summary>The rules that are on.</summary>
     public MapReduceRules Rules { get; init; } = MapReduceRules.All;
 
-    /// <summary>The time that tasks take.</summary>
-    public TaskCosts Costs { get; init; } = TaskCosts.None;
-
     /// <summary>The factor on all times of this machine: 1 is healthy, 10 is a straggler.</summary>
     public double Slowness { get; init; } = 1;
-
-    /// <summary>The pause before a reducer asks for more map outputs.</summary>
-    public TimeSpan PollEvery { get; init; } = 500.Milliseconds();
 
     /// <summary>The longest timeout for fetching a segment.</summary>
     internal TimeSpan LongestFetch { get; init; } = 1.Minutes();
 }
 
 /// <summary>A worker that runs map and reduce tasks over real bytes.</summary>
-public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coordinator)
+public sealed class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coordinator)
 {
+    /// <summary>The first timeout for fetching a segment. It doubles with each retry.</summary>
+    private static readonly TimeSpan FirstFetch = 2.Seconds();
+
+    /// <summary>The pause before a reducer asks for more map outputs.</summary>
+    private static readonly TimeSpan PollEvery = 500.Milliseconds();
+
+    private readonly GlobalFiles _files = settings.Files;
     private readonly HashSet<int> _mapsDone = [];
     private readonly bool _isRuleOff = settings.Rules != MapReduceRules.All;
     private JobDescription _description = null!;
-    private Job _job = null!;
-    private IGlobalFiles _files = null!;
     private ulong _partitionSeed;
 
     /// <summary>The input of the current reduce task; null if there is none.</summary>
     internal ReduceInput? Input { get; private set; }
 
     private MapReduceRules Rules => settings.Rules;
-
-    /// <summary>The first timeout for fetching a segment. It doubles with each retry.</summary>
-    protected virtual TimeSpan FetchPatience => 2.Seconds();
 
     /// <summary>Whether this process has finished a map task.</summary>
     internal bool HasMapped(int map) => _mapsDone.Contains(map);
@@ -64,17 +53,9 @@ public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coor
     internal IEnumerable<byte[]> Stored(int map) =>
         Enumerable.Range(0, _description.Reducers).Select(reduce => Segment(map, reduce) ?? []);
 
-    /// <summary>
-    /// Runs the job's function. A real worker uses another thread, so that it can still answer
-    /// messages.
-    /// </summary>
-    protected virtual Task<T> Compute<T>(Func<T> function) => Task.FromResult(function());
-
     protected override Task Prepare(JobDescription job)
     {
         _description = job;
-        _job = settings.FindJob(job.App);
-        _files = settings.FindFiles(job);
         _partitionSeed = Rules.SamePartitionEverywhere ? 0 : Random.NextUInt64();
         return Task.CompletedTask;
     }
@@ -83,8 +64,7 @@ public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coor
     {
         var split = _description.Splits[order.Map];
         await Work(settings.Costs.Map * settings.Slowness);
-        var result =
-            await Compute(() => _job.RunMapTask(split, _files.Read(split), _description.Reducers, _partitionSeed));
+        var result = settings.Job.RunMapTask(split, _files.Read(split), _description.Reducers, _partitionSeed);
         for (var reduce = 0; reduce < result.Segments.Count; reduce++)
             Disk.Write(SegmentFile(order.Map, reduce), result.Segments[reduce]);
         _mapsDone.Add(order.Map);
@@ -103,7 +83,7 @@ public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coor
         Assert(_isRuleOff || segments.Count == _description.Splits.Count);
         Send(Coordinator, new ReduceHasInput(order.Reduce, order.Attempt, Session));
         await Work(settings.Costs.Reduce * settings.Slowness);
-        var result = await Compute(() => _job.RunReduceTask(segments));
+        var result = settings.Job.RunReduceTask(segments);
         await Write(order, result.Output);
         Input = null;
         Note(new TaskDone(TaskKind.Reduce, order.Reduce));
@@ -117,7 +97,7 @@ public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coor
     /// </summary>
     private async Task<IReadOnlyList<ReadOnlyMemory<byte>>?> Gather(RunReduce order)
     {
-        var input = Input = new ReduceInput(FetchPatience, settings.LongestFetch, Rules.FirstCompletionOnly);
+        var input = Input = new ReduceInput(FirstFetch, settings.LongestFetch, Rules.FirstCompletionOnly);
         var fetching = new List<Task>();
         while (true)
         {
@@ -126,7 +106,7 @@ public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coor
             fetching.AddRange(input.TakeSources().Select(source => FetchFrom(source, order.Reduce, input)));
 
             // A dead source never answers, and must not hold up the other fetches.
-            var nextLook = Sleep(settings.PollEvery);
+            var nextLook = Sleep(PollEvery);
             await Task.WhenAny(Task.WhenAll(fetching), nextLook);
             if (HasLeft) return null;
             if (Rules.ReduceWaitsForAllMaps ? input.Maps == _description.Splits.Count : input.Maps > 0)
@@ -142,7 +122,7 @@ public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coor
     /// </summary>
     private Task Lull(List<Task> fetching)
     {
-        var lull = Sleep(9 * settings.PollEvery);
+        var lull = Sleep(9 * PollEvery);
         return fetching.TrueForAll(source => source.IsCompleted) ? lull : Task.WhenAny(Task.WhenAll(fetching), lull);
     }
 
@@ -166,7 +146,7 @@ public class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coor
     private async Task Write(RunReduce order, byte[] output)
     {
         var final = $"mr-out-{order.Reduce}";
-        var file = Rules.AtomicRename ? $"{final}.{Self.Name.Replace(':', '-')}.{Session}.{order.Attempt}" : final;
+        var file = Rules.AtomicRename ? $"{final}.{Self}.{Session}.{order.Attempt}" : final;
         Note(new OutputBegun(order.Reduce, file, IsTemporary: Rules.AtomicRename));
         _files.Create(file);
         var chunk = Math.Max(1, (output.Length + settings.Costs.Chunks - 1) / settings.Costs.Chunks);

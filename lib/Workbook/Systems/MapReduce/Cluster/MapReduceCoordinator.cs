@@ -3,7 +3,7 @@ using Workbook.Sim;
 namespace Workbook.MapReduce.Cluster;
 
 /// <summary>The settings of a coordinator.</summary>
-/// <param name="Description">The job: its name, its splits, its number of reducers.</param>
+/// <param name="Description">The job: its splits and its number of reducers.</param>
 public sealed record CoordinatorSettings(JobDescription Description)
 {
     /// <summary>The rules that are on.</summary>
@@ -85,12 +85,6 @@ public sealed class MapReduceCoordinator : Process
 
     /// <summary>The number of finished reduce tasks.</summary>
     public int ReducesDone => _reduces.Completed;
-
-    /// <summary>
-    /// Called when the job is done or has failed, before any worker hears of it. If this is set,
-    /// the coordinator then notifies busy workers, too, so that its process may exit.
-    /// </summary>
-    public Action? Finished { get; init; }
 
     private MapReduceRules Rules => _settings.Rules;
 
@@ -245,13 +239,8 @@ public sealed class MapReduceCoordinator : Process
     {
         Assert(_isRuleOff || !Ended.IsCompleted);
         Became(new JobEnded(Failure));
-        Finished?.Invoke();
         _ended.SetResult();
         foreach (var slot in _waitingForMap.Concat(_waitingForReduce)) slot.From.Reply(new JobIsDone());
-        if (Finished is null) return;
-
-        // Busy workers would ask later, when this process has exited.
-        foreach (var worker in _workers.Where(worker => !worker.IsDead)) Send(worker.Node, new JobIsDone());
     }
 
     private void End(TaskAttempt attempt, AttemptOutcome outcome)

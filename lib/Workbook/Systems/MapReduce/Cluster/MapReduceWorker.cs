@@ -24,15 +24,12 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
     /// <summary>
     /// After this much silence, the worker assumes that the coordinator is dead, and leaves.
     /// </summary>
-    protected virtual TimeSpan GiveUpAfter => 2.Minutes();
+    private static TimeSpan GiveUpAfter => 2.Minutes();
 
     /// <summary>
     /// Whether the worker has left, because the job is over or the coordinator is silent.
     /// </summary>
     public bool HasLeft { get; private set; }
-
-    /// <summary>Whether the worker left because the coordinator was silent.</summary>
-    public bool IsForsaken { get; private set; }
 
     /// <summary>Called when the worker leaves.</summary>
     public Action? Left { get; init; }
@@ -74,9 +71,6 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
             case FetchSegment fetch:
                 var bytes = fetch.Session == Session ? Segment(fetch.Map, fetch.Reduce) : null;
                 from.Reply(new FetchedSegment(fetch.Map, fetch.Reduce, bytes));
-                break;
-            case JobIsDone when from == coordinator:
-                Leave();
                 break;
         }
     }
@@ -137,7 +131,6 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
     private void LeaveIfForsaken()
     {
         if (HasLeft || Now - _heardCoordinator <= GiveUpAfter) return;
-        IsForsaken = true;
         Leave();
     }
 

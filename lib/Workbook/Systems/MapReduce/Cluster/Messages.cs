@@ -9,27 +9,15 @@ namespace Workbook.MapReduce.Cluster;
 public sealed record AskJob : Message;
 
 /// <summary>Coordinator → worker: the description of the job.</summary>
-/// <param name="App">The name of its map and reduce functions.</param>
 /// <param name="Splits">The input, M splits.</param>
 /// <param name="Reducers">The number of reduce tasks, R.</param>
-public sealed record JobDescription(string App, IReadOnlyList<Split> Splits, int Reducers) : Message
+public sealed record JobDescription(IReadOnlyList<Split> Splits, int Reducers) : Message
 {
-    /// <summary>
-    /// The folders of a real job; null in the simulator, where workers share files in memory.
-    /// </summary>
-    public JobFolders? Folders { get; init; }
-
     /// <summary>
     /// The number of earlier jobs on a simulated cluster, whose messages may still be under way.
     /// </summary>
     public int Number { get; init; }
 }
-
-/// <summary>The full paths of a real job's folders.</summary>
-/// <param name="Input">The folder to which the names of input files are relative.</param>
-/// <param name="Unfinished">The folder for output files that are still being written.</param>
-/// <param name="Output">The folder into which a rename moves each complete output file.</param>
-public sealed record JobFolders(string Input, string Unfinished, string Output);
 
 /// <summary>
 /// Worker → coordinator: I have a free slot. Answered by <see cref="RunMap"/>,

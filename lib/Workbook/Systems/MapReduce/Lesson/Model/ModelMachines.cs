@@ -115,7 +115,7 @@ internal sealed class ModelMachines
         var splits = Enumerable.Range(0, Workload.Maps)
             .Select(map => new Split("input", map, (long)Workload.SplitBytes))
             .ToList();
-        var settings = new CoordinatorSettings(new JobDescription(Workload.Name, splits, Workload.Reducers))
+        var settings = new CoordinatorSettings(new JobDescription(splits, Workload.Reducers))
         {
             Rules = rules,
             PingEvery = 30.Seconds(),
