@@ -1,6 +1,5 @@
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
-using Workbook.Site.Exporting;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 using Workbook.Site.Running;
@@ -75,8 +74,6 @@ internal sealed class PageHost
                 LayOutSource asked => new PageIsLaidOut(await LayOutAsync(asked)),
                 ReadCell asked =>
                     new CellIsRead([.. SkippedCells.Declared(CSharpSyntaxTree.ParseText(asked.Source, Script))]),
-                ExportNotebook asked =>
-                    new ProgramIsWritten(await ProgramWriter.WriteAsync(asked.Notebook, asked.Options)),
                 _ => throw new ArgumentException($"Unknown request: {request.GetType().Name}."),
             };
         }

@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using Workbook.Site.Exporting;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 
@@ -13,7 +12,6 @@ namespace Workbook.Site.Layout;
 [JsonDerivedType(typeof(LayOutCoursePage), "course page")]
 [JsonDerivedType(typeof(LayOutSource), "source")]
 [JsonDerivedType(typeof(ReadCell), "cell")]
-[JsonDerivedType(typeof(ExportNotebook), "export")]
 internal abstract record PageRequest;
 
 /// <summary>A request about a notebook's page.</summary>
@@ -77,16 +75,12 @@ internal sealed record SourceTree(string Root, Guid Render);
 /// <summary>Say which names a cell declares.</summary>
 internal sealed record ReadCell(string Source) : PageRequest;
 
-/// <summary>Write a notebook as a program.</summary>
-internal sealed record ExportNotebook(Notebook Notebook, ExportOptions Options) : PageRequest;
-
 /// <summary>The answer of a page process.</summary>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "tell")]
 [JsonDerivedType(typeof(CardIsRead), "card")]
 [JsonDerivedType(typeof(TextIsRead), "text")]
 [JsonDerivedType(typeof(PageIsLaidOut), "page")]
 [JsonDerivedType(typeof(CellIsRead), "cell")]
-[JsonDerivedType(typeof(ProgramIsWritten), "program")]
 [JsonDerivedType(typeof(PageFails), "no page")]
 internal abstract record PageReport;
 
@@ -101,9 +95,6 @@ internal sealed record PageIsLaidOut(LaidOutPage Page) : PageReport;
 
 /// <summary>The answer to <see cref="ReadCell"/>.</summary>
 internal sealed record CellIsRead(IReadOnlyList<string> Declared) : PageReport;
-
-/// <summary>The answer to <see cref="ExportNotebook"/>.</summary>
-internal sealed record ProgramIsWritten(ExportedProgram Program) : PageReport;
 
 /// <summary>
 /// The answer to any <see cref="PageRequest"/> that can't be done. The reason is half a sentence,

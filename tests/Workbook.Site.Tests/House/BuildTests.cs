@@ -5,7 +5,6 @@ using Microsoft.AspNetCore.Http;
 using Workbook.Live;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Running;
-using Workbook.Site.Tests.Exporting;
 using Workbook.Site.Tests.Publishing;
 using Workbook.Site.Tests.Running;
 using Xunit;
@@ -18,7 +17,7 @@ public sealed class BuildTests : IDisposable
     private readonly TemporaryFolder _folder = new();
 
     public BuildTests() => File.Copy(
-        Path.Combine(Exports.Root, "Directory.Build.props"), Path.Combine(_folder.Path, "Directory.Build.props"));
+        Path.Combine(Clone.Root, "Directory.Build.props"), Path.Combine(_folder.Path, "Directory.Build.props"));
 
     public void Dispose() => _folder.Dispose();
 
@@ -41,7 +40,8 @@ public sealed class BuildTests : IDisposable
             var (exitCode, output) = await BuildAsync(isCi: false);
 
             Assert.True(exitCode == 0, output);
-            Assert.Equal("new", (await Programs.DotNetAsync(_folder.Path, program)).Output);
+            using var again = Process.Start(CommandLine.DotNetInfo(_folder.Path, program))!;
+            Assert.Equal("new", (await CommandLine.EndAsync(again)).Output);
         }
         finally
         {
@@ -59,7 +59,7 @@ public sealed class BuildTests : IDisposable
         Assert.SkipUnless(OperatingSystem.IsWindows(), "Only Windows locks a file that is open.");
         using var repository = new SmallRepository();
         var program = Directory.CreateDirectory(Path.Combine(repository.Root, "program")).FullName;
-        foreach (var file in Directory.GetFiles(Path.Combine(Exports.Root, "lib/Workbook.Cli/bin/Release/net10.0")))
+        foreach (var file in Directory.GetFiles(Path.Combine(Clone.Root, "lib/Workbook.Cli/bin/Release/net10.0")))
             File.Copy(file, Path.Combine(program, Path.GetFileName(file)));
         repository.Write("notebooks/01-one.ipynb", NotebookFile.Format(Sketch.Of(
             repository.Root,

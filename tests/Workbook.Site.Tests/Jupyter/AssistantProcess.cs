@@ -3,7 +3,6 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Workbook.Site.Running;
-using Workbook.Site.Tests.Exporting;
 using Workbook.Site.Tests.Running;
 using Xunit;
 
@@ -17,7 +16,7 @@ public sealed class AssistantProcess : IAsyncDisposable
 
     private readonly Process _process;
 
-    public AssistantProcess() : this(Path.Combine(Exports.Root, "notebooks"))
+    public AssistantProcess() : this(Path.Combine(Clone.Root, "notebooks"))
     {
     }
 

@@ -1,6 +1,5 @@
 using Workbook.Site.Notebooks;
 using Workbook.Site.Running;
-using Workbook.Site.Tests.Exporting;
 using Workbook.Site.Tests.Running;
 using Xunit;
 
@@ -88,7 +87,7 @@ public sealed class CodeAssistantTests(AssistantProcess assistant) : IClassFixtu
     [InlineData("lab-2-raft")]
     public async Task A_notebook_of_the_course_opens_without_errors(string name)
     {
-        var cells = NotebookFile.Read(Path.Combine(Exports.Root, "notebooks", $"{name}.ipynb")).Cells
+        var cells = NotebookFile.Read(Path.Combine(Clone.Root, "notebooks", $"{name}.ipynb")).Cells
             .Where(cell => cell.Kind == CellKind.Code).Select(cell => cell.Source).ToArray();
 
         for (var count = 1; count <= cells.Length; count++)

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Workbook.Site.Jupyter;
-using Workbook.Site.Tests.Exporting;
 using Xunit;
 
 namespace Workbook.Site.Tests.Jupyter;
@@ -32,7 +31,7 @@ internal sealed class OpenNotebook : IAsyncDisposable
 
     /// <summary>The first cell of a notebook.</summary>
     internal static string Setup { get; } = $"""
-        #r "{Exports.Library}"
+        #r "{Clone.Library}"
         using System.Threading; using Workbook.Parts; using Workbook.Raft; using Workbook.Sim;
         """;
 

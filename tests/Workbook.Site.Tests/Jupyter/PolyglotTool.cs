@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Workbook.Site.Tests.Exporting;
 using Xunit;
 
 namespace Workbook.Site.Tests.Jupyter;
@@ -13,7 +12,7 @@ namespace Workbook.Site.Tests.Jupyter;
 /// </summary>
 internal sealed class PolyglotTool : IDisposable
 {
-    internal static readonly string Notebooks = Path.Combine(Exports.Root, "notebooks");
+    internal static readonly string Notebooks = Path.Combine(Clone.Root, "notebooks");
 
     private static readonly TimeSpan LongestSilence = TimeSpan.FromMinutes(20);
 
@@ -27,7 +26,7 @@ internal sealed class PolyglotTool : IDisposable
         _process = Process.Start(new ProcessStartInfo(
             "dotnet", ["tool", "run", "dotnet-interactive", "--", "[vscode]", "stdio", "--working-dir", Notebooks])
         {
-            WorkingDirectory = Path.Combine(Exports.Root, "tests"),
+            WorkingDirectory = Path.Combine(Clone.Root, "tests"),
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,

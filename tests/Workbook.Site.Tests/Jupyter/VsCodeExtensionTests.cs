@@ -6,7 +6,6 @@ using System.Xml.Linq;
 using Markdig;
 using Workbook.Site.Jupyter;
 using Workbook.Site.Notebooks;
-using Workbook.Site.Tests.Exporting;
 using Workbook.Site.Tests.Pages;
 using Workbook.Site.Tests.Running;
 using Xunit;
@@ -22,7 +21,7 @@ public sealed class VsCodeExtensionTests(SiteInBrowser site) : IDisposable
     private readonly TemporaryFolder _folder = new();
 
     private static IEnumerable<string> Notebooks =>
-        Directory.EnumerateFiles(Path.Combine(Exports.Root, "notebooks"), "*.ipynb");
+        Directory.EnumerateFiles(Path.Combine(Clone.Root, "notebooks"), "*.ipynb");
 
     public void Dispose() => _folder.Dispose();
 
@@ -50,7 +49,7 @@ public sealed class VsCodeExtensionTests(SiteInBrowser site) : IDisposable
         Assert.Contains($"{command}\n", Text("lib/Workbook.Site/Jupyter/README.md"));
         Assert.Contains((string)task["label"]!, Text("README.md"));
 
-        static string Text(string file) => File.ReadAllText(Path.Combine(Exports.Root, file));
+        static string Text(string file) => File.ReadAllText(Path.Combine(Clone.Root, file));
         static string Words(JsonNode? words) => string.Join(' ', words!.AsArray().GetValues<string>());
     }
 

@@ -1,5 +1,4 @@
 using System.Text;
-using Workbook.Site.Exporting;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Running;
 using Workbook.Site.Tests.Running;
@@ -69,7 +68,7 @@ public sealed class OrdinaryNotebookTests
     }
 
     [Fact]
-    public async Task Languages_and_tags_decide_which_cells_run_fail_and_are_exported()
+    public async Task Languages_and_tags_decide_which_cells_run_and_fail()
     {
         var (notebook, _) = Notebook(
             "n",
@@ -87,7 +86,6 @@ public sealed class OrdinaryNotebookTests
         Assert.Null(new Notebook("n", [Code("m", "", "own_machine")]).OnOwnMachine().Cells[0].WhyNotRun);
         Assert.Equal("This cell is written in F#, and only C# runs here.", run.Cells[1].Reason);
         Assert.Equal("x is 1", run.Cells[3].Error().Message);
-        Assert.Equal("\n\nvar x = 1;", ExportedCell.Of(notebook, false).Single(cell => cell.IsKept).Cell.Source);
     }
 
     [Theory]

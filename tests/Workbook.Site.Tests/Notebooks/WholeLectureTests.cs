@@ -1,16 +1,10 @@
 using System.Text.Json.Nodes;
-using Workbook.Site.Notebooks;
-using Workbook.Site.Tests.Exporting;
-using Workbook.Site.Tests.House;
 using Workbook.Site.Tests.Jupyter;
-using Workbook.Site.Tests.Running;
 using Xunit;
 
 namespace Workbook.Site.Tests.Notebooks;
 
-/// <summary>
-/// The course's own lectures outside the site: in Jupyter, and as programs.
-/// </summary>
+/// <summary>The course's own lectures in Jupyter.</summary>
 public sealed class WholeLectureTests
 {
     public WholeLectureTests() => Assert.SkipUnless(
@@ -35,19 +29,5 @@ public sealed class WholeLectureTests
         Assert.DoesNotContain("\"application/vnd.workbook", executed);
     }
 
-    [Theory]
-    [MemberData(nameof(NotebookTests.Notebooks), MemberType = typeof(NotebookTests))]
-    public async Task Every_notebook_of_the_course_is_a_program_that_compiles(string name)
-    {
-        using var folder = new TemporaryFolder();
-        var notebook = NotebookFile.Read(PathOf(name));
-
-        var program = await Exports.ExportAsync(folder, withEcosystem: false, notebook);
-
-        // The exporter compiles the program, and each error leads to a notice.
-        Assert.All(program.Notices, notice => Assert.Matches("--ecosystem keeps it|add --own-machine", notice));
-        Assert.Equal(notebook.Cells.Count(cell => cell.Has("ecosystem", "own-machine")), program.Notices.Count);
-    }
-
-    private static string PathOf(string name) => Path.Combine(Exports.Root, "notebooks", name);
+    private static string PathOf(string name) => Path.Combine(Clone.Root, "notebooks", name);
 }

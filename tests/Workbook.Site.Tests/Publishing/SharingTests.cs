@@ -5,7 +5,6 @@ using System.Xml.Linq;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 using Workbook.Site.Publishing;
-using Workbook.Site.Tests.Exporting;
 using Workbook.Site.Tests.Running;
 using Xunit;
 using static Workbook.Site.Tests.Pages.Samples;
@@ -117,8 +116,8 @@ public sealed class SharingTests : IDisposable
         await _repository.RenderAsync();
 
         var licence = WebUtility.HtmlDecode(_repository.ReadSite("licence.html")).ReplaceLineEndings("\n");
-        Assert.Contains(File.ReadAllText(Path.Combine(Exports.Root, "LICENSE")).Trim(), licence);
-        var texts = File.ReadAllText(Path.Combine(Exports.Root, "data", "NOTICES.md")).Split("```text\n")[1..];
+        Assert.Contains(File.ReadAllText(Path.Combine(Clone.Root, "LICENSE")).Trim(), licence);
+        var texts = File.ReadAllText(Path.Combine(Clone.Root, "data", "NOTICES.md")).Split("```text\n")[1..];
         Assert.All(texts, text => Assert.Contains(text.Split("\n```")[0], licence));
         Assert.All(
             Regex.Matches(licence, "href=\"(?:licence.html)?#([^\"]+)"),
@@ -144,7 +143,7 @@ public sealed class SharingTests : IDisposable
     [Fact]
     public void Each_notebook_of_the_course_has_a_description_of_its_own_that_is_no_citation()
     {
-        var summaries = Directory.GetFiles(Path.Combine(Exports.Root, "notebooks"), "*.ipynb")
+        var summaries = Directory.GetFiles(Path.Combine(Clone.Root, "notebooks"), "*.ipynb")
             .Select(file => LectureReader.Card(NotebookFile.Read(file), new NotebookRun([], default)).Summary)
             .ToList();
 

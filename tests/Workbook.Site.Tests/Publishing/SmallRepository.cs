@@ -2,7 +2,6 @@ using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 using Workbook.Site.Publishing;
 using Workbook.Site.Running;
-using Workbook.Site.Tests.Exporting;
 
 namespace Workbook.Site.Tests.Publishing;
 
@@ -79,7 +78,7 @@ internal sealed class SmallRepository : IDisposable
 
     private static string FetchScripts()
     {
-        var folder = Path.Combine(Exports.Root, ".workbook", "scripts");
+        var folder = Path.Combine(Clone.Root, ".workbook", "scripts");
         Task.WaitAll(((PinnedScript[])[PinnedScript.Plotly, PinnedScript.MiniSearch])
             .Select(script => new ScriptStore(folder).FindAsync(script, CancellationToken.None)));
         return folder;

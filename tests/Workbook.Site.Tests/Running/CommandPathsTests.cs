@@ -33,8 +33,6 @@ public sealed class CommandPathsTests : IDisposable
             RefusedAsync("render", "--report", _notebook),
             RefusedAsync("render", "--report", source),
             RefusedAsync("render", "--output", _notebook),
-            RefusedAsync("export", _notebook, "--output", source),
-            RefusedAsync("export", _notebook, "--output", _notebook, "--force"),
             RefusedAsync("check", _history, "--html", page),
             RefusedAsync("check", _history, "--html", _notebook));
 
@@ -47,7 +45,6 @@ public sealed class CommandPathsTests : IDisposable
         RefusedAsync("render", "--report="),
         RefusedAsync("serve", "--output", ""),
         RefusedAsync("run", ""),
-        RefusedAsync("export", _notebook, "--output", ""),
         RefusedAsync("check", ""),
         RefusedAsync("check", _history, "--html", ""));
 

@@ -23,7 +23,7 @@ public sealed partial class FenceTests
     private static readonly string[] Exempt =
     [
         "lib/Workbook.Engine/Live/**.cs",
-        "lib/Workbook.Engine/{Check/Explore,Check/Linearizable/SearchClock,Draw/GalleryPage,Parts/SourceLines}.cs",
+        "lib/Workbook.Engine/{Check/Explore,Check/Linearizable/SearchClock,Parts/SourceLines}.cs",
         "lib/Workbook/Systems/{MapReduce,Memcache,Spark,ZooKeeper}/Real/**.cs",
         "lib/Workbook/Systems/{Bitcoin/Mining/MiningRun,Rpc/Lesson/RpcProcesses}.cs",
         "lib/Workbook/{Labs/LabRunner,Shared/Data/AllCores,Shared/Data/OutputFolder,Shared/Data/TextInput}.cs",
