@@ -1,14 +1,13 @@
 using System.Diagnostics;
 using System.IO.Pipes;
-using Workbook.Site.Layout;
 using Workbook.Site.Running;
 using Workbook.Site.Running.Host;
 
 namespace Workbook.Site;
 
 /// <summary>
-/// The process in which one notebook's cells run, or the one in which pages are laid out. It lives
-/// as long as the pipe to the program that started it.
+/// The process in which one notebook's cells run. It lives as long as the pipe to the program that
+/// started it.
 /// </summary>
 internal static class HostProgram
 {
@@ -17,8 +16,7 @@ internal static class HostProgram
 
     private static int Main(string[] args)
     {
-        if (args is not [HostStart.RunCells or HostStart.LayOutPages, var pipeName, var runner]
-            || !int.TryParse(runner, out var runnerId))
+        if (args is not [HostStart.RunCells, var pipeName, var runner] || !int.TryParse(runner, out var runnerId))
         {
             Console.Error.WriteLine("This program is an internal part of `workbook`; use `workbook run FILE`.");
             return 2;
@@ -29,10 +27,7 @@ internal static class HostProgram
 
         using var stream = new NamedPipeClientStream(".", pipeName, PipeDirection.InOut, PipeOptions.Asynchronous);
         if (!IsConnected(stream, runnerId)) return 2;
-        if (args[0] == HostStart.LayOutPages)
-            new PageHost().Serve(new(stream, PageJson.Default.PageReport, PageJson.Default.PageRequest));
-        else
-            RunCells(new(stream, ProtocolJson.Default.HostReport, ProtocolJson.Default.HostRequest), pipeName);
+        RunCells(new(stream, ProtocolJson.Default.HostReport, ProtocolJson.Default.HostRequest), pipeName);
 
         // The runner is gone or done. Programs that cells started must not outlive this process.
         Leftovers.Kill(HostStart.MarkVariable, pipeName);

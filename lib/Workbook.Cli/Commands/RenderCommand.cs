@@ -47,12 +47,6 @@ internal static class RenderCommand
         DefaultValueFactory = _ => Parallelism.Jobs(),
     };
 
-    private static readonly Option<string?> Report = new("--report")
-    {
-        Description = "Write a JSON report to this file, even if the render fails.",
-        HelpName = "FILE",
-    };
-
     private static readonly LimitOptions Limits = new();
 
     public static Command Create()
@@ -70,7 +64,7 @@ internal static class RenderCommand
             + "Exit code: 0 nothing failed, 1 a cell, a link or the build of the live parts failed, "
             + "2 the render could not start or write the site, 130 interrupted.")
         {
-            Output, Url, Only, NoCache, Jobs, Report,
+            Output, Url, Only, NoCache, Jobs,
         };
         Limits.AddTo(command);
         command.SetAction(RenderAsync);
@@ -82,18 +76,16 @@ internal static class RenderCommand
         // An interrupt is a cancellation only after the first await. Before that, it would end the
         // program at once.
         await Task.Yield();
-        ReportFile? report = null;
         var interrupted = "Interrupted; the site is unchanged.";
         try
         {
-            report = arguments.GetValue(Report) is { } file ? ReportFile.Begin(file) : null;
             var options = Options(arguments) with
             {
                 Reader = new WaitingReader(Invite) { ExamplesReady = () => RenderScreen.Say(ExamplesReady) },
             };
             var renderer = new SiteRenderer(options);
             var result = await RenderScreen.ShowAsync(
-                progress => renderer.RenderAsync(report?.Watch(progress) ?? progress, cancellationToken));
+                progress => renderer.RenderAsync(progress, cancellationToken));
             foreach (var failure in result.Failures)
                 await Console.Error.WriteLineAsync(RenderScreen.Harmless(failure));
             if (result.UsesRemotePlotly) Console.WriteLine(NotFetched("plotly.js"));
@@ -101,19 +93,16 @@ internal static class RenderCommand
             if (result.LacksEditor) Console.WriteLine(NoEditor);
             Console.WriteLine($"{Path.Combine(result.Site, "index.html")}");
             Console.WriteLine(result.Summary);
-            report?.End(result);
             return result.Failed == 0 ? 0 : Failed;
         }
         catch (Exception error) when (error is SiteException or EngineException)
         {
             await Console.Error.WriteLineAsync(error.Message);
-            report?.Abandon(RenderOutcome.NotTried, error.Message);
             return NotTried;
         }
         catch (OperationCanceledException)
         {
             await Console.Error.WriteLineAsync(interrupted);
-            report?.Abandon(RenderOutcome.Interrupted, interrupted);
             return Interrupted;
         }
 
@@ -135,7 +124,6 @@ internal static class RenderCommand
         Only = arguments.GetValue(Only) ?? [],
         IgnoresCache = arguments.GetValue(NoCache),
         Jobs = arguments.GetValue(Jobs),
-        TellsCells = arguments.GetValue(Report) is not null,
         Limits = Limits.Read(arguments),
     };
 }

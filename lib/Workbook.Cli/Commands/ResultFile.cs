@@ -1,5 +1,4 @@
 using System.Text;
-using Workbook.Site.Publishing;
 
 namespace Workbook.Cli.Commands;
 
@@ -41,7 +40,7 @@ internal sealed class ResultFile : IDisposable
                 throw new CheckInputException($"{option} {path} is in a folder that does not exist; create it first.");
             if (opening is null && File.Exists(full))
                 throw new CheckInputException($"{option} {path} already exists; delete it or give another name.");
-            if (opening is not null && !OwnFile.MayBeWritten(full, opening))
+            if (opening is not null && !MayBeWritten(full, opening))
                 throw new CheckInputException(
                     $"{option} {path} was not written by this command and would be lost; give another name.");
             return new(option, full);
@@ -78,6 +77,22 @@ internal sealed class ResultFile : IDisposable
     {
         Close();
         if (File.Exists(_temporary)) File.Delete(_temporary);
+    }
+
+    /// <summary>
+    /// Whether a file can be written without loss: it is missing, it is empty, or it starts with
+    /// the opening of our own files.
+    /// </summary>
+    private static bool MayBeWritten(string path, string opening)
+    {
+        var file = new FileInfo(path);
+        if (file.Exists && file.ResolveLinkTarget(returnFinalTarget: true) is FileInfo target) file = target;
+        // A device or a pipe has no length either, and must not be read.
+        if (!file.Exists || file.Length == 0) return true;
+        var beginning = new byte[Encoding.UTF8.GetByteCount(opening)];
+        using var stream = file.OpenRead();
+        return stream.ReadAtLeast(beginning, beginning.Length, throwOnEndOfStream: false) == beginning.Length
+            && Encoding.UTF8.GetString(beginning) == opening;
     }
 
     private void Close()

@@ -48,6 +48,9 @@ internal static class AssemblyFiles
         /// <summary>Roslyn's alias for an assembly that only other assemblies have named.</summary>
         private const string Implicit = "<implicit>";
 
+        /// <summary>The program's own copy may be older than the one beside the library.</summary>
+        private const string Engine = "Workbook.Engine";
+
         public override bool ResolveMissingAssemblies => true;
 
         public override ImmutableArray<PortableExecutableReference> ResolveReference(
@@ -58,7 +61,7 @@ internal static class AssemblyFiles
 
         public override PortableExecutableReference? ResolveMissingAssembly(
             MetadataReference definition, AssemblyIdentity referenceIdentity) =>
-            !Own.TryGetValue(referenceIdentity.Name, out var file)
+            referenceIdentity.Name == Engine || !Own.TryGetValue(referenceIdentity.Name, out var file)
                 ? others.ResolveMissingAssembly(definition, referenceIdentity)
                 : IsOfKernel(referenceIdentity.Name) ? null : Reference(file).WithAliases([Implicit]);
 

@@ -33,20 +33,6 @@ public static class PageRenderer
             [nameof(SourceDocument.Users)] = users,
         });
 
-    /// <summary>
-    /// The HTML document of a page that could not be made. It shows only the reason.
-    /// </summary>
-    /// <param name="site">The information about the whole site.</param>
-    /// <param name="page">The page.</param>
-    /// <param name="failure">One sentence that says why.</param>
-    internal static Task<string> RenderBrokenAsync(SiteMap site, CoursePage page, string failure) =>
-        RenderAsync<CourseDocument>(new()
-        {
-            [nameof(CourseDocument.Site)] = site,
-            [nameof(CourseDocument.Page)] = page,
-            [nameof(CourseDocument.Complaints)] = new[] { failure },
-        });
-
     /// <summary>The HTML document of the licence and the third-party notices.</summary>
     /// <param name="site">The information about the whole site.</param>
     internal static Task<string> RenderLicenceAsync(SiteMap site)

@@ -9,9 +9,6 @@ namespace Workbook.Site.Pages;
 /// <param name="Search">Its search records: one per type.</param>
 public sealed record SourcePage(string Path, IReadOnlyList<string> Lines, IReadOnlyList<SearchRecord> Search)
 {
-    /// <summary>One sentence about a problem with the page; null when there is none.</summary>
-    public string? Notice { get; init; }
-
     /// <summary>The text of a Markdown file, which takes the place of the lines.</summary>
     public GuideText? Guide { get; init; }
 
@@ -22,11 +19,8 @@ public sealed record SourcePage(string Path, IReadOnlyList<string> Lines, IReadO
         .Prepend($"The {(Guide?.Title is { } title ? $"guide “{title}” in" : "file")} {Path} of the workbook."));
 
     /// <summary>The page of a file that is only text.</summary>
-    internal static SourcePage Plain(string path, string code, string? notice) =>
-        new(path, WebUtility.HtmlEncode(code.ReplaceLineEndings("\n").TrimEnd('\n')).Split('\n'), [])
-        {
-            Notice = notice,
-        };
+    internal static SourcePage Plain(string path, string code) =>
+        new(path, WebUtility.HtmlEncode(code.ReplaceLineEndings("\n").TrimEnd('\n')).Split('\n'), []);
 
     /// <summary>The language of a file, or of its page.</summary>
     internal static string LanguageOf(string path) =>

@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Serialization;
 using Workbook.Live;
-using Workbook.Site.Layout;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 
@@ -90,7 +89,6 @@ internal sealed class ContentCache(string folder, bool ignoresOldEntries)
 /// The JSON of the cache. Generated, because a render with nothing to do has no time for
 /// reflection.
 /// </summary>
-[JsonSerializable(typeof(CourseText))]
 [JsonSerializable(typeof(LaidOutPage))]
 [JsonSerializable(typeof(LectureCard))]
 [JsonSerializable(typeof(LectureFacts))]

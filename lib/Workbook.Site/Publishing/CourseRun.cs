@@ -33,24 +33,25 @@ internal sealed class CourseRun
         CancellationToken cancellationToken)
     {
         var run = new CourseRun(source, notebooks, asked);
-        await Parallel.ForEachAsync(run._texts, cancellationToken, async (text, cancelled) =>
+        await Parallel.ForEachAsync(run._texts, cancellationToken, (text, _) =>
         {
             var lecture = source.Remembered(text);
             if (lecture is not null || asked.Contains(text.File)) folder.Copy(text);
-            else lecture = await source.PublishedAsync(text, folder, cancelled);
+            else lecture = source.Published(text, folder);
             if (lecture is not null) run._lectures[text.File] = lecture;
+            return ValueTask.CompletedTask;
         });
         return run;
     }
 
     /// <summary>All lectures of the new site. Those still to run have only a card.</summary>
-    public async Task<IReadOnlyList<RenderedLecture>> PreviewAsync(CancellationToken cancellationToken)
+    public IReadOnlyList<RenderedLecture> Preview()
     {
         var lectures = new List<RenderedLecture>();
         foreach (var text in _texts)
         {
             if (_lectures.TryGetValue(text.File, out var lecture)) lectures.Add(lecture);
-            else if (_asked.Contains(text.File)) lectures.Add(await _source.WaitingAsync(text, cancellationToken));
+            else if (_asked.Contains(text.File)) lectures.Add(LectureSource.Waiting(text));
         }
 
         return lectures;
@@ -74,7 +75,7 @@ internal sealed class CourseRun
             .Select(file => (file, NameOf(file), times.Of(NameOf(file)))).ToList();
         var news = new RenderNews(
             new RenderPace(toRun, _asked.Length - toRun.Count, options.Jobs, TimeProvider.System), progress);
-        news.Unchanged(_asked.Where(_lectures.ContainsKey).Select(file => _lectures[file].Result(options.TellsCells)));
+        news.Unchanged(_asked.Where(_lectures.ContainsKey).Select(file => _lectures[file].Result));
         var parallel = new ParallelOptions
         {
             MaxDegreeOfParallelism = Math.Max(1, options.Jobs),
@@ -88,7 +89,7 @@ internal sealed class CourseRun
                 news.Begin(name);
                 var text = _texts.First(text => text.File == file);
                 lecture = await _source.RunAsync(text, news.Of(name), cancelled);
-                var took = news.End(lecture.Result(options.TellsCells));
+                var took = news.End(lecture.Result);
                 if (!lecture.FromCache) times.Keep(name, took);
                 _lectures[file] = lecture;
             }

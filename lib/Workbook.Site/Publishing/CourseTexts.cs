@@ -1,5 +1,3 @@
-using System.Text.Json;
-using Workbook.Site.Layout;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 
@@ -18,8 +16,6 @@ namespace Workbook.Site.Publishing;
 internal sealed record CourseTexts(
     string Root, CourseText First, CourseText Map, CourseText Mistakes, CourseText Threads, Glossary? Glossary)
 {
-    private const string Kept = "texts";
-
     /// <summary>The first page's pictures, by their file names without extension.</summary>
     public IReadOnlyDictionary<string, Thumbnail> Pictures { get; } = ReadPictures(Root);
 
@@ -41,44 +37,27 @@ internal sealed record CourseTexts(
         return [.. lectures.OrderBy(lecture => order.IndexOf(lecture.Card))];
     }
 
-    /// <summary>
-    /// Reads them. What the page process finds in a text is kept until that text changes.
-    /// </summary>
-    public static async Task<CourseTexts> ReadAsync(
-        string root, PageProcess process, ContentCache cache, CancellationToken cancellationToken)
+    /// <summary>Reads the texts of a repository.</summary>
+    public static CourseTexts Read(string root) => new(
+        root,
+        Read(root, "data/course/first-page.md"),
+        Read(root, "data/course/map.md"),
+        Read(root, "data/course/mistakes.md"),
+        Read(root, "data/course/threads.md"),
+        File.Exists(Path.Combine(root, Glossary.File)) ? Glossary.Of(Read(root, Glossary.File)) : null);
+
+    private static CourseText Read(string root, string file)
     {
-        return new CourseTexts(
-            root,
-            await ReadAsync("data/course/first-page.md"),
-            await ReadAsync("data/course/map.md"),
-            await ReadAsync("data/course/mistakes.md"),
-            await ReadAsync("data/course/threads.md"),
-            File.Exists(Path.Combine(root, Glossary.File)) ? Glossary.Of(await ReadAsync(Glossary.File)) : null);
-
-        async Task<CourseText> ReadAsync(string file)
+        var path = Path.Combine(root, file);
+        try
         {
-            var path = Path.Combine(root, file);
-            if (!File.Exists(path)) return CourseText.None;
-            string text;
-            try
-            {
-                text = await File.ReadAllTextAsync(path, cancellationToken);
-            }
-            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-            {
-                return Broken(file, new PrivatePaths(root).Hide(error.Message).TrimEnd('.'));
-            }
-
-            var key = TextHash.Of($"{typeof(CourseTexts).Module.ModuleVersionId} {text}");
-            if (cache.Read(Kept, key) is { } kept)
-                return JsonSerializer.Deserialize(kept, CacheJson.Default.CourseText)!;
-            var answer = await process.AskAsync(new ReadText(text), cancellationToken);
-            if (answer is not TextIsRead { Text: var read }) return Broken(file, ((PageFails)answer).Reason);
-            cache.Write(Kept, key, JsonSerializer.Serialize(read, CacheJson.Default.CourseText));
-            return read;
+            return File.Exists(path) ? CourseText.Parse(File.ReadAllText(path)) : CourseText.None;
         }
-
-        static CourseText Broken(string file, string why) => new([], why) { Failure = $"{file} can't be read: {why}." };
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            var why = new PrivatePaths(root).Hide(error.Message).TrimEnd('.');
+            return new([], why) { Failure = $"{file} can't be read: {why}." };
+        }
     }
 
     private static SortedDictionary<string, Thumbnail> ReadPictures(string root)

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Workbook.Site.Layout;
 using Workbook.Site.Pages;
 
 namespace Workbook.Site.Publishing;
@@ -10,8 +9,7 @@ namespace Workbook.Site.Publishing;
 /// </summary>
 /// <param name="lectures">The lectures, in reading order.</param>
 /// <param name="texts">The texts about the course.</param>
-/// <param name="process">Lays the pages out.</param>
-internal sealed class CourseWriter(IReadOnlyList<RenderedLecture> lectures, CourseTexts texts, PageProcess process)
+internal sealed class CourseWriter(IReadOnlyList<RenderedLecture> lectures, CourseTexts texts)
 {
     /// <summary>
     /// The pages besides the first. A page without content is left out: if no cell showed a rule,
@@ -26,9 +24,6 @@ internal sealed class CourseWriter(IReadOnlyList<RenderedLecture> lectures, Cour
             : Array.Empty<CoursePage>(),
         .. texts.Glossary is not null ? [CoursePage.Glossary] : Array.Empty<CoursePage>(),
     ];
-
-    /// <summary>Whether all pages that were written could be laid out.</summary>
-    public bool IsWhole { get; private set; } = true;
 
     /// <summary>The threads through the lectures that there are.</summary>
     public IReadOnlyList<CourseThread> Threads =>
@@ -53,6 +48,7 @@ internal sealed class CourseWriter(IReadOnlyList<RenderedLecture> lectures, Cour
         var cards = string.Join('\n', site.Lectures.Select(card => $"{card.Minutes} {card.Summary}"));
         foreach (var page in Pages.Prepend(CoursePage.First).Append(CoursePage.Licence))
         {
+            cancellationToken.ThrowIfCancellationRequested();
             var (kinds, text) = MadeOf(page);
             var glossary = page == CoursePage.Threads || page == CoursePage.Glossary ? texts.Glossary : null;
             var first = page == CoursePage.First ? texts.ForFirstPage : null;
@@ -61,10 +57,9 @@ internal sealed class CourseWriter(IReadOnlyList<RenderedLecture> lectures, Cour
             var content = $"{page.Name} {key} {cards} {text.Version} {glossary?.Version} "
                 + $"{Shown(kinds)} {Mentioned(facts)} "
                 + (first is null ? "" : $"{texts.Version} {string.Concat(site.Readers)}");
-            var asked = new LayOutCoursePage(page, site, facts, text, glossary) { First = first };
-            var written = await write(page.Href, content, () => LayOutAsync(asked, cancellationToken));
+            var layout = new CourseLayout(page, site, facts, text, glossary) { First = first };
+            var written = await write(page.Href, content, layout.LayOutAsync);
             found.AddRange(written.Search);
-            IsWhole &= written.IsWhole;
         }
 
         return found;
@@ -76,20 +71,6 @@ internal sealed class CourseWriter(IReadOnlyList<RenderedLecture> lectures, Cour
         : page == CoursePage.Rules ? ([CourseFact.Rules, CourseFact.Challenges], texts.Mistakes)
         : page == CoursePage.Figures ? ([CourseFact.Comparison], CourseText.None)
         : ([], page == CoursePage.Threads ? texts.Threads : CourseText.None);
-
-    /// <summary>
-    /// A page that can't be laid out says why, and is tried again by the next render.
-    /// </summary>
-    private async Task<LaidOutPage> LayOutAsync(LayOutCoursePage asked, CancellationToken cancellationToken)
-    {
-        var answer = await process.AskAsync(asked, cancellationToken);
-        if (answer is PageIsLaidOut { Page: var page }) return page;
-        var why = $"This page can't be laid out: {((PageFails)answer).Reason}.";
-        return new LaidOutPage(await PageRenderer.RenderBrokenAsync(asked.Site, asked.Page, why), [], [])
-        {
-            IsWhole = false,
-        };
-    }
 
     private bool Has(string kind) => lectures.Any(lecture => lecture.Facts.Any(fact => fact.Kind == kind));
 

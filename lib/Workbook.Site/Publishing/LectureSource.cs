@@ -1,7 +1,5 @@
-using System.Collections.Concurrent;
 using System.Text;
 using System.Text.Json;
-using Workbook.Site.Layout;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 using Workbook.Site.Running;
@@ -12,13 +10,11 @@ namespace Workbook.Site.Publishing;
 /// Gets each notebook's run: from the cache when nothing has changed, otherwise by running it.
 /// </summary>
 internal sealed class LectureSource(
-    RenderOptions options, ContentCache cache, NotebookKeys keys, RunNotebook runNotebook, PageProcess pages)
+    RenderOptions options, ContentCache cache, NotebookKeys keys, RunNotebook runNotebook)
 {
     private const string Cards = "cards";
     private const string Runs = "runs";
     private const string Facts = "facts";
-
-    private readonly ConcurrentDictionary<NotebookText, Task<LectureCard>> _cards = new();
 
     /// <summary>
     /// The cache for runs with skipped cells. It lasts one day, because the missing package may be
@@ -52,12 +48,12 @@ internal sealed class LectureSource(
     }
 
     /// <summary>A notebook that has not run yet: it has only its card.</summary>
-    public async Task<RenderedLecture> WaitingAsync(NotebookText text, CancellationToken cancellationToken)
+    public static RenderedLecture Waiting(NotebookText text)
     {
         var card = LectureReader.CardOfBroken(Path.GetFileNameWithoutExtension(text.File));
         try
         {
-            card = await CardAsync(text, cancellationToken);
+            card = CardOf(text.Read());
         }
         catch (NotebookException)
         {
@@ -80,7 +76,7 @@ internal sealed class LectureSource(
                     $"{Path.GetFileName(file)} would take the place of {place}; give the notebook another name.");
             var key = keys.Of(text);
             var notebook = text.Read();
-            var card = await CardAsync(text, cancellationToken);
+            var card = CardOf(notebook);
             var limits = options.Limits with { WithPlainText = true };
             var cached = FindRun(key)?.Read();
             var result = cached ?? new Recordings(options.Root).FillIn(
@@ -122,8 +118,7 @@ internal sealed class LectureSource(
     /// A notebook that this render was not asked for, with the page it has on the published site;
     /// null when it has none.
     /// </summary>
-    public async Task<RenderedLecture?> PublishedAsync(
-        NotebookText text, SiteFolder folder, CancellationToken cancellationToken)
+    public RenderedLecture? Published(NotebookText text, SiteFolder folder)
     {
         var file = text.File;
         if (!folder.IsPublished
@@ -132,7 +127,7 @@ internal sealed class LectureSource(
             return null;
         }
 
-        var card = (await WaitingAsync(text, cancellationToken)).Card;
+        var card = Waiting(text).Card;
         var hasFigure = File.Exists(Path.Combine(folder.Path, PlotlyScript.Local.Source));
         var facts = new PublishedFacts(options.Root).Read(folder.Path, card.Name) ?? new([], []);
         return new RenderedLecture(file, card with { HasFigure = hasFigure }, null, null, [], true, TimeSpan.Zero)
@@ -158,9 +153,19 @@ internal sealed class LectureSource(
     private static string KeyOfPage(NotebookText text, string kindOfRun, string keyOfRun) =>
         TextHash.Of($"{kindOfRun} {keyOfRun} {Encoding.UTF8.GetString(text.Bytes)}");
 
-    /// <summary>Reads a card only once, because a bad text takes the whole time limit.</summary>
-    private Task<LectureCard> CardAsync(NotebookText text, CancellationToken cancellationToken) =>
-        _cards.GetOrAdd(text, _ => pages.ReadCardAsync(text.Read(), cancellationToken));
+    /// <summary>A notebook's card, as far as its text determines it.</summary>
+    private static LectureCard CardOf(Notebook notebook)
+    {
+        try
+        {
+            return LectureReader.Card(notebook, new NotebookRun([], TimeSpan.Zero));
+        }
+        catch (ArgumentException error)
+        {
+            // Markdig refuses a text that is nested too deeply.
+            throw new NotebookException($"{Path.GetFileName(notebook.Path)} can't be read: {error.Message}", error);
+        }
+    }
 
     /// <summary>
     /// One sentence per failed cell. Only code cells are counted, as in stack traces and

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Workbook.Live;
-using Workbook.Site.Layout;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 
@@ -9,11 +8,9 @@ namespace Workbook.Site.Publishing;
 /// <summary>Writes single pages into a folder, from the cache if possible.</summary>
 /// <param name="Folder">The folder of a site.</param>
 /// <param name="Cache">Pages that were laid out before.</param>
-/// <param name="Process">Lays the pages out.</param>
-/// <param name="Sources">The repository's sources.</param>
+/// <param name="Layout">Lays the pages out.</param>
 /// <param name="Texts">The texts about the course.</param>
-internal sealed record PageWriter(
-    string Folder, ContentCache Cache, PageProcess Process, SourceTree Sources, CourseTexts Texts)
+internal sealed record PageWriter(string Folder, ContentCache Cache, PageLayout Layout, CourseTexts Texts)
 {
     private const string Pages = "pages";
     private const string Besides = "besides";
@@ -42,7 +39,7 @@ internal sealed record PageWriter(
     /// <param name="runsCells">Whether the pages can run their cells, now or later.</param>
     public SiteMap MapOf(IReadOnlyList<RenderedLecture> lectures, bool hasPlotly, bool runsCells)
     {
-        var course = new CourseWriter(lectures, Texts, Process);
+        var course = new CourseWriter(lectures, Texts);
         var hasFigures = lectures.Any(lecture => lecture.Card.HasFigure);
         var plotly = !hasFigures ? null : hasPlotly ? PlotlyScript.Local : PlotlyScript.Remote;
         LectureCard[] cards = [.. lectures.Select(lecture => lecture.Card)];
@@ -59,8 +56,7 @@ internal sealed record PageWriter(
 
     /// <summary>Writes a lecture's page. A page that can't be laid out says why.</summary>
     /// <returns>The page, and the lecture with a new failure if the layout failed.</returns>
-    public async Task<(RenderedLecture Lecture, LaidOutPage Page)> WriteAsync(
-        SiteMap site, RenderedLecture lecture, CancellationToken cancellationToken)
+    public async Task<(RenderedLecture Lecture, LaidOutPage Page)> WriteAsync(SiteMap site, RenderedLecture lecture)
     {
         var name = lecture.Card.Name + ".html";
         var content = lecture.Key is null ? null
@@ -69,16 +65,16 @@ internal sealed record PageWriter(
         {
             if (lecture.Content is { } read) return (lecture, await WriteAsync(name, content, () => LayOut(read())));
         }
-        catch (NotebookException error)
+        catch (SiteException error)
         {
-            lecture = lecture.And([new PrivatePaths(Sources.Root).Hide(error.Message)]);
+            lecture = lecture.And([new PrivatePaths(Layout.Root).Hide(error.Message)]);
         }
 
         var broken = await PageRenderer.RenderAsync(site, LectureReader.BrokenPage(lecture.Card, lecture.Failures[^1]));
         return (lecture, Write(name, new LaidOutPage(broken, [], [])));
 
-        Task<LaidOutPage> LayOut((Notebook Notebook, NotebookRun Run) ran) => Process.LayOutAsync(
-            new LayOutLecture(ran.Notebook, ran.Run, lecture.Card, site, Texts.Glossary, Sources), cancellationToken);
+        Task<LaidOutPage> LayOut((Notebook Notebook, NotebookRun Run) ran) =>
+            Layout.OfLectureAsync(site, lecture.Card, ran.Notebook, ran.Run);
     }
 
     /// <inheritdoc cref="WritePage"/>
@@ -88,8 +84,8 @@ internal sealed record PageWriter(
         var page = key is null ? null : Kept(key);
         if (page is null)
         {
-            page = await layOut();
-            if (key is not null && page.IsWhole) Keep(page, key);
+            page = await LayOutAsync(name, layOut);
+            if (key is not null) Keep(page, key);
         }
 
         return Write(name, page);
@@ -122,6 +118,19 @@ internal sealed record PageWriter(
         + string.Concat(site.Examples)
         + site.AssetVersion
         + site.Plotly;
+
+    private static async Task<LaidOutPage> LayOutAsync(string name, Func<Task<LaidOutPage>> layOut)
+    {
+        try
+        {
+            return await layOut();
+        }
+        catch (Exception error)
+        {
+            // The parsers' own errors don't say which text they were reading.
+            throw new SiteException($"{name} can't be laid out: {error.Message}", error);
+        }
+    }
 
     private LaidOutPage Write(string name, LaidOutPage page)
     {

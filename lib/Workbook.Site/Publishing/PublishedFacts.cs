@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Workbook.Site.Layout;
 using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Publishing;

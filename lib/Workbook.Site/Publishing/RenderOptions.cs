@@ -41,14 +41,8 @@ public sealed record RenderOptions
     /// <summary>The number of notebooks that run at once; at least 1.</summary>
     public int Jobs { get; init; } = Parallelism.Jobs();
 
-    /// <summary>Whether the result lists each cell, also those of cached notebooks.</summary>
-    public bool TellsCells { get; init; }
-
     /// <summary>The limits for one notebook.</summary>
     public RunOptions Limits { get; init; } = new();
-
-    /// <summary>The processor time that laying out one page may take; a second is usual.</summary>
-    public TimeSpan PageTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
     /// The reader who waits for the site. If there is one and no site exists yet, each page is
@@ -99,19 +93,7 @@ public sealed record RenderProgress(string Name, int Done, int Count, string? No
 /// <param name="Elapsed">Real time its cells took, when they were run.</param>
 /// <param name="Failures">One sentence per failure, with file and cell.</param>
 public sealed record NotebookResult(
-    string Name, int Cells, bool FromCache, TimeSpan Elapsed, IReadOnlyList<string> Failures)
-{
-    /// <summary>
-    /// The result of each code cell, when <see cref="RenderOptions.TellsCells"/> asks for it; empty
-    /// for a notebook that could not be run.
-    /// </summary>
-    public IReadOnlyList<CellResult> CellResults { get; init; } = [];
-}
-
-/// <summary>The result of one code cell.</summary>
-/// <param name="Number">Its number among the code cells, from 1.</param>
-/// <param name="Run">The result of its run.</param>
-public sealed record CellResult(int Number, CellRun Run);
+    string Name, int Cells, bool FromCache, TimeSpan Elapsed, IReadOnlyList<string> Failures);
 
 /// <summary>The result of a render.</summary>
 /// <param name="Site">Full path of the site.</param>
@@ -138,7 +120,7 @@ public sealed record RenderResult(string Site, IReadOnlyList<NotebookResult> Not
     public IReadOnlyList<string> LinkedFiles { get; init; } = [];
 
     /// <summary>One sentence if the site lacks its live parts; otherwise null.</summary>
-    public string? RunnerFailure => WhyNoRunner is null ? null
+    private string? RunnerFailure => WhyNoRunner is null ? null
         : $"The pages have no live stages or cells, because .NET for the browser could not be built ({WhyNoRunner}); "
             + "correct that, then render again.";
 

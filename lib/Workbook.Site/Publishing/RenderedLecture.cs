@@ -39,11 +39,5 @@ internal sealed record RenderedLecture(
     public RenderedLecture And(IEnumerable<string> failures) => this with { Failures = [.. Failures, .. failures] };
 
     /// <summary>The notebook's result.</summary>
-    /// <param name="tellsCells">Whether to include the result of each cell.</param>
-    public NotebookResult Result(bool tellsCells) => new(Card.Name, Card.CodeCells, FromCache, Elapsed, Failures)
-    {
-        CellResults = tellsCells && Content is not null
-            ? [.. Content().Item2.Cells.Select((cell, index) => new CellResult(index + 1, cell))]
-            : [],
-    };
+    public NotebookResult Result => new(Card.Name, Card.CodeCells, FromCache, Elapsed, Failures);
 }

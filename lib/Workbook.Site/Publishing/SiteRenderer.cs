@@ -1,5 +1,4 @@
 using System.Globalization;
-using Workbook.Site.Layout;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 using Workbook.Site.Running;
@@ -14,7 +13,6 @@ public sealed class SiteRenderer
     private readonly ContentCache _cache;
     private readonly RememberedTimes _times;
     private readonly ScriptStore _scripts;
-    private readonly PageProcess _pages;
     private readonly BrowserProgram _program;
     private readonly PublishedFacts _facts;
 
@@ -25,9 +23,7 @@ public sealed class SiteRenderer
         _options = options with { Root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(options.Root)) };
         var kept = Path.Combine(_options.Root, ".workbook");
         _cache = new ContentCache(Path.Combine(kept, "cache"), options.IgnoresCache);
-        _pages = new PageProcess(_options.PageTimeout);
-        _source = new LectureSource(
-            _options, _cache, new NotebookKeys(_options.Root), run ?? NotebookRunner.RunAsync, _pages);
+        _source = new LectureSource(_options, _cache, new NotebookKeys(_options.Root), run ?? NotebookRunner.RunAsync);
         _times = new RememberedTimes(new ContentCache(Path.Combine(kept, "cache"), ignoresOldEntries: false));
         _facts = new PublishedFacts(_options.Root);
         _scripts = new ScriptStore(options.Scripts ?? Path.Combine(kept, "scripts"))
@@ -58,7 +54,7 @@ public sealed class SiteRenderer
         {
             var stamp = new SiteStamp(_options.Root, folder.Path, _options.Address, _cache);
             var course = await CourseRun.BeginAsync(_source, folder, notebooks, asked, cancellationToken);
-            var (pages, early) = await PrepareAsync(folder, course, cancellationToken);
+            var (pages, early) = Prepare(folder, course);
             program = early?.AddProgramAsync(FindProgramAsync, stop.Token)
                 ?? Task.Run(() => FindProgramAsync(stop.Token), CancellationToken.None);
             var lectures = pages.Texts.InReadingOrder(
@@ -106,18 +102,17 @@ public sealed class SiteRenderer
     }
 
     /// <summary>Reads the course's texts, and begins an early site if a reader waits.</summary>
-    private async Task<(PageWriter Pages, EarlySite? Early)> PrepareAsync(
-        SiteFolder folder, CourseRun course, CancellationToken cancellationToken)
+    private (PageWriter Pages, EarlySite? Early) Prepare(SiteFolder folder, CourseRun course)
     {
         var first = _options.Reader is null || folder.IsPublished || course.IsDone ? null : EarlySite.Begin(folder);
         if (first is not null) _options.Reader?.Invite?.Invoke(first);
-        var texts = await CourseTexts.ReadAsync(_options.Root, _pages, _cache, cancellationToken);
-        var pages = new PageWriter(folder.Staging, _cache, _pages, new(_options.Root, Guid.NewGuid()), texts)
+        var texts = CourseTexts.Read(_options.Root);
+        var pages = new PageWriter(folder.Staging, _cache, new PageLayout(_options.Root, texts.Glossary), texts)
         {
             Address = _options.Address,
         };
         if (first is null) return (pages, null);
-        var lectures = texts.InReadingOrder(await course.PreviewAsync(cancellationToken));
+        var lectures = texts.InReadingOrder(course.Preview());
         return (pages, new EarlySite(pages with { Folder = folder.Path }, _scripts, lectures, _program.Exists)
         {
             ExamplesReady = _options.Reader?.ExamplesReady,
@@ -171,8 +166,8 @@ public sealed class SiteRenderer
     private static string NameOf(string name) =>
         name.EndsWith(".ipynb", StringComparison.Ordinal) ? Path.GetFileNameWithoutExtension(name) : name;
 
-    private NotebookResult[] Results(IEnumerable<RenderedLecture> lectures, string[] asked) =>
-        [.. from lecture in lectures where asked.Contains(lecture.File) select lecture.Result(_options.TellsCells)];
+    private static NotebookResult[] Results(IEnumerable<RenderedLecture> lectures, string[] asked) =>
+        [.. from lecture in lectures where asked.Contains(lecture.File) select lecture.Result];
 }
 
 /// <summary>

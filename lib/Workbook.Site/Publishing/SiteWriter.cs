@@ -1,4 +1,3 @@
-using Workbook.Site.Layout;
 using Workbook.Site.Pages;
 
 namespace Workbook.Site.Publishing;
@@ -27,7 +26,7 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
     public bool IsFlawless { get; private set; }
 
     /// <summary>The links of the written pages.</summary>
-    public SiteLinks Links { get; } = new(writer.Sources.Root, folder.Staging);
+    public SiteLinks Links { get; } = new(writer.Layout.Root, folder.Staging);
 
     /// <summary>Writes all pages and what they need.</summary>
     /// <param name="lectures">The lectures, in reading order.</param>
@@ -36,11 +35,11 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
     public async Task<IReadOnlyList<RenderedLecture>> WriteAsync(
         IReadOnlyList<RenderedLecture> lectures, CancellationToken cancellationToken)
     {
-        var course = new CourseWriter(lectures, writer.Texts, writer.Process);
-        var sources = new SourcePages(writer.Sources, writer.Process);
+        var course = new CourseWriter(lectures, writer.Texts);
+        var sources = new SourcePages(writer.Layout);
         WriteAssets();
         var runner = scripts.Program.Folder is { } program
-            ? await RunScripts.WriteAsync(folder.Staging, program, writer.Sources.Root, writer.Cache, cancellationToken)
+            ? await RunScripts.WriteAsync(folder.Staging, program, writer.Layout.Root, writer.Cache, cancellationToken)
             : [];
         runner = [.. runner, .. RunScripts.WriteCodeMirror(folder.Staging, scripts.Program)];
         var whole = writer with { Runner = runner };
@@ -50,10 +49,10 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
         };
         var written = lectures.ToArray();
         var pages = new LaidOutPage[lectures.Count];
-        await Parallel.ForAsync(0, lectures.Count, cancellationToken, async (place, cancelled) =>
+        await Parallel.ForAsync(0, lectures.Count, cancellationToken, async (place, _) =>
         {
             if (lectures[place].KeepsPage) pages[place] = await KeepPageAsync(lectures[place]);
-            else (written[place], pages[place]) = await whole.WriteAsync(site, lectures[place], cancelled);
+            else (written[place], pages[place]) = await whole.WriteAsync(site, lectures[place]);
             sources.Use(lectures[place].Card, pages[place].Html);
             written[place] = written[place] with { Mentions = pages[place].Mentions };
         });
@@ -74,7 +73,7 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
         written = [.. written.Zip(pages, (lecture, page) => lecture.And(Links.Follow(lecture.Card.Name, page)))];
         SitePictures.Write(folder.Staging);
         writer.Address.WriteHostFiles(folder.Staging);
-        IsFlawless = course.IsWhole && written.All(lecture => lecture.Failures.Count == 0);
+        IsFlawless = written.All(lecture => lecture.Failures.Count == 0);
         return written;
     }
 

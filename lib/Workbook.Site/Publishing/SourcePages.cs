@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
-using Workbook.Site.Layout;
 using Workbook.Site.Pages;
 using Workbook.Site.Sources;
 
@@ -10,14 +9,14 @@ namespace Workbook.Site.Publishing;
 /// <param name="name">The page's address, relative to the site's folder.</param>
 /// <param name="content">All that the page depends on; null when it may not be kept.</param>
 /// <param name="layOut">Lays the page out.</param>
+/// <exception cref="Notebooks.SiteException">The page can't be laid out.</exception>
 internal delegate Task<LaidOutPage> WritePage(string name, string? content, Func<Task<LaidOutPage>> layOut);
 
 /// <summary>
 /// The pages of source files and guides: one for each file that some page of the site links to.
 /// </summary>
-/// <param name="sources">The repository's sources.</param>
-/// <param name="process">Lays the pages out.</param>
-internal sealed partial class SourcePages(SourceTree sources, PageProcess process)
+/// <param name="layout">Lays the pages out.</param>
+internal sealed partial class SourcePages(PageLayout layout)
 {
     private readonly ConcurrentDictionary<string, ConcurrentDictionary<string, LectureCard>> _users = new(
         StringComparer.Ordinal);
@@ -69,7 +68,7 @@ internal sealed partial class SourcePages(SourceTree sources, PageProcess proces
         await Parallel.ForAsync(0, files.Length, cancellationToken, async (place, cancelled) =>
         {
             var (path, users) = files[place];
-            var code = await File.ReadAllTextAsync(Path.Combine(sources.Root, path), cancelled);
+            var code = await File.ReadAllTextAsync(Path.Combine(layout.Root, path), cancelled);
             var cards = users.Values.OrderBy(card => card.Name, StringComparer.Ordinal).ToArray();
             var content =
                 $"source {path} {site.AssetVersion} {string.Join('\n', cards.Select(card => card.Name + " " + card.Title))}\n{code}";
@@ -77,24 +76,14 @@ internal sealed partial class SourcePages(SourceTree sources, PageProcess proces
             pages[place] = await write(
                 PageOf(path),
                 content + string.Concat(map.Lectures.Select(card => $"\0{card.Name}")),
-                () => LayOutAsync(new LayOutSource(path, code, map, cards, sources), cancelled));
+                () => layout.OfSourceAsync(map, path, code, cards));
         });
         return [.. pages.SelectMany(page => page.Search)];
-    }
-
-    /// <summary>A file that can't be read as C# is shown as plain text.</summary>
-    private async Task<LaidOutPage> LayOutAsync(LayOutSource asked, CancellationToken cancellationToken)
-    {
-        var answer = await process.AskAsync(asked, cancellationToken);
-        if (answer is PageIsLaidOut { Page: var page }) return page;
-        var plain = SourcePage.Plain(
-            asked.Path, asked.Code, $"This file is shown without syntax colours: {((PageFails)answer).Reason}.");
-        return new LaidOutPage(await PageRenderer.RenderSourceAsync(asked.Site, plain, asked.Users), plain.Search, []);
     }
 
     /// <summary>A page may hold any link; only C#, Solidity and guides are shown.</summary>
     private bool IsSource(string path) =>
         (Path.GetExtension(path) is ".cs" or ".sol" || SourcePlace.IsGuide(path))
         && !Path.IsPathRooted(path)
-        && SiteLinks.Refusal(sources.Root, path) is null;
+        && SiteLinks.Refusal(layout.Root, path) is null;
 }

@@ -1,25 +1,23 @@
 using System.Diagnostics;
 using System.IO.Pipes;
-using System.Text.Json.Serialization.Metadata;
 using System.Threading.Channels;
 using Workbook.Site.Running.Host;
 
 namespace Workbook.Site.Running;
 
 /// <summary>
-/// A cell process or a page process, seen from the program that started it: its requests, its
-/// reports and its end.
+/// A cell process, seen from the program that started it: its requests, its reports and its end.
 /// </summary>
-internal sealed class HostProcess<TRequest, TReport> : IAsyncDisposable
-    where TReport : class
+internal sealed class HostProcess : IAsyncDisposable
 {
     private readonly Process _process;
     private readonly string _mark;
     private ProcessTree? _killed;
-    private readonly MessagePipe<TRequest, TReport> _pipe;
-    private readonly Channel<TReport> _reports = Channel.CreateUnbounded<TReport>();
+    private readonly MessagePipe<HostRequest, HostReport> _pipe;
+    private readonly Channel<HostReport> _reports = Channel.CreateUnbounded<HostReport>();
 
-    private HostProcess(Process process, string mark, MessagePipe<TRequest, TReport> pipe, Action<bool, string> print)
+    private HostProcess(
+        Process process, string mark, MessagePipe<HostRequest, HostReport> pipe, Action<bool, string> print)
     {
         _process = process;
         _mark = mark;
@@ -32,7 +30,7 @@ internal sealed class HostProcess<TRequest, TReport> : IAsyncDisposable
     /// <summary>
     /// The process's reports, in order. The channel completes when the process has ended.
     /// </summary>
-    internal ChannelReader<TReport> Reports => _reports.Reader;
+    internal ChannelReader<HostReport> Reports => _reports.Reader;
 
     /// <summary>
     /// The standard output that bypasses .NET's console: from native code, and from programs that
@@ -43,7 +41,6 @@ internal sealed class HostProcess<TRequest, TReport> : IAsyncDisposable
     /// <summary>The same for standard error.</summary>
     internal NativeOutput Errors { get; }
 
-    /// <param name="json">The JSON form of the messages in both directions.</param>
     /// <param name="folder">The notebook's folder, which becomes the working directory.</param>
     /// <param name="options">The limits.</param>
     /// <param name="print">
@@ -51,27 +48,21 @@ internal sealed class HostProcess<TRequest, TReport> : IAsyncDisposable
     /// thread.
     /// </param>
     /// <param name="cancellationToken">Cancels the start.</param>
-    /// <param name="command">The kind of process: <see cref="HostStart.RunCells"/> or
-    /// <see cref="HostStart.LayOutPages"/>.</param>
-    internal static async Task<HostProcess<TRequest, TReport>> StartAsync(
-        (JsonTypeInfo<TRequest> Request, JsonTypeInfo<TReport> Report) json,
-        string folder,
-        RunOptions options,
-        Action<bool, string> print,
-        CancellationToken cancellationToken,
-        string command = HostStart.RunCells)
+    internal static async Task<HostProcess> StartAsync(
+        string folder, RunOptions options, Action<bool, string> print, CancellationToken cancellationToken)
     {
         var name = $"workbook-{Guid.NewGuid():N}"[..24];
         var server = Listen(name);
         Process? process = null;
         try
         {
-            process = Process.Start(HostStart.StartInfo(command, name, folder, options))
+            process = Process.Start(HostStart.StartInfo(name, folder, options))
                 ?? throw new InvalidOperationException("the process was not started");
             // A cell that reads the console gets end of input, and does not wait forever.
             process.StandardInput.Close();
             await ConnectAsync(server, process, options.StartTimeout, cancellationToken);
-            return new(process, name, new(server, json.Request, json.Report), print);
+            var json = ProtocolJson.Default;
+            return new(process, name, new(server, json.HostRequest, json.HostReport), print);
         }
         catch (Exception error)
         {
@@ -112,7 +103,7 @@ internal sealed class HostProcess<TRequest, TReport> : IAsyncDisposable
     /// <summary>
     /// Sends a request. If the process is gone, the end of its reports shows that.
     /// </summary>
-    internal void Ask(TRequest request)
+    internal void Ask(HostRequest request)
     {
         try
         {
@@ -139,19 +130,6 @@ internal sealed class HostProcess<TRequest, TReport> : IAsyncDisposable
     {
         await _process.WaitForExitAsync();
         return _process.ExitCode;
-    }
-
-    /// <summary>The processor time that it has used; zero when it has ended.</summary>
-    internal TimeSpan ProcessorTime()
-    {
-        try
-        {
-            return _process.TotalProcessorTime;
-        }
-        catch (Exception error) when (error is InvalidOperationException or System.ComponentModel.Win32Exception)
-        {
-            return TimeSpan.Zero;
-        }
     }
 
     /// <summary>The process and all that it has started, as they are now.</summary>

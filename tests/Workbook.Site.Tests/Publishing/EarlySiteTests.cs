@@ -142,8 +142,7 @@ public sealed class EarlySiteTests : IDisposable
         var cache = new ContentCache(Path.Combine(_repository.Root, "cache"), ignoresOldEntries: false);
         var texts = new CourseTexts(
             _repository.Root, CourseText.None, CourseText.None, CourseText.None, CourseText.None, null);
-        var writer = new PageWriter(
-            folder.Path, cache, new(TimeSpan.FromMinutes(1)), new(_repository.Root, Guid.NewGuid()), texts);
+        var writer = new PageWriter(folder.Path, cache, new PageLayout(_repository.Root, null), texts);
         var lectures = Array.ConvertAll(Names, name => new RenderedLecture(
             name, LectureReader.CardOfBroken(name), null, () => Notebook(name), [], false, TimeSpan.Zero));
         var site = new EarlySite(writer, new ScriptStore(_repository.Root), lectures, runsCells: true);

@@ -41,7 +41,7 @@ public sealed partial class InterruptTests : IDisposable
         {
             Write(++version, running: 2);
             var mark = Guid.NewGuid().ToString();
-            using var program = CommandLine.Start(_repository.Root, mark, "render", "--report", "report.json");
+            using var program = CommandLine.Start(_repository.Root, mark, "render");
             var end = CommandLine.EndAsync(program);
             await Task.WhenAny(end, Task.Delay(wait, TestContext.Current.CancellationToken));
             CommandLine.Signal(program, signal);
@@ -89,18 +89,17 @@ public sealed partial class InterruptTests : IDisposable
     }
 
     [Fact]
-    public async Task An_interrupted_render_says_so_in_its_report()
+    public async Task An_interrupted_render_says_so()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Uses Unix signals.");
         _repository.Add("01-one", (Code("one", "1"), null));
         _repository.Add(
             "02-long", (Code("long", "System.IO.File.WriteAllText(\"../begun\", \"\");\nwhile (true) { }"), null));
-        using var program = CommandLine.Start(_repository.Root, "", "render", "--jobs", "2", "--report", "report.json");
+        using var program = CommandLine.Start(_repository.Root, "", "render", "--jobs", "2");
         Assert.StartsWith("Open ", await program.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken));
         Assert.StartsWith(
             "[1/2] 01-one  1 cell, ",
             await program.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken));
-        Assert.Contains("\"outcome\": \"unfinished\"", Report(), StringComparison.Ordinal);
         while (!File.Exists(Path.Combine(_repository.Root, "begun")))
             await Task.Delay(20, TestContext.Current.CancellationToken);
 
@@ -108,11 +107,7 @@ public sealed partial class InterruptTests : IDisposable
         var (exitCode, _, errors) = await CommandLine.EndAsync(program);
 
         Assert.Equal((130, "Interrupted; the site is unfinished. Render again to finish it.\n"), (exitCode, errors));
-        Assert.Contains("\"outcome\": \"interrupted\"", Report(), StringComparison.Ordinal);
-        Assert.Contains("\"name\": \"01-one\"", Report(), StringComparison.Ordinal);
     }
-
-    private string Report() => File.ReadAllText(Path.Combine(_repository.Root, "report.json"));
 
     /// <summary>
     /// The first notebooks have a cell to run; the others have none, and are ready at once.

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Tests.Running;
@@ -65,13 +64,11 @@ public sealed class RenderCommandTests : IDisposable
         {
             _repository.Write("lib/Workbook.Browser/why", reason);
 
-            var (exitCode, lines, errors) = await RunAsync("render", "--report", "report.json");
+            var (exitCode, lines, errors) = await RunAsync("render");
 
             Assert.Equal((1, "1 notebook, 0 cells, 1 failed"), (exitCode, lines[^1]));
             Assert.StartsWith("The pages have no live stages or cells", errors);
             Assert.Contains($"(NU1301: {reason})", errors);
-            var report = JsonNode.Parse(File.ReadAllText(Path.Combine(_repository.Root, "report.json")))!;
-            Assert.Equal(("failed", errors), ((string?)report["outcome"], (string?)report["message"]));
         }
     }
 

@@ -25,13 +25,10 @@ public sealed class CommandPathsTests : IDisposable
     [Fact]
     public async Task No_command_writes_over_a_file_that_it_did_not_make()
     {
-        var source = _repository.Write("work.cs", "years of work");
         var page = _repository.Write("work.html", "<!DOCTYPE html>\n<html lang=\"en\">years of work</html>\n");
         var before = Files();
 
         await Task.WhenAll(
-            RefusedAsync("render", "--report", _notebook),
-            RefusedAsync("render", "--report", source),
             RefusedAsync("render", "--output", _notebook),
             RefusedAsync("check", _history, "--html", page),
             RefusedAsync("check", _history, "--html", _notebook));
@@ -42,7 +39,6 @@ public sealed class CommandPathsTests : IDisposable
     [Fact]
     public Task An_empty_name_is_refused_with_a_sentence() => Task.WhenAll(
         RefusedAsync("render", "--output", ""),
-        RefusedAsync("render", "--report="),
         RefusedAsync("serve", "--output", ""),
         RefusedAsync("run", ""),
         RefusedAsync("check", ""),

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Workbook.Site.Tests.Running;
 using Xunit;
 using static Workbook.Site.Tests.Pages.Samples;
@@ -6,16 +5,16 @@ using static Workbook.Site.Tests.Pages.Samples;
 namespace Workbook.Site.Tests.Publishing;
 
 /// <summary>
-/// The results of <c>render</c> for other programs: its report, its exit code and its refusals.
+/// The results of <c>render</c> for other programs: its errors, its exit code and its refusals.
 /// </summary>
-public sealed class RenderReportTests : IDisposable
+public sealed class RenderFailureTests : IDisposable
 {
     private readonly SmallRepository _repository = new();
 
     public void Dispose() => _repository.Dispose();
 
     [Fact]
-    public async Task A_report_tells_of_each_cell_also_when_some_failed_and_when_nothing_had_changed()
+    public async Task Each_failure_gets_one_line_also_when_nothing_has_changed()
     {
         _repository.Add("01-well", (Text("# Well"), null), (Code("sum", "1 + 1"), null));
         _repository.Add(
@@ -26,66 +25,20 @@ public sealed class RenderReportTests : IDisposable
             (Code("never", "1"), null));
         _repository.Write("notebooks/03-broken.ipynb", "{");
 
-        foreach (var isUnchanged in (bool[])[false, true])
+        for (var render = 0; render < 2; render++)
         {
-            var (exitCode, _, errors) =
-                await CommandLine.RunAsync(_repository.Root, "render", "--report", "report.json");
-            var report = Report();
+            var (exitCode, output, errors) = await CommandLine.RunAsync(_repository.Root, "render");
 
-            Assert.Equal((1, "failed", 2), (exitCode, (string)report["outcome"]!, (int)report["version"]!));
-            Assert.Equal("site", (string)report["site"]!);
-            Assert.Equal(
-                ["01-well", "02-ill", "03-broken"],
-                report["notebooks"]!.AsArray().Select(notebook => (string)notebook!["name"]!));
-            Assert.Equal((isUnchanged, "succeeded"), ((bool)report["notebooks"]![0]!["fromCache"]!,
-                (string)report["notebooks"]![0]!["cells"]![0]!["outcome"]!));
-            Assert.Equal(
-                [(1, "boom", "failed"), (2, "exit", "failed"), (3, "never", "notRun")],
-                report["notebooks"]![1]!["cells"]!.AsArray()
-                    .Select(cell => ((int)cell!["number"]!, (string)cell["id"]!, (string)cell["outcome"]!)));
-            Assert.All(
-                report["notebooks"]![1]!["cells"]!.AsArray(), cell => Assert.True((double)cell!["seconds"]! >= 0));
-            var failures = report["notebooks"]!.AsArray()
-                .SelectMany(notebook => notebook!["failures"]!.AsArray().Select(failure => (string)failure!))
-                .ToArray();
-            Assert.Equal(
-                [
-                    "02-ill.ipynb, cell 1: Exception: <no> (at cell 1, line 1)",
-                    "02-ill.ipynb, cell 2: The cell ended the process with Environment.Exit(0).",
-                ], failures[..2]);
-            Assert.Equal(string.Join('\n', failures) + "\n", errors);
+            Assert.Equal(1, exitCode);
+            Assert.EndsWith("3 notebooks, 4 cells, 3 failed\n", output);
+            Assert.Collection(
+                errors.TrimEnd().Split('\n'),
+                line => Assert.Equal("02-ill.ipynb, cell 1: Exception: <no> (at cell 1, line 1)", line),
+                line =>
+                    Assert.Equal("02-ill.ipynb, cell 2: The cell ended the process with Environment.Exit(0).", line),
+                line => Assert.Contains("03-broken.ipynb is not JSON", line));
             Assert.Contains("&lt;no&gt;", _repository.ReadSite("02-ill.html"));
-            Assert.Equal(
-                """{"notebooks":3,"unchanged":N,"cells":4,"succeeded":1,"failed":2,"skipped":0,"notRun":1,"failures":3}"""
-                    .Replace("N", isUnchanged ? "1" : "0", StringComparison.Ordinal),
-                report["totals"]!.ToJsonString());
         }
-    }
-
-    [Fact]
-    public async Task A_render_that_was_not_tried_says_so_in_its_report()
-    {
-        var (exitCode, _, errors) = await CommandLine.RunAsync(_repository.Root, "render", "--report", "report.json");
-
-        Assert.Equal((2, "notTried"), (exitCode, (string)Report()["outcome"]!));
-        Assert.Equal(errors.TrimEnd(), (string)Report()["message"]!);
-        Assert.Null(Report()["site"]);
-    }
-
-    [Theory]
-    [InlineData("/dev/full", "No space left on device")]
-    [InlineData("no/such/folder/report.json", "Could not find a part of the path")]
-    [InlineData("notebooks", "which is not a file")]
-    public async Task A_report_that_cannot_be_written_is_refused_before_anything_is_run(string file, string reason)
-    {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "Writes to a device of Unix.");
-        _repository.Add("01-well", (Text("# Well"), null));
-
-        var (exitCode, output, errors) = await CommandLine.RunAsync(_repository.Root, "render", "--report", file);
-
-        Assert.Equal((2, ""), (exitCode, output));
-        Assert.Matches($@"^The report .*{reason}.*--report\.\n$", errors);
-        Assert.False(Directory.Exists(_repository.Site));
     }
 
     [Theory]
@@ -161,6 +114,4 @@ public sealed class RenderReportTests : IDisposable
         Assert.DoesNotContain("<img src=x", page, StringComparison.Ordinal);
         Assert.DoesNotContain(page, letter => letter is '\u001b' or '\u0007' or '\u0001');
     }
-
-    private JsonNode Report() => JsonNode.Parse(File.ReadAllText(Path.Combine(_repository.Root, "report.json")))!;
 }

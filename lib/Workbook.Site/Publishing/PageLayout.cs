@@ -1,0 +1,48 @@
+using Workbook.Site.Notebooks;
+using Workbook.Site.Pages;
+using Workbook.Site.Sources;
+
+namespace Workbook.Site.Publishing;
+
+/// <summary>
+/// Lays out the pages of notebooks and source files, on any thread. It reads each source only once,
+/// so it serves only one render.
+/// </summary>
+/// <param name="root">The repository's folder.</param>
+/// <param name="glossary">The terms that a notebook's text links to; null for none.</param>
+internal sealed class PageLayout(string root, Glossary? glossary)
+{
+    private readonly SourceLinks _links = new(root);
+    private readonly SourceReader _sources = new(root);
+    private readonly Lazy<GlossaryWords?> _words = new(() => glossary is null ? null : new(glossary));
+
+    /// <summary>The repository's folder.</summary>
+    public string Root { get; } = root;
+
+    /// <summary>A notebook's page.</summary>
+    public async Task<LaidOutPage> OfLectureAsync(SiteMap site, LectureCard card, Notebook notebook, NotebookRun run)
+    {
+        var page = LectureReader.Page(card, notebook, run, Names(site), _links, _words.Value);
+        return new LaidOutPage(await PageRenderer.RenderAsync(site, page), page.Search, page.Mentions)
+        {
+            Scripts = page.Scripts,
+            Links = page.Links,
+        };
+    }
+
+    /// <summary>The page of a source file or a guide.</summary>
+    /// <param name="site">The information about the whole site.</param>
+    /// <param name="path">The file, from the repository's folder on.</param>
+    /// <param name="code">Its text.</param>
+    /// <param name="users">The lectures that link to it.</param>
+    public async Task<LaidOutPage> OfSourceAsync(
+        SiteMap site, string path, string code, IReadOnlyList<LectureCard> users)
+    {
+        var page = SourcePlace.IsGuide(path) ? GuideReader.Read(path, code, Names(site))
+            : Path.GetExtension(path) == ".cs" ? _sources.Read(path, code)
+            : SourcePage.Plain(path, code);
+        return new LaidOutPage(await PageRenderer.RenderSourceAsync(site, page, users), page.Search, []);
+    }
+
+    private static IEnumerable<string> Names(SiteMap site) => site.Lectures.Select(card => card.Name);
+}
