@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Runtime.CompilerServices;
 using Workbook.Sim;
 
 namespace Workbook.Labs;
@@ -25,12 +24,12 @@ public static class Lab1
     };
 
     /// <summary>All seven tests.</summary>
-    public static LabPart<LabMapReduce> All { get; } = new("1", nameof(Lab1), LabMapReduce.Library,
+    public static LabPart<LabMapReduce> All { get; } = new("1", "Lab1.All", LabMapReduce.Library,
     [
-        Script(nameof(TestWordCount), "the word counts match the sequential program's", WordCount, Finish),
-        Script(nameof(TestIndexer), "the index lists the right files for each word", Index, Finish),
+        Script("TestWordCount", "the word counts match the sequential program's", WordCount, Finish),
+        Script("TestIndexer", "the index lists the right files for each word", Index, Finish),
         Script(
-            nameof(TestMapParallelism),
+            "TestMapParallelism",
             "several workers map at the same time",
             WordCount with { MapTakes = Delay.Constant(1.Seconds()) },
             async harness =>
@@ -38,14 +37,14 @@ public static class Lab1
                 await Finish(harness);
                 harness.CheckParallel(isMap: true);
             }),
-        Script(nameof(TestReduceParallelism), "several workers reduce at the same time", SlowReduce, async harness =>
+        Script("TestReduceParallelism", "several workers reduce at the same time", SlowReduce, async harness =>
         {
             await Finish(harness);
             harness.CheckParallel(isMap: false);
         }),
-        Script(nameof(TestJobCount), "while all workers live, each file is mapped once", SlowMap, JobCount),
+        Script("TestJobCount", "while all workers live, each file is mapped once", SlowMap, JobCount),
         Script(
-            nameof(TestEarlyExit),
+            "TestEarlyExit",
             "all workers exit, but only after the output is complete",
             SlowReduce,
             async harness =>
@@ -54,55 +53,11 @@ public static class Lab1
                 await harness.CheckExits();
             }),
         Script(
-            nameof(TestCrash),
+            "TestCrash",
             "workers crash or stall, and the output is still right",
             Index with { Crashes = 0.1 },
             harness => harness.Finish(110.Seconds())),
     ]);
-
-    /// <summary>The word counts match the sequential program's.</summary>
-    /// <param name="seed">Decides the run.</param>
-    /// <param name="parts">Coordinator and worker; the library's own when left out.</param>
-    /// <param name="expression">The parts, as they were written; the compiler fills it in.</param>
-    public static LabRun TestWordCount(
-        ulong seed, LabMapReduce? parts = null, [CallerArgumentExpression(nameof(parts))] string expression = "") =>
-        Play(seed, parts, expression);
-
-    /// <summary>The index lists the right files for each word.</summary>
-    /// <inheritdoc cref="TestWordCount" path="/param"/>
-    public static LabRun TestIndexer(
-        ulong seed, LabMapReduce? parts = null, [CallerArgumentExpression(nameof(parts))] string expression = "") =>
-        Play(seed, parts, expression);
-
-    /// <summary>Several workers map at the same time.</summary>
-    /// <inheritdoc cref="TestWordCount" path="/param"/>
-    public static LabRun TestMapParallelism(
-        ulong seed, LabMapReduce? parts = null, [CallerArgumentExpression(nameof(parts))] string expression = "") =>
-        Play(seed, parts, expression);
-
-    /// <summary>Several workers reduce at the same time.</summary>
-    /// <inheritdoc cref="TestWordCount" path="/param"/>
-    public static LabRun TestReduceParallelism(
-        ulong seed, LabMapReduce? parts = null, [CallerArgumentExpression(nameof(parts))] string expression = "") =>
-        Play(seed, parts, expression);
-
-    /// <summary>While all workers live, each file is mapped once.</summary>
-    /// <inheritdoc cref="TestWordCount" path="/param"/>
-    public static LabRun TestJobCount(
-        ulong seed, LabMapReduce? parts = null, [CallerArgumentExpression(nameof(parts))] string expression = "") =>
-        Play(seed, parts, expression);
-
-    /// <summary>All workers exit, but only after the output is complete.</summary>
-    /// <inheritdoc cref="TestWordCount" path="/param"/>
-    public static LabRun TestEarlyExit(
-        ulong seed, LabMapReduce? parts = null, [CallerArgumentExpression(nameof(parts))] string expression = "") =>
-        Play(seed, parts, expression);
-
-    /// <summary>Workers crash or stall, and the output is still right.</summary>
-    /// <inheritdoc cref="TestWordCount" path="/param"/>
-    public static LabRun TestCrash(
-        ulong seed, LabMapReduce? parts = null, [CallerArgumentExpression(nameof(parts))] string expression = "") =>
-        Play(seed, parts, expression);
 
     private static Task Finish(MapReduceHarness harness) => harness.Finish(45.Seconds());
 
@@ -119,8 +74,4 @@ public static class Lab1
     private static LabScript<LabMapReduce> Script(
         string name, string asks, LabApp app, Func<MapReduceHarness, Task> script) =>
         new(name, asks, (setting, parts) => new MapReduceHarness(setting, parts, app, script));
-
-    private static LabRun Play(
-        ulong seed, LabMapReduce? parts, string expression, [CallerMemberName] string test = "") =>
-        All.Test(test, parts, expression).Run(seed);
 }

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Workbook.Raft;
 using Workbook.Sim;
 
@@ -10,68 +9,33 @@ public static partial class Lab2
     private static LabScript<Func<IReadOnlyList<NodeId>, RaftPeer>>[] PartA =>
     [
         Script(
-            nameof(TestInitialElection),
+            "TestInitialElection",
             "one leader is elected, and it keeps its term",
             3,
             InitialElection,
             agrees: false),
         Script(
-            nameof(TestReElection),
+            "TestReElection",
             "a cut-off leader is replaced, and only a majority can elect a leader",
             3,
             ReElection,
             agrees: false),
         Script(
-            nameof(TestManyElections),
+            "TestManyElections",
             "7 servers, ten rounds with 3 of them cut off: always one leader",
             7,
             ManyElections,
             agrees: false),
-        Script(nameof(TestLateVotes), "votes that arrive a term too late elect nobody", 3, LateVotes, agrees: false),
+        Script("TestLateVotes", "votes that arrive a term too late elect nobody", 3, LateVotes, agrees: false),
         Script(
-            nameof(TestOldRequests),
+            "TestOldRequests",
             "refused requests do not put off an election",
             5,
             OldRequests,
             agrees: false),
-        Script(nameof(TestEarlierVotes), "votes of different terms do not add up", 5, EarlierVotes, agrees: false),
-        Script(nameof(TestLateCandidate), "a vote lasts for its whole term", 5, LateCandidate, agrees: false),
+        Script("TestEarlierVotes", "votes of different terms do not add up", 5, EarlierVotes, agrees: false),
+        Script("TestLateCandidate", "a vote lasts for its whole term", 5, LateCandidate, agrees: false),
     ];
-
-    /// <summary>
-    /// Checks that there is one leader, that the servers agree on the term, and that no election
-    /// starts while nothing fails.
-    /// </summary>
-    /// <inheritdoc cref="TestReElection" path="/param"/>
-    public static LabRun TestInitialElection(
-        ulong seed,
-        Func<IReadOnlyList<NodeId>, RaftPeer>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(A, seed, make, expression);
-
-    /// <summary>
-    /// A new leader when the old one is cut off; it steps down on its return; none without a
-    /// majority.
-    /// </summary>
-    /// <param name="seed">The seed of the run.</param>
-    /// <param name="make">Makes one server, given the names of the group; the library's own when
-    /// left out.</param>
-    /// <param name="expression">
-    /// The source text of the argument that makes the servers; the compiler fills it in.
-    /// </param>
-    public static LabRun TestReElection(
-        ulong seed,
-        Func<IReadOnlyList<NodeId>, RaftPeer>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(A, seed, make, expression);
-
-    /// <summary>Seven servers; in each of ten rounds three are cut off.</summary>
-    /// <inheritdoc cref="TestReElection" path="/param"/>
-    public static LabRun TestManyElections(
-        ulong seed,
-        Func<IReadOnlyList<NodeId>, RaftPeer>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(A, seed, make, expression);
 
     private static async Task InitialElection(RaftHarness harness)
     {

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Workbook.Raft;
 using Workbook.Sim;
 
@@ -12,111 +11,51 @@ public static partial class Lab2
     private static LabScript<Func<IReadOnlyList<NodeId>, RaftPeer>>[] PartD =>
     [
         Script(
-            nameof(TestSnapshotBasic),
+            "TestSnapshotBasic",
             "the log stays short",
             3,
             harness => Snapshots(harness, isCutOff: false, isCrashed: false),
             snapshots: true),
         Script(
-            nameof(TestSnapshotInstall),
+            "TestSnapshotInstall",
             "a server that was cut off gets a snapshot",
             3,
             harness => Snapshots(harness, isCutOff: true, isCrashed: false),
             snapshots: true),
-        Script(nameof(TestSnapshotInstallUnreliable), "the same over a network that loses one message in ten", 3,
+        Script("TestSnapshotInstallUnreliable", "the same over a network that loses one message in ten", 3,
             harness => Snapshots(harness, isCutOff: true, isCrashed: false, Harness.Unreliable), snapshots: true),
         Script(
-            nameof(TestSnapshotInstallCrash),
+            "TestSnapshotInstallCrash",
             "a server that had crashed gets a snapshot",
             3,
             harness => Snapshots(harness, isCutOff: false, isCrashed: true),
             snapshots: true),
-        Script(nameof(TestSnapshotInstallUnCrash), "the same over a network that loses one message in ten", 3,
+        Script("TestSnapshotInstallUnCrash", "the same over a network that loses one message in ten", 3,
             harness => Snapshots(harness, isCutOff: false, isCrashed: true, Harness.Unreliable), snapshots: true),
         Script(
-            nameof(TestSnapshotAllCrash),
+            "TestSnapshotAllCrash",
             "all crash and come back from snapshot and log",
             3,
             SnapshotAllCrash,
             snapshots: true),
         Script(
-            nameof(TestSnapshotInit),
+            "TestSnapshotInit",
             "a snapshot survives two restarts in a row",
             3,
             SnapshotInit,
             snapshots: true),
-        Script(nameof(TestSnapshotLate), "a late snapshot undoes nothing", 3, SnapshotLate, snapshots: true),
-        Script(nameof(TestSnapshotVote), "an empty log ends where its snapshot ends", 3, SnapshotVote, snapshots: true),
-        Script(nameof(TestSnapshotOverlap), "late entries overlap a snapshot", 3, SnapshotOverlap, snapshots: true),
-        Script(nameof(TestSnapshotBehindLog), "the entries after an installed snapshot are kept", 3,
+        Script("TestSnapshotLate", "a late snapshot undoes nothing", 3, SnapshotLate, snapshots: true),
+        Script("TestSnapshotVote", "an empty log ends where its snapshot ends", 3, SnapshotVote, snapshots: true),
+        Script("TestSnapshotOverlap", "late entries overlap a snapshot", 3, SnapshotOverlap, snapshots: true),
+        Script("TestSnapshotBehindLog", "the entries after an installed snapshot are kept", 3,
             harness => SnapshotBehind(harness, isApplied: false), snapshots: true),
-        Script(nameof(TestSnapshotBehindState), "a snapshot of what is already applied is ignored", 3,
+        Script("TestSnapshotBehindState", "a snapshot of what is already applied is ignored", 3,
             harness => SnapshotBehind(harness, isApplied: true), snapshots: true),
-        Script(nameof(TestSnapshotRelay), "an installed snapshot can be sent on", 5, SnapshotRelay, snapshots: true),
-        Script(nameof(TestSnapshotTerm), "a snapshot has the term of its last entry", 3, SnapshotTerm, snapshots: true),
-        Script(nameof(TestSnapshotLateReply), "a late reply confirms only the snapshot that was sent", 3,
+        Script("TestSnapshotRelay", "an installed snapshot can be sent on", 5, SnapshotRelay, snapshots: true),
+        Script("TestSnapshotTerm", "a snapshot has the term of its last entry", 3, SnapshotTerm, snapshots: true),
+        Script("TestSnapshotLateReply", "a late reply confirms only the snapshot that was sent", 3,
             SnapshotLateReply, snapshots: true),
     ];
-
-    /// <summary>The log stays short.</summary>
-    /// <inheritdoc cref="TestReElection" path="/param"/>
-    public static LabRun TestSnapshotBasic(
-        ulong seed,
-        Func<IReadOnlyList<NodeId>, RaftPeer>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(D, seed, make, expression);
-
-    /// <summary>A server that was cut off gets a snapshot.</summary>
-    /// <inheritdoc cref="TestReElection" path="/param"/>
-    public static LabRun TestSnapshotInstall(
-        ulong seed,
-        Func<IReadOnlyList<NodeId>, RaftPeer>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(D, seed, make, expression);
-
-    /// <summary>The same over a network that loses one message in ten.</summary>
-    /// <inheritdoc cref="TestReElection" path="/param"/>
-    public static LabRun TestSnapshotInstallUnreliable(
-        ulong seed,
-        Func<IReadOnlyList<NodeId>, RaftPeer>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(D, seed, make, expression);
-
-    /// <summary>A server that had crashed gets a snapshot.</summary>
-    /// <inheritdoc cref="TestReElection" path="/param"/>
-    public static LabRun TestSnapshotInstallCrash(
-        ulong seed,
-        Func<IReadOnlyList<NodeId>, RaftPeer>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(D, seed, make, expression);
-
-    /// <summary>
-    /// A server that had crashed gets a snapshot, over a network that loses one message in ten.
-    /// </summary>
-    /// <inheritdoc cref="TestReElection" path="/param"/>
-    public static LabRun TestSnapshotInstallUnCrash(
-        ulong seed,
-        Func<IReadOnlyList<NodeId>, RaftPeer>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(D, seed, make, expression);
-
-    /// <summary>All crash and come back from snapshot and log.</summary>
-    /// <inheritdoc cref="TestReElection" path="/param"/>
-    public static LabRun TestSnapshotAllCrash(
-        ulong seed,
-        Func<IReadOnlyList<NodeId>, RaftPeer>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(D, seed, make, expression);
-
-    /// <summary>
-    /// A snapshot that was read at a restart is still on the disk at the next one.
-    /// </summary>
-    /// <inheritdoc cref="TestReElection" path="/param"/>
-    public static LabRun TestSnapshotInit(
-        ulong seed,
-        Func<IReadOnlyList<NodeId>, RaftPeer>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(D, seed, make, expression);
 
     private static async Task Snapshots(
         RaftHarness harness, bool isCutOff, bool isCrashed, NetworkOptions? network = null)

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Workbook.Raft;
 using Workbook.Sim;
 using static Workbook.Labs.ScriptedNetwork;
@@ -10,54 +9,6 @@ namespace Workbook.Labs;
 /// </summary>
 public static partial class Lab2
 {
-    /// <summary>Votes arrive when their candidate has already begun its next election.</summary>
-    /// <inheritdoc cref="TestReElection" path="/param"/>
-    public static LabRun TestLateVotes(
-        ulong seed,
-        Func<IReadOnlyList<NodeId>, RaftPeer>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(A, seed, make, expression);
-
-    /// <summary>Refused requests keep arriving, and must not put off an election.</summary>
-    /// <inheritdoc cref="TestReElection" path="/param"/>
-    public static LabRun TestOldRequests(
-        ulong seed,
-        Func<IReadOnlyList<NodeId>, RaftPeer>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(A, seed, make, expression);
-
-    /// <summary>An old AppendEntries arrives after the follower has stored more.</summary>
-    /// <inheritdoc cref="TestReElection" path="/param"/>
-    public static LabRun TestLateAppend(
-        ulong seed,
-        Func<IReadOnlyList<NodeId>, RaftPeer>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(B, seed, make, expression);
-
-    /// <summary>A voter restarts between the requests of two candidates of one term.</summary>
-    /// <inheritdoc cref="TestReElection" path="/param"/>
-    public static LabRun TestPersistVote(
-        ulong seed,
-        Func<IReadOnlyList<NodeId>, RaftPeer>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(C, seed, make, expression);
-
-    /// <summary>An entry of an earlier term reaches a majority, and is then overwritten.</summary>
-    /// <inheritdoc cref="TestReElection" path="/param"/>
-    public static LabRun TestOldTermCommit(
-        ulong seed,
-        Func<IReadOnlyList<NodeId>, RaftPeer>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(C, seed, make, expression);
-
-    /// <summary>A snapshot arrives again after the follower has applied more.</summary>
-    /// <inheritdoc cref="TestReElection" path="/param"/>
-    public static LabRun TestSnapshotLate(
-        ulong seed,
-        Func<IReadOnlyList<NodeId>, RaftPeer>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(D, seed, make, expression);
-
     private static async Task LateVotes(RaftHarness harness)
     {
         foreach (var _ in harness.Rounds(2))
@@ -158,38 +109,6 @@ public static partial class Lab2
     }
 
     // Tests of the state that lasts for exactly one term.
-
-    /// <summary>A candidate gets one vote per term, which must never add up.</summary>
-    /// <inheritdoc cref="TestReElection" path="/param"/>
-    public static LabRun TestEarlierVotes(
-        ulong seed,
-        Func<IReadOnlyList<NodeId>, RaftPeer>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(A, seed, make, expression);
-
-    /// <summary>A rival asks for votes after the voters have heard from the winner.</summary>
-    /// <inheritdoc cref="TestReElection" path="/param"/>
-    public static LabRun TestLateCandidate(
-        ulong seed,
-        Func<IReadOnlyList<NodeId>, RaftPeer>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(A, seed, make, expression);
-
-    /// <summary>A leader is elected again, after its entries have been overwritten.</summary>
-    /// <inheritdoc cref="TestReElection" path="/param"/>
-    public static LabRun TestLeadsAgain(
-        ulong seed,
-        Func<IReadOnlyList<NodeId>, RaftPeer>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(B, seed, make, expression);
-
-    /// <summary>The same, and replies from the leader's first term arrive in its second.</summary>
-    /// <inheritdoc cref="TestReElection" path="/param"/>
-    public static LabRun TestLateReplies(
-        ulong seed,
-        Func<IReadOnlyList<NodeId>, RaftPeer>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(B, seed, make, expression);
 
     private static async Task EarlierVotes(RaftHarness harness)
     {

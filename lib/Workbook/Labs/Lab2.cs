@@ -9,22 +9,22 @@ namespace Workbook.Labs;
 /// on <see cref="RaftServer"/>, or on your own subclass of <see cref="RaftPeer"/>.
 /// </summary>
 /// <example><code>
-/// Lab2.A.Run(servers => new MyRaft(servers))               // the tests of part 2A, 20 seeds each
-/// Lab2.TestReElection(7, servers => new MyRaft(servers))   // one of them, from one seed
+/// Lab2.A.Run(servers => new MyRaft(servers))                             // 20 seeds per test
+/// Lab2.A.Test("TestReElection", servers => new MyRaft(servers)).Run(7)   // one test, seed 7
 /// </code></example>
 public static partial class Lab2
 {
     /// <summary>Leader election.</summary>
-    public static LabPart<Func<IReadOnlyList<NodeId>, RaftPeer>> A { get; } = Part("2A", PartA);
+    public static LabPart<Func<IReadOnlyList<NodeId>, RaftPeer>> A { get; } = Part("2A", "Lab2.A", PartA);
 
     /// <summary>The log.</summary>
-    public static LabPart<Func<IReadOnlyList<NodeId>, RaftPeer>> B { get; } = Part("2B", PartB);
+    public static LabPart<Func<IReadOnlyList<NodeId>, RaftPeer>> B { get; } = Part("2B", "Lab2.B", PartB);
 
     /// <summary>Persistence, and networks that lose and reorder messages.</summary>
-    public static LabPart<Func<IReadOnlyList<NodeId>, RaftPeer>> C { get; } = Part("2C", PartC);
+    public static LabPart<Func<IReadOnlyList<NodeId>, RaftPeer>> C { get; } = Part("2C", "Lab2.C", PartC);
 
     /// <summary>Snapshots.</summary>
-    public static LabPart<Func<IReadOnlyList<NodeId>, RaftPeer>> D { get; } = Part("2D", PartD);
+    public static LabPart<Func<IReadOnlyList<NodeId>, RaftPeer>> D { get; } = Part("2D", "Lab2.D", PartD);
 
     /// <summary>Runs all tests of all parts, each from many seeds.</summary>
     /// <param name="make">Makes one server, given the names of the group; the library's own when
@@ -42,8 +42,8 @@ public static partial class Lab2
     internal static IReadOnlyList<LabPart<Func<IReadOnlyList<NodeId>, RaftPeer>>> Parts => [A, B, C, D];
 
     private static LabPart<Func<IReadOnlyList<NodeId>, RaftPeer>> Part(
-        string name, IReadOnlyList<LabScript<Func<IReadOnlyList<NodeId>, RaftPeer>>> scripts) =>
-        new(name, nameof(Lab2), Library, scripts);
+        string name, string code, IReadOnlyList<LabScript<Func<IReadOnlyList<NodeId>, RaftPeer>>> scripts) =>
+        new(name, code, Library, scripts);
 
     private static RaftServer Library(IReadOnlyList<NodeId> servers) => new(servers, RaftOptions.Lab);
 
@@ -63,11 +63,4 @@ public static partial class Lab2
         await script(harness);
         await harness.FinalAgreement();
     };
-
-    private static LabRun Play(
-        LabPart<Func<IReadOnlyList<NodeId>, RaftPeer>> part,
-        ulong seed,
-        Func<IReadOnlyList<NodeId>, RaftPeer>? make,
-        string expression,
-        [CallerMemberName] string test = "") => part.Test(test, make, expression).Run(seed);
 }

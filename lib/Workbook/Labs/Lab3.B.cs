@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace Workbook.Labs;
 
 /// <summary>Part 3B: a store with snapshots.</summary>
@@ -16,28 +14,28 @@ public static partial class Lab3
     private static LabScript<LabStore>[] PartB =>
     [
         Script(
-            nameof(TestSnapshotRPC),
+            "TestSnapshotRPC",
             "a server that was cut off gets a snapshot, and logs stay short",
             3,
             SnapshotRpc,
             MostLog),
-        Script(nameof(TestSnapshotSize), "snapshots are no larger than what the store holds", 3, SnapshotSize, MostLog),
-        Script(nameof(TestSpeed3B), "1,000 appends with snapshots, three per heartbeat interval", 3, Speed, MostLog),
+        Script("TestSnapshotSize", "snapshots are no larger than what the store holds", 3, SnapshotSize, MostLog),
+        Script("TestSpeed3B", "1,000 appends with snapshots, three per heartbeat interval", 3, Speed, MostLog),
         Script(
-            nameof(TestSnapshotRecover),
+            "TestSnapshotRecover",
             "all servers crash and come back from snapshots",
             new StoreLoad { Clients = 1, Crashes = true, MaxRaftState = MostLog }),
         Script(
-            nameof(TestSnapshotRecoverManyClients),
+            "TestSnapshotRecoverManyClients",
             "the same with 20 clients",
             new StoreLoad { Clients = 20, Crashes = true, MaxRaftState = MostLog }),
-        Script(nameof(TestSnapshotUnreliable), "five clients, and a network that loses one message in ten",
+        Script("TestSnapshotUnreliable", "five clients, and a network that loses one message in ten",
             new StoreLoad { Clients = 5, IsUnreliable = true, MaxRaftState = MostLog }),
         Script(
-            nameof(TestSnapshotUnreliableRecover),
+            "TestSnapshotUnreliableRecover",
             "the same with crashes",
             new StoreLoad { Clients = 5, IsUnreliable = true, Crashes = true, MaxRaftState = MostLog }),
-        Script(nameof(TestSnapshotUnreliableRecoverConcurrentPartition), "the same with crashes and partitions",
+        Script("TestSnapshotUnreliableRecoverConcurrentPartition", "the same with crashes and partitions",
             new StoreLoad
             {
                 Clients = 5,
@@ -47,7 +45,7 @@ public static partial class Lab3
                 MaxRaftState = MostLog,
             }),
         Script(
-            nameof(TestSnapshotUnreliableRecoverConcurrentPartitionLinearizable),
+            "TestSnapshotUnreliableRecoverConcurrentPartitionLinearizable",
             "the same with 7 servers and 15 clients who share their keys",
             new StoreLoad
             {
@@ -60,71 +58,12 @@ public static partial class Lab3
                 MaxRaftState = MostLog,
             }),
         Script(
-            nameof(TestSnapshotLateRetry),
+            "TestSnapshotLateRetry",
             "a retry arrives after all servers have restarted from snapshots",
             3,
             SnapshotLateRetry,
             maxRaftState: 1000),
     ];
-
-    /// <summary>A server that was cut off gets a snapshot, and logs stay short.</summary>
-    /// <inheritdoc cref="TestOnePartition" path="/param"/>
-    public static LabRun TestSnapshotRPC(
-        ulong seed, LabStore? store = null, [CallerArgumentExpression(nameof(store))] string expression = "") =>
-        Play(B, seed, store, expression);
-
-    /// <summary>Snapshots are no larger than what the store holds.</summary>
-    /// <inheritdoc cref="TestOnePartition" path="/param"/>
-    public static LabRun TestSnapshotSize(
-        ulong seed, LabStore? store = null, [CallerArgumentExpression(nameof(store))] string expression = "") =>
-        Play(B, seed, store, expression);
-
-    /// <summary>
-    /// <see cref="TestSpeed"/> with snapshots: in the labs, TestSpeed of part 3B.
-    /// </summary>
-    /// <inheritdoc cref="TestOnePartition" path="/param"/>
-    public static LabRun TestSpeed3B(
-        ulong seed, LabStore? store = null, [CallerArgumentExpression(nameof(store))] string expression = "") =>
-        Play(B, seed, store, expression);
-
-    /// <summary>One client; all servers crash and come back from snapshots.</summary>
-    /// <inheritdoc cref="TestOnePartition" path="/param"/>
-    public static LabRun TestSnapshotRecover(
-        ulong seed, LabStore? store = null, [CallerArgumentExpression(nameof(store))] string expression = "") =>
-        Play(B, seed, store, expression);
-
-    /// <summary>Twenty clients; all servers crash and come back from snapshots.</summary>
-    /// <inheritdoc cref="TestOnePartition" path="/param"/>
-    public static LabRun TestSnapshotRecoverManyClients(
-        ulong seed, LabStore? store = null, [CallerArgumentExpression(nameof(store))] string expression = "") =>
-        Play(B, seed, store, expression);
-
-    /// <summary>Five clients over a network that loses one message in ten.</summary>
-    /// <inheritdoc cref="TestOnePartition" path="/param"/>
-    public static LabRun TestSnapshotUnreliable(
-        ulong seed, LabStore? store = null, [CallerArgumentExpression(nameof(store))] string expression = "") =>
-        Play(B, seed, store, expression);
-
-    /// <summary>The same, and all servers crash and come back from snapshots.</summary>
-    /// <inheritdoc cref="TestOnePartition" path="/param"/>
-    public static LabRun TestSnapshotUnreliableRecover(
-        ulong seed, LabStore? store = null, [CallerArgumentExpression(nameof(store))] string expression = "") =>
-        Play(B, seed, store, expression);
-
-    /// <summary>The same, and the servers are divided.</summary>
-    /// <inheritdoc cref="TestOnePartition" path="/param"/>
-    public static LabRun TestSnapshotUnreliableRecoverConcurrentPartition(
-        ulong seed, LabStore? store = null, [CallerArgumentExpression(nameof(store))] string expression = "") =>
-        Play(B, seed, store, expression);
-
-    /// <summary>
-    /// The same with 7 servers and 15 clients who share their keys: what they saw must be
-    /// linearizable.
-    /// </summary>
-    /// <inheritdoc cref="TestOnePartition" path="/param"/>
-    public static LabRun TestSnapshotUnreliableRecoverConcurrentPartitionLinearizable(
-        ulong seed, LabStore? store = null, [CallerArgumentExpression(nameof(store))] string expression = "") =>
-        Play(B, seed, store, expression);
 
     // The scripts of the tests that are more than a StoreLoad.
 

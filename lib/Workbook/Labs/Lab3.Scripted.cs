@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Workbook.Sim;
 
 namespace Workbook.Labs;
@@ -8,24 +7,6 @@ namespace Workbook.Labs;
 /// </summary>
 public static partial class Lab3
 {
-    /// <summary>A client waits at a deposed leader, whose entries are then overwritten.</summary>
-    /// <inheritdoc cref="TestOnePartition" path="/param"/>
-    public static LabRun TestOverwrittenEntry(
-        ulong seed, LabStore? store = null, [CallerArgumentExpression(nameof(store))] string expression = "") =>
-        Play(A, seed, store, expression);
-
-    /// <summary>The same, and the deposed leader is elected again.</summary>
-    /// <inheritdoc cref="TestOnePartition" path="/param"/>
-    public static LabRun TestOldWaiters(
-        ulong seed, LabStore? store = null, [CallerArgumentExpression(nameof(store))] string expression = "") =>
-        Play(A, seed, store, expression);
-
-    /// <summary>A retry arrives after all servers have restarted from their snapshots.</summary>
-    /// <inheritdoc cref="TestOnePartition" path="/param"/>
-    public static LabRun TestSnapshotLateRetry(
-        ulong seed, LabStore? store = null, [CallerArgumentExpression(nameof(store))] string expression = "") =>
-        Play(B, seed, store, expression);
-
     private static async Task OverwrittenEntry(StoreHarness harness)
     {
         var (waiter, writer) = (harness.NewClerk(), harness.NewClerk());

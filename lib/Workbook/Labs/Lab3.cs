@@ -8,16 +8,17 @@ namespace Workbook.Labs;
 /// <see cref="LabStore"/>.
 /// </summary>
 /// <example><code>
-/// Lab3.A.Run(new() { Server = most => new MyServer(most) })               // 20 seeds per test
-/// Lab3.TestOnePartition(7, new() { Server = most => new MyServer(most) }) // one test, one seed
+/// var mine = new LabStore { Server = most => new MyServer(most) };
+/// Lab3.A.Run(mine)                               // 20 seeds per test
+/// Lab3.A.Test("TestOnePartition", mine).Run(7)   // one test, seed 7
 /// </code></example>
 public static partial class Lab3
 {
     /// <summary>The store without snapshots.</summary>
-    public static LabPart<LabStore> A { get; } = Part("3A", PartA);
+    public static LabPart<LabStore> A { get; } = Part("3A", "Lab3.A", PartA);
 
     /// <summary>The store with snapshots.</summary>
-    public static LabPart<LabStore> B { get; } = Part("3B", PartB);
+    public static LabPart<LabStore> B { get; } = Part("3B", "Lab3.B", PartB);
 
     /// <summary>Runs all tests of both parts, each from many seeds.</summary>
     /// <param name="store">The store's parts; the library's own when left out.</param>
@@ -29,8 +30,8 @@ public static partial class Lab3
 
     internal static IReadOnlyList<LabPart<LabStore>> Parts => [A, B];
 
-    private static LabPart<LabStore> Part(string name, IReadOnlyList<LabScript<LabStore>> scripts) =>
-        new(name, nameof(Lab3), LabStore.Library, scripts);
+    private static LabPart<LabStore> Part(string name, string code, IReadOnlyList<LabScript<LabStore>> scripts) =>
+        new(name, code, LabStore.Library, scripts);
 
     private static LabScript<LabStore> Script(
         string name, string asks, int servers, Func<StoreHarness, Task> script, long? maxRaftState = null) =>
@@ -38,8 +39,4 @@ public static partial class Lab3
 
     private static LabScript<LabStore> Script(string name, string asks, StoreLoad load) =>
         Script(name, asks, load.Servers, load.Play, load.MaxRaftState);
-
-    private static LabRun Play(
-        LabPart<LabStore> part, ulong seed, LabStore? store, string expression, [CallerMemberName] string test = "") =>
-        part.Test(test, store, expression).Run(seed);
 }

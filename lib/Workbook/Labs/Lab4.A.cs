@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Workbook.ShardedKeyValue;
 
 namespace Workbook.Labs;
@@ -8,30 +7,10 @@ public static partial class Lab4
 {
     private static LabScript<LabShards>[] PartA =>
     [
-        Script(nameof(TestBasic), "all four requests work, and rebalancing moves as few shards as it can", 0, Basic),
-        Script(nameof(TestMulti), "the same with several groups in one request; all servers agree", 0, Multi),
-        Script(nameof(TestOldAdministrators), "a deposed leader confirms no lost change", 0, OldAdministrators),
+        Script("TestBasic", "all four requests work, and rebalancing moves as few shards as it can", 0, Basic),
+        Script("TestMulti", "the same with several groups in one request; all servers agree", 0, Multi),
+        Script("TestOldAdministrators", "a deposed leader confirms no lost change", 0, OldAdministrators),
     ];
-
-    /// <summary>
-    /// Groups join and leave, one by one and concurrently. Old configurations can be queried, and
-    /// as few shards as possible move.
-    /// </summary>
-    /// <param name="seed">Decides the run.</param>
-    /// <param name="shards">The store's parts; the library's own when left out.</param>
-    /// <param name="expression">The store, as it was written; the compiler fills it in.</param>
-    public static LabRun TestBasic(
-        ulong seed, LabShards? shards = null, [CallerArgumentExpression(nameof(shards))] string expression = "") =>
-        Play(A, seed, shards, expression);
-
-    /// <summary>
-    /// Several groups join or leave in one request; after the controller has lost its leader, the
-    /// others say the same.
-    /// </summary>
-    /// <inheritdoc cref="TestBasic" path="/param"/>
-    public static LabRun TestMulti(
-        ulong seed, LabShards? shards = null, [CallerArgumentExpression(nameof(shards))] string expression = "") =>
-        Play(A, seed, shards, expression);
 
     private static async Task Basic(ShardHarness harness)
     {

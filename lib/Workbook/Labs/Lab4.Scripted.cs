@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Workbook.Sim;
 
 namespace Workbook.Labs;
@@ -6,36 +5,6 @@ namespace Workbook.Labs;
 /// <summary>The tests that the course does not have: chance hardly ever finds their runs.</summary>
 public static partial class Lab4
 {
-    /// <summary>The messages of a move arrive again, after clients have written more.</summary>
-    /// <inheritdoc cref="TestJoinLeave" path="/param"/>
-    public static LabRun TestLateShards(
-        ulong seed, LabShards? shards = null, [CallerArgumentExpression(nameof(shards))] string expression = "") =>
-        Play(B, seed, shards, expression);
-
-    /// <summary>Administrators still wait when their deposed leader is elected again.</summary>
-    /// <inheritdoc cref="TestJoinLeave" path="/param"/>
-    public static LabRun TestOldAdministrators(
-        ulong seed, LabShards? shards = null, [CallerArgumentExpression(nameof(shards))] string expression = "") =>
-        Play(A, seed, shards, expression);
-
-    /// <summary>Clients still wait when their deposed leader is elected again.</summary>
-    /// <inheritdoc cref="TestJoinLeave" path="/param"/>
-    public static LabRun TestOldWaiters(
-        ulong seed, LabShards? shards = null, [CallerArgumentExpression(nameof(shards))] string expression = "") =>
-        Play(B, seed, shards, expression);
-
-    /// <summary>A retry arrives after a group has restarted from its snapshots.</summary>
-    /// <inheritdoc cref="TestJoinLeave" path="/param"/>
-    public static LabRun TestSnapshotLateRetry(
-        ulong seed, LabShards? shards = null, [CallerArgumentExpression(nameof(shards))] string expression = "") =>
-        Play(B, seed, shards, expression);
-
-    /// <summary>Two groups restart from their snapshots while shards are on their way.</summary>
-    /// <inheritdoc cref="TestJoinLeave" path="/param"/>
-    public static LabRun TestSnapshotMidMove(
-        ulong seed, LabShards? shards = null, [CallerArgumentExpression(nameof(shards))] string expression = "") =>
-        Play(B, seed, shards, expression);
-
     private static async Task OldAdministrators(ShardHarness harness)
     {
         var writer = harness.NewAdministrator();

@@ -9,21 +9,21 @@ namespace Workbook.Labs;
 /// </summary>
 /// <example><code>
 /// Lab4.A.Run(new() { Controller = () => new MyController() }) // 20 seeds per test
-/// Lab4.TestJoinLeave(7)                                       // one seed, the library's store
+/// Lab4.B.Test("TestJoinLeave").Run(7)                         // one seed, the library's store
 /// </code></example>
 public static partial class Lab4
 {
     /// <summary>The controller.</summary>
-    public static LabPart<LabShards> A { get; } = Part("4A", PartA);
+    public static LabPart<LabShards> A { get; } = Part("4A", "Lab4.A", PartA);
 
     /// <summary>The groups, and moving shards between them.</summary>
-    public static LabPart<LabShards> B { get; } = Part("4B", PartB);
+    public static LabPart<LabShards> B { get; } = Part("4B", "Lab4.B", PartB);
 
     /// <summary>
     /// The lab's optional challenges: moved shards are deleted, and unaffected shards are served
     /// during a move.
     /// </summary>
-    public static LabPart<LabShards> Challenges { get; } = Part("4B, challenges", PartChallenges);
+    public static LabPart<LabShards> Challenges { get; } = Part("4B, challenges", "Lab4.Challenges", PartChallenges);
 
     /// <summary>Runs all tests, each with many seeds.</summary>
     /// <param name="shards">The store's parts; the library's own when left out.</param>
@@ -35,18 +35,10 @@ public static partial class Lab4
 
     internal static IReadOnlyList<LabPart<LabShards>> Parts => [A, B, Challenges];
 
-    private static LabPart<LabShards> Part(string name, IReadOnlyList<LabScript<LabShards>> scripts) =>
-        new(name, nameof(Lab4), LabShards.Library, scripts);
+    private static LabPart<LabShards> Part(string name, string code, IReadOnlyList<LabScript<LabShards>> scripts) =>
+        new(name, code, LabShards.Library, scripts);
 
     private static LabScript<LabShards> Script(
         string name, string asks, int groups, Func<ShardHarness, Task> script, long? maxRaftState = null) =>
         new(name, asks, (setting, shards) => new ShardHarness(setting, groups, shards, maxRaftState, script));
-
-    private static LabRun Play(
-        LabPart<LabShards> part,
-        ulong seed,
-        LabShards? shards,
-        string expression,
-        [CallerMemberName] string test = "") =>
-        part.Test(test, shards, expression).Run(seed);
 }

@@ -11,12 +11,12 @@ namespace Workbook.Labs;
 public sealed class LabPart<TMake> : IDisplay
     where TMake : class
 {
-    private readonly string _lab;
+    private readonly string _code;
     private readonly TMake _own;
     private readonly IReadOnlyList<LabScript<TMake>> _scripts;
 
-    internal LabPart(string name, string lab, TMake own, IReadOnlyList<LabScript<TMake>> scripts) =>
-        (Name, _lab, _own, _scripts) = (name, lab, own, scripts);
+    internal LabPart(string name, string code, TMake own, IReadOnlyList<LabScript<TMake>> scripts) =>
+        (Name, _code, _own, _scripts) = (name, code, own, scripts);
 
     /// <summary>The part's name: <c>2A</c>, or <c>Lock A</c>.</summary>
     public string Name { get; }
@@ -58,5 +58,5 @@ public sealed class LabPart<TMake> : IDisplay
     public override string ToString() => $"{Title}: {string.Join(", ", Tests)}";
 
     internal LabTest On(LabScript<TMake> script, TMake? make, string expression) =>
-        script.On(make ?? _own, _own, _lab, Name, make is null ? "" : expression);
+        script.On(make ?? _own, _own, _code, Name, make is null ? "" : expression);
 }

@@ -14,14 +14,14 @@ internal sealed record LabScript<TMake>(string Name, string Asks, Func<HarnessSe
     /// <summary>The test on servers made so.</summary>
     /// <param name="make">Makes the servers.</param>
     /// <param name="fair">Makes servers that pass.</param>
-    /// <param name="lab">The class that has a method of this test's name.</param>
+    /// <param name="code">The C# that names its part: <c>Lab2.A</c>.</param>
     /// <param name="part">The name of its part.</param>
     /// <param name="expression">
     /// The source text of the argument that makes the servers; empty for the library's own.
     /// </param>
-    public LabTest On(TMake make, TMake fair, string lab, string part, string expression) => new(
+    public LabTest On(TMake make, TMake fair, string code, string part, string expression) => new(
         Name, Asks, setting => Harness(setting, make), setting => Harness(setting, fair),
-        seed => $"{lab}.{Name}({seed}{(expression.Length > 0 ? $", {expression}" : "")})")
+        seed => $"{code}.Test(\"{Name}\"{(expression.Length > 0 ? $", {expression}" : "")}).Run({seed})")
     {
         Part = part,
     };

@@ -111,7 +111,7 @@ public sealed partial class RunningCellsTests
 
     private static async Task MakeMistakesAsync(CellOnPage raft, CellOnPage tests)
     {
-        await tests.WriteAsync("Lab2.TestInitialElection(0, servers => new MyRaft(servers))");
+        await tests.WriteAsync("Lab2.A.Test(\"TestInitialElection\", servers => new MyRaft(servers)).Run(0)");
 
         await raft.ReplaceAsync(EmptyStart, "protected override void Start()\n{\n_ = servers.Cuont;\n}");
         await FailsAsync("Cuont", "has no 'Cuont'. Did you mean 'Count'?");

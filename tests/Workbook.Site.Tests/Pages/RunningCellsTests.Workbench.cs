@@ -75,7 +75,8 @@ public sealed partial class RunningCellsTests
             }
             """);
         await ChoosePartAsync(open.Page, "2A", "Lab2.A.Run(servers => new MyRaft(servers), seeds: 0)");
-        await ChoosePartAsync(open.Page, "2B", "Lab2.TestBasicAgree(0, servers => new MyRaft(servers))");
+        await ChoosePartAsync(
+            open.Page, "2B", "Lab2.B.Test(\"TestBasicAgree\", servers => new MyRaft(servers)).Run(0)");
         await open.Page.Keyboard.PressAsync("Control+Enter");
 
         await Expect(open.Page.Locator(".workbench .tt-why"))

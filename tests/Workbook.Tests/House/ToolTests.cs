@@ -50,7 +50,9 @@ public sealed class ToolTests : IDisposable
         Assert.Contains("8 years", await WorkbookAsync(["run", "own.ipynb"]));
 
         File.Copy(Repository.FullPath("notebooks/lab-lock.ipynb"), Outside("lab.ipynb"));
-        Assert.Contains("TestMissingKey(0", await WorkbookAsync(["grade", "lab.ipynb", "--part", "A", "--seeds", "1"]));
+        Assert.Contains(
+            "LockLab.A.Test(\"TestMissingKey\", () => new MyServer()).Run(0)",
+            await WorkbookAsync(["grade", "lab.ipynb", "--part", "A", "--seeds", "1"]));
 
         // The tool's own folder has the version in its name, so an update would break that path.
         await WorkbookAsync(["jupyter", "install"]);

@@ -81,7 +81,7 @@ public sealed class CommitLabTests
     [Fact]
     public void A_reply_with_missing_cells_is_the_participants_failure_and_not_the_tests() => Assert.Contains(
         "has Before = null and Result = null",
-        CommitLab.TestTransfer(0, new() { Participant = _ => new Hollow() }).ToMimeBundle().Html);
+        CommitLab.A.Test("TestTransfer", new() { Participant = _ => new Hollow() }).Run(0).ToMimeBundle().Html);
 
     private sealed class Unwilling(bool refuses) : BankServer
     {

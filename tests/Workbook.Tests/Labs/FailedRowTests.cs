@@ -64,7 +64,7 @@ public sealed class FailedRowTests
     [Fact]
     public void A_flood_of_printed_lines_keeps_its_end()
     {
-        var run = Lab2.TestInitialElection(0, servers => new Talkative(servers, lines: 5000));
+        var run = Lab2.A.Test("TestInitialElection", servers => new Talkative(servers, lines: 5000)).Run(0);
 
         Assert.Contains("The last 2,000 lines", run.PrintedFold());
         Assert.EndsWith("s3  wakes up", run.ToString());
@@ -73,7 +73,8 @@ public sealed class FailedRowTests
     [Fact]
     public void A_replay_shows_the_students_own_handler_and_their_leaders()
     {
-        var steps = Lab2.TestBasicAgree(0, servers => new StudentRaft(servers, Mutant.None)).Replay().Steps;
+        var steps = Lab2.B.Test("TestBasicAgree", servers => new StudentRaft(servers, Mutant.None))
+            .Run(0).Replay().Steps;
 
         Assert.All(
             steps.Where(step => step.Kind == ReplayKind.Delivery),
@@ -86,7 +87,8 @@ public sealed class FailedRowTests
     [InlineData("TestSnapshotInstallCrash")]
     public void A_students_log_keeps_its_indexes_after_a_snapshot(string test)
     {
-        var replay = Lab2.D.Test(test, servers => new StudentRaft(servers, Mutant.None)).Run(0).Replay();
+        var replay = Lab2.D.Test(test, servers => new StudentRaft(servers, Mutant.None))
+            .Run(0).Replay();
         var state = new ReplayState();
         var logs = new List<(long Start, ReplayLog Log)>();
         foreach (var step in replay.Steps)
@@ -103,7 +105,7 @@ public sealed class FailedRowTests
     [Fact]
     public void A_log_is_found_in_a_class_of_its_own_and_its_dummy_entry_has_no_cell()
     {
-        var steps = Lab2.TestInitialElection(0, _ => new OwnLogRaft()).Replay().Steps;
+        var steps = Lab2.A.Test("TestInitialElection", _ => new OwnLogRaft()).Run(0).Replay().Steps;
 
         var log = Assert.IsType<ReplayLog>(steps[0].Changes.First(change => change.Field == "_log.Entries").View);
         Assert.Equal([new LogCell(3, "x")], log.Cells);

@@ -39,45 +39,48 @@ public sealed class Lab1Tests
     [Fact]
     public void A_coordinator_that_is_never_done_is_told_how_far_it_came() =>
         Assert.Contains(
-            "the job is not done after 45 s", Lab1.TestWordCount(0, new() { Worker = () => new Idle() }).Sentence);
+            "the job is not done after 45 s", WordCountSays(new() { Worker = () => new Idle() }));
 
     [Fact]
     public void A_coordinator_that_is_done_too_early_is_told_which_line_is_missing() => Assert.Contains(
-        "” is in no mr-out file", Lab1.TestWordCount(0, new() { Coordinator = (_, _) => new Done() }).Sentence);
+        "” is in no mr-out file", WordCountSays(new() { Coordinator = (_, _) => new Done() }));
 
     [Fact]
     public void Workers_that_go_while_there_is_nothing_to_do_are_named() => Assert.Contains(
-        "w1, w2 and w3 exited too early", Lab1.TestWordCount(0, new() { Worker = () => new Leaver() }).Sentence);
+        "w1, w2 and w3 exited too early", WordCountSays(new() { Worker = () => new Leaver() }));
 
     [Fact]
     public void A_line_that_is_there_twice_or_not_at_all_is_quoted()
     {
         Assert.Matches(
             "“a [0-9]+” is in the mr-out files 2 times",
-            Lab1.TestWordCount(0, Edited(lines => [lines[0], .. lines])).Sentence);
-        Assert.Matches("“a [0-9]+” is in no mr-out file", Lab1.TestWordCount(
-            0, Edited(lines => [.. lines.Where(line => !line.StartsWith("a ", StringComparison.Ordinal))])).Sentence);
+            WordCountSays(Edited(lines => [lines[0], .. lines])));
+        Assert.Matches("“a [0-9]+” is in no mr-out file", WordCountSays(
+            Edited(lines => [.. lines.Where(line => !line.StartsWith("a ", StringComparison.Ordinal))])));
 
         static LabMapReduce Edited(Func<string[], string[]> edit) => new() { Worker = () => new Editor(edit) };
     }
 
     [Fact]
     public void A_worker_that_stays_is_named() => Assert.Contains(
-        "still works 40 s after", Lab1.TestEarlyExit(0, new() { Worker = () => new Stayer() }).Sentence);
+        "still works 40 s after",
+        Lab1.All.Test("TestEarlyExit", new() { Worker = () => new Stayer() }).Run(0).Sentence);
 
     [Fact]
     public void A_worker_that_throws_is_quoted() =>
         Assert.Contains(
-            "threw a NotSupportedException", Lab1.TestWordCount(0, new() { Worker = () => new Thrower() }).Sentence);
+            "threw a NotSupportedException", WordCountSays(new() { Worker = () => new Thrower() }));
 
     [Fact]
     public void The_picture_of_a_careless_worker_shows_the_line_that_is_appended_twice()
     {
-        var failure = Lab1.All.Run(LabMapReduce.Careless, seeds: 5)[nameof(Lab1.TestCrash)].Counterexample!;
+        var failure = Lab1.All.Run(LabMapReduce.Careless, seeds: 5)["TestCrash"].Counterexample!;
 
         Assert.Matches("(?s)hands out reduce . again.*a second time", failure.SpaceTime().ToText());
         Assert.DoesNotContain("hands out reduce 0 again", failure.SpaceTime().ToText());
     }
+
+    private static string? WordCountSays(LabMapReduce parts) => Lab1.All.Test("TestWordCount", parts).Run(0).Sentence;
 
     private static void IsPassed([CallerMemberName] string test = "")
     {

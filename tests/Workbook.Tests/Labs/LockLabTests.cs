@@ -14,7 +14,7 @@ public sealed class LockLabTests
         var report = LabReport.Of("All", LockLab.A.Run(seeds: 3), LockLab.B.Run(seeds: 3), LockLab.C.Run(seeds: 3));
 
         Assert.True(report.Passed, report.ToString());
-        Assert.Equal(3, report[nameof(LockLab.TestUnreliableNet)].Met["a put returns Maybe"]);
+        Assert.Equal(3, report["TestUnreliableNet"].Met["a put returns Maybe"]);
     }
 
     /// <summary>With 10 ms, most replies come after the clerk has given up on them.</summary>
@@ -79,8 +79,9 @@ public sealed class LockLabTests
     [Fact]
     public void A_replay_shows_the_fields_of_a_students_lock() => Assert.Contains(
         "door._version",
-        LockLab.TestMaybeMine(0, (clerk, name) => new StudentLock(clerk, name, LockMutant.None, 20.Milliseconds()))
-            .Replay().ToMimeBundle().Html);
+        LockLab.C.Test(
+            "TestMaybeMine", (clerk, name) => new StudentLock(clerk, name, LockMutant.None, 20.Milliseconds()))
+            .Run(0).Replay().ToMimeBundle().Html);
 
     /// <summary>As a server it never answers, and as a clerk it never asks.</summary>
     private sealed class Mute : VersionClerk

@@ -25,8 +25,8 @@ public sealed class MutantTableTests
     public void A_Raft_without_its_log_is_noticed_by_the_tests_of_persistence()
     {
         var row = MutantTable.Explore(2, [nameof(RaftRules.PersistLog)]).Rows[0];
-        Assert.Contains(row.Caught, caught => caught.Test == nameof(Lab2.TestPersist1));
-        Assert.DoesNotContain(row.Caught, caught => caught.Test == nameof(Lab2.TestInitialElection));
+        Assert.Contains(row.Caught, caught => caught.Test == "TestPersist1");
+        Assert.DoesNotContain(row.Caught, caught => caught.Test == "TestInitialElection");
         Assert.Contains(row.Property, RaftSafety.Properties);
         Assert.InRange(row.Events ?? 0, 1, 100_000);
     }
@@ -35,8 +35,8 @@ public sealed class MutantTableTests
     public void A_store_without_its_table_of_duplicates_is_noticed_where_messages_are_lost()
     {
         var table = MutantTable.Explore(2, [nameof(KeyValueRules.DuplicateTable)]);
-        Assert.Contains(table.Rows[0].Caught, caught => caught.Test == nameof(Lab3.TestUnreliable));
-        Assert.DoesNotContain(table.Rows[0].Caught, caught => caught.Test == nameof(Lab3.TestBasic));
+        Assert.Contains(table.Rows[0].Caught, caught => caught.Test == "TestUnreliable");
+        Assert.DoesNotContain(table.Rows[0].Caught, caught => caught.Test == "TestBasic");
         Assert.Contains("DuplicateTable", table.ToString());
     }
 

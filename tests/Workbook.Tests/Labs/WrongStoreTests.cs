@@ -48,17 +48,19 @@ public sealed class WrongStoreTests
     public void A_server_that_throws_is_quoted() =>
         Assert.Contains(
             "threw a NotSupportedException",
-            Lab3.TestBasic(0, new LabStore { Server = _ => throw new NotSupportedException("not yet") }).Sentence);
+            Lab3.A.Test("TestBasic", new LabStore { Server = _ => throw new NotSupportedException("not yet") })
+                .Run(0).Sentence);
 
     [Fact]
     public void A_server_that_never_answers_is_told_which_request_waits() =>
         Assert.Contains(
             "c1's get(x) has had no answer for 15 s",
-            Lab3.TestSpeed(0, new LabStore { Clerk = _ => new Silent() }).Sentence);
+            Lab3.A.Test("TestSpeed", new LabStore { Clerk = _ => new Silent() }).Run(0).Sentence);
 
     [Fact]
     public void A_clerk_factory_that_returns_null_is_reported() =>
-        Assert.Contains("No clerk was made", Lab3.TestSpeed(0, new LabStore { Clerk = _ => null! }).Sentence);
+        Assert.Contains(
+            "No clerk was made", Lab3.A.Test("TestSpeed", new LabStore { Clerk = _ => null! }).Run(0).Sentence);
 
     private sealed class Hasty : ReplicatedService
     {

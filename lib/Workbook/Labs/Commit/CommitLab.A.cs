@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Workbook.Sim;
 
 namespace Workbook.Labs;
@@ -7,91 +6,23 @@ namespace Workbook.Labs;
 public static partial class CommitLab
 {
     /// <summary>Two-phase locking, and two-phase commit without faults.</summary>
-    public static LabPart<LabBank> A { get; } = new("Commit A", nameof(CommitLab), LabBank.Library,
+    public static LabPart<LabBank> A { get; } = new("Commit A", "CommitLab.A", LabBank.Library,
     [
-        Calm(nameof(TestTransfer), "a transfer between two servers commits on both", OneTransfer),
-        Calm(nameof(TestOwnWrites), "a transaction sees its own changes", OwnWrites),
-        Calm(nameof(TestOneSaysNo), "one server votes no, so the others change nothing", OneSaysNo, hasRefuser: true),
-        Calm(nameof(TestClientAborts), "an abort undoes the changes, and frees the locks", ClientAborts),
-        Calm(nameof(TestSideBySide), "transactions on different records both commit", SideBySide),
-        Calm(nameof(TestLostUpdate), "two transactions add to one record, and neither addition is lost", LostUpdate),
-        Calm(nameof(TestAudit), "an audit that begins before a transfer sees all of it, or none", Audit),
-        Calm(nameof(TestAuditBetweenPhases),
+        Calm("TestTransfer", "a transfer between two servers commits on both", OneTransfer),
+        Calm("TestOwnWrites", "a transaction sees its own changes", OwnWrites),
+        Calm("TestOneSaysNo", "one server votes no, so the others change nothing", OneSaysNo, hasRefuser: true),
+        Calm("TestClientAborts", "an abort undoes the changes, and frees the locks", ClientAborts),
+        Calm("TestSideBySide", "transactions on different records both commit", SideBySide),
+        Calm("TestLostUpdate", "two transactions add to one record, and neither addition is lost", LostUpdate),
+        Calm("TestAudit", "an audit that begins before a transfer sees all of it, or none", Audit),
+        Calm("TestAuditBetweenPhases",
             "a record stays locked between the vote and the decision", AuditBetweenPhases),
-        Calm(nameof(TestWriteSkew), "each of two transactions reads what the other writes", WriteSkew),
-        Calm(nameof(TestDeadlock),
+        Calm("TestWriteSkew", "each of two transactions reads what the other writes", WriteSkew),
+        Calm("TestDeadlock",
             "two opposite transfers do not wait for each other for ever", harness => Opposite(harness, "x", "y")),
-        Calm(nameof(TestManyClients),
+        Calm("TestManyClients",
             "three clients run transfers and audits on three servers", harness => Load(harness, 6)),
     ]);
-
-    /// <summary>A transfer between two servers commits on both.</summary>
-    /// <param name="seed">Decides the run.</param>
-    /// <param name="bank">Participant and coordinator; the library's own when left out.</param>
-    /// <param name="expression">That argument, as it was written; the compiler fills it in.</param>
-    public static LabRun TestTransfer(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(A, seed, bank, expression);
-
-    /// <summary>A transaction sees its own changes.</summary>
-    /// <inheritdoc cref="TestTransfer" path="/param"/>
-    public static LabRun TestOwnWrites(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(A, seed, bank, expression);
-
-    /// <summary>One server votes no, so the others change nothing.</summary>
-    /// <inheritdoc cref="TestTransfer" path="/param"/>
-    public static LabRun TestOneSaysNo(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(A, seed, bank, expression);
-
-    /// <summary>An abort undoes the changes, and frees the locks.</summary>
-    /// <inheritdoc cref="TestTransfer" path="/param"/>
-    public static LabRun TestClientAborts(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(A, seed, bank, expression);
-
-    /// <summary>Transactions on different records both commit.</summary>
-    /// <inheritdoc cref="TestTransfer" path="/param"/>
-    public static LabRun TestSideBySide(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(A, seed, bank, expression);
-
-    /// <summary>Two transactions add to one record, and neither addition is lost.</summary>
-    /// <inheritdoc cref="TestTransfer" path="/param"/>
-    public static LabRun TestLostUpdate(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(A, seed, bank, expression);
-
-    /// <summary>An audit that begins before a transfer sees all of it, or none.</summary>
-    /// <inheritdoc cref="TestTransfer" path="/param"/>
-    public static LabRun TestAudit(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(A, seed, bank, expression);
-
-    /// <summary>A record stays locked between the vote and the decision.</summary>
-    /// <inheritdoc cref="TestTransfer" path="/param"/>
-    public static LabRun TestAuditBetweenPhases(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(A, seed, bank, expression);
-
-    /// <summary>Each of two transactions reads what the other writes.</summary>
-    /// <inheritdoc cref="TestTransfer" path="/param"/>
-    public static LabRun TestWriteSkew(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(A, seed, bank, expression);
-
-    /// <summary>Two opposite transfers do not wait for each other for ever.</summary>
-    /// <inheritdoc cref="TestTransfer" path="/param"/>
-    public static LabRun TestDeadlock(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(A, seed, bank, expression);
-
-    /// <summary>Three clients run transfers and audits on three servers.</summary>
-    /// <inheritdoc cref="TestTransfer" path="/param"/>
-    public static LabRun TestManyClients(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(A, seed, bank, expression);
 
     private static async Task OneTransfer(CommitHarness harness) => await harness.MustCommit(await Transfer(harness));
 

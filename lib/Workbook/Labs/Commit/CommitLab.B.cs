@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Workbook.Sim;
 using Workbook.Transactions;
 
@@ -9,176 +8,42 @@ namespace Workbook.Labs;
 public static partial class CommitLab
 {
     /// <summary>Two-phase commit with faults.</summary>
-    public static LabPart<LabBank> B { get; } = new("Commit B", nameof(CommitLab), LabBank.Library,
+    public static LabPart<LabBank> B { get; } = new("Commit B", "CommitLab.B", LabBank.Library,
     [
-        Faulty(nameof(TestDuplicates), "every message arrives twice, and each step is executed once", Duplicates),
-        Faulty(nameof(TestLostReplies), "a client that asks again gets the same answer", LostReplies),
-        Faulty(nameof(TestRepeatsWhileWaiting),
+        Faulty("TestDuplicates", "every message arrives twice, and each step is executed once", Duplicates),
+        Faulty("TestLostReplies", "a client that asks again gets the same answer", LostReplies),
+        Faulty("TestRepeatsWhileWaiting",
             "a step that is repeated while it waits for a lock is executed once", RepeatsWhileWaiting),
-        Faulty(nameof(TestLateCopies), "copies of old requests change nothing, and hold no lock for ever", LateCopies),
-        Faulty(nameof(TestClientVanishes),
+        Faulty("TestLateCopies", "copies of old requests change nothing, and hold no lock for ever", LateCopies),
+        Faulty("TestClientVanishes",
             "a transaction whose client is gone loses its locks", harness => harness.Open("c1", Add("x", -1))),
-        Faulty(nameof(TestCrashBeforeVote), "a participant that has lost steps in a crash votes no", CrashBeforeVote),
-        Faulty(nameof(TestCrashAndLateCopy),
+        Faulty("TestCrashBeforeVote", "a participant that has lost steps in a crash votes no", CrashBeforeVote),
+        Faulty("TestCrashAndLateCopy",
             "it also votes no if a late copy has opened the transaction again", CrashAndLateCopy),
-        Faulty(nameof(TestCrashAfterYes), "a participant that has voted yes can commit after a crash", CrashAfterYes),
-        Faulty(nameof(TestRivalAfterCrash), "after that crash, its records are still locked", RivalAfterCrash),
-        Faulty(nameof(TestCrashAfterAck), "an acknowledged commit survives a crash", CrashAfterAck),
-        Faulty(nameof(TestParticipantDown),
+        Faulty("TestCrashAfterYes", "a participant that has voted yes can commit after a crash", CrashAfterYes),
+        Faulty("TestRivalAfterCrash", "after that crash, its records are still locked", RivalAfterCrash),
+        Faulty("TestCrashAfterAck", "an acknowledged commit survives a crash", CrashAfterAck),
+        Faulty("TestParticipantDown",
             "a missing vote counts as no, and does not block the others", ParticipantDown),
-        Faulty(nameof(TestLostDecision), "a participant that misses the decision for 5 s still commits", LostDecision),
-        Faulty(nameof(TestLostDecisionAndCrash),
+        Faulty("TestLostDecision", "a participant that misses the decision for 5 s still commits", LostDecision),
+        Faulty("TestLostDecisionAndCrash",
             "it also commits if the coordinator restarts meanwhile", LostDecisionAndCrash),
-        Faulty(nameof(TestEarlyInquiry),
+        Faulty("TestEarlyInquiry",
             "one participant asks for the decision before the other has voted", EarlyInquiry),
-        Faulty(nameof(TestCrashAfterOnePrepare),
+        Faulty("TestCrashAfterOnePrepare",
             "the coordinator crashes after asking only one participant, so all abort", CrashAfterOnePrepare),
-        Faulty(nameof(TestCrashBeforeDecision),
+        Faulty("TestCrashBeforeDecision",
             "the coordinator crashes before it decides, and all locks are freed", CrashBeforeDecision),
-        Faulty(nameof(TestBothCrash), "a participant restarts as well, and still finds out the decision", BothCrash),
-        Faulty(nameof(TestCoordinatorCrash),
+        Faulty("TestBothCrash", "a participant restarts as well, and still finds out the decision", BothCrash),
+        Faulty("TestCoordinatorCrash",
             "the coordinator crashes after one “commit”, and keeps its word",
             harness => CoordinatorCrash(harness, Briefly)),
-        Faulty(nameof(TestLongSilence),
+        Faulty("TestLongSilence",
             "it stays down for 10 s, and the participants wait", harness => CoordinatorCrash(harness, 10.Seconds())),
-        Faulty(nameof(TestCrashEverywhere), "one crash after each message of a transfer, in turn", CrashEverywhere),
-        Faulty(nameof(TestUnreliable), "three clients, with lost, late and repeated messages", Unreliable),
-        Faulty(nameof(TestChaos), "the same, and servers crash", Chaos),
+        Faulty("TestCrashEverywhere", "one crash after each message of a transfer, in turn", CrashEverywhere),
+        Faulty("TestUnreliable", "three clients, with lost, late and repeated messages", Unreliable),
+        Faulty("TestChaos", "the same, and servers crash", Chaos),
     ]);
-
-    /// <summary>Every message arrives twice, and each step is executed once.</summary>
-    /// <param name="seed">Decides the run.</param>
-    /// <param name="bank">Participant and coordinator; the library's own when left out.</param>
-    /// <param name="expression">That argument, as it was written; the compiler fills it in.</param>
-    public static LabRun TestDuplicates(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(B, seed, bank, expression);
-
-    /// <summary>A client that asks again gets the same answer.</summary>
-    /// <inheritdoc cref="TestDuplicates" path="/param"/>
-    public static LabRun TestLostReplies(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(B, seed, bank, expression);
-
-    /// <summary>A step that is repeated while it waits for a lock is executed once.</summary>
-    /// <inheritdoc cref="TestDuplicates" path="/param"/>
-    public static LabRun TestRepeatsWhileWaiting(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(B, seed, bank, expression);
-
-    /// <summary>Copies of old requests change nothing, and hold no lock for ever.</summary>
-    /// <inheritdoc cref="TestDuplicates" path="/param"/>
-    public static LabRun TestLateCopies(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(B, seed, bank, expression);
-
-    /// <summary>A transaction whose client is gone loses its locks.</summary>
-    /// <inheritdoc cref="TestDuplicates" path="/param"/>
-    public static LabRun TestClientVanishes(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(B, seed, bank, expression);
-
-    /// <summary>A participant that has lost steps in a crash votes no.</summary>
-    /// <inheritdoc cref="TestDuplicates" path="/param"/>
-    public static LabRun TestCrashBeforeVote(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(B, seed, bank, expression);
-
-    /// <summary>It also votes no if a late copy has opened the transaction again.</summary>
-    /// <inheritdoc cref="TestDuplicates" path="/param"/>
-    public static LabRun TestCrashAndLateCopy(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(B, seed, bank, expression);
-
-    /// <summary>A participant that has voted yes can commit after a crash.</summary>
-    /// <inheritdoc cref="TestDuplicates" path="/param"/>
-    public static LabRun TestCrashAfterYes(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(B, seed, bank, expression);
-
-    /// <summary>After that crash, its records are still locked.</summary>
-    /// <inheritdoc cref="TestDuplicates" path="/param"/>
-    public static LabRun TestRivalAfterCrash(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(B, seed, bank, expression);
-
-    /// <summary>An acknowledged commit survives a crash.</summary>
-    /// <inheritdoc cref="TestDuplicates" path="/param"/>
-    public static LabRun TestCrashAfterAck(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(B, seed, bank, expression);
-
-    /// <summary>A missing vote counts as no, and does not block the others.</summary>
-    /// <inheritdoc cref="TestDuplicates" path="/param"/>
-    public static LabRun TestParticipantDown(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(B, seed, bank, expression);
-
-    /// <summary>A participant that misses the decision for 5 s still commits.</summary>
-    /// <inheritdoc cref="TestDuplicates" path="/param"/>
-    public static LabRun TestLostDecision(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(B, seed, bank, expression);
-
-    /// <summary>It also commits if the coordinator restarts meanwhile.</summary>
-    /// <inheritdoc cref="TestDuplicates" path="/param"/>
-    public static LabRun TestLostDecisionAndCrash(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(B, seed, bank, expression);
-
-    /// <summary>One participant asks for the decision before the other has voted.</summary>
-    /// <inheritdoc cref="TestDuplicates" path="/param"/>
-    public static LabRun TestEarlyInquiry(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(B, seed, bank, expression);
-
-    /// <summary>The coordinator crashes after asking only one participant, so all abort.</summary>
-    /// <inheritdoc cref="TestDuplicates" path="/param"/>
-    public static LabRun TestCrashAfterOnePrepare(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(B, seed, bank, expression);
-
-    /// <summary>The coordinator crashes before it decides, and all locks are freed.</summary>
-    /// <inheritdoc cref="TestDuplicates" path="/param"/>
-    public static LabRun TestCrashBeforeDecision(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(B, seed, bank, expression);
-
-    /// <summary>A participant restarts as well, and still finds out the decision.</summary>
-    /// <inheritdoc cref="TestDuplicates" path="/param"/>
-    public static LabRun TestBothCrash(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(B, seed, bank, expression);
-
-    /// <summary>The coordinator crashes after one “commit”, and keeps its word.</summary>
-    /// <inheritdoc cref="TestDuplicates" path="/param"/>
-    public static LabRun TestCoordinatorCrash(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(B, seed, bank, expression);
-
-    /// <summary>It stays down for 10 s, and the participants wait.</summary>
-    /// <inheritdoc cref="TestDuplicates" path="/param"/>
-    public static LabRun TestLongSilence(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(B, seed, bank, expression);
-
-    /// <summary>One crash after each message of a transfer, in turn.</summary>
-    /// <inheritdoc cref="TestDuplicates" path="/param"/>
-    public static LabRun TestCrashEverywhere(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(B, seed, bank, expression);
-
-    /// <summary>Three clients, with lost, late and repeated messages.</summary>
-    /// <inheritdoc cref="TestDuplicates" path="/param"/>
-    public static LabRun TestUnreliable(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(B, seed, bank, expression);
-
-    /// <summary>The same, and servers crash.</summary>
-    /// <inheritdoc cref="TestDuplicates" path="/param"/>
-    public static LabRun TestChaos(
-        ulong seed, LabBank? bank = null, [CallerArgumentExpression(nameof(bank))] string expression = "") =>
-        Play(B, seed, bank, expression);
 
     private static TimeSpan Briefly => 10.Milliseconds();
 

@@ -11,7 +11,7 @@ namespace Workbook.Labs;
 /// </summary>
 /// <example><code>
 /// CommitLab.A.Run(new() { Participant = records => new MyParticipant(records) })
-/// CommitLab.TestLostDecision(7, new() { Coordinator = () => new MyCoordinator() })
+/// CommitLab.B.Test("TestLostDecision", new() { Coordinator = () => new MyCoordinator() }).Run(7)
 /// </code></example>
 public static partial class CommitLab
 {
@@ -27,10 +27,6 @@ public static partial class CommitLab
         LabReport.Of("The commit lab", Parts.Select(part => part.Run(bank, seeds, expression)));
 
     internal static IReadOnlyList<LabPart<LabBank>> Parts => [A, B];
-
-    private static LabRun Play(
-        LabPart<LabBank> part, ulong seed, LabBank? bank, string expression, [CallerMemberName] string test = "") =>
-        part.Test(test, bank, expression).Run(seed);
 
     /// <summary>Moves 1 from x, on server A, to y, on server B.</summary>
     private static Task<LabTransaction> Transfer(CommitHarness harness, string client = "c1") =>

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Workbook.Rpc;
 using Workbook.Sim;
 
@@ -9,64 +8,20 @@ namespace Workbook.Labs;
 public static partial class LockLab
 {
     /// <summary>The server.</summary>
-    public static LabPart<Func<Process>> A { get; } = new("Lock A", nameof(LockLab), () => new VersionServer(),
+    public static LabPart<Func<Process>> A { get; } = new("Lock A", "LockLab.A", () => new VersionServer(),
     [
-        OfServer(nameof(TestReliablePut),
+        OfServer("TestReliablePut",
             "a get returns the last value, and each put adds 1 to the version", ReliablePut),
-        OfServer(nameof(TestWrongVersions),
+        OfServer("TestWrongVersions",
             "a put with any other version is refused, and changes nothing", WrongVersions),
-        OfServer(nameof(TestMissingKey), "a missing key gives NoKey, and only version 0 creates it", MissingKey),
-        OfServer(nameof(TestTwoKeys), "each key has its own value and version", TwoKeys),
-        OfServer(nameof(TestSameValue), "an empty or unchanged value counts like any other", SameValue),
-        OfServer(nameof(TestPutConcurrentReliable),
+        OfServer("TestMissingKey", "a missing key gives NoKey, and only version 0 creates it", MissingKey),
+        OfServer("TestTwoKeys", "each key has its own value and version", TwoKeys),
+        OfServer("TestSameValue", "an empty or unchanged value counts like any other", SameValue),
+        OfServer("TestPutConcurrentReliable",
             "five clients race for one key; each version has one winner", harness => Race(harness, 5, 5)),
-        OfServer(nameof(TestMemPutManyClientsReliable),
+        OfServer("TestMemPutManyClientsReliable",
             "the server does not grow with the number of clients", ManyClerks),
     ]);
-
-    /// <summary>A get returns the last value, and each put adds 1 to the version.</summary>
-    /// <param name="seed">Decides the run.</param>
-    /// <param name="server">Makes the server; the library's own when left out.</param>
-    /// <param name="expression">That argument, as it was written; the compiler fills it in.</param>
-    public static LabRun TestReliablePut(
-        ulong seed, Func<Process>? server = null, [CallerArgumentExpression(nameof(server))] string expression = "") =>
-        Play(A, seed, server, expression);
-
-    /// <summary>A put with any other version is refused, and changes nothing.</summary>
-    /// <inheritdoc cref="TestReliablePut" path="/param"/>
-    public static LabRun TestWrongVersions(
-        ulong seed, Func<Process>? server = null, [CallerArgumentExpression(nameof(server))] string expression = "") =>
-        Play(A, seed, server, expression);
-
-    /// <summary>A missing key gives NoKey, and only version 0 creates it.</summary>
-    /// <inheritdoc cref="TestReliablePut" path="/param"/>
-    public static LabRun TestMissingKey(
-        ulong seed, Func<Process>? server = null, [CallerArgumentExpression(nameof(server))] string expression = "") =>
-        Play(A, seed, server, expression);
-
-    /// <summary>Each key has its own value and version.</summary>
-    /// <inheritdoc cref="TestReliablePut" path="/param"/>
-    public static LabRun TestTwoKeys(
-        ulong seed, Func<Process>? server = null, [CallerArgumentExpression(nameof(server))] string expression = "") =>
-        Play(A, seed, server, expression);
-
-    /// <summary>An empty or unchanged value counts like any other.</summary>
-    /// <inheritdoc cref="TestReliablePut" path="/param"/>
-    public static LabRun TestSameValue(
-        ulong seed, Func<Process>? server = null, [CallerArgumentExpression(nameof(server))] string expression = "") =>
-        Play(A, seed, server, expression);
-
-    /// <summary>Five clients race for one key; each version has one winner.</summary>
-    /// <inheritdoc cref="TestReliablePut" path="/param"/>
-    public static LabRun TestPutConcurrentReliable(
-        ulong seed, Func<Process>? server = null, [CallerArgumentExpression(nameof(server))] string expression = "") =>
-        Play(A, seed, server, expression);
-
-    /// <summary>The server does not grow with the number of clients.</summary>
-    /// <inheritdoc cref="TestReliablePut" path="/param"/>
-    public static LabRun TestMemPutManyClientsReliable(
-        ulong seed, Func<Process>? server = null, [CallerArgumentExpression(nameof(server))] string expression = "") =>
-        Play(A, seed, server, expression);
 
     private static async Task ReliablePut(VersionHarness harness)
     {

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Workbook.Rpc;
 using Workbook.Sim;
 
@@ -9,79 +8,21 @@ public static partial class LockLab
 {
     /// <summary>The clerk.</summary>
     public static LabPart<Func<VersionClerk>> B { get; } =
-        new("Lock B", nameof(LockLab), () => new LibraryVersionClerk(),
+        new("Lock B", "LockLab.B", () => new LibraryVersionClerk(),
     [
-        OfClerk(nameof(TestNoLoss), "without losses, the clerk returns the server's answer", NoLoss),
-        OfClerk(nameof(TestLostRequest), "a lost request is sent again, and its answer is sure", LostRequest),
-        OfClerk(nameof(TestLostReply),
+        OfClerk("TestNoLoss", "without losses, the clerk returns the server's answer", NoLoss),
+        OfClerk("TestLostRequest", "a lost request is sent again, and its answer is sure", LostRequest),
+        OfClerk("TestLostReply",
             "a put whose reply is lost happens once, and is not reported as failed", LostReply),
-        OfClerk(nameof(TestOvertaken), "a retry that loses to another client is not reported as done", Overtaken),
-        OfClerk(nameof(TestOverwritten),
+        OfClerk("TestOvertaken", "a retry that loses to another client is not reported as done", Overtaken),
+        OfClerk("TestOverwritten",
             "a put that another client has overwritten is not reported as failed", Overwritten),
-        OfClerk(nameof(TestLongOutage), "the clerk keeps trying through 10 s without a network", LongOutage),
-        OfClerk(nameof(TestUnreliableNet),
+        OfClerk("TestLongOutage", "the clerk keeps trying through 10 s without a network", LongOutage),
+        OfClerk("TestUnreliableNet",
             "one client puts 30 times, and one message in ten is lost", harness => LossyRace(harness, 1, 30)),
-        OfClerk(nameof(TestPutConcurrentUnreliable),
+        OfClerk("TestPutConcurrentUnreliable",
             "three clients race, and one message in ten is lost", harness => LossyRace(harness, 3, 8)),
     ]);
-
-    /// <summary>Without losses, the clerk returns the server's answer.</summary>
-    /// <param name="seed">Decides the run.</param>
-    /// <param name="clerk">Makes a clerk; the library's own when left out.</param>
-    /// <param name="expression">That argument, as it was written; the compiler fills it in.</param>
-    public static LabRun TestNoLoss(
-        ulong seed, Func<VersionClerk>? clerk = null,
-        [CallerArgumentExpression(nameof(clerk))] string expression = "") =>
-        Play(B, seed, clerk, expression);
-
-    /// <summary>A lost request is sent again, and its answer is sure.</summary>
-    /// <inheritdoc cref="TestNoLoss" path="/param"/>
-    public static LabRun TestLostRequest(
-        ulong seed, Func<VersionClerk>? clerk = null,
-        [CallerArgumentExpression(nameof(clerk))] string expression = "") =>
-        Play(B, seed, clerk, expression);
-
-    /// <summary>A put whose reply is lost happens once, and is not reported as failed.</summary>
-    /// <inheritdoc cref="TestNoLoss" path="/param"/>
-    public static LabRun TestLostReply(
-        ulong seed, Func<VersionClerk>? clerk = null,
-        [CallerArgumentExpression(nameof(clerk))] string expression = "") =>
-        Play(B, seed, clerk, expression);
-
-    /// <summary>A retry that loses to another client is not reported as done.</summary>
-    /// <inheritdoc cref="TestNoLoss" path="/param"/>
-    public static LabRun TestOvertaken(
-        ulong seed, Func<VersionClerk>? clerk = null,
-        [CallerArgumentExpression(nameof(clerk))] string expression = "") =>
-        Play(B, seed, clerk, expression);
-
-    /// <summary>A put that another client has overwritten is not reported as failed.</summary>
-    /// <inheritdoc cref="TestNoLoss" path="/param"/>
-    public static LabRun TestOverwritten(
-        ulong seed, Func<VersionClerk>? clerk = null,
-        [CallerArgumentExpression(nameof(clerk))] string expression = "") =>
-        Play(B, seed, clerk, expression);
-
-    /// <summary>The clerk keeps trying through 10 s without a network.</summary>
-    /// <inheritdoc cref="TestNoLoss" path="/param"/>
-    public static LabRun TestLongOutage(
-        ulong seed, Func<VersionClerk>? clerk = null,
-        [CallerArgumentExpression(nameof(clerk))] string expression = "") =>
-        Play(B, seed, clerk, expression);
-
-    /// <summary>One client puts 30 times, and one message in ten is lost.</summary>
-    /// <inheritdoc cref="TestNoLoss" path="/param"/>
-    public static LabRun TestUnreliableNet(
-        ulong seed, Func<VersionClerk>? clerk = null,
-        [CallerArgumentExpression(nameof(clerk))] string expression = "") =>
-        Play(B, seed, clerk, expression);
-
-    /// <summary>Three clients race, and one message in ten is lost.</summary>
-    /// <inheritdoc cref="TestNoLoss" path="/param"/>
-    public static LabRun TestPutConcurrentUnreliable(
-        ulong seed, Func<VersionClerk>? clerk = null,
-        [CallerArgumentExpression(nameof(clerk))] string expression = "") =>
-        Play(B, seed, clerk, expression);
 
     private static async Task NoLoss(VersionHarness harness)
     {

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Workbook.Sim;
 
 namespace Workbook.Labs;
@@ -8,94 +7,22 @@ public static partial class LockLab
 {
     /// <summary>The lock. Its factory gets the client's clerk and the lock's name.</summary>
     public static LabPart<Func<VersionClerk, string, LabLock>> C { get; } =
-        new("Lock C", nameof(LockLab), (clerk, name) => new LibraryLock(clerk, name),
+        new("Lock C", "LockLab.C", (clerk, name) => new LibraryLock(clerk, name),
     [
-        OfLock(nameof(TestReliableBasic), "a second client waits until the first has released the lock", ReliableBasic),
-        OfLock(nameof(TestReliableNested), "locks with different names do not block each other", ReliableNested),
-        OfLock(nameof(TestLongHold), "a client waits for as long as it takes", LongHold),
-        OfLock(nameof(TestMaybeMine), "a put returns Maybe, and has taken the lock", MaybeMine),
-        OfLock(nameof(TestMaybeTheirs), "a put returns Maybe, but another client has taken the lock", MaybeTheirs),
-        OfLock(nameof(TestMaybeReleased),
+        OfLock("TestReliableBasic", "a second client waits until the first has released the lock", ReliableBasic),
+        OfLock("TestReliableNested", "locks with different names do not block each other", ReliableNested),
+        OfLock("TestLongHold", "a client waits for as long as it takes", LongHold),
+        OfLock("TestMaybeMine", "a put returns Maybe, and has taken the lock", MaybeMine),
+        OfLock("TestMaybeTheirs", "a put returns Maybe, but another client has taken the lock", MaybeTheirs),
+        OfLock("TestMaybeReleased",
             "a release returns Maybe, and the next client already holds the lock", MaybeReleased),
-        OfLock(nameof(TestOneClientReliable), "one client takes the lock again and again", Turns(1, Harness.Reliable)),
-        OfLock(nameof(TestManyClientsReliable), "four clients take turns", Turns(4, Harness.Reliable)),
-        OfLock(nameof(TestOneClientUnreliable),
+        OfLock("TestOneClientReliable", "one client takes the lock again and again", Turns(1, Harness.Reliable)),
+        OfLock("TestManyClientsReliable", "four clients take turns", Turns(4, Harness.Reliable)),
+        OfLock("TestOneClientUnreliable",
             "one client, and one message in ten is lost", Turns(1, Harness.Unreliable)),
-        OfLock(nameof(TestManyClientsUnreliable),
+        OfLock("TestManyClientsUnreliable",
             "four clients, and one message in ten is lost", Turns(4, Harness.Unreliable)),
     ]);
-
-    /// <summary>A second client waits until the first has released the lock.</summary>
-    /// <param name="seed">Decides the run.</param>
-    /// <param name="make">Makes one client's lock; the library's own when left out.</param>
-    /// <param name="expression">That argument, as it was written; the compiler fills it in.</param>
-    public static LabRun TestReliableBasic(
-        ulong seed, Func<VersionClerk, string, LabLock>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(C, seed, make, expression);
-
-    /// <summary>Locks with different names do not block each other.</summary>
-    /// <inheritdoc cref="TestReliableBasic" path="/param"/>
-    public static LabRun TestReliableNested(
-        ulong seed, Func<VersionClerk, string, LabLock>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(C, seed, make, expression);
-
-    /// <summary>A client waits for as long as it takes.</summary>
-    /// <inheritdoc cref="TestReliableBasic" path="/param"/>
-    public static LabRun TestLongHold(
-        ulong seed, Func<VersionClerk, string, LabLock>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(C, seed, make, expression);
-
-    /// <summary>A put returns Maybe, and has taken the lock.</summary>
-    /// <inheritdoc cref="TestReliableBasic" path="/param"/>
-    public static LabRun TestMaybeMine(
-        ulong seed, Func<VersionClerk, string, LabLock>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(C, seed, make, expression);
-
-    /// <summary>A put returns Maybe, but another client has taken the lock.</summary>
-    /// <inheritdoc cref="TestReliableBasic" path="/param"/>
-    public static LabRun TestMaybeTheirs(
-        ulong seed, Func<VersionClerk, string, LabLock>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(C, seed, make, expression);
-
-    /// <summary>A release returns Maybe, and the next client already holds the lock.</summary>
-    /// <inheritdoc cref="TestReliableBasic" path="/param"/>
-    public static LabRun TestMaybeReleased(
-        ulong seed, Func<VersionClerk, string, LabLock>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(C, seed, make, expression);
-
-    /// <summary>One client takes the lock again and again.</summary>
-    /// <inheritdoc cref="TestReliableBasic" path="/param"/>
-    public static LabRun TestOneClientReliable(
-        ulong seed, Func<VersionClerk, string, LabLock>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(C, seed, make, expression);
-
-    /// <summary>Four clients take turns.</summary>
-    /// <inheritdoc cref="TestReliableBasic" path="/param"/>
-    public static LabRun TestManyClientsReliable(
-        ulong seed, Func<VersionClerk, string, LabLock>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(C, seed, make, expression);
-
-    /// <summary>One client, and one message in ten is lost.</summary>
-    /// <inheritdoc cref="TestReliableBasic" path="/param"/>
-    public static LabRun TestOneClientUnreliable(
-        ulong seed, Func<VersionClerk, string, LabLock>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(C, seed, make, expression);
-
-    /// <summary>Four clients, and one message in ten is lost.</summary>
-    /// <inheritdoc cref="TestReliableBasic" path="/param"/>
-    public static LabRun TestManyClientsUnreliable(
-        ulong seed, Func<VersionClerk, string, LabLock>? make = null,
-        [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        Play(C, seed, make, expression);
 
     private static TimeSpan Briefly => 5.Milliseconds();
 

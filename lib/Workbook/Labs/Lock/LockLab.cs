@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace Workbook.Labs;
 
 /// <summary>
@@ -8,10 +6,10 @@ namespace Workbook.Labs;
 /// called this lab 2 since 2025.
 /// </summary>
 /// <example><code>
-/// LockLab.A.Run(() => new MyServer())                        // 20 seeds per test
+/// LockLab.A.Run(() => new MyServer())                          // 20 seeds per test
 /// LockLab.B.Run(() => new MyClerk())
 /// LockLab.C.Run((clerk, name) => new MyLock(clerk, name))
-/// LockLab.TestLostReply(7, () => new MyClerk())              // one test, one seed
+/// LockLab.B.Test("TestLostReply", () => new MyClerk()).Run(7)  // one test, one seed
 /// </code></example>
 public static partial class LockLab
 {
@@ -19,8 +17,4 @@ public static partial class LockLab
     internal const int Number = 5;
 
     private const string Key = "k";
-
-    private static LabRun Play<TMake>(
-        LabPart<TMake> part, ulong seed, TMake? make, string expression, [CallerMemberName] string test = "")
-        where TMake : class => part.Test(test, make, expression).Run(seed);
 }
