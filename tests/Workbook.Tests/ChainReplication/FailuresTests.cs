@@ -2,7 +2,7 @@ using Workbook.ChainReplication;
 
 namespace Workbook.Tests.ChainReplication;
 
-/// <summary>Figures 6 and 7, and where chains are placed.</summary>
+/// <summary>Figure 6, and where chains are placed.</summary>
 public sealed class FailuresTests
 {
     /// <summary>
@@ -23,33 +23,6 @@ public sealed class FailuresTests
         Assert.All(
             figure.Numbers.Where(number => number.Paper is not null),
             number => Assert.InRange(number.Ratio, 0.97, 1.03));
-    }
-
-    /// <summary>
-    /// One copy of each volume: the first failure of a server ends it, 24 h / N from the beginning.
-    /// </summary>
-    [Theory]
-    [InlineData(8)]
-    [InlineData(48)]
-    public void Without_copies_the_first_failure_is_the_end(int servers) =>
-        Assert.InRange(Failures.Days(Spread.Ring, servers, replicas: 1, links: 1, seed: 1) * servers, 0.6, 1.4);
-
-    /// <summary>
-    /// The paper's order and shape: with few servers a ring is best; with many only random
-    /// placement with many links holds.
-    /// </summary>
-    [Fact]
-    public void Figure_7_has_the_order_and_the_shape_of_the_papers()
-    {
-        var figure = Failures.Figure7();
-
-        Assert.True(Days("ring", 8) > Days("random, many links", 8));
-        Assert.True(Days("random, many links", 24) > 2 * Days("ring", 24));
-        Assert.True(Days("random, many links", 96) > 5 * Days("random, few links", 96));
-        Assert.InRange(Days("random, many links", 24), 1.4, 2.6);
-        Assert.InRange(Failures.Days(Spread.Random, servers: 8, replicas: 2, links: 3, seed: 1), 0.4, 0.7);
-
-        double Days(string series, int servers) => figure["", $"{servers}", series].Ours;
     }
 
     /// <summary>
@@ -85,7 +58,6 @@ public sealed class FailuresTests
             "at least as many servers",
             Assert.Throws<ArgumentException>(() => new Placement(Spread.Ring, 2, 10)).Message);
         Assert.Throws<ArgumentOutOfRangeException>(() => Failures.Figure6(failed: 3));
-        Assert.Throws<ArgumentOutOfRangeException>(() => Failures.Figure7(replicas: 4));
         Assert.Throws<ArgumentOutOfRangeException>(() => Throughput.Measure(Scheme.Chain, 3, 15));
         Assert.Throws<ArgumentOutOfRangeException>(() => Cost.Update(Scheme.Chain, 0));
     }

@@ -6,7 +6,7 @@ using Workbook.Sim;
 namespace Workbook.Tests.ChainReplication;
 
 /// <summary>
-/// Figures 4 and 5. The numbers were computed by another model with the same parameters, and agree
+/// Figure 4. The numbers were computed by another model with the same parameters, and agree
 /// with the paper's plots within 5 %.
 /// </summary>
 public sealed class ThroughputTests
@@ -64,16 +64,6 @@ public sealed class ThroughputTests
     }
 
     [Fact]
-    public void Figure_5_is_that_of_the_paper_for_20_clients()
-    {
-        var figure = Throughput.Figure5();
-
-        Near([23, 42, 71, 97, 111, 118], Ours(figure, "25 clients"), 0.03);
-        Near([28, 51, 81, 103, 114, 120], Ours(figure, "20 clients"), 0.03);
-        Near([10, 17, 27, 37, 45, 51], Ours(figure, "20 clients, 10 % updates"), 0.05);
-    }
-
-    [Fact]
     public void At_14_percent_of_updates_head_and_tail_are_equally_busy()
     {
         var (queries, level, updates) = (Run(0.05), Run(0.143), Run(0.3));
@@ -90,10 +80,10 @@ public sealed class ThroughputTests
     private static IEnumerable<double> Ours(PaperFigure figure, string series) =>
         figure.Numbers.Where(number => number.Series == series).Select(number => number.Ours);
 
-    private static void Near(double[] expected, IEnumerable<double> ours, double tolerance = 0.02)
+    private static void Near(double[] expected, IEnumerable<double> ours)
     {
         List<double> all = [.. ours];
         Assert.Equal(expected.Length, all.Count);
-        Assert.All(expected.Zip(all), pair => Assert.InRange(pair.Second / pair.First, 1 - tolerance, 1 + tolerance));
+        Assert.All(expected.Zip(all), pair => Assert.InRange(pair.Second / pair.First, 0.98, 1.02));
     }
 }

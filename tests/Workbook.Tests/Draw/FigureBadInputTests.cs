@@ -16,11 +16,6 @@ public sealed class FigureBadInputTests
         "There are 1 values for 2 categories; give one for each.", () => Empty.Bars(["a", "b"], [1]));
 
     [Fact]
-    public void A_heat_map_with_too_few_names_is_refused() => Refused(
-        "There are 1 names of rows for 2 rows; give one for each.",
-        () => Empty.HeatMap(["a"], ["x"], new double[2, 1]));
-
-    [Fact]
     public void A_figure_without_a_title_is_refused() => Refused(
         "A figure needs a title: it is the first thing its text alternative says. (Parameter 'title')",
         () => new Figure(" "));
@@ -70,21 +65,13 @@ public sealed class FigureBadInputTests
         Figure[] figures =
         [
             Empty, Empty.Line(values, values, "a"), Empty.Scatter(values, values),
-            Empty.Bars(values.Select(_ => "c"), values), Empty.Histogram(values), Empty.Distribution(values),
-            Empty.Gantt([]), Empty.HeatMap(values.Select((_, i) => $"{i}"), ["c"], Column(values)),
+            Empty.Bars(values.Select(_ => "c"), values), Empty.Distribution(values), Empty.Gantt([]),
         ];
         foreach (var figure in figures)
         {
             Assert.Contains("no data", FigureTests.Layout(figure)["annotations"]!.ToJsonString());
             Assert.Equal("t. No data.", figure.Alt);
         }
-    }
-
-    private static double[,] Column(double[] values)
-    {
-        var column = new double[values.Length, 1];
-        for (var i = 0; i < values.Length; i++) column[i, 0] = values[i];
-        return column;
     }
 
     private static void Refused(string message, Func<Figure> make) =>

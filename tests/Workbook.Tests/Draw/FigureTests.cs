@@ -36,7 +36,6 @@ public sealed class FigureTests
             """{"marker":{"color":"#c16312"},"name":"b","type":"bar","x":["map","reduce"],"y":[3,4]}""",
             Trace(figure, 1));
         Assert.Null(Layout(figure)["barmode"]);
-        Assert.Equal("stack", Text(figure.Stacked(), "barmode"));
     }
 
     [Fact]
@@ -48,18 +47,6 @@ public sealed class FigureTests
             Trace(figure));
         Assert.Equal("reversed", Text(figure, "yaxis", "autorange"));
     }
-
-    [Fact]
-    public void A_histogram_counts_each_value_once_and_the_largest_in_the_last_bin()
-    {
-        var trace = Data(new Figure("t").Histogram([0.0, 1, 1, 2, 9, 10, double.NaN], bins: 5), 0);
-        Assert.Equal("[3,1,0,0,2]", trace["y"]!.ToJsonString());
-        Assert.Equal("[1,3,5,7,9]", trace["x"]!.ToJsonString());
-    }
-
-    [Fact]
-    public void A_histogram_of_equal_values_is_one_bin() =>
-        Assert.Equal("[3]", Data(new Figure("t").Histogram([4, 4, 4]), 0)["y"]!.ToJsonString());
 
     [Fact]
     public void A_distribution_rises_by_the_same_share_at_each_value()
@@ -75,14 +62,6 @@ public sealed class FigureTests
         var x = Data(new Figure("t").Distribution(Enumerable.Range(1, 100_000)), 0)["x"]!.AsArray();
         Assert.Equal(1001, x.Count);
         Assert.Equal((1.0, 100_000.0), ((double)x[0]!, (double)x[^1]!));
-    }
-
-    [Fact]
-    public void A_heat_map_keeps_rows_from_the_top_and_holes_as_null()
-    {
-        var figure = new Figure("t").HeatMap(["a", "b"], ["x", "y"], new[,] { { 1, double.NaN }, { 3, 4 } }, "MB");
-        Assert.Equal("[[1,null],[3,4]]", Data(figure, 0)["z"]!.ToJsonString());
-        Assert.Equal("reversed", Text(figure, "yaxis", "autorange"));
     }
 
     [Fact]

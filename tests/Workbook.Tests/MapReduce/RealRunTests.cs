@@ -104,21 +104,6 @@ public sealed class RealRunTests
         Assert.Empty(folder.Others("in.txt", "out"));
     }
 
-    [Fact]
-    public void Sort_samples_the_keys_and_gives_equal_parts()
-    {
-        using var folder = new Folder();
-        var input = folder.Write("in.txt", Zipf("z", 200_000, 5_000, 9).Bytes);
-
-        var job = Jobs.Sort(KeyRanges.Sample([input], reducers: 4));
-        var result = job.Run([input], folder.Output, 4);
-
-        Assert.Equal(
-            File.ReadLines(input).OrderBy(line => line[..Math.Min(10, line.Length)], StringComparer.Ordinal),
-            result.Lines());
-        Assert.All(result.Files, file => Assert.InRange(new FileInfo(file).Length, 20_000, 80_000));
-    }
-
     /// <summary>
     /// Reports at once; <see cref="Progress{T}"/> would report later, on another thread.
     /// </summary>

@@ -45,14 +45,6 @@ public sealed class ShardedKeyValueStoriesTests
     }
 
     [Fact]
-    public void A_shard_is_away_for_20_ms_on_average_and_for_a_little_more_than_the_time_between_two_looks_at_most()
-    {
-        var times = ShardedKeyValueFigures.Times(40).Select(time => time.TotalMilliseconds).ToList();
-        Assert.InRange(times.Average(), 12, 30);
-        Assert.InRange(times.Max(), 60, 112);
-    }
-
-    [Fact]
     public void Unknown_groups_and_shards_are_refused()
     {
         var store = new ShardedKeyValueCluster(groups: 2, replicas: 1);

@@ -13,10 +13,10 @@ public sealed class FittedNumbersTests
     /// <summary>These follow from the paper's parameters or formulas alone.</summary>
     private static readonly string[] NothingFitted =
     [
-        "CopsFigures.Figure9", "CraqFigures.Figure13", "Failures.Figure6", "Failures.Figure7", "FarmFigures.Figure4",
+        "CopsFigures.Figure9", "CraqFigures.Figure13", "Failures.Figure6", "FarmFigures.Figure4",
         "FrangipaniFigures.OneFile", "MemcacheFigures.ColdClusters", "Outage.Compare", "PaperFigures.LeftOut",
         "RacePictures.PublishedChances", "RacePictures.PublishedWaits", "ReadCost.TestSpeed", "SpannerFigures.Figure5",
-        "DynamoFigures.Figure8", "Throughput.Figure4", "Throughput.Figure5",
+        "DynamoFigures.Figure8", "Throughput.Figure4",
     ];
 
     private static readonly Dictionary<string, MethodInfo> Comparisons = Library.PublicTypes

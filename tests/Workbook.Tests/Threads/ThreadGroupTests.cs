@@ -248,20 +248,10 @@ public sealed class ThreadGroupTests
     [Fact]
     public void A_run_is_shown_with_a_column_for_each_thread()
     {
-        var steps = Explore.Everything(schedule => ThreadScenarios.Add(schedule, 2, 1, Open)).Steps().ToText();
+        var steps = Adding(out _, withLock: false).Steps().ToText();
 
         Assert.Matches(@"step\W+T1\W+T2", steps);
         Assert.Contains("writes “n”: 1", steps, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void Where_nothing_goes_wrong_the_first_run_is_shown()
-    {
-        var steps =
-            Explore.Everything(schedule => ThreadScenarios.Add(schedule, 2, 1, ThreadRules.All)).Steps().ToText();
-
-        Assert.StartsWith("Nothing went wrong. The first run", steps, StringComparison.Ordinal);
-        Assert.Matches(@"step\W+T1\W+T2", steps);
     }
 
     /// <summary>Two threads add 1 one after the other, since the second sleeps first.</summary>

@@ -9,10 +9,6 @@ public sealed partial record Figure
     public Figure HorizontalLine(double y, string label = "") =>
         Refer(new(ReferenceKind.Horizontal, 0, Placed(y), label));
 
-    /// <summary>Shades the figure from one place of the horizontal axis to another.</summary>
-    public Figure Band(double from, double to, string label = "") =>
-        Refer(new(ReferenceKind.Band, Placed(from), Placed(to), label));
-
     /// <summary>
     /// Marks the point that a text discusses, with a ring and a few words. The words stand above
     /// the point, on the side that has more room.
@@ -34,12 +30,11 @@ internal enum ReferenceKind
 {
     Vertical,
     Horizontal,
-    Band,
     Note,
 }
 
 /// <summary>
-/// A part of a figure that is not data: a reference line, a shaded band, or a note at a point.
+/// A part of a figure that is not data: a reference line, or a note at a point.
 /// </summary>
 internal sealed record Reference(ReferenceKind Kind, double X, double Y, string Label)
 {
@@ -48,13 +43,12 @@ internal sealed record Reference(ReferenceKind Kind, double X, double Y, string 
     private const string Ink = "#808080";
 
     /// <summary>Whether its label goes at the upper edge of the figure.</summary>
-    public bool StandsAtTop => Kind is ReferenceKind.Vertical or ReferenceKind.Band;
+    public bool StandsAtTop => Kind == ReferenceKind.Vertical;
 
     public string InWords(Axis x, Axis y) => Kind switch
     {
         ReferenceKind.Vertical => $"{Label} at {Words.Number(X, x.Unit)}",
         ReferenceKind.Horizontal => $"{Label} at {Words.Number(Y, y.Unit)}",
-        ReferenceKind.Band => $"{Label} from {Words.Number(X)} to {Words.Number(Y, x.Unit)}",
         _ => $"{Label} at ({Words.Number(X, x.Unit)}, {Words.Number(Y, y.Unit)})",
     };
 
@@ -68,10 +62,6 @@ internal sealed record Reference(ReferenceKind Kind, double X, double Y, string 
         {
             ReferenceKind.Vertical => Line(line.With("yref", $"{y} domain"), (X, X), (0, 1)),
             ReferenceKind.Horizontal => Line(line.With("xref", $"{x} domain"), (0, 1), (Y, Y)),
-            ReferenceKind.Band =>
-                line.With("yref", $"{y} domain").With("type", "rect").With("x0", X).With("x1", Y).With("y0", 0)
-                    .With("y1", 1)
-                    .With("fillcolor", "rgba(128,128,128,0.18)").With("line.width", 0),
             _ => line.With("layer", "above").With("type", "circle").With("line.color", Ink).With("line.width", 2)
                 .With("xsizemode", "pixel").With("xanchor", X).With("x0", -Ring).With("x1", Ring)
                 .With("ysizemode", "pixel").With("yanchor", Y).With("y0", -Ring).With("y1", Ring),

@@ -64,8 +64,7 @@ public sealed partial record Figure
     }
 
     /// <summary>
-    /// Draws one bar per category. Bars from several calls appear side by side;
-    /// <see cref="Stacked"/> stacks them instead.
+    /// Draws one bar per category. Bars from several calls appear side by side.
     /// </summary>
     /// <param name="categories">The bars' names.</param>
     /// <param name="values">One value per category.</param>
@@ -101,9 +100,6 @@ public sealed partial record Figure
         var all = bars.ToList();
         return Bars(all.Select(bar => bar.Key), all.Select(bar => bar.Value), name, horizontal);
     }
-
-    /// <summary>Puts bars of the same category on each other instead of side by side.</summary>
-    public Figure Stacked() => Layout("barmode", "stack");
 
     private Figure Add(Trace trace) => Panels.IsEmpty
         ? this with { Traces = Traces.Add(trace) }

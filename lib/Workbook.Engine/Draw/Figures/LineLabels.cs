@@ -112,7 +112,7 @@ internal sealed record LineLabels(ImmutableList<LineLabel> Labels)
         var marked = figure.References.Where(reference => !reference.StandsAtTop).Select(reference => reference.Y);
         var values = figure.Traces.SelectMany(trace => Numbers(trace, "y")).Concat(marked);
         var showsZero = figure.LayoutMembers["yaxis.rangemode"] is "tozero"
-            || figure.Traces.Any(trace => trace.Kind is SeriesKind.Bar or SeriesKind.Histogram);
+            || figure.Traces.Any(trace => trace.Kind == SeriesKind.Bar);
         return Ends(figure.Y, showsZero ? values.Append(0) : values, Padding);
     }
 

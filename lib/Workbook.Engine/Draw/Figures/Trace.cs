@@ -6,9 +6,7 @@ internal enum SeriesKind
     Line,
     Scatter,
     Bar,
-    Histogram,
     Distribution,
-    HeatMap,
     Gantt,
     Raw,
 }
@@ -29,8 +27,6 @@ internal enum SeriesKind
 internal sealed record Trace(
     SeriesKind Kind, string? Name, Members Members, Extent X, Extent Y, string? Text, string? ColourPath)
 {
-    public string Label => Name ?? "unnamed";
-
     public bool IsEmpty => Kind != SeriesKind.Raw && Text is null;
 }
 

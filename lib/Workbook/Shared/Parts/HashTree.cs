@@ -16,14 +16,6 @@ public readonly record struct TreeHash(ulong A, ulong B, ulong C, ulong D)
         ? new(Part(bytes, 0), Part(bytes, 8), Part(bytes, 16), Part(bytes, 24))
         : throw new ArgumentException($"A hash has {Length} bytes, not {bytes.Length}.");
 
-    /// <summary>Its bytes.</summary>
-    public byte[] ToBytes()
-    {
-        var bytes = new byte[Length];
-        Write(bytes);
-        return bytes;
-    }
-
     /// <summary>Its first eight digits.</summary>
     public override string ToString() => $"{A >> 32:x8}";
 

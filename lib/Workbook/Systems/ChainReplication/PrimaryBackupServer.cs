@@ -27,9 +27,6 @@ public sealed class PrimaryBackupServer(
     private long _stopped;
     private Instant _reminded;
 
-    /// <summary>The value of each key.</summary>
-    public IReadOnlyDictionary<string, string> Objects => _objects;
-
     /// <summary>The number of the last update it has applied.</summary>
     public long LastSequence => _hist.Count;
 

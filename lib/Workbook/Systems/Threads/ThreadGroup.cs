@@ -55,10 +55,6 @@ public sealed class ThreadGroup
     /// <summary>The names of all threads, in the order they were started.</summary>
     public IReadOnlyList<string> Threads => [.. _threads.Select(thread => thread.Name)];
 
-    /// <summary>The threads that are still running when the main thread ends.</summary>
-    public IReadOnlyList<string> Unfinished =>
-        [.. _threads.Where(thread => !thread.HasEnded).Select(thread => thread.Name)];
-
     /// <summary>
     /// Whether the run reached its end. The results of a run that was cut off mean nothing.
     /// </summary>

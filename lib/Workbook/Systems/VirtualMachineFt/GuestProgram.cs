@@ -51,9 +51,6 @@ public sealed record GuestProgram : IDisplay
     /// <summary>The program as it was written.</summary>
     public string Text { get; }
 
-    /// <summary>The number of instructions.</summary>
-    public int Length => Code.Length;
-
     /// <summary>
     /// Checks the clients' history against the program's property. Returns the violation or null,
     /// and whether the checker gave up.

@@ -19,9 +19,6 @@ public sealed class SharedDisk(FtRules rules) : Process
     /// <summary>The journal's record of the first computer that asked for a pair's flag.</summary>
     private sealed record Winner(int Pair, NodeId Node) : Message;
 
-    /// <summary>The contents of block 0 and of every block that was written.</summary>
-    public IReadOnlyDictionary<int, IReadOnlyList<int>> Blocks => _blocks;
-
     /// <summary>The winner of each pair's test-and-set.</summary>
     public IReadOnlyDictionary<int, NodeId> Flags => _flags;
 

@@ -1,4 +1,3 @@
-using Workbook.Draw;
 using Workbook.Parts;
 using Workbook.Raft;
 using Workbook.Sim;
@@ -9,7 +8,7 @@ namespace Workbook.KeyValue;
 /// The store's pictures. The clients' history draws itself, with its verdict:
 /// <c>store.History.IsLinearizable()</c>.
 /// </summary>
-public static class KeyValuePictures
+internal static class KeyValuePictures
 {
     /// <summary>The labels and colours of the store's messages, and of Raft's.</summary>
     internal static TraceView View { get; } = RaftPictures.View with
@@ -23,15 +22,4 @@ public static class KeyValuePictures
             _ => RaftPictures.View.Label(message),
         },
     };
-
-    /// <summary>
-    /// Plots the fraction of reads that were answered within a given time, one curve per read mode.
-    /// </summary>
-    public static Figure Draw(this IEnumerable<ReadCost> costs)
-    {
-        var figure = new Figure("How long a read takes");
-        foreach (var cost in costs)
-            figure = figure.Distribution([.. cost.Times.Select(time => time.TotalMilliseconds)], cost.Name);
-        return figure.XAxis("time from the client's request to its answer", "ms").YAxis("share of reads");
-    }
 }

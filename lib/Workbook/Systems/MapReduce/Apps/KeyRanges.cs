@@ -6,7 +6,7 @@ namespace Workbook.MapReduce;
 /// Range partitioning: each reduce task gets one range of the sorted keys. The borders come from a
 /// sample, so the ranges are about equally full even when the keys are skewed (§5.3).
 /// </summary>
-public static partial class KeyRanges
+public static class KeyRanges
 {
     /// <summary>The borders that cut a sample of keys into equal parts.</summary>
     /// <param name="sample">Keys of the input, in any order.</param>

@@ -45,27 +45,6 @@ public static class ShardedKeyValueFigures
     }
 
     /// <summary>
-    /// Plots how long nobody serves a shard while it moves from group 1 to group 2. Each move
-    /// starts at a random moment.
-    /// </summary>
-    /// <param name="moves">The number of moves.</param>
-    public static Figure Away(int moves = 200) => new Figure("How long is a shard away?")
-        .Distribution([.. Times(moves).Select(time => time.TotalMilliseconds)], "shards")
-        .XAxis("time", "ms")
-        .YAxis("share of shards");
-
-    /// <summary>The times that <see cref="Away"/> plots.</summary>
-    internal static IReadOnlyList<TimeSpan> Times(int moves) => Check.Explore.Measure(moves, seed =>
-    {
-        var store = new ShardedKeyValueCluster(2, 1, Schedule.Times((ulong)seed) with { Trace = TraceLimit.Off })
-            .Join(1, 2);
-        store.RunFor(new Rng((ulong)seed).Next(500.Milliseconds(), 700.Milliseconds()))
-            .Move(0, 2)
-            .RunFor(300.Milliseconds());
-        return store.TimesAway.Single();
-    });
-
-    /// <summary>
     /// Bytes on all groups' disks after 30 values of 1,000 bytes have gone round between two
     /// groups, on three servers each.
     /// </summary>

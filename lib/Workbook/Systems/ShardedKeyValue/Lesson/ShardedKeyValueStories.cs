@@ -12,14 +12,6 @@ public static class ShardedKeyValueStories
     /// <summary>Every group hears of a new configuration within this time.</summary>
     private static readonly TimeSpan Round = 300.Milliseconds();
 
-    /// <summary>x is in shard 0. Group 2 joins while c1 appends to x again and again.</summary>
-    /// <param name="rules">The rules.</param>
-    public static ShardedKeyValueCluster Handover(ShardedKeyValueRules? rules = null)
-    {
-        var store = new ShardedKeyValueCluster(2, 2, seed: 7, rules, replicas: 1).Join(1).Put("x", "1");
-        return store.RunFor(200.Milliseconds()).FromNow("c1", "1a", "2a", "admin").Join(2).RunFor(120.Milliseconds());
-    }
-
     /// <summary>
     /// A put for x enters its group's log right behind the configuration that gives x away.
     /// </summary>

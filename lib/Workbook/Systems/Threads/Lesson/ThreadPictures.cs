@@ -1,4 +1,3 @@
-using Workbook.Check;
 using Workbook.Draw;
 using Workbook.Sim;
 
@@ -71,23 +70,22 @@ public static class ThreadPictures
     /// The steps of a run, with a column for each thread that took a step. For a long run, only the
     /// last steps are shown.
     /// </summary>
-    public static Table Steps(this ThreadGroup threads) => Steps(threads.Simulation, "Step by step");
+    public static Table Steps(this ThreadGroup threads)
+    {
+        var notes = threads.Simulation.Trace.Records.Where(record => record.Kind == TraceKind.Note);
+        var all = notes.Select((record, index) => new Row(index + 1, record.Node, record.Text)).ToList();
+        var shown = all.TakeLast(Most).ToList();
+        var title = "Step by step";
+        if (shown.Count < all.Count)
+            title = FormattableString.Invariant($"{title} (the last {Most} of {all.Count:N0} steps)");
+        var columns = shown.Select(step => step.Thread)
+            .Distinct()
+            .OrderBy(thread => all.FindIndex(step => step.Thread == thread));
+        return Table.Of<Row>(title, shown, [("step", step => step.Step), .. columns.Select(Column)]);
 
-    /// <summary>
-    /// The steps of a scenario, with a column for each thread that took a step. For a long run,
-    /// only the last steps are shown.
-    /// </summary>
-    public static Table Steps(this ScenarioRun run) =>
-        Steps(run.Traced().Run, run.Violation?.TrimEnd('.') ?? "Step by step");
-
-    /// <summary>
-    /// The steps of the counterexample. If no run failed, the table shows the first run, and
-    /// its title says so.
-    /// </summary>
-    public static Table Steps(this Exploration found) =>
-        found.Counterexample is null
-            ? Steps(found.Shown.Run, "Nothing went wrong. The first run")
-            : Steps(found.Counterexample);
+        static (string, Func<Row, object?>) Column(NodeId thread) =>
+            (thread.Name, step => step.Thread == thread ? step.Text : "");
+    }
 
     /// <summary>One frame of a story: a row per thread, and its steps up to this one.</summary>
     internal static StripDiagram UpTo(List<TraceRecord> steps, int now)
@@ -119,22 +117,6 @@ public static class ThreadPictures
         ThreadStuck => "stuck",
         _ => step.Text!,
     };
-
-    private static Table Steps(Simulation run, string title)
-    {
-        var notes = run.Trace.Records.Where(record => record.Kind == TraceKind.Note);
-        var all = notes.Select((record, index) => new Row(index + 1, record.Node, record.Text)).ToList();
-        var shown = all.TakeLast(Most).ToList();
-        if (shown.Count < all.Count)
-            title = FormattableString.Invariant($"{title} (the last {Most} of {all.Count:N0} steps)");
-        var threads = shown.Select(step => step.Thread)
-            .Distinct()
-            .OrderBy(thread => all.FindIndex(step => step.Thread == thread));
-        return Table.Of<Row>(title, shown, [("step", step => step.Step), .. threads.Select(Column)]);
-
-        static (string, Func<Row, object?>) Column(NodeId thread) =>
-            (thread.Name, step => step.Thread == thread ? step.Text : "");
-    }
 
     private sealed record Row(int Step, NodeId Thread, string? Text);
 }

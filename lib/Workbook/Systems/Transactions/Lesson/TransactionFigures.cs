@@ -8,16 +8,6 @@ namespace Workbook.Transactions;
 public static class TransactionFigures
 {
     /// <summary>
-    /// Counts the messages between coordinator and servers, and the log writes, for one commit.
-    /// </summary>
-    public static Table Commits() => Table.Of(
-        "One commit",
-        [1, 2, 3, 4, 5],
-        ("servers", count => count),
-        ("messages", count => Count(count).Messages),
-        ("written down", count => Count(count).Written));
-
-    /// <summary>
     /// Compares simple locking (§9.5.2) with two-phase locking (§9.5.3). Ten clients each read
     /// their own record, and some then need a popular one. An operation takes 1 ms, and a commit 2
     /// ms.
@@ -67,17 +57,4 @@ public static class TransactionFigures
     {
         Travel = Delay.Constant(TimeSpan.Zero),
     }.Run(20.Seconds()).Rate;
-
-    internal static (int Messages, long Written) Count(int servers)
-    {
-        var bank = new TransactionCluster(servers, 1).RunFor(10.Milliseconds());
-        var before = bank.Written;
-        bank.Transact("all", async transaction =>
-        {
-            foreach (var key in bank.Accounts.Take(servers)) await transaction.Add(key, 1);
-        }).RunFor(10.Milliseconds());
-        var sent = bank.Run.Trace.Records.Where(record => record.Kind == TraceKind.Sent);
-        return (
-            sent.Count(record => record.Message is Prepare or Vote or Decide or Acknowledged), bank.Written - before);
-    }
 }

@@ -4,14 +4,10 @@ using Workbook.Sim;
 
 namespace Workbook.ChainReplication;
 
-/// <summary>
-/// Figures 6 and 7: what clients notice when servers fail (§5.3), and when the last copy of an
-/// object is lost (§5.4).
-/// </summary>
+/// <summary>Figure 6: what clients notice when servers fail (§5.3).</summary>
 public static class Failures
 {
     private const int Queriers = 10;
-    private const int Lives = 40;
 
     private static readonly TimeSpan Part = 2.Minutes();
     private static readonly TimeSpan Noticed = Part + 10.Seconds();
@@ -77,45 +73,4 @@ public static class Failures
             Math.Round(new Placement(Spread.Random, 24, 5000).RepairTime.TotalMinutes),
             "min");
     }
-
-    /// <summary>
-    /// Figure 7: days until the first volume has lost all its copies, on average over 40 lives of a
-    /// store.
-    /// </summary>
-    /// <param name="replicas">Copies of each volume, 1 to 3.</param>
-    /// <param name="seed">Decides which server fails when.</param>
-    public static PaperFigure Figure7(int replicas = 3, ulong seed = 1)
-    {
-        if (replicas is < 1 or > 3)
-            throw new ArgumentOutOfRangeException(nameof(replicas), replicas, "Keep 1 to 3 copies, as the paper does.");
-        double[] servers = [8, 16, 24, 48, 96];
-        double?[]? paper =
-            replicas switch { 3 => [null, null, 2.3, null, null], 2 => [0.55, null, null, null, null], _ => null };
-        return new PaperFigure(Throughput.Paper, "Figure 7",
-            $"days until a volume is lost, {Words.Count(replicas, "copy", "copies")} of each")
-        {
-            Axis = "servers",
-            Quantity = "days",
-            Decimals = 2,
-            Reason =
-                "The paper does not say what becomes of a failed server, nor where exactly copies go; so order and shape can be compared, and numbers only roughly. "
-                    + "Ours are the mean of 40 lives: chance alone moves them by a sixth.",
-        }
-        .Curve(
-            "random, many links",
-            servers,
-            servers.Select(count => Days(Spread.Random, (int)count, replicas, links: (int)(0.4 * count), seed)),
-            paper)
-        .Curve(
-            "random, few links",
-            servers,
-            servers.Select(count => Days(Spread.Random, (int)count, replicas, links: replicas, seed)))
-        .Curve(
-            "ring", servers, servers.Select(count => Days(Spread.Ring, (int)count, replicas, links: replicas, seed)));
-    }
-
-    /// <summary>Days until a volume is lost, on average.</summary>
-    internal static double Days(Spread spread, int servers, int replicas, int links, ulong seed) =>
-        Enumerable.Range(0, Lives).Average(
-            life => new StoreLife(spread, servers, replicas, links, new Rng(seed).Fork(life)).Live().TotalDays);
 }

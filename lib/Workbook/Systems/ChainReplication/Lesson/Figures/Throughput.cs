@@ -63,7 +63,7 @@ public static class Cost
         new ClosedLoop(1, _ => request).Run(1.Minutes())[request.Kind].Median;
 }
 
-/// <summary>Figures 4 and 5: throughput on one set of replicas (§5.1) and on many (§5.2).</summary>
+/// <summary>Figure 4: throughput on one set of replicas (§5.1).</summary>
 public static class Throughput
 {
     internal const string Paper = "Chain replication (OSDI 2004)";
@@ -128,32 +128,5 @@ public static class Throughput
             var (before, after) = (weak[at - 1] - chain[at - 1], chain[at] - weak[at]);
             return Math.Round(Updates[at - 1] + ((Updates[at] - Updates[at - 1]) * before / (before + after)), 1);
         }
-    }
-
-    /// <summary>
-    /// Figure 5 (§5.2): each client's throughput on 5,000 volumes, as the number of servers grows.
-    /// </summary>
-    /// <param name="seed">Decides where the volumes are, and which are asked for.</param>
-    public static PaperFigure Figure5(ulong seed = 1)
-    {
-        double[] servers = [3, 6, 12, 24, 48, 96];
-        var requests = servers.Select(count => new Volumes((int)count, seed).Requests()).ToList();
-        return new PaperFigure(Paper, "Figure 5", "5,000 volumes on more and more servers")
-        {
-            Axis = "servers",
-            Quantity = "requests a second of each client",
-            Reason =
-                "The paper speaks of 25 clients, but its curve is that of about 20: three servers cannot answer 25 × 28 queries a second, each of which takes 5 ms.",
-        }
-        .Curve("25 clients", servers, Rates(25, 0), [28, 51, 80, 103, 114, 120])
-        .Curve("20 clients", servers, Rates(20, 0))
-        .Curve("20 clients, 10 % updates", servers, Rates(20, 0.1));
-
-        IEnumerable<double> Rates(int clients, double updates) =>
-            requests.Select(volumes => new ClosedLoop(clients, client =>
-            {
-                var (query, update) = client.Random.Pick(volumes);
-                return client.Random.Chance(updates) ? update : query;
-            }).Run(20.Seconds(), seed).Rate / clients);
     }
 }

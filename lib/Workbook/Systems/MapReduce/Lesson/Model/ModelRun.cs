@@ -10,12 +10,6 @@ public sealed class ByteRate
 {
     private readonly List<double> _bytes = [];
 
-    /// <summary>Bytes moved in each second, from second 0.</summary>
-    public IReadOnlyList<double> PerSecond => _bytes;
-
-    /// <summary>The total number of bytes moved.</summary>
-    public double Total => _bytes.Sum();
-
     /// <summary>
     /// The mean rate over each span of the given number of seconds, in MB/s (10⁶ bytes). Each pair
     /// is (middle of the span in seconds, rate).

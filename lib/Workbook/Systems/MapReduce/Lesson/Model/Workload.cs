@@ -1,5 +1,3 @@
-using Workbook.Data;
-
 namespace Workbook.MapReduce.Model;
 
 /// <summary>
@@ -30,29 +28,6 @@ public sealed record Workload(string Name, double InputBytes, int Maps, int Redu
 
     /// <summary>Bytes that one reduce task fetches from one map task.</summary>
     public double SegmentBytes => SplitBytes * IntermediateRatio / Reducers;
-
-    /// <summary>
-    /// Scales a job to another size. The ratios are measured by running its map and reduce
-    /// functions over a sample.
-    /// </summary>
-    /// <param name="job">The job.</param>
-    /// <param name="sample">A typical piece of the input.</param>
-    /// <param name="inputBytes">The size of the whole input, in bytes.</param>
-    /// <param name="maps">The number of map tasks, M.</param>
-    /// <param name="reducers">The number of reduce tasks, R.</param>
-    public static Workload Of(Job job, InputFile sample, double inputBytes, int maps, int reducers)
-    {
-        if (sample.Bytes.Length == 0)
-            throw new ArgumentException($"{sample.Name} is empty; give a sample with some lines in it.");
-        var map = job.RunMapTask(Split.Whole(sample.Name, sample.Bytes.Length), sample.Bytes, reducers: 1);
-        var reduce = job.RunReduceTask([.. map.Segments.Select(segment => (ReadOnlyMemory<byte>)segment)]);
-        double intermediate = map.Segments.Sum(segment => segment.Length);
-        return new Workload("job", inputBytes, maps, reducers)
-        {
-            IntermediateRatio = intermediate / sample.Bytes.Length,
-            OutputRatio = intermediate > 0 ? reduce.Output.Length / intermediate : 0,
-        };
-    }
 }
 
 /// <summary>The paper's two programs (§5).</summary>
