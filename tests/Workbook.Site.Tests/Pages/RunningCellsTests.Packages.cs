@@ -10,7 +10,7 @@ public sealed partial class RunningCellsTests
 {
     [Theory]
     [InlineData("18-sundr.html", "library nbitcoin runtime")]
-    [InlineData("19-bitcoin.html", "library runtime")]
+    [InlineData("19-bitcoin.html", "library nbitcoin runtime")]
     [InlineData("20-blockstack.html", "library nbitcoin runtime")]
     [InlineData("21-ethereum.html", "library nbitcoin nethereum runtime")]
     public async Task A_stage_fetches_only_the_packages_that_it_calls(string page, string packs)

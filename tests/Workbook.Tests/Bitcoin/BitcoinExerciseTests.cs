@@ -19,7 +19,8 @@ public sealed class BitcoinExerciseTests
     public void The_exercise_explains_a_wrong_payment()
     {
         Assert.Contains(
-            "the miner gets them", Check(Payment.Spend(Coin).Pay(Address.OfWitness(Z), 3.Bitcoins()).Sign(Y)));
+            "the miner gets them",
+            Check(Payment.Spend(Coin).Pay(StandardOutput.ToWitnessOf(Z), 3.Bitcoins()).Sign(Y)));
         Assert.Contains("should get 3", Check(Paid(2.Bitcoins())));
         var other = Paid(3.Bitcoins());
         var changed =
@@ -29,8 +30,8 @@ public sealed class BitcoinExerciseTests
             "and nothing else",
             Check(new Transaction([new TxInput(new OutPoint(Hash256.Twice([8]), 0), Script.Empty)], other.Outputs)));
         var toOther = Payment.Spend(Coin)
-            .Pay(Address.OfWitness(Z), 3.Bitcoins())
-            .Change(Address.OfWitness(PrivateKey.FromText("Q").PublicKey), 1_000);
+            .Pay(StandardOutput.ToWitnessOf(Z), 3.Bitcoins())
+            .Change(StandardOutput.ToWitnessOf(PrivateKey.FromText("Q").PublicKey), 1_000);
         Assert.Contains("Somebody else", Check(toOther.Sign(Y)));
     }
 
@@ -47,7 +48,8 @@ public sealed class BitcoinExerciseTests
     }
 
     private static Transaction Paid(long amount) =>
-        Payment.Spend(Coin).Pay(Address.OfWitness(Z), amount).Change(Address.OfWitness(Y.PublicKey), 1_000).Sign(Y);
+        Payment.Spend(Coin).Pay(StandardOutput.ToWitnessOf(Z), amount)
+            .Change(StandardOutput.ToWitnessOf(Y.PublicKey), 1_000).Sign(Y);
 
     private static string Check(Transaction transaction) =>
         $"{BitcoinExercises.CheckPayment(transaction, Coin, Z, 3.Bitcoins(), Y.PublicKey)}";

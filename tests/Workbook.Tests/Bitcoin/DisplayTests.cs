@@ -1,6 +1,5 @@
 using Microsoft.DotNet.Interactive.Formatting;
 using Workbook.Bitcoin;
-using Workbook.Parts.Keys;
 
 namespace Workbook.Tests.Bitcoin;
 
@@ -15,8 +14,7 @@ public sealed class DisplayTests
         [
             block, block.Header, block.Hash, block.Header.Bits, block.Proof(1), payment, payment.Inputs[0],
             payment.Inputs[0].Previous, payment.Inputs[0].Witness, payment.Outputs[0], payment.Outputs[0].ScriptPubKey,
-            Address.OfWitness(PrivateKey.FromText("Z").PublicKey), Coin.Of(payment, 0),
-            Payment.Spend(Coin.Of(payment, 0)), new WalletKey(PrivateKey.FromText("Z")),
+            Coin.Of(payment, 0), Payment.Spend(Coin.Of(payment, 0)),
         ];
 
         Assert.All(values, value =>
@@ -45,7 +43,7 @@ public sealed class DisplayTests
     public void A_verdict_shows_its_steps_with_long_items_shortened()
     {
         var verdict = ScriptCheck.Of(
-            BitcoinData.Block(170).Transactions[1], 0, BitcoinData.Block(9).Transactions[0].Outputs[0]);
+            BitcoinData.Block(170).Transactions[1], BitcoinData.Block(9).Transactions[0].Outputs[0]);
 
         Assert.StartsWith("The output may be spent.", verdict.ToDisplayString("text/plain"));
         Assert.Contains("OP_CHECKSIG", verdict.ToDisplayString("text/html"));

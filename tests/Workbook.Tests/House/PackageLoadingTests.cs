@@ -23,8 +23,8 @@ public sealed class PackageLoadingTests
     public void A_system_without_keys_loads_no_package() => Assert.Empty(PackagesLoadedBy(RunRaft));
 
     [Fact]
-    public void Keys_and_addresses_load_only_NBitcoin() =>
-        Assert.Equal(["NBitcoin"], PackagesLoadedBy(UseKeysAndAddresses));
+    public void Keys_and_scripts_load_only_NBitcoin() =>
+        Assert.Equal(["NBitcoin"], PackagesLoadedBy(UseKeysAndScripts));
 
     [Fact]
     public void Keccak_does_not_load_the_large_packages_of_the_pairing() =>
@@ -47,13 +47,13 @@ public sealed class PackageLoadingTests
 
     private static void RunRaft() => RaftRules.Table.Explore(1);
 
-    private static void UseKeysAndAddresses()
+    private static void UseKeysAndScripts()
     {
         var (key, hash) = (PrivateKey.FromText("Alice"), new byte[32]);
         var (signature, recoveryId) = key.SignRecoverable(hash);
         PublicKey.Recover(hash, signature, recoveryId).Verify(hash, signature);
-        Base58.Decode(Base58.Encode(hash));
-        Bech32.Decode(Bech32.Encode("bc", 0, StandardOutput.ToWitnessOf(key.PublicKey).WitnessProgram));
+        var coin = new Coin(new OutPoint(Hash256.Zero, 0), new TxOutput(1, StandardOutput.To(key.PublicKey)));
+        ScriptCheck.Of(Payment.Spend(coin).Pay(coin.Output.ScriptPubKey, 1).Sign(key), coin.Output);
     }
 
     private static void Hash() => Workbook.Ethereum.Keccak256.Hash("Alice");

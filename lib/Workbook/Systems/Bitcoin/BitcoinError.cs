@@ -1,6 +1,6 @@
 namespace Workbook.Bitcoin;
 
-/// <summary>The kinds of errors in bytes, transactions, blocks, keys and addresses.</summary>
+/// <summary>The kinds of errors in bytes, transactions, blocks and keys.</summary>
 public enum BitcoinError
 {
     /// <summary>The bytes end too early.</summary>
@@ -75,16 +75,7 @@ public enum BitcoinError
     /// </summary>
     WitnessCommitment,
 
-    /// <summary>A text that is not a valid address or private key.</summary>
-    BadAddress,
-
-    /// <summary>The checksum of an address or private key does not fit.</summary>
-    Checksum,
-
-    /// <summary>An address of another network.</summary>
-    WrongNetwork,
-
-    /// <summary>Bytes that are not a valid private or public key.</summary>
+    /// <summary>None of the given keys can spend a coin.</summary>
     BadKey,
 
     /// <summary>A script does not let the input spend its output.</summary>

@@ -30,7 +30,9 @@ public sealed class ChainRulesTests
         Assert.Equal(ScriptRules.None, ChainRules.Main.ScriptRulesAt(173_804));
         Assert.Equal(ScriptRules.PayToScriptHash, ChainRules.Main.ScriptRulesAt(173_805));
         Assert.False(ChainRules.Main.ScriptRulesAt(481_823).HasFlag(ScriptRules.Witness));
-        Assert.Equal(ScriptRules.Consensus, ChainRules.Main.ScriptRulesAt(481_824));
+        Assert.True(ChainRules.Main.ScriptRulesAt(481_824).HasFlag(ScriptRules.Witness | ScriptRules.NullDummy));
+        Assert.False(ChainRules.Main.ScriptRulesAt(709_631).HasFlag(ScriptRules.Taproot));
+        Assert.Equal(ScriptRules.Consensus, ChainRules.Main.ScriptRulesAt(709_632));
         Assert.Equal(ScriptRules.Consensus, ChainRules.Small.ScriptRulesAt(0));
     }
 

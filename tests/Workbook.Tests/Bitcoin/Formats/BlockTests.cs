@@ -64,10 +64,10 @@ public sealed class BlockTests
     [Fact]
     public void Witnesses_must_be_those_that_the_coinbase_commits_to()
     {
-        var address = Address.OfWitness(X.PublicKey);
+        var script = StandardOutput.ToWitnessOf(X.PublicKey);
         var earlier = new Transaction(
-            [new TxInput(OutPoint.Null, Script.Of(1, 1))], [new TxOutput(50.Bitcoins(), address.ScriptPubKey)]);
-        var payment = Payment.Spend(Coin.Of(earlier, 0)).Pay(address, 50.Bitcoins()).Sign(X);
+            [new TxInput(OutPoint.Null, Script.Of(1, 1))], [new TxOutput(50.Bitcoins(), script)]);
+        var payment = Payment.Spend(Coin.Of(earlier, 0)).Pay(script, 50.Bitcoins()).Sign(X);
         var value = Hash256.Twice([5]);
         var root = new MerkleTree([Hash256.Zero, payment.Wtxid]).Root;
         var bare = new Transaction(

@@ -136,6 +136,6 @@ public sealed class MerkleTests
     /// bytes.
     /// </summary>
     private static byte[] Sixty() => new Transaction(
-        [new TxInput(new OutPoint(Hash256.Twice([1]), 0), Script.Empty)], [new TxOutput(1, Script.FromHex("51515151"))])
+        [new TxInput(new OutPoint(Hash256.Twice([1]), 0), Script.Empty)], [new TxOutput(1, Script.Of(1, 1, 1, 1))])
         .ToBytes();
 }

@@ -177,7 +177,7 @@ public sealed class TransactionTests
                 BitcoinError.Amount),
             (good with { Outputs = [output with { ScriptPubKey = new Script(new byte[1_000_000]) }] },
                 BitcoinError.Weight),
-            (good with { Inputs = [new TxInput(OutPoint.Null, Script.FromHex("01"))] }, BitcoinError.Coinbase),
+            (good with { Inputs = [new TxInput(OutPoint.Null, new Script([1]))] }, BitcoinError.Coinbase),
             (good with { Inputs = [new TxInput(OutPoint.Null, new Script(new byte[101]))] }, BitcoinError.Coinbase),
         ];
 

@@ -16,7 +16,6 @@ public sealed class DerTests
 
         Assert.Equal(new EcdsaSignature(r, s), signature);
         Assert.Equal(Bytes.Of(bytes), signature.ToDer());
-        Assert.Equal(signature, EcdsaSignature.ParseDer(Bytes.Of(bytes), strict: false));
     }
 
     [Theory]
@@ -47,43 +46,12 @@ public sealed class DerTests
         Assert.False(EcdsaSignature.TryParseDer(Bytes.Of(bytes), out _));
     }
 
-    [Theory]
-    [InlineData("30 05 020101 020101", 1, 1)]
-    [InlineData("30 06 020101 020101 ffff", 1, 1)]
-    [InlineData("30 8106 020101 020101", 1, 1)]
-    [InlineData("30 820006 0281 01 01 028400000001 01", 1, 1)]
-    [InlineData("30 0a 0203000005 020300ffff", 5, 65535)]
-    [InlineData("30 06 0201ff 020180", 255, 128)]
-    [InlineData("30 04 0200 0200", 0, 0)]
-    public void What_old_blocks_may_hold_is_read_when_asked_for(string bytes, int r, int s)
-    {
-        Assert.Equal(new EcdsaSignature(r, s), EcdsaSignature.ParseDer(Bytes.Of(bytes), strict: false));
-        Assert.False(EcdsaSignature.TryParseDer(Bytes.Of(bytes), out _));
-    }
-
-    [Theory]
-    [InlineData("", "A DER signature begins with 30, and this one is empty.")]
-    [InlineData("02", "A DER signature begins with 30, and this one with 02.")]
-    [InlineData("30", "The signature ends before the length of its sequence.")]
-    [InlineData("30 82 00", "The length of the signature's sequence says 2 bytes, and only 1 follow.")]
-    [InlineData("30 06", "The signature's r must begin with 02, and is not there.")]
-    [InlineData("30 06 03", "The signature's r must begin with 02, and begins with 03.")]
-    [InlineData("30 06 02", "The signature ends before the length of its r.")]
-    [InlineData("30 06 0205 01", "The signature's r says 5 bytes, and only 1 follow.")]
-    [InlineData("30 06 0284ffffffff 01", "The signature's r says 4294967295 bytes, and only 1 follow.")]
-    [InlineData(
-        "30 06 0289010000000000000000 01", "The signature's r says 4294967296 or more bytes, and only 1 follow.")]
-    [InlineData("30 06 020101", "The signature's s must begin with 02, and is not there.")]
-    public void Lax_parsing_still_refuses_bytes_that_are_no_signature(string bytes, string reason) =>
-        Assert.Equal(
-            reason, Assert.Throws<KeyException>(() => EcdsaSignature.ParseDer(Bytes.Of(bytes), strict: false)).Message);
-
     [Fact]
     public void Whatever_the_bytes_reading_ends_in_a_signature_or_a_reason()
     {
         var random = new Random(1);
         var valid = PrivateKey.FromText("Alice").Sign(new byte[32]).ToDer();
-        var (strict, lax) = (0, 0);
+        var strict = 0;
         for (var i = 0; i < 20_000; i++)
         {
             byte[] bytes = [.. valid];
@@ -96,16 +64,9 @@ public sealed class DerTests
                 strict++;
                 Assert.Equal(bytes, read.ToDer());
             }
-
-            if (EcdsaSignature.TryParseDer(bytes, out var second, strict: false))
-            {
-                lax++;
-                Assert.Equal(read ?? second, second);
-            }
         }
 
         Assert.InRange(strict, 50, 19_000);
-        Assert.InRange(lax, strict, 19_900);
     }
 
     [Fact]

@@ -2,9 +2,7 @@ using System.Numerics;
 
 namespace Workbook.Parts.Keys;
 
-/// <summary>
-/// Reads and writes signatures in DER: strictly (BIP 66), or as OpenSSL once accepted them.
-/// </summary>
+/// <summary>Reads and writes signatures in strict DER (BIP 66).</summary>
 internal static class DerSignature
 {
     private const byte Sequence = 0x30;
@@ -14,10 +12,10 @@ internal static class DerSignature
     private const int Longest = 72;
 
     /// <summary>Reads a signature. Returns null on success, and otherwise the error.</summary>
-    public static string? Read(ReadOnlySpan<byte> bytes, bool strict, out EcdsaSignature? signature)
+    public static string? Read(ReadOnlySpan<byte> bytes, out EcdsaSignature? signature)
     {
         signature = null;
-        var complaint = strict ? ReadStrict(bytes, out var r, out var s) : ReadLax(bytes, out r, out s);
+        var complaint = ReadStrict(bytes, out var r, out var s);
         if (complaint is null) signature = new EcdsaSignature(r, s);
         return complaint;
     }
@@ -69,64 +67,6 @@ internal static class DerSignature
             return $"The signature's {name} is padded with a zero byte that it does not need.";
         number = Secp256k1.Number(bytes);
         rest = rest[(2 + length)..];
-        return null;
-    }
-
-    private static string? ReadLax(ReadOnlySpan<byte> bytes, out BigInteger r, out BigInteger s)
-    {
-        (r, s) = (0, 0);
-        if (bytes.IsEmpty || bytes[0] != Sequence)
-            return $"A DER signature begins with 30, and this one {(bytes.IsEmpty ? "is empty" : $"with {bytes[0]:x2}")}.";
-        var rest = bytes[1..];
-        return ReadLength("sequence", ref rest, out _)
-            ?? ReadLax("r", ref rest, out r)
-            ?? ReadLax("s", ref rest, out s);
-    }
-
-    private static string? ReadLax(string name, ref ReadOnlySpan<byte> rest, out BigInteger number)
-    {
-        number = 0;
-        if (rest.IsEmpty || rest[0] != Integer)
-            return $"The signature's {name} must begin with 02, and {(rest.IsEmpty ? "is not there" : $"begins with {rest[0]:x2}")}.";
-        rest = rest[1..];
-        if (ReadLength(name, ref rest, out var length) is { } complaint) return complaint;
-        if (length > rest.Length)
-            return $"The signature's {name} says {length}{(length > uint.MaxValue ? " or more" : "")} bytes, and only {rest.Length} follow.";
-        number = Secp256k1.Number(rest[..(int)length]);
-        rest = rest[(int)length..];
-        return null;
-    }
-
-    /// <summary>
-    /// Reads a length. In the long form, the first byte has its highest bit set and counts the
-    /// bytes that follow.
-    /// </summary>
-    private static string? ReadLength(string name, ref ReadOnlySpan<byte> rest, out long length)
-    {
-        length = 0;
-        if (rest.IsEmpty) return $"The signature ends before the length of its {name}.";
-        int first = rest[0];
-        rest = rest[1..];
-        if (first < 0x80)
-        {
-            length = first;
-            return null;
-        }
-
-        var count = first - 0x80;
-        if (count > rest.Length)
-            return $"The length of the signature's {name} says {count} bytes, and only {rest.Length} follow.";
-        var digits = rest[..count].TrimStart((byte)0);
-        rest = rest[count..];
-        if (digits.Length > 4)
-        {
-            length = 1L << 32;
-        }
-        else
-        {
-            foreach (var digit in digits) length = (length << 8) | digit;
-        }
-
         return null;
     }
 }

@@ -52,22 +52,16 @@ public sealed class EcdsaSignature : IEquatable<EcdsaSignature>
     /// first. Bitcoin's byte for the hash type is not part of it.
     /// </summary>
     /// <param name="bytes">All of the signature.</param>
-    /// <param name="strict">
-    /// Whether BIP 66 applies: numbers are as short as possible, and nothing follows them.
-    /// Otherwise it accepts what blocks before 363,725 may hold: long-form lengths, padded or
-    /// negative numbers (read as positive), a wrong outer length, and trailing bytes.
-    /// </param>
     /// <exception cref="KeyException">The bytes are no such signature; the message says what is
     /// wrong.</exception>
-    public static EcdsaSignature ParseDer(ReadOnlySpan<byte> bytes, bool strict = true) =>
-        DerSignature.Read(bytes, strict, out var signature) is { } complaint
+    public static EcdsaSignature ParseDer(ReadOnlySpan<byte> bytes) =>
+        DerSignature.Read(bytes, out var signature) is { } complaint
             ? throw new KeyException(complaint)
             : signature!;
 
     /// <summary>Reads DER as <see cref="ParseDer"/> does; false where that would throw.</summary>
-    public static bool TryParseDer(
-        ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out EcdsaSignature? signature, bool strict = true) =>
-        DerSignature.Read(bytes, strict, out signature) is null;
+    public static bool TryParseDer(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out EcdsaSignature? signature) =>
+        DerSignature.Read(bytes, out signature) is null;
 
     /// <summary>Reads the compact form: 32 bytes of r, 32 of s, the highest first.</summary>
     /// <exception cref="KeyException">There are not exactly 64 bytes.</exception>

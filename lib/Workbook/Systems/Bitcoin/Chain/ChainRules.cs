@@ -155,7 +155,7 @@ public sealed record ChainRules
         [
             (173_805, ScriptRules.PayToScriptHash), (363_725, ScriptRules.StrictDer),
             (388_381, ScriptRules.CheckLockTime), (419_328, ScriptRules.CheckSequence),
-            (481_824, ScriptRules.Witness | ScriptRules.NullDummy),
+            (481_824, ScriptRules.Witness | ScriptRules.NullDummy), (709_632, ScriptRules.Taproot),
         ],
     };
 

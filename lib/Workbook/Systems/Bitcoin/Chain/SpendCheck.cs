@@ -106,10 +106,9 @@ internal sealed class SpendCheck(
     private BitcoinException? ScriptFault(Transaction transaction, UnspentOutput[] spent)
     {
         if (!rules.ChecksScripts || known.Has(transaction, scripts)) return null;
-        var check = new ScriptCheck(transaction, scripts);
-        for (var index = 0; index < spent.Length; index++)
+        var verdicts = ScriptCheck.OfInputs(transaction, [.. spent.Select(coin => coin.Output)], scripts);
+        foreach (var (index, verdict) in verdicts.Index())
         {
-            var verdict = check.Input(index, spent[index].Output);
             if (!verdict.IsValid)
                 return Wrong(BitcoinError.Script, transaction,
                     $"may not spend {transaction.Inputs[index].Previous}: {verdict.Reason.TrimEnd('.')}");

@@ -22,10 +22,9 @@ public static class BitcoinExercises
         ArgumentNullException.ThrowIfNull(transaction);
         ArgumentNullException.ThrowIfNull(coin);
         if (transaction.Fault() is { } fault) return ExerciseResult.NotYet(fault.Message);
-        var input = transaction.Inputs.ToList().FindIndex(spending => spending.Previous == coin.OutPoint);
-        if (input < 0 || transaction.Inputs.Count > 1)
+        if (transaction.Inputs is not [var input] || input.Previous != coin.OutPoint)
             return ExerciseResult.NotYet($"It should spend {coin.OutPoint}, and nothing else.");
-        if (ScriptCheck.Of(transaction, input, coin.Output) is { IsValid: false } refused)
+        if (ScriptCheck.Of(transaction, coin.Output) is { IsValid: false } refused)
             return ExerciseResult.NotYet($"Nobody would take it. {refused.Reason}");
         var (paid, change) = (PaidTo(to), PaidTo(back));
         if (paid != amount)
@@ -75,9 +74,7 @@ public static class BitcoinExercises
             DoubleSpendRace.ExactSuccess(attacker, confirmations).ToString("0.#####", CultureInfo.InvariantCulture);
     }
 
-    private static bool IsFor(Script script, PublicKey key) => new[]
-    {
-        StandardOutput.To(key), StandardOutput.To(key, compressed: false), StandardOutput.ToHashOf(key),
-        StandardOutput.ToHashOf(key, compressed: false), StandardOutput.ToWitnessOf(key),
-    }.Contains(script);
+    private static bool IsFor(Script script, PublicKey key) =>
+        new[] { StandardOutput.To(key), StandardOutput.ToHashOf(key), StandardOutput.ToWitnessOf(key) }
+            .Contains(script);
 }

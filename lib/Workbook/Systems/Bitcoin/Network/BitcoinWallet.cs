@@ -74,7 +74,7 @@ public sealed class BitcoinWallet
     /// Makes and signs a payment with the coins given, whether they are spent already or not.
     /// </summary>
     internal Transaction Pay(IReadOnlyList<Coin> coins, Script to, long amount, long fee) =>
-        Payment.Spend(coins).Pay(to, amount).Change(Address.Of(Script, BitcoinNetwork.Regtest), fee).Sign(Key);
+        Payment.Spend(coins).Pay(to, amount).Change(Script, fee).Sign(Key);
 
     /// <summary>Notes a transaction that the peer has received, alone or in a new block.</summary>
     internal void Hear(Transaction transaction)

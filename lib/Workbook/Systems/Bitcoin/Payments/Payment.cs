@@ -4,13 +4,13 @@ using Workbook.Parts.Keys;
 namespace Workbook.Bitcoin;
 
 /// <summary>
-/// Builds a transaction step by step (§2): the coins to spend, the payees, the change address, and
+/// Builds a transaction step by step (§2): the coins to spend, the payees, the change, and
 /// finally the owners' signatures. Each step returns a new payment and leaves the old one
 /// unchanged.
 /// </summary>
 /// <example><code>
-/// Payment.Spend(Coin.Of(t6, 0)).Pay(addressOfZ, 10.Bitcoins())
-///     .Change(addressOfY, fee: 1000).Sign(keyOfY)
+/// Payment.Spend(Coin.Of(t6, 0)).Pay(scriptOfZ, 10.Bitcoins())
+///     .Change(scriptOfY, fee: 1000).Sign(keyOfY)
 /// </code></example>
 [TypeFormatterSource]
 public sealed record Payment : IDisplay
@@ -56,17 +56,6 @@ public sealed record Payment : IDisplay
         return new Payment([.. coins]);
     }
 
-    /// <summary>Pays somebody.</summary>
-    /// <param name="address">The payee's address.</param>
-    /// <param name="amount">Satoshis: <c>10.Bitcoins()</c>.</param>
-    /// <exception cref="BitcoinException">The amount is not above zero, or more than there
-    /// is.</exception>
-    public Payment Pay(Address address, long amount)
-    {
-        ArgumentNullException.ThrowIfNull(address);
-        return Pay(address.ScriptPubKey, amount);
-    }
-
     /// <summary>Pays to an output script.</summary>
     /// <param name="scriptPubKey">The payee's output script.</param>
     /// <param name="amount">Satoshis; 0 only for data.</param>
@@ -87,17 +76,17 @@ public sealed record Payment : IDisplay
     /// Returns the amount left after the fee as change. If that is too small to be worth an output
     /// (<see cref="Dust"/>), it also goes to the miner.
     /// </summary>
-    /// <param name="address">The address for the change, usually the payer's own.</param>
+    /// <param name="scriptPubKey">The script for the change, usually the payer's own.</param>
     /// <param name="fee">The miner's fee, in satoshis.</param>
     /// <exception cref="BitcoinException">Less than the fee is left.</exception>
-    public Payment Change(Address address, long fee)
+    public Payment Change(Script scriptPubKey, long fee)
     {
-        ArgumentNullException.ThrowIfNull(address);
+        ArgumentNullException.ThrowIfNull(scriptPubKey);
         ArgumentOutOfRangeException.ThrowIfNegative(fee);
         if (Fee < fee)
             throw new BitcoinException(BitcoinError.NotEnough,
                 $"{Money.Text(Math.Max(0, Fee))} are left, and the fee is {Money.Text(fee)}; spend more coins or pay less.");
-        return Fee - fee < Dust ? this : Pay(address, Fee - fee);
+        return Fee - fee < Dust ? this : Pay(scriptPubKey, Fee - fee);
     }
 
     /// <summary>Makes the transaction wait.</summary>

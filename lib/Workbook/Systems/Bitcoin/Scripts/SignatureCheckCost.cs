@@ -1,3 +1,4 @@
+using NBitcoin;
 using Workbook.Parts;
 
 namespace Workbook.Bitcoin;
@@ -35,16 +36,17 @@ public static class SignatureCheckCost
 
     private static long OfInput(TxInput input, Script script)
     {
-        if (!script.IsPayToScriptHash) return OfWitness(input, script);
-        if (input.ScriptSig.LastPush() is not { } push) return 0;
+        if (!new NBitcoin.Script(script.ToBytes()).IsScriptType(ScriptType.P2SH)) return OfWitness(input, script);
+        if (input.ScriptSig.Pushes() is not [.., var push]) return 0;
         var redeem = new Script(push);
         return (OutsideOfWitness * (long)redeem.SignatureChecks(exact: true)) + OfWitness(input, redeem);
     }
 
+    /// <summary>Only programs of version 0 count. Taproot has a limit of its own.</summary>
     private static int OfWitness(TxInput input, Script program) =>
-        !program.IsWitnessProgram || program.WitnessVersion > 0 ? 0
-            : program.WitnessProgram.Length == Ripemd160.Size ? 1
-            : program.WitnessProgram.Length == Hash256.Size && input.Witness.Count > 0
+        program.Span is not [0, var size, ..] || size + 2 != program.Length ? 0
+            : size == Ripemd160.Size ? 1
+            : size == Hash256.Size && input.Witness.Count > 0
                 ? new Script(input.Witness[^1].Span).SignatureChecks(exact: true)
             : 0;
 }

@@ -22,7 +22,7 @@ public sealed record NameClaim(string Name, NodeId Peer, PrivateKey Owner, Trans
     public string Hex => Transaction.ToHex();
 
     /// <summary>The operation's bytes, from the transaction's data output.</summary>
-    public ReadOnlyMemory<byte> Bytes => Transaction.Outputs[0].ScriptPubKey.Operations[1].Data;
+    public ReadOnlyMemory<byte> Bytes => StandardOutput.DataIn(Transaction.Outputs[0].ScriptPubKey);
 
     internal Script OwnerScript => StandardOutput.ToWitnessOf(Owner.PublicKey);
 
