@@ -15,11 +15,9 @@ switch (args)
     case ["live"]:
         await LiveBenchmark.Run();
         return 0;
-    case ["bitcoin-year", .. var rest]:
-        return BitcoinYearBenchmark.Run(rest);
     case ["chain", .. var rest]:
         return ChainBenchmark.Run(rest);
     default:
-        Console.Error.WriteLine("Name a benchmark after `--`: table, soak, explore, live, bitcoin-year or chain.");
+        Console.Error.WriteLine("Name a benchmark after `--`: table, soak, explore, live or chain.");
         return 2;
 }

@@ -50,10 +50,11 @@ public sealed class NetworkPictureTests
     [Fact]
     public void Where_nothing_forks_many_blocks_are_one_box()
     {
-        var picture = new MiningNetwork { Peers = 10, Links = 2, Interval = 60.Seconds() }.Run(200).BlockTree();
+        var cluster = new BitcoinCluster(seed: 4);
+        var picture = cluster.RunFor(cluster.Interval * 30).BlockTree();
 
         Assert.Contains(picture.Boxes, box => box.Look == TreeLook.Faint);
-        Assert.True(picture.Boxes.Count < 150);
+        Assert.True(picture.Boxes.Count < cluster.Found.Count / 2);
         Assert.StartsWith("<svg", picture.ToSvg());
     }
 
@@ -75,19 +76,10 @@ public sealed class NetworkPictureTests
     [Fact]
     public void Figures_say_what_they_show()
     {
-        var history = new MiningNetwork
-        {
-            Peers = 10,
-            Links = 2,
-            RetargetEvery = 50,
-            Power = HashPower.Doubling(TimeSpan.FromDays(1)),
-        }.Run(400);
-        var rates = ForkRate.Against(new MiningNetwork { Peers = 10, Links = 2 }, [60.Seconds(), 5.Seconds()], 300);
+        var history = new MiningNetwork { Interval = 10.Seconds() }.Run(400);
 
-        Assert.Contains("difficulty", history.Difficulty().Alt);
         Assert.Contains("interval", history.Intervals().Alt);
-        Assert.Contains("approximation", BitcoinPictures.ForkRates(("ten peers", rates)).Alt);
+        Assert.Contains("measured", BitcoinPictures.ForkRates([history]).Alt);
         Assert.Contains("formula", BitcoinPictures.SelfishRevenue([0, 0.5], 1_000).Alt);
-        Assert.Contains("stale, of all blocks", ForkRate.ToTable(rates).ToString());
     }
 }

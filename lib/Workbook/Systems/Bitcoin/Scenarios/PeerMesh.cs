@@ -9,11 +9,11 @@ namespace Workbook.Bitcoin;
 internal static class PeerMesh
 {
     /// <summary>Each peer's neighbours, ascending; all peers can be reached from any.</summary>
+    /// <param name="count">The number of peers.</param>
     /// <param name="links">The number of connections that each peer opens, 1 or more.</param>
     /// <param name="random">Chooses the neighbours.</param>
-    public static int[][] Draw(IReadOnlyList<int> links, Rng random)
+    public static int[][] Draw(int count, int links, Rng random)
     {
-        var count = links.Count;
         var neighbours = Enumerable.Range(0, count).Select(_ => new SortedSet<int>()).ToArray();
         int[] order = [.. Enumerable.Range(0, count)];
         random.Shuffle(order.AsSpan());
@@ -22,7 +22,7 @@ internal static class PeerMesh
         for (var place = 1; place < count; place++) Connect(order[place - 1], order[place]);
         for (var peer = 0; peer < count; peer++)
         {
-            var wanted = Math.Min(links[peer], count - 1);
+            var wanted = Math.Min(links, count - 1);
             for (var opened = 1; opened < wanted && neighbours[peer].Count < count - 1;)
             {
                 var other = random.Next(count);

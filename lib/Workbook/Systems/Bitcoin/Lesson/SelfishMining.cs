@@ -22,18 +22,6 @@ public static class SelfishMining
     }
 
     /// <summary>
-    /// The share of the hashing above which keeping blocks pays: (1 - γ) / (3 - 2γ); 1/3 for γ = 0,
-    /// 1/4 for 1/2, 0 for 1.
-    /// </summary>
-    /// <param name="gamma">γ, 0 to 1.</param>
-    /// <exception cref="ArgumentException">The number is out of range.</exception>
-    public static double Threshold(double gamma)
-    {
-        Check(0, gamma);
-        return (1 - gamma) / (3 - (2 * gamma));
-    }
-
-    /// <summary>
     /// Runs the algorithm block by block, without network delays, and returns the miner's share of
     /// the chain.
     /// </summary>
@@ -85,27 +73,6 @@ public static class SelfishMining
 
         own += lead;
         return own + others == 0 ? 0 : own / (double)(own + others);
-    }
-
-    /// <summary>
-    /// Runs the algorithm in a network of peers, where γ results from connections and delays.
-    /// </summary>
-    /// <param name="power">α, above 0 and below 0.5.</param>
-    /// <param name="network">The network; its own miners do not count. The usual one when left
-    /// out.</param>
-    /// <param name="links">
-    /// The number of connections that the miner opens, or null for the network's default.
-    /// </param>
-    /// <param name="blocks">The length of the chain.</param>
-    /// <param name="seed">The seed of the run.</param>
-    /// <exception cref="ArgumentException">A number is out of range.</exception>
-    public static MiningHistory RunInNetwork(
-        double power, MiningNetwork? network = null, int? links = null, int blocks = 20_000, ulong seed = 1)
-    {
-        Check(power, 0);
-        var attacked = network ?? new MiningNetwork { RetargetEvery = 0 };
-        return (attacked with { Miners = ModelMiner.Against(MinerStrategy.Selfish, power, links: links) })
-            .Run(blocks, seed);
     }
 
     private static void Check(double power, double gamma)

@@ -1,0 +1,58 @@
+using Workbook.Sim;
+
+namespace Workbook.Bitcoin;
+
+/// <summary>
+/// A model of forks and difficulty, for statistics over months (§4, §5). It has many small miners,
+/// and a block reaches all of them after one fixed delay. So the first block at each height wins.
+/// <see cref="BitcoinCluster"/> has complete peers with real blocks, and deeper forks.
+/// </summary>
+public sealed record MiningNetwork
+{
+    private const int RetargetInterval = 2016;
+
+    /// <summary>The time until the other miners have a new block.</summary>
+    public TimeSpan Delay { get; init; } = TimeSpan.FromSeconds(1.25);
+
+    /// <summary>The intended mean time per block of the chain.</summary>
+    public TimeSpan Interval { get; init; } = TimeSpan.FromMinutes(10);
+
+    /// <summary>The miners' total power at each time. The first difficulty suits power 1.</summary>
+    public Func<TimeSpan, double> Power { get; init; } = _ => 1;
+
+    /// <summary>Mines until the chain has this many blocks.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">
+    /// The number or a power is not above 0, or the delay is negative or not below the interval.
+    /// </exception>
+    public MiningHistory Run(int blocks, ulong seed = 1)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(blocks);
+        ArgumentOutOfRangeException.ThrowIfLessThan(Delay, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(Delay, Interval);
+        var random = new Rng(seed);
+        List<TimeSpan> chain = [TimeSpan.Zero];
+        var (now, stale) = (TimeSpan.Zero, 0);
+
+        // The difficulty is the mean time in which a power of 1 finds a block.
+        var difficulty = Interval - Delay;
+        while (chain.Count <= blocks)
+        {
+            var power = Power(now);
+            ArgumentOutOfRangeException.ThrowIfNegativeOrZero(power);
+            now += difficulty / power * random.NextExponential(1);
+            if (now < chain[^1] + Delay)
+            {
+                // This miner has not heard of the newest block, and has built on its parent.
+                stale++;
+                continue;
+            }
+
+            chain.Add(now);
+            if ((chain.Count - 1) % RetargetInterval != 0) continue;
+            var took = now - chain[^(RetargetInterval + 1)];
+            difficulty *= Math.Clamp(Interval * RetargetInterval / took, 0.25, 4);
+        }
+
+        return new MiningHistory(this, chain, stale);
+    }
+}
