@@ -78,9 +78,10 @@ public sealed class ContractTests
         Assert.False(Call(bob, board, Solidity.Billboard, "write", 1, "bye").Succeeded);
         Assert.Equal("hello", Contract.Read(Call(bob, board, Solidity.Billboard, "read", 0).Output));
 
-        var (theirs, ours) = (Send(alice, null, Solidity.Token.InitCode).Created!.Value,
+        var compiled = Solidity.Read("Token");
+        var (theirs, ours) = (Send(alice, null, compiled.InitCode).Created!.Value,
             Send(alice, null, Contracts.Token.InitCode).Created!.Value);
-        foreach (var (token, contract) in ((Address, Contract)[])[(theirs, Solidity.Token), (ours, Contracts.Token)])
+        foreach (var (token, contract) in ((Address, Contract)[])[(theirs, compiled), (ours, Contracts.Token)])
         {
             Call(alice, token, contract, "mint", 0, 1000);
             Assert.Equal(token, Call(alice, token, contract, "transfer", 0, Of(bob), 10).Logs.Single().Address);
@@ -90,7 +91,7 @@ public sealed class ContractTests
         // Both keep balances in the same places.
         Assert.Equal(
             state.StorageOf(ours).OrderBy(slot => slot.Key), state.StorageOf(theirs).OrderBy(slot => slot.Key));
-        Assert.Contains("has 11 ether", EthereumStories.Drain(Solidity.Bank).Caption);
+        Assert.Contains("has 11 ether", EthereumStories.Drain(Solidity.Read("Bank")).Caption);
     }
 
     [Fact]

@@ -13,11 +13,10 @@ public sealed class BlockHeaderTests
     [Fact]
     public void The_first_header_has_its_known_hash_and_its_proof_of_work()
     {
-        var header = BlockHeader.Parse(First);
+        var header = BlockHeader.Parse(Hex.Parse(First));
 
         Assert.Equal(FirstHash, $"{header.Hash}");
         Assert.Equal(Hash256.Parse(FirstHash), header.Hash);
-        Assert.Equal(43, header.Hash.LeadingZeroBits);
         Assert.Equal(2083236893u, header.Nonce);
         Assert.Equal(CompactTarget.One, header.Bits);
         Assert.Equal(Hash256.Zero, header.Previous);
@@ -44,7 +43,7 @@ public sealed class BlockHeaderTests
     [InlineData(79, "Byte 76: expected the header's nonce, 4 bytes; only 3 are left.")]
     public void A_header_that_is_cut_off_says_what_is_missing(int bytes, string why)
     {
-        var refused = Assert.Throws<BitcoinException>(() => BlockHeader.Parse(First[..(2 * bytes)]));
+        var refused = Assert.Throws<BitcoinException>(() => BlockHeader.Parse(Hex.Parse(First[..(2 * bytes)])));
 
         Assert.Equal((BitcoinError.Truncated, why), (refused.Error, refused.Message));
     }
@@ -52,7 +51,7 @@ public sealed class BlockHeaderTests
     [Fact]
     public void A_header_with_more_behind_it_is_refused()
     {
-        var refused = Assert.Throws<BitcoinException>(() => BlockHeader.Parse($"{First}00"));
+        var refused = Assert.Throws<BitcoinException>(() => BlockHeader.Parse(Hex.Parse($"{First}00")));
 
         Assert.Equal(
             (BitcoinError.Overlong, "Byte 80: expected the end of the header; 1 more byte follows."),
@@ -63,5 +62,5 @@ public sealed class BlockHeaderTests
     [InlineData("0g", "Character 1 is “g”; expected a hexadecimal digit, 0 to 9 or a to f.")]
     [InlineData("012", "There are 3 hexadecimal digits; a byte has two of them, so the number must be even.")]
     public void What_is_not_hexadecimal_is_refused(string text, string why) =>
-        Assert.Equal(why, Assert.Throws<BitcoinException>(() => BlockHeader.Parse(text)).Message);
+        Assert.Equal(why, Assert.Throws<BitcoinException>(() => Hex.Parse(text)).Message);
 }

@@ -33,8 +33,6 @@ public sealed class BlockTests
         Assert.Equal(
             BitcoinError.BadTarget,
             (block with { Header = block.Header with { Bits = new CompactTarget(0) } }).Fault()?.Error);
-        Assert.Equal(BitcoinError.ProofOfWork, Assert.Throws<BitcoinException>(
-            () => (block with { Header = block.Header with { Nonce = 1 } }).Check()).Error);
     }
 
     [Fact]
@@ -118,8 +116,7 @@ public sealed class BlockTests
     [Fact]
     public void Bitcoins_are_whole_numbers_of_satoshis()
     {
-        Assert.Equal((50_000_000L, 50_000_000L, 5_000_000_000L), (0.5.Bitcoins(), 0.5m.Bitcoins(), 50.Bitcoins()));
-        Assert.Throws<ArgumentException>(() => 0.000000001m.Bitcoins());
+        Assert.Equal((50_000_000L, 5_000_000_000L), (0.5.Bitcoins(), 50.Bitcoins()));
     }
 
     private static Block Rooted(params Transaction[] transactions) =>

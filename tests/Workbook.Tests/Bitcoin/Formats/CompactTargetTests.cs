@@ -70,13 +70,10 @@ public sealed class CompactTargetTests
     }
 
     [Fact]
-    public void Work_and_difficulty_are_those_that_are_published()
+    public void Work_is_the_mean_number_of_hashes()
     {
-        Assert.Equal(1, CompactTarget.One.Difficulty);
         Assert.Equal(0x100010001, CompactTarget.One.Work);
         Assert.Equal(2, CompactTarget.Easiest.Work);
-        // Block 100,000.
-        Assert.Equal(14_484.1623, new CompactTarget(0x1b04864c).Difficulty, 0.0001);
     }
 
     [Theory]

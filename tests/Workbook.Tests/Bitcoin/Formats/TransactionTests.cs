@@ -30,7 +30,6 @@ public sealed class TransactionTests
         Assert.Equal(transaction.Txid, Transaction.Parse(transaction.ToBytes(withWitness: false)).Wtxid);
         Assert.Equal(Witnessed.Length / 2, transaction.Size);
         Assert.Equal((3 * transaction.StrippedSize) + transaction.Size, transaction.Weight);
-        Assert.Equal((transaction.Weight + 3) / 4, transaction.VirtualSize);
     }
 
     [Fact]

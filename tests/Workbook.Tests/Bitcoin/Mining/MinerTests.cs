@@ -51,7 +51,7 @@ public sealed class MinerTests
                 var mined = Miner.Mine(
                     MiningHeaders.FirstBlock, bits, new MiningOptions { Threads = threads, Range = new(0, 1 << 19) });
                 Assert.Equal((alone.Nonce, alone.Hash, alone.Attempts), (mined.Nonce, mined.Hash, mined.Attempts));
-                Assert.True(mined.Nonce is null || mined.Hash!.Value.LeadingZeroBits >= bits);
+                Assert.True(mined.Nonce is null || mined.Hash!.Value.ToNumber().GetBitLength() <= 256 - bits);
             }
         }
     }
@@ -76,9 +76,9 @@ public sealed class MinerTests
     }
 
     [Fact]
-    public void A_header_of_bytes_is_mined_at_any_compact_target()
+    public void A_result_says_its_nonce_and_its_attempts()
     {
-        var mined = Miner.Mine(MiningHeaders.FirstBlock.ToBytes(), new CompactTarget(0x1f00ffff));
+        var mined = Miner.Mine(MiningHeaders.FirstBlock with { Bits = new CompactTarget(0x1f00ffff) });
         Assert.True(new CompactTarget(0x1f00ffff).IsMetBy(mined.Hash!.Value));
         Assert.Equal(mined.Nonce + 1L, mined.Attempts);
         Assert.Contains($"nonce {mined.Nonce}: {mined.Hash} after", $"{mined}", StringComparison.Ordinal);

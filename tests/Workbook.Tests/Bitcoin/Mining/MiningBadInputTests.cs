@@ -21,12 +21,8 @@ public sealed class MiningBadInputTests
     [InlineData(0)]
     [InlineData(79)]
     [InlineData(81)]
-    public void A_header_that_is_not_80_bytes_is_refused(int bytes)
-    {
+    public void A_header_that_is_not_80_bytes_is_refused(int bytes) =>
         Says($"80 bytes, and this one {bytes}", () => new HeaderWork(new byte[bytes]));
-        Assert.NotEmpty(
-            Assert.Throws<BitcoinException>(() => Miner.Mine(new byte[bytes], CompactTarget.Easiest)).Message);
-    }
 
     [Theory]
     [InlineData(0u)]

@@ -11,8 +11,7 @@ internal static class MiningHeaders
     public const uint FirstBlockNonce = 2083236893;
 
     /// <summary>The header of the main network's first block.</summary>
-    public static BlockHeader FirstBlock { get; } = BlockHeader.Parse(
-        "0100000000000000000000000000000000000000000000000000000000000000000000003ba3edfd7a7b12b27ac72c3e67768f617fc81bc3888a51323a9fb8aa4b1e5e4a29ab5f49ffff001d1dac2b7c");
+    public static BlockHeader FirstBlock { get; } = BitcoinData.Block(0).Header;
 
     public static byte[] Random(ulong seed)
     {

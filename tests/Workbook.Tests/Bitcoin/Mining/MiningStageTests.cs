@@ -83,7 +83,7 @@ public sealed class MiningStageTests
         var blocks = Peer(stage, "ann").Chain.Blocks.Concat(Peer(stage, "eve").MiningChain.Blocks);
 
         Assert.All(blocks, block => Assert.Equal(1 << zeros, (int)block.Header.Bits.Work));
-        Assert.All(blocks, block => Assert.True(block.Hash.LeadingZeroBits >= zeros));
+        Assert.All(blocks, block => Assert.True(block.Hash.ToNumber().GetBitLength() <= 256 - zeros));
         Assert.Equal(
             stage.Lottery.Rounds.SelectMany(round => round).Select(attempt => attempt.Wins),
             scale.Showers.SelectMany(shower => shower.Values).Select(value => value.Value < scale.Threshold));

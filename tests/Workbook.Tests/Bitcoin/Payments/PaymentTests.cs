@@ -76,7 +76,7 @@ public sealed class PaymentTests
             [new TxInput(OutPoint.Null, Script.Of(7, 824))],
             [.. scripts.Select(script => new TxOutput(1.Bitcoins(), script))]);
         var coins = scripts.Select((_, index) => Coin.Of(earlier, index)).ToList();
-        var payment = Payment.Spend(coins).Pay(StandardOutput.ToWitnessOf(Y.PublicKey), 2.5.Bitcoins()).Wait(800_000);
+        var payment = Payment.Spend(coins).Pay(StandardOutput.ToWitnessOf(Y.PublicKey), 2.5.Bitcoins());
         var signed = payment.Sign(Q, Z, Y, X);
 
         Assert.Equal([true, true, true], Verdicts(signed));

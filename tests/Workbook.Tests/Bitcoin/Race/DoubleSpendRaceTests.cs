@@ -101,10 +101,8 @@ public sealed class DoubleSpendRaceTests
     public void Races_that_are_run_agree_with_the_exact_chance_and_not_with_the_formula(double q, int z, ulong seed)
     {
         var sample = DoubleSpendRace.Run(q, z, 300_000, seed);
-        Assert.True(
-            sample.Allows(DoubleSpendRace.ExactSuccess(q, z)), $"{sample}; exact {DoubleSpendRace.ExactSuccess(q, z)}");
-        Assert.False(sample.Allows(DoubleSpendRace.AttackerSuccess(q, z)),
-            $"{sample}; formula {DoubleSpendRace.AttackerSuccess(q, z)}");
+        Assert.InRange(DoubleSpendRace.ExactSuccess(q, z), sample.Interval.Low, sample.Interval.High);
+        Assert.NotInRange(DoubleSpendRace.AttackerSuccess(q, z), sample.Interval.Low, sample.Interval.High);
     }
 
     [Fact]
@@ -135,8 +133,6 @@ public sealed class DoubleSpendRaceTests
         Assert.Equal(0, DoubleSpendRace.ExactSuccess(0, 1));
         Assert.Equal(1, DoubleSpendRace.ExactSuccess(0.5, 1000));
         Assert.Equal(1, DoubleSpendRace.AttackerSuccess(0.9, 3));
-        Assert.Equal(1, DoubleSpendRace.CatchUp(0.6, 7));
-        Assert.Equal(1 / 81.0, DoubleSpendRace.CatchUp(0.1, 2), 1e-15);
         Assert.Equal((0, 100), (DoubleSpendRace.Run(0, 1, 100).Wins, DoubleSpendRace.Run(0.1, 0, 100).Wins));
         Assert.Equal(0, DoubleSpendRace.ConfirmationsFor(0.3, 1) - 1);
         Assert.Equal(1, DoubleSpendRace.ConfirmationsFor(0));

@@ -55,7 +55,6 @@ public sealed class RacePictureTests
     {
         Says("cannot have", () => DoubleSpendRace.AttackerSuccess(q, 1));
         Says("cannot have", () => DoubleSpendRace.ExactSuccess(q, 1));
-        Says("cannot have", () => DoubleSpendRace.CatchUp(q, 1));
         Says("cannot have", () => DoubleSpendRace.Run(q, 1, 10));
         Says("cannot have", () => DoubleSpendRace.ConfirmationsFor(q));
         Says("above 0 and below 0.5", () => RacePictures.Chances([q]));

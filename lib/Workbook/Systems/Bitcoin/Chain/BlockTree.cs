@@ -43,7 +43,7 @@ public sealed class BlockTree
     /// <summary>
     /// The ends of all branches, in the order in which they came, the invalid ones too.
     /// </summary>
-    public IEnumerable<KnownBlock> Ends => _blocks.Where(block => block.ChildList.Count == 0);
+    public IEnumerable<KnownBlock> Ends => _blocks.Where(block => block.Children.Count == 0);
 
     /// <summary>The block of a hash; null if it is not known.</summary>
     public KnownBlock? Find(Hash256 hash) => _byHash.GetValueOrDefault(hash);
@@ -85,7 +85,7 @@ public sealed class BlockTree
         while (left.TryPop(out var next))
         {
             next.Fault ??= next == block ? reason : InvalidParent(next.Header, block, reason);
-            next.ChildList.ForEach(left.Push);
+            next.Children.ForEach(left.Push);
         }
 
         if (Best.IsValid) return;
@@ -101,7 +101,7 @@ public sealed class BlockTree
         var block = new KnownBlock(header, header.Hash, parent, _blocks.Count);
         _byHash.Add(block.Hash, block);
         _blocks.Add(block);
-        parent?.ChildList.Add(block);
+        parent?.Children.Add(block);
         return block;
     }
 

@@ -57,10 +57,7 @@ public sealed class KnownBlock : IDisplay
     /// <summary>Whether nothing is known to be wrong with it and those before it.</summary>
     public bool IsValid => Fault is null;
 
-    /// <summary>The blocks that build on it, in order of arrival.</summary>
-    public IReadOnlyList<KnownBlock> Children => ChildList;
-
-    internal List<KnownBlock> ChildList { get; } = [];
+    internal List<KnownBlock> Children { get; } = [];
 
     /// <summary>
     /// The changes that connecting it made to the unspent outputs, or null if it is not connected.

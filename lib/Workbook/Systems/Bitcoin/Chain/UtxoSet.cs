@@ -19,9 +19,6 @@ public sealed class UtxoSet : IDisplay
     /// <summary>Their total amount, in satoshis.</summary>
     public long Total { get; private set; }
 
-    /// <summary>The coins in the order of their transactions' hashes.</summary>
-    public IEnumerable<Coin> Coins => CoinsWhere(_ => true);
-
     /// <summary>The output at a place; null when none is unspent there.</summary>
     public UnspentOutput? Find(OutPoint place) => _outputs.TryGetValue(place, out var output) ? output : null;
 
@@ -31,7 +28,9 @@ public sealed class UtxoSet : IDisplay
     public IReadOnlyList<Coin> CoinsOf(Script scriptPubKey)
     {
         ArgumentNullException.ThrowIfNull(scriptPubKey);
-        return [.. CoinsWhere(output => output.ScriptPubKey.Equals(scriptPubKey))];
+        return [.. _outputs.Where(pair => pair.Value.Output.ScriptPubKey.Equals(scriptPubKey))
+            .OrderBy(pair => pair.Key.Txid).ThenBy(pair => pair.Key.Index)
+            .Select(pair => new Coin(pair.Key, pair.Value.Output))];
     }
 
     /// <summary>Whether two sets hold the same outputs, of the same origin.</summary>
@@ -78,12 +77,6 @@ public sealed class UtxoSet : IDisplay
         for (var index = changes.Count - 1; index >= 0; index--)
             Put(changes[index].OutPoint, changes[index].Before, null);
     }
-
-    private IEnumerable<Coin> CoinsWhere(Func<TxOutput, bool> isWanted) =>
-        from pair in _outputs
-        where isWanted(pair.Value.Output)
-        orderby pair.Key.Txid, pair.Key.Index
-        select new Coin(pair.Key, pair.Value.Output);
 
     private void Put(OutPoint place, UnspentOutput? after, List<UtxoChange>? changes)
     {

@@ -122,15 +122,6 @@ public sealed record Block(BlockHeader Header, IReadOnlyList<Transaction> Transa
         && Transactions[0].IsCoinbase
         && Transactions[0].Inputs[0].ScriptSig.FirstNumber() is { } height and >= 0 ? (int)height : null;
 
-    /// <summary>Checks the block on its own, and throws on an error.</summary>
-    /// <param name="proofOfWork">Whether the hash must not exceed the header's own target.</param>
-    /// <param name="witnesses">Whether blocks have witnesses at its height.</param>
-    /// <exception cref="BitcoinException">See <see cref="Fault"/>.</exception>
-    public void Check(bool proofOfWork = true, bool witnesses = true)
-    {
-        if (Fault(proofOfWork, witnesses) is { } fault) throw fault;
-    }
-
     /// <summary>
     /// The error found by checking the block on its own, or null if there is none. The checks cover
     /// the proof of work for the claimed target, the Merkle root, the witness commitment, that only

@@ -50,10 +50,6 @@ public sealed record BlockHeader(
         return header;
     }
 
-    /// <summary>Parses a header from 160 hexadecimal digits.</summary>
-    /// <exception cref="BitcoinException">The digits are not a valid header.</exception>
-    public static BlockHeader Parse(string hex) => Parse(Hex.Parse(hex));
-
     /// <summary>The 80 bytes.</summary>
     public byte[] ToBytes()
     {

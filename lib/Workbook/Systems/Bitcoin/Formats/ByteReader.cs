@@ -41,9 +41,6 @@ internal ref struct ByteReader(ReadOnlySpan<byte> bytes)
         return read;
     }
 
-    /// <summary>Bytes read since a place.</summary>
-    public readonly ReadOnlySpan<byte> Since(int start) => _bytes[start..Position];
-
     /// <summary>Reads a length, and then that many bytes.</summary>
     public ReadOnlySpan<byte> Sized(string what) => Bytes(Count(1, what), what);
 

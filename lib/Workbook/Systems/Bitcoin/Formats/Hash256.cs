@@ -33,16 +33,6 @@ public readonly record struct Hash256 : IComparable<Hash256>, IDisplay
     /// <summary>All zeros: what the first block names as the block before it.</summary>
     public static Hash256 Zero => default;
 
-    /// <summary>
-    /// The number of zero bits at the start of the printed hash, 0 to 256: the notes' "N leading
-    /// zeros".
-    /// </summary>
-    public int LeadingZeroBits =>
-        _d != 0 ? BitOperations.LeadingZeroCount(_d)
-        : _c != 0 ? 64 + BitOperations.LeadingZeroCount(_c)
-        : _b != 0 ? 128 + BitOperations.LeadingZeroCount(_b)
-        : 192 + BitOperations.LeadingZeroCount(_a);
-
     /// <summary>SHA-256 applied twice. This hash identifies blocks and transactions.</summary>
     public static Hash256 Twice(ReadOnlySpan<byte> bytes)
     {

@@ -16,15 +16,6 @@ public static class Money
     /// <summary>Converts bitcoins to satoshis: <c>10.Bitcoins()</c>.</summary>
     public static long Bitcoins(this int bitcoins) => bitcoins * Coin;
 
-    /// <summary>Converts bitcoins to satoshis: <c>0.5m.Bitcoins()</c>.</summary>
-    /// <exception cref="ArgumentException">The amount is no whole number of satoshis.</exception>
-    public static long Bitcoins(this decimal bitcoins) =>
-        bitcoins is > -1e10m and < 1e10m && decimal.IsInteger(bitcoins * Coin)
-            ? (long)(bitcoins * Coin)
-            : throw new ArgumentException(
-                $"{bitcoins} bitcoins is no whole number of satoshis; the smallest amount is 0.00000001.",
-                nameof(bitcoins));
-
     /// <summary>Converts bitcoins to satoshis, to the nearest one: <c>0.5.Bitcoins()</c>.</summary>
     public static long Bitcoins(this double bitcoins) => (long)Math.Round(bitcoins * Coin);
 

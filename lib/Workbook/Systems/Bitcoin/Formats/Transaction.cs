@@ -130,9 +130,6 @@ public sealed record Transaction : IDisplay
     /// </summary>
     public int Weight => (3 * StrippedSize) + Size;
 
-    /// <summary>A quarter of the weight, rounded up. Fee rates refer to this size.</summary>
-    public int VirtualSize => (Weight + 3) / 4;
-
     /// <summary>Parses the bytes of a transaction, in either form.</summary>
     /// <exception cref="BitcoinException">
     /// The bytes are malformed. The message says where, and what was expected.
@@ -223,14 +220,6 @@ public sealed record Transaction : IDisplay
     }
 
     // The checks that need only the transaction itself, and not the outputs that it spends.
-
-    /// <summary>Checks the transaction on its own, and throws on an error.</summary>
-    /// <exception cref="BitcoinException">No inputs or outputs, an impossible amount, the same
-    /// input twice, or no output to spend.</exception>
-    public void Check()
-    {
-        if (Fault() is { } fault) throw fault;
-    }
 
     /// <summary>
     /// The error found by checking the transaction on its own, or null if there is none.

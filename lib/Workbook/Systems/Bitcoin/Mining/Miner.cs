@@ -44,24 +44,6 @@ public static class Miner
         return Mine(header, TargetWords.LeadingZeroBits(leadingZeroBits), options, cancellation);
     }
 
-    /// <summary>Looks for a nonce that meets another target than the header states.</summary>
-    /// <param name="header">The 80 bytes of a header; the last four, its nonce, do not
-    /// matter.</param>
-    /// <param name="target">The target.</param>
-    /// <param name="options">The nonces to try and the cores to use. The default is all.</param>
-    /// <param name="cancellation">Ends the search.</param>
-    /// <exception cref="BitcoinException">
-    /// There are not 80 bytes, or the target is not valid.
-    /// </exception>
-    /// <exception cref="OperationCanceledException">The search was cancelled; nothing is running
-    /// any more.</exception>
-    public static MiningResult Mine(
-        ReadOnlySpan<byte> header,
-        CompactTarget target,
-        MiningOptions? options = null,
-        CancellationToken cancellation = default) =>
-        Mine(BlockHeader.Parse(header), TargetWords.Of(target.Target), options, cancellation);
-
     /// <summary>
     /// Mines until it succeeds. When a header's nonces are used up, it asks the template for the
     /// next header, which has another Merkle root (through the extra nonce) or another time. Each
@@ -70,8 +52,7 @@ public static class Miner
     /// <param name="template">The header for extra nonce 0, 1, 2…: a function of the number and of
     /// nothing else.</param>
     /// <param name="options">
-    /// The nonces to try per header, and the cores to use. The default is all. Progress restarts
-    /// with each header.
+    /// The nonces to try per header, and the cores to use. The default is all.
     /// </param>
     /// <param name="cancellation">Ends the search, which otherwise ends only when a nonce is
     /// found.</param>

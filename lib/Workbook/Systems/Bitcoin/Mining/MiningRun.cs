@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Runtime.ExceptionServices;
 
 namespace Workbook.Bitcoin;
 
@@ -16,14 +15,11 @@ internal sealed class MiningRun(
     /// </summary>
     private const int Piece = 1 << 16;
 
-    private readonly Lock _telling = new();
     private readonly long _start = Stopwatch.GetTimestamp();
     private long _next = options.Range.Start;
     private long _hashes;
     private long _best = long.MaxValue;
-    private TimeSpan _told;
     private volatile bool _isCut;
-    private volatile ExceptionDispatchInfo? _failure;
 
     /// <summary>The smallest nonce that meets the target.</summary>
     public uint? Nonce => _best == long.MaxValue ? null : (uint)_best;
@@ -44,33 +40,22 @@ internal sealed class MiningRun(
         if (threads == 1) Search();
         if (threads > 1)
             Parallel.For(0, threads, new ParallelOptions { MaxDegreeOfParallelism = threads }, _ => Search());
-        _failure?.Throw();
         if (_isCut) throw new OperationCanceledException(cancellation);
         Elapsed = Stopwatch.GetElapsedTime(_start);
-        Tell(Elapsed);
         return this;
     }
 
     private void Search()
     {
-        try
+        for (long start;
+            (start = Interlocked.Add(ref _next, Piece) - Piece)
+                < Math.Min(options.Range.End, Interlocked.Read(ref _best));)
         {
-            for (long start;
-                (start = Interlocked.Add(ref _next, Piece) - Piece)
-                    < Math.Min(options.Range.End, Interlocked.Read(ref _best));)
-            {
-                if (_isCut |= cancellation.IsCancellationRequested) return;
-                if (_failure is not null) return;
-                var piece = new NonceRange(start, Math.Min(options.Range.End, start + Piece));
-                var found = NonceSearch.First(work, target, piece, options.Path);
-                if (found is { } nonce) Lower(nonce);
-                Interlocked.Add(ref _hashes, found - start + 1 ?? piece.Count);
-                if (options.Progress is not null) TellInTime();
-            }
-        }
-        catch (Exception failure)
-        {
-            _failure = ExceptionDispatchInfo.Capture(failure);
+            if (_isCut |= cancellation.IsCancellationRequested) return;
+            var piece = new NonceRange(start, Math.Min(options.Range.End, start + Piece));
+            var found = NonceSearch.First(work, target, piece, options.Path);
+            if (found is { } nonce) Lower(nonce);
+            Interlocked.Add(ref _hashes, found - start + 1 ?? piece.Count);
         }
     }
 
@@ -83,18 +68,4 @@ internal sealed class MiningRun(
             best = seen;
         }
     }
-
-    private void TellInTime()
-    {
-        lock (_telling)
-        {
-            var now = Stopwatch.GetElapsedTime(_start);
-            if (now - _told < options.ProgressInterval) return;
-            _told = now;
-            Tell(now);
-        }
-    }
-
-    private void Tell(TimeSpan now) =>
-        options.Progress?.Report(new MiningProgress(Hashes, options.Range.Count, now, target.Chance));
 }

@@ -29,21 +29,14 @@ public sealed record Payment : IDisplay
     /// <summary>The outputs that are made.</summary>
     public IReadOnlyList<TxOutput> Outputs { get; private init; } = [];
 
-    /// <summary>The height or time that the transaction waits for; 0 for none.</summary>
-    public uint LockTime { get; private init; }
-
     /// <summary>The miner's fee, in satoshis: the coins' total minus the outputs' total.</summary>
     public long Fee => Coins.Sum(coin => coin.Amount) - Outputs.Sum(output => output.Amount);
 
     /// <summary>
     /// The transaction without signatures. Signing changes its id, unless all inputs use witnesses.
     /// </summary>
-    public Transaction Unsigned => new(
-        [.. Coins.Select(
-            coin => new TxInput(coin.OutPoint, Script.Empty, LockTime == 0 ? TxInput.Final : TxInput.Final - 1))],
-        Outputs,
-        version: 2,
-        LockTime);
+    public Transaction Unsigned =>
+        new([.. Coins.Select(coin => new TxInput(coin.OutPoint, Script.Empty))], Outputs, version: 2);
 
     /// <summary>Begins a payment with the coins that it spends.</summary>
     /// <exception cref="ArgumentException">There are none, or one twice.</exception>
@@ -88,10 +81,6 @@ public sealed record Payment : IDisplay
                 $"{Money.Text(Math.Max(0, Fee))} are left, and the fee is {Money.Text(fee)}; spend more coins or pay less.");
         return Fee - fee < Dust ? this : Pay(scriptPubKey, Fee - fee);
     }
-
-    /// <summary>Makes the transaction wait.</summary>
-    /// <param name="lockTime">A height below 500,000,000, or seconds since 1970.</param>
-    public Payment Wait(uint lockTime) => this with { LockTime = lockTime };
 
     /// <summary>
     /// Signs each input with the key that its coin requires. Each signature covers all inputs and

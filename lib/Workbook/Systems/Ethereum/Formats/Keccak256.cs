@@ -9,11 +9,6 @@ namespace Workbook.Ethereum;
 /// </summary>
 public static class Keccak256
 {
-    /// <summary>
-    /// The hash of zero bytes, which is the code hash of an account without code.
-    /// </summary>
-    public static UInt256 Empty { get; } = Hash([]);
-
     /// <summary>The hash of some bytes, as a number.</summary>
     public static UInt256 Hash(ReadOnlySpan<byte> bytes) =>
         UInt256.ReadWord(Sha3Keccack.Current.CalculateHash(bytes.ToArray()));

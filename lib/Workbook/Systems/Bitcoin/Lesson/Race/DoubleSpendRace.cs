@@ -15,20 +15,6 @@ public static class DoubleSpendRace
     private const int MostConfirmations = 1_000_000;
 
     /// <summary>
-    /// The probability to catch up from so many blocks behind, ever (§11): (q/p)^z, a gambler's
-    /// ruin.
-    /// </summary>
-    /// <param name="attacker">q, the attacker's share of the hashing, from 0 up to but not
-    /// 1.</param>
-    /// <param name="behind">z, how many blocks behind, 0 or more.</param>
-    /// <exception cref="ArgumentException">The share or the number is out of range.</exception>
-    public static double CatchUp(double attacker, int behind)
-    {
-        Check(attacker, behind);
-        return attacker >= 0.5 ? 1 : Math.Pow(attacker / (1 - attacker), behind);
-    }
-
-    /// <summary>
     /// The attacker's chance of success, by the paper's formula. While the others mine z blocks,
     /// the attacker's block count follows a Poisson distribution with mean z q/p; from there the
     /// attacker has to catch up.

@@ -50,9 +50,6 @@ public sealed record RaceSample(double Attacker, int Confirmations, int Races, i
         }
     }
 
-    /// <summary>Whether a probability lies in the interval.</summary>
-    public bool Allows(double probability) => probability >= Interval.Low && probability <= Interval.High;
-
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 

@@ -1,0 +1,46 @@
+using System.Numerics;
+using Workbook.Bitcoin;
+
+namespace Workbook.Tests.Bitcoin.Mining;
+
+/// <summary>A miner stops when it is cancelled.</summary>
+public sealed class MiningCancellationTests
+{
+    [Theory]
+    [InlineData(1)]
+    [InlineData(4)]
+    public void A_cancelled_search_stops_and_nothing_keeps_running(int threads)
+    {
+        using var cancel = new CancellationTokenSource();
+        var options = new MiningOptions { Threads = threads };
+        var run = new MiningRun(
+            new HeaderWork(MiningHeaders.FirstBlock.ToBytes()),
+            TargetWords.LeadingZeroBits(255),
+            options.Checked(),
+            cancel.Token);
+        var canceller = new Thread(() =>
+        {
+            SpinWait.SpinUntil(() => run.Hashes > 0, TimeSpan.FromMinutes(1));
+            cancel.Cancel();
+        });
+        canceller.Start();
+        var stopped = Assert.Throws<OperationCanceledException>(run.ToEnd);
+        canceller.Join();
+        var hashes = run.Hashes;
+
+        Assert.Equal(cancel.Token, stopped.CancellationToken);
+        Miner.Mine(MiningHeaders.FirstBlock, 255, new MiningOptions { Range = new(0, 500_000), Threads = 1 });
+        Assert.Equal(hashes, run.Hashes);
+        Assert.InRange(hashes, 1, 1L << 30);
+    }
+
+    [Fact]
+    public void A_search_cancelled_beforehand_hashes_nothing()
+    {
+        var work = new HeaderWork(MiningHeaders.FirstBlock.ToBytes());
+        var run = new MiningRun(
+            work, TargetWords.Of(BigInteger.One), new MiningOptions().Checked(), new CancellationToken(canceled: true));
+        Assert.Throws<OperationCanceledException>(run.ToEnd);
+        Assert.Equal(0, run.Hashes);
+    }
+}
