@@ -1,7 +1,5 @@
 using System.Buffers.Binary;
-using System.Globalization;
 using System.Security.Cryptography;
-using System.Text.Json.Nodes;
 using Workbook.Bitcoin;
 using Workbook.MapReduce;
 using Workbook.Spark;
@@ -30,7 +28,11 @@ internal static class Contests
             WriteLinks,
             [Contestant.CSharp("spark-ranks")],
             [Contestant.Spark("pagerank")]),
-        new("run seven loops on the EVM", WriteLoops, [Contestant.CSharp("evm")], [Contestant.Node("ethereumjs.js")]),
+        new(
+            "run four loops on the EVM",
+            EvmLoops.Write,
+            [Contestant.CSharp("evm")],
+            [Contestant.Node("ethereumjs.js")]),
         new(
             "mine a header to 24 zero bits, on one core",
             WriteHeader,
@@ -45,7 +47,7 @@ internal static class Contests
         ["spark-words"] = (input, output) => Save(WordCount.Of(new SparkContext().TextFile(input)), output),
         ["spark-ranks"] = (input, output) =>
             Save(PageRank.Run(EdgeLines.ParseNumbers(new SparkContext().TextFile(input))).Result, output),
-        ["evm"] = RunLoops,
+        ["evm"] = EvmLoops.Run,
         ["vector-miner"] = (input, output) => Mine(input, output, MiningPaths.Supported[^1]),
         ["scalar-miner"] = (input, output) => Mine(input, output, MiningPath.Scalar),
         ["platform-miner"] = MineByPlatform,
@@ -67,27 +69,6 @@ internal static class Contests
     private static void WriteLinks(string input) => File.WriteAllLines(
         input,
         Rmat.Edges(new SparkContext(), 1 << 16, 500_000, seed: 7).Collect().Select(link => $"{link.From} {link.To}"));
-
-    /// <summary>
-    /// Writes Ethereum's published loops, each with a tenth of its rounds. That number is the last
-    /// argument of each call.
-    /// </summary>
-    private static void WriteLoops(string input) =>
-        File.WriteAllLines(input, File.ReadLines(Path.Combine(Contestant.Folder, "loops.jsonl")).Select(line =>
-        {
-            var test = JsonNode.Parse(line)!;
-            var data = (string)test["exec"]!["data"]!;
-            var rounds = int.Parse(data[^8..], NumberStyles.HexNumber, CultureInfo.InvariantCulture);
-            test["exec"]!["data"] = $"{data[..^8]}{rounds / 10:x8}";
-            return test.ToJsonString();
-        }));
-
-    private static string RunLoops(string input, string output)
-    {
-        File.WriteAllLines(output, File.ReadLines(input).Select(Ethereum.PublishedTests.Execute)
-            .Select(run => $"{run.Name} {run.Gas} gas, returns {Convert.ToHexStringLower(run.Output)}"));
-        return "EVM";
-    }
 
     private static void WriteHeader(string input) => File.WriteAllBytes(
         input, new BlockHeader(1, Hash256.Zero, Hash256.Twice("one"u8), 1231006505, CompactTarget.One, 0).ToBytes());

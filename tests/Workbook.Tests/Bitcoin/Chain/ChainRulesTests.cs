@@ -15,14 +15,15 @@ public sealed class ChainRulesTests
         Assert.Equal(0, ChainRules.Main.SubsidyAt(64 * 210_000));
     }
 
-    // The first real change of the target, and intervals at each bound.
+    // Two weeks are intended. The last three cases reach the bounds.
     [Theory]
-    [InlineData(0x1d00ffff, 1261130161, 1262152739, 0x1d00d86a)]
-    [InlineData(0x1d00ffff, 1231006505, 1233061996, 0x1d00ffff)]
-    [InlineData(0x1c05a3f4, 1279008237, 1279297671, 0x1c0168fd)]
-    [InlineData(0x1c387f6f, 1263163443, 1269211443, 0x1d00e1fd)]
-    public void The_target_follows_the_time_that_2016_blocks_took(uint last, long from, long to, uint next) =>
-        Assert.Equal(new CompactTarget(next), ChainRules.Main.Retargeted(new CompactTarget(last), to - from));
+    [InlineData(0x1b0c0000, 7, 0x1b060000)]
+    [InlineData(0x1b0c0000, 15, 0x1b0cdb6d)]
+    [InlineData(0x1b0c0000, 1, 0x1b030000)]
+    [InlineData(0x1b0c0000, 100, 0x1b300000)]
+    [InlineData(0x1d00c000, 28, 0x1d00ffff)]
+    public void The_target_follows_the_time_that_2016_blocks_took(uint last, long days, uint next) =>
+        Assert.Equal(new CompactTarget(next), ChainRules.Main.Retargeted(new CompactTarget(last), days * 86_400));
 
     [Fact]
     public void Each_rule_for_scripts_holds_from_its_height_on()

@@ -7,15 +7,14 @@ namespace Workbook.Tests.Bitcoin.Formats;
 
 public sealed class CompactTargetTests
 {
-    /// <summary>Published examples of the encoding, as Bitcoin Core tests them.</summary>
     [Theory]
-    [InlineData(0x01123456, "12")]
-    [InlineData(0x02123456, "1234")]
-    [InlineData(0x03123456, "123456")]
-    [InlineData(0x04123456, "12345600")]
-    [InlineData(0x05009234, "92340000")]
+    [InlineData(0x016824ab, "68")]
+    [InlineData(0x026824ab, "6824")]
+    [InlineData(0x036824ab, "6824ab")]
+    [InlineData(0x046824ab, "6824ab00")]
+    [InlineData(0x0500c0de, "c0de0000")]
     [InlineData(0x02008000, "80")]
-    [InlineData(0x20123456, "1234560000000000000000000000000000000000000000000000000000000000")]
+    [InlineData(0x206824ab, "6824ab0000000000000000000000000000000000000000000000000000000000")]
     [InlineData(0x1d00ffff, "ffff0000000000000000000000000000000000000000000000000000")]
     [InlineData(0x207fffff, "7fffff0000000000000000000000000000000000000000000000000000000000")]
     public void The_first_byte_is_the_length_and_the_others_are_the_digits(uint bits, string target) =>
@@ -23,16 +22,16 @@ public sealed class CompactTargetTests
 
     [Theory]
     [InlineData(0x00000000, "zero")]
-    [InlineData(0x01003456, "zero")]
-    [InlineData(0x02000056, "zero")]
+    [InlineData(0x010024ab, "zero")]
+    [InlineData(0x020000ab, "zero")]
     [InlineData(0x1d000000, "zero")]
     [InlineData(0x01800000, "zero")]
-    [InlineData(0x04923456, "a negative number")]
-    [InlineData(0x01fedcba, "a negative number")]
+    [InlineData(0x04e824ab, "a negative number")]
+    [InlineData(0x01e80000, "a negative number")]
     [InlineData(0x23000100, "a number beyond 256 bits")]
     [InlineData(0x22010000, "a number beyond 256 bits")]
     [InlineData(0x21010000, "a number beyond 256 bits")]
-    [InlineData(0xff123456, "a number beyond 256 bits")]
+    [InlineData(0xff6824ab, "a number beyond 256 bits")]
     public void Bits_that_encode_no_valid_target_are_refused(uint bits, string why)
     {
         var refused = Assert.Throws<BitcoinException>(() => new CompactTarget(bits).Target);
@@ -48,9 +47,9 @@ public sealed class CompactTargetTests
     /// </summary>
     [Theory]
     [InlineData("80", 0x02008000)]
-    [InlineData("12", 0x01120000)]
-    [InlineData("92340000", 0x05009234)]
-    [InlineData("1234560000000000000000000000000000000000000000000000000000000000", 0x20123456)]
+    [InlineData("68", 0x01680000)]
+    [InlineData("c0de0000", 0x0500c0de)]
+    [InlineData("6824ab0000000000000000000000000000000000000000000000000000000000", 0x206824ab)]
     public void A_target_is_written_in_its_shortest_form(string target, uint bits) =>
         Assert.Equal(bits, CompactTarget.Of(Number(target)).Bits);
 

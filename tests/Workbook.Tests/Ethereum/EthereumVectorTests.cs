@@ -1,105 +1,69 @@
 using System.Text;
 using System.Text.Json;
-using Workbook.Draw;
+using Workbook.Ethereum;
 using Workbook.Parts.Keys;
 
-namespace Workbook.Ethereum;
+namespace Workbook.Tests.Ethereum;
 
-/// <summary>The outcome of one published test.</summary>
-/// <param name="Group">The part of the machine that it tests.</param>
-/// <param name="Name">The test's published name.</param>
-/// <param name="Results">The number of expected results.</param>
-/// <param name="Right">The number of results that our machine reproduces.</param>
-public sealed record PublishedTest(string Group, string Name, int Results, int Right);
-
-/// <summary>A sample of Ethereum's official tests for the EVM, from <c>data/ethereum</c>.</summary>
-public static class PublishedTests
+/// <summary>Our machine passes the tests that Ethereum publishes for all its clients.</summary>
+public sealed class EthereumVectorTests
 {
-    /// <summary>Maps a word in a group's name to its topic. The first match wins.</summary>
-    private static readonly (string Word, string About)[] Themes =
-    [
-        ("vm", "single instructions, at the prices of 2015"), ("PreCompiled", "built-in contracts"),
-        ("Knowledge", "built-in contracts"), ("Create", "new contracts"), ("Init", "new contracts"),
-        ("Code", "new contracts"), ("Call", "calls"), ("Mem", "memory"), ("Return", "calls"), ("Revert", "calls"),
-        ("EIP", "prices"), ("SStore", "storage"), ("Refund", "storage"), ("Random", "random programs"),
-        ("", "everything else"),
-    ];
+    /// <summary>These tests need the tenth precompile, which is left out.</summary>
+    private const string LeftOut = "test_point_evaluation_precompile";
 
-    /// <summary>
-    /// Runs the selected tests, and shows how many results are correct for each topic.
-    /// </summary>
-    public static Table Run()
+    [Fact]
+    public void Transactions_lead_to_the_published_states()
     {
-        var tests = Selection("state").Select(RunTransactions)
-            .Concat(Selection("programs").Select(RunProgram))
-            .ToList();
-        return Table.Of(
-            $"{tests.Sum(test => test.Right)} of {tests.Sum(test => test.Results)} results are right",
-            tests.GroupBy(
-                test => Themes.First(theme => test.Group.Contains(theme.Word, StringComparison.Ordinal)).About)
-                .OrderByDescending(group => group.Count()),
-            ("about", group => group.Key),
-            ("results", group => group.Sum(test => test.Results)),
-            ("right", group => group.Sum(test => test.Right)));
+        var failed = Vectors.Lines("state-cancun").Select(RunTransactions).Where(test => test.Wrong > 0).ToList();
+
+        Assert.All(failed, test => Assert.Contains(LeftOut, test.Name, StringComparison.Ordinal));
+        Assert.InRange(failed.Sum(test => test.Wrong), 0, 5);
     }
 
-    /// <summary>The lines of a file of the selection.</summary>
-    internal static IEnumerable<string> Selection(string name)
-    {
-        using var file = typeof(PublishedTests).Assembly.GetManifestResourceStream($"ethereum-{name}.jsonl")!;
-        using var reader = new StreamReader(file);
-        while (reader.ReadLine() is { } line) yield return line;
-    }
+    [Fact]
+    public void Programs_use_the_published_gas() => Assert.All(Vectors.Lines("vm"), CheckProgram);
+
+    [Fact]
+    public void Encodings_are_the_published_ones() =>
+        Assert.All(Vectors.Lines("rlp"), line => Assert.True(IsEncodingRight(line), line));
+
+    [Fact]
+    public void Tries_have_the_published_roots() =>
+        Assert.All(Vectors.Lines("trie"), line => Assert.True(IsTrieRight(line), line));
 
     /// <summary>
     /// Runs the variants of one transaction under the Cancun rules, and compares each resulting
     /// state root.
     /// </summary>
-    internal static PublishedTest RunTransactions(string line)
+    private static (string Name, int Wrong) RunTransactions(string line)
     {
         using var parsed = JsonDocument.Parse(line);
         var test = parsed.RootElement;
         var block = Block(test.GetProperty("env"));
-        var post = test.GetProperty("post").EnumerateArray().ToList();
-        return new(
-            Text(test, "group"), Text(test, "name"), post.Count, post.Count(result => IsRight(test, block, result)));
+        var results = test.GetProperty("post").EnumerateArray();
+        return (Text(test, "name"), results.Count(result => !IsRight(test, block, result)));
     }
 
     /// <summary>
     /// Runs one program under the rules of 2015, and compares its remaining gas, output and
     /// accounts.
     /// </summary>
-    internal static PublishedTest RunProgram(string line)
+    private static void CheckProgram(string line)
     {
         using var parsed = JsonDocument.Parse(line);
         var test = parsed.RootElement;
         var state = State(test.GetProperty("pre"));
         var ended = Execute(test, state);
-        bool isRight;
-        if (test.TryGetProperty("post", out var post))
+        if (!test.TryGetProperty("post", out var post))
         {
-            isRight = ended.Gas == Long(test, "gas")
-                && ended.Output.AsSpan().SequenceEqual(Bytes(test, "out"))
-                && HashOf(state.Logs) == Word(test, "logs");
-            state.EndTransaction();
-            isRight &= state.Root == State(post).Root;
-        }
-        else
-        {
-            isRight = ended.Ending == Ending.Halted;
+            Assert.Equal(Ending.Halted, ended.Ending);
+            return;
         }
 
-        return new(Text(test, "group"), Text(test, "name"), 1, isRight ? 1 : 0);
-    }
-
-    /// <summary>Runs a published program, for a comparison with another machine.</summary>
-    /// <returns>Its name, the gas that it used, and the bytes that it returned.</returns>
-    public static (string Name, long Gas, byte[] Output) Execute(string line)
-    {
-        using var parsed = JsonDocument.Parse(line);
-        var test = parsed.RootElement;
-        var ended = Execute(test, State(test.GetProperty("pre")));
-        return (Text(test, "name"), Long(test.GetProperty("exec"), "gas") - ended.Gas, ended.Output);
+        Assert.Equal((Long(test, "gas"), Word(test, "logs")), (ended.Gas, HashOf(state.Logs)));
+        Assert.Equal(Bytes(test, "out"), ended.Output);
+        state.EndTransaction();
+        Assert.Equal(State(post).Root, state.Root);
     }
 
     private static CallResult Execute(JsonElement test, WorldState state)
@@ -120,12 +84,12 @@ public static class PublishedTests
     {
         var (state, pays, which) =
             (State(test.GetProperty("pre")), test.GetProperty("transaction"), result.GetProperty("indexes"));
-        var transaction = Transaction(pays, which).Sign(PrivateKey.Parse(Word(pays, "secretKey").ToBytes()));
+        var transaction = Variant(pays, which).Sign(PrivateKey.Parse(Word(pays, "secretKey").ToBytes()));
         var isRefused = false;
         IReadOnlyList<Log> logs = [];
         try
         {
-            logs = new TransactionRun(state, block).Run(Ethereum.Transaction.Parse(transaction.ToBytes())).Logs;
+            logs = new TransactionRun(state, block).Run(Transaction.Parse(transaction.ToBytes())).Logs;
         }
         catch (EthereumException)
         {
@@ -138,7 +102,7 @@ public static class PublishedTests
             && HashOf(logs) == Word(result, "logs");
     }
 
-    private static Transaction Transaction(JsonElement test, JsonElement which)
+    private static Transaction Variant(JsonElement test, JsonElement which)
     {
         var (data, to) = (which.GetProperty("data").GetInt32(), Text(test, "to"));
         var access = test.TryGetProperty("accessLists", out var lists)
@@ -168,7 +132,7 @@ public static class PublishedTests
     // The parsers of the test files, in which all numbers are hexadecimal strings.
 
     /// <summary>Checks an RLP test: a valid encoding, or one that must be refused.</summary>
-    internal static bool IsEncodingRight(string line)
+    private static bool IsEncodingRight(string line)
     {
         using var parsed = JsonDocument.Parse(line);
         var (content, encoded) = (parsed.RootElement.GetProperty("in"), Bytes(parsed.RootElement, "out"));
@@ -186,7 +150,7 @@ public static class PublishedTests
     }
 
     /// <summary>Checks a trie test: keys and values, with the expected root.</summary>
-    internal static bool IsTrieRight(string line)
+    private static bool IsTrieRight(string line)
     {
         using var parsed = JsonDocument.Parse(line);
         var (test, entries) = (parsed.RootElement, new Dictionary<string, byte[]>());
