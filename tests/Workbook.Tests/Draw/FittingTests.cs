@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using Workbook.Draw;
-using Workbook.Spark;
 
 namespace Workbook.Tests.Draw;
 
@@ -46,14 +45,35 @@ public sealed class FittingTests
         new ClientTimeline("t", [new("c1", 0, 1, "T1: read x = 0, read y = 0, write x = 1")]).ToSvg());
 
     [Fact]
-    public void A_lineage_is_shorter_where_it_may_be_wider()
+    public void A_pipeline_becomes_one_column() => Fits(Pipeline(), "step 0", "step 11", "row 2");
+
+    [Fact]
+    public void No_arrow_of_a_pipeline_runs_behind_a_box() => Assert.All(Drawings(Pipeline()), svg =>
     {
-        var graph = new LineageGraph(
-            Title, [new("contributions", "flatMap and reduceByKey") { Detail = "200 partitions, by hash" }], []);
-        Fits(graph, "200 partitions, by hash");
-        Assert.Equal([41, 26], Drawings(graph).Select(svg => (int)svg.Descendants()
-            .First(part => (string?)part.Attribute("class") == "wb-ln-box").Attribute("height")!));
-    }
+        var parts = svg.Descendants().ToLookup(part => (string?)part.Attribute("class"));
+        Assert.Equal((12, 11), (parts["wb-bx-box"].Count(), parts["wb-bx-head"].Count()));
+        Assert.Empty(
+            from line in parts["wb-bx-line"]
+            from box in parts["wb-bx-box"]
+            where Overlap(line, box, "x", "width") && Overlap(line, box, "y", "height")
+            select line);
+
+        static bool Overlap(XElement line, XElement box, string axis, string size)
+        {
+            double[] ends = [(double)line.Attribute($"{axis}1")!, (double)line.Attribute($"{axis}2")!];
+            var edge = (double)box.Attribute(axis)!;
+            return ends.Max() > edge + 1 && ends.Min() < edge + (double)box.Attribute(size)! - 1;
+        }
+    });
+
+    /// <summary>Three rows of four boxes, with an arrow from the first to every other.</summary>
+    private static BoxDiagram Pipeline() => new(
+        Title,
+        Enumerable.Range(0, 12).Select(at => new DiagramBox($"step {at}", at % 4, at / 4) { Group = $"row {at / 4}" }),
+        Enumerable.Range(1, 11).Select(at => new DiagramLink("step 0", $"step {at}")))
+    {
+        Layout = BoxLayout.Pipeline,
+    };
 
     private static void Fits(IDisplay picture, params string[] labels)
     {

@@ -21,13 +21,19 @@ public sealed class PictureTests
     {
         var links = PageRankTests.Links(SparkInputs.Context(), Lecture, 2).Named("links");
         var graph = PageRankTests.Ranks(links, rounds: 2).Named("ranks").Lineage();
-        Assert.Equal(5, graph.Groups.Count);
-        Assert.Equal(4, graph.Edges.Count(edge => edge.Kind == DependencyKind.Wide));
-        Assert.Equal(
-            links.Id.ToString(),
-            Assert.Single(graph.Nodes, node => node.Mark == DatasetMark.Cached).Name.Split('(', ')')[1]);
-        Assert.All(graph.Nodes, node => Assert.NotNull(node.Group));
-        Assert.Contains("ranks", graph.ToText(), StringComparison.Ordinal);
+        Assert.Equal(5, graph.Boxes.DistinctBy(box => box.Group).Count());
+        Assert.Equal(4, graph.Links.Count(link => link.Label == "shuffle"));
+        Assert.Equal("links, cached", Assert.Single(graph.Boxes, box => box.Hue is not null).Detail);
+        Assert.Contains("mapValues, ranks (Stage 4)", $"{graph}", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_lineage_that_is_too_long_to_draw_points_to_its_text()
+    {
+        var numbers = SparkInputs.Context().Range(0, 1);
+        for (var step = 1; step < 400; step++) numbers = numbers.Map(number => number);
+        Assert.Equal(400, numbers.Lineage().Boxes.Count);
+        Assert.Contains("ToDebugString", Assert.Throws<SparkException>(numbers.Map(number => number).Lineage).Message);
     }
 
     [Fact]
@@ -37,7 +43,8 @@ public sealed class PictureTests
         var links = PageRankTests.Links(spark, Lecture, 2);
         _ = links.Count();
         _ = PageRankTests.Ranks(links, rounds: 1).Collect();
-        Assert.Equal([true, true, false, false], spark.LastJob.Lineage().Groups.Select(group => group.IsSkipped));
+        var stages = spark.LastJob.Lineage().Boxes.GroupBy(box => box.Group);
+        Assert.Equal([true, true, false, false], stages.Select(stage => stage.All(box => box.Detail == "skipped")));
     }
 
     [Fact]

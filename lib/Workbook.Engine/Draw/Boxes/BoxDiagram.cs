@@ -2,7 +2,7 @@ namespace Workbook.Draw;
 
 /// <summary>A box of a <see cref="BoxDiagram"/>.</summary>
 /// <param name="Name">Links refer to the box by this name, so it must be unique.</param>
-/// <param name="Column">Its place from the left, from 0 to 100. Halves are allowed.</param>
+/// <param name="Column">Its place from the left, from 0 to 400. Halves are allowed.</param>
 /// <param name="Row">Its place from the top, likewise.</param>
 /// <param name="Detail">Short lines under the label, separated by <c>\n</c>.</param>
 /// <param name="Hue">Its colour in the <see cref="Palette"/>; null for none.</param>
@@ -20,16 +20,30 @@ public sealed record DiagramBox(string Name, double Column, double Row, string D
     internal string[] Lines => [Label, .. Detail.Split('\n', StringSplitOptions.RemoveEmptyEntries)];
 }
 
-/// <summary>A straight arrow of a <see cref="BoxDiagram"/>.</summary>
+/// <summary>An arrow of a <see cref="BoxDiagram"/>.</summary>
 /// <param name="From">The name of the box where it starts.</param>
 /// <param name="To">The name of the box where it ends. The same name draws a loop.</param>
 /// <param name="Label">A few words on it; <c>\n</c> starts a new line.</param>
 /// <param name="Accent">The arrow's emphasis.</param>
 public sealed record DiagramLink(string From, string To, string Label = "", Accent Accent = Accent.Normal);
 
+/// <summary>The way in which a <see cref="BoxDiagram"/> uses its room.</summary>
+public enum BoxLayout
+{
+    /// <summary>
+    /// A few boxes with wide gaps. A phone swaps rows and columns if that is narrower.
+    /// </summary>
+    Sketch,
+
+    /// <summary>
+    /// Many steps, with one row per group. An arrow bends around the boxes in its way. A phone
+    /// shows all boxes in one column, in their order.
+    /// </summary>
+    Pipeline,
+}
+
 /// <summary>
-/// Boxes and arrows, as on a whiteboard: the parts of a system, or the steps of an idea. On a
-/// phone, rows and columns are swapped if that makes the drawing narrower.
+/// Boxes and arrows, as on a whiteboard: the parts of a system, or the steps of an idea.
 /// </summary>
 [TypeFormatterSource]
 public sealed record BoxDiagram : IDisplay
@@ -47,8 +61,8 @@ public sealed record BoxDiagram : IDisplay
         {
             if (!names.Add(box.Name))
                 throw new ArgumentException($"Two boxes are named '{box.Name}'; name each box once.");
-            if (box is not { Column: >= 0 and <= 100, Row: >= 0 and <= 100 } || !places.Add((box.Column, box.Row)))
-                throw new ArgumentException($"Give the box '{box.Name}' a free place, in columns and rows 0 to 100.");
+            if (box is not { Column: >= 0 and <= 400, Row: >= 0 and <= 400 } || !places.Add((box.Column, box.Row)))
+                throw new ArgumentException($"Give the box '{box.Name}' a free place, in columns and rows 0 to 400.");
         }
 
         if (Links.SelectMany(link => new[] { link.From, link.To }).Except(names).FirstOrDefault() is { } missing)
@@ -67,18 +81,18 @@ public sealed record BoxDiagram : IDisplay
     /// <summary>One or two sentences under the drawing.</summary>
     public string Note { get; init; } = "";
 
+    /// <summary>The way in which the drawing uses its room.</summary>
+    public BoxLayout Layout { get; init; }
+
     /// <inheritdoc/>
-    public MimeBundle ToMimeBundle()
-    {
-        var (wide, turned) = (new BoxSvg(this, isTurned: false), new BoxSvg(this, isTurned: true));
-        var narrow = wide.Width > Svg.PhoneWidth && turned.Width < wide.Width ? turned.ToString() : null;
-        return MimeBundle.Drawing(Title, wide.ToString(), ToString(), Note, narrow);
-    }
+    public MimeBundle ToMimeBundle() => Fitting.Bundle(Title, room => $"{BoxSvg.For(this, room)}", ToString(), Note);
 
     /// <summary>The boxes and arrows in words, a line each.</summary>
     public override string ToString() => string.Join('\n', [
         Title,
         .. Boxes.Select(box => string.Join(", ", box.Lines) + (box.Group.Length > 0 ? $" ({box.Group})" : "")),
-        .. Links.Select(link => $"{link.From} → {link.To} {link.Label.Replace('\n', ' ')}".TrimEnd()),
+        .. Links.Select(link => $"{LabelOf(link.From)} → {LabelOf(link.To)} {link.Label.Replace('\n', ' ')}".TrimEnd()),
         Note]).TrimEnd();
+
+    private string LabelOf(string name) => Boxes.First(box => box.Name == name).Label;
 }

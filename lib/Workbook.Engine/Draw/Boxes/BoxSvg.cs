@@ -8,36 +8,49 @@ internal sealed class BoxSvg
 {
     private const double Line = 16;
 
+    /// <summary>The gap that the shortest arrow needs.</summary>
+    private const double ShortArrow = 20;
+
+    /// <summary>The distance at which a bent arrow passes a box.</summary>
+    private const double Away = 17;
+
     private readonly BoxDiagram _diagram;
-    private readonly bool _isTurned;
     private readonly Dictionary<string, DiagramBox> _boxes;
     private readonly IReadOnlyList<string> _title;
     private readonly Point _size, _step, _origin;
 
-    public BoxSvg(BoxDiagram diagram, bool isTurned)
+    private BoxSvg(BoxDiagram diagram, IEnumerable<DiagramBox> placed, double room)
     {
-        (_diagram, _isTurned) = (diagram, isTurned);
-        _boxes = diagram.Boxes.ToDictionary(
-            box => box.Name, box => isTurned ? box with { Column = box.Row, Row = box.Column } : box);
+        (_diagram, _boxes) = (diagram, placed.ToDictionary(box => box.Name));
         var heading = diagram.Boxes.Any(box => box.Group.Length > 0) ? 22 : 0;
         var loop = diagram.Links.Any(link => link.From == link.To) ? 24 : 0;
-        var level = diagram.Links.Where(link => Math.Abs(_boxes[link.From].Row - _boxes[link.To].Row) < 1);
-        var gap = level.Select(link => Math.Max(36, Wide(link.Label.Split('\n')) + 16)).Append(10 + heading / 2).Max();
-        _size = new(
-            Most(box => Math.Max(Wide(box.Lines), box.Label.Length * Svg.BoldCharacter)) + 14,
-            Most(box => box.Lines.Length) * Line + 14);
-        _step = new(_size.X + gap, _size.Y + 48 + heading);
+        _size = new(Most(TextWidth) + 14, Most(box => box.Lines.Length) * Line + 14);
+        var gap = Gap(heading, room);
+        _step = new(_size.X + gap.X, _size.Y + gap.Y);
         var drawn = Most(box => box.Column) * _step.X + _size.X;
         Width = Math.Max(Svg.PhoneWidth, drawn + 24);
         _title = Words.Wrap(diagram.Title, (int)((Width - 24) / Svg.TitleCharacter));
         _origin = new((Width - drawn + _size.X) / 2, 22 + 20 * _title.Count + heading + loop + _size.Y / 2);
     }
 
-    public double Width { get; }
+    private double Width { get; }
+
+    /// <summary>The first arrangement that fits the room, or else the narrowest.</summary>
+    public static BoxSvg For(BoxDiagram diagram, double room)
+    {
+        var (boxes, isPhone) = (diagram.Boxes, room <= Svg.PhoneWidth);
+        var turned = boxes.Select(box => box with { Column = box.Row, Row = box.Column });
+        var arrangements = diagram.Layout switch
+        {
+            BoxLayout.Pipeline => Wrapped(isPhone ? InOneColumn(boxes) : boxes),
+            _ => isPhone ? [boxes, turned] : [boxes],
+        };
+        return Fitting.First(arrangements.Select(placed => new BoxSvg(diagram, placed, room)), svg => svg.Width, room);
+    }
 
     public override string ToString() => Svg.Drawing(
-        "wb-bx", $"bx-{FigureHtml.Hash($"{_diagram}{_isTurned}")}", "boxes.css",
-        (Width, Math.Max(_origin.Y, Most(box => Centre(box).Y)) + _size.Y / 2 + 16), _diagram.Title, $"{_diagram}",
+        "wb-bx", $"bx-{FigureHtml.Hash($"{_diagram}{Width}{_step}")}", "boxes.css",
+        (Width, Math.Max(_origin.Y, Most(box => Centre(box).Y)) + _size.Y / 2 + 20), _diagram.Title, $"{_diagram}",
         [
             _title.Select((line, index) => Svg.Text("wb-bx-title", 12, 24 + 20 * index, line)),
             _diagram.Links.Select(Draw),
@@ -45,6 +58,34 @@ internal sealed class BoxSvg
             _boxes.Values.Select(Draw),
             _diagram.Links.Where(link => link.Label.Length > 0).Select(Label),
         ]);
+
+    /// <summary>The same boxes several times, with ever shorter lines.</summary>
+    private static IEnumerable<IEnumerable<DiagramBox>> Wrapped(IEnumerable<DiagramBox> boxes) =>
+        from letters in (int[])[24, 14, 10, 7]
+        select boxes.Select(box => box with
+        {
+            Detail = string.Join('\n', box.Lines.Skip(1).SelectMany(line => Fitting.Wrap(line, letters))),
+        });
+
+    /// <summary>Each group starts a little lower, to leave room for its heading.</summary>
+    private static IEnumerable<DiagramBox> InOneColumn(IEnumerable<DiagramBox> boxes) => boxes
+        .GroupBy(box => box.Group)
+        .SelectMany((group, before) => group.Select(box => (Box: box, Headings: before)))
+        .Select((entry, row) => entry.Box with { Column = 0, Row = row + 0.75 * entry.Headings });
+
+    /// <summary>In a pipeline, a heading must end before the arrow that enters a box.</summary>
+    private double TextWidth(DiagramBox box) => Math.Max(
+        Math.Max(Wide(box.Lines), box.Label.Length * Svg.BoldCharacter),
+        _diagram.Layout == BoxLayout.Pipeline ? 2 * Wide([box.Group]) : 0);
+
+    /// <summary>The gaps between two columns and between two rows.</summary>
+    private Point Gap(int heading, double room)
+    {
+        if (_diagram.Layout == BoxLayout.Pipeline)
+            return new(ShortArrow, room <= Svg.PhoneWidth ? ShortArrow : 48 + heading);
+        var arrows = _diagram.Links.Where(IsLevel).Select(link => Math.Max(36, Wide(link.Label.Split('\n')) + 16));
+        return new(arrows.Append(10 + heading / 2).Max(), 48 + heading);
+    }
 
     private XElement Frame(IGrouping<string, DiagramBox> group)
     {
@@ -66,12 +107,13 @@ internal sealed class BoxSvg
 
     private XElement Draw(DiagramLink link)
     {
-        var (start, end) = Ends(link);
+        var route = Route(link);
+        var (start, end) = (route[^2], route[^1]);
         var isLoop = link.From == link.To;
         return Svg.Group(Svg.Class("wb-bx", link.Accent),
             isLoop
-                ? Svg.Path("wb-bx-line", $"M{start.X} {start.Y}c0 -28 24 -28 24 0")
-                : Svg.Line("wb-bx-line", start.X, start.Y, end.X, end.Y),
+                ? [Svg.Path("wb-bx-line", $"M{start.X} {start.Y}c0 -28 24 -28 24 0")]
+                : route.Zip(route.Skip(1), (from, to) => Svg.Line("wb-bx-line", from.X, from.Y, to.X, to.Y)),
             Svg.ArrowHead("wb-bx-head", isLoop ? new(end.X - 2, end.Y - 10) : start, end, 10));
     }
 
@@ -80,29 +122,77 @@ internal sealed class BoxSvg
     /// </summary>
     private IEnumerable<XElement> Label(DiagramLink link)
     {
-        var (start, end) = Ends(link);
+        var route = Route(link);
+        var (start, end) = (route[route.Length / 2 - 1], route[route.Length / 2]);
         var (middle, lines) = (start.Towards(end, 0.5), link.Label.Split('\n'));
         var (across, down) = (Wide(lines) / 2 + 4, lines.Length * Line / 2 + 3);
         var at = link.From == link.To ? new(end.X + across, end.Y - down)
             : Math.Abs(end.Y - start.Y) < Line
                 ? new(middle.X, middle.Y + (IsPair(link) && end.X < start.X ? down : -down))
             : IsPair(link) ? new(middle.X + Math.Sign(end.Y - start.Y) * across, middle.Y)
+            : route.Length > 2 ? new(middle.X + across, middle.Y)
             : middle;
         return Texts("wb-bx-label", at with { X = Math.Max(across, Math.Min(at.X, Width - across)) }, lines);
     }
 
-    /// <summary>An arrow runs from edge to edge. Two opposite arrows keep apart.</summary>
-    private (Point Start, Point End) Ends(DiagramLink link)
+    /// <summary>An arrow's ends and corners. Two opposite arrows of a sketch keep apart.</summary>
+    private Point[] Route(DiagramLink link)
     {
         var (from, to) = (Centre(_boxes[link.From]), Centre(_boxes[link.To]));
-        if (from == to) return (new(from.X - 12, from.Y - _size.Y / 2), new(from.X + 12, from.Y - _size.Y / 2));
+        if (from == to) return [new(from.X - 12, from.Y - _size.Y / 2), new(from.X + 12, from.Y - _size.Y / 2)];
+        if (_diagram.Layout == BoxLayout.Pipeline)
+        {
+            var (start, end) = (Side(from, to, IsLevel(link)), Side(to, from, IsLevel(link)));
+            if (IsBlocked(start, end)) return Bent(from, to);
+            var corner = start.Y + Math.Sign(to.Y - from.Y) * (Away - 1);
+            return IsLevel(link) || from.X == to.X
+                ? [start, end]
+                : [start, start with { Y = corner }, end with { Y = corner }, end];
+        }
+
         var (dx, dy) = (to.X - from.X, to.Y - from.Y);
         var inside = Math.Min((_size.X / 2 + 3) / Math.Abs(dx), (_size.Y / 2 + 3) / Math.Abs(dy));
         var aside = IsPair(link) ? 6 / double.Hypot(dx, dy) : 0;
-        return (At(inside), At(1 - inside));
+        return [At(inside), At(1 - inside)];
 
         Point At(double share) => new(from.X + dx * share + dy * aside, from.Y + dy * share - dx * aside);
     }
+
+    /// <summary>A point on the side of a box that faces another box.</summary>
+    private Point Side(Point box, Point other, bool isSideways)
+    {
+        var (across, down) = (Math.Sign(other.X - box.X), Math.Sign(other.Y - box.Y));
+        return isSideways
+            ? new(box.X + across * (_size.X / 2 + 1), box.Y + down * _size.Y / 5)
+            : new(box.X + across * _size.X / 5, box.Y + down * (_size.Y / 2 + 1));
+    }
+
+    /// <summary>Whether a box reaches into the rectangle between an arrow's ends.</summary>
+    private bool IsBlocked(Point start, Point end) => _boxes.Values.Select(Centre).Any(box =>
+        Math.Abs(2 * box.X - start.X - end.X) < _size.X + Math.Abs(end.X - start.X)
+        && Math.Abs(2 * box.Y - start.Y - end.Y) < _size.Y + Math.Abs(end.Y - start.Y));
+
+    /// <summary>A way through the gaps: beside a column, or else below the rows.</summary>
+    private Point[] Bent(Point from, Point to)
+    {
+        var (across, down) = (_size.X / 2, _size.Y / 2);
+        if (from.X == to.X)
+        {
+            var (edge, leave, enter) = (from.X + across, from.Y + down / 2, to.Y - down / 2);
+            return [new(edge, leave), new(edge + Away, leave), new(edge + Away, enter), new(edge, enter)];
+        }
+
+        var direction = Math.Sign(to.X - from.X);
+        var (first, last) = (from.X + direction * _size.X / 5, to.X - direction * _size.X / 5);
+        var lane = to.X - direction * (across + ShortArrow / 2);
+        return
+        [
+            new(first, from.Y + down), new(first, from.Y + down + Away), new(lane, from.Y + down + Away),
+            new(lane, to.Y + down + Away), new(last, to.Y + down + Away), new(last, to.Y + down),
+        ];
+    }
+
+    private bool IsLevel(DiagramLink link) => Math.Abs(_boxes[link.From].Row - _boxes[link.To].Row) < 1;
 
     private bool IsPair(DiagramLink link) => _diagram.Links.Any(back => (back.To, back.From) == (link.From, link.To));
 
