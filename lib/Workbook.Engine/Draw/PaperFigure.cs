@@ -32,7 +32,7 @@ public sealed record PaperNumber(string Panel, string Category, string Series, d
 /// <param name="Name">The figure's name in the paper: <c>Figure 7</c>.</param>
 /// <param name="About">The figure's subject.</param>
 [TypeFormatterSource(PreferredMimeTypes = [MimeTypes.Html, MimeTypes.Plain, MimeTypes.Comparison])]
-public record PaperFigure(string Source, string Name, string About) : IDisplay
+public sealed record PaperFigure(string Source, string Name, string About) : IDisplay
 {
     private Comparison _said = new(Source, Name, About);
     private IReadOnlyList<(PaperNumber Point, string Text)> _notes = [];

@@ -4,10 +4,7 @@ using Workbook.Draw;
 
 namespace Workbook.Tests.Draw;
 
-/// <summary>
-/// Published figures beside ours; Spark's have bars and panels
-/// (<see cref="Spark.Paper.PaperFigureTests"/>), chain replication's have curves.
-/// </summary>
+/// <summary>Published figures beside ours.</summary>
 public sealed class PaperFigureTests
 {
     private static readonly PaperFigure Rates = new PaperFigure("A paper (1999)", "Figure 5", "more servers")

@@ -14,7 +14,7 @@ public sealed class FittedNumbersTests
     private static readonly string[] NothingFitted =
     [
         "CopsFigures.Figure9", "CraqFigures.Figure13", "Failures.Figure6", "FarmFigures.Figure4",
-        "FrangipaniFigures.OneFile", "MemcacheFigures.ColdClusters", "Outage.Compare", "PaperFigures.LeftOut",
+        "FrangipaniFigures.OneFile", "MemcacheFigures.ColdClusters", "Outage.Compare",
         "RacePictures.PublishedChances", "RacePictures.PublishedWaits", "ReadCost.TestSpeed", "SpannerFigures.Figure5",
         "DynamoFigures.Figure8", "Throughput.Figure4",
     ];

@@ -1,10 +1,11 @@
 using Workbook.Spark;
 using Workbook.Spark.Apps;
+using Workbook.Spark.Cluster;
 
 namespace Workbook.Tests.Spark.Apps;
 
 /// <summary>
-/// Logistic regression and k-means: what they find, and what it costs not to keep the points.
+/// Logistic regression: what it finds, and what it costs not to keep the points.
 /// </summary>
 public sealed class LearningTests
 {
@@ -37,38 +38,11 @@ public sealed class LearningTests
     }
 
     [Fact]
-    public void K_means_is_a_plain_loop()
-    {
-        var points = Points.InGroups(SparkInputs.Context(), 600, groups: 5, dimensions: 4);
-        var run = KMeans.Run(points, 5, 6);
-        var all = points.Collect();
-        var centres = all[..5];
-        for (var round = 0; round < 6; round++)
-        {
-            var groups = all.ToLookup(point => Enumerable.Range(0, 5)
-                .MinBy(centre => point.Zip(centres[centre], (a, b) => (a - b) * (a - b)).Sum()));
-            centres = [.. centres.Select((centre, at) => groups[at].Any() ? Mean([.. groups[at]]) : centre)];
-        }
-
-        Assert.All(
-            run.Result.Zip(centres),
-            pair => Assert.All(pair.First.Zip(pair.Second), x => Assert.Equal(x.Second, x.First, tolerance: 1e-9)));
-        Assert.Equal(Enumerable.Range(1, 6), run.Iterations.Select(iteration => iteration.Number));
-
-        static double[] Mean(double[][] group) =>
-            [.. group[0].Select((_, axis) => group.Average(point => point[axis]))];
-    }
-
-    [Fact]
     public void Given_start_values_only_one_job_runs_per_round()
     {
         var spark = SparkInputs.Context();
         var steps = LogisticRegression.Run(Points.OfTwoClasses(spark, 100, dimensions: 2), 3, start: [0, 0]);
-        var groups = KMeans.Run(Points.InGroups(spark, 100, 3, dimensions: 1), 2, 3, start: [[-1], [1]]);
-        Assert.All(steps.Iterations.Concat(groups.Iterations), iteration => Assert.Single(iteration.Jobs));
-        Assert.Equal(2, spark.LastJob.Stages[^1].Tasks);
-        Assert.Equal("K-means was asked for 2 centres, and given 1 to begin with: give as many.",
-            Assert.Throws<SparkException>(() => KMeans.Run(Points.InGroups(spark, 100, 3), 2, start: [[1]])).Message);
+        Assert.Equal([1, 1, 1], steps.Iterations.Select(iteration => iteration.Jobs.Count));
     }
 
     [Fact]
@@ -79,43 +53,30 @@ public sealed class LearningTests
         Assert.Equal(kept.Result, unkept.Result);
         Assert.All(kept.Iterations.Skip(1), iteration => Assert.Equal(0, iteration.SourceBytes));
         Assert.All(unkept.Iterations, iteration => Assert.Equal(500 * sizeof(long), iteration.Jobs[^1].SourceBytes));
-        var groups = KMeans.Run(Points.InGroups(SparkInputs.Context(), 500, 3), 3, 3, cache: false);
-        Assert.All(groups.Iterations, iteration => Assert.Equal(500 * sizeof(long), iteration.Jobs[^1].SourceBytes));
     }
 
     [Fact]
-    public void Points_go_to_text_and_back_as_they_are()
+    public void After_a_crash_only_the_lost_points_are_read_again()
     {
-        var spark = SparkInputs.Context();
-        var points = Points.OfTwoClasses(spark, 50, 3);
+        var cluster = new SparkCluster(5, seed: 7, new ClusterOptions { Cores = 4, Scale = 25_000 })
+            .CrashInJob("w2", job: 5, after: TimeSpan.FromMilliseconds(300));
+        var points = Points.OfTwoClasses(new SparkContext(cluster), 2_000, partitions: 10);
+        cluster.RunFor(TimeSpan.FromSeconds(1));
+        var jobs = LogisticRegression.Run(points, 8, start: new double[10]).Iterations
+            .Select(iteration => iteration.Jobs.Single()).ToList();
+        Assert.Equal([10, 0, 0, 0, 0, 2, 0, 0], jobs.Select(job => job.ComputedPartitions(points)));
         Assert.Equal(
-            points.Collect().Select(Flat), Points.ParseTwoClasses(points.Map(Points.ToLine)).Collect().Select(Flat));
-        var groups = Points.InGroups(spark, 50, 3, 2);
-        Assert.Equal(groups.Collect(), Points.Parse(groups.Map(Points.ToLine)).Collect());
-
-        static double[] Flat((double[] X, double Y) point) => [point.Y, .. point.X];
+            jobs[0].Tasks.Where(task => task.Machine == "w2").Select(task => task.Partition).Order(),
+            jobs[5].Tasks.Where(task => task.Metrics?.SourceBytes > 0).Select(task => task.Partition).Order());
     }
 
     [Fact]
-    public void A_malformed_point_and_too_few_points_are_reported()
+    public void A_point_of_another_dimension_is_reported()
     {
-        var spark = SparkInputs.Context();
-        Assert.EndsWith(
-            "and 'x' is no number.",
-            Message(() => Points.Parse(spark.Parallelize(["1 x"], 1)).Count()),
-            StringComparison.Ordinal);
-        Assert.EndsWith(
-            "and 2 is no class.",
-            Message(() => Points.ParseTwoClasses(spark.Parallelize(["2 1"], 1)).Count()),
-            StringComparison.Ordinal);
-        Assert.Equal(
-            "K-means was asked for 3 centres, and there are only 1 points.",
-            Message(() => KMeans.Run(spark.Parallelize([new[] { 1.0 }], 1), 3)));
+        var points = SparkInputs.Context().Parallelize<(double[], double)>([([1, 2], 1), ([3], -1)], 1);
         Assert.EndsWith(
             "a point has 1 coordinates, and the first one has 2.",
-            Message(() => KMeans.Run(Points.Parse(spark.Parallelize(["1 2", "3"], 1)), 1, 1)),
+            Assert.Throws<SparkException>(() => LogisticRegression.Run(points)).Message,
             StringComparison.Ordinal);
     }
-
-    private static string Message(Func<object> run) => Assert.Throws<SparkException>(run).Message;
 }

@@ -20,9 +20,6 @@ public static class LogisticRegression
     /// The initial coefficients. If there are none, an extra job reads one point to learn the
     /// dimension.
     /// </param>
-    /// <param name="perPoint">
-    /// The cost per point and round on the simulated cluster: see <see cref="Rdd{T}.Costing"/>.
-    /// </param>
     /// <exception cref="SparkException">
     /// There are no points, or the points differ in dimension.
     /// </exception>
@@ -31,8 +28,7 @@ public static class LogisticRegression
         int iterations = 10,
         bool cache = true,
         ulong seed = 1,
-        double[]? start = null,
-        TimeSpan perPoint = default)
+        double[]? start = null)
     {
         ArgumentNullException.ThrowIfNull(points);
         if (iterations < 1)
@@ -47,7 +43,7 @@ public static class LogisticRegression
             {
                 var scale = ((1 / (1 + Math.Exp(-point.Y * Margin(now, point.X)))) - 1) * point.Y;
                 return Array.ConvertAll(point.X, x => scale * x);
-            }).Costing(perPoint).Reduce(Points.Sum);
+            }).Reduce(Points.Sum);
             w = [.. now.Zip(gradient, (each, step) => each - step)];
             costs.End(i);
         }

@@ -39,9 +39,6 @@ public sealed record ClusterOptions
     /// <summary>The time that a worker needs to start a task.</summary>
     public TimeSpan TaskStartup { get; init; } = 5.Milliseconds();
 
-    /// <summary>The time that the driver needs to start a job.</summary>
-    public TimeSpan JobStartup { get; init; }
-
     /// <summary>
     /// The number of workers that have a copy of each source or checkpoint partition on disk.
     /// </summary>
@@ -100,7 +97,6 @@ public sealed record ClusterOptions
             throw new SparkException(
                 $"A task that is begun {MostAttempts} times never runs; allow at least one attempt.");
         NotNegative(TaskStartup, nameof(TaskStartup));
-        NotNegative(JobStartup, nameof(JobStartup));
         NotNegative(LocalityWait, nameof(LocalityWait));
         NotNegative(GiveUpAfter, nameof(GiveUpAfter));
         if (MeanTimeBetweenCrashes <= TimeSpan.Zero || MeanTimeToRestart <= TimeSpan.Zero)

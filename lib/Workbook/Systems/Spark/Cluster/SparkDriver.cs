@@ -24,11 +24,11 @@ internal sealed class SparkDriver(SparkMachines machines, MapOutputTracker track
     private ClusterOptions Options => machines.Options;
 
     /// <summary>Begins a job. Results of the previous job's tasks are ignored.</summary>
-    public void Begin(ClusterJob job) => Spawn(async () =>
+    public void Begin(ClusterJob job) => Spawn(() =>
     {
-        if (Options.JobStartup > TimeSpan.Zero) await Sleep(Options.JobStartup);
         (_job, _someoneThere) = (job, Now);
         Dispatch();
+        return Task.CompletedTask;
     });
 
     /// <summary>Queues a user's question, because the driver runs one job at a time.</summary>
