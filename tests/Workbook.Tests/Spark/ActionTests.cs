@@ -11,22 +11,11 @@ public sealed class ActionTests
         {
             ["collect"] = (rdd => rdd.Collect(), all => all),
             ["count"] = (rdd => rdd.Count(), all => (long)all.Length),
-            ["fold"] = (rdd => rdd.Values().Fold(0, (a, b) => a + b), all => all.Sum(pair => pair.Value)),
             ["aggregate"] = (rdd => rdd.Aggregate("", (text, pair) => text + pair.Key % 10, (a, b) => a + b),
                 all => string.Concat(all.Select(pair => pair.Key % 10))),
             ["take"] = (rdd => rdd.Take(5), all => all.Take(5)),
             ["take none"] = (rdd => rdd.Take(0), all => all.Take(0)),
             ["take many"] = (rdd => rdd.Take(2_000), all => all.Take(2_000)),
-            ["top"] = (rdd => rdd.Top(4, pair => pair.Value), all => all.OrderByDescending(pair => pair.Value).Take(4)),
-            ["top of all"] = (rdd => rdd.Top(10_000), all => all.OrderDescending()),
-            ["top none"] = (rdd => rdd.Top(0), all => all.Take(0)),
-            ["takeOrdered"] = (rdd => rdd.TakeOrdered(1_500), all => all.Order().Take(1_500)),
-            ["countByKey"] =
-                (rdd => rdd.CountByKey().OrderBy(count => count.Key).Select(count => (count.Key, count.Value)),
-                    all => all.GroupBy(pair => pair.Key).Select(group => (group.Key, (long)group.Count())).Order()),
-            ["countByValue"] = (rdd =>
-                rdd.Values().CountByValue().OrderBy(count => count.Key).Select(count => (count.Key, count.Value)),
-                all => all.GroupBy(pair => pair.Value).Select(group => (group.Key, (long)group.Count())).Order()),
             ["collectAsMap"] = (
                 rdd => rdd.CollectAsMap().OrderBy(pair => pair.Key).Select(pair => (pair.Key, pair.Value)),
                 all => all.GroupBy(pair => pair.Key).Select(group => (group.Key, group.Last().Value)).Order()),
@@ -34,7 +23,6 @@ public sealed class ActionTests
             ["lookup where keys have places"] = (rdd => rdd.PartitionBy(new HashPartitioner(5)).Lookup(0),
                 all => all.Where(pair => pair.Key == 0).Select(pair => pair.Value)),
             ["sum"] = (rdd => rdd.Values().Sum(), all => all.Sum(pair => pair.Value)),
-            ["foreach"] = (rdd => Each(rdd).Order(), all => all.Select(pair => pair.Value).Order()),
         };
 
     public static TheoryData<string> Names => [.. Cases.Keys];
@@ -56,10 +44,7 @@ public sealed class ActionTests
             var numbers = SparkInputs.Context().Ragged(records, partitions, seed).Values();
             var linq = records.Select(pair => pair.Value).ToList();
             Assert.Equal(linq.Count == 0 ? null : linq.Max(), Or(() => numbers.Reduce(Math.Max)));
-            Assert.Equal(linq.Count == 0 ? null : linq.Max(), Or(() => numbers.Max()));
-            Assert.Equal(linq.Count == 0 ? null : linq.Min(), Or(() => numbers.Min()));
             Assert.Equal(linq.Count == 0 ? null : linq[0], Or(() => numbers.First()));
-            Assert.Equal(linq.Count == 0 ? null : (double)linq.Sum() / linq.Count, Or(() => numbers.Mean()));
         }
     }
 
@@ -101,15 +86,5 @@ public sealed class ActionTests
             Assert.Contains("no records", e.Message, StringComparison.Ordinal);
             return null;
         }
-    }
-
-    private static List<int> Each(Rdd<(int Key, int Value)> rdd)
-    {
-        var seen = new List<int>();
-        rdd.ForEach(pair =>
-        {
-            lock (seen) seen.Add(pair.Value);
-        });
-        return seen;
     }
 }

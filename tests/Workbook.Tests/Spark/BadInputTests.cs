@@ -16,10 +16,6 @@ public sealed class BadInputTests
             (spark => Pairs(spark).GroupByKey(0), "A dataset needs at least 1 partition; it was given 0."),
         ["no partitions after a sort"] =
             (spark => Pairs(spark).SortByKey(partitions: 0), "A dataset needs at least 1 partition; it was given 0."),
-        ["coalesce to nothing"] =
-            (spark => Pairs(spark).Coalesce(0), "A dataset needs at least 1 partition; Coalesce was given 0."),
-        ["repartition to nothing"] =
-            (spark => Pairs(spark).Repartition(0), "A dataset needs at least 1 partition; it was given 0."),
         ["a fraction too large"] = (spark => Pairs(spark).Sample(1.5, 1), "A fraction is from 0 to 1; 1.5 is not."),
         ["two contexts"] = (spark => Pairs(spark).Union(Pairs(SparkInputs.Context())),
             "dataset 0 belongs to another SparkContext than union: make both in one context."),
@@ -62,17 +58,15 @@ public sealed class BadInputTests
         ["flatMap by emit"] =
             (spark => Numbers(spark).FlatMap<int>((number, emit) => emit(1 / (number - 1500))).Count(),
                 "The function of flatMap (dataset 1) failed at record 1500 of partition 1, '1500': "),
-        ["foreach"] = (spark => { Numbers(spark).ForEach(number => _ = 1 / (number - 1500)); return null; },
-            "The function of foreach (dataset 1) failed at record 1500 of partition 1, '1500': "),
         ["reduce"] = (spark => Numbers(spark).Reduce((sum, number) => sum + (1 / (number - 1500))),
             "The function of reduce (on dataset 0) failed at record 1500 of partition 1, '1500': "),
-        ["fold"] = (spark => Numbers(spark).Fold(0, (sum, number) => sum + (1 / (number - 1500))),
+        ["aggregate"] = (spark => Numbers(spark).Aggregate(0, (_, number) => 1 / (number - 1500), Math.Max),
             "The function of aggregate (on dataset 0) failed at record 1500 of partition 1, '1500': "),
         ["partitioner"] = (
-            spark => Numbers(spark).KeyBy(number => number)
+            spark => Numbers(spark).Map(number => (number, number))
                 .PartitionBy(Partitioner.By<int>(2, key => 0 / (key - 1500)))
                 .Count(), "partitionBy (on dataset 1) has no place for record 1500 of partition 1, '(1500, 1500)': "),
-        ["partitioner of keys that are combined"] = (spark => Numbers(spark).KeyBy(number => $"{number}")
+        ["partitioner of keys that are combined"] = (spark => Numbers(spark).Map(number => ($"{number}", number))
             .ReduceByKey((a, b) => a + b, Partitioner.By<string>(2, key => 0 / (int.Parse(key) - 1500))).Count(),
             "reduceByKey (on dataset 1) has no place for record 1500 of partition 1, '(1500, 1500)': "),
     };
@@ -80,27 +74,17 @@ public sealed class BadInputTests
     /// <summary>Functions that work on more than a record at a time.</summary>
     private static readonly Dictionary<string, (Func<SparkContext, object?> Ask, string Says)> FailingPartition = new()
     {
-        ["mapPartitions"] = (
-            spark => Numbers(spark).MapPartitions(all => all.Select(number => 1 / (number - 1500))).Count(),
-            "The function of mapPartitions (dataset 1) failed in partition 1: "),
         ["generate"] = (spark => spark.Generate(3, partition => new[] { 1 / (partition - 1) }).Count(),
             "The function of generate (dataset 0) failed in partition 1: "),
         ["combine before the shuffle"] =
-            (spark => Numbers(spark).KeyBy(_ => 1).ReduceByKey((sum, number) => 1 / (number - 1500)).Count(),
+            (spark => Numbers(spark).Map(number => (1, number)).ReduceByKey((_, number) => 1 / (number - 1500)).Count(),
                 "The function of reduceByKey (on dataset 1) failed in partition 1: "),
         ["combine texts before the shuffle"] =
-            (spark => Numbers(spark).KeyBy(_ => "a").ReduceByKey((sum, number) => 1 / (number - 1500)).Count(),
+            (spark => Numbers(spark).Map(number => ("a", number)).ReduceByKey((_, next) => 1 / (next - 1500)).Count(),
                 "The function of reduceByKey (on dataset 1) failed in partition 1: "),
-        ["begin a sum"] = (spark => Numbers(spark).KeyBy(number => number)
-            .CombineByKey(number => 1 / (number - 1500), (sum, _) => sum, (sum, _) => sum, 2)
-            .Count(),
-            "The function of combineByKey (on dataset 1) failed in partition 1: "),
         ["combine after the shuffle"] = (
-            spark => Numbers(spark).KeyBy(number => 7)
-                .AggregateByKey(0, (sum, _) => sum, (sum, _) => 1 / sum, 2)
-                .Count(), "The function of aggregateByKey (dataset 2) failed in partition "),
-        ["top"] = (spark => Numbers(spark).Top(3, number => 1 / (number - 1500)),
-            "The function of top (on dataset 0) failed in partition 1: "),
+            spark => spark.Parallelize([(7, 0), (7, 0)], 2).ReduceByKey((sum, _) => 1 / sum).Count(),
+            "The function of reduceByKey (dataset 1) failed in partition "),
     };
 
     public static TheoryData<string> RefusedNames => [.. Refused.Keys];
@@ -187,8 +171,6 @@ public sealed class BadInputTests
         Action[] asked =
         [
             () => numbers.FlatMap<int>(_ => null!).Count(),
-            () => numbers.Map(number => (1, number)).FlatMapValues<int, long, int>(_ => null!).Count(),
-            () => numbers.MapPartitions<int>(_ => null!).Count(),
             () => numbers.Context.Generate<int>(1, _ => null!).Count(),
         ];
         Assert.All(asked, ask => Assert.EndsWith(

@@ -61,12 +61,12 @@ public sealed class DeterminismTests
                 .ReduceByKey((a, b) => a + b)
                 .Persist(
                     round == 1 ? StorageLevel.MemoryAndDisk : StorageLevel.MemoryOnly);
-            yield return $"{sums.Values().Sum():E17} {parts.Values().Mean():E17}";
+            yield return $"{sums.Values().Sum():E17} {parts.Values().Sum():E17}";
         }
 
         foreach (var (key, value) in sums.Collect()) yield return $"{key} {value:E17}";
         foreach (var (key, value) in sums.SortByKey().Collect()) yield return $"{key} {value:E17}";
-        foreach (var record in sums.CoGroup(parts).Repartition(3).Collect())
+        foreach (var record in sums.CoGroup(parts).PartitionBy(new HashPartitioner(3)).Collect())
             yield return $"{record.Key} {record.Value.Left.Length} {record.Value.Right.Sum():E17}";
     }
 

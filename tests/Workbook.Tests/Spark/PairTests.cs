@@ -83,18 +83,6 @@ public sealed class PairTests
             (left, _) => left.ReduceByKey((a, b) => a + b, partitions).Map(sum => $"{sum.Key}: {sum.Value}"),
             (left, _) => left.GroupBy(pair => pair.Key)
                 .Select(group => $"{group.Key}: {group.Sum(pair => pair.Value)}")),
-        ("aggregateByKey", (left, _) => left.AggregateByKey(
-            1L, (sum, value) => Math.Max(sum, value), Math.Max, partitions).Map(sum => $"{sum.Key}: {sum.Value}"),
-            (left, _) => left.GroupBy(pair => pair.Key)
-                .Select(group => $"{group.Key}: {Math.Max(1, group.Max(pair => pair.Value))}")),
-        ("combineByKey", (left, _) =>
-            left.CombineByKey(value => $"{value}", (text, value) => $"{text} {value}", (a, b) => $"{a} {b}", partitions)
-                    .Map(text => $"{text.Key}: {text.Value}"),
-            (left, _) => left.GroupBy(pair => pair.Key)
-                .Select(group => $"{group.Key}: {string.Join(' ', group.Select(pair => pair.Value))}")),
-        ("groupBy", (left, _) => left.GroupBy(pair => pair.Value % 7, partitions)
-            .Map(group => $"{group.Key}: {group.Value.Length}"),
-            (left, _) => left.GroupBy(pair => pair.Value % 7).Select(group => $"{group.Key}: {group.Count()}")),
         ("join", (left, right) => left.Join(right, partitions)
             .Map(pair => $"{pair.Key}: {pair.Value.Left} {pair.Value.Right}"),
             (left, right) => left.Join(
@@ -115,10 +103,6 @@ public sealed class PairTests
                 .Map(both => $"{both.Key}: {string.Join(' ', both.Value.Left)} / {string.Join(' ', both.Value.Right)}"),
             (left, right) => left.Concat(right).Select(pair => pair.Key).Distinct().Select(key =>
                 $"{key}: {string.Join(' ', Of(left, key))} / {string.Join(' ', Of(right, key))}")),
-        (
-            "countByKey",
-            (left, _) => left.Context.Parallelize(left.CountByKey().Select(count => $"{count.Key}: {count.Value}")),
-            (left, _) => left.GroupBy(pair => pair.Key).Select(group => $"{group.Key}: {group.Count()}")),
         ("sortByKey", (left, _) => left.MapValues(value => value % 10)
             .SortByKey(partitions: partitions)
             .Map(pair => $"{pair}"),

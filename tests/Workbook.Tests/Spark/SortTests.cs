@@ -22,8 +22,7 @@ public sealed class SortTests
                 Assert.Equal(expected, sorted.Collect());
                 Assert.InRange(sorted.Partitions, 1, ranges);
                 Assert.All(
-                    sorted.Glom()
-                        .Collect()
+                    sorted.ByPartition()
                         .Select(part => part.Select(pair => pair.Key).Distinct())
                         .SelectMany(keys => keys)
                         .CountBy(key => key), key => Assert.Equal(1, key.Value));
@@ -38,8 +37,7 @@ public sealed class SortTests
         var spark = SparkInputs.Context();
         Assert.Equal(
             texts.Order(StringComparer.Ordinal),
-            spark.Parallelize(texts, 3).SortBy(text => text, partitions: 4).Collect());
-        Assert.Equal(texts.OrderDescending(StringComparer.Ordinal).Take(3), spark.Parallelize(texts, 3).Top(3));
+            Sorted(spark.Parallelize(texts, 3), partitions: 4).Collect());
     }
 
     [Fact]
@@ -47,8 +45,8 @@ public sealed class SortTests
     {
         var random = new Rng(3);
         var numbers = Enumerable.Range(0, 40_000).Select(_ => random.NextExponential(1)).ToArray();
-        var sorted = SparkInputs.Context().Ragged(numbers, 9, seed: 2).SortBy(number => number, partitions: 8);
-        var sizes = sorted.Glom().Collect().Select(part => part.Length).ToList();
+        var sorted = Sorted(SparkInputs.Context().Ragged(numbers, 9, seed: 2), partitions: 8);
+        var sizes = sorted.ByPartition().Select(part => part.Length).ToList();
         Assert.Equal(8, sizes.Count);
         Assert.All(sizes, size => Assert.InRange(size, 2_500, 8_500));
     }
@@ -56,8 +54,8 @@ public sealed class SortTests
     [Fact]
     public void A_few_keys_get_a_partition_each()
     {
-        var sorted = SparkInputs.Context().Parallelize([4, 1, 3, 2], 2).SortBy(number => number, partitions: 4);
-        Assert.Equal([[1], [2], [3], [4]], sorted.Glom().Collect());
+        var sorted = Sorted(SparkInputs.Context().Parallelize([4, 1, 3, 2], 2), partitions: 4);
+        Assert.Equal([[1], [2], [3], [4]], sorted.ByPartition());
     }
 
     [Fact]
@@ -72,4 +70,7 @@ public sealed class SortTests
         Assert.Equal([42L], sorted.Lookup(42));
         Assert.Single(spark.LastJob.Tasks);
     }
+
+    private static Rdd<T> Sorted<T>(Rdd<T> keys, int partitions) =>
+        keys.Map(key => (key, 0)).SortByKey(partitions: partitions).Keys();
 }

@@ -42,6 +42,10 @@ internal static class SparkInputs
         return spark.Generate(partitions, partition => records[cuts[partition]..cuts[partition + 1]]);
     }
 
+    /// <summary>The records of each partition.</summary>
+    public static IReadOnlyList<T[]> ByPartition<T>(this Rdd<T> rdd) =>
+        rdd.OfAll("collect", (reader, _) => reader.Drain());
+
     /// <summary>Half of all draws give the same key.</summary>
     private static int Skewed(Rng random, int keys) => random.Chance(0.5) ? 0 : random.Next(keys);
 }

@@ -20,33 +20,13 @@ public sealed class TransformationTests
         {
             foreach (var each in Repeated(pair)) emit(each);
         }), all => all.SelectMany(Repeated)),
-        ["mapPartitions"] = (rdd => rdd.MapPartitions(pairs => pairs.Select(pair => pair.Value + 1)),
-            all => all.Select(pair => pair.Value + 1)),
-        ["mapPartitionsWithIndex"] = (rdd => rdd.MapPartitionsWithIndex((_, pairs) => pairs.Select(pair => pair.Value)),
-            all => all.Select(pair => pair.Value)),
         ["mapValues"] = (rdd => rdd.MapValues(value => value * 2)
             .Map(pair => pair.Key + pair.Value), all => all.Select(pair => pair.Key + (pair.Value * 2))),
-        ["flatMapValues"] =
-            (rdd => rdd.FlatMapValues(value => Enumerable.Range(0, value % 4)).Map(pair => pair.Key + pair.Value),
-                all => all.SelectMany(pair => Enumerable.Range(0, pair.Value % 4), (pair, value) => pair.Key + value)),
         ["keys"] = (rdd => rdd.Keys(), all => all.Select(pair => pair.Key)),
-        ["keyBy"] = (rdd => rdd.KeyBy(pair => pair.Value).Keys(), all => all.Select(pair => pair.Value)),
         ["union"] = (rdd => rdd.Keys().Union(rdd.Values()).Union(rdd.Keys()),
             all => all.Select(pair => pair.Key)
                 .Concat(all.Select(pair => pair.Value))
                 .Concat(all.Select(pair => pair.Key))),
-        ["zipWithIndex"] = (rdd => rdd.Values()
-            .ZipWithIndex()
-            .Map(each => each.Value + (int)each.Index), all => all.Select((pair, at) => pair.Value + at)),
-        ["coalesce"] = (rdd => rdd.Coalesce(3).Values(), all => all.Select(pair => pair.Value)),
-        ["coalesce to one"] = (rdd => rdd.Coalesce(1)
-            .Filter(pair => pair.Key == 0)
-            .Values(), all => all.Where(pair => pair.Key == 0).Select(pair => pair.Value)),
-        ["glom"] = (rdd => rdd.Values().Glom().FlatMap(array => array), all => all.Select(pair => pair.Value)),
-        ["sortBy"] = (rdd => rdd.SortBy(pair => pair.Key).Values(), all => all.OrderBy(pair => pair.Key)
-            .Select(pair => pair.Value)),
-        ["sortBy descending"] = (rdd => rdd.SortBy(pair => pair.Key, ascending: false, partitions: 3).Values(),
-            all => all.OrderByDescending(pair => pair.Key).Select(pair => pair.Value)),
     };
 
     /// <summary>Transformations whose records must be LINQ's, in any order.</summary>
@@ -54,12 +34,11 @@ public sealed class TransformationTests
     {
         ["distinct"] = (rdd => rdd.Keys().Distinct(), all => all.Select(pair => pair.Key).Distinct()),
         ["distinct in five"] = (rdd => rdd.Distinct(5).Values(), all => all.Distinct().Select(pair => pair.Value)),
-        ["repartition"] = (rdd => rdd.Values().Repartition(6), all => all.Select(pair => pair.Value)),
         ["partitionBy"] =
             (rdd => rdd.PartitionBy(new HashPartitioner(4)).Values(), all => all.Select(pair => pair.Value)),
         ["cartesian"] = (
             rdd => rdd.Keys()
-                .Cartesian(rdd.Coalesce(2).Filter(pair => pair.Value < 5).Values())
+                .Cartesian(rdd.PartitionBy(new HashPartitioner(2)).Filter(pair => pair.Value < 5).Values())
                 .Map(pair => pair.Left + pair.Right),
             all => all.SelectMany(_ => all.Where(pair => pair.Value < 5), (left, right) => left.Key + right.Value)),
     };
@@ -114,18 +93,6 @@ public sealed class TransformationTests
         Assert.Equal(drawn.Distinct().Order(), drawn);
         Assert.Empty(numbers.Sample(0, seed: 1).Collect());
         Assert.Equal(20_000, numbers.Sample(1, seed: 1).Count());
-    }
-
-    [Fact]
-    public void Repartition_spreads_records_evenly()
-    {
-        var sizes = SparkInputs.Context()
-            .Generate(3, partition => Enumerable.Range(0, partition == 1 ? 1000 : 0))
-            .Repartition(7)
-            .Glom()
-            .Collect();
-        Assert.Equal(7, sizes.Length);
-        Assert.All(sizes, part => Assert.InRange(part.Length, 142, 143));
     }
 
     [Fact]

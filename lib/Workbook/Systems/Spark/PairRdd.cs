@@ -33,22 +33,6 @@ public static class PairRdd
     }
 
     /// <summary>
-    /// Turns each value into any number of values with the same key. The partitioner stays the
-    /// same.
-    /// </summary>
-    public static Rdd<(TKey Key, TResult Value)> FlatMapValues<TKey, TValue, TResult>(
-        this Rdd<(TKey Key, TValue Value)> pairs, Func<TValue, IEnumerable<TResult>> map)
-    {
-        ArgumentNullException.ThrowIfNull(map);
-        return new NarrowRdd<(TKey Key, TValue Value), (TKey Key, TResult Value)>(
-            pairs,
-            "flatMapValues",
-            (source, site) => new Readers.FlatMapReader<(TKey Key, TValue Value), (TKey Key, TResult Value)>(
-                source, pair => map(pair.Value)?.Select(value => (pair.Key, value))!, site),
-            keepsPartitioner: true);
-    }
-
-    /// <summary>
     /// Moves each record to its key's partition. A dataset that already has this partitioner is
     /// returned unchanged.
     /// </summary>
@@ -93,52 +77,6 @@ public static class PairRdd
         ArgumentNullException.ThrowIfNull(reduce);
         return Combine(
             "reduceByKey", pairs, new Aggregator<TValue, TValue>(first => first, reduce, reduce), partitioner);
-    }
-
-    /// <summary>
-    /// Aggregates the values of each key. Map tasks add their values to <paramref name="zero"/>,
-    /// and the sums are merged after the shuffle.
-    /// </summary>
-    /// <param name="pairs">The dataset.</param>
-    /// <param name="zero">
-    /// The start of each sum. All keys share it, so use <see cref="CombineByKey"/> if adding
-    /// changes it.
-    /// </param>
-    /// <param name="add">Adds a value to a sum.</param>
-    /// <param name="merge">Merges two sums.</param>
-    /// <param name="partitions">The number of partitions. The default is this dataset's.</param>
-    public static Rdd<(TKey Key, TSum Value)> AggregateByKey<TKey, TValue, TSum>(
-        this Rdd<(TKey Key, TValue Value)> pairs,
-        TSum zero,
-        Func<TSum, TValue, TSum> add,
-        Func<TSum, TSum, TSum> merge,
-        int? partitions = null)
-    {
-        ArgumentNullException.ThrowIfNull(add);
-        ArgumentNullException.ThrowIfNull(merge);
-        return Combine(
-            "aggregateByKey",
-            pairs,
-            new Aggregator<TValue, TSum>(value => add(zero, value), add, merge),
-            Default(partitions, pairs));
-    }
-
-    /// <summary>
-    /// The general form of <see cref="AggregateByKey"/>: a function creates each sum from its key's
-    /// first value.
-    /// </summary>
-    public static Rdd<(TKey Key, TSum Value)> CombineByKey<TKey, TValue, TSum>(
-        this Rdd<(TKey Key, TValue Value)> pairs,
-        Func<TValue, TSum> create,
-        Func<TSum, TValue, TSum> add,
-        Func<TSum, TSum, TSum> merge,
-        int? partitions = null)
-    {
-        ArgumentNullException.ThrowIfNull(create);
-        ArgumentNullException.ThrowIfNull(add);
-        ArgumentNullException.ThrowIfNull(merge);
-        return Combine(
-            "combineByKey", pairs, new Aggregator<TValue, TSum>(create, add, merge), Default(partitions, pairs));
     }
 
     /// <summary>
@@ -266,18 +204,6 @@ public static class PairRdd
             : left.Partitioner ?? right.Partitioner ?? new HashPartitioner(left.Partitions);
 
     // Actions.
-
-    /// <summary>Counts the records of each key.</summary>
-    public static IReadOnlyDictionary<TKey, long> CountByKey<TKey, TValue>(this Rdd<(TKey Key, TValue Value)> pairs)
-        where TKey : notnull => pairs.MapValues(_ => 1L).ReduceByKey((left, right) => left + right).CollectAsMap();
-
-    /// <summary>Counts the occurrences of each record.</summary>
-    public static IReadOnlyDictionary<T, long> CountByValue<T>(this Rdd<T> rdd)
-        where T : notnull
-    {
-        ArgumentNullException.ThrowIfNull(rdd);
-        return rdd.Map("countByValue", record => (Key: record, Value: true)).CountByKey();
-    }
 
     /// <summary>
     /// Collects all pairs into a dictionary. If a key has several values, the last wins.

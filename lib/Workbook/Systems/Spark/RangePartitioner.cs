@@ -34,9 +34,6 @@ public sealed class RangePartitioner<TKey> : Partitioner, IEquatable<RangePartit
         }
     }
 
-    /// <summary>The largest key of every partition but the last.</summary>
-    public IReadOnlyList<TKey> Bounds => _bounds;
-
     /// <inheritdoc/>
     public override int PartitionOf<TOther>(TOther key)
     {

@@ -1,5 +1,4 @@
 using Workbook.Spark.Readers;
-using Workbook.Spark.Shuffle;
 
 namespace Workbook.Spark;
 
@@ -38,15 +37,9 @@ public abstract partial class Rdd<T>
         var sums = OfAll("reduce", (reader, site) => Reduced(reader, site, reduce)).Where(sum => sum.Any).ToList();
         if (sums.Count == 0)
             throw new SparkException(
-                $"Reduce on {Label} found no records: use Fold, which begins with a value of yours.");
+                $"Reduce on {Label} found no records: use Aggregate, which begins with a value of yours.");
         return Merged("reduce", () => sums.Select(sum => sum.Value).Aggregate(reduce));
     }
-
-    /// <summary>
-    /// Combines all records. Each partition starts from <paramref name="zero"/>, and so does the
-    /// final merge, so it should be a neutral value.
-    /// </summary>
-    public T Fold(T zero, Func<T, T, T> add) => Aggregate(zero, add, add);
 
     /// <summary>Combines all records into a value of another type.</summary>
     /// <param name="zero">The start value of each partition's sum, and of the final merge.</param>
@@ -87,31 +80,6 @@ public abstract partial class Rdd<T>
         Take(1) is [var first] ? first : throw new SparkException($"{Label} has no records, so there is no first one.");
 
     /// <summary>
-    /// Returns the largest records, in descending order. Ties go to the earlier record.
-    /// </summary>
-    public T[] Top(int count) => Top(count, record => record);
-
-    /// <summary>Returns the records with the largest keys, in descending order.</summary>
-    public T[] Top<TKey>(int count, Func<T, TKey> by) => Best("top", count, by, KeyOrder<TKey>.Descending);
-
-    /// <summary>The smallest records, the smallest first.</summary>
-    public T[] TakeOrdered(int count) => Best("takeOrdered", count, record => record, KeyOrder<T>.Ascending);
-
-    /// <summary>
-    /// Calls a function for every record, on this machine's threads or on the workers. Its side
-    /// effects are repeated if a task runs again.
-    /// </summary>
-    public void ForEach(Action<T> action)
-    {
-        ArgumentNullException.ThrowIfNull(action);
-        _ = Map("foreach", record =>
-        {
-            action(record);
-            return true;
-        }).Count();
-    }
-
-    /// <summary>
     /// Writes one line of text per record, to files <c>part-00000</c> and so on in a new folder.
     /// The folder appears only when it is complete.
     /// </summary>
@@ -126,30 +94,6 @@ public abstract partial class Rdd<T>
 
     internal IReadOnlyList<TResult> OfAll<TResult>(string action, Func<Reader<T>, Site, TResult> body) =>
         Context.Run(action, this, Enumerable.Range(0, Partitions), body);
-
-    private T[] Best<TKey>(string action, int count, Func<T, TKey> by, IComparer<TKey> order)
-    {
-        if (count < 0) throw new SparkException($"{action} cannot give {count} records.");
-        ArgumentNullException.ThrowIfNull(by);
-        var some = OfAll(action, Some);
-        return Merged(action, () => First(some.SelectMany(records => records)));
-
-        // LINQ's sort is stable, so ties keep their order. We sort only when enough new records
-        // have arrived, so each record is sorted only a few times.
-        T[] Some(Reader<T> reader, Site _)
-        {
-            var best = new List<T>();
-            while (reader.Read(out var batch))
-            {
-                best.AddRange(batch);
-                if (best.Count - count >= Math.Max(count, Reader.BatchSize)) best = [.. First(best)];
-            }
-
-            return First(best);
-        }
-
-        T[] First(IEnumerable<T> records) => [.. records.OrderBy(by, order).Take(count)];
-    }
 
     private static long Count(Reader<T> reader)
     {

@@ -39,30 +39,6 @@ public abstract partial class Rdd<T>
     }
 
     /// <summary>
-    /// Transforms each partition as a whole. The function may enumerate its input only once.
-    /// </summary>
-    /// <param name="map">The function.</param>
-    /// <param name="keepsPartitioner">
-    /// True promises that the function leaves keys unchanged, so the partitioner stays valid.
-    /// </param>
-    public Rdd<TResult> MapPartitions<TResult>(
-        Func<IEnumerable<T>, IEnumerable<TResult>> map, bool keepsPartitioner = false)
-    {
-        ArgumentNullException.ThrowIfNull(map);
-        return Sequences("mapPartitions", (records, _) => map(records), keepsPartitioner);
-    }
-
-    /// <summary>
-    /// As <see cref="MapPartitions{TResult}"/>; the function is also given the partition's number.
-    /// </summary>
-    public Rdd<TResult> MapPartitionsWithIndex<TResult>(
-        Func<int, IEnumerable<T>, IEnumerable<TResult>> map, bool keepsPartitioner = false)
-    {
-        ArgumentNullException.ThrowIfNull(map);
-        return Sequences("mapPartitionsWithIndex", (records, partition) => map(partition, records), keepsPartitioner);
-    }
-
-    /// <summary>
     /// Concatenates two datasets and keeps duplicates. This dataset's partitions come first.
     /// </summary>
     public Rdd<T> Union(Rdd<T> other)
@@ -99,80 +75,12 @@ public abstract partial class Rdd<T>
         }
     }
 
-    /// <summary>Pairs each record with a key.</summary>
-    public Rdd<(TKey Key, T Value)> KeyBy<TKey>(Func<T, TKey> key)
-    {
-        ArgumentNullException.ThrowIfNull(key);
-        return Map("keyBy", record => (key(record), record));
-    }
-
-    /// <summary>Groups the records by a key. This shuffles all of them.</summary>
-    public Rdd<(TKey Key, System.Collections.Immutable.ImmutableArray<T> Value)> GroupBy<TKey>(
-        Func<T, TKey> key, int? partitions = null) =>
-        KeyBy(key).GroupByKey(partitions);
-
     /// <summary>All pairs of a record of this dataset and a record of the other one.</summary>
     public Rdd<(T Left, TOther Right)> Cartesian<TOther>(Rdd<TOther> other)
     {
         ArgumentNullException.ThrowIfNull(other);
         return new CartesianRdd<T, TOther>(this, other);
     }
-
-    /// <summary>
-    /// Numbers the records from 0, in partition order. With several partitions, this runs a job
-    /// immediately to count their records (as in Spark).
-    /// </summary>
-    public Rdd<(T Value, long Index)> ZipWithIndex()
-    {
-        var starts = new long[Partitions];
-        if (Partitions > 1)
-        {
-            var counts = Context.Run(
-                "zipWithIndex", this, Enumerable.Range(0, Partitions - 1), (reader, _) => Count(reader));
-            for (var partition = 1; partition < Partitions; partition++)
-                starts[partition] = starts[partition - 1] + counts[partition - 1];
-        }
-
-        return Sequences(
-            "zipWithIndex",
-            (records, partition) => records.Select((record, at) => (record, starts[partition] + at)),
-            keepsPartitioner: false);
-    }
-
-    /// <summary>
-    /// Merges neighbouring partitions, without a shuffle. It never increases the number of
-    /// partitions.
-    /// </summary>
-    public Rdd<T> Coalesce(int partitions)
-    {
-        if (partitions < 1)
-            throw new SparkException($"A dataset needs at least 1 partition; Coalesce was given {partitions}.");
-        return partitions >= Partitions ? this : new CoalescedRdd<T>(this, partitions);
-    }
-
-    /// <summary>Spreads the records evenly over a new number of partitions, by a shuffle.</summary>
-    public Rdd<T> Repartition(int partitions) =>
-        Sequences(
-            "repartition",
-            (records, partition) => records.Select((record, at) => (Key: partition + at, Value: record)),
-            keepsPartitioner: false)
-            .PartitionBy(Spark.Partitioner.By<int>(Positive(partitions), key => key % partitions, "round robin"))
-            .Values();
-
-    /// <summary>
-    /// Sorts by a key, with the smallest keys in partition 0. Records with equal keys keep their
-    /// order.
-    /// </summary>
-    /// <param name="by">Returns a record's key.</param>
-    /// <param name="ascending">False for the largest first.</param>
-    /// <param name="partitions">The number of partitions. The default is this dataset's.</param>
-    public Rdd<T> SortBy<TKey>(Func<T, TKey> by, bool ascending = true, int? partitions = null) =>
-        KeyBy(by).SortByKey(ascending, partitions).Values();
-
-    /// <summary>The records of each partition as one array.</summary>
-    public Rdd<System.Collections.Immutable.ImmutableArray<T>> Glom() =>
-        Sequences<System.Collections.Immutable.ImmutableArray<T>>(
-            "glom", (records, _) => [[.. records]], keepsPartitioner: false);
 
     internal Rdd<TResult> Map<TResult>(string operation, Func<T, TResult> map, bool keepsPartitioner = false)
     {
@@ -188,9 +96,4 @@ public abstract partial class Rdd<T>
     private static SequenceReader<TResult> OpenSequence<TResult>(
         Reader<T> source, Site site, Func<IEnumerable<T>, int, IEnumerable<TResult>> map) =>
         new(() => map(source.AsEnumerable(site), site.Partition), site, source);
-
-    private static int Positive(int partitions) =>
-        partitions >= 1
-            ? partitions
-            : throw new SparkException($"A dataset needs at least 1 partition; it was given {partitions}.");
 }

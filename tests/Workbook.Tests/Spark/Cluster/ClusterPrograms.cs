@@ -57,7 +57,8 @@ internal static class ClusterPrograms
         var pairs = spark.Parallelize(Enumerable.Range(0, 500)
             .Select(number => (Key: random.Next(1_000), Value: number))
             .ToArray());
-        return Text(pairs.SortByKey().Collect()) + Text(pairs.Repartition(3).Map(pair => pair.Value / 7.0).Take(40));
+        return Text(pairs.SortByKey().Collect())
+            + Text(pairs.PartitionBy(new HashPartitioner(3)).Map(pair => pair.Value / 7.0).Take(40));
     }
 
     public static string Checkpoints(SparkContext spark)
@@ -78,7 +79,7 @@ internal static class ClusterPrograms
         var both = disk.Map(number => number + 1).Persist(StorageLevel.MemoryAndDisk);
         var first = $"{both.Sum()} {disk.Sum()}";
         _ = disk.Unpersist();
-        return $"{first} {both.Sum()} {disk.Union(both).Filter(number => number % 2 == 0).Coalesce(3).Count()}";
+        return $"{first} {both.Sum()} {disk.Union(both).Filter(number => number % 2 == 0).Count()}";
     }
 
     public static string Counts(SparkContext spark)

@@ -84,7 +84,7 @@ public sealed class TextFileTests : IDisposable
             failure.Message,
             StringComparison.Ordinal);
         Assert.Equal(4_320, failure.Record + spark.TextFile(
-            file, partitions).Glom().Collect().Take(failure.Partition!.Value).Sum(part => part.Length));
+            file, partitions).ByPartition().Take(failure.Partition!.Value).Sum(part => part.Length));
     }
 
     [Fact]

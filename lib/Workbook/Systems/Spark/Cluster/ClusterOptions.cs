@@ -14,7 +14,7 @@ public sealed record ClusterOptions
 
     /// <summary>
     /// The scale factor for records and their bytes: in sources, functions, shuffles, memory and
-    /// checkpoints. Data that the program receives or broadcasts is not scaled.
+    /// checkpoints. Data that the program receives is not scaled.
     /// </summary>
     public double Scale { get; init; } = 1;
 

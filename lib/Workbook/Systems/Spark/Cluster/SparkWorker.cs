@@ -24,7 +24,6 @@ internal sealed class SparkWorker(SparkMachines machines, SparkOptions spark) : 
     private static readonly NodeId Driver = SparkMachines.Driver;
 
     private readonly HashSet<long> _attempts = [];
-    private readonly HashSet<int> _broadcasts = [];
     private readonly Dictionary<WideDependency, (int Job, MapOutput?[] Outputs)> _outputs = new(
         ReferenceEqualityComparer.Instance);
     private readonly Dictionary<Rdd, HashSet<int>> _told = [];
@@ -93,7 +92,6 @@ internal sealed class SparkWorker(SparkMachines machines, SparkOptions spark) : 
         _session = machines.NextSession();
         Assert(_session > sessionBefore);
         _attempts.Clear();
-        _broadcasts.Clear();
         _outputs.Clear();
         _told.Clear();
         _kept = new BlockStore(Memory, spark.Rules.EvictOtherDatasets, block => block);
@@ -144,9 +142,7 @@ internal sealed class SparkWorker(SparkMachines machines, SparkOptions spark) : 
 
         Assert(_kept.Bytes <= Memory);
         var changes = Changes();
-        var small = context.Broadcasts.Where(each => _broadcasts.Add(each.Broadcast)).Sum(each => each.Bytes);
-        await Sleep(
-            executor.Cost(context, launch.Inputs.Sources, small + (shuffle is null ? launch.Work.BytesOf(result) : 0)));
+        await Sleep(executor.Cost(context, launch.Inputs.Sources, shuffle is null ? launch.Work.BytesOf(result) : 0));
         if (_session == launch.Session)
         {
             executor.Commit();

@@ -82,10 +82,8 @@ internal sealed class TaskExecutor(string worker, BlockStore kept, StableStorage
     /// <summary>The task's duration, from its start to its result.</summary>
     /// <param name="task">The task, with its metrics.</param>
     /// <param name="sources">The partitions of sources that it read.</param>
-    /// <param name="small">
-    /// The bytes that are not scaled: the result for the program, and broadcast values.
-    /// </param>
-    public TimeSpan Cost(TaskContext task, IReadOnlyList<StoredInput> sources, long small)
+    /// <param name="result">The bytes of its result for the program. They are not scaled.</param>
+    public TimeSpan Cost(TaskContext task, IReadOnlyList<StoredInput> sources, long result)
     {
         var metrics = task.Metrics;
         var network = _overNetwork + sources.Where(each => !storage.IsLocal(worker, each.Partition))
@@ -96,6 +94,6 @@ internal sealed class TaskExecutor(string worker, BlockStore kept, StableStorage
             + (network / options.NetworkBytesPerSecond)
             + (metrics.Records / options.RecordsPerSecond)
             + task.TimeOfFunctions().TotalSeconds;
-        return options.TaskStartup + ((seconds * options.Scale) + (small / options.NetworkBytesPerSecond)).Seconds();
+        return options.TaskStartup + ((seconds * options.Scale) + (result / options.NetworkBytesPerSecond)).Seconds();
     }
 }

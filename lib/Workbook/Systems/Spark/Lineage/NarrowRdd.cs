@@ -5,7 +5,7 @@ namespace Workbook.Spark.Lineage;
 
 /// <summary>
 /// A dataset whose partition p is a function of its parent's partition p: map, filter, flatMap,
-/// mapPartitions, sample, and the operations built on them.
+/// sample, and the operations built on them.
 /// </summary>
 internal sealed class NarrowRdd<T, TResult> : Rdd<TResult>
 {
@@ -45,25 +45,6 @@ internal sealed class UnionRdd<T>(IReadOnlyList<Rdd<T>> parents)
         var count = parents[at].Partitions;
         return new NarrowDependency(
             parents[at], partition => partition >= first && partition < first + count ? [partition - first] : []);
-    }
-}
-
-/// <summary>Partitions made of neighbouring partitions of the parent.</summary>
-internal sealed class CoalescedRdd<T>(Rdd<T> parent, int partitions)
-    : Rdd<T>(
-        parent.Context,
-        "coalesce",
-        partitions,
-        new NarrowDependency(parent, partition => Of(partition, partitions, parent.Partitions)))
-{
-    internal override Reader<T> Compute(int partition, TaskContext task) =>
-        new ConcatReader<T>(Of(partition, Partitions, parent.Partitions).Select(each => parent.Read(each, task)));
-
-    private static int[] Of(int partition, int partitions, int parents)
-    {
-        var first = (int)((long)partition * parents / partitions);
-        var after = (int)((partition + 1L) * parents / partitions);
-        return [.. Enumerable.Range(first, after - first)];
     }
 }
 

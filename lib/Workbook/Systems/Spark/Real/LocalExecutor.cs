@@ -16,14 +16,6 @@ internal sealed class LocalExecutor(SparkOptions options) : IExecutor
         ReferenceEqualityComparer.Instance);
     private readonly ConcurrentDictionary<(Rdd, int), Block> _checkpoints = new();
 
-    public int Evictions
-    {
-        get
-        {
-            lock (_lock) return _kept.Evictions;
-        }
-    }
-
     public IReadOnlyList<MapOutput> Fetch(WideDependency shuffle, int partition)
     {
         if (!_outputs.TryGetValue(shuffle, out var outputs)) throw new FetchFailedException(shuffle, 0);

@@ -35,9 +35,6 @@ internal sealed class TaskContext(IExecutor executor, CancellationToken cancel)
 
     public TaskMetrics Metrics { get; } = new();
 
-    /// <summary>The broadcast values that its functions have read, with their sizes.</summary>
-    public HashSet<(int Broadcast, long Bytes)> Broadcasts { get; } = [];
-
     /// <summary>The site whose function is running.</summary>
     public Site Running { get; set; } = null!;
 
@@ -131,9 +128,4 @@ internal interface IExecutor
 /// A task needs a shuffle block that is missing. The block's map task must run (again) first.
 /// </summary>
 internal sealed class FetchFailedException(WideDependency shuffle, int map)
-    : Exception($"Block {map} of shuffle {shuffle.Shuffle} is not there.")
-{
-    public WideDependency Shuffle => shuffle;
-
-    public int Map => map;
-}
+    : Exception($"Block {map} of shuffle {shuffle.Shuffle} is not there.");

@@ -2,8 +2,8 @@ using Workbook.Spark;
 
 namespace Workbook.Tests.Spark;
 
-/// <summary>Accumulators and broadcasts.</summary>
-public sealed class SharedVariableTests
+/// <summary>Sums that tasks add to, and that the program reads.</summary>
+public sealed class AccumulatorTests
 {
     [Fact]
     public void An_accumulator_counts_a_partition_once_however_often_it_is_computed()
@@ -81,12 +81,12 @@ public sealed class SharedVariableTests
         var inActions = spark.Accumulator(0);
         for (var action = 1; action <= 3; action++)
         {
-            _ = pairs.Values().Fold(0, (a, b) =>
+            _ = pairs.Values().Reduce((a, b) =>
             {
                 inActions.Add(1);
                 return a + b;
             });
-            Assert.Equal(44 * action, inActions.Value);
+            Assert.Equal(39 * action, inActions.Value);
         }
     }
 
@@ -97,7 +97,7 @@ public sealed class SharedVariableTests
         {
             var spark = SparkInputs.Context(threads);
             var sum = spark.Accumulator(0.0);
-            spark.Range(1, 5_000, 23).ForEach(number => sum.Add(1.0 / number));
+            AddAll(spark.Range(1, 5_000, 23).Map(number => 1.0 / number), sum);
             return BitConverter.DoubleToInt64Bits(sum.Value);
         });
         Assert.Single(sums.Distinct());
@@ -110,7 +110,7 @@ public sealed class SharedVariableTests
         var longest = spark.Accumulator("", (a, b) => b.Length > a.Length ? b : a);
         longest.Add("ab");
         Assert.Equal("ab", longest.Value);
-        spark.Parallelize(["a", "abc", ""], 3).ForEach(longest.Add);
+        AddAll(spark.Parallelize(["a", "abc", ""], 3), longest);
         Assert.Equal("abc", longest.Value);
         var refused = Assert.Throws<SparkException>(() => spark.Range(0, 1).Map(_ => longest.Value).Collect());
         Assert.Equal(
@@ -118,15 +118,9 @@ public sealed class SharedVariableTests
             refused.Message);
     }
 
-    [Fact]
-    public void A_broadcast_value_is_read_by_every_task()
+    private static void AddAll<T>(Rdd<T> records, Accumulator<T> sum) => records.Map(record =>
     {
-        var spark = SparkInputs.Context();
-        var names = spark.Broadcast(new Dictionary<int, string> { [0] = "even", [1] = "odd" });
-        Assert.Equal(
-            ["even", "odd", "even"], spark.Parallelize([2, 3, 4], 3).Map(number => names.Value[number % 2]).Collect());
-        Assert.Equal("odd", names.Value[1]);
-        Assert.True(names.Bytes > 0);
-        Assert.Equal([0, 1], [names.Id, spark.Broadcast(1).Id]);
-    }
+        sum.Add(record);
+        return record;
+    }).Count();
 }
