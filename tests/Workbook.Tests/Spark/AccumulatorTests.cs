@@ -35,13 +35,33 @@ public sealed class AccumulatorTests
             return number;
         });
         _ = numbers.Take(10);
-        Assert.Equal(1_024, seen.Value);
+        Assert.Equal(10, seen.Value);
         _ = numbers.Take(10);
-        Assert.Equal(1_024, seen.Value);
+        Assert.Equal(10, seen.Value);
         _ = numbers.Count();
         Assert.Equal(30_000, seen.Value);
         _ = numbers.Take(10);
         Assert.Equal(30_000, seen.Value);
+    }
+
+    [Fact]
+    public void A_lazy_sequence_counts_for_its_own_dataset_and_not_for_the_next()
+    {
+        var spark = SparkInputs.Context();
+        var seen = spark.Accumulator(0);
+        var numbers = spark.Generate(2, _ => Three()).FlatMap(_ => Three());
+        _ = numbers.Count();
+        _ = numbers.Map(number => number).Count();
+        Assert.Equal(6 + 18, seen.Value);
+
+        IEnumerable<int> Three()
+        {
+            for (var number = 0; number < 3; number++)
+            {
+                seen.Add(1);
+                yield return number;
+            }
+        }
     }
 
     [Fact]

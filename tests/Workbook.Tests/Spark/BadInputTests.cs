@@ -55,6 +55,9 @@ public sealed class BadInputTests
             .Count(), "The function of filter (dataset 1) failed at record 1500 of partition 1, '1500': "),
         ["flatMap"] = (spark => Numbers(spark).FlatMap(number => new[] { 1 / (number - 1500) }).Count(),
             "The function of flatMap (dataset 1) failed at record 1500 of partition 1, '1500': "),
+        ["flatMap, late in a lazy sequence"] =
+            (spark => Numbers(spark).FlatMap(number => new[] { 1, number - 1500 }.Select(by => 1 / by)).Count(),
+                "The function of flatMap (dataset 1) failed at record 1500 of partition 1, '1500': "),
         ["flatMap by emit"] =
             (spark => Numbers(spark).FlatMap<int>((number, emit) => emit(1 / (number - 1500))).Count(),
                 "The function of flatMap (dataset 1) failed at record 1500 of partition 1, '1500': "),
@@ -62,6 +65,12 @@ public sealed class BadInputTests
             "The function of reduce (on dataset 0) failed at record 1500 of partition 1, '1500': "),
         ["aggregate"] = (spark => Numbers(spark).Aggregate(0, (_, number) => 1 / (number - 1500), Math.Max),
             "The function of aggregate (on dataset 0) failed at record 1500 of partition 1, '1500': "),
+        ["combine before the shuffle"] =
+            (spark => Numbers(spark).Map(number => (1, number)).ReduceByKey((_, number) => 1 / (number - 1500)).Count(),
+                "The function of reduceByKey (on dataset 1) failed at record 1500 of partition 1, '(1, 1500)': "),
+        ["combine texts before the shuffle"] =
+            (spark => Numbers(spark).Map(number => ("a", number)).ReduceByKey((_, next) => 1 / (next - 1500)).Count(),
+                "The function of reduceByKey (on dataset 1) failed at record 1500 of partition 1, '(a, 1500)': "),
         ["partitioner"] = (
             spark => Numbers(spark).Map(number => (number, number))
                 .PartitionBy(Partitioner.By<int>(2, key => 0 / (key - 1500)))
@@ -76,12 +85,6 @@ public sealed class BadInputTests
     {
         ["generate"] = (spark => spark.Generate(3, partition => new[] { 1 / (partition - 1) }).Count(),
             "The function of generate (dataset 0) failed in partition 1: "),
-        ["combine before the shuffle"] =
-            (spark => Numbers(spark).Map(number => (1, number)).ReduceByKey((_, number) => 1 / (number - 1500)).Count(),
-                "The function of reduceByKey (on dataset 1) failed in partition 1: "),
-        ["combine texts before the shuffle"] =
-            (spark => Numbers(spark).Map(number => ("a", number)).ReduceByKey((_, next) => 1 / (next - 1500)).Count(),
-                "The function of reduceByKey (on dataset 1) failed in partition 1: "),
         ["combine after the shuffle"] = (
             spark => spark.Parallelize([(7, 0), (7, 0)], 2).ReduceByKey((sum, _) => 1 / sum).Count(),
             "The function of reduceByKey (dataset 1) failed in partition "),

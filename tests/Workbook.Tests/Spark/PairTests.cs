@@ -40,7 +40,7 @@ public sealed class PairTests
     }
 
     [Fact]
-    public void A_join_of_many_with_many_gives_every_pair_and_holds_them_a_batch_at_a_time()
+    public void A_join_of_many_with_many_gives_every_pair()
     {
         var spark = SparkInputs.Context();
         var left = spark.Range(0, 2_000).Map(number => (Key: 1, Value: number));

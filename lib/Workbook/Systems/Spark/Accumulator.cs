@@ -1,4 +1,3 @@
-using Workbook.Spark.Readers;
 using Workbook.Spark.Scheduling;
 
 namespace Workbook.Spark;

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Workbook.Data;
 using Workbook.Spark.Lineage;
-using Workbook.Spark.Readers;
 using Workbook.Spark.Shuffle;
 
 namespace Workbook.Spark;
@@ -58,7 +57,7 @@ public static class PairRdd
     {
         RefuseUnhashed<TKey>("groupByKey", pairs);
         if (!IsPlaced(pairs, partitioner)) return new GroupedRdd<TKey, TValue>(new("groupByKey", pairs, partitioner));
-        return pairs.Sequences(
+        return pairs.Narrow(
             "groupByKey", (records, _) => GroupedRdd<TKey, TValue>.Group([[.. records]]), keepsPartitioner: true);
     }
 
@@ -75,8 +74,11 @@ public static class PairRdd
         this Rdd<(TKey Key, TValue Value)> pairs, Func<TValue, TValue, TValue> reduce, Partitioner partitioner)
     {
         ArgumentNullException.ThrowIfNull(reduce);
-        return Combine(
-            "reduceByKey", pairs, new Aggregator<TValue, TValue>(first => first, reduce, reduce), partitioner);
+        RefuseUnhashed<TKey>("reduceByKey", pairs);
+        if (!IsPlaced(pairs, partitioner))
+            return new CombinedRdd<TKey, TValue>(new("reduceByKey", pairs, partitioner, reduce));
+        return pairs.Narrow(
+            "reduceByKey", (records, _) => CombinedRdd<TKey, TValue>.Combine(records, reduce), keepsPartitioner: true);
     }
 
     /// <summary>
@@ -94,7 +96,7 @@ public static class PairRdd
             ? new RangePartitioner<TKey>([], order)
             : RangePartitioner<TKey>.FromSample(KeySample.Of(pairs, ranges), ranges, order);
         return new RepartitionedRdd<TKey, TValue>(new("sortByKey", pairs, partitioner))
-            .Sequences("sortByKey", (records, _) => records.OrderBy(pair => pair.Key, order), keepsPartitioner: true);
+            .Narrow("sortByKey", (records, _) => records.OrderBy(pair => pair.Key, order), keepsPartitioner: true);
     }
 
     private static Partitioner Default(int? partitions, Rdd pairs) =>
@@ -118,25 +120,6 @@ public static class PairRdd
     {
         if (RecordHash.WhyNot<TKey>() is { } reason)
             throw new SparkException($"{operation} on {pairs.Label}: {reason}");
-    }
-
-    private static Rdd<(TKey Key, TSum Value)> Combine<TKey, TValue, TSum>(
-        string operation,
-        Rdd<(TKey Key, TValue Value)> pairs,
-        Aggregator<TValue, TSum> aggregator,
-        Partitioner partitioner)
-    {
-        RefuseUnhashed<TKey>(operation, pairs);
-        if (!IsPlaced(pairs, partitioner))
-            return new CombinedRdd<TKey, TValue, TSum>(new(operation, pairs, partitioner, aggregator));
-        return pairs.Sequences(operation, (records, _) => Combined(records), keepsPartitioner: true);
-
-        IEnumerable<(TKey Key, TSum Value)> Combined(IEnumerable<(TKey Key, TValue Value)> records)
-        {
-            var sums = new Combiner<TKey, TSum>();
-            foreach (var (key, value) in records) sums.Add(key, value, aggregator.Create, aggregator.Add);
-            return sums.ToArray();
-        }
     }
 
     // Joins. Each side is moved to its keys' partitions first, unless it is there already.
@@ -225,21 +208,8 @@ public static class PairRdd
         var places = pairs.Partitioner is { } partitioner
             ? [partitioner.PartitionOf(key)]
             : Enumerable.Range(0, pairs.Partitions);
-        return [.. pairs.Context.Run("lookup", pairs, places, (reader, _) => Found(reader, key))
-            .SelectMany(values => values)];
-    }
-
-    private static TValue[] Found<TKey, TValue>(Reader<(TKey Key, TValue Value)> reader, TKey key)
-    {
-        var found = new RecordList<TValue>();
-        while (reader.Read(out var batch))
-        {
-            foreach (ref readonly var record in batch)
-            {
-                if (EqualityComparer<TKey>.Default.Equals(record.Key, key)) found.Add(record.Value);
-            }
-        }
-
-        return found.TakeArray();
+        var found = pairs.Context.Run("lookup", pairs, places, (records, _) => records
+            .Where(pair => EqualityComparer<TKey>.Default.Equals(pair.Key, key)).Select(pair => pair.Value).ToArray());
+        return [.. found.SelectMany(values => values)];
     }
 }

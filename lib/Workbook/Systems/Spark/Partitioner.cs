@@ -22,14 +22,6 @@ public abstract class Partitioner
     /// <summary>The partition of a key, from 0.</summary>
     public abstract int PartitionOf<TKey>(TKey key);
 
-    /// <summary>
-    /// The partitions of many keys at once, so that the shuffle's inner loop has no virtual call.
-    /// </summary>
-    internal virtual void Place<TKey, TValue>(ReadOnlySpan<(TKey Key, TValue Value)> records, Span<int> places)
-    {
-        for (var at = 0; at < records.Length; at++) places[at] = PartitionOf(records[at].Key);
-    }
-
     /// <summary>Creates a partitioner from your own function. It equals only itself.</summary>
     /// <param name="partitions">The number of partitions.</param>
     /// <param name="place">
@@ -67,7 +59,7 @@ public abstract class Partitioner
 public sealed class HashPartitioner(int partitions) : Partitioner(partitions), IEquatable<HashPartitioner>
 {
     /// <inheritdoc/>
-    public override int PartitionOf<TKey>(TKey key) => StableHash.Bucket(RecordHash.Of(key), Partitions);
+    public override int PartitionOf<TKey>(TKey key) => Bucket(key);
 
     /// <inheritdoc/>
     public bool Equals([NotNullWhen(true)] HashPartitioner? other) => other?.Partitions == Partitions;
@@ -81,10 +73,5 @@ public sealed class HashPartitioner(int partitions) : Partitioner(partitions), I
     /// <inheritdoc/>
     public override string ToString() => $"hash({Partitions})";
 
-    internal override void Place<TKey, TValue>(ReadOnlySpan<(TKey Key, TValue Value)> records, Span<int> places)
-    {
-        var partitions = Partitions;
-        for (var at = 0; at < records.Length; at++)
-            places[at] = StableHash.Bucket(RecordHash.Of(records[at].Key), partitions);
-    }
+    internal int Bucket<TKey>(TKey key) => StableHash.Bucket(RecordHash.Of(key), Partitions);
 }

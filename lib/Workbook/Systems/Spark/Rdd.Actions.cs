@@ -1,4 +1,4 @@
-using Workbook.Spark.Readers;
+using Workbook.Spark.Scheduling;
 
 namespace Workbook.Spark;
 
@@ -10,7 +10,7 @@ public abstract partial class Rdd<T>
     /// </summary>
     public T[] Collect()
     {
-        var parts = OfAll("collect", (reader, _) => reader.Drain());
+        var parts = OfAll("collect", (records, _) => records.ToArray());
         var count = parts.Sum(part => (long)part.Length);
         if (count > Array.MaxLength)
             throw new SparkException(
@@ -27,14 +27,14 @@ public abstract partial class Rdd<T>
     }
 
     /// <summary>Counts the records.</summary>
-    public long Count() => OfAll("count", (reader, _) => Count(reader)).Sum();
+    public long Count() => OfAll("count", (records, _) => records.LongCount()).Sum();
 
     /// <summary>Combines all records with a function that is associative and commutative.</summary>
     /// <exception cref="SparkException">There are no records.</exception>
     public T Reduce(Func<T, T, T> reduce)
     {
         ArgumentNullException.ThrowIfNull(reduce);
-        var sums = OfAll("reduce", (reader, site) => Reduced(reader, site, reduce)).Where(sum => sum.Any).ToList();
+        var sums = OfAll("reduce", (records, _) => Reduced(records, reduce)).Where(sum => sum.Any).ToList();
         if (sums.Count == 0)
             throw new SparkException(
                 $"Reduce on {Label} found no records: use Aggregate, which begins with a value of yours.");
@@ -49,7 +49,7 @@ public abstract partial class Rdd<T>
     {
         ArgumentNullException.ThrowIfNull(add);
         ArgumentNullException.ThrowIfNull(merge);
-        var sums = OfAll("aggregate", (reader, site) => Added(reader, site, zero, add));
+        var sums = OfAll("aggregate", (records, _) => records.Aggregate(zero, add));
         return Merged("aggregate", () => sums.Aggregate(zero, merge));
     }
 
@@ -66,7 +66,7 @@ public abstract partial class Rdd<T>
         {
             var missing = count - taken.Count;
             var some = Enumerable.Range(tried, Math.Min(next, Partitions - tried));
-            var found = Context.Run("take", this, some, (reader, _) => First(reader, missing));
+            var found = Context.Run("take", this, some, (records, _) => records.Take(missing).ToArray());
             foreach (var records in found) taken.AddRange(records.Take(count - taken.Count));
             tried += next;
         }
@@ -92,47 +92,11 @@ public abstract partial class Rdd<T>
         Real.TextOutput.Save(this, folder);
     }
 
-    internal IReadOnlyList<TResult> OfAll<TResult>(string action, Func<Reader<T>, Site, TResult> body) =>
+    internal IReadOnlyList<TResult> OfAll<TResult>(string action, Func<IEnumerable<T>, Site, TResult> body) =>
         Context.Run(action, this, Enumerable.Range(0, Partitions), body);
 
-    private static long Count(Reader<T> reader)
-    {
-        var count = 0L;
-        while (reader.Read(out var batch)) count += batch.Length;
-        return count;
-    }
-
-    private static T[] First(Reader<T> reader, int count)
-    {
-        var first = new RecordList<T>();
-        while (first.Count < count && reader.Read(out var batch))
-            first.Add(batch[..Math.Min(batch.Length, (int)(count - first.Count))]);
-        return first.TakeArray();
-    }
-
-    private static (bool Any, T Value) Reduced(Reader<T> reader, Site site, Func<T, T, T> reduce) =>
-        Added(reader, site, (Any: false, Value: default(T)!), (sum, record) =>
-            (true, sum.Any ? reduce(sum.Value, record) : record));
-
-    private static TSum Added<TSum>(Reader<T> reader, Site site, TSum sum, Func<TSum, T, TSum> add)
-    {
-        while (reader.Read(out var batch))
-        {
-            var at = 0;
-            try
-            {
-                for (; at < batch.Length; at++) sum = add(sum, batch[at]);
-            }
-            catch (Exception e) when (site.IsOfTheFunction(e))
-            {
-                throw site.Failed(at, batch[at], e);
-            }
-
-            site.Had(batch.Length);
-        }
-
-        return sum;
-    }
+    private static (bool Any, T Value) Reduced(IEnumerable<T> records, Func<T, T, T> reduce) => records.Aggregate(
+        (Any: false, Value: default(T)!), (sum, record) => (true, sum.Any ? reduce(sum.Value, record) : record));
 
     /// <summary>Merges the partitions' results in the program, and explains a failure.</summary>
     private TResult Merged<TResult>(string action, Func<TResult> merge)

@@ -1,6 +1,6 @@
 using Workbook.Sim;
 using Workbook.Spark.Lineage;
-using Workbook.Spark.Readers;
+using Workbook.Spark.Scheduling;
 
 namespace Workbook.Spark;
 
@@ -15,16 +15,28 @@ public abstract partial class Rdd<T>
     public Rdd<T> Filter(Func<T, bool> predicate)
     {
         ArgumentNullException.ThrowIfNull(predicate);
-        return new NarrowRdd<T, T>(
-            this, "filter", (source, site) => new FilterReader<T>(source, predicate, site), keepsPartitioner: true);
+        return Narrow("filter", (records, _) => records.Where(predicate), keepsPartitioner: true);
     }
 
     /// <summary>Turns each record into any number of records.</summary>
     public Rdd<TResult> FlatMap<TResult>(Func<T, IEnumerable<TResult>> map)
     {
         ArgumentNullException.ThrowIfNull(map);
-        return new NarrowRdd<T, TResult>(
-            this, "flatMap", (source, site) => new FlatMapReader<T, TResult>(source, map, site));
+        return Narrow("flatMap", Flattened);
+
+        IEnumerable<TResult> Flattened(IEnumerable<T> records, Site site)
+        {
+            foreach (var record in records)
+            {
+                foreach (var result in map(record) ?? throw Site.NoSequence())
+                {
+                    yield return result;
+
+                    // The sequence may be lazy, and then more of the function runs now.
+                    site.Begin();
+                }
+            }
+        }
     }
 
     /// <summary>
@@ -34,8 +46,19 @@ public abstract partial class Rdd<T>
     public Rdd<TResult> FlatMap<TResult>(Action<T, Action<TResult>> map)
     {
         ArgumentNullException.ThrowIfNull(map);
-        return new NarrowRdd<T, TResult>(
-            this, "flatMap", (source, site) => new EmitReader<T, TResult>(source, map, site));
+        return Narrow("flatMap", (records, _) => Emitted(records));
+
+        IEnumerable<TResult> Emitted(IEnumerable<T> records)
+        {
+            var results = new List<TResult>();
+            Action<TResult> emit = results.Add;
+            foreach (var record in records)
+            {
+                results.Clear();
+                map(record, emit);
+                foreach (var result in results) yield return result;
+            }
+        }
     }
 
     /// <summary>
@@ -63,15 +86,12 @@ public abstract partial class Rdd<T>
     {
         if (!(fraction >= 0 && fraction <= 1))
             throw new SparkException($"A fraction is from 0 to 1; {fraction} is not.");
-        return Sequences("sample", Drawn, keepsPartitioner: true);
+        return Narrow("sample", Drawn, keepsPartitioner: true);
 
-        IEnumerable<T> Drawn(IEnumerable<T> records, int partition)
+        IEnumerable<T> Drawn(IEnumerable<T> records, Site site)
         {
-            var random = new Rng(seed).Fork($"partition {partition}");
-            foreach (var record in records)
-            {
-                if (random.NextDouble() < fraction) yield return record;
-            }
+            var random = new Rng(seed).Fork($"partition {site.Partition}");
+            return records.Where(_ => random.NextDouble() < fraction);
         }
     }
 
@@ -85,15 +105,10 @@ public abstract partial class Rdd<T>
     internal Rdd<TResult> Map<TResult>(string operation, Func<T, TResult> map, bool keepsPartitioner = false)
     {
         ArgumentNullException.ThrowIfNull(map);
-        return new NarrowRdd<T, TResult>(
-            this, operation, (source, site) => new MapReader<T, TResult>(source, map, site), keepsPartitioner);
+        return Narrow(operation, (records, _) => records.Select(map), keepsPartitioner);
     }
 
-    internal Rdd<TResult> Sequences<TResult>(
-        string operation, Func<IEnumerable<T>, int, IEnumerable<TResult>> map, bool keepsPartitioner) =>
-        new NarrowRdd<T, TResult>(this, operation, (source, site) => OpenSequence(source, site, map), keepsPartitioner);
-
-    private static SequenceReader<TResult> OpenSequence<TResult>(
-        Reader<T> source, Site site, Func<IEnumerable<T>, int, IEnumerable<TResult>> map) =>
-        new(() => map(source.AsEnumerable(site), site.Partition), site, source);
+    internal Rdd<TResult> Narrow<TResult>(
+        string operation, Func<IEnumerable<T>, Site, IEnumerable<TResult>> transform, bool keepsPartitioner = false) =>
+        new NarrowRdd<T, TResult>(this, operation, transform, keepsPartitioner);
 }

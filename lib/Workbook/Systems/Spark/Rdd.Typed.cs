@@ -1,4 +1,3 @@
-using Workbook.Spark.Readers;
 using Workbook.Spark.Scheduling;
 using Workbook.Spark.Storage;
 
@@ -9,7 +8,7 @@ namespace Workbook.Spark;
 /// and compute nothing. Actions compute. A transformation's function must be deterministic, because
 /// a lost partition is computed again, perhaps on another machine.
 /// </summary>
-/// <remarks>All readers share the same records, so never change one.</remarks>
+/// <remarks>All tasks share the same records, so never change one.</remarks>
 public abstract partial class Rdd<T> : Rdd
 {
     private protected Rdd(
@@ -83,7 +82,7 @@ public abstract partial class Rdd<T> : Rdd
     }
 
     /// <summary>The records of a partition: kept, from the checkpoint, or computed now.</summary>
-    internal Reader<T> Read(int partition, TaskContext task)
+    internal IEnumerable<T> Read(int partition, TaskContext task)
     {
         if (StorageLevel != StorageLevel.None && task.Executor.Kept(this, partition) is { } kept)
         {
@@ -99,26 +98,25 @@ public abstract partial class Rdd<T> : Rdd
             return Compute(partition, task);
         }
 
-        return new ArrayReader<T>(ComputeBlock(partition, task).Records);
+        return ComputeBlock(partition, task).Records;
     }
 
     /// <summary>Computes a partition from its parents, ignoring its own cache.</summary>
-    internal abstract Reader<T> Compute(int partition, TaskContext task);
+    internal abstract IEnumerable<T> Compute(int partition, TaskContext task);
 
     internal sealed override void RunToCheckpoint(IReadOnlyList<int> partitions) =>
-        Context.Run("checkpoint", this, partitions, (reader, _) => Count(reader));
+        Context.Run("checkpoint", this, partitions, (records, _) => records.LongCount());
 
     private Block<T> ComputeBlock(int partition, TaskContext task)
     {
         task.Metrics.Partitions.Add((Id, partition));
-        using var reader = Compute(partition, task);
-        var block = new Block<T>(reader.Drain());
+        var block = new Block<T>(Compute(partition, task).ToArray());
         if (StorageLevel != StorageLevel.None) task.Executor.Keep(this, partition, block);
         if (IsToBeCheckpointed) WriteCheckpoint(partition, block, task);
         return block;
     }
 
-    private ArrayReader<T> FromCheckpoint(int partition, TaskContext task)
+    private T[] FromCheckpoint(int partition, TaskContext task)
     {
         var block = task.Executor.Checkpointed(this, partition);
         if (StorageLevel == StorageLevel.None) return Counted(block, task);
@@ -134,9 +132,9 @@ public abstract partial class Rdd<T> : Rdd
         task.Metrics.CheckpointBytes += block.Bytes;
     }
 
-    private static ArrayReader<T> Counted(Block block, TaskContext task)
+    private static T[] Counted(Block block, TaskContext task)
     {
         task.Metrics.KeptBytesRead += block.Bytes;
-        return new ArrayReader<T>(((Block<T>)block).Records);
+        return ((Block<T>)block).Records;
     }
 }

@@ -11,7 +11,7 @@ namespace Workbook.Spark;
 public abstract class Rdd : IDisplay
 {
     /// <summary>
-    /// The longest chain of narrow transformations: readers nest that deep on a thread's stack.
+    /// The longest chain of narrow transformations: iterators nest that deep on a thread's stack.
     /// </summary>
     internal const int MostNarrowSteps = 4_000;
 

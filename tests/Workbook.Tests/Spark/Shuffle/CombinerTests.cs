@@ -21,7 +21,7 @@ public sealed class CombinerTests
         var records = Enumerable.Range(0, 5_000).Select(at => (Key: keyOf(random.Next(2_000)), Value: at)).ToList();
         var sums = new Combiner<TKey, int>();
 
-        foreach (var (key, value) in records) sums.Add(key, value, first => first, (sum, next) => sum + next);
+        foreach (var (key, value) in records) sums.Add(key, value, (sum, next) => sum + next);
 
         Assert.Equal(
             records.GroupBy(record => record.Key, (key, group) => (key, group.Sum(record => record.Value))),

@@ -1,5 +1,4 @@
 using Workbook.Data;
-using Workbook.Spark.Readers;
 using Workbook.Spark.Scheduling;
 
 namespace Workbook.Spark.Lineage;
@@ -9,10 +8,10 @@ internal sealed class GeneratedRdd<T>(
     SparkContext context, string operation, int partitions, Func<int, IEnumerable<T>> generate, Func<int, long> bytes)
     : Rdd<T>(context, operation, partitions)
 {
-    internal override Reader<T> Compute(int partition, TaskContext task)
+    internal override IEnumerable<T> Compute(int partition, TaskContext task)
     {
         task.Metrics.SourceBytes += SourceBytes(partition);
-        return new SequenceReader<T>(() => generate(partition), task.At(this, partition));
+        return task.At(this, partition).Produce(() => generate(partition));
     }
 
     internal override long SourceBytes(int partition) => bytes(partition);
@@ -24,21 +23,21 @@ internal sealed class CollectionRdd<T>(SparkContext context, T[] records, int pa
 {
     private readonly long[] _bytes = new long[partitions];
 
-    internal override Reader<T> Compute(int partition, TaskContext task)
+    internal override IEnumerable<T> Compute(int partition, TaskContext task)
     {
         task.Metrics.SourceBytes += SourceBytes(partition);
-        return new ArrayReader<T>(Part(partition));
+        return Part(partition);
     }
 
     internal override long SourceBytes(int partition)
     {
-        if (_bytes[partition] == 0) _bytes[partition] = RecordSize.Of(Part(partition).Span);
+        if (_bytes[partition] == 0) _bytes[partition] = RecordSize.Of<T>(Part(partition).AsSpan());
         return _bytes[partition];
     }
 
-    private ReadOnlyMemory<T> Part(int partition)
+    private ArraySegment<T> Part(int partition)
     {
         var from = (int)((long)records.Length * partition / Partitions);
-        return records.AsMemory(from, (int)((long)records.Length * (partition + 1) / Partitions) - from);
+        return new(records, from, (int)((long)records.Length * (partition + 1) / Partitions) - from);
     }
 }

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Workbook.Spark.Readers;
 using Workbook.Spark.Scheduling;
 using Workbook.Spark.Shuffle;
 
@@ -25,26 +24,11 @@ internal sealed class JoinedRdd<TKey, TLeft, TRight, TResult>(
     : Rdd<(TKey Key, TResult Value)>(
         left.Context, operation, left.Partitions, NarrowDependency.OneToOne(left), NarrowDependency.OneToOne(right))
 {
-    internal override Reader<(TKey Key, TResult Value)> Compute(int partition, TaskContext task)
+    internal override IEnumerable<(TKey Key, TResult Value)> Compute(int partition, TaskContext task)
     {
-        var table = new Combiner<TKey, int>();
-        var chain = new RecordList<(TRight Value, int Next)>();
-        using (var rights = right.Read(partition, task))
-        {
-            while (rights.Read(out var batch))
-            {
-                foreach (ref readonly var record in batch)
-                {
-                    // A key's values form a linked list, last value first. AddAll reverses it.
-                    ref var last = ref table.At(record.Key, out _);
-                    chain.Add((record.Value, last));
-                    last = checked((int)chain.Count);
-                }
-            }
-        }
-
-        return new Joiner(
-            left.Read(partition, task), table, chain.TakeArray(), task.At(this, partition), pair, wantsAllOfLeft);
+        var rights = new Combiner<TKey, List<TRight>?>();
+        foreach (var (key, value) in right.Read(partition, task)) (rights.At(key, out _) ??= []).Add(value);
+        return Joined(task.At(this, partition).Consume(left.Read(partition, task)), rights);
     }
 
     internal static JoinedRdd<TKey, TLeft, TRight, TResult> Of(
@@ -55,75 +39,19 @@ internal sealed class JoinedRdd<TKey, TLeft, TRight, TResult>(
         bool wantsAllOfLeft) =>
         new(left, right, operation, pair, wantsAllOfLeft) { Partitioner = left.Partitioner };
 
-    private sealed class Joiner(
-        Reader<(TKey Key, TLeft Value)> lefts,
-        Combiner<TKey, int> table,
-        (TRight Value, int Next)[] values,
-        Site site,
-        Func<TLeft, TRight?, bool, TResult> pair,
-        bool wantsAllOfLeft) : Reader<(TKey Key, TResult Value)>
+    private IEnumerable<(TKey Key, TResult Value)> Joined(
+        IEnumerable<(TKey Key, TLeft Value)> lefts, Combiner<TKey, List<TRight>?> rights)
     {
-        private readonly Outbox<(TKey Key, TResult Value)> _made = new();
-        private readonly Stack<int> _chain = new();
-        private (TKey Key, TLeft Value)[] _lefts = [];
-        private int _count;
-        private int _at;
-
-        /// <summary>
-        /// Joins left records one by one until a batch is full, because a key may have many
-        /// matches.
-        /// </summary>
-        public override bool Read(out ReadOnlySpan<(TKey Key, TResult Value)> batch)
+        foreach (var (key, value) in lefts)
         {
-            if (_made.IsEmpty)
+            if (rights.TryGet(key, out var matches))
             {
-                _made.Clear();
-                while (_made.Count < Reader.BatchSize && (_at < _count || Refill())) Fill();
+                foreach (var match in matches!) yield return (key, pair(value, match, true));
             }
-
-            batch = _made.Next();
-            return batch.Length > 0;
-        }
-
-        public override void Dispose() => lefts.Dispose();
-
-        private bool Refill()
-        {
-            (_at, _count) = (0, 0);
-            if (!lefts.Read(out var records))
+            else if (wantsAllOfLeft)
             {
-                site.End();
-                return false;
+                yield return (key, pair(value, default, false));
             }
-
-            if (_lefts.Length < records.Length) _lefts = new (TKey, TLeft)[records.Length];
-            records.CopyTo(_lefts);
-            _count = records.Length;
-            site.Had(_count);
-            return true;
-        }
-
-        private void Fill()
-        {
-            site.Begin();
-            while (_at < _count && _made.Count < Reader.BatchSize)
-            {
-                ref readonly var record = ref _lefts[_at++];
-                if (table.TryGet(record.Key, out var last)) AddAll(record.Key, record.Value, last);
-                else if (wantsAllOfLeft) _made.Add((record.Key, pair(record.Value, default, false)));
-            }
-        }
-
-        private void AddAll(TKey key, TLeft value, int last)
-        {
-            if (values[last - 1].Next == 0)
-            {
-                _made.Add((key, pair(value, values[last - 1].Value, true)));
-                return;
-            }
-
-            for (var at = last; at != 0; at = values[at - 1].Next) _chain.Push(at);
-            while (_chain.TryPop(out var at)) _made.Add((key, pair(value, values[at - 1].Value, true)));
         }
     }
 }
@@ -141,11 +69,11 @@ internal sealed class CoGroupedRdd<TKey, TLeft, TRight>(
         Rdd<(TKey Key, TLeft Value)> left, Rdd<(TKey Key, TRight Value)> right) =>
         new(left, right) { Partitioner = left.Partitioner };
 
-    internal override Reader<(TKey Key, (ImmutableArray<TLeft> Left, ImmutableArray<TRight> Right) Value)> Compute(
+    internal override IEnumerable<(TKey Key, (ImmutableArray<TLeft> Left, ImmutableArray<TRight> Right) Value)> Compute(
         int partition, TaskContext task)
     {
-        var lefts = GroupedRdd<TKey, TLeft>.Group([Drained(left, partition, task)]);
-        var rights = GroupedRdd<TKey, TRight>.Group([Drained(right, partition, task)]);
+        var lefts = GroupedRdd<TKey, TLeft>.Group([left.Read(partition, task).ToArray()]);
+        var rights = GroupedRdd<TKey, TRight>.Group([right.Read(partition, task).ToArray()]);
         var table = new Combiner<TKey, (ImmutableArray<TLeft> Left, ImmutableArray<TRight> Right)>();
         foreach (var (key, values) in lefts) table.At(key, out _) = (values, []);
         foreach (var (key, values) in rights)
@@ -154,14 +82,6 @@ internal sealed class CoGroupedRdd<TKey, TLeft, TRight>(
             both = (isKnown ? both.Left : [], values);
         }
 
-        return new ArrayReader<(TKey Key, (ImmutableArray<TLeft> Left, ImmutableArray<TRight> Right) Value)>(
-            table.ToArray());
-    }
-
-    private static (TKey Key, TValue Value)[] Drained<TValue>(
-        Rdd<(TKey Key, TValue Value)> rdd, int partition, TaskContext task)
-    {
-        using var reader = rdd.Read(partition, task);
-        return reader.Drain();
+        return table.ToArray();
     }
 }

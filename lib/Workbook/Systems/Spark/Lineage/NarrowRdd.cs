@@ -1,4 +1,3 @@
-using Workbook.Spark.Readers;
 using Workbook.Spark.Scheduling;
 
 namespace Workbook.Spark.Lineage;
@@ -10,18 +9,21 @@ namespace Workbook.Spark.Lineage;
 internal sealed class NarrowRdd<T, TResult> : Rdd<TResult>
 {
     private readonly Rdd<T> _parent;
-    private readonly Func<Reader<T>, Site, Reader<TResult>> _open;
+    private readonly Func<IEnumerable<T>, Site, IEnumerable<TResult>> _apply;
 
     public NarrowRdd(
-        Rdd<T> parent, string operation, Func<Reader<T>, Site, Reader<TResult>> open, bool keepsPartitioner = false)
+        Rdd<T> parent, string operation, Func<IEnumerable<T>, Site, IEnumerable<TResult>> apply, bool keepsPartitioner)
         : base(parent.Context, operation, parent.Partitions, NarrowDependency.OneToOne(parent))
     {
-        (_parent, _open) = (parent, open);
+        (_parent, _apply) = (parent, apply);
         if (keepsPartitioner) Partitioner = parent.Partitioner;
     }
 
-    internal override Reader<TResult> Compute(int partition, TaskContext task) =>
-        _open(_parent.Read(partition, task), task.At(this, partition));
+    internal override IEnumerable<TResult> Compute(int partition, TaskContext task)
+    {
+        var site = task.At(this, partition);
+        return _apply(site.Consume(_parent.Read(partition, task)), site);
+    }
 }
 
 /// <summary>The partitions of several datasets, one dataset's after the other's.</summary>
@@ -32,7 +34,7 @@ internal sealed class UnionRdd<T>(IReadOnlyList<Rdd<T>> parents)
         parents.Sum(parent => parent.Partitions),
         [.. parents.Select((parent, at) => Of(parents, at))])
 {
-    internal override Reader<T> Compute(int partition, TaskContext task)
+    internal override IEnumerable<T> Compute(int partition, TaskContext task)
     {
         var at = 0;
         while (partition >= parents[at].Partitions) partition -= parents[at++].Partitions;
@@ -60,20 +62,10 @@ internal sealed class CartesianRdd<TLeft, TRight>(Rdd<TLeft> left, Rdd<TRight> r
         new NarrowDependency(left, partition => [partition / right.Partitions]),
         new NarrowDependency(right, partition => [partition % right.Partitions]))
 {
-    internal override Reader<(TLeft Left, TRight Right)> Compute(int partition, TaskContext task)
+    internal override IEnumerable<(TLeft Left, TRight Right)> Compute(int partition, TaskContext task)
     {
-        var site = task.At(this, partition);
-        return new SequenceReader<(TLeft Left, TRight Right)>(Pairs, site);
-
-        IEnumerable<(TLeft Left, TRight Right)> Pairs()
-        {
-            using var rights = right.Read(partition % right.Partitions, task);
-            var others = rights.Drain();
-            using var lefts = left.Read(partition / right.Partitions, task);
-            foreach (var record in lefts.AsEnumerable(site))
-            {
-                foreach (var other in others) yield return (record, other);
-            }
-        }
+        var rights = right.Read(partition % right.Partitions, task).ToArray();
+        var lefts = left.Read(partition / right.Partitions, task);
+        return task.At(this, partition).Produce(() => lefts.SelectMany(_ => rights, (own, other) => (own, other)));
     }
 }

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
-using Workbook.Spark.Readers;
 using Workbook.Spark.Scheduling;
 using Workbook.Spark.Shuffle;
 
@@ -9,19 +8,19 @@ namespace Workbook.Spark.Lineage;
 /// <summary>
 /// A dataset after a shuffle. Partition p consists of block p of every map task, in task order.
 /// </summary>
-internal abstract class ShuffledRdd<TKey, TValue, TCombined, TResult> : Rdd<(TKey Key, TResult Value)>
+internal abstract class ShuffledRdd<TKey, TValue, TResult> : Rdd<(TKey Key, TResult Value)>
 {
-    private protected ShuffledRdd(WideDependency<TKey, TValue, TCombined> shuffle)
+    private protected ShuffledRdd(WideDependency<TKey, TValue> shuffle)
         : base(shuffle.Parent.Context, shuffle.Operation, shuffle.By.Partitions, shuffle)
     {
         Shuffle = shuffle;
         Partitioner = shuffle.By;
     }
 
-    protected WideDependency<TKey, TValue, TCombined> Shuffle { get; }
+    protected WideDependency<TKey, TValue> Shuffle { get; }
 
     /// <summary>Fetches the blocks for a partition.</summary>
-    protected IReadOnlyList<(TKey Key, TSent Value)[]> Fetch<TSent>(int partition, TaskContext task)
+    protected IReadOnlyList<(TKey Key, TValue Value)[]> Fetch(int partition, TaskContext task)
     {
         var outputs = task.Executor.Fetch(Shuffle, partition);
         foreach (var output in outputs)
@@ -30,47 +29,44 @@ internal abstract class ShuffledRdd<TKey, TValue, TCombined, TResult> : Rdd<(TKe
             task.Metrics.ShuffleRecordsRead += output.Records(partition);
         }
 
-        return [.. outputs.Select(output => ((MapOutput<TKey, TSent>)output).Block(partition))];
+        return [.. outputs.Select(output => ((MapOutput<TKey, TValue>)output).Block(partition))];
     }
 }
 
 /// <summary>Records moved to their key's partition, as they were: <c>partitionBy</c>.</summary>
-internal sealed class RepartitionedRdd<TKey, TValue>(WideDependency<TKey, TValue, TValue> shuffle)
-    : ShuffledRdd<TKey, TValue, TValue, TValue>(shuffle)
+internal sealed class RepartitionedRdd<TKey, TValue>(WideDependency<TKey, TValue> shuffle)
+    : ShuffledRdd<TKey, TValue, TValue>(shuffle)
 {
-    internal override Reader<(TKey Key, TValue Value)> Compute(int partition, TaskContext task) =>
-        new ConcatReader<(TKey Key, TValue Value)>(
-            Fetch<TValue>(partition, task).Select(block => new ArrayReader<(TKey Key, TValue Value)>(block)));
+    internal override IEnumerable<(TKey Key, TValue Value)> Compute(int partition, TaskContext task) =>
+        Fetch(partition, task).SelectMany(block => block);
 }
 
-/// <summary>One value per key, merged from the map tasks' results.</summary>
-internal sealed class CombinedRdd<TKey, TValue, TCombined>(WideDependency<TKey, TValue, TCombined> shuffle)
-    : ShuffledRdd<TKey, TValue, TCombined, TCombined>(shuffle)
+/// <summary>One value per key, merged from the map tasks' results: <c>reduceByKey</c>.</summary>
+internal sealed class CombinedRdd<TKey, TValue>(WideDependency<TKey, TValue> shuffle)
+    : ShuffledRdd<TKey, TValue, TValue>(shuffle)
 {
-    internal override Reader<(TKey Key, TCombined Value)> Compute(int partition, TaskContext task)
+    internal override IEnumerable<(TKey Key, TValue Value)> Compute(int partition, TaskContext task)
     {
-        var aggregator = Shuffle.Aggregator!;
         var site = task.At(this, partition);
         site.Begin();
-        var table = aggregator.CombinesBeforeShuffle
-            ? Combine(Fetch<TCombined>(partition, task), first => first, aggregator.Merge)
-            : Combine(Fetch<TValue>(partition, task), aggregator.Create, aggregator.Add);
-        site.End();
-        return new ArrayReader<(TKey Key, TCombined Value)>(table.ToArray());
-    }
-
-    private static Combiner<TKey, TCombined> Combine<TSent>(
-        IReadOnlyList<(TKey Key, TSent Value)[]> blocks,
-        Func<TSent, TCombined> create,
-        Func<TCombined, TSent, TCombined> add)
-    {
-        var table = new Combiner<TKey, TCombined>(blocks.Count == 0 ? 0 : blocks.Max(block => block.Length));
+        var blocks = Fetch(partition, task);
+        var table = new Combiner<TKey, TValue>(blocks.Max(block => block.Length));
         foreach (var block in blocks)
         {
-            foreach (var (key, value) in block) table.Add(key, value, create, add);
+            foreach (var (key, value) in block) table.Add(key, value, Shuffle.Reduce!);
         }
 
-        return table;
+        site.End();
+        return table.ToArray();
+    }
+
+    /// <summary>Combines records that are already in the right partition.</summary>
+    internal static (TKey Key, TValue Value)[] Combine(
+        IEnumerable<(TKey Key, TValue Value)> records, Func<TValue, TValue, TValue> reduce)
+    {
+        var table = new Combiner<TKey, TValue>();
+        foreach (var (key, value) in records) table.Add(key, value, reduce);
+        return table.ToArray();
     }
 }
 
@@ -78,11 +74,11 @@ internal sealed class CombinedRdd<TKey, TValue, TCombined>(WideDependency<TKey, 
 /// All values of each key, in the order of the map tasks: <c>groupByKey</c>. Nothing is combined
 /// before the shuffle, since it would save nothing.
 /// </summary>
-internal sealed class GroupedRdd<TKey, TValue>(WideDependency<TKey, TValue, TValue> shuffle)
-    : ShuffledRdd<TKey, TValue, TValue, ImmutableArray<TValue>>(shuffle)
+internal sealed class GroupedRdd<TKey, TValue>(WideDependency<TKey, TValue> shuffle)
+    : ShuffledRdd<TKey, TValue, ImmutableArray<TValue>>(shuffle)
 {
-    internal override Reader<(TKey Key, ImmutableArray<TValue> Value)> Compute(int partition, TaskContext task) =>
-        new ArrayReader<(TKey Key, ImmutableArray<TValue> Value)>(Group(Fetch<TValue>(partition, task)));
+    internal override IEnumerable<(TKey Key, ImmutableArray<TValue> Value)> Compute(int partition, TaskContext task) =>
+        Group(Fetch(partition, task));
 
     /// <summary>Counts each key's values first, so that each array is allocated once.</summary>
     internal static (TKey Key, ImmutableArray<TValue> Value)[] Group(IReadOnlyList<(TKey Key, TValue Value)[]> blocks)

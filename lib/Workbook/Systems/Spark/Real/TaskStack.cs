@@ -3,7 +3,7 @@ using System.Runtime.ExceptionServices;
 namespace Workbook.Spark.Real;
 
 /// <summary>
-/// Provides stack space for tasks. Readers nest as deep as the chain of narrow transformations.
+/// Provides stack space for tasks. Iterators nest as deep as the chain of narrow transformations.
 /// </summary>
 internal static class TaskStack
 {

@@ -1,6 +1,5 @@
 using System.Text;
 using Workbook.Data;
-using Workbook.Spark.Readers;
 using Workbook.Spark.Scheduling;
 
 namespace Workbook.Spark.Real;
@@ -34,10 +33,10 @@ internal sealed class TextFileRdd(SparkContext context, IReadOnlyList<Split> spl
         ];
     }
 
-    internal override Reader<string> Compute(int partition, TaskContext task)
+    internal override IEnumerable<string> Compute(int partition, TaskContext task)
     {
         task.Metrics.SourceBytes += SourceBytes(partition);
-        return new SequenceReader<string>(() => Lines(splits[partition]), task.At(this, partition));
+        return task.At(this, partition).Produce(() => Lines(splits[partition]));
     }
 
     internal override long SourceBytes(int partition) => splits[partition].Length;

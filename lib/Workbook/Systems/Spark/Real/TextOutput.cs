@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using Workbook.Data;
-using Workbook.Spark.Readers;
 
 namespace Workbook.Spark.Real;
 
@@ -13,7 +12,7 @@ internal static class TextOutput
         using var output = new OutputFolder(folder, RefuseExisting, SparkException.Refusal);
         try
         {
-            rdd.OfAll("saveAsTextFile", (reader, site) => Write(reader, site, Part(output.Finished, site.Partition)));
+            rdd.OfAll("saveAsTextFile", (records, site) => Write(records, Part(output.Finished, site.Partition)));
             output.Publish();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -30,26 +29,13 @@ internal static class TextOutput
 
     private static string Part(string folder, int partition) => Path.Combine(folder, $"part-{partition:00000}");
 
-    private static bool Write<T>(Reader<T> reader, Site site, string file)
+    private static bool Write<T>(IEnumerable<T> records, string file)
     {
         using var writer = new StreamWriter(file, append: false, new UTF8Encoding(false), bufferSize: 1 << 16);
-        while (reader.Read(out var batch))
+        foreach (var record in records)
         {
-            var at = 0;
-            try
-            {
-                for (; at < batch.Length; at++)
-                {
-                    writer.Write(Convert.ToString(batch[at], CultureInfo.InvariantCulture));
-                    writer.Write('\n');
-                }
-            }
-            catch (Exception e) when (e is not IOException && site.IsOfTheFunction(e))
-            {
-                throw site.Failed(at, batch[at], e);
-            }
-
-            site.Had(batch.Length);
+            writer.Write(Convert.ToString(record, CultureInfo.InvariantCulture));
+            writer.Write('\n');
         }
 
         return true;

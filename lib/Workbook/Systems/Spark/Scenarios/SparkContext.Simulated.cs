@@ -29,7 +29,7 @@ public sealed partial class SparkContext
     internal async Task<T[]> CollectInside<T>(Rdd<T> rdd)
     {
         int[] all = [.. Enumerable.Range(0, rdd.Partitions)];
-        var job = new SparkJob<T, T[]>("collect", rdd, all, (reader, _) => reader.Drain());
+        var job = new SparkJob<T, T[]>("collect", rdd, all, (records, _) => records.ToArray());
         var (results, report) = await ((ClusterEngine)_engine).RunInside(job);
         _jobs = _jobs.Add(report);
 

@@ -1,5 +1,4 @@
 using Workbook.Data;
-using Workbook.Spark.Readers;
 
 namespace Workbook.Spark.Scheduling;
 
@@ -26,16 +25,13 @@ internal abstract class SparkJob(string action, Rdd rdd, IReadOnlyList<int> part
 
 /// <inheritdoc/>
 internal sealed class SparkJob<T, TResult>(
-    string action, Rdd<T> rdd, IReadOnlyList<int> partitions, Func<Reader<T>, Site, TResult> body)
+    string action, Rdd<T> rdd, IReadOnlyList<int> partitions, Func<IEnumerable<T>, Site, TResult> body)
     : SparkJob(action, rdd, partitions)
 {
     public override object? Run(int partition, TaskContext task)
     {
         var site = task.At(Work.Action, Number, Action, rdd, partition);
-        using var reader = new AttendedReader<T>(rdd.Read(partition, task), site);
-        var result = body(reader, site);
-        site.End();
-        return result;
+        return body(site.Consume(rdd.Read(partition, task)), site);
     }
 
     public override long BytesOf(object? result) => result switch

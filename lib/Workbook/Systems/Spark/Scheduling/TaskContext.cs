@@ -1,5 +1,4 @@
 using System.Globalization;
-using Workbook.Spark.Readers;
 using Workbook.Spark.Shuffle;
 using Workbook.Spark.Storage;
 

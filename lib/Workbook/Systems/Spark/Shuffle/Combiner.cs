@@ -3,19 +3,6 @@ using Workbook.Data;
 
 namespace Workbook.Spark.Shuffle;
 
-/// <summary>The functions that combine the values of a key, as in <c>reduceByKey</c>.</summary>
-/// <param name="Create">Starts the combined value from a key's first value.</param>
-/// <param name="Add">Adds one more value.</param>
-/// <param name="Merge">Merges the results of two map tasks, in the order of the tasks.</param>
-/// <param name="CombinesBeforeShuffle">
-/// Whether map tasks combine too, so that each sends only one record per key over the network.
-/// </param>
-internal sealed record Aggregator<TValue, TCombined>(
-    Func<TValue, TCombined> Create,
-    Func<TCombined, TValue, TCombined> Add,
-    Func<TCombined, TCombined, TCombined> Merge,
-    bool CombinesBeforeShuffle = true);
-
 /// <summary>
 /// Holds one combined value per key. Keys come out in the order in which they first arrived.
 /// A dictionary keeps that order while nothing is removed. So no result depends on hash codes.
@@ -31,11 +18,10 @@ internal sealed class Combiner<TKey, TCombined>(int capacity = 0)
 #pragma warning restore CS8714
 
     /// <summary>Combines a value with the earlier values of its key.</summary>
-    public void Add<TValue>(
-        TKey key, TValue value, Func<TValue, TCombined> create, Func<TCombined, TValue, TCombined> add)
+    public void Add(TKey key, TCombined value, Func<TCombined, TCombined, TCombined> reduce)
     {
         ref var combined = ref At(key, out var isKnown);
-        combined = isKnown ? add(combined, value) : create(value);
+        combined = isKnown ? reduce(combined, value) : value;
     }
 
     public bool TryGet(TKey key, out TCombined value) =>

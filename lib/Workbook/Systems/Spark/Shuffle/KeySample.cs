@@ -1,5 +1,4 @@
 using Workbook.Sim;
-using Workbook.Spark.Readers;
 
 namespace Workbook.Spark.Shuffle;
 
@@ -15,7 +14,7 @@ internal static class KeySample
         var each = (int)Math.Clamp((long)KeysOfARange * ranges / pairs.Partitions, KeysOfARange, 1_000_000);
         var all = Enumerable.Range(0, pairs.Partitions);
         var samples = pairs.Context.Run(
-            "sample for sortByKey", pairs, all, (reader, site) => Reservoir(reader, site.Partition, each));
+            "sample for sortByKey", pairs, all, (records, site) => Reservoir(records, site.Partition, each));
 
         // Take more keys from a large partition than from a small one.
         var most = samples.Max(sample => sample.Seen);
@@ -34,19 +33,16 @@ internal static class KeySample
     /// sampling, Vitter's algorithm R).
     /// </summary>
     private static (TKey[] Keys, long Seen) Reservoir<TKey, TValue>(
-        Reader<(TKey Key, TValue Value)> reader, int partition, int places)
+        IEnumerable<(TKey Key, TValue Value)> records, int partition, int places)
     {
         var random = new Rng(6824).Fork($"sample of partition {partition}");
         var keys = new List<TKey>();
         var seen = 0L;
-        while (reader.Read(out var batch))
+        foreach (var (key, _) in records)
         {
-            foreach (ref readonly var record in batch)
-            {
-                seen++;
-                if (keys.Count < places) keys.Add(record.Key);
-                else if ((long)(random.NextDouble() * seen) is var at && at < places) keys[(int)at] = record.Key;
-            }
+            seen++;
+            if (keys.Count < places) keys.Add(key);
+            else if ((long)(random.NextDouble() * seen) is var at && at < places) keys[(int)at] = key;
         }
 
         return ([.. keys], seen);

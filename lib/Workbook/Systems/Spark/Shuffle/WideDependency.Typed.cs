@@ -1,5 +1,4 @@
 using Workbook.Data;
-using Workbook.Spark.Readers;
 using Workbook.Spark.Scheduling;
 
 namespace Workbook.Spark.Shuffle;
@@ -8,55 +7,52 @@ namespace Workbook.Spark.Shuffle;
 /// <param name="Operation">The transformation that needs the shuffle.</param>
 /// <param name="Pairs">The parent dataset.</param>
 /// <param name="By">Assigns keys to partitions.</param>
-/// <param name="Aggregator">
-/// Combines the values of a key. If null, every record is sent unchanged.
+/// <param name="Reduce">
+/// Combines two values of a key, so that a map task sends only one record per key. If null, every
+/// record is sent unchanged.
 /// </param>
-internal sealed record WideDependency<TKey, TValue, TCombined>(
+internal sealed record WideDependency<TKey, TValue>(
     string Operation,
     Rdd<(TKey Key, TValue Value)> Pairs,
     Partitioner By,
-    Aggregator<TValue, TCombined>? Aggregator = null) : WideDependency(Pairs, By)
+    Func<TValue, TValue, TValue>? Reduce = null) : WideDependency(Pairs, By)
 {
     internal override MapOutput Map(int parentPartition, TaskContext task)
     {
         var site = task.At(Work.Shuffle, Shuffle, Operation, Pairs, parentPartition);
-        using var reader = new AttendedReader<(TKey Key, TValue Value)>(Pairs.Read(parentPartition, task), site);
-        var placer = new Placer<TKey, TValue>(By, site);
-        MapOutput output = Aggregator is { CombinesBeforeShuffle: true } aggregator
-            ? Combine(reader, placer, aggregator)
-            : Cut(reader, placer);
-        site.End();
+        var records = site.Consume(Pairs.Read(parentPartition, task));
+        var output = Reduce is null ? Cut(records, site) : Combine(records, site, Reduce);
         for (var at = 0; at < By.Partitions; at++) task.Metrics.ShuffleRecordsWritten += output.Records(at);
         task.Metrics.ShuffleBytesWritten += output.TotalBytes;
         return output;
     }
 
-    private static MapOutput<TKey, TCombined> Combine(
-        Reader<(TKey Key, TValue Value)> reader, Placer<TKey, TValue> placer, Aggregator<TValue, TCombined> aggregator)
+    private MapOutput<TKey, TValue> Combine(
+        IEnumerable<(TKey Key, TValue Value)> records, Site site, Func<TValue, TValue, TValue> reduce)
     {
-        var blocks = new Combiner<TKey, TCombined>[placer.Partitions];
-        for (var at = 0; at < blocks.Length; at++) blocks[at] = new();
-        while (reader.Read(out var batch))
-        {
-            var places = placer.Place(batch);
-            for (var at = 0; at < batch.Length; at++)
-                blocks[places[at]].Add(batch[at].Key, batch[at].Value, aggregator.Create, aggregator.Add);
-        }
-
-        return new MapOutput<TKey, TCombined>([.. blocks.Select(block => block.ToArray())]);
+        var blocks = Enumerable.Range(0, By.Partitions).Select(_ => new Combiner<TKey, TValue>()).ToArray();
+        foreach (var record in records) blocks[PartitionOf(record, site)].Add(record.Key, record.Value, reduce);
+        return new([.. blocks.Select(block => block.ToArray())]);
     }
 
-    private static MapOutput<TKey, TValue> Cut(Reader<(TKey Key, TValue Value)> reader, Placer<TKey, TValue> placer)
+    private MapOutput<TKey, TValue> Cut(IEnumerable<(TKey Key, TValue Value)> records, Site site)
     {
-        var blocks = new RecordList<(TKey Key, TValue Value)>[placer.Partitions];
-        for (var at = 0; at < blocks.Length; at++) blocks[at] = new();
-        while (reader.Read(out var batch))
-        {
-            var places = placer.Place(batch);
-            for (var at = 0; at < batch.Length; at++) blocks[places[at]].Add(batch[at]);
-        }
+        var blocks = Enumerable.Range(0, By.Partitions).Select(_ => new List<(TKey, TValue)>()).ToArray();
+        foreach (var record in records) blocks[PartitionOf(record, site)].Add(record);
+        return new([.. blocks.Select(block => block.ToArray())]);
+    }
 
-        return new MapOutput<TKey, TValue>([.. blocks.Select(block => block.TakeArray())]);
+    private int PartitionOf((TKey Key, TValue Value) record, Site site)
+    {
+        try
+        {
+            // A virtual call of a generic method is slow, and the usual partitioner needs none.
+            return By is HashPartitioner hash ? hash.Bucket(record.Key) : By.PartitionOf(record.Key);
+        }
+        catch (Exception e) when (e is SparkException || site.IsOfTheFunction(e))
+        {
+            throw site.Unplaced(record, e);
+        }
     }
 }
 
@@ -76,10 +72,10 @@ internal abstract class MapOutput(long[] bytes)
 }
 
 /// <inheritdoc/>
-internal sealed class MapOutput<TKey, TCombined>((TKey Key, TCombined Value)[][] blocks)
-    : MapOutput([.. blocks.Select(block => RecordSize.Of<(TKey, TCombined)>(block))])
+internal sealed class MapOutput<TKey, TValue>((TKey Key, TValue Value)[][] blocks)
+    : MapOutput([.. blocks.Select(block => RecordSize.Of<(TKey, TValue)>(block))])
 {
-    public (TKey Key, TCombined Value)[] Block(int partition) => blocks[partition];
+    public (TKey Key, TValue Value)[] Block(int partition) => blocks[partition];
 
     public override int Records(int partition) => blocks[partition].Length;
 }

@@ -1,6 +1,4 @@
-using Workbook.Spark.Scheduling;
-
-namespace Workbook.Spark.Readers;
+namespace Workbook.Spark.Scheduling;
 
 /// <summary>The kind of work that a site does.</summary>
 internal enum Work
@@ -31,6 +29,9 @@ internal enum Work
 /// <param name="task">The task they run in.</param>
 internal sealed class Site(Work work, int number, string operation, Rdd rdd, int partition, TaskContext task)
 {
+    /// <summary>Returns the record that is being processed. Null if there is none.</summary>
+    private Func<object?>? _current;
+
     public Rdd Rdd => rdd;
 
     public int Partition => partition;
@@ -38,19 +39,58 @@ internal sealed class Site(Work work, int number, string operation, Rdd rdd, int
     /// <summary>Identifies the site. Accumulators add up in the order of these keys.</summary>
     public (Work Work, int Number, int Partition) Key => (work, number, partition);
 
-    /// <summary>The number of records processed so far.</summary>
+    /// <summary>The number of records so far, including the one that is being processed.</summary>
     public long Records { get; private set; }
 
     private string What => $"{operation} ({(work == Work.Dataset ? "" : "on ")}{rdd.Label})";
 
-    /// <summary>Marks this site as the one that is running.</summary>
-    public void Begin() => task.Running = this;
+    /// <summary>The error for a function that returns null instead of a sequence.</summary>
+    public static InvalidOperationException NoSequence() =>
+        new("it gave null instead of a sequence; for no records give an empty one, []");
 
-    /// <summary>Counts processed records, and stops the task if it was cancelled.</summary>
-    public void Had(int records)
+    /// <summary>Marks this site as running, and stops the task if it was cancelled.</summary>
+    public void Begin()
     {
-        Records += records;
+        task.Running = this;
         task.Cancel.ThrowIfCancellationRequested();
+    }
+
+    /// <summary>
+    /// Hands the operation its input. Earlier operations run whenever it asks for a record, so this
+    /// site begins again with each one.
+    /// </summary>
+    public IEnumerable<T> Consume<T>(IEnumerable<T> input)
+    {
+        var current = default(T);
+        foreach (var record in input)
+        {
+            current = record;
+            _current ??= () => current;
+            Records++;
+            Begin();
+            yield return record;
+        }
+
+        _current = null;
+        Begin();
+        End();
+    }
+
+    /// <summary>
+    /// Hands on the records of a source. Later operations run after each record, so this site
+    /// begins again before the next one.
+    /// </summary>
+    public IEnumerable<T> Produce<T>(Func<IEnumerable<T>> source)
+    {
+        Begin();
+        foreach (var record in source() ?? throw NoSequence())
+        {
+            Records++;
+            yield return record;
+            Begin();
+        }
+
+        End();
     }
 
     /// <summary>
@@ -58,38 +98,27 @@ internal sealed class Site(Work work, int number, string operation, Rdd rdd, int
     /// </summary>
     public void End() => task.Ended(this);
 
-    /// <summary>Says where a function has failed.</summary>
-    /// <param name="at">The record's index in the batch, which is not yet counted.</param>
-    /// <param name="record">The record.</param>
-    /// <param name="exception">The exception that the function threw.</param>
-    public SparkException Failed(int at, object? record, Exception exception) =>
-        new(
-            $"The function of {What} failed at {Place(Records + at)}, {Shown(record)}: {SparkException.Of(exception)}.",
-            exception)
+    /// <summary>Says where a function has failed, and on which record if there is one.</summary>
+    public SparkException Failed(Exception exception)
+    {
+        var place = _current is null ? $"in partition {partition}" : $"at {Place(Records - 1)}, {Shown(_current())}";
+        return new($"The function of {What} failed {place}: {SparkException.Of(exception)}.", exception)
         {
             Partition = partition,
-            Record = Records + at,
+            Record = _current is null ? null : Records - 1,
         };
-
-    /// <summary>
-    /// Explains the failure of a function that works on several records at a time.
-    /// </summary>
-    public SparkException Failed(Exception exception) =>
-        new($"The function of {What} failed in partition {partition}: {SparkException.Of(exception)}.", exception)
-        {
-            Partition = partition,
-        };
+    }
 
     /// <summary>Says which record's key has no partition.</summary>
-    public SparkException Unplaced(int at, object? record, Exception exception)
+    public SparkException Unplaced(object? record, Exception exception)
     {
         var reason = exception is ArgumentNullException
             ? "its key is null; filter such records out, or give them a key"
             : SparkException.Of(exception);
-        return new($"{What} has no place for {Place(Records + at)}, {Shown(record)}: {reason}.", exception)
+        return new($"{What} has no place for {Place(Records - 1)}, {Shown(record)}: {reason}.", exception)
         {
             Partition = partition,
-            Record = Records + at,
+            Record = Records - 1,
         };
     }
 
@@ -127,20 +156,4 @@ internal sealed class Site(Work work, int number, string operation, Rdd rdd, int
 
         return text.Length > 80 ? $"'{text[..80]}…'" : $"'{text}'";
     }
-}
-
-/// <summary>
-/// Marks a site as running after each read, so failures and accumulator updates until the next read
-/// belong to it.
-/// </summary>
-internal sealed class AttendedReader<T>(Reader<T> source, Site site) : Reader<T>
-{
-    public override bool Read(out ReadOnlySpan<T> batch)
-    {
-        var isMore = source.Read(out batch);
-        site.Begin();
-        return isMore;
-    }
-
-    public override void Dispose() => source.Dispose();
 }
