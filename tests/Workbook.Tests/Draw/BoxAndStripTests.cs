@@ -51,6 +51,20 @@ public sealed class BoxAndStripTests
     }
 
     [Fact]
+    public void A_meaning_has_one_line_in_the_legend_and_the_text_tells_of_every_box()
+    {
+        DiagramBox[] boxes =
+        [
+            new("a", 0, 0) { Meaning = "kept" },
+            new("b", 1, 0, "5 min") { Label = "p1", Meaning = "kept", Hint = "height 2" },
+        ];
+        var shown = new BoxDiagram("A chain", boxes, [new("a", "b")]).ToMimeBundle();
+        Assert.Equal(1, shown.Html.AsSpan().Count(">kept</text>"));
+        Assert.Contains("<title>height 2</title>", shown.Html);
+        Assert.Equal("A chain\na, kept\np1, 5 min, height 2, kept\na → p1", shown.Plain);
+    }
+
+    [Fact]
     public void A_story_escapes_its_sentences_and_brings_each_style_once()
     {
         var html = new Story("Twice", [new("<one>", Versions), new("two", Versions)]).ToMimeBundle().Html;

@@ -23,16 +23,11 @@ public sealed class FittingTests
 
     [Fact]
     public void A_long_chain_runs_down() => Fits(
-        new TreeDiagram(Title, Enumerable.Range(0, 12).Select(at => new TreeBox($"height {at} of the chain", at, 0))),
-        "height 11 of the chain");
-
-    [Fact]
-    public void Every_look_of_a_tree_has_a_style() => Assert.All(Enum.GetValues<TreeLook>().Skip(1), look =>
-    {
-        var svg = new TreeDiagram("t", [new("a", 0, 0) { Look = look }]).ToSvg();
-        var box = XElement.Parse(svg).Descendants().Last(part => part.Name.LocalName == "g");
-        Assert.Contains($".{box.Attribute("class")!.Value} .wb-ln-box", svg);
-    });
+        new BoxDiagram(Title, Enumerable.Range(0, 12).Select(at => new DiagramBox($"height {at}", at, 0)), [])
+        {
+            Layout = BoxLayout.Tree,
+        },
+        "height 11");
 
     [Fact]
     public void A_long_history_keeps_the_operations_that_stand_out() => Fits(
@@ -78,7 +73,7 @@ public sealed class FittingTests
     private static void Fits(IDisplay picture, params string[] labels)
     {
         var drawings = Drawings(picture);
-        foreach (var (svg, room) in new[] { (drawings[0], Svg.PhoneWidth), (drawings[1], Svg.PageWidth) })
+        foreach (var (svg, room) in new[] { (drawings[0], Svg.PhoneWidth), (drawings[^1], Svg.PageWidth) })
         {
             var width = int.Parse(svg.Attribute("viewBox")!.Value.Split(' ')[2], CultureInfo.InvariantCulture);
             var texts = svg.Descendants(Svg.Namespace + "text").ToList();

@@ -73,25 +73,25 @@ public sealed record ForkConsistency : IDisplay
     /// <exception cref="InvalidOperationException">
     /// The verdict is not yes, so there is no tree.
     /// </exception>
-    public TreeDiagram Picture()
+    public BoxDiagram Picture()
     {
-        var boxes = new List<TreeBox>();
+        var (boxes, links) = (new List<DiagramBox>(), new List<DiagramLink>());
         var row = 0;
         Place(
             Tree ?? throw new InvalidOperationException("Only a history that is fork consistent has a tree."), 0, null);
-        return new TreeDiagram("Who saw what", boxes);
+        return new BoxDiagram("Who saw what", boxes, links) { Layout = BoxLayout.Tree };
 
         void Place(ForkTree tree, int column, string? from)
         {
             foreach (var operation in tree.Shared)
             {
-                boxes.Add(new TreeBox($"{boxes.Count}", column++, row)
+                boxes.Add(new DiagramBox($"{boxes.Count}", column++, row)
                 {
                     Label = $"{operation.Client} {(operation.Function == "write" ? "wrote" : "read")}",
                     Detail = operation.Argument ?? operation.Result ?? "nothing",
                     Hint = $"{operation}",
-                    From = from is null ? [] : [from],
                 });
+                if (from is not null) links.Add(new(from, boxes[^1].Name));
                 from = boxes[^1].Name;
             }
 

@@ -17,7 +17,15 @@ public sealed record DiagramBox(string Name, double Column, double Row, string D
     /// <summary>The box's emphasis.</summary>
     public Accent Accent { get; init; }
 
+    /// <summary>The legend's words for the box's colour and emphasis; empty for none.</summary>
+    public string Meaning { get; init; } = "";
+
+    /// <summary>The box's tooltip, which also appears in the text form.</summary>
+    public string Hint { get; init; } = "";
+
     internal string[] Lines => [Label, .. Detail.Split('\n', StringSplitOptions.RemoveEmptyEntries)];
+
+    internal string Text => string.Join(", ", Lines.Append(Hint).Append(Meaning).Where(part => part.Length > 0));
 }
 
 /// <summary>An arrow of a <see cref="BoxDiagram"/>.</summary>
@@ -40,6 +48,12 @@ public enum BoxLayout
     /// shows all boxes in one column, in their order.
     /// </summary>
     Pipeline,
+
+    /// <summary>
+    /// Many boxes with narrow gaps, and without groups or words on arrows: a tree, or a chain with
+    /// forks. Rows and columns are swapped wherever it is too wide.
+    /// </summary>
+    Tree,
 }
 
 /// <summary>
@@ -90,7 +104,7 @@ public sealed record BoxDiagram : IDisplay
     /// <summary>The boxes and arrows in words, a line each.</summary>
     public override string ToString() => string.Join('\n', [
         Title,
-        .. Boxes.Select(box => string.Join(", ", box.Lines) + (box.Group.Length > 0 ? $" ({box.Group})" : "")),
+        .. Boxes.Select(box => box.Text + (box.Group.Length > 0 ? $" ({box.Group})" : "")),
         .. Links.Select(link => $"{LabelOf(link.From)} → {LabelOf(link.To)} {link.Label.Replace('\n', ' ')}".TrimEnd()),
         Note]).TrimEnd();
 

@@ -35,6 +35,16 @@ internal sealed class BoxSvg
 
     private double Width { get; }
 
+    private double Bottom => Math.Max(_origin.Y, Most(box => Centre(box).Y)) + _size.Y / 2 + 20;
+
+    /// <summary>One sample box for each line of the legend.</summary>
+    private IEnumerable<DiagramBox> Legend =>
+        _diagram.Boxes.Where(box => box.Meaning.Length > 0).DistinctBy(box => box.Meaning);
+
+    /// <summary>Whether a tree grows from column to column, and not from row to row.</summary>
+    private bool GrowsSideways =>
+        _diagram.Links.All(link => Math.Abs(_boxes[link.From].Column - _boxes[link.To].Column) >= 1);
+
     /// <summary>The first arrangement that fits the room, or else the narrowest.</summary>
     public static BoxSvg For(BoxDiagram diagram, double room)
     {
@@ -43,6 +53,7 @@ internal sealed class BoxSvg
         var arrangements = diagram.Layout switch
         {
             BoxLayout.Pipeline => Wrapped(isPhone ? InOneColumn(boxes) : boxes),
+            BoxLayout.Tree => Wrapped(boxes).Concat(Wrapped(turned)),
             _ => isPhone ? [boxes, turned] : [boxes],
         };
         return Fitting.First(arrangements.Select(placed => new BoxSvg(diagram, placed, room)), svg => svg.Width, room);
@@ -50,13 +61,16 @@ internal sealed class BoxSvg
 
     public override string ToString() => Svg.Drawing(
         "wb-bx", $"bx-{FigureHtml.Hash($"{_diagram}{Width}{_step}")}", "boxes.css",
-        (Width, Math.Max(_origin.Y, Most(box => Centre(box).Y)) + _size.Y / 2 + 20), _diagram.Title, $"{_diagram}",
+        (Width, Bottom + 20 * Legend.Count()), _diagram.Title, $"{_diagram}",
         [
             _title.Select((line, index) => Svg.Text("wb-bx-title", 12, 24 + 20 * index, line)),
             _diagram.Links.Select(Draw),
             _boxes.Values.Where(box => box.Group.Length > 0).GroupBy(box => box.Group).Select(Frame),
             _boxes.Values.Select(Draw),
             _diagram.Links.Where(link => link.Label.Length > 0).Select(Label),
+            Legend.Select((box, index) => Svg.Group(Svg.Class("wb-bx", box.Accent), Svg.Hue(box.Hue),
+                Svg.Rect("wb-bx-box", 12, Bottom + 20 * index - 4, 24, 14),
+                Svg.Text("wb-bx-label", 44, Bottom + 20 * index + 8, box.Meaning))),
         ]);
 
     /// <summary>The same boxes several times, with ever shorter lines.</summary>
@@ -83,6 +97,12 @@ internal sealed class BoxSvg
     {
         if (_diagram.Layout == BoxLayout.Pipeline)
             return new(ShortArrow, room <= Svg.PhoneWidth ? ShortArrow : 48 + heading);
+        if (_diagram.Layout == BoxLayout.Tree)
+        {
+            var spare = Math.Floor((room - 24 - _size.X) / Math.Max(1, Most(box => box.Column)) - _size.X);
+            return GrowsSideways ? new(Math.Clamp(spare, ShortArrow, 36), 12) : new(Math.Clamp(spare, 4, 24), 26);
+        }
+
         var arrows = _diagram.Links.Where(IsLevel).Select(link => Math.Max(36, Wide(link.Label.Split('\n')) + 16));
         return new(arrows.Append(10 + heading / 2).Max(), 48 + heading);
     }
@@ -101,6 +121,7 @@ internal sealed class BoxSvg
     {
         var centre = Centre(box);
         return Svg.Group(Svg.Class("wb-bx", box.Accent), Svg.Hue(box.Hue),
+            box.Hint.Length > 0 ? Svg.Title(box.Hint) : null,
             Svg.Rect("wb-bx-box", centre.X - _size.X / 2, centre.Y - _size.Y / 2, _size.X, _size.Y),
             Texts("wb-bx-text", centre, box.Lines));
     }
@@ -140,6 +161,7 @@ internal sealed class BoxSvg
     {
         var (from, to) = (Centre(_boxes[link.From]), Centre(_boxes[link.To]));
         if (from == to) return [new(from.X - 12, from.Y - _size.Y / 2), new(from.X + 12, from.Y - _size.Y / 2)];
+        if (_diagram.Layout == BoxLayout.Tree) return [Side(from, to, GrowsSideways), Side(to, from, GrowsSideways)];
         if (_diagram.Layout == BoxLayout.Pipeline)
         {
             var (start, end) = (Side(from, to, IsLevel(link)), Side(to, from, IsLevel(link)));

@@ -1,5 +1,7 @@
 using System.Collections;
+using System.Collections.Concurrent;
 using System.Globalization;
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text;
 
@@ -13,6 +15,8 @@ namespace Workbook.Draw;
 /// <param name="Text">The JSON. It has no <c>&lt;</c>, so it is safe inside a script.</param>
 internal sealed record StageJson(string Text)
 {
+    private static readonly ConcurrentDictionary<Type, (string Name, PropertyInfo Property)[]> Properties = new();
+
     public static StageJson Of(object? value) => new(Write(new StringBuilder(), value, null).ToString());
 
     public static StageJson Object(params (string Name, object? Value)[] members) => Object(members, null);
@@ -27,6 +31,17 @@ internal sealed record StageJson(string Text)
         return new(json.Append('}').ToString());
     }
 
+    /// <summary>The public properties that a record declares, in order and in camel case.</summary>
+    public static (string Name, object? Value)[] PropertiesOf(object record) => Array.ConvertAll(
+        Properties.GetOrAdd(record.GetType(), Declared), known => (known.Name, known.Property.GetValue(record)));
+
+    private static (string Name, PropertyInfo Property)[] Declared(Type type) =>
+    [
+        .. type.GetProperties(BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly)
+            .OrderBy(property => property.MetadataToken)
+            .Select(property => (char.ToLowerInvariant(property.Name[0]) + property.Name[1..], property)),
+    ];
+
     private static StringBuilder Write(StringBuilder json, object? value, ViewTable? views) => value switch
     {
         null => json.Append("null"),
@@ -40,6 +55,7 @@ internal sealed record StageJson(string Text)
         Hue hue => Quote(json, hue.Name ?? Hue.Grey.Name),
         Enum choice => Quote(json, choice.ToString().ToLowerInvariant()),
         StageView view => json.Append(CultureInfo.InvariantCulture, $"{{\"#\":{views!.Add(view)}}}"),
+        IViewTuple => List(json, PropertiesOf(value).Select(property => property.Value), views),
         ITuple tuple => List(json, Enumerable.Range(0, tuple.Length).Select(place => tuple[place]), views),
         _ => List(json, (IEnumerable)value, views),
     };

@@ -14,14 +14,14 @@ public sealed class NetworkPictureTests
         cluster.Partition("p1", "p2").RunFor(cluster.Interval * 12).Heal().RunFor(cluster.Interval * 10);
         var picture = cluster.BlockTree();
 
-        var left = picture.Boxes.Where(box => box.Look == TreeLook.Left).ToList();
+        var left = picture.Boxes.Where(box => box.Meaning == "stale: their work is lost").ToList();
         Assert.Equal(
             cluster.Found.Count
                 - cluster.Found.Count(found => cluster["p1"].Chain.IsInChain(cluster["p1"].Chain.Find(found.Hash)!)),
             left.Count);
         Assert.Contains(left, box => box.Hint.Contains("left by p1, p2", StringComparison.Ordinal));
         Assert.All(left, box => Assert.True(box.Row > 0));
-        Assert.Contains("stale: their work is lost", picture.Alt);
+        Assert.Contains("stale: their work is lost", $"{picture}");
     }
 
     [Fact]
@@ -39,11 +39,11 @@ public sealed class NetworkPictureTests
         var holders = cluster.BlockTree(("to p2", toP2), ("to p3", toP3)).Boxes
             .Where(box => box.Detail.StartsWith("to ", StringComparison.Ordinal));
         Assert.Equal(
-            [("to p2", TreeLook.Left), ("to p3", TreeLook.Marked)],
-            holders.Select(box => (box.Detail, box.Look)).Order());
+            [("to p2", Accent.Pale), ("to p3", Accent.Strong)],
+            holders.Select(box => (box.Detail, box.Accent)).Order());
 
         var hands = BitcoinPictures.Hands(("p2", toP2), ("p3", toP3));
-        Assert.All(hands.Boxes, box => Assert.Equal((TreeLook.Marked, "40 BTC"), (box.Look, box.Detail)));
+        Assert.All(hands.Boxes, box => Assert.Equal((Accent.Strong, "40 BTC"), (box.Accent, box.Detail)));
         Assert.Contains("Give one payment", Assert.Throws<ArgumentException>(() => BitcoinPictures.Hands()).Message);
     }
 
@@ -53,9 +53,9 @@ public sealed class NetworkPictureTests
         var cluster = new BitcoinCluster(seed: 4);
         var picture = cluster.RunFor(cluster.Interval * 30).BlockTree();
 
-        Assert.Contains(picture.Boxes, box => box.Look == TreeLook.Faint);
+        Assert.Contains(picture.Boxes, box => box.Meaning == "no fork among these");
         Assert.True(picture.Boxes.Count < cluster.Found.Count / 2);
-        Assert.StartsWith("<svg", picture.ToSvg());
+        Assert.Equal(picture.Boxes.Count - 1, picture.Links.Count);
     }
 
     [Fact]
@@ -63,11 +63,11 @@ public sealed class NetworkPictureTests
     {
         var picture = BitcoinData.Block(100_000).MerklePicture(2);
 
-        Assert.True(picture.IsUpright);
+        Assert.Equal(["0.2", "0.3"], picture.Links.Where(link => link.To == "1.1").Select(link => link.From));
         Assert.Equal(7, picture.Boxes.Count);
         Assert.Equal(
-            ["0.2", "1.1", "2.0"], picture.Boxes.Where(box => box.Look == TreeLook.Marked).Select(box => box.Name));
-        Assert.Equal(["0.3", "1.0"], picture.Boxes.Where(box => box.Look == TreeLook.Filled).Select(box => box.Name));
+            ["0.2", "1.1", "2.0"], picture.Boxes.Where(box => box.Accent == Accent.Strong).Select(box => box.Name));
+        Assert.Equal(["0.3", "1.0"], picture.Boxes.Where(box => box.Hue == 0).Select(box => box.Name));
         Assert.Contains(
             "there is no transaction 4",
             Assert.Throws<ArgumentException>(() => BitcoinData.Block(100_000).MerklePicture(4)).Message);

@@ -8,8 +8,6 @@ namespace Workbook.Draw;
 public sealed record ChainView(IReadOnlyList<ChainLane> Lanes) : StageView
 {
     internal override string Kind => "chain";
-
-    internal override (string, object?)[] Fields => [("lanes", Lanes)];
 }
 
 /// <summary>One branch of a <see cref="ChainView"/>.</summary>
@@ -18,8 +16,6 @@ public sealed record ChainView(IReadOnlyList<ChainLane> Lanes) : StageView
 public sealed record ChainLane(string Name, IReadOnlyList<BlockView> Blocks) : StageView
 {
     internal override string Kind => "lane";
-
-    internal override (string, object?)[] Fields => [("name", Name), ("blocks", Blocks)];
 }
 
 /// <summary>A card in a <see cref="ChainView"/>.</summary>
@@ -67,14 +63,8 @@ public sealed record BlockView(int Height, string Previous, string Contents, str
     /// <summary>Where room is short, the columns with the highest interest stay open.</summary>
     public int Interest { get; init; }
 
+    /// <summary>The tiles that it shows in place of its hashes, or null.</summary>
+    public IReadOnlyList<TileView>? Tiles { get; }
+
     internal override string Kind => "block";
-
-    internal override (string, object?)[] Fields =>
-    [
-        ("height", Height), ("previous", Previous), ("contents", Contents), ("nonce", Nonce), ("hash", Hash),
-        ("parent", Parent), ("note", Note), ("finality", Finality), ("hasBadHash", HasBadHash),
-        ("isMarked", IsMarked), ("isRinged", IsRinged), ("interest", Interest), ("name", Name), ("tiles", Tiles),
-    ];
-
-    private IReadOnlyList<TileView>? Tiles { get; }
 }

@@ -17,9 +17,6 @@ public sealed record ButtonView(string Text) : StageView
     public (string Input, string Value)? Sets { get; init; }
 
     internal override string Kind => "button";
-
-    internal override (string, object?)[] Fields =>
-        [("text", Text), ("isPrimary", IsPrimary), ("isSmall", IsSmall), ("sets", Sets)];
 }
 
 /// <summary>A box in which the reader types an input. Each change starts a new run.</summary>
@@ -29,8 +26,6 @@ public sealed record ButtonView(string Text) : StageView
 public sealed record TextInputView(string Input, string Label, string Value) : StageView
 {
     internal override string Kind => "textInput";
-
-    internal override (string, object?)[] Fields => [("input", Input), ("label", Label), ("value", Value)];
 }
 
 /// <summary>A slider for an input that is a whole number. Each change starts a new run.</summary>
@@ -46,10 +41,4 @@ public sealed record SliderView(string Input, string Label, int Value, int Least
     public bool KeepsMoves { get; init; }
 
     internal override string Kind => "slider";
-
-    internal override (string, object?)[] Fields =>
-    [
-        ("input", Input), ("label", Label), ("value", Value), ("least", Least), ("choices", Choices),
-        ("keepsMoves", KeepsMoves),
-    ];
 }

@@ -11,9 +11,6 @@ public sealed record EventView(string Name, int Lane, IReadOnlyList<int> Past, s
     public bool IsRinged { get; init; }
 
     internal override string Kind => "event";
-
-    internal override (string, object?)[] Fields =>
-        [("name", Name), ("lane", Lane), ("past", Past), ("stamp", Stamp), ("isRinged", IsRinged)];
 }
 
 /// <summary>
@@ -29,7 +26,4 @@ public sealed record EventsView(
     IReadOnlyList<(string Tail, string Tip, string Text)> Arrows, string Input) : StageView
 {
     internal override string Kind => "events";
-
-    internal override (string, object?)[] Fields =>
-        [("lanes", Lanes), ("events", Events), ("arrows", Arrows), ("input", Input)];
 }

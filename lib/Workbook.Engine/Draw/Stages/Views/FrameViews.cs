@@ -38,8 +38,6 @@ public sealed record StackView : StageView
 public sealed record GapView : StageView
 {
     internal override string Kind => "gap";
-
-    internal override (string, object?)[] Fields => [];
 }
 
 /// <summary>How final a thing is. Dashed may change, solid is final, and lost is a ghost.</summary>
@@ -82,12 +80,6 @@ public sealed record PanelView(string Title, StageView? Content) : StageView
     public Furniture? Furniture { get; init; }
 
     internal override string Kind => "panel";
-
-    internal override (string, object?)[] Fields =>
-    [
-        ("title", Title), ("content", Content), ("note", Note), ("finality", Finality), ("isRinged", IsRinged),
-        ("isZone", IsZone), ("hidesOnPhone", HidesOnPhone), ("furniture", Furniture),
-    ];
 }
 
 /// <summary>One piece of data: a log entry, a version, a word, a partition.</summary>
@@ -117,12 +109,6 @@ public sealed record TileView(string Text, Finality Finality = Finality.Plain) :
     public Thing? Thing { get; init; }
 
     internal override string Kind => "tile";
-
-    internal override (string, object?)[] Fields =>
-    [
-        ("text", Text), ("finality", Finality), ("note", Note), ("isRinged", IsRinged), ("isSmall", IsSmall),
-        ("icon", Icon), ("isHatched", IsHatched), ("isLarge", IsLarge), ("thing", Thing),
-    ];
 }
 
 /// <summary>The type in which a text is set.</summary>
@@ -148,8 +134,6 @@ public enum TextStyle
 public sealed record TextView(string Text, TextStyle Style = TextStyle.Label) : StageView
 {
     internal override string Kind => "text";
-
-    internal override (string, object?)[] Fields => [("text", Text), ("style", Style)];
 }
 
 /// <summary>The way in which a link is drawn.</summary>
@@ -181,9 +165,6 @@ public sealed record LinkView(string Start, string End, LinkStyle Style = LinkSt
     public bool IsDirect { get; init; }
 
     internal override string Kind => "link";
-
-    internal override (string, object?)[] Fields =>
-        [("start", Start), ("end", End), ("style", Style), ("width", Width), ("isDirect", IsDirect)];
 }
 
 /// <summary>The side of a machine on which its name, state and buttons stand.</summary>
@@ -214,9 +195,6 @@ public sealed record MachineView(string Name, Side Words = Side.Below) : StageVi
     public bool IsQuiet { get; init; }
 
     internal override string Kind => "machine";
-
-    internal override (string, object?)[] Fields =>
-        [("name", Name), ("words", Words), ("size", Size), ("isQuiet", IsQuiet)];
 }
 
 /// <summary>The one property that a stage watches, with its numbers.</summary>
@@ -229,6 +207,4 @@ public sealed record Scoreboard(string Property, bool Holds, params (string Numb
     : StageView
 {
     internal override string Kind => "scoreboard";
-
-    internal override (string, object?)[] Fields => [("property", Property), ("holds", Holds), ("figures", Figures)];
 }

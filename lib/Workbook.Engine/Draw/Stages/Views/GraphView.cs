@@ -20,12 +20,6 @@ public sealed record NodeView(string Name, double Value, double X, double Y) : S
     public bool IsRinged { get; init; }
 
     internal override string Kind => "node";
-
-    internal override (string, object?)[] Fields =>
-    [
-        ("name", Name), ("value", Value), ("x", X), ("y", Y), ("icon", Icon), ("isLost", IsLost), ("note", Note),
-        ("isRinged", IsRinged),
-    ];
 }
 
 /// <summary>An arrow of a <see cref="GraphView"/>, in the colour of its start.</summary>
@@ -33,13 +27,14 @@ public sealed record NodeView(string Name, double Value, double X, double Y) : S
 /// <param name="End">The name of another node.</param>
 /// <param name="Amount">The amount that it carries, which sets its width.</param>
 /// <param name="Finality">A tentative arrow is dashed, and a lost one is faint.</param>
-public readonly record struct GraphEdge(string Start, string End, double Amount, Finality Finality = Finality.Plain);
+public readonly record struct GraphEdge(string Start, string End, double Amount, Finality Finality = Finality.Plain)
+    : IViewTuple;
 
 /// <summary>One wave of drops along the arrows of a <see cref="GraphView"/>.</summary>
 /// <param name="Name">A new name starts a new wave.</param>
 /// <param name="Ends">The names of the nodes that the drops flow into.</param>
 /// <param name="Length">The time that the drops need, on the run's clock.</param>
-public sealed record GraphWave(string Name, IReadOnlyList<string> Ends, TimeSpan Length);
+public sealed record GraphWave(string Name, IReadOnlyList<string> Ends, TimeSpan Length) : IViewTuple;
 
 /// <summary>Nodes at fixed places, and arrows along which something flows.</summary>
 /// <param name="Nodes">The nodes.</param>
@@ -56,10 +51,4 @@ public sealed record GraphView(IReadOnlyList<NodeView> Nodes, IReadOnlyList<Grap
     public string? PairMove { get; init; }
 
     internal override string Kind => "graph";
-
-    internal override (string, object?)[] Fields =>
-    [
-        ("nodes", Nodes), ("edges", Edges.Select(edge => (edge.Start, edge.End, edge.Amount, edge.Finality))),
-        ("wave", Wave is null ? null : (Wave.Name, Wave.Ends, Wave.Length)), ("pairMove", PairMove),
-    ];
 }

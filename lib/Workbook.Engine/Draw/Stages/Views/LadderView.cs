@@ -16,8 +16,6 @@ public sealed record LadderView(
     public int? Climbed { get; init; }
 
     internal override string Kind => "ladder";
-
-    internal override (string, object?)[] Fields => [("top", Top), ("ladders", Ladders), ("climbed", Climbed)];
 }
 
 /// <summary>One rung of a <see cref="LadderView"/>.</summary>

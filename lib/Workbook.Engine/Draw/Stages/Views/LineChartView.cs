@@ -5,7 +5,7 @@ namespace Workbook.Draw;
 /// <param name="Hue">Its colour.</param>
 /// <param name="Values">Its values, one per step. None is below 0.</param>
 /// <param name="IsBold">Makes it stand out.</param>
-public sealed record ChartLine(string Name, Hue Hue, IReadOnlyList<double> Values, bool IsBold = false);
+public sealed record ChartLine(string Name, Hue Hue, IReadOnlyList<double> Values, bool IsBold = false) : IViewTuple;
 
 /// <summary>
 /// A small chart of values that grow step by step. It has no legend: each line ends in its name and
@@ -20,10 +20,4 @@ public sealed record LineChartView(string StepName, int FirstStep, IReadOnlyList
     public IReadOnlyList<(int Step, string Words)> Marks { get; init; } = [];
 
     internal override string Kind => "lineChart";
-
-    internal override (string, object?)[] Fields =>
-    [
-        ("stepName", StepName), ("firstStep", FirstStep), ("marks", Marks),
-        ("lines", Lines.Select(line => (line.Name, line.Hue, line.Values, line.IsBold))),
-    ];
 }

@@ -4,7 +4,7 @@ namespace Workbook.Draw;
 /// <param name="Label">The kind of thing that lies on it. No other pile in the view has it.</param>
 /// <param name="Count">The number of its tiles.</param>
 /// <param name="Finality">The outline of its tiles.</param>
-public sealed record Pile(string Label, int Count, Finality Finality = Finality.Plain)
+public sealed record Pile(string Label, int Count, Finality Finality = Finality.Plain) : IViewTuple
 {
     /// <summary>Writes the count beside the pile.</summary>
     public bool IsCounted { get; init; }
@@ -28,19 +28,12 @@ public sealed record Pile(string Label, int Count, Finality Finality = Finality.
 public sealed record PilesView(IReadOnlyList<Pile> Piles, int Longest) : StageView
 {
     internal override string Kind => "piles";
-
-    internal override (string, object?)[] Fields =>
-    [
-        ("longest", Longest),
-        ("piles", Piles.Select(pile =>
-            (pile.Label, pile.Count, pile.Finality, pile.IsCounted, pile.ShouldBe, pile.Sources))),
-    ];
 }
 
 /// <summary>One short text in a <see cref="TrayView"/>.</summary>
 /// <param name="Text">A word or two.</param>
 /// <param name="Key">A name that is unique in the picture.</param>
-public sealed record TrayItem(string Text, string Key)
+public sealed record TrayItem(string Text, string Key) : IViewTuple
 {
     /// <summary>Its colour; null leaves it without one.</summary>
     public Hue? Hue { get; init; }
@@ -67,12 +60,6 @@ public sealed record TrayView(string Label, IReadOnlyList<TrayItem> Items) : Sta
     public bool IsRinged { get; init; }
 
     internal override string Kind => "tray";
-
-    internal override (string, object?)[] Fields =>
-    [
-        ("label", Label), ("isPaper", IsPaper), ("isLost", IsLost), ("isRinged", IsRinged),
-        ("items", Items.Select(item => (item.Text, item.Key, item.Hue, item.From))),
-    ];
 }
 
 /// <summary>
@@ -85,6 +72,4 @@ public sealed record TrayView(string Label, IReadOnlyList<TrayItem> Items) : Sta
 public sealed record PhaseView(string Title, string Note, StageView? Content) : StageView
 {
     internal override string Kind => "phase";
-
-    internal override (string, object?)[] Fields => [("title", Title), ("note", Note), ("content", Content)];
 }

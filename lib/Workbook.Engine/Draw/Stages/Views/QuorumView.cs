@@ -9,6 +9,4 @@ namespace Workbook.Draw;
 public sealed record QuorumView(string Choice, IReadOnlyList<TileView> Votes, int Needed) : StageView
 {
     internal override string Kind => "quorum";
-
-    internal override (string, object?)[] Fields => [("choice", Choice), ("votes", Votes), ("needed", Needed)];
 }

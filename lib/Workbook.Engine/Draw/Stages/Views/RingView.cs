@@ -6,25 +6,25 @@ namespace Workbook.Draw;
 /// <param name="From">Its start. A position is a share of a turn, clockwise from the top.</param>
 /// <param name="To">Its end. If this is the lower one, the arc passes the top.</param>
 /// <param name="Hue">Its colour.</param>
-public readonly record struct RingArc(double From, double To, Hue Hue);
+public readonly record struct RingArc(double From, double To, Hue Hue) : IViewTuple;
 
 /// <summary>A disc on a <see cref="RingView"/>.</summary>
 /// <param name="Position">A share of a turn, clockwise from the top.</param>
 /// <param name="Hue">Its colour.</param>
 /// <param name="Label">One letter.</param>
-public readonly record struct RingMark(double Position, Hue Hue, string Label);
+public readonly record struct RingMark(double Position, Hue Hue, string Label) : IViewTuple;
 
 /// <summary>One of many small things that lie just inside a <see cref="RingView"/>.</summary>
 /// <param name="Position">A share of a turn, clockwise from the top.</param>
 /// <param name="Hue">Its colour.</param>
 /// <param name="StandsOut">Draws it larger, and further in.</param>
-public readonly record struct RingDot(double Position, Hue Hue, bool StandsOut = false);
+public readonly record struct RingDot(double Position, Hue Hue, bool StandsOut = false) : IViewTuple;
 
 /// <summary>A view that sits on a <see cref="RingView"/>, such as a machine.</summary>
 /// <param name="Position">A share of a turn, clockwise from the top.</param>
 /// <param name="View">The view on the ring.</param>
 /// <param name="Holds">A view that stands outside the ring, or below the first on a phone.</param>
-public readonly record struct RingSeat(double Position, StageView View, StageView? Holds = null);
+public readonly record struct RingSeat(double Position, StageView View, StageView? Holds = null) : IViewTuple;
 
 /// <summary>
 /// A tag that points at a <see cref="RingView"/>, with an arrow that runs clockwise.
@@ -32,7 +32,7 @@ public readonly record struct RingSeat(double Position, StageView View, StageVie
 /// <param name="Label">One short word.</param>
 /// <param name="Position">A share of a turn, clockwise from the top.</param>
 /// <param name="Reach">The position at which its arrow ends; null for no arrow.</param>
-public sealed record RingPointer(string Label, double Position, double? Reach = null)
+public sealed record RingPointer(string Label, double Position, double? Reach = null) : IViewTuple
 {
     /// <summary>
     /// Lets the reader move it, by dragging or with the arrow keys. That sets the input of this
@@ -75,14 +75,4 @@ public sealed record RingView : StageView
     public StageView? Aside { get; init; }
 
     internal override string Kind => "ring";
-
-    internal override (string, object?)[] Fields =>
-    [
-        ("arcs", Arcs.Select(arc => (arc.From, arc.To, arc.Hue))),
-        ("marks", Marks.Select(mark => (mark.Position, mark.Hue, mark.Label))),
-        ("dots", Dots.Select(dot => (dot.Position, dot.Hue, dot.StandsOut))),
-        ("seats", Seats.Select(seat => (seat.Position, seat.View, seat.Holds))),
-        ("cracks", Cracks), ("centre", Centre), ("lowerLeft", LowerLeft), ("lowerRight", LowerRight), ("aside", Aside),
-        ("pointer", Pointer is null ? null : (Pointer.Label, Pointer.Position, Pointer.Reach, Pointer.Input)),
-    ];
 }

@@ -24,12 +24,6 @@ public sealed record RowsView(IReadOnlyList<ColumnView> Columns, IReadOnlyList<R
     public IReadOnlyList<(TileView Sample, string Meaning)> Legend { get; init; } = [];
 
     internal override string Kind => "rows";
-
-    internal override (string, object?)[] Fields =>
-    [
-        ("columns", Columns), ("rows", Rows), ("across", Across), ("counted", Counted), ("line", Line),
-        ("hasCables", HasCables), ("legend", Legend),
-    ];
 }
 
 /// <summary>The head and the foot of a column in a <see cref="RowsView"/>.</summary>
@@ -40,8 +34,6 @@ public sealed record ColumnView(string Title) : StageView
     public (int Some, int All)? Count { get; init; }
 
     internal override string Kind => "column";
-
-    internal override (string, object?)[] Fields => [("title", Title), ("count", Count)];
 }
 
 /// <summary>One row of a <see cref="RowsView"/>.</summary>
@@ -65,12 +57,6 @@ public sealed record RowView(StageView Head, IReadOnlyList<SlotView?> Slots) : S
     public string? Zone { get; init; }
 
     internal override string Kind => "row";
-
-    internal override (string, object?)[] Fields =>
-    [
-        ("head", Head), ("slots", Slots), ("badge", Badge), ("button", Button), ("isFaded", IsFaded),
-        ("divider", Divider), ("zone", Zone),
-    ];
 }
 
 /// <summary>The place where a row meets a column.</summary>
@@ -90,7 +76,4 @@ public sealed record SlotView(TileView? Tile) : StageView
     public string? GhostMark { get; init; }
 
     internal override string Kind => "slot";
-
-    internal override (string, object?)[] Fields =>
-        [("tile", Tile), ("ghost", Ghost), ("mark", Mark), ("ghostMark", GhostMark)];
 }

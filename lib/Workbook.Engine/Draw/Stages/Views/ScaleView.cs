@@ -28,12 +28,6 @@ public sealed record ScaleView(
     public int Series { get; init; }
 
     internal override string Kind => "scale";
-
-    internal override (string, object?)[] Fields =>
-    [
-        ("length", Length), ("threshold", Threshold), ("ticks", Ticks), ("sources", Sources), ("showers", Showers),
-        ("flag", Flag), ("note", Note), ("reading", Reading), ("series", Series),
-    ];
 }
 
 /// <summary>Values that begin to fall on a scale at one moment, one after another.</summary>
@@ -41,8 +35,6 @@ public sealed record ScaleView(
 public sealed record ScaleShower(IReadOnlyList<(int Value, int Source)> Values) : StageView
 {
     internal override string Kind => "shower";
-
-    internal override (string, object?)[] Fields => [("values", Values)];
 }
 
 /// <summary>A card that spells out one value of a scale.</summary>
@@ -53,7 +45,4 @@ public sealed record ScaleShower(IReadOnlyList<(int Value, int Source)> Values) 
 public sealed record ScaleReading(string Caption, string Digits, string Verdict, bool Wins) : StageView
 {
     internal override string Kind => "reading";
-
-    internal override (string, object?)[] Fields =>
-        [("caption", Caption), ("digits", Digits), ("verdict", Verdict), ("wins", Wins)];
 }

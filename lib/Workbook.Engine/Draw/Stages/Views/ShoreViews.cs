@@ -20,8 +20,6 @@ public sealed record ShoresView(ShoreView West, ShoreView East, ShipView Ship) :
 public sealed record ShoreView(IReadOnlyList<ResidentView> Residents, StageView? Below = null) : StageView
 {
     internal override string Kind => "shore";
-
-    internal override (string, object?)[] Fields => [("residents", Residents), ("below", Below)];
 }
 
 /// <summary>
@@ -37,8 +35,6 @@ public sealed record ResidentView(string Name) : StageView
     public StageView? Holds { get; init; }
 
     internal override string Kind => "resident";
-
-    internal override (string, object?)[] Fields => [("name", Name), ("says", Says), ("holds", Holds)];
 }
 
 /// <summary>
@@ -49,8 +45,6 @@ public sealed record ResidentView(string Name) : StageView
 public sealed record ShipView(bool HasCutCable) : StageView
 {
     internal override string Kind => "ship";
-
-    internal override (string, object?)[] Fields => [("hasCutCable", HasCutCable)];
 }
 
 /// <summary>
@@ -62,8 +56,6 @@ public sealed record ShipView(bool HasCutCable) : StageView
 public sealed record StraitView(StageView West, StageView East) : StageView
 {
     internal override string Kind => "strait";
-
-    internal override (string, object?)[] Fields => [("west", West), ("east", East)];
 }
 
 /// <summary>A paper ticket.</summary>
@@ -74,8 +66,6 @@ public sealed record TicketView(string Text) : StageView
     public bool IsRinged { get; init; }
 
     internal override string Kind => "ticket";
-
-    internal override (string, object?)[] Fields => [("text", Text), ("isRinged", IsRinged)];
 }
 
 /// <summary>A card that counts votes, with a place for each voter.</summary>
@@ -86,7 +76,4 @@ public sealed record TicketView(string Text) : StageView
 public sealed record BallotView(string Question, int Votes, int Voters, string Result) : StageView
 {
     internal override string Kind => "ballot";
-
-    internal override (string, object?)[] Fields =>
-        [("question", Question), ("votes", Votes), ("voters", Voters), ("result", Result)];
 }

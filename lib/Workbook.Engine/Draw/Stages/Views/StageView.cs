@@ -34,9 +34,17 @@ public abstract record StageView
     /// <summary>The name under which <c>pen.js</c> finds the function that draws it.</summary>
     internal abstract string Kind { get; }
 
-    /// <summary>The fields of this kind. Null and false are left out of the data.</summary>
-    internal abstract (string Name, object? Value)[] Fields { get; }
+    /// <summary>
+    /// The data for the player: the public properties of this kind of view. Null and false are not
+    /// sent. A view overrides this only where the player needs another form.
+    /// </summary>
+    internal virtual (string Name, object? Value)[] Fields => StageJson.PropertiesOf(this);
 }
+
+/// <summary>
+/// A small part of a view. The player gets its properties as an array, so their order matters.
+/// </summary>
+internal interface IViewTuple;
 
 /// <summary>
 /// A colour of a stage. A number picks one of six colours for data, which then repeat. Green and

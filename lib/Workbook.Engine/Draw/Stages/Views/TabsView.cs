@@ -8,6 +8,4 @@ namespace Workbook.Draw;
 public sealed record TabsView(int Shown, params IReadOnlyList<PanelView> Panels) : StageView
 {
     internal override string Kind => "tabs";
-
-    internal override (string, object?)[] Fields => [("shown", Shown), ("panels", Panels)];
 }

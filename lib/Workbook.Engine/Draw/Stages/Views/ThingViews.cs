@@ -52,6 +52,4 @@ public sealed record CoinsView(long Count) : StageView
     public TileView? Loose { get; init; }
 
     internal override string Kind => "coins";
-
-    internal override (string, object?)[] Fields => [("count", Count), ("room", Room), ("loose", Loose)];
 }

@@ -29,12 +29,6 @@ public sealed record TimelineView(double End, params IReadOnlyList<TimeLane> Lan
     public IReadOnlyList<TimeMark> Marks { get; init; } = [];
 
     internal override string Kind => "timeline";
-
-    internal override (string, object?)[] Fields =>
-    [
-        ("start", Start), ("end", End), ("lanes", Lanes), ("input", Input), ("marks", Marks), ("ticks", Ticks),
-        ("isSlim", IsSlim),
-    ];
 }
 
 /// <summary>One lane of a <see cref="TimelineView"/>.</summary>
@@ -83,12 +77,6 @@ public sealed record TimeBar(double Start, double End, string Text, string Value
     public IReadOnlyList<(string Value, Hue Hue)> Choices { get; init; } = [];
 
     internal override string Kind => "timeBar";
-
-    internal override (string, object?)[] Fields =>
-    [
-        ("start", Start), ("end", End), ("text", Text), ("value", Value), ("isSolid", IsSolid),
-        ("isRinged", IsRinged), ("isDraggable", IsDraggable), ("choices", Choices),
-    ];
 }
 
 /// <summary>Something that holds for a while, such as a value or a clock's uncertainty.</summary>
@@ -108,12 +96,6 @@ public sealed record TimeBand(double Start, double End, string Text, string Shor
     public bool IsRinged { get; init; }
 
     internal override string Kind => "timeBand";
-
-    internal override (string, object?)[] Fields =>
-    [
-        ("start", Start), ("end", End), ("text", Text), ("shortText", ShortText), ("row", Row),
-        ("finality", Finality), ("isRinged", IsRinged),
-    ];
 }
 
 /// <summary>A mark on a <see cref="TimelineView"/>.</summary>
@@ -142,12 +124,6 @@ public sealed record TimePoint(string Lane, double At) : TimeMark
     public bool IsRinged { get; init; }
 
     internal override string Kind => "timePoint";
-
-    internal override (string, object?)[] Fields =>
-    [
-        ("lane", Lane), ("at", At), ("target", Target), ("isChange", IsChange), ("text", Text),
-        ("isRinged", IsRinged),
-    ];
 }
 
 /// <summary>An arrow from a lane at one time to a lane at a later time.</summary>
@@ -160,8 +136,6 @@ public sealed record TimeArrow((string Lane, double At) Tail, (string Lane, doub
     public bool IsLost { get; init; }
 
     internal override string Kind => "timeArrow";
-
-    internal override (string, object?)[] Fields => [("tail", Tail), ("tip", Tip), ("text", Text), ("isLost", IsLost)];
 }
 
 /// <summary>A pale strip across all lanes, as for a fault or a clash.</summary>
@@ -170,8 +144,6 @@ public sealed record TimeArrow((string Lane, double At) Tail, (string Lane, doub
 public sealed record TimeShade(double Start, double End) : TimeMark
 {
     internal override string Kind => "timeShade";
-
-    internal override (string, object?)[] Fields => [("start", Start), ("end", End)];
 }
 
 /// <summary>A line across all lanes, as for the present.</summary>
@@ -180,8 +152,6 @@ public sealed record TimeShade(double Start, double End) : TimeMark
 public sealed record TimeCursor(double At, string Text) : TimeMark
 {
     internal override string Kind => "timeCursor";
-
-    internal override (string, object?)[] Fields => [("at", At), ("text", Text)];
 }
 
 /// <summary>A remark above a lane, which points at one time.</summary>
@@ -191,6 +161,4 @@ public sealed record TimeCursor(double At, string Text) : TimeMark
 public sealed record TimeNote(string Lane, double At, string Text) : TimeMark
 {
     internal override string Kind => "timeNote";
-
-    internal override (string, object?)[] Fields => [("lane", Lane), ("at", At), ("text", Text)];
 }

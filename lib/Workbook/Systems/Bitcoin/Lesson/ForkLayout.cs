@@ -15,8 +15,8 @@ internal static class ForkLayout
     private const int MostColumns = 60;
     private const int Shortest = 3;
 
-    /// <summary>The boxes, and how many heights are not drawn because there are too many.</summary>
-    public static (IReadOnlyList<TreeBox> Boxes, int LeftOut) Place(IReadOnlyList<ForkBlock> blocks)
+    /// <summary>The boxes, their arrows, and the number of heights that did not fit.</summary>
+    public static (List<DiagramBox> Boxes, List<DiagramLink> Links, int LeftOut) Place(IReadOnlyList<ForkBlock> blocks)
     {
         var heights = blocks.GroupBy(block => block.Height).ToDictionary(group => group.Key, group => group.ToList());
         var (first, last) = (heights.Keys.Min(), heights.Keys.Max());
@@ -24,24 +24,27 @@ internal static class ForkLayout
             .Select(pair => pair.Key)
             .ToHashSet();
         var (boxes, standsIn, rows) =
-            (new List<TreeBox>(), new Dictionary<string, (string Box, int Row)>(), new Dictionary<int, int>());
+            (new List<DiagramBox>(), new Dictionary<string, (string Box, int Row)>(), new Dictionary<int, int>());
+        var links = new List<DiagramLink>();
         var column = 0;
         for (var height = first; height <= last; column++)
         {
-            if (column >= MostColumns) return (boxes, last - height + 1);
+            if (column >= MostColumns) return (boxes, links, last - height + 1);
             var run = 0;
             while (height + run <= last && !Near(height + run)) run++;
             if (run >= Shortest)
             {
                 var hidden = Enumerable.Range(height, run).SelectMany(at => heights.GetValueOrDefault(at, [])).ToList();
                 var name = $"heights {height} to {height + run - 1}";
-                boxes.Add(new TreeBox(name, column, 0)
+                boxes.Add(new DiagramBox(name, column, 0)
                 {
                     Label = $"{run} blocks",
                     Hint = name,
-                    Look = TreeLook.Faint,
-                    From = hidden.Count > 0 ? Parents(hidden[0]) : [],
+                    Hue = 0,
+                    Accent = Accent.Pale,
+                    Meaning = "no fork among these",
                 });
+                if (hidden.Count > 0) Link(hidden[0], name);
                 foreach (var block in hidden) standsIn[block.Name] = (name, 0);
                 height += run;
                 continue;
@@ -52,28 +55,32 @@ internal static class ForkLayout
             height++;
         }
 
-        return (boxes, 0);
+        return (boxes, links, 0);
 
         bool Near(int height) =>
             height == first || height == last
             || isForked.Contains(height) || isForked.Contains(height - 1) || isForked.Contains(height + 1);
 
-        string[] Parents(ForkBlock block) =>
-            block.Parent is { } parent && standsIn.TryGetValue(parent, out var place) ? [place.Box] : [];
+        void Link(ForkBlock block, string box)
+        {
+            if (block.Parent is { } parent && standsIn.TryGetValue(parent, out var from)) links.Add(new(from.Box, box));
+        }
 
         void Add(ForkBlock block)
         {
             var row = block.IsInChain ? 0 : RowOf(block);
             rows[row] = column;
             standsIn[block.Name] = (block.Name, row);
-            boxes.Add(new TreeBox(block.Name, column, row)
+            boxes.Add(new DiagramBox(block.Name, column, row)
             {
                 Label = block.Label,
                 Detail = block.Detail,
                 Hint = block.Hint,
-                Look = block.IsInChain ? TreeLook.Filled : TreeLook.Left,
-                From = Parents(block),
+                Hue = block.IsInChain ? 0 : null,
+                Accent = block.IsInChain ? Accent.Normal : Accent.Pale,
+                Meaning = block.IsInChain ? "in the chain" : "stale: their work is lost",
             });
+            Link(block, block.Name);
         }
 
         // A branch continues in its row. A new branch takes the first row that has been free for a

@@ -25,12 +25,12 @@ public sealed class SmallLog
     }
 
     /// <summary>Draws the Merkle tree.</summary>
-    public TreeDiagram Tree() => Draw("The log's Merkle tree", [], null);
+    public BoxDiagram Tree() => Draw("The log's Merkle tree", [], null);
 
     /// <summary>Draws the inclusion proof for an entry.</summary>
     /// <param name="index">The entry's index, from 0.</param>
     /// <exception cref="ArgumentOutOfRangeException">There is no such entry.</exception>
-    public TreeDiagram Path(int index)
+    public BoxDiagram Path(int index)
     {
         var path = _tree.Path(index);
         return Draw($"Inclusion proof for {_entries[index]}", path, index);
@@ -39,17 +39,15 @@ public sealed class SmallLog
     /// <summary>
     /// Draws the consistency proof from an earlier size of the log to its current size.
     /// </summary>
-    public TreeDiagram Proof(int from) => Draw($"Consistency with the first {from}", _tree.Proof(from), null);
+    public BoxDiagram Proof(int from) => Draw($"Consistency with the first {from}", _tree.Proof(from), null);
 
-    private TreeDiagram Draw(string title, IReadOnlyList<TreeHash> marked, int? entry)
+    private BoxDiagram Draw(string title, IReadOnlyList<TreeHash> marked, int? entry)
     {
-        var boxes = new List<TreeBox>();
+        var (boxes, links) = (new List<DiagramBox>(), new List<DiagramLink>());
         Add(0, _entries.Count, 0);
-        return new TreeDiagram(title, boxes)
+        return new BoxDiagram(title, boxes, links)
         {
-            IsUpright = true,
-            Legend = marked.Count == 0 ? [] : entry is null ? [(TreeLook.Marked, "what the log has to send")]
-                : [(TreeLook.Marked, "what the log has to send"), (TreeLook.Filled, "what you have")],
+            Layout = BoxLayout.Tree,
             Note = marked.Count == 0 ? ""
                 : entry is null ? $"These {marked.Count} hashes link the old root, which you saved, to this new root."
                 : $"These {marked.Count} hashes let you compute the root.",
@@ -60,7 +58,7 @@ public sealed class SmallLog
             if (count == 1)
             {
                 return Place(
-                    start, $"{start}", start * Spacing, HashTree.Leaf(Encoding.UTF8.GetBytes(_entries[start])),
+                    start, $"{start}", start, HashTree.Leaf(Encoding.UTF8.GetBytes(_entries[start])),
                     _entries[start], [], 0);
             }
 
@@ -68,28 +66,22 @@ public sealed class SmallLog
             var (left, right) = (Add(start, half, row + 1), Add(start + half, count - half, row + 1));
             var (name, column, height) = ($"{start}-{start + count - 1}", (left.Column + right.Column) / 2,
                 Math.Max(left.Height, right.Height) + 1);
-            return Place(start, name, column, Root(start, count), "", [left.Name, right.Name], height);
+            return Place(start, name, column, Root(start, count), name, [left.Name, right.Name], height);
         }
 
         (string, double, int) Place(
             int start, string name, double column, TreeHash hash, string label, IReadOnlyList<string> from, int height)
         {
-            var look = marked.Contains(hash) ? TreeLook.Marked
-                : height == 0 && start == entry ? TreeLook.Filled
-                : TreeLook.Usual;
-            boxes.Add(new TreeBox(name, column, Height(_entries.Count) - height)
-            {
-                Label = label,
-                Detail = hash.ToString()[..4],
-                From = from,
-                Look = look,
-            });
+            var box = new DiagramBox(name, column, Height(_entries.Count) - height, $"{hash}"[..4]) { Label = label };
+            if (marked.Contains(hash))
+                box = box with { Hue = 1, Accent = Accent.Strong, Meaning = "what the log has to send" };
+            else if (height == 0 && start == entry)
+                box = box with { Hue = 0, Meaning = "what you have" };
+            boxes.Add(box);
+            links.AddRange(from.Select(child => new DiagramLink(child, name)));
             return (name, column, height);
         }
     }
-
-    /// <summary>The distance between two entries, chosen so that seven fit the page.</summary>
-    private const double Spacing = 0.9;
 
     private static int Height(int count) => BitOperations.Log2((uint)Math.Max(1, count - 1)) + (count > 1 ? 1 : 0);
 

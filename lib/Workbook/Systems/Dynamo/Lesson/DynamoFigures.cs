@@ -11,7 +11,7 @@ public static class DynamoFigures
     /// <summary>
     /// Figure 3: five puts at the nodes Sx, Sy and Sz, with the clocks that they get.
     /// </summary>
-    public static TreeDiagram Figure3()
+    public static BoxDiagram Figure3()
     {
         var dynamo = new DynamoCluster(["Sx", "Sy", "Sz"], 2, null, null, null, null);
         dynamo.Put("x", "D1", "c1", via: "Sx").Put("x", "D2", "c1", via: "Sx").Get("x", "c2");
@@ -20,18 +20,16 @@ public static class DynamoFigures
         var puts = dynamo.Ledger.Entries;
         var versions = puts.SelectMany(put => put.Seen.Versions).Concat(last).Distinct();
         (double Column, double Row)[] places = [(0.5, 0), (0.5, 1), (0, 2), (1, 2), (0.5, 3)];
-        return new("Figure 3: the versions of one key, oldest first", versions.Zip(places, (version, place) =>
-            new TreeBox(version.Value, place.Column, place.Row)
+        var boxes = versions.Zip(places, (version, place) =>
+        {
+            var box = new DiagramBox(version.Value, place.Column, place.Row, version.ClockText)
             {
                 Label = $"{version.Value}, put at {version.Dot.Node}",
-                Detail = version.ClockText,
-                Look = place.Column == 0.5 ? TreeLook.Usual : TreeLook.Marked,
-                From = [.. puts.Where(put => put.Seen.Versions.Contains(version)).Select(put => put.Put.Value)],
-            }))
-        {
-            IsUpright = true,
-            Legend = [(TreeLook.Marked, "siblings")],
-        };
+            };
+            return place.Column == 0.5 ? box : box with { Hue = 1, Accent = Accent.Strong, Meaning = "siblings" };
+        });
+        var links = puts.SelectMany(put => put.Seen.Versions, (put, old) => new DiagramLink(old.Value, put.Put.Value));
+        return new("Figure 3: the versions of one key, oldest first", boxes, links) { Layout = BoxLayout.Tree };
     }
 
     /// <summary>
@@ -71,30 +69,27 @@ public static class DynamoFigures
         ("stale gets", row => row.Found.Stale));
 
     /// <summary>The Merkle tree of one home, marked where another home's tree differs.</summary>
-    public static TreeDiagram MerkleTrees()
+    public static BoxDiagram MerkleTrees()
     {
         const int Leaves = 4;
         var (mine, theirs) = TreesThatDiffer(Leaves, keys: 8);
         var compared = Compared(mine, theirs);
-        return new("Two homes differ in one key", Enumerable.Range(1, 2 * Leaves - 1).Select(place =>
+        var boxes = Enumerable.Range(1, 2 * Leaves - 1).Select(place =>
         {
             var level = int.Log2(place);
             var width = Leaves >> level;
             var keys = string.Join(" ", mine.KeysAt([place]).Select(stored => stored.Key));
-            return new TreeBox($"{place}", (place - (1 << level) + 0.5) * width - 0.5, level)
+            var box = new DiagramBox($"{place}", (place - (1 << level) + 0.5) * width - 0.5, level)
             {
                 Label = $"{mine[place]}"[..4],
                 Detail = keys,
-                Look = mine[place] != theirs[place] ? TreeLook.Marked
-                    : compared.Contains(place) ? TreeLook.Usual
-                    : TreeLook.Faint,
-                From = mine.IsLeaf(place) ? [] : [.. MerkleTree.Children(place).Select(child => $"{child}")],
             };
-        }))
-        {
-            IsUpright = true,
-            Legend = [(TreeLook.Marked, "differs"), (TreeLook.Usual, "equal"), (TreeLook.Faint, "never compared")],
-        };
+            return mine[place] != theirs[place] ? box with { Hue = 1, Accent = Accent.Strong, Meaning = "differs" }
+                : compared.Contains(place) ? box with { Meaning = "equal" }
+                : box with { Accent = Accent.Pale, Meaning = "never compared" };
+        });
+        var links = Enumerable.Range(2, 2 * Leaves - 2).Select(place => new DiagramLink($"{place}", $"{place / 2}"));
+        return new("Two homes differ in one key", boxes, links) { Layout = BoxLayout.Tree };
     }
 
     /// <summary>The number of hashes that two homes compare, if one key differs.</summary>

@@ -56,29 +56,28 @@ public static class ZooKeeperPictures
     /// <param name="server">
     /// The server whose tree is drawn. When left out, it is the leader, or else any running server.
     /// </param>
-    public static TreeDiagram Tree(this ZooKeeperCluster zk, NodeId? server = null)
+    public static BoxDiagram Tree(this ZooKeeperCluster zk, NodeId? server = null)
     {
         var tree = zk.Server(server ?? zk.Raft.Leader?.Self ?? zk.Up.First().Self).Tree;
-        var boxes = new List<TreeBox>();
+        var (boxes, links) = (new List<DiagramBox>(), new List<DiagramLink>());
         var row = 0;
         Add("/", 0);
-        return new TreeDiagram("The tree", boxes)
-        {
-            Legend = [(TreeLook.Usual, "regular"), (TreeLook.Marked, "ephemeral: deleted when its session ends")],
-        };
+        return new BoxDiagram("The tree", boxes, links) { Layout = BoxLayout.Tree };
 
         // A znode is drawn beside its first child, and its other children go below that one.
         void Add(string path, int depth)
         {
             var (znode, name) = (tree[path]!, path == "/" ? "/" : path[path.LastIndexOf('/')..]);
-            boxes.Add(new TreeBox(path, depth, row)
+            boxes.Add(new DiagramBox(path, depth, row)
             {
                 Label = name.Length > 10 ? $"…{name[^9..]}" : name,
                 Detail = Short(znode.Data),
                 Hint = $"{path}, version {znode.Version}{(znode.Owner > 0 ? $", of session {znode.Owner}" : "")}",
-                Look = znode.Owner > 0 ? TreeLook.Marked : TreeLook.Usual,
-                From = depth == 0 ? [] : [ZnodeTree.Parent(path)],
+                Hue = znode.Owner > 0 ? 1 : null,
+                Accent = znode.Owner > 0 ? Accent.Strong : Accent.Normal,
+                Meaning = znode.Owner > 0 ? "ephemeral: deleted when its session ends" : "regular",
             });
+            if (depth > 0) links.Add(new(ZnodeTree.Parent(path), path));
             foreach (var (place, child) in tree.Children(path).Index())
             {
                 if (place > 0) row++;
