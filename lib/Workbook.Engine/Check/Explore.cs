@@ -119,6 +119,16 @@ public static partial class Explore
         return all;
     }
 
+    /// <summary>Runs one schedule. If it fails, it is the counterexample as it stands.</summary>
+    internal static Exploration Once(Schedule schedule, Func<Schedule, ScenarioRun> scenario, string expression)
+    {
+        var (play, repeat) = (Shrinkable(scenario), Repetition(expression, schedule));
+        var once = Many(1, _ => schedule, play, "runs", (_, _) => repeat);
+        return once.Violations is [var finding]
+            ? once with { Found = new(() => new ShrunkRun(finding.Seed, Whole(play, finding), repeat)) }
+            : once;
+    }
+
     private static Exploration Many(
         int count,
         Func<ulong, Schedule> schedules,

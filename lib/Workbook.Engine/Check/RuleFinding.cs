@@ -34,29 +34,30 @@ public sealed record RuleFinding(string Rule, string Source, string Prevents)
     public bool IsShrunk { get; init; } = true;
 
     /// <summary>
-    /// The number of seeds, from 0 on, up to the first failing run; null if none failed.
+    /// The number of seeds, from 0 on, up to the first failing run; null if no search found one.
     /// </summary>
-    public long? SeedsNeeded => Found is { Violations: [var first, ..] } ? (long)first.Seed + 1 : null;
+    public long? SeedsNeeded =>
+        ReplayedSeed is null && Found is { Violations: [var first, ..] } ? (long)first.Seed + 1 : null;
 
     /// <summary>The number of events in the counterexample; null if nothing went wrong.</summary>
     public long? Events =>
-        SeedsNeeded is null ? null : IsShrunk ? Found!.Counterexample!.Run.Events : Found!.Violations[0].Events;
+        !HasFailed ? null : IsShrunk ? Found!.Counterexample!.Run.Events : Found!.Violations[0].Events;
 
     /// <summary>
     /// The number of faults in the counterexample; null if nothing went wrong, or the run was not
     /// shrunk.
     /// </summary>
-    public int? Faults => SeedsNeeded is null || !IsShrunk ? null : Found!.Counterexample!.Faults.Count;
+    public int? Faults => !HasFailed || !IsShrunk ? null : Found!.Counterexample!.Faults.Count;
 
     /// <summary>The line that repeats the counterexample; null when nothing went wrong.</summary>
-    public string? Repeat => SeedsNeeded is null ? null
+    public string? Repeat => !HasFailed ? null
         : IsShrunk ? Found!.Repeat : Explore.Repetition(_scenario, Found!.Violations[0].Schedule);
 
     /// <summary>
     /// The counterexample's violation, or the measured cost; <c>nothing</c> if there is neither.
     /// </summary>
     public string Seen => Cost
-        ?? (SeedsNeeded is null ? "nothing"
+        ?? (!HasFailed ? "nothing"
             : IsShrunk ? Found!.Counterexample!.Violation! : Found!.Violations[0].Violation);
 
     /// <summary>The share of runs that went wrong: <c>3 of 100</c>.</summary>
@@ -70,6 +71,11 @@ public sealed record RuleFinding(string Rule, string Source, string Prevents)
     internal Story? Scripted { get; init; }
 
     internal RuleExplanation? RuleExplanation { get; init; }
+
+    /// <summary>The recorded seed that was run in place of a search; otherwise null.</summary>
+    internal ulong? ReplayedSeed { get; private init; }
+
+    private bool HasFailed => Found is { Violations.Count: > 0 };
 
     /// <summary>
     /// Tells the counterexample that was found, and where the rule would have changed it. Null when
@@ -99,4 +105,21 @@ public sealed record RuleFinding(string Rule, string Source, string Prevents)
 
     /// <summary>Says what doing without the rule costs, where nothing goes wrong.</summary>
     public RuleFinding Costs(string measured) => this with { Cost = measured };
+
+    /// <summary>Runs a recorded seed without the rule. Returns null if the seed is stale.</summary>
+    internal RuleFinding? Replaying(RecordedSeed seed, Func<Schedule, ScenarioRun> without, string expression)
+    {
+        try
+        {
+            var found = Explore.Once(seed.Schedule, without, expression);
+            if (found.Violations is not [var replay] || !seed.Matches(replay)) return null;
+            return this with { Found = found, ReplayedSeed = replay.Seed, _scenario = expression, _without = without };
+        }
+        catch (ScenarioException)
+        {
+            // A changed scenario may need a message that the old schedule drops. If the scenario
+            // itself is wrong, the search throws again.
+            return null;
+        }
+    }
 }

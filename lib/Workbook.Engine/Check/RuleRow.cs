@@ -28,10 +28,17 @@ internal sealed partial class RuleRow
 
     public static string Harm(RuleFinding finding) => finding.AllOn ? finding.Seen : finding.Prevents;
 
-    /// <summary>The effort that it took to find the failure, and the rule's source.</summary>
+    /// <summary>The replay or the search that showed the failure, and the rule's source.</summary>
     public static string SmallPrint(RuleFinding finding)
     {
-        var runs = finding.Found is null ? "" : $"{finding.Wrong} runs went wrong. ";
+        var runs = finding switch
+        {
+            { ReplayedSeed: { } seed, Events: { } size } =>
+                $"An earlier search found seed {seed}{(finding.IsShrunk ? " and shrank its run" : "")}. "
+                    + $"We replayed that run, and it went wrong again. It has {Words.Count((int)size, "event")}. ",
+            { Found: null } => "",
+            _ => $"{finding.Wrong} runs went wrong. ",
+        };
         var search = finding is { SeedsNeeded: { } seeds, Events: { } events }
             ? $"It took {Words.Count((int)seeds, "seed")} to find one. The {(finding.IsShrunk ? "smallest" : "first")} "
                 + $"we found has {Words.Count((int)events, "event")}. "
@@ -66,6 +73,7 @@ internal sealed partial class RuleRow
         ["runs"] = _finding.Found?.Runs,
         ["wrong"] = _finding.Found?.Violations.Count,
         ["seeds"] = _finding.SeedsNeeded,
+        ["replayed"] = (long?)_finding.ReplayedSeed,
         ["events"] = _finding.Events,
         ["faults"] = _finding.Faults,
         ["seen"] = _finding.Seen,

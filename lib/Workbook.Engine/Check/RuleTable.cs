@@ -147,9 +147,20 @@ public sealed class RuleTable<TRules>(
     /// Switches off each rule in turn and explores the given number of seeds, or more if an anomaly
     /// is too rare to show up in them.
     /// </summary>
-    public RuleFindings Explore(int seeds)
+    public RuleFindings Explore(int seeds) => ReplayOrExplore(seeds, []);
+
+    /// <summary>
+    /// Switches off each rule in turn and runs its recorded seed, which is much quicker than a
+    /// search. A rule is explored if it has no such seed, or if that run no longer fails as it did.
+    /// </summary>
+    /// <param name="seeds">The number of seeds for those rules, and for all rules on.</param>
+    /// <remarks>The seeds of <c>GfsRules</c> are its assembly's resource <c>seeds-GfsRules.tsv</c>.
+    /// The workbook's <c>data/seeds/README.md</c> describes the format.</remarks>
+    public RuleFindings ReplayOrExplore(int seeds) => ReplayOrExplore(seeds, RecordedSeed.Of(typeof(TRules)));
+
+    internal RuleFindings ReplayOrExplore(int seeds, IReadOnlyList<RecordedSeed> recorded)
     {
-        var rows = _rules.Select(rule => Row(rule, seeds));
+        var rows = _rules.Select(rule => Row(rule, seeds, recorded.FirstOrDefault(seed => seed.Rule == rule.Name)));
         if (allOn is not null)
         {
             var all = new RuleFinding("(all rules on)", "", "") { AllOn = true };
@@ -183,7 +194,7 @@ public sealed class RuleTable<TRules>(
     private Story? Scripted(string name) =>
         scripted?.Invoke(name) is { } story ? _explanations.GetValueOrDefault(name)?.AddTo(story) ?? story : null;
 
-    private RuleFinding Row(Rule<TRules> rule, int seeds)
+    private RuleFinding Row(Rule<TRules> rule, int seeds, RecordedSeed? recorded = null)
     {
         var story = Scripted(rule.Name);
         var row = new RuleFinding(rule.Name, rule.Source, rule.Prevents)
@@ -194,9 +205,11 @@ public sealed class RuleTable<TRules>(
             RuleExplanation = _explanations.GetValueOrDefault(rule.Name),
             WithRule = schedule => rule.Scenario!(schedule, true),
         };
-        return rule.Cost is { } cost
-            ? row.Costs(cost())
-            : row.In(Math.Max(seeds, rule.Seeds), schedule => rule.Scenario!(schedule, false), rule.Text);
+        if (rule.Cost is { } cost) return row.Costs(cost());
+        if (recorded is not null && row.Replaying(recorded, RuleOff, rule.Text) is { } replayed) return replayed;
+        return row.In(Math.Max(seeds, rule.Seeds), RuleOff, rule.Text);
+
+        ScenarioRun RuleOff(Schedule schedule) => rule.Scenario!(schedule, false);
     }
 
     private static string Written(string scenario, string rules) =>

@@ -11,10 +11,10 @@ namespace Workbook.Site.Pages;
 /// <param name="Prevents">The harm that it prevents, in general; may be empty.</param>
 /// <param name="Seen">The anomaly that was seen without it; null when there was none.</param>
 /// <param name="Found">
-/// The share of runs that go wrong; empty when the rule only saves a cost.
+/// The share of runs that go wrong; empty when the rule only saves a cost, or a seed was replayed.
 /// </param>
 /// <param name="Seeds">
-/// The number of seeds that the search needed; empty when it found nothing.
+/// The number of seeds that the search needed; empty when no search found anything.
 /// </param>
 /// <param name="Counterexample">The counterexample's size; empty when there is none.</param>
 /// <param name="Repeat">The line that repeats it; empty when there is none.</param>
@@ -35,6 +35,9 @@ public sealed record RuleEntry(
 {
     /// <summary>The system that has the rule.</summary>
     public string System { get; init; } = "";
+
+    /// <summary>The recorded seed that was run in place of a search; otherwise empty.</summary>
+    public string ReplayedSeed { get; init; } = "";
 
     /// <summary>The rule's name in plain words.</summary>
     public string Words { get; init; } = Name;
@@ -93,7 +96,8 @@ public sealed record RulesPage(IReadOnlyList<SystemRules> Systems, IReadOnlyList
     public int Count => Systems.Sum(system => system.Rules.Count);
 
     /// <summary>The number of rules for which an anomaly was found.</summary>
-    public int FoundCount => Systems.Sum(system => system.Rules.Count(rule => rule.Seeds.Length > 0));
+    public int FoundCount =>
+        Systems.Sum(system => system.Rules.Count(rule => rule.Seeds.Length > 0 || rule.ReplayedSeed.Length > 0));
 
     /// <summary>Its search records.</summary>
     public IReadOnlyList<SearchRecord> Search =>
@@ -163,20 +167,22 @@ public sealed record RulesPage(IReadOnlyList<SystemRules> Systems, IReadOnlyList
     private static Row ToRow(string system, JsonElement rule, PlaceInLecture place)
     {
         var (cost, seeds, events) = (rule.Text("cost"), rule.Number("seeds"), rule.Number("events"));
-        var isFound = seeds is not null;
+        var replayed = rule.Number("replayed");
+        var isFound = (seeds ?? replayed) is not null;
         var runs = $"{rule.Text("wrong")} of {rule.Text("runs")}";
-        var found = cost.Length > 0 ? "" : !isFound ? $"none of {rule.Text("runs")}" : runs;
+        var found = cost.Length > 0 || replayed is not null ? "" : !isFound ? $"none of {rule.Text("runs")}" : runs;
         return new Row(
             rule.Is("allOn"),
             isFound ? $"With all rules on, {runs} runs went wrong."
                 : $"With all rules on, nothing went wrong in {rule.Text("runs")} runs.",
             new RuleEntry(
                 "", rule.Text("rule"), rule.Text("source"), rule.Text("prevents"),
-                cost.Length > 0 ? cost : isFound ? rule.Text("seen") : null, found, isFound ? Number(seeds!.Value) : "",
+                cost.Length > 0 ? cost : isFound ? rule.Text("seen") : null, found, Number(seeds),
                 events is { } size && isFound ? Size(size, rule) : "", isFound ? rule.Text("repeat") : "",
                 rule.Text("picture"), place)
             {
                 System = system,
+                ReplayedSeed = Number(replayed),
                 Words = rule.Text("words") is { Length: > 0 } words ? words : rule.Text("rule"),
                 Headline = rule.Text("headline"),
                 Overview = rule.Text("overview"),
@@ -226,5 +232,5 @@ public sealed record RulesPage(IReadOnlyList<SystemRules> Systems, IReadOnlyList
 
     private static string Later(string html, SharedParts shared) => html.Length == 0 ? "" : shared.Later(html);
 
-    private static string Number(long number) => number.ToString("N0", CultureInfo.InvariantCulture);
+    private static string Number(long? number) => number?.ToString("N0", CultureInfo.InvariantCulture) ?? "";
 }

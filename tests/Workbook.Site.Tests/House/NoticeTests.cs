@@ -15,7 +15,7 @@ public sealed class NoticeTests
     private static readonly string[] OurData =
     [
         "contracts", "course", "glossary", "harbour", "histories", "labs", "mutants", "pictures", "proposals",
-        "recordings", "spark",
+        "recordings", "seeds", "spark",
     ];
 
     private static string Notices => Read("data/NOTICES.md");

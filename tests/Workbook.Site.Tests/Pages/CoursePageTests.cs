@@ -65,6 +65,22 @@ public sealed partial class CoursePageTests : IDisposable
     }
 
     [Fact]
+    public async Task A_replayed_rule_names_its_seed_and_claims_no_search()
+    {
+        Add("01-one", (CourseFact.Rules, """
+            {"system":"Raft","rules":[{"rule":"PersistVote","runs":1,"wrong":1,"replayed":17,"events":5,"seen":"Two."}]}
+            """));
+        await _repository.RenderAsync();
+
+        var html = Words("rules.html");
+        Assert.Contains("For 1 of them, the simulator found a run that goes wrong.", html);
+        Assert.Contains("<dt>Replayed seed</dt><dd>17</dd>", html);
+        Assert.Contains("<p>Two.</p>", html);
+        Assert.DoesNotContain("Runs that go wrong", html);
+        Assert.DoesNotContain("Seeds needed", html);
+    }
+
+    [Fact]
     public async Task Drawings_of_runs_lie_in_a_script_beside_the_page_which_keeps_their_styles()
     {
         var drawn = RulesJson.Replace("<svg id='run'>", "<style>svg { color: red }</style><svg id='run'>");

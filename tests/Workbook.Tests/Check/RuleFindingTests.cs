@@ -48,6 +48,39 @@ public sealed partial class RuleFindingTests
     }
 
     [Fact]
+    public void A_recorded_seed_is_run_in_place_of_a_search_and_the_row_says_so()
+    {
+        HashSet<ulong> tried = [];
+        var table = TableOf(schedule =>
+        {
+            tried.Add(schedule.Seed);
+            return Odd(schedule, 7);
+        });
+
+        var found = table.ReplayOrExplore(20, [new("checking", "", 0, 42)]);
+
+        Assert.StartsWith("An earlier search found seed 42 and shrank", RuleRow.SmallPrint(found.Rows[0]));
+        Assert.Equal("It was 42.", found.Rows[0].Seen);
+        Assert.Contains("\"seeds\":null,\"replayed\":42,", found.ToJson());
+        Assert.Equal(42UL, Assert.Single(tried));
+    }
+
+    [Theory]
+    [InlineData("another rule", "", 0, "seed 42")]
+    [InlineData("checking", "another property", 0, "seed 42")]
+    [InlineData("checking", "", 5, "seed 42")]
+    [InlineData("checking", "", 0, "seed 3")]
+    [InlineData("checking", "", 0, "seed 99")]
+    public void A_missing_or_stale_seed_falls_back_to_the_search(string rule, string property, int events, string seed)
+    {
+        var table = TableOf(schedule => schedule.Seed == 99 ? throw new TimeoutException() : Odd(schedule, 7));
+
+        var found = table.ReplayOrExplore(20, [new(rule, property, events, seed)]);
+
+        Assert.StartsWith("13 of 20 runs went wrong. It took 8 seeds", RuleRow.SmallPrint(found.Rows[0]));
+    }
+
+    [Fact]
     public void Findings_show_themselves_as_a_table_and_as_facts()
     {
         var found = new RuleFindings(
@@ -154,6 +187,9 @@ public sealed partial class RuleFindingTests
 
     private static Type Find(string name) =>
         Library.PublicTypes.Single(type => type.Name == name);
+
+    private static RuleTable<object> TableOf(Func<Schedule, ScenarioRun> scenario) =>
+        new("Numbers") { { "checking", "§1", "numbers become odd", (Schedule seed, bool _) => scenario(seed) } };
 
     private static ScenarioRun Odd(Schedule schedule, ulong least)
     {

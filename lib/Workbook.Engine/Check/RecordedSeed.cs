@@ -1,0 +1,29 @@
+using System.Globalization;
+using Workbook.Sim;
+
+namespace Workbook.Check;
+
+/// <summary>A counterexample that an earlier search found, as one line of a file.</summary>
+/// <param name="Rule">The rule that was off.</param>
+/// <param name="Property">The property that broke; empty if the scenario named none.</param>
+/// <param name="Events">The number of events in the run.</param>
+/// <param name="Schedule">The seed, and the parts of its run that shrinking kept.</param>
+internal sealed record RecordedSeed(string Rule, string Property, long Events, Schedule Schedule)
+{
+    /// <summary>The seeds that are embedded in the assembly of these rules, if any.</summary>
+    public static IReadOnlyList<RecordedSeed> Of(Type rules)
+    {
+        if (rules.Assembly.GetManifestResourceStream($"seeds-{rules.Name}.tsv") is not { } stream) return [];
+        using var file = new StreamReader(stream);
+        return [.. file.ReadToEnd().Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries).Select(Parse)];
+    }
+
+    /// <summary>Whether a replay broke the same property after as many events.</summary>
+    public bool Matches(Finding replay) => (replay.Property ?? "") == Property && replay.Events == Events;
+
+    public override string ToString() => FormattableString.Invariant($"{Rule}\t{Property}\t{Events}\t{Schedule}");
+
+    private static RecordedSeed Parse(string line) => line.Split('\t') is [var rule, var broken, var events, var seed]
+        ? new(rule, broken, long.Parse(events, CultureInfo.InvariantCulture), seed)
+        : throw new FormatException($"The recorded seed “{line}” must have four fields with tabs between them.");
+}
