@@ -1,15 +1,37 @@
-using System.Runtime.CompilerServices;
+using Xunit.MicrosoftTestingPlatform;
+using Xunit.v3;
 
 namespace Workbook;
 
-/// <summary>The settings of both test programs that no file can hold.</summary>
+/// <summary>The start of both test programs.</summary>
 internal static class TestProcess
 {
-    [ModuleInitializer]
-    internal static void Prepare()
+    private static Task<int> Main(string[] arguments)
     {
         // Simulations occupy pool threads for seconds, and a busy machine's pool grows slowly.
         // Without spare threads, the timers and sockets of other tests would wait that long.
         ThreadPool.SetMinThreads(4 * Environment.ProcessorCount, 1);
+        if (IsQuickSuite(arguments, Environment.GetEnvironmentVariable))
+            arguments = [.. arguments, "--filter-not-trait", "Category=Slow"];
+        return TestPlatformTestFramework.RunAsync(arguments, SelfRegisteredExtensions.AddSelfRegisteredExtensions);
     }
+
+    /// <summary>
+    /// Only a plain <c>dotnet test</c> leaves out the slow tests. A filter in the project file
+    /// would also hide them from editors, and from a command that names one of them.
+    /// </summary>
+    internal static bool IsQuickSuite(string[] arguments, Func<string, string?> variable) =>
+        arguments.Contains("dotnettestcli")
+        && !arguments.Any(option => option.StartsWith("--filter", StringComparison.Ordinal) || option == "--explicit")
+        && (variable("WORKBOOK_SEEDS") ?? variable("WORKBOOK_ACCEPT")) is null;
+}
+
+/// <summary>
+/// Keeps a test or a class out of the quick suite: a sweep over seeds, a paper's figure, or a test
+/// that starts a browser or a process.
+/// </summary>
+[AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
+internal sealed class SlowAttribute : Attribute, ITraitAttribute
+{
+    public IReadOnlyCollection<KeyValuePair<string, string>> GetTraits() => [new("Category", "Slow")];
 }

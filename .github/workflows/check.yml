@@ -92,4 +92,4 @@ jobs:
       # A newcomer's first command is a render, so it comes before the build. Lecture 2 starts real processes.
       - run: dotnet run --project lib/Workbook.Cli -c Release -- render --only 02-rpc-and-threads
       - run: dotnet build
-      - run: dotnet test --no-build --no-progress
+      - run: dotnet test --no-build --no-progress --filter-class "*"

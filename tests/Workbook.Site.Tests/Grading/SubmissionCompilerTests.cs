@@ -74,7 +74,7 @@ public sealed class SubmissionCompilerTests
     [InlineData(
         "Tests.Low",
         $"using Xunit; [Collection(\"a\")] class Tests(ITestOutputHelper log) : IAsyncLifetime {{ public static "
-            + $"int Low = 42; [Fact] public void A() => {RunTests}; }}")]
+            + $"int Low = 42; [Fact, Slow] public void A() => {RunTests}; }}")]
     [InlineData(
         "T.Low",
         "class T { public static int Low = 42; static object[] parts = [Lab2.A, Lab2.B]; "
@@ -286,7 +286,7 @@ public sealed class SubmissionCompilerTests
     public void A_submission_that_cannot_be_graded_gets_one_sentence(string name, string text, string expected) =>
         Assert.Contains(expected, Refusal((name, text)));
 
-    [Fact]
+    [Fact, Slow]
     public void The_notebook_of_each_lab_is_recognized_and_its_skeleton_compiles() => Assert.All(GradedLabs.All, lab =>
     {
         var notebook = Classroom.Skeleton(lab.Name);

@@ -12,6 +12,7 @@ using Xunit;
 namespace Workbook.Site.Tests.House;
 
 /// <summary>Our build settings, tried on a tiny program with the real SDK.</summary>
+[Slow]
 public sealed class BuildTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

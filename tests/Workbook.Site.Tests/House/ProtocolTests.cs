@@ -9,6 +9,7 @@ namespace Workbook.Site.Tests.House;
 /// Each system's protocol stands alone: the library compiles without its scenarios, lessons and
 /// labs. The test is in this project because the compiler is here.
 /// </summary>
+[Slow]
 public sealed class ProtocolTests
 {
     /// <summary>A source generator writes these methods' bodies in a real build.</summary>

@@ -14,6 +14,7 @@ using Xunit;
 namespace Workbook.Site.Tests.Jupyter;
 
 /// <summary>The library's end of the channel through which stages are live in editors.</summary>
+[Slow]
 public sealed class ChannelTests
 {
     private const string Crashes = "s2 crashes";

@@ -6,6 +6,7 @@ using Xunit;
 namespace Workbook.Site.Tests.Jupyter;
 
 /// <summary>The kernel's help with cells that have never run.</summary>
+[Slow]
 public sealed class CodeAssistantTests(AssistantProcess assistant) : IClassFixture<AssistantProcess>
 {
     private const string Library = "#r \"../lib/Workbook/bin/Release/net10.0/Workbook.dll\"";

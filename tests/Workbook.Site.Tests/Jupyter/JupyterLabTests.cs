@@ -6,6 +6,7 @@ using Xunit;
 namespace Workbook.Site.Tests.Jupyter;
 
 /// <summary>A reader in the real JupyterLab, with the kernel that its command installs.</summary>
+[Slow]
 public sealed class JupyterLabTests(SiteInBrowser site)
 {
     private const string Panel = "window.jupyterapp?.shell.currentWidget";

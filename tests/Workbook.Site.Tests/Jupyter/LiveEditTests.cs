@@ -7,6 +7,7 @@ namespace Workbook.Site.Tests.Jupyter;
 /// <summary>
 /// In an editor, "Change one line" hands out a cell, and the channel runs no code.
 /// </summary>
+[Slow]
 public sealed class LiveEditTests(SiteInBrowser site) : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -8,6 +8,7 @@ using Xunit;
 namespace Workbook.Site.Tests.Jupyter;
 
 /// <summary>Notebooks in the real tool of Polyglot Notebooks, and outputs in a browser.</summary>
+[Slow]
 public sealed class PolyglotNotebooksTests(SiteInBrowser site) : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -16,6 +16,7 @@ namespace Workbook.Site.Tests.Jupyter;
 /// The extension as it is packed. Its scripts get the course's notebooks in a browser, through the
 /// few calls of VS Code that they use.
 /// </summary>
+[Slow]
 public sealed class VsCodeExtensionTests(SiteInBrowser site) : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -5,6 +5,7 @@ using Xunit;
 namespace Workbook.Site.Tests.Notebooks;
 
 /// <summary>The course's own lectures in Jupyter.</summary>
+[Slow]
 public sealed class WholeLectureTests
 {
     public WholeLectureTests() => Assert.SkipUnless(

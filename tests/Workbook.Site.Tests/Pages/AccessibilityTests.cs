@@ -6,6 +6,7 @@ namespace Workbook.Site.Tests.Pages;
 /// <summary>
 /// Pages with every kind of block and every dialog, for those who do not see them or use no mouse.
 /// </summary>
+[Slow]
 public sealed class AccessibilityTests(SiteInBrowser site)
 {
     /// <summary>

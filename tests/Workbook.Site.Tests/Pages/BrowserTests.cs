@@ -3,6 +3,7 @@ using Xunit;
 
 namespace Workbook.Site.Tests.Pages;
 
+[Slow]
 public sealed class BrowserTests(SiteInBrowser site)
 {
     /// <summary>The lecture with every kind of block, figures included.</summary>

@@ -220,7 +220,7 @@ public sealed partial class CoursePageTests : IDisposable
         Assert.Contains("glossary.html#straggler", _repository.ReadSite("02-two.html"));
     }
 
-    [Theory]
+    [Theory, Slow]
     [InlineData("not json")]
     [InlineData("[1,2]")]
     [InlineData("{}")]

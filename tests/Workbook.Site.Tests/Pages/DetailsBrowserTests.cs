@@ -4,6 +4,7 @@ using Xunit;
 namespace Workbook.Site.Tests.Pages;
 
 /// <summary>A mouse, a finger and a keyboard can all read the details of a drawing.</summary>
+[Slow]
 public sealed class DetailsBrowserTests(SiteInBrowser site)
 {
     [Fact]

@@ -3,6 +3,7 @@ using Xunit;
 namespace Workbook.Site.Tests.Pages;
 
 /// <summary>Figures of the library as plotly.js draws them.</summary>
+[Slow]
 public sealed class FigureBrowserTests(SiteInBrowser site)
 {
     /// <summary>

@@ -5,6 +5,7 @@ using Xunit;
 namespace Workbook.Site.Tests.Pages;
 
 /// <summary>The first page: its stage, its map. And a word that explains itself.</summary>
+[Slow]
 public sealed class FirstPageBrowserTests(SiteInBrowser site)
 {
     [Fact]

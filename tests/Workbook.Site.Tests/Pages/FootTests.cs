@@ -3,6 +3,7 @@ using Xunit;
 namespace Workbook.Site.Tests.Pages;
 
 /// <summary>The foot of every page, in a browser.</summary>
+[Slow]
 public sealed class FootTests(SiteInBrowser site)
 {
     [Theory]

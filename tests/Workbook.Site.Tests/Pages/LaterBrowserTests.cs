@@ -7,6 +7,7 @@ using static Workbook.Site.Tests.Pages.Samples;
 namespace Workbook.Site.Tests.Pages;
 
 /// <summary>The phone version of a drawing lives in a file until a reader needs it.</summary>
+[Slow]
 public sealed class LaterBrowserTests(SiteInBrowser site) : IAsyncLifetime
 {
     private const string Loaded = ".wb-narrow > svg";

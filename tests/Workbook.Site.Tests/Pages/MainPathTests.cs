@@ -9,6 +9,7 @@ using static Workbook.Site.Tests.Pages.Samples;
 namespace Workbook.Site.Tests.Pages;
 
 /// <summary>The end of a lecture's main path, and the folded sections after it.</summary>
+[Slow]
 public sealed class MainPathTests(SiteInBrowser browser, MainPathTests.FoldedLecture lecture)
     : IClassFixture<MainPathTests.FoldedLecture>
 {

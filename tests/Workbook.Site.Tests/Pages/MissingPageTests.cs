@@ -8,6 +8,7 @@ using static Workbook.Site.Tests.Pages.Samples;
 namespace Workbook.Site.Tests.Pages;
 
 /// <summary><c>404.html</c> on a host that shows it for every wrong address.</summary>
+[Slow]
 public sealed class MissingPageTests(SiteInBrowser browser)
 {
     [Theory]

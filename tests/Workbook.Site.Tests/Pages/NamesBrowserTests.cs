@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Workbook.Site.Tests.Pages;
 
+[Slow]
 public sealed class NamesBrowserTests(SiteInBrowser site)
 {
     private const string Source = "source/lib/Workbook/Systems/Raft/Scenarios/RaftCluster.cs.html";

@@ -7,6 +7,7 @@ using Xunit;
 namespace Workbook.Site.Tests.Pages;
 
 /// <summary>Pages in a Chromium that has lost a feature, as an old browser has.</summary>
+[Slow]
 public sealed partial class OldBrowserTests(SiteInBrowser site)
 {
     private const string Colours = """

@@ -43,7 +43,7 @@ public sealed class OrdinaryPageTests(SiteInBrowser site)
             html, await Rendering.HtmlAsync(Notebook("01-n", (Text(text) with { Attachments = attachments }, null))));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_phone_without_a_network_shows_formulas_pictures_and_the_right_cells()
     {
         using var repository = new SmallRepository();

@@ -4,6 +4,7 @@ using Xunit;
 namespace Workbook.Site.Tests.Pages;
 
 /// <summary>Figures on paper, for a reader who has not scrolled to them.</summary>
+[Slow]
 public sealed class PrintingBrowserTests(SiteInBrowser site)
 {
     [Fact]

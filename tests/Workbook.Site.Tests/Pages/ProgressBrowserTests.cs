@@ -7,6 +7,7 @@ namespace Workbook.Site.Tests.Pages;
 /// <summary>
 /// The reader's progress: counted, shown, saved, added from a file and forgotten.
 /// </summary>
+[Slow]
 public sealed class ProgressBrowserTests(SiteInBrowser site)
 {
     private const string Study = "05-studying.html";

@@ -8,6 +8,7 @@ namespace Workbook.Site.Tests.Pages;
 /// The pages of a whole rendered site, which the environment variable WORKBOOK_SITE names; without
 /// it nothing is looked at.
 /// </summary>
+[Slow]
 public sealed partial class RenderedSiteTests(SiteInBrowser site)
 {
     private static string Rendered => RenderedSite.Folder;

@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Workbook.Site.Tests.Pages;
 
+[Slow]
 public sealed partial class ReplayBrowserTests(SiteInBrowser site)
 {
     private const string One = "#replay-a-toy-election";

@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Workbook.Site.Tests.Pages;
 
+[Slow]
 public sealed class SearchBrowserTests(SiteInBrowser site)
 {
     [Theory]

@@ -4,6 +4,7 @@ using Xunit;
 namespace Workbook.Site.Tests.Pages;
 
 /// <summary>Predictions and exercises as a reader uses them.</summary>
+[Slow]
 public sealed class StudyBrowserTests(SiteInBrowser site)
 {
     private const string Study = "05-studying.html";

@@ -9,6 +9,7 @@ namespace Workbook.Site.Tests.Publishing;
 /// A render that is stopped, at whatever moment: the site is whole, the old one or the new one, and
 /// nothing runs on.
 /// </summary>
+[Slow]
 public sealed partial class InterruptTests : IDisposable
 {
     private static readonly string[] Names = ["01-one", "02-two", "03-three"];

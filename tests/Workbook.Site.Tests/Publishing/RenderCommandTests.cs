@@ -9,6 +9,7 @@ namespace Workbook.Site.Tests.Publishing;
 /// <summary>
 /// The program itself, as a reader starts it: real notebooks, real processes, real exit codes.
 /// </summary>
+[Slow]
 public sealed class RenderCommandTests : IDisposable
 {
     private readonly SmallRepository _repository = new();

@@ -7,6 +7,7 @@ namespace Workbook.Site.Tests.Publishing;
 /// <summary>
 /// The results of <c>render</c> for other programs: its errors, its exit code and its refusals.
 /// </summary>
+[Slow]
 public sealed class RenderFailureTests : IDisposable
 {
     private readonly SmallRepository _repository = new();

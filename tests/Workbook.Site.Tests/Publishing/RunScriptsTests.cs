@@ -50,7 +50,7 @@ public sealed class RunScriptsTests : IDisposable
     /// <summary>
     /// The library holds the path of its symbol file, and those of its assertions.
     /// </summary>
-    [Fact]
+    [Fact, Slow]
     public async Task A_published_library_does_not_reveal_the_folder_in_which_it_was_built()
     {
         var folder = Path.Combine(RepositoryRoot.Find(AppContext.BaseDirectory), "lib", "Workbook");

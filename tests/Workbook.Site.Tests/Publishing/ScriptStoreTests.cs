@@ -8,6 +8,7 @@ using Xunit;
 namespace Workbook.Site.Tests.Publishing;
 
 /// <summary>Scripts of others, on a machine where npm does not help.</summary>
+[Slow]
 public sealed class ScriptStoreTests
 {
     [Theory]

@@ -98,7 +98,7 @@ public sealed class SharingTests : IDisposable
     public void Any_other_address_is_refused(string text) =>
         Assert.Throws<SiteException>(() => SiteAddress.Parse(text));
 
-    [Fact]
+    [Fact, Slow]
     public async Task The_command_takes_an_address_and_refuses_a_wrong_one_in_a_sentence()
     {
         var (code, _, errors) = await CommandLine.RunAsync(_repository.Root, "render", "--url", "example.org");

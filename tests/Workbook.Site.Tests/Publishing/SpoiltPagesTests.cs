@@ -6,6 +6,7 @@ using static Workbook.Site.Tests.Pages.Samples;
 namespace Workbook.Site.Tests.Publishing;
 
 /// <summary>Notebooks and texts that can't be read or laid out.</summary>
+[Slow]
 public sealed class SpoiltPagesTests : IDisposable
 {
     private const string TooDeep = "too deeply nested";

@@ -4,6 +4,7 @@ using Xunit;
 namespace Workbook.Site.Tests.Running;
 
 /// <summary>Output and errors of background work belong to the cell that started it.</summary>
+[Slow]
 public sealed class BackgroundWorkTests : IDisposable
 {
     private const string Gates = """

@@ -9,6 +9,7 @@ namespace Workbook.Site.Tests.Running;
 /// Cells that take the process down, or would if they were let: what was printed is kept, and one
 /// sentence says what happened.
 /// </summary>
+[Slow]
 public sealed class BrokenCellsTests : IDisposable
 {
     private static readonly CellOutcome[] Deadly = [CellOutcome.Succeeded, CellOutcome.Failed, CellOutcome.NotRun];

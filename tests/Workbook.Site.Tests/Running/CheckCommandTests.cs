@@ -5,6 +5,7 @@ using Xunit;
 namespace Workbook.Site.Tests.Running;
 
 /// <summary>The program <c>workbook check</c>, started as a reader starts it.</summary>
+[Slow]
 public sealed class CheckCommandTests : IDisposable
 {
     private const string Linearizable = "  |-Wx1-| |-Wx2-|\n    |---Rx2---|\n      |-Rx1-|\n";

@@ -7,6 +7,7 @@ using static Workbook.Site.Tests.Pages.Samples;
 namespace Workbook.Site.Tests.Running;
 
 /// <summary>The rules for every path that is given to any command.</summary>
+[Slow]
 public sealed class CommandPathsTests : IDisposable
 {
     private readonly SmallRepository _repository = new();

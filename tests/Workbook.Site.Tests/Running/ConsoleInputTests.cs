@@ -4,6 +4,7 @@ using Xunit;
 namespace Workbook.Site.Tests.Running;
 
 /// <summary>Cells that read the console where nobody can type, as in a render.</summary>
+[Slow]
 public sealed class ConsoleInputTests
 {
     [Fact]

@@ -6,6 +6,7 @@ using Xunit;
 namespace Workbook.Site.Tests.Running;
 
 /// <summary>Cells that crash, flood, fork and hoard outside what .NET governs.</summary>
+[Slow]
 public sealed class HostileCellsTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

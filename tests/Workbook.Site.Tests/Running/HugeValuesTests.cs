@@ -5,6 +5,7 @@ using Xunit;
 namespace Workbook.Site.Tests.Running;
 
 /// <summary>A huge value is cut, and a large figure is not.</summary>
+[Slow]
 public sealed class HugeValuesTests(HugeValuesTests.Values values) : IClassFixture<HugeValuesTests.Values>
 {
     private const string TooLong = "The rest is cut: a value may show 1,000,000 characters of text.";

@@ -4,6 +4,7 @@ using Xunit;
 namespace Workbook.Site.Tests.Running;
 
 /// <summary>The program <c>workbook mutate</c>, started as a reader starts it.</summary>
+[Slow]
 public sealed class MutateCommandTests
 {
     private static readonly string Root = RepositoryRoot.Find(AppContext.BaseDirectory);

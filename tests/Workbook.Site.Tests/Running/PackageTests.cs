@@ -9,6 +9,7 @@ namespace Workbook.Site.Tests.Running;
 /// Packages are restored where they can be; where not, the cells that need them are skipped, and no
 /// others.
 /// </summary>
+[Slow]
 public sealed class PackageTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

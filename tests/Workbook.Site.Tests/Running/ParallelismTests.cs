@@ -14,7 +14,7 @@ public sealed class ParallelismTests
     public void Jobs_are_limited_by_cores_and_by_free_memory(int cores, long freeGigabytes, int jobs) =>
         Assert.Equal(jobs, Parallelism.Jobs(cores, freeGigabytes << 30));
 
-    [Theory]
+    [Theory, Slow]
     [InlineData("render")]
     [InlineData("grade")]
     public async Task A_machine_with_many_cores_and_little_memory_runs_one_job(string command)

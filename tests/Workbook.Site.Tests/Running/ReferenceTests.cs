@@ -4,6 +4,7 @@ using Xunit;
 namespace Workbook.Site.Tests.Running;
 
 /// <summary>A <c>#r</c> of a file gives a cell that file and no other.</summary>
+[Slow]
 public sealed class ReferenceTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -6,6 +6,7 @@ using Xunit;
 namespace Workbook.Site.Tests.Running;
 
 /// <summary>The program <c>workbook run</c>, started as a reader starts it.</summary>
+[Slow]
 public sealed class RunCommandTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -6,6 +6,7 @@ using static Workbook.Site.Tests.Pages.Samples;
 namespace Workbook.Site.Tests.Serving;
 
 /// <summary>The program <c>workbook serve</c>, started and ended as a reader does it.</summary>
+[Slow]
 public sealed class ServeCommandTests : IDisposable
 {
     private readonly SmallRepository _repository = new();

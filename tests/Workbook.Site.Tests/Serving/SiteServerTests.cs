@@ -16,6 +16,7 @@ using static Workbook.Site.Tests.Pages.Samples;
 namespace Workbook.Site.Tests.Serving;
 
 /// <summary>The server as a browser sees it, and what it does when files change.</summary>
+[Slow]
 public sealed class SiteServerTests(SiteInBrowser chromium) : IAsyncLifetime
 {
     /// <summary>Only a server that is stuck takes so long.</summary>

@@ -8,7 +8,7 @@ public sealed class FailuresTests
     /// <summary>
     /// Of each client, a second: queries before and after, and updates before and after.
     /// </summary>
-    [Theory]
+    [Theory, Slow]
     [InlineData(1, 104.5, 103.7, 10.3, 10.6)]
     [InlineData(2, 104.5, 102.6, 10.3, 10.9)]
     public void After_a_crash_queries_are_a_little_slower_and_updates_faster(

@@ -157,7 +157,7 @@ public sealed partial class RuleFindingTests
     /// The lines name scenarios and rules as they are written; a renamed one must not be left behind
     /// in a text.
     /// </summary>
-    [Fact]
+    [Fact, Slow]
     public void Every_line_names_a_scenario_and_a_rule_that_exist()
     {
         RuleFinding[] rows =

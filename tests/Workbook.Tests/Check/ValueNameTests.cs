@@ -52,7 +52,7 @@ public sealed class ValueNameTests
 
     public static TheoryData<string> Names => [.. Objects.Keys];
 
-    [Theory]
+    [Theory, Slow]
     [MemberData(nameof(Names))]
     public void Operations_are_judged_whatever_their_values_are_called(string name) => SameVerdict(random =>
     {

@@ -63,7 +63,7 @@ public sealed class ClientTimelineTests
                 .Select(step => $"{step.Value} {Class(step)}"));
     }
 
-    [Fact]
+    [Fact, Slow]
     public void Earlier_operations_are_further_left_and_concurrent_ones_overlap()
     {
         for (var seed = 0UL; seed < (ulong)Seeds.Count(40); seed++)
@@ -81,7 +81,7 @@ public sealed class ClientTimelineTests
         }
     }
 
-    [Fact]
+    [Fact, Slow]
     public void Places_stand_in_their_bars_in_their_order_with_room_for_their_numbers()
     {
         for (var seed = 0UL; seed < (ulong)Seeds.Count(40); seed++)

@@ -102,7 +102,7 @@ public sealed class SpaceTimeDiagramTests
         }
     }
 
-    [Theory]
+    [Theory, Slow]
     [InlineData(3, 30)]
     [InlineData(5, 300)]
     [InlineData(12, 300)]

@@ -31,7 +31,7 @@ public sealed class DynamoTests
     public void All_rules_on_find_nothing_in_the_same_scenario(string name) =>
         RuleChecks.FindsNothing(DynamoRules.Table[name], Seeds.Count(3));
 
-    [Theory]
+    [Theory, Slow]
     [InlineData(nameof(DynamoRules.KeepSiblings))]
     [InlineData(nameof(DynamoRules.DotPerWrite))]
     [InlineData(nameof(DynamoRules.ObservedRemove))]

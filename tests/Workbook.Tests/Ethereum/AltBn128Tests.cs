@@ -34,7 +34,7 @@ public sealed class AltBn128Tests
         Assert.Equal(Times(2), Call(7, [.. P, .. Word(2), 1]));
     }
 
-    [Fact]
+    [Fact, Slow]
     public void The_pairing_turns_sums_into_products()
     {
         var minusFive = Times(UInt256.ReadWord(Convert.FromHexString(Order)) - 5);

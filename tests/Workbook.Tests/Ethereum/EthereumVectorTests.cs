@@ -6,6 +6,7 @@ using Workbook.Parts.Keys;
 namespace Workbook.Tests.Ethereum;
 
 /// <summary>Our machine passes the tests that Ethereum publishes for all its clients.</summary>
+[Slow]
 public sealed class EthereumVectorTests
 {
     /// <summary>These tests need the tenth precompile, which is left out.</summary>

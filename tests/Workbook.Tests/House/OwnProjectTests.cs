@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 namespace Workbook.Tests.House;
 
 /// <summary>Follows the labs' README, in a folder outside the repository.</summary>
+[Slow]
 public sealed class OwnProjectTests : IDisposable
 {
     private static readonly string Guide =

@@ -19,7 +19,7 @@ public sealed class PackageLoadingTests
     public void Reflection_over_the_whole_library_loads_no_package() =>
         Assert.Empty(PackagesLoadedBy(ReadEveryMember));
 
-    [Fact]
+    [Fact, Slow]
     public void A_system_without_keys_loads_no_package() => Assert.Empty(PackagesLoadedBy(RunRaft));
 
     [Fact]

@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 namespace Workbook.Tests.House;
 
 /// <summary>Follows the engine's README, in a folder outside the repository.</summary>
+[Slow]
 public sealed class PackageTests : IDisposable
 {
     private static readonly string Readme = Repository.Text("lib/Workbook.Engine/README.md");

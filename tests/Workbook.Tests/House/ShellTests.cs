@@ -49,7 +49,7 @@ public sealed partial class ShellTests
             '\n', [echo, readme.Single(line => line.StartsWith(shortcut, StringComparison.Ordinal)), .. commands]));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task The_help_of_workbook_has_every_command_and_option_that_we_show()
     {
         var calls = (

@@ -7,6 +7,7 @@ using System.Text.Json.Nodes;
 namespace Workbook.Tests.House;
 
 /// <summary>Packs the tool for this machine, and uses it outside the repository.</summary>
+[Slow]
 public sealed class ToolTests : IDisposable
 {
     private const string NbConvert = "/usr/lib/python3/dist-packages/nbconvert/__init__.py";

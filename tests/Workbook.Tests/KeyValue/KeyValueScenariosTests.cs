@@ -5,6 +5,7 @@ using Workbook.Raft;
 
 namespace Workbook.Tests.KeyValue;
 
+[Slow]
 public sealed class KeyValueScenariosTests
 {
     [Fact]

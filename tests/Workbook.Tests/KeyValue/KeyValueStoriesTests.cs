@@ -55,7 +55,7 @@ public sealed class KeyValueStoriesTests
     public void Three_requests_and_more_are_done_between_two_heartbeats() =>
         Assert.True(ReadCost.RequestsPerHeartbeat(200) > 3);
 
-    [Fact]
+    [Fact, Slow]
     public void A_clock_within_the_bound_keeps_reads_by_lease_linearizable()
     {
         foreach (var slow in new[] { 0, 0.05, 0.1 })

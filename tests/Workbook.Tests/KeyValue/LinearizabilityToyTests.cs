@@ -66,7 +66,7 @@ public sealed class LinearizabilityToyTests
     public void A_damaged_history_gets_one_sentence(string history, string complaint) =>
         Assert.Contains(complaint, Assert.Throws<FormatException>(() => Show(history)).Message);
 
-    [Fact]
+    [Fact, Slow]
     public void Every_verdict_point_and_contradiction_agrees_with_trying_all_orders()
     {
         var (count, kinds) = (Seeds.Count(5_000), new Dictionary<string, int>());

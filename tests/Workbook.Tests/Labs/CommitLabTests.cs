@@ -8,7 +8,7 @@ namespace Workbook.Tests.Labs;
 /// <summary>The commit lab passes right solutions, and tells wrong ones what happened.</summary>
 public sealed class CommitLabTests
 {
-    [Fact]
+    [Fact, Slow]
     public void The_librarys_halves_pass_and_meet_the_faults()
     {
         var report = CommitLab.Run(seeds: 2);
@@ -20,7 +20,7 @@ public sealed class CommitLabTests
         Assert.Equal(["a commit under load", "a crash", "an abort under load"], report["TestChaos"].Met.Keys);
     }
 
-    [Theory]
+    [Theory, Slow]
     [InlineData(nameof(BankStyle.Usual))]
     [InlineData(nameof(BankStyle.Hasty))]
     [InlineData(nameof(BankStyle.Patient))]
@@ -67,7 +67,7 @@ public sealed class CommitLabTests
         Assert.Contains($"{cause}</li>", System.Net.WebUtility.HtmlDecode(run.ToMimeBundle().Html));
     }
 
-    [Theory]
+    [Theory, Slow]
     [InlineData(false)]
     [InlineData(true)]
     public void A_participant_that_refuses_or_never_answers_fails_every_test_and_gets_no_hint(bool refuses)

@@ -12,7 +12,7 @@ namespace Workbook.Tests.Labs;
 /// <summary>The way from a failed row to its replay, and what that replay shows.</summary>
 public sealed class FailedRowTests
 {
-    [Theory]
+    [Theory, Slow]
     [InlineData("whole")]
     [InlineData("shrunk")]
     public void Every_failed_row_leads_to_its_replay(string form)

@@ -67,7 +67,7 @@ public sealed class MonitorTests
     public static TheoryData<string, int, string, string> Mistakes =>
         [.. NotInTheTable.Concat(InTheTable).Select(row => ($"{row.Mutant}", row.Lab, row.Test, row.Rule))];
 
-    [Theory]
+    [Theory, Slow]
     [MemberData(nameof(Mistakes))]
     public void One_failed_test_names_the_mistake(string mutant, int lab, string name, string rule)
     {
@@ -120,7 +120,7 @@ public sealed class MonitorTests
         Assert.Null(Diagnosis.Of(outcomes, table));
     }
 
-    [Theory]
+    [Theory, Slow]
     [InlineData("handlers")]
     [InlineData("async")]
     [InlineData("pre-vote")]

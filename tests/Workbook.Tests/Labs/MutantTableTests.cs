@@ -21,7 +21,7 @@ public sealed class MutantTableTests
             [.. MutantTable.Lab2Rules, .. MutantTable.Lab3Rules, .. MutantTable.Lab4Rules], MutantTable.Rules);
     }
 
-    [Fact]
+    [Fact, Slow]
     public void A_Raft_without_its_log_is_noticed_by_the_tests_of_persistence()
     {
         var row = MutantTable.Explore(2, [nameof(RaftRules.PersistLog)]).Rows[0];
@@ -31,7 +31,7 @@ public sealed class MutantTableTests
         Assert.InRange(row.Events ?? 0, 1, 100_000);
     }
 
-    [Fact]
+    [Fact, Slow]
     public void A_store_without_its_table_of_duplicates_is_noticed_where_messages_are_lost()
     {
         var table = MutantTable.Explore(2, [nameof(KeyValueRules.DuplicateTable)]);

@@ -24,7 +24,7 @@ public sealed class PeerStageTests
         Assert.Contains("term 1", stage.ToMimeBundle().Html);
     }
 
-    [Fact]
+    [Fact, Slow]
     public void Random_visitors_find_nothing_in_a_correct_raft() => Assert.All(
         Enumerable.Range(0, 4), seed => Assert.Null(new Correct().Visit(Schedule.Times((ulong)seed)).Violation));
 

@@ -6,6 +6,7 @@ using Workbook.Tests.Labs.Students;
 namespace Workbook.Tests.Labs;
 
 /// <summary>A scripted test finds its mistake without luck, and blames no correct Raft.</summary>
+[Slow]
 public sealed class ScriptedTests
 {
     private static readonly Dictionary<string, RaftOptions> Variants = new()

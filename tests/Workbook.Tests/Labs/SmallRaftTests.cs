@@ -14,7 +14,7 @@ public sealed class SmallRaftTests
 
     private static LabPart<Func<IReadOnlyList<NodeId>, RaftPeer>>[] Parts => [Lab2.A, Lab2.B, Lab2.C, Lab2.D];
 
-    [Theory]
+    [Theory, Slow]
     [MemberData(nameof(Tests))]
     public void Passes(string test)
     {

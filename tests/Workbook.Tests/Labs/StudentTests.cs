@@ -3,6 +3,7 @@ using Workbook.Tests.Labs.Students;
 namespace Workbook.Tests.Labs;
 
 /// <summary>The labs' tests find every known mistake, and pass the right solutions.</summary>
+[Slow]
 public sealed class StudentTests
 {
     public static TheoryData<string> WrongSolutions => [.. Solution.Wrong.Select(solution => solution.Name)];

@@ -4,6 +4,7 @@ using Workbook.Tests.Labs.Students;
 namespace Workbook.Tests.Labs;
 
 /// <summary>The hints of the lock lab and the commit lab.</summary>
+[Slow]
 public sealed class SubjectHintTests
 {
     public static TheoryData<string> Mutants =>

@@ -47,7 +47,7 @@ public sealed class WrongShardsTests
             Play("TestStaticShards", Server((_, _) => throw new KeyNotFoundException("no shard 10"))));
     }
 
-    [Fact]
+    [Fact, Slow]
     public void A_server_that_loops_is_told_to_await()
     {
         var stop = false;

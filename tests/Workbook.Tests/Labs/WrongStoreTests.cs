@@ -12,7 +12,7 @@ namespace Workbook.Tests.Labs;
 /// </summary>
 public sealed class WrongStoreTests
 {
-    [Fact]
+    [Fact, Slow]
     public void The_library_s_store_passes_on_a_Raft_that_is_not_the_library_s()
     {
         var report = Lab3.A.Test("TestPersistPartition", new LabStore { Raft = servers => new SmallRaft(servers) })
@@ -20,7 +20,7 @@ public sealed class WrongStoreTests
         Assert.True(report.Passed, report.ToString());
     }
 
-    [Fact]
+    [Fact, Slow]
     public void A_server_that_answers_before_anything_is_agreed_is_told_what_was_found()
     {
         var outcome = Lab3.A.Test("TestOnePartition", new LabStore { Server = _ => new Hasty() })
@@ -29,7 +29,7 @@ public sealed class WrongStoreTests
         Assert.Equal("Wrong value", outcome.Counterexample!.Scenario.Property);
     }
 
-    [Fact]
+    [Fact, Slow]
     public void The_picture_says_that_a_hasty_server_answered_at_once()
     {
         var outcome = Lab3.A.Test("TestConcurrent", new LabStore { Server = _ => new Hasty() }).Explore(2).Outcomes[0];

@@ -6,6 +6,7 @@ namespace Workbook.Tests.Litmus;
 /// <summary>
 /// With all rules on, no run of any system shows an outcome that its paper forbids.
 /// </summary>
+[Slow]
 public sealed class ForbiddenOutcomeTests
 {
     /// <summary>The runs before this one may be serial.</summary>

@@ -24,7 +24,7 @@ public sealed class LiveOutcomesTests
         Assert.DoesNotContain("<svg", Regex.Replace(html, "(?s)<!--later-->.*?<!--/later-->", ""));
     }
 
-    [Fact]
+    [Fact, Slow]
     public void A_long_list_draws_only_its_first_runs()
     {
         var list = WhatCanHappen.On("Chain replication", "c1: put x 1; put y 1; put z 1; put u 1 / "
@@ -102,7 +102,7 @@ public sealed class LiveOutcomesTests
         "This is no question about outcomes",
         Assert.Throws<FormatException>(() => new LiveTopics().Answer(topic, question)).Message);
 
-    [Fact]
+    [Fact, Slow]
     public void The_table_is_a_ladder_with_a_run_behind_each_cell()
     {
         var html = LitmusTable.OfStores(runs: 600).ToMimeBundle().Html;

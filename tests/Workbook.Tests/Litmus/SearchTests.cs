@@ -7,7 +7,7 @@ namespace Workbook.Tests.Litmus;
 /// </summary>
 public sealed class SearchTests
 {
-    [Theory]
+    [Theory, Slow]
     [InlineData("Raft store", "", "")]
     [InlineData("Chain replication", "", "")]
     [InlineData("CRAQ", "", "")]
@@ -40,7 +40,7 @@ public sealed class SearchTests
         Assert.Equal(OutcomeVerdict.Happens, WhatCanHappen.On("GFS", "Stale read", failures: true)["c2 x=0"].Verdict);
     }
 
-    [Fact]
+    [Fact, Slow]
     public void A_search_that_cannot_settle_stops_at_its_budget()
     {
         var list = WhatCanHappen.On("Spanner", "c1: put x 1; get x / c2: after c1; get x", "WoundWait");

@@ -31,11 +31,11 @@ public sealed class StoreModelTests
             .Select(test.Describe),
         [LitmusVerb.Sync]);
 
-    [Fact]
+    [Fact, Slow]
     public void The_model_of_GFS_allows_exactly_the_outcomes_of_replicas_that_lag() => AssertSame(
         ConsistencyModel.AllReplicas, test => Lagging(test, [], [], new string[test.Steps.Count]), []);
 
-    [Fact]
+    [Fact, Slow]
     public void The_model_of_COPS_allows_exactly_the_outcomes_of_writes_that_travel_with_their_causes() => AssertSame(
         ConsistencyModel.Causal,
         test => Orders(test.Steps.Where(step => step.IsWrite).ToList(), (_, _) => false)

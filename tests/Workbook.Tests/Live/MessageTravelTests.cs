@@ -178,7 +178,7 @@ public sealed class MessageTravelTests
         Assert.True(read > 100 && malformed > 100, $"{read} were read, {malformed} were not");
     }
 
-    [Fact]
+    [Fact, Slow]
     public void Every_message_of_the_library_can_travel()
     {
         Type[] ours = [typeof(Everything), typeof(Bytes), typeof(Nothing), typeof(Picky)];

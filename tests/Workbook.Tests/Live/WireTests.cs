@@ -90,7 +90,7 @@ public sealed class WireTests : IAsyncLifetime
     /// A node that is named by its address says it twice: with a bit flipped it is nobody, or is
     /// still found where it listens.
     /// </summary>
-    [Fact]
+    [Fact, Slow]
     public async Task Whichever_bit_of_a_greeting_is_flipped_the_node_goes_on()
     {
         var node = _cluster.Start(new PongServer());

@@ -56,7 +56,7 @@ public sealed class OracleTests
         Input("index.html", """<a href="other.html">"""),
     ];
 
-    [Theory]
+    [Theory, Slow]
     [MemberData(nameof(Applications))]
     public void Tasks_give_what_the_sequential_program_gives(string application)
     {
@@ -74,7 +74,7 @@ public sealed class OracleTests
         }
     }
 
-    [Theory]
+    [Theory, Slow]
     [MemberData(nameof(Applications))]
     public void The_real_engine_gives_what_the_sequential_program_gives(string application)
     {

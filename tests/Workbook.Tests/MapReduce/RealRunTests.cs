@@ -72,7 +72,7 @@ public sealed class RealRunTests
             pair.First.MapsDone + pair.First.ReducesDone + 1 == pair.Second.MapsDone + pair.Second.ReducesDone));
     }
 
-    [Fact]
+    [Fact, Slow]
     public void A_small_file_is_a_task_of_its_own_but_thousands_share_tasks()
     {
         using var folder = new Folder();

@@ -10,7 +10,7 @@ public sealed class MutantTests
     private const string Votes = "Raft/RaftServer.RequestVote.cs";
     private const string CountVote = "_votes.Add(voter);";
 
-    [Theory]
+    [Theory, Slow]
     [InlineData("while (_votes.Count < 2) _votes.Add(voter);", "loop")]
     [InlineData("for (var text = \"x\"; ; text += text) { }", "loop")]
     [InlineData("async Task Again() { await Again(); } Spawn(Again);", "loop")]
@@ -26,7 +26,7 @@ public sealed class MutantTests
         Assert.NotNull(new RaftCluster(servers: 3, seed: 1).RunFor(2.Seconds()).Leader);
     }
 
-    [Fact]
+    [Fact, Slow]
     public void An_edit_that_does_not_compile_has_its_error_at_its_line()
     {
         var error = Assert.Single(Mutant.Of(Votes, CountVote, "_vote.Add(voter);").Judge().Errors);
@@ -52,14 +52,14 @@ public sealed class MutantTests
     public void An_edit_that_changes_nothing_is_refused() =>
         Assert.Throws<ArgumentException>(() => Mutant.Of(Votes, $"{CountVote}\n", $"{CountVote}\r\n"));
 
-    [Fact]
+    [Fact, Slow]
     public void A_new_method_is_not_said_to_be_reached() => Assert.Contains(
         "may never have run",
         Mutant.Of("Seats/SeatServer.cs", "private void BecomeSpare()", "void Never() { } private void BecomeSpare()")
             .Judge(2).Reason,
         StringComparison.Ordinal);
 
-    [Fact]
+    [Fact, Slow]
     public void An_edit_with_its_own_dice_proves_nothing() =>
         Assert.Equal(
             Judgement.NotDeterministic,

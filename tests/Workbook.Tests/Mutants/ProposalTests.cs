@@ -54,7 +54,7 @@ public sealed class ProposalTests
             $"No lecture has a section “Change one line” for {system}: see {Folder}/README.md.");
     }
 
-    [Theory]
+    [Theory, Slow]
     [MemberData(nameof(Files))]
     public void Each_answer_is_the_recorded_verdict_and_a_new_judgement_agrees(string system)
     {

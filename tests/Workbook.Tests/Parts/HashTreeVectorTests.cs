@@ -4,6 +4,7 @@ using Workbook.Parts;
 namespace Workbook.Tests.Parts;
 
 /// <summary>The proofs that the project transparency-dev publishes for RFC 6962.</summary>
+[Slow]
 public sealed class HashTreeVectorTests
 {
     private sealed record Inclusion(

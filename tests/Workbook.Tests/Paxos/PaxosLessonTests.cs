@@ -68,7 +68,7 @@ public sealed class PaxosLessonTests
         Assert.Contains($"\n{headline}\n", $"{verdict}");
     }
 
-    [Fact]
+    [Fact, Slow]
     public void The_trap_in_the_paper_needs_a_third_proposer()
     {
         var literal = Edited("keeps its promise low");
@@ -86,7 +86,7 @@ public sealed class PaxosLessonTests
         "name some of a1, a2 and a3",
         Assert.Throws<ArgumentException>(() => Edited("").EveryOrder(new Attempt("Alice", "a1 b", "a1"))).Message);
 
-    [Theory]
+    [Theory, Slow]
     [InlineData("", "✓")]
     [InlineData(nameof(PaxosRules.KeepPromise), "Even without a crash")]
     [InlineData(nameof(PaxosRules.PersistPromise), "when the acceptors restart")]

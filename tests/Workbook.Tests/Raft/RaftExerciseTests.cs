@@ -55,7 +55,7 @@ public sealed class RaftExerciseTests
             RaftExercises.CheckDiverged(cluster).Reason);
     }
 
-    [Theory]
+    [Theory, Slow]
     [InlineData(1, nameof(RaftRules.PersistVote))]
     [InlineData(2, nameof(RaftRules.TruncateOnlyOnConflict))]
     [InlineData(3, nameof(RaftRules.IgnoreOldReplies))]

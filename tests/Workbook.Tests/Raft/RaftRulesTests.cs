@@ -37,7 +37,7 @@ public sealed class RaftRulesTests
     public void Each_rule_off_finds_its_anomaly(string name) =>
         RuleChecks.FindsItsAnomaly(RaftRules.Table[name], Math.Max(3000, Seeds.Count(3000)), Anomalies[name]);
 
-    [Theory]
+    [Theory, Slow]
     [MemberData(nameof(Scenarios))]
     public void All_rules_on_find_nothing_in_the_same_scenario(string name) =>
         RuleChecks.FindsNothing(RaftRules.Table[name], Seeds.Count(120));

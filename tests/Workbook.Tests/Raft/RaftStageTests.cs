@@ -62,7 +62,7 @@ public sealed class RaftStageTests
         Assert.Contains("s2 refuses s3", Texts(steps[4].Picture));
     }
 
-    [Fact]
+    [Fact, Slow]
     public void With_all_rules_on_the_two_runs_never_part() => Assert.All(Enumerable.Range(1, 10), seed =>
     {
         string[] moves = ["s1 add entry", "s2 add entry", "s3 time out", "crash s1", "restart s1", "isolate s2",

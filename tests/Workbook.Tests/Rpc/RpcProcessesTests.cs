@@ -6,6 +6,7 @@ namespace Workbook.Tests.Rpc;
 /// Server and client as processes of this machine; the server is killed between doing a call and
 /// being heard.
 /// </summary>
+[Slow]
 public sealed class RpcProcessesTests
 {
     [Theory]

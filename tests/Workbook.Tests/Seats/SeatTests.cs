@@ -35,7 +35,7 @@ public sealed class SeatTests
     public void A_quiet_shop_keeps_its_first_leader() =>
         Assert.Equal(1, Assert.Single(new SeatCluster().RunFor(1.Minutes()).Leaders).Term);
 
-    [Fact]
+    [Fact, Slow]
     public void A_majority_sells_the_seat_exactly_once_in_every_storm()
     {
         var explored = Explore.Seeds(Seeds.Count(1000), seed => SeatScenarios.Storm(seed));

@@ -36,7 +36,7 @@ public sealed class ShardedKeyValueStoriesTests
     public void When_a_group_is_dead_the_others_answer_for_their_own_shards() =>
         Assert.Equal([5, 5, 10], ShardedKeyValueStories.DeadOwner());
 
-    [Fact]
+    [Fact, Slow]
     public void Six_to_nine_groups_are_no_better_than_five()
     {
         var one = ShardedKeyValueFigures.Measured(1);

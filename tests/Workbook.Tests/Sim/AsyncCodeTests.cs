@@ -108,7 +108,7 @@ public sealed class AsyncCodeTests
 
     public static TheoryData<string> EscapeNames => [.. Escapes.Keys];
 
-    [Theory]
+    [Theory, Slow]
     [MemberData(nameof(WaitNames))]
     public void The_code_after_an_await_runs_in_virtual_time_with_or_without_the_context(string kind)
     {
@@ -123,7 +123,7 @@ public sealed class AsyncCodeTests
         }
     }
 
-    [Theory]
+    [Theory, Slow]
     [MemberData(nameof(EscapeNames))]
     public void Code_that_leaves_the_run_ends_every_run_with_advice(string kind)
     {

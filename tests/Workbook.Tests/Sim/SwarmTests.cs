@@ -8,7 +8,7 @@ public sealed class SwarmTests
 {
     private static readonly Swarm Usual = new(4.Milliseconds(), 60.Milliseconds());
 
-    [Theory]
+    [Theory, Slow]
     [InlineData(FaultKinds.Crashes, typeof(CrashFault))]
     [InlineData(FaultKinds.Partitions, typeof(PartitionFault))]
     [InlineData(FaultKinds.Cuts, typeof(CutFault))]

@@ -27,7 +27,7 @@ public sealed class ActionTests
 
     public static TheoryData<string> Names => [.. Cases.Keys];
 
-    [Theory]
+    [Theory, Slow]
     [MemberData(nameof(Names))]
     public void An_action_matches_linq(string name)
     {

@@ -13,7 +13,7 @@ public sealed class PairTests
 
     private delegate IEnumerable<string> Oracle<TKey>((TKey Key, int Value)[] left, (TKey Key, int Value)[] right);
 
-    [Theory]
+    [Theory, Slow]
     [InlineData(null)]
     [InlineData(1)]
     [InlineData(5)]

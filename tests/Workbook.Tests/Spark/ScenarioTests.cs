@@ -28,7 +28,7 @@ public sealed class ScenarioTests
         }
     }
 
-    [Fact]
+    [Fact, Slow]
     public void The_lineage_is_drawn_with_its_stages_and_with_what_is_cached()
     {
         var spark = SparkInputs.Context();

@@ -6,7 +6,7 @@ namespace Workbook.Tests.Spark;
 /// <summary>Order over all partitions.</summary>
 public sealed class SortTests
 {
-    [Theory]
+    [Theory, Slow]
     [InlineData(true)]
     [InlineData(false)]
     public void Partitions_are_in_order_and_records_of_one_key_as_they_came(bool ascending)

@@ -47,7 +47,7 @@ public sealed class TransformationTests
 
     public static TheoryData<string> UnorderedNames => [.. Unordered.Keys];
 
-    [Theory]
+    [Theory, Slow]
     [MemberData(nameof(OrderedNames))]
     public void A_transformation_matches_linq_in_the_same_order(string name)
     {
@@ -59,7 +59,7 @@ public sealed class TransformationTests
         }
     }
 
-    [Theory]
+    [Theory, Slow]
     [MemberData(nameof(UnorderedNames))]
     public void A_transformation_matches_linq_in_some_order(string name)
     {

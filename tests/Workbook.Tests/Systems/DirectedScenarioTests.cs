@@ -5,6 +5,7 @@ namespace Workbook.Tests.Systems;
 /// <summary>
 /// Situations that random faults rarely produce, and that mutants of the protocols have asked for.
 /// </summary>
+[Slow]
 public sealed class DirectedScenarioTests
 {
     private static readonly string[] Quick =

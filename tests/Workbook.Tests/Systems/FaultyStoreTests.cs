@@ -8,6 +8,7 @@ namespace Workbook.Tests.Systems;
 /// The hard scenario and the random visitor must find what they promise to find. Here they meet a
 /// store of one server that has one mistake.
 /// </summary>
+[Slow]
 public sealed class FaultyStoreTests
 {
     public enum Mistake

@@ -28,7 +28,7 @@ public sealed class FittedNumbersTests
     public static TheoryData<string> Fitted =>
         [.. Comparisons.Keys.Except(NothingFitted).Order(StringComparer.Ordinal)];
 
-    [Theory]
+    [Theory, Slow]
     [MemberData(nameof(Fitted))]
     public void A_fitted_comparison_says_so_in_its_output_and_in_the_text_beside_it(string name)
     {

@@ -9,6 +9,7 @@ namespace Workbook.Tests.Systems;
 /// network is slow, single messages are lost. When that is over, every client gets its answer,
 /// nothing that was acknowledged is gone, and no process has thrown.
 /// </summary>
+[Slow]
 public sealed class ReadersHandsTests
 {
     private static readonly ConcurrentDictionary<string, Lazy<HandledSystem>> Known = [];

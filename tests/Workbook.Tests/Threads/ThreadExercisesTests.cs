@@ -107,7 +107,7 @@ public sealed class ThreadExercisesTests
         Assert.Matches(@"check every 50 ms\W+\d{2,3}\W+50", table);
     }
 
-    [Fact]
+    [Fact, Slow]
     public void Chance_finds_the_race_more_often_than_priorities_and_these_more_often_than_promised()
     {
         foreach (var web in new[] { Web.Diamond, Web.Tutorial })

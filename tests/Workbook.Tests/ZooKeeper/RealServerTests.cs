@@ -91,7 +91,7 @@ public sealed class RealServerTests : IAsyncLifetime
         Assert.Equal(Enumerable.Range(1, 20_000), (await answers).Select(answer => answer.Xid));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_client_is_not_given_a_session_that_began_at_another_server()
     {
         using Socket first = LiveCluster.DeadPort(out _), second = LiveCluster.DeadPort(out _),

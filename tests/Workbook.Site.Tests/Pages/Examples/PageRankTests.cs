@@ -4,6 +4,7 @@ using Xunit;
 namespace Workbook.Site.Tests.Pages.Examples;
 
 /// <summary>The web of eight pages, on the rendered site that WORKBOOK_SITE names.</summary>
+[Slow]
 public sealed class PageRankTests(SiteInBrowser site)
 {
     private const float Patience = 120_000;

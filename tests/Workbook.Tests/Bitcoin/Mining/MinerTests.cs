@@ -35,7 +35,7 @@ public sealed class MinerTests
             MiningHeaders.FirstBlock, new MiningOptions { Range = new(Nonce - 400_000, Nonce + 400_000L) }).Nonce);
     }
 
-    [Fact]
+    [Fact, Slow]
     public void The_smallest_nonce_wins_on_any_number_of_cores()
     {
         // Several nonces of the range meet the target; the one that is wanted stands in its eighth

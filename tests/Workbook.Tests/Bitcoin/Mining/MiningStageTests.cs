@@ -61,7 +61,7 @@ public sealed class MiningStageTests
             ["eve pays shop", "eve pays eve"], blocks.Where(block => block.IsRinged).Select(block => block.Contents));
     }
 
-    [Fact]
+    [Fact, Slow]
     public void The_share_of_the_power_decides_most_races()
     {
         Assert.InRange(Wins(power: 2), 0, 3);

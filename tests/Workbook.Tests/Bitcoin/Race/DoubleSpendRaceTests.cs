@@ -92,7 +92,7 @@ public sealed class DoubleSpendRaceTests
     public void Rosenfelds_table_for_a_tenth_of_the_hashing(int z, double printed) =>
         Assert.Equal(printed, DoubleSpendRace.ExactSuccess(0.1, z), 5.1e-6);
 
-    [Theory]
+    [Theory, Slow]
     [InlineData(0.1, 1, 1)]
     [InlineData(0.1, 2, 2)]
     [InlineData(0.2, 3, 3)]

@@ -55,7 +55,7 @@ public sealed class HistoryFuzzTests
         }
     }
 
-    [Fact]
+    [Fact, Slow]
     public void A_text_with_one_letter_changed_is_read_or_refused()
     {
         const string letters = "|- \t\n\0\"\\{}[]()#:;,_0W?=>\uFEFF\ud800é";

@@ -32,7 +32,7 @@ public sealed class DrainTests
         Assert.Equal("unknown: A drain can be judged only where no two elements that come out are equal.", $"{found}");
     }
 
-    [Fact]
+    [Fact, Slow]
     public void The_checker_finds_an_order_exactly_where_there_is_one()
     {
         var verdicts = new int[2];

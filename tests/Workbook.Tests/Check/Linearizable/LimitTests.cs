@@ -63,7 +63,7 @@ public sealed class LimitTests
             steps < 10_000 || decided == 100, $"With {steps} steps {decided} of 100 small histories were decided.");
     }
 
-    [Theory]
+    [Theory, Slow]
     [InlineData("register", "write", "read")]
     [InlineData("kv", "put", "get")]
     public void Forty_concurrent_writes_that_nobody_sees_need_few_steps(string model, string write, string read)
@@ -78,7 +78,7 @@ public sealed class LimitTests
             .IsLinearizable(Model.Named(model), limits).Verdict;
     }
 
-    [Fact]
+    [Fact, Slow]
     public void A_million_operations_are_decided()
     {
         // One client after the other: long, and nothing to try. By default a tenth;

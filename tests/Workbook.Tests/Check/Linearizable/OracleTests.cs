@@ -6,6 +6,7 @@ namespace Workbook.Tests.Check.Linearizable;
 /// <summary>
 /// The checker and the definition agree on thousands of small histories of every model.
 /// </summary>
+[Slow]
 public sealed class OracleTests
 {
     private static readonly Dictionary<

@@ -26,7 +26,7 @@ public sealed class UnansweredTests
 
     public static TheoryData<string> Names => [.. Objects.Keys];
 
-    [Theory]
+    [Theory, Slow]
     [MemberData(nameof(Names))]
     public void Two_thousand_changes_that_are_mostly_unanswered_are_judged(string name)
     {

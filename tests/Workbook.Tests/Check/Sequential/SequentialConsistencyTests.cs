@@ -96,7 +96,7 @@ public sealed class SequentialConsistencyTests(ITestOutputHelper output)
         Assert.Equal(4_000, verdict.Order.Count);
     }
 
-    [Theory]
+    [Theory, Slow]
     [InlineData("write read read")]
     [InlineData("write read cas")]
     [InlineData("append append get get put")]

@@ -5,7 +5,7 @@ namespace Workbook.Tests.Check.Serializable;
 /// <summary>The checker and the definition agree on thousands of small histories.</summary>
 public sealed class SerialOrderTests
 {
-    [Theory]
+    [Theory, Slow]
     [InlineData(true, false)]
     [InlineData(false, true)]
     [InlineData(true, true)]

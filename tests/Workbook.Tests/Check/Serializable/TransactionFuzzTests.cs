@@ -6,6 +6,7 @@ namespace Workbook.Tests.Check.Serializable;
 /// Texts with one letter changed: each is refused with its line, or read and judged; only a value
 /// written twice is refused after that.
 /// </summary>
+[Slow]
 public sealed class TransactionFuzzTests
 {
     private static readonly string[] Valid =

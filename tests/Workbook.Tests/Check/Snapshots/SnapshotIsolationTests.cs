@@ -74,7 +74,7 @@ public sealed class SnapshotIsolationTests
         Verdict.Unknown,
         Parse("T1: w x 1|T2: w x 2, w y 2|T3: r x 1, r y 2").IsSnapshotIsolated(new() { Steps = 1 }).Verdict);
 
-    [Theory]
+    [Theory, Slow]
     [InlineData("x", 0)]
     [InlineData("x", 0.3)]
     [InlineData("list", 0)]

@@ -7,7 +7,7 @@ namespace Workbook.Tests.Check.Snapshots;
 /// <summary>The checker and the definition agree on thousands of small histories.</summary>
 public sealed class SnapshotOrderTests(ITestOutputHelper output)
 {
-    [Theory]
+    [Theory, Slow]
     [InlineData("x y z", false)]
     [InlineData("x y", true)]
     [InlineData("list1 list2 list3", false)]
@@ -40,7 +40,7 @@ public sealed class SnapshotOrderTests(ITestOutputHelper output)
     }
 
     /// <summary>Here no read shows the order of two writes, so the search must find it.</summary>
-    [Fact]
+    [Fact, Slow]
     public void Reads_of_random_writers_are_judged_as_by_the_definition()
     {
         var found = Compare(Seeds.Count(2_000), seed => BlindWrites.Draw(new Rng(seed), 5 + (int)(seed % 3)));

@@ -53,7 +53,7 @@ public sealed class EvidenceTests
         Assert.Contains("no node primary", Assert.Throws<TrialException>(() => trial.JudgeLinearizable()).Message);
     }
 
-    [Theory]
+    [Theory, Slow]
     [InlineData("slow client", "")]
     [InlineData("crash", "")]
     [InlineData("cut", "No bytes waited at a proxy while s → other was cut.")]

@@ -49,7 +49,7 @@ public sealed class LeftoverTests
     }
 
     /// <summary>The test starts itself again, as the process to be killed.</summary>
-    [Theory]
+    [Theory, Slow]
     [InlineData("alone")]
     [InlineData("with its descendants")]
     [InlineData("with all that have its environment")]

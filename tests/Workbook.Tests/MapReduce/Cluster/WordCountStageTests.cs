@@ -109,7 +109,7 @@ public sealed class WordCountStageTests
         Assert.Equal(counts == "", stage.Introduction.Contains("no words", StringComparison.Ordinal));
     }
 
-    [Theory]
+    [Theory, Slow]
     [InlineData("ship ", 150)]
     [InlineData("o", 1)]
     [InlineData("a𠮷", 150)]

@@ -44,7 +44,7 @@ public sealed class PageRankAppTests
             ranks.Collect().OrderBy(page => page.Value));
     }
 
-    [Theory]
+    [Theory, Slow]
     [MemberData(nameof(AllRules))]
     public void Ranks_are_those_of_a_plain_loop_whatever_the_rules(PageRankRules rules, bool eachIteration)
     {

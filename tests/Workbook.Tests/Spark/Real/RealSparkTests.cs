@@ -18,7 +18,7 @@ public sealed class RealSparkTests
 
     private readonly Rdd<(int From, int To)> _largeGraph = Rmat.Edges(new SparkContext(), 1 << 16, 500_000, seed: 7);
 
-    [Fact]
+    [Fact, Slow]
     public void The_recorded_ranks_of_lecture_15_are_still_ours()
     {
         var recording = JsonNode.Parse(Repository.Text("data/recordings/15-spark.json"))!;

@@ -5,7 +5,7 @@ namespace Workbook.Tests.Spark.Scheduling;
 /// <summary>Lineages as long as a program that never looks back makes them.</summary>
 public sealed class LongLoopTests
 {
-    [Theory]
+    [Theory, Slow]
     [InlineData(false)]
     [InlineData(true)]
     public void A_loop_of_two_thousand_shuffles_is_planned_and_run(bool isCached)
