@@ -89,7 +89,7 @@ public sealed record RenderProgress(string Name, int Done, int Count, string? No
 /// <summary>The result of one notebook.</summary>
 /// <param name="Name">Its file name without extension.</param>
 /// <param name="Cells">The number of its code cells.</param>
-/// <param name="FromCache">Whether its code and data were unchanged, so that it was not run.</param>
+/// <param name="FromCache">Whether its code and data were unchanged, so it was not run.</param>
 /// <param name="Elapsed">Real time its cells took, when they were run.</param>
 /// <param name="Failures">One sentence per failure, with file and cell.</param>
 public sealed record NotebookResult(

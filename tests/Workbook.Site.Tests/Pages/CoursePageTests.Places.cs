@@ -49,7 +49,7 @@ public sealed partial class CoursePageTests
         _repository.Add(
             "01-one",
             (Text("# Changed"), null),
-            (Code("shows", "1"), Ran("shows", Shown((CourseFact.Rules, RulesJson.Replace("Raft &", "Paxos &"))))));
+            (Code("shows", "2"), Ran("shows", Shown((CourseFact.Rules, RulesJson.Replace("Raft &", "Paxos &"))))));
 
         await _repository.RenderAsync(options => options with { Only = ["02-two"] });
         Assert.Contains("Raft &amp; Co", _repository.ReadSite("rules.html"));
