@@ -38,6 +38,8 @@ public sealed class AccumulatorTests
         Assert.Equal(10, seen.Value);
         _ = numbers.Take(10);
         Assert.Equal(10, seen.Value);
+        _ = (numbers.Take(50), numbers.First());
+        Assert.Equal(50, seen.Value);
         _ = numbers.Count();
         Assert.Equal(30_000, seen.Value);
         _ = numbers.Take(10);
@@ -60,6 +62,28 @@ public sealed class AccumulatorTests
             {
                 seen.Add(1);
                 yield return number;
+            }
+        }
+    }
+
+    [Fact]
+    public void The_cleanup_of_a_sequence_that_was_read_in_part_counts_for_its_own_dataset()
+    {
+        var spark = SparkInputs.Context();
+        var closed = spark.Accumulator(0);
+        var numbers = spark.Generate(1, One).FlatMap(One);
+        _ = (numbers.First(), numbers.First(), numbers.Count());
+        Assert.Equal(2, closed.Value);
+
+        IEnumerable<int> One(int number)
+        {
+            try
+            {
+                yield return number;
+            }
+            finally
+            {
+                closed.Add(1);
             }
         }
     }

@@ -20,8 +20,8 @@ public abstract class Accumulator
 /// </summary>
 /// <remarks>
 /// A function's additions count once per partition, even if the partition is computed again after a
-/// failure or an eviction. If an action reads only part of a partition (<c>Take</c>), that part
-/// counts until the whole is read. The sum is taken in the order of datasets and partitions, so it
+/// failure or an eviction. If an action reads only part of a partition (<c>Take</c>), the longest
+/// part that was read counts. The sum is taken in the order of datasets and partitions, so it
 /// is the same bit for bit with any number of threads. Today's Spark promises this for actions
 /// only.
 /// </remarks>
@@ -30,7 +30,7 @@ public sealed class Accumulator<T> : Accumulator
     private readonly Lock _lock = new();
     private readonly Func<T, T, T> _add;
     private readonly bool _countsOnce;
-    private readonly SortedDictionary<(Work, int, int), (T Sum, bool IsWhole)> _counted = [];
+    private readonly SortedDictionary<(Work, int, int), (T Sum, long Extent)> _counted = [];
     private T _start;
 
     internal Accumulator(T zero, Func<T, T, T> add, bool countsOnce) =>
@@ -58,7 +58,7 @@ public sealed class Accumulator<T> : Accumulator
         {
             var told = task.Told<Sum>(this);
             if (told is null) task.Tell(this, new Sum(amount));
-            else told.Value = _add(told.Value, amount);
+            else (told.Value, told.Additions) = (_add(told.Value, amount), told.Additions + 1);
             return;
         }
 
@@ -67,17 +67,19 @@ public sealed class Accumulator<T> : Accumulator
 
     internal override void Commit(Site site, object told, bool isWhole)
     {
-        var sum = ((Sum)told).Value;
+        var (sum, extent) = (((Sum)told).Value, isWhole ? long.MaxValue : ((Sum)told).Additions);
         lock (_lock)
         {
-            if (!_counted.TryGetValue(site.Key, out var known)) _counted[site.Key] = (sum, isWhole);
-            else if (!_countsOnce) _counted[site.Key] = (_add(known.Sum, sum), isWhole);
-            else if (isWhole && !known.IsWhole) _counted[site.Key] = (sum, true);
+            if (!_counted.TryGetValue(site.Key, out var known)) _counted[site.Key] = (sum, extent);
+            else if (!_countsOnce) _counted[site.Key] = (_add(known.Sum, sum), extent);
+            else if (extent > known.Extent) _counted[site.Key] = (sum, extent);
         }
     }
 
     private sealed class Sum(T value)
     {
         public T Value { get; set; } = value;
+
+        public long Additions { get; set; } = 1;
     }
 }

@@ -30,10 +30,7 @@ public abstract partial class Rdd<T>
             {
                 foreach (var result in map(record) ?? throw Site.NoSequence())
                 {
-                    yield return result;
-
-                    // The sequence may be lazy, and then more of the function runs now.
-                    site.Begin();
+                    using (site.Yielding()) yield return result;
                 }
             }
         }

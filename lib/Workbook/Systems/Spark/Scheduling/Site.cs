@@ -77,17 +77,23 @@ internal sealed class Site(Work work, int number, string operation, Rdd rdd, int
     }
 
     /// <summary>
-    /// Hands on the records of a source. Later operations run after each record, so this site
-    /// begins again before the next one.
+    /// Surrounds a <c>yield</c>, during which later operations run. After it, more of a lazy
+    /// function runs: its next step, or its <c>finally</c> blocks if the reader stops early.
     /// </summary>
+    public Resumption Yielding()
+    {
+        task.Cancel.ThrowIfCancellationRequested();
+        return new(task, this);
+    }
+
+    /// <summary>Hands on the records of a source.</summary>
     public IEnumerable<T> Produce<T>(Func<IEnumerable<T>> source)
     {
         Begin();
         foreach (var record in source() ?? throw NoSequence())
         {
             Records++;
-            yield return record;
-            Begin();
+            using (Yielding()) yield return record;
         }
 
         End();
@@ -155,5 +161,10 @@ internal sealed class Site(Work work, int number, string operation, Rdd rdd, int
         }
 
         return text.Length > 80 ? $"'{text[..80]}…'" : $"'{text}'";
+    }
+
+    internal readonly struct Resumption(TaskContext task, Site site) : IDisposable
+    {
+        public void Dispose() => task.Running = site;
     }
 }
