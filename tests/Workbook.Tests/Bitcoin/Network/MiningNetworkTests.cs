@@ -49,11 +49,20 @@ public sealed class MiningNetworkTests
     }
 
     [Fact]
+    public void Mining_goes_on_when_an_outage_ends()
+    {
+        var run = (Usual with { Power = time => time.TotalDays is > 1 and < 2 ? 1e-6 : 1 }).Run(1_000);
+
+        Assert.Equal(1, (run.Times[^1] - Usual.Run(1_000).Times[^1]).TotalDays, 0.02);
+    }
+
+    [Fact]
     public void Invalid_settings_are_refused()
     {
         Assert.Throws<ArgumentOutOfRangeException>(() => Usual.Run(0));
         Assert.Throws<ArgumentOutOfRangeException>(() => (Usual with { Delay = -Usual.Delay }).Run(1));
         Assert.Throws<ArgumentOutOfRangeException>(() => (Usual with { Interval = Usual.Delay }).Run(1));
         Assert.Throws<ArgumentOutOfRangeException>(() => (Usual with { Power = _ => 0 }).Run(1));
+        Assert.Throws<ArgumentOutOfRangeException>(() => (Usual with { Power = _ => 1e11 }).Run(1));
     }
 }

@@ -11,6 +11,9 @@ public sealed record MiningNetwork
 {
     private const int RetargetInterval = 2016;
 
+    /// <summary>The most intervals per block, and the most stale blocks per height.</summary>
+    private const int Extreme = 100_000;
+
     /// <summary>The time until the other miners have a new block.</summary>
     public TimeSpan Delay { get; init; } = TimeSpan.FromSeconds(1.25);
 
@@ -22,24 +25,26 @@ public sealed record MiningNetwork
 
     /// <summary>Mines until the chain has this many blocks.</summary>
     /// <exception cref="ArgumentOutOfRangeException">
-    /// The number or a power is not above 0, or the delay is negative or not below the interval.
+    /// The number is not above 0, the delay is negative or not below the interval, or the power is
+    /// negative or far from what the difficulty suits.
     /// </exception>
     public MiningHistory Run(int blocks, ulong seed = 1)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(blocks);
         ArgumentOutOfRangeException.ThrowIfLessThan(Delay, TimeSpan.Zero);
-        ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(Delay, Interval);
+        if (Delay >= Interval)
+            throw OutOfRange(nameof(Interval), "A chain can't grow faster than blocks travel: raise the Interval.");
         var random = new Rng(seed);
         List<TimeSpan> chain = [TimeSpan.Zero];
         var (now, stale) = (TimeSpan.Zero, 0);
 
-        // The difficulty is the mean time in which a power of 1 finds a block.
-        var difficulty = Interval - Delay;
+        // The difficulty is the mean number of seconds in which a power of 1 finds a block.
+        var difficulty = (Interval - Delay).TotalSeconds;
         while (chain.Count <= blocks)
         {
-            var power = Power(now);
-            ArgumentOutOfRangeException.ThrowIfNegativeOrZero(power);
-            now += difficulty / power * random.NextExponential(1);
+            if (Power(now) * Delay.TotalSeconds > Extreme * difficulty)
+                throw OutOfRange(nameof(Power), "Nearly all blocks are stale: let the Power grow more slowly.");
+            now = WhenDone(difficulty * random.NextExponential(1), now);
             if (now < chain[^1] + Delay)
             {
                 // This miner has not heard of the newest block, and has built on its parent.
@@ -55,4 +60,20 @@ public sealed record MiningNetwork
 
         return new MiningHistory(this, chain, stale);
     }
+
+    /// <summary>The power may change during the work, so it is read once per interval.</summary>
+    private TimeSpan WhenDone(double work, TimeSpan now)
+    {
+        for (var step = 0; step < Extreme; step++, now += Interval)
+        {
+            var power = Power(now);
+            ArgumentOutOfRangeException.ThrowIfNegative(power);
+            if (work < power * Interval.TotalSeconds) return now + TimeSpan.FromSeconds(work / power);
+            work -= power * Interval.TotalSeconds;
+        }
+
+        throw OutOfRange(nameof(Power), $"No block is found in {Extreme:N0} intervals: give the miners more Power.");
+    }
+
+    private static ArgumentOutOfRangeException OutOfRange(string setting, string sentence) => new(setting, sentence);
 }
