@@ -23,6 +23,12 @@ public sealed class ScriptTests
         Assert.Equal(error, Check(Input, Parse(script), ScriptRules.Consensus).Error);
     }
 
+    [Theory]
+    [InlineData("764c")]
+    [InlineData("7605aa")]
+    public void A_push_that_lacks_its_bytes_is_not_shown_as_a_number(string hex) =>
+        Assert.Equal("OP_DUP [cut off]", new Script(Convert.FromHexString(hex)).ToString());
+
     [Fact]
     public void Anybody_could_spend_a_Taproot_coin_before_the_rule()
     {
