@@ -24,8 +24,7 @@ internal sealed partial class NotebookKeys(string root)
     private static readonly string[] Outputs = ["bin", "obj", "site", "node_modules", "TestResults"];
 
     /// <summary>The parts of <c>data/</c> that count only if a cell names them.</summary>
-    private static readonly string[] OnlyForPages =
-        ["glossary", "course", "fonts", "pictures", "README.md", "NOTICES.md"];
+    private static readonly string[] OnlyForPages = ["glossary", "course", "fonts", "pictures", "NOTICES.md"];
 
     private static readonly string ProgramCode =
         $"{CodeOf(typeof(NotebookKeys).Assembly.Location) ?? typeof(NotebookKeys).Module.ModuleVersionId}";
@@ -56,7 +55,7 @@ internal sealed partial class NotebookKeys(string root)
             Environment.Version.ToString(),
             Path.GetFileName(notebook.File),
             code,
-            _hashes.GetOrAdd("", _ => HashOfFolder(Path.Combine(root, "data"), [.. Outputs, .. OnlyForPages])),
+            _hashes.GetOrAdd("", _ => HashOfFolder(Path.Combine(root, "data"), isNamed: false)),
         };
         parts.AddRange(WithLoaded([.. Named(code, folder)]).Select(path => path + " " + HashOf(path)));
         parts.AddRange(OutsideCell.AvailableServers(code));
@@ -105,12 +104,15 @@ internal sealed partial class NotebookKeys(string root)
         return literal.Contains('/', StringComparison.Ordinal) && Directory.Exists(path) && IsHere(path) ? path : null;
     }
 
+    private bool IsForPages(FileSystemInfo entry) => entry.Name == "README.md"
+        || OnlyForPages.Contains(Path.GetRelativePath(Path.Combine(root, "data"), entry.FullName));
+
     private bool IsHere(string path) =>
         (path + Path.DirectorySeparatorChar).StartsWith(root + Path.DirectorySeparatorChar, StringComparison.Ordinal);
 
     private string HashOf(string path) => _hashes.GetOrAdd(path, path =>
     {
-        if (Directory.Exists(path)) return HashOfFolder(path, Outputs);
+        if (Directory.Exists(path)) return HashOfFolder(path, isNamed: true);
         if (!File.Exists(path)) return "missing";
 
         // A library may call others that lie beside it.
@@ -121,14 +123,15 @@ internal sealed partial class NotebookKeys(string root)
             : HashOfFile(path);
     });
 
-    private string HashOfFolder(string folder, string[] except)
+    private string HashOfFolder(string folder, bool isNamed)
     {
         if (!Directory.Exists(folder)) return "missing";
         var entries = new DirectoryInfo(folder).EnumerateFileSystemInfos()
-            .Where(entry => !entry.Name.StartsWith('.') && !except.Contains(entry.Name) && entry.LinkTarget is null)
+            .Where(entry => !entry.Name.StartsWith('.') && !Outputs.Contains(entry.Name) && entry.LinkTarget is null)
+            .Where(entry => isNamed || !IsForPages(entry))
             .OrderBy(entry => entry.Name, StringComparer.Ordinal)
             .Select(entry => entry.Name + " " + (entry is DirectoryInfo
-                ? HashOfFolder(entry.FullName, except)
+                ? HashOfFolder(entry.FullName, isNamed)
                 : HashOfFile(entry.FullName)));
         return TextHash.Of(string.Join('\n', entries));
     }

@@ -41,6 +41,7 @@ public sealed class NotebookKeysTests : IDisposable
     [InlineData("data/known/answers.txt")]
     [InlineData("notebooks/more/inner.csx")]
     [InlineData("data/new.txt")]
+    [InlineData("data/known/pictures/1.txt")]
     [InlineData("lib/Raft/README.md")]
     [InlineData("lib/Raft/pictures/named.svg")]
     public void The_key_changes_with_all_that_the_notebook_depends_on(string path)
