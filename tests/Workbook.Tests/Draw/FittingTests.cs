@@ -61,11 +61,25 @@ public sealed class FittingTests
         }
     });
 
+    [Fact]
+    public void No_label_of_a_pipeline_lies_in_a_row_of_boxes()
+    {
+        var parts = Drawings(Pipeline())[^1].Descendants().ToList();
+        var labels = parts.FindAll(part => part is { Name.LocalName: "text", Value: "x" });
+        Assert.Equal(8, labels.Count);
+        Assert.Empty(
+            from label in labels
+            from box in parts.Where(part => (string?)part.Attribute("class") == "wb-bx-box")
+            let below = (double)label.Attribute("y")! - (double)box.Attribute("y")!
+            where below > 0 && below < (double)box.Attribute("height")!
+            select label);
+    }
+
     /// <summary>Three rows of four boxes, with an arrow from the first to every other.</summary>
     private static BoxDiagram Pipeline() => new(
         Title,
         Enumerable.Range(0, 12).Select(at => new DiagramBox($"step {at}", at % 4, at / 4) { Group = $"row {at / 4}" }),
-        Enumerable.Range(1, 11).Select(at => new DiagramLink("step 0", $"step {at}")))
+        Enumerable.Range(1, 11).Select(at => new DiagramLink("step 0", $"step {at}") { Label = at < 4 ? "" : "x" }))
     {
         Layout = BoxLayout.Pipeline,
     };

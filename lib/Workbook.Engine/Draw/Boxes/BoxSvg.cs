@@ -139,7 +139,8 @@ internal sealed class BoxSvg
     }
 
     /// <summary>
-    /// A label is above a level arrow, and on a steep one. A pair has one on each side.
+    /// A label is above a level arrow, and on a steep one. A pair has one on each side. A bent
+    /// arrow has it in the gap below its first row, where no box can be.
     /// </summary>
     private IEnumerable<XElement> Label(DiagramLink link)
     {
@@ -148,10 +149,10 @@ internal sealed class BoxSvg
         var (middle, lines) = (start.Towards(end, 0.5), link.Label.Split('\n'));
         var (across, down) = (Wide(lines) / 2 + 4, lines.Length * Line / 2 + 3);
         var at = link.From == link.To ? new(end.X + across, end.Y - down)
+            : route.Length > 2 && !IsLevel(link) ? new(route[2].X, Centre(_boxes[link.From]).Y + _step.Y / 2)
             : Math.Abs(end.Y - start.Y) < Line
                 ? new(middle.X, middle.Y + (IsPair(link) && end.X < start.X ? down : -down))
             : IsPair(link) ? new(middle.X + Math.Sign(end.Y - start.Y) * across, middle.Y)
-            : route.Length > 2 ? new(middle.X + across, middle.Y)
             : middle;
         return Texts("wb-bx-label", at with { X = Math.Max(across, Math.Min(at.X, Width - across)) }, lines);
     }
