@@ -22,6 +22,24 @@ public sealed partial class RunningCellsTests
             StringComparison.Ordinal);
 
     [Fact]
+    public async Task A_failed_row_opens_its_replay_before_the_other_tests_have_ended()
+    {
+        await using var open = await OpenWorkbenchAsync(
+            StudentsRaft.Replace(Conflict, "index <= Last", StringComparison.Ordinal));
+        await open.Page.EvaluateAsync("""
+            new MutationObserver((_, observer) => {
+              const stop = document.querySelector(".interim [data-repeat] .tt-runs button");
+              if (stop) { observer.disconnect(); stop.click(); }
+            }).observe(document.body, { childList: true, subtree: true });
+            """);
+
+        await ChoosePartAsync(open.Page, "2B", "Lab2.B.Run(servers => new MyRaft(servers), seeds: 1)");
+        await open.Page.Keyboard.PressAsync("Control+Enter");
+
+        await Expect(open.Page.Locator(".workbench .tt-row .rp-log").Last).ToBeVisibleAsync(Appears);
+    }
+
+    [Fact]
     public async Task A_student_finds_a_bug_from_its_failed_row_and_then_passes_the_part()
     {
         await using var open = await OpenWorkbenchAsync(
