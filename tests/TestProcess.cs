@@ -1,4 +1,5 @@
 using Xunit.MicrosoftTestingPlatform;
+using Xunit.Runner.InProc.SystemConsole;
 using Xunit.v3;
 
 namespace Workbook;
@@ -11,6 +12,9 @@ internal static class TestProcess
         // Simulations occupy pool threads for seconds, and a busy machine's pool grows slowly.
         // Without spare threads, the timers and sockets of other tests would wait that long.
         ThreadPool.SetMinThreads(4 * Environment.ProcessorCount, 1);
+        // As in xUnit's own entry point, a program that is started directly takes xUnit's options.
+        if (!arguments.Any(option => option is "--server" or "--internal-msbuild-node"))
+            return ConsoleRunner.Run(arguments);
         if (IsQuickSuite(arguments, Environment.GetEnvironmentVariable))
             arguments = [.. arguments, "--filter-not-trait", "Category=Slow"];
         return TestPlatformTestFramework.RunAsync(arguments, SelfRegisteredExtensions.AddSelfRegisteredExtensions);
