@@ -31,6 +31,10 @@ jobs:
           dotnet-version: 10.0.x
       - uses: actions/configure-pages@v5
         id: pages
+      # Only this site has the API reference, so only here can the guide link straight to it.
+      - run: sed -i "s|(#build-the-api-reference)|($ADDRESS/api/)|" data/guides/own-protocol.md
+        env:
+          ADDRESS: ${{ steps.pages.outputs.base_url }}
       # A failed cell or link ends the job, so the old site stays.
       - run: dotnet run -v m --project lib/Workbook.Cli -c Release -- render --url "$ADDRESS"
         env:
