@@ -233,7 +233,7 @@ public sealed class SundrServer(SundrDesign design, SundrRules rules) : Process
 }
 
 /// <summary>
-/// Stores blocks by their hashes (§5.2). It does not decide which block is the newest.
+/// Stores blocks by their hashes (§6.1). It does not decide which block is the newest.
 /// </summary>
 public sealed class BlockStore : Process
 {
