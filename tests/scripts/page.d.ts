@@ -8,6 +8,7 @@ interface Window {
     remember(key: string): void;
     load(key: string): string | undefined;
     save(key: string, text: string | null): void;
+    watchSaved(listener: () => void): void;
     codeField?(options: object): any;
     choiceFor(question: { id: string, version: string }): string[] | undefined;
     noteAnswer(question: { id: string, version: string }, choice: string[], isRight: boolean): void;

@@ -212,6 +212,25 @@ public sealed partial class RunningCellsTests
     }
 
     [Fact]
+    public async Task Edited_lines_and_programs_from_a_file_or_another_tab_appear_at_once()
+    {
+        await using var open = await OpenAsync("09-zookeeper.html");
+
+        await open.Page.EvaluateAsync("""
+            () => {
+              const system = document.querySelector('.oc-system');
+              const form = { system: system.value, rules: [], programs: ['put x 7'] };
+              savedCode.put([
+                [progress.page, document.querySelector('.cl-excerpt').dataset.key, '// mine'],
+                [progress.page, `programs in ${system.closest('.cell').id}`, JSON.stringify(form)]]);
+            }
+            """);
+
+        await Expect(open.Page.Locator(".cl-excerpt .cm-content")).ToContainTextAsync("// mine", Soon);
+        await Expect(open.Page.Locator(".oc-program textarea").First).ToHaveValueAsync("put x 7");
+    }
+
+    [Fact]
     public async Task Much_work_brings_a_reminder_and_the_saved_notebook_brings_the_code_back()
     {
         await using var open = await OpenLabAsync();

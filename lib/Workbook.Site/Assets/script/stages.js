@@ -18,6 +18,7 @@ import { runner } from "./runner.js";
     notePlace: (stage, place) => progress.update(state => { progress.lecture(state, page).places[stage] = { place, at: Date.now() }; }),
     load: key => savedCode.read()[progress.page]?.[key],
     save: (key, text) => savedCode.putSoon(progress.page, key, text),
+    watchSaved: listener => addEventListener("workbook:code", listener),
     noteFailure: rule => progress.update(state => { if (!state.failures.includes(rule)) state.failures.push(rule); }),
     watch: listener => addEventListener("workbook:progress", listener),
     ...runner.isPossible && {

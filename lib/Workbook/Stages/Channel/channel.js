@@ -10,6 +10,7 @@
 //   linkWithCode(output, hash)  gives a link that also holds the reader's code. Only the site has it.
 //   remember(key), remembers(key), watch(listener) keep what the reader has achieved.
 //   save(key, text), load(key)  keep what the reader has written; null forgets it. Only the site has them.
+//   watchSaved(listener)        tells when another tab or a file changes that. Only the site has it.
 //   noteAnswer(question, choice, isRight), choiceFor(question)  keep the reader's choice, a list of
 //                               texts, for a question { id, version }. Only the site has them.
 //   notePlace(stage, place), placeIn(stage)  keep the reader's step in a scenario. Only the site has them.

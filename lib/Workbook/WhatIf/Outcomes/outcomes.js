@@ -83,17 +83,25 @@ class OutcomeSheet {
       this.state = ticked ? "checked" : "guessing";
       this.draw();
     });
-    const own = this.channel.load?.(this.formKey);
+    this.channel.watchSaved?.(() => this.recall());
+    this.recall();
+  }
+
+  recall() {
+    const own = this.channel.load?.(this.formKey) ?? null;
     // A cell that the reader has just run asks its own question.
-    if (!own || this.root.closest("[data-ran]")) return;
+    if (own === this.ownText || !this.root.isConnected || this.root.closest("[data-ran]")) return;
     try {
-      this.form = JSON.parse(own);
-      if (this.shownBoxes.length > 0) return this.edit();
+      this.form = JSON.parse(own) ?? this.published.form;
+      if (this.shownBoxes.length > 0) return this.showEdit();
     } catch {
       // A file was damaged, or the system has another name by now.
     }
     this.form = this.published.form;
+    this.showEdit();
   }
+
+  get ownText() { return this.isPublished ? null : JSON.stringify(this.form); }
 
   get asked() { return { id: this.root.dataset.question, version: this.root.dataset.version }; }
 
@@ -177,7 +185,11 @@ class OutcomeSheet {
   }
 
   edit() {
-    this.channel.save?.(this.formKey, this.isPublished ? null : JSON.stringify(this.form));
+    this.channel.save?.(this.formKey, this.ownText);
+    this.showEdit();
+  }
+
+  showEdit() {
     if (this.state !== "edited" && this.question === this.answer.question) return this.draw();
     this.stop();
     this.state = this.question === this.answer.question ? "guessing" : "edited";

@@ -14,10 +14,18 @@ export class OwnEdit {
     this.title = excerpt.querySelector(".cl-title").textContent;
     this.opener = button("Edit these lines", () => { this.open(this.original); this.field.focus(); });
     excerpt.querySelector(".cl-head").append(this.opener);
-    const kept = channel.load(this.key);
-    if (!kept) return;
+    channel.watchSaved(() => this.recall(excerpt));
+    this.recall(excerpt);
+  }
+
+  // Shows the stored edit. It saves nothing, because another tab may have a newer text by then.
+  recall(excerpt) {
+    const kept = this.channel.load(this.key) ?? this.original;
+    if (kept === (this.field?.text() ?? this.original)) return;
     excerpt.closest("details").open = true;
-    this.open(kept);
+    if (!this.field) return this.open(kept);
+    this.field.write(kept);
+    this.showChange();
   }
 
   open(text) {
@@ -36,13 +44,18 @@ export class OwnEdit {
       this.field.box,
       tag("div", { class: "cl-actions" }, this.main, this.restorer, this.meter, this.status, this.count), this.result);
     this.opener.remove();
-    this.change();
+    this.showChange();
   }
 
   change() {
-    const text = this.field.text(), isChanged = text !== this.original;
+    const text = this.field.text();
+    this.channel.save(this.key, text === this.original ? null : text);
+    this.showChange();
+  }
+
+  showChange() {
+    const isChanged = this.field.text() !== this.original;
     this.field.mark("wrong", []);
-    this.channel.save(this.key, isChanged ? text : null);
     setText(this.restorer, isChanged ? "Restore the original" : "Bring my edit back");
     this.restorer.hidden = !isChanged && !this.putAside;
     this.judging?.forget();
