@@ -155,6 +155,17 @@ public sealed class ProgressBrowserTests(SiteInBrowser site)
     }
 
     [Fact]
+    public async Task A_section_that_no_address_can_name_is_left_out_of_a_file()
+    {
+        await using var open = await site.OpenAsync(Study);
+
+        Assert.True(await open.Page.EvaluateAsync<bool>("""
+            progress.fromFile({ kind: 'workbook progress', version: 1, last: { lecture: 'a', section: '\ud800' } })
+              .last.section === null
+            """));
+    }
+
+    [Fact]
     public async Task Progress_follows_a_lecture_that_was_renamed()
     {
         await using var open = await site.OpenAsync(Study);

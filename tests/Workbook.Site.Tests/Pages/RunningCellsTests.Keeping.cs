@@ -219,7 +219,7 @@ public sealed partial class RunningCellsTests
         await open.Page.EvaluateAsync("""
             () => {
               const system = document.querySelector('.oc-system');
-              const form = { system: system.value, rules: [], programs: ['put x 7'] };
+              const form = { system: system.value, rules: ['no', 'such', 'rule'], programs: ['put x 7'] };
               savedCode.put([
                 [progress.page, document.querySelector('.cl-excerpt').dataset.key, '// mine'],
                 [progress.page, `programs in ${system.closest('.cell').id}`, JSON.stringify(form)]]);
@@ -228,6 +228,7 @@ public sealed partial class RunningCellsTests
 
         await Expect(open.Page.Locator(".cl-excerpt .cm-content")).ToContainTextAsync("// mine", Soon);
         await Expect(open.Page.Locator(".oc-program textarea").First).ToHaveValueAsync("put x 7");
+        await Expect(open.Page.Locator(".oc-rule")).ToHaveCountAsync(1);
     }
 
     [Fact]

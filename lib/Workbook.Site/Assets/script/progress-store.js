@@ -9,7 +9,8 @@ import { isRecord, recordsIn, storedRecord } from "./stored-record.js";
 export const progress = (function progressStore() {
   const store = storedRecord("workbook.progress.v1", clean), { read, update } = store;
   const longestText = 20_000;
-  const isName = value => typeof value === "string" && value.length > 0 && value.length <= 200;
+  // Half of a surrogate pair can't be part of an address.
+  const isName = value => typeof value === "string" && value.length > 0 && value.length <= 200 && !/\p{Cs}/u.test(value);
   const isCell = value => typeof value === "string" && /^[\w-]{1,64}$/.test(value);
   const names = value => Array.isArray(value) ? [...new Set(value.filter(isName))] : [];
   const time = value => Number.isSafeInteger(value) && Math.abs(value) < 1e15 ? value : 0;

@@ -128,7 +128,7 @@ class OutcomeSheet {
   set form({ system, rules, failures, clocks, programs }) {
     this.system.value = system;
     this.offerOptions();
-    this.offerRules(rules);
+    this.offerRules([...new Set(rules)].filter(rule => this.systems[system].rules.some(([name]) => name === rule)));
     this.failures.checked = failures;
     this.clocks.checked = clocks;
     this.boxes.forEach((box, place) => {
