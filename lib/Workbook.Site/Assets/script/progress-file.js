@@ -90,7 +90,10 @@ import { progress } from "./progress-store.js";
       saidIfKept(words);
       find(".take").focus();
     };
-    find(".clash p").textContent = `The file has different code for ${clashes.length === 1 ? "a cell" : `${clashes.length} cells`} that you have changed in ${pages}. Whichever you choose, the other stays under “Earlier versions”.`;
+    // "Change one line" and the programs of clients have no such button.
+    const advice = clashes.every(([, cell]) => cell.startsWith("cell-"))
+      ? "Whichever you choose, the other stays under “Earlier versions”." : "To keep both, press “Save to a file” first.";
+    find(".clash p").textContent = `The file has different code for ${clashes.length === 1 ? "a cell" : `${clashes.length} cells`} that you have changed in ${pages}. ${advice}`;
     find(".mine").onclick = () => answer("Your code stays as it is.");
     find(".theirs").onclick = () => {
       savedCode.put(clashes);
