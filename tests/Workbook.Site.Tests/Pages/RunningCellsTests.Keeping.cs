@@ -130,6 +130,20 @@ public sealed partial class RunningCellsTests
     }
 
     [Fact]
+    public async Task A_huge_text_pushes_out_no_earlier_version()
+    {
+        await using var open = await OpenLabAsync();
+        var raft = await QuietClassAsync(open.Page);
+
+        await raft.CallAsync("""
+            (cell, mine) => [mine, 'x'.repeat(900_000)].forEach(text =>
+              codeHistory.update([[progress.page, cell.id, { versions: [{ text }], filed: text }]]))
+            """, "// mine");
+
+        Assert.Equal(["// mine"], await VersionsAsync(raft));
+    }
+
+    [Fact]
     public async Task A_full_storage_drops_old_versions_first_and_then_says_so()
     {
         await using var open = await OpenLabAsync();

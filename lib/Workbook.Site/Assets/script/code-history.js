@@ -63,8 +63,14 @@ export const codeHistory = (function codeHistory() {
   function trim(all, room) {
     const records = recordsOf(all), total = () => records.reduce((sum, record) => sum + size(record), 0);
     const largest = measure => records.reduce((best, record) => measure(record) > measure(best) ? record : best);
+    // A huge text, such as a pasted book, would otherwise push out all that came before it.
+    const huge = budget / 8, isHuge = ({ text }) => text.length > huge;
     while (total() > room) {
-      if (largest(ofVersions).versions.length > 0) thin(largest(ofVersions));
+      const crowded = records.find(record => record.versions.some(isHuge));
+      const copied = records.find(record => record.filed?.length > huge);
+      if (copied) copied.filed = null;
+      else if (crowded) crowded.versions.splice(crowded.versions.findLastIndex(isHuge), 1);
+      else if (largest(ofVersions).versions.length > 0) thin(largest(ofVersions));
       else Object.assign(largest(size), { starter: null, filed: null });
     }
     for (const cells of Object.values(all))
