@@ -144,6 +144,24 @@ public sealed partial class RunningCellsTests
     }
 
     [Fact]
+    public async Task Versions_keep_their_order_when_the_clock_is_set_back()
+    {
+        await using var open = await OpenLabAsync();
+        var raft = await QuietClassAsync(open.Page);
+
+        await raft.CallAsync("""
+            cell => {
+              for (const text of 'abc') cellText.write(cell, text);
+              let time = Date.now() - 3_600_000;
+              Date.now = () => time++;
+              cellText.write(cell, 'd');
+            }
+            """);
+
+        Assert.Equal(["c", "b", "a"], await VersionsAsync(raft));
+    }
+
+    [Fact]
     public async Task A_full_storage_drops_old_versions_first_and_then_says_so()
     {
         await using var open = await OpenLabAsync();

@@ -16,7 +16,7 @@ export const codeHistory = (function codeHistory() {
   const entries = value => typeof value === "object" && value !== null ? Object.entries(value) : [];
   const textOr = value => typeof value === "string" ? value : null;
   // A time in the future would outrank all that the reader writes from now on.
-  const timeOf = value => Number.isFinite(value?.at) ? Math.max(0, Math.min(value.at, Date.now())) : 0;
+  const timeOf = (value, now = Date.now()) => Number.isFinite(value?.at) ? Math.max(0, Math.min(value.at, now)) : 0;
   const recordsOf = all => Object.values(all).flatMap(cells => Object.values(cells));
   const fresh = () => ({ at: 0, starter: null, filed: null, versions: [] });
   const weigh = texts => texts.reduce((sum, text) => sum + (text?.length ?? 0), 0);
@@ -41,8 +41,8 @@ export const codeHistory = (function codeHistory() {
   }
 
   function addVersions(record, versions) {
-    const valid = versions.filter(version => textOr(version?.text)?.trim())
-      .map(version => ({ at: timeOf(version), text: version.text, why: textOr(version.why)?.slice(0, 60) ?? "" }));
+    const now = Date.now(), valid = versions.filter(version => textOr(version?.text)?.trim())
+      .map(version => ({ at: timeOf(version, now), text: version.text, why: textOr(version.why)?.slice(0, 60) ?? "" }));
     const all = [...valid, ...record.versions].sort((one, other) => other.at - one.at), seen = new Set();
     record.versions = all.filter(({ text }) => !seen.has(text) && seen.add(text)).slice(0, 3 * mostVersions);
     while (record.versions.length > mostVersions) thin(record);
@@ -121,7 +121,9 @@ export const codeHistory = (function codeHistory() {
     const all = load(), at = Date.now();
     for (const [page, cell, { versions = [], ...texts }] of changes) {
       const record = Object.assign(recordIn(all, page, cell), texts, { at });
-      addVersions(record, versions.map(version => ({ at, ...version })).reverse());
+      // The clock may have been set back.
+      const newest = record.versions[0]?.at ?? 0;
+      addVersions(record, versions.map(version => ({ ...version, at: Math.max(version.at ?? at, newest) })).reverse());
     }
     store(all);
   }
