@@ -52,6 +52,20 @@ public sealed partial class RunningCellsTests
     }
 
     [Fact]
+    public async Task A_files_name_becomes_a_string_and_the_rest_of_its_line_stays()
+    {
+        await using var open = await OpenAsync("01-mapreduce.html");
+        var cell = open.Page.Locator(".cell:has([data-own-file])");
+        await cell.EvaluateAsync(
+            "(cell, code) => { cellRuns.run = () => {}; cellText.write(cell, code); }", "var book = \"a;b\"; Mine();");
+
+        await cell.Locator("input[type=file]")
+            .SetInputFilesAsync(new FilePayload { Name = "a\u2028b", MimeType = "text/plain", Buffer = [65] });
+
+        await Expect(cell.Locator(".written")).ToHaveTextAsync("var book = \"a\\u2028b\"; Mine();");
+    }
+
+    [Fact]
     public async Task Each_of_the_five_plots_follows_an_edit_of_its_cell_and_needs_no_dataset()
     {
         await using var open = await OpenAsync("examples.html");

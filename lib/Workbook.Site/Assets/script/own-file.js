@@ -9,11 +9,18 @@ import { cellRuns } from "./running.js";
   const mostMegabytes = 100, opened = new Set();
   if (runner.isPossible) document.querySelectorAll(".run-bar[data-own-file]").forEach(prepare);
 
+  // C# has three more line breaks than JSON.
+  function literalOf(name) {
+    return JSON.stringify(name).replace(/[\u0085\u2028\u2029]/g, letter => "\\u" + letter.charCodeAt(0).toString(16).padStart(4, "0"));
+  }
+
   function prepare(bar) {
     const cell = bar.closest(".cell"), published = cellText.published(cell);
     const variable = /^var (\w+) = .*;/m.exec(published)?.[1];
     if (!variable) return;
-    const declaration = new RegExp(`^var ${variable} = .*;`, "m");
+    // The value ends at the first semicolon outside a string.
+    const value = /(?:"(?:\\.|[^"\\\n])*"|[^;"\n])*/.source;
+    const declaration = new RegExp(`^var ${variable} = ${value};`, "m");
     const chooser = element("input", { type: "file", hidden: "" });
     const button = element("button", { type: "button", title: "The file never leaves this browser" }, "Open your own file");
     const say = words => { writeText(bar.querySelector(".run-status"), words); };
@@ -36,7 +43,7 @@ import { cellRuns } from "./running.js";
       } catch {
         return say(`${file.name} can't be read: check that it is a file that you may open.`);
       }
-      const path = JSON.stringify(file.name), text = cellText.text(cell);
+      const path = literalOf(file.name), text = cellText.text(cell);
       opened.add(path);
       cellText.write(cell, (declaration.test(text) ? text : published).replace(declaration, () => `var ${variable} = ${path};`));
       cellRuns.run(cell);
