@@ -37,6 +37,7 @@ public sealed partial class RunningCellsTests
 
         await open.Page.ReloadAsync();
         await Expect(cell.Status).ToContainTextAsync($"no copy of \"{name}\"");
+        await Expect(cell.Status).ToContainTextAsync("for the original file");
         Assert.Empty(open.Complaints);
         Assert.Empty(open.RequestsElsewhere);
 

@@ -32,8 +32,8 @@ import { cellRuns } from "./running.js";
       chooser.value = "";
       if (file) open(file);
     });
-    cell.addEventListener("workbook:ran", remind);
-    remind();
+    cell.addEventListener("workbook:ran", () => remind(""));
+    remind("The result here is for the original file. ");
 
     async function open(file) {
       if (file.size > mostMegabytes * 1e6)
@@ -50,9 +50,9 @@ import { cellRuns } from "./running.js";
     }
 
     // A reload keeps the code, but not the file.
-    function remind() {
+    function remind(warning) {
       const path = declaration.exec(cellText.text(cell))?.[0].match(/= ("[^/*]+");$/)?.[1];
-      if (path && !opened.has(path)) say(`This page keeps no copy of ${path}: press “Open your own file”, and choose it.`);
+      if (path && !opened.has(path)) say(`${warning}This page keeps no copy of ${path}: press “Open your own file”, and choose it.`);
     }
   }
 })();
