@@ -19,6 +19,15 @@ public sealed class FaultPlanTests
             .Select(record => record.ToString());
 
     [Fact]
+    public void A_profile_whose_faults_could_hit_nothing_is_refused()
+    {
+        var often = 100.Milliseconds();
+        Assert.Throws<ArgumentException>(() => Run().Plan(new FaultProfile { CrashEvery = often }));
+        Assert.Throws<ArgumentException>(() => Run().Plan(new FaultProfile { PartitionEvery = often }, "a"));
+        Assert.NotEmpty(Run().Plan(new FaultProfile { LossEvery = often }).Faults);
+    }
+
+    [Fact]
     public void Faults_read_as_a_person_would_say_them()
     {
         PlannedFault[] faults =

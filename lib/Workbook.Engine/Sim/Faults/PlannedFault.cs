@@ -232,6 +232,16 @@ public static class FaultPlan
     }
 
     /// <summary>Draws faults for these nodes from the run's seed, and plans them.</summary>
-    public static Simulation Plan(this Simulation run, FaultProfile faults, params IReadOnlyList<NodeId> nodes) =>
-        run.Plan(faults.Draw(run.Seed, nodes));
+    /// <exception cref="ArgumentException">Some kind of fault needs more nodes.</exception>
+    public static Simulation Plan(this Simulation run, FaultProfile faults, params IReadOnlyList<NodeId> nodes)
+    {
+        var onLinks = faults.PartitionEvery ?? faults.CutEvery ?? faults.SlowLinkEvery;
+        var onNodes = faults.CrashEvery ?? faults.PauseEvery ?? faults.ClockEvery
+            ?? faults.DiskEvery ?? faults.BitFlipEvery;
+        if (onLinks is not null && nodes.Count < 2)
+            throw new ArgumentException("Name at least two nodes in Plan: faults hit only the links between them.");
+        if (onNodes is not null && nodes.Count == 0)
+            throw new ArgumentException("Name the nodes that faults may hit: run.Plan(faults, \"s1\", \"s2\").");
+        return run.Plan(faults.Draw(run.Seed, nodes));
+    }
 }
