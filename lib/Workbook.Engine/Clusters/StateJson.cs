@@ -16,7 +16,7 @@ public static class StateJson
     {
         IncludeFields = true,
         Converters = { new StoredShape.NodeNames() },
-        TypeInfoResolver = new DefaultJsonTypeInfoResolver(),
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { StoredShape.RefuseSubclasses } },
     };
 
     private static readonly ConcurrentDictionary<Type, bool> Accepted = [];

@@ -39,6 +39,20 @@ internal static class StoredShape
         foreach (var property in shape.Properties) CheckComesBack(property.PropertyType, options, seen);
     }
 
+    /// <summary>JSON writes only the declared type's part of a value.</summary>
+    internal static void RefuseSubclasses(JsonTypeInfo shape)
+    {
+        if (shape is not { Kind: JsonTypeInfoKind.Object, Type.IsSealed: false, PolymorphismOptions: null }) return;
+        shape.OnSerializing += value =>
+        {
+            if (value.GetType() == shape.Type) return;
+            var (actual, declared) = (value.GetType().Name, shape.Type.Name);
+            throw new ArgumentException(
+                $"{actual} would come back from the disk as a plain {declared}: use one record for all kinds, "
+                    + $"or put [JsonDerivedType(typeof({actual}), \"{actual}\")] on {declared}.");
+        };
+    }
+
     /// <summary>A computed property need not be stored.</summary>
     private static bool IsStored(JsonPropertyInfo property) =>
         property.AttributeProvider is not PropertyInfo declared || BackingField(declared) is not null;

@@ -91,6 +91,15 @@ public sealed class DiskTests
     }
 
     [Fact]
+    public void A_value_that_would_come_back_as_its_base_class_is_refused()
+    {
+        List<Order> log = [new Order("tea")];
+        Disk.Save("log", log);
+        log.Add(new LargeOrder("tea", 9));
+        Assert.Contains("as a plain Order", Assert.Throws<ArgumentException>(() => Disk.Save("log", log)).Message);
+    }
+
+    [Fact]
     public void A_flipped_bit_is_flipped_for_good()
     {
         Disk.Write("log", "a"u8);
@@ -117,4 +126,8 @@ public sealed class DiskTests
         _run.Crash("s1");
         Assert.Equal(("c", "c"), (Text("log"), Text("old")));
     }
+
+    private record Order(string Item);
+
+    private sealed record LargeOrder(string Item, int Count) : Order(Item);
 }
