@@ -258,8 +258,10 @@ public static partial class Explore
         var lambda = Lambda().Match(expression);
         if (!lambda.Success) return $"{expression}({string.Join(", ", arguments)})";
         var parameters = lambda.Groups["parameter"].Captures.Select(parameter => parameter.Value).ToList();
-        var anyOfThem = $@"\b({string.Join('|', parameters)})\b";
-        return Regex.Replace(lambda.Groups["body"].Value, anyOfThem, name => arguments[parameters.IndexOf(name.Value)]);
+        var body = Regex.Replace(lambda.Groups["body"].Value, $@"(?<!\.)\b{parameters[0]}(?=\.)", "((Schedule)$0)");
+        // A member, a node or a named argument may be spelled like a parameter.
+        var anyOfThem = $@"(?<![.""])\b({string.Join('|', parameters)})\b(?!:)";
+        return Regex.Replace(body, anyOfThem, name => arguments[parameters.IndexOf(name.Value)]);
     }
 
     /// <summary>

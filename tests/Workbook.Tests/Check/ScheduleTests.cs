@@ -134,6 +134,8 @@ public sealed class ScheduleTests
     [InlineData("Scenarios.Crash", "Scenarios.Crash(7, true)")]
     [InlineData("(schedule, isOn) => Scenarios.Crash(isOn, schedule)", "Scenarios.Crash(true, 7)")]
     [InlineData("(Schedule schedule, bool isOn) => isOn ? null : Crash(schedule)", "true ? null : Crash(7)")]
+    [InlineData("seed => Crash(seed: seed, new Rng(seed.Seed))", "Crash(seed: 7, new Rng(((Schedule)7).Seed))")]
+    [InlineData("s => Crash(s, \"s\", pair.s)", "Crash(7, \"s\", pair.s)")]
     [InlineData("TheScenariosOfASystemWhoseNameHasMoreLettersThanAnyOther.Crash",
         "TheScenariosOfASystemWhoseNameHasMoreLettersThanAnyOther.Crash(7, true)")]
     public void A_scenario_is_repeated_as_it_was_written(string written, string repeated) =>
