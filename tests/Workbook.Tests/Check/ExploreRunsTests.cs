@@ -62,6 +62,18 @@ public sealed class ExploreRunsTests
     }
 
     [Fact]
+    public void The_picture_of_a_run_that_was_cut_off_ends_at_its_last_event()
+    {
+        var played = ScenarioRun.Play("seed 0 until 0.004s", run =>
+        {
+            for (var number = 1; number <= 15; number++) run.Add($"s{number}", () => new Greeter("is right"));
+            Boot(run, "is right").RunFor(10.Seconds()).Judge("none arrives", "Some arrived.");
+        });
+
+        Assert.Contains(">1 ms<", played.SpaceTime().ToSvg());
+    }
+
+    [Fact]
     public void A_message_with_failing_or_endless_properties_has_a_label() =>
         Assert.StartsWith("Odd(items [], first ?, next Odd(", new Odd([]).ToString());
 
