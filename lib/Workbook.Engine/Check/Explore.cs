@@ -43,6 +43,7 @@ public static partial class Explore
     /// <param name="depth">The number of orderings that the bug may need; 1 or more.</param>
     /// <param name="slack">The longest postponement of an event; 20 ms by default.</param>
     /// <param name="expression">Leave it out: the compiler fills it in.</param>
+    /// <exception cref="ScenarioException">The scenario threw outside any process.</exception>
     public static Exploration Priorities(
         int count,
         Func<Schedule, ScenarioRun> scenario,
@@ -67,8 +68,9 @@ public static partial class Explore
     /// <param name="bounds">The allowed losses, crashes and events per run. The default is no loss,
     /// no crash, and 10,000 events.</param>
     /// <param name="runs">The limit on runs; 1 or more. If there are more orders,
-    /// <see cref="Exploration.IsComplete"/> is false.</param>
+    /// <see cref="Exploration.IsComplete"/> is false, but the verdict can still be yes.</param>
     /// <param name="expression">Leave it out: the compiler fills it in.</param>
+    /// <exception cref="ScenarioException">The scenario threw outside any process.</exception>
     public static Exploration Everything(
         Func<Schedule, ScenarioRun> scenario,
         Bounds? bounds = null,

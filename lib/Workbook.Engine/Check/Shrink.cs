@@ -8,8 +8,8 @@ public static class Shrink
 
     /// <summary>
     /// Removes planned faults, large groups first and then one by one, as long as the run still
-    /// breaks a property (delta debugging, Zeller and Hildebrandt 2002). The result is minimal:
-    /// nothing goes wrong without any one of its faults.
+    /// breaks a property (delta debugging, Zeller and Hildebrandt 2002). The result needs each of
+    /// its faults, unless the search used up its <see cref="MaxReplays"/>.
     /// </summary>
     /// <exception cref="ArgumentException">The run breaks no property.</exception>
     public static ScenarioRun Faults(ScenarioRun failing) => new Shrinking(failing, MaxReplays).Faults().Result();

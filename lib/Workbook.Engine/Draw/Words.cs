@@ -85,7 +85,7 @@ public static class Words
     /// <param name="most">The greatest length of the result, 1 or more.</param>
     public static string Cut(string text, int most) => text.Length <= most ? text : text[..(most - 1)].TrimEnd() + "…";
 
-    /// <summary>The end of a text, in at most that many characters.</summary>
+    /// <summary>The end of a text, in at most that many characters (1 or more).</summary>
     public static string Tail(string text, int most) => text.Length <= most ? text : "…" + text[^(most - 1)..];
 
     /// <summary>Breaks a text at its spaces into lines of at most that many characters.</summary>

@@ -13,7 +13,7 @@ namespace Workbook.Trials;
 /// </summary>
 /// <example><code>
 /// await using var trial = new Trial();
-/// trial.Add("shop", node => $"dotnet {shop} --urls http://127.0.0.1:{node.Port()}");
+/// trial.Add("shop", node => $"dotnet \"{shop}\" --urls http://127.0.0.1:{node.Port()}");
 /// trial.Clients(3, async client => { … });
 /// await trial.RunFor(answers: 50);
 /// trial.Crash("shop").Restart("shop");
@@ -99,7 +99,8 @@ public sealed partial class Trial : IAsyncDisposable
     /// <param name="id">The node's name: letters, digits, <c>-</c> and <c>_</c>.</param>
     /// <param name="command">The line that you would type in a terminal. It runs in the node's own
     /// folder, and must stay in the foreground.</param>
-    /// <exception cref="ArgumentException">The node was added before.</exception>
+    /// <exception cref="ArgumentException">The name is invalid, or was added before.</exception>
+    /// <exception cref="PlatformNotSupportedException">The system is not Linux.</exception>
     public TrialNode Add(NodeId id, Func<TrialNode, string> command)
     {
         var node = this[id];
@@ -112,7 +113,7 @@ public sealed partial class Trial : IAsyncDisposable
 
     /// <summary>
     /// Adds the clients c1, c2 and so on, which begin at once. A script usually loops
-    /// <c>while (client.IsRunning)</c>.
+    /// <c>while (client.IsRunning)</c>. If it throws, so does the next wait or judgment.
     /// </summary>
     public Trial Clients(int count, Func<TrialClient, Task> script)
     {
@@ -126,6 +127,7 @@ public sealed partial class Trial : IAsyncDisposable
     }
 
     /// <summary>An HTTP client that is not recorded, for example to wait for a node.</summary>
+    /// <exception cref="ArgumentException">The trial has no such node.</exception>
     public HttpClient Http(NodeId node) => Network.Http(Named(node).Address());
 
     /// <summary>Waits until a condition holds. An exception from it means: not yet.</summary>
@@ -147,6 +149,7 @@ public sealed partial class Trial : IAsyncDisposable
     /// this means the same on a busy machine.
     /// </summary>
     /// <exception cref="TimeoutException">They did not come within 60 s.</exception>
+    /// <exception cref="TrialException">A node ended by itself.</exception>
     public Task RunFor(int answers)
     {
         var before = Recorder.Answers;

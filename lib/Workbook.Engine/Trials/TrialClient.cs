@@ -47,10 +47,12 @@ public sealed class TrialClient
         or DbException { SqlState: "40001" or "40P01" or ['2', '3', ..] };
 
     /// <summary>This client's own address for a node's port. Its link can be cut alone.</summary>
+    /// <exception cref="ArgumentException">The trial has no such node.</exception>
     public TrialAddress Address(NodeId node, string port = "") =>
         _addresses.GetOrAdd((node, port), _ => _trial.Network.Open(Name, node, _trial.Named(node).Port(port)));
 
     /// <summary>An HTTP client for a node. The trial disposes of it.</summary>
+    /// <exception cref="ArgumentException">The trial has no such node.</exception>
     public HttpClient Http(NodeId node) => _trial.Network.Http(Address(node));
 
     /// <summary>
@@ -62,7 +64,8 @@ public sealed class TrialClient
 
     /// <summary>
     /// Writes a number that nobody else writes, so every read shows which write it saw. The
-    /// function must throw unless the write was acknowledged.
+    /// function must throw unless the write was acknowledged. Its exception is recorded in
+    /// <see cref="Trial.Failures"/>, and is not thrown again.
     /// </summary>
     public Task Write(string key, Func<string, Task> write)
     {
@@ -84,6 +87,7 @@ public sealed class TrialClient
     /// <param name="call">Asks the server and returns its answer.</param>
     /// <param name="expected">The value that a compare-and-set wants to find.</param>
     /// <returns>The answer; null if there was none, or the call failed.</returns>
+    /// <exception cref="TrialException">The client's last call has not ended.</exception>
     public async Task<string?> Call(
         string function, string? key, string? argument, Func<Task<string?>> call, string? expected = null)
     {

@@ -117,7 +117,9 @@ public sealed class HistoryRecorder(Func<Instant>? now = null)
         /// <summary>Records that the operation succeeded, with its result if it has one.</summary>
         public void Return(string? result = null) => _recorder.End(_number, Outcome.Ok, result);
 
-        /// <summary>Records that the operation certainly had no effect.</summary>
+        /// <summary>
+        /// Records that the operation certainly had no effect. A timeout does not prove that.
+        /// </summary>
         public void Fail() => _recorder.End(_number, Outcome.Failed, null);
 
         /// <summary>

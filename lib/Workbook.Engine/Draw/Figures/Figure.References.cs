@@ -3,9 +3,11 @@ namespace Workbook.Draw;
 public sealed partial record Figure
 {
     /// <summary>A dashed line from bottom to top, with a label at its upper end.</summary>
+    /// <exception cref="ArgumentException">A coordinate is not finite.</exception>
     public Figure VerticalLine(double x, string label = "") => Refer(new(ReferenceKind.Vertical, Placed(x), 0, label));
 
     /// <summary>A dashed line from left to right, with a label at its right end.</summary>
+    /// <exception cref="ArgumentException">A coordinate is not finite.</exception>
     public Figure HorizontalLine(double y, string label = "") =>
         Refer(new(ReferenceKind.Horizontal, 0, Placed(y), label));
 
@@ -13,6 +15,7 @@ public sealed partial record Figure
     /// Marks the point that a text discusses, with a ring and a few words. The words stand above
     /// the point, on the side that has more room.
     /// </summary>
+    /// <exception cref="ArgumentException">A coordinate is not finite.</exception>
     public Figure Note(double x, double y, string text) =>
         Refer(new(ReferenceKind.Note, Placed(x), Placed(y), Wanted(text, "a note")));
 

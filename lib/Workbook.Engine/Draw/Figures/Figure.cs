@@ -75,6 +75,7 @@ public sealed partial record Figure : IDisplay
     /// <summary>
     /// Sets a member of the trace added last, by Plotly's path: <c>Trace("line.dash", "dot")</c>.
     /// </summary>
+    /// <exception cref="InvalidOperationException">The figure has no trace yet.</exception>
     public Figure Trace(string path, object? value) => Traces.IsEmpty
         ? throw new InvalidOperationException($"There is no trace yet to set \"{path}\" on; add a line or bars first.")
         : this with
