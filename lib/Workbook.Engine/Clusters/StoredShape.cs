@@ -17,6 +17,7 @@ internal static class StoredShape
 
     private static void CheckComesBack(Type type, JsonSerializerOptions options, HashSet<Type> seen)
     {
+        type = Nullable.GetUnderlyingType(type) ?? type;
         if (!seen.Add(type)) return;
         // JSON brings back a JsonElement for an object, and turns a stack upside down.
         if (type == typeof(object) || type.Name.EndsWith("Stack`1", StringComparison.Ordinal))

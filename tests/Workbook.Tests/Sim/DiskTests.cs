@@ -100,6 +100,13 @@ public sealed class DiskTests
     }
 
     [Fact]
+    public void An_optional_struct_comes_back()
+    {
+        Disk.Save<(int, string)?>("ballot", (3, "s2"));
+        Assert.Equal((3, "s2"), Disk.Load<(int, string)?>("ballot").GetValueOrDefault());
+    }
+
+    [Fact]
     public void A_flipped_bit_is_flipped_for_good()
     {
         Disk.Write("log", "a"u8);
