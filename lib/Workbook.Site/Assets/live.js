@@ -12,7 +12,19 @@
     color: "#fff", background: "#8a1c1c",
   });
   document.body.append(notice);
-  new EventSource("/_live/news?page=" + encodeURIComponent(page)).addEventListener("state", event => {
+  let news = null;
+  document.addEventListener("visibilitychange", listen);
+  listen();
+
+  // A browser opens only six connections to a server, so a hidden tab must not keep one. It misses
+  // nothing, because each new connection begins with the current state.
+  function listen() {
+    news?.close();
+    news = document.hidden ? null : new EventSource("/_live/news?page=" + encodeURIComponent(page));
+    news?.addEventListener("state", show);
+  }
+
+  function show(event) {
     const state = JSON.parse(event.data);
     if (state.version && state.version !== version) {
       location.reload();
@@ -20,5 +32,5 @@
     }
     notice.textContent = state.notice;
     notice.hidden = state.notice === "";
-  });
+  }
 })();

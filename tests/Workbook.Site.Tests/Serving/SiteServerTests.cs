@@ -126,6 +126,31 @@ public sealed class SiteServerTests(SiteInBrowser chromium) : IAsyncLifetime
         Assert.Empty(open.Complaints.Concat(other.Complaints));
     }
 
+    /// <summary>A browser opens only six connections to a server.</summary>
+    [Fact]
+    public async Task Hidden_tabs_hold_up_no_other_and_catch_up_when_they_are_shown()
+    {
+        const string hide = """
+            value => Object.defineProperty(document, 'hidden', { value, configurable: true })
+              .dispatchEvent(new Event('visibilitychange'))
+            """;
+        await StartAsync();
+        await using var first = await chromium.OpenServedAsync(new Uri(_server!.Address, "01-one.html"));
+        var tab = first.Page;
+        for (var hidden = 0; hidden < 6; hidden++)
+        {
+            await tab.EvaluateAsync(hide, true);
+            tab = await first.Page.Context.NewPageAsync();
+            await tab.GotoAsync(new Uri(_server.Address, "02-two.html").AbsoluteUri);
+        }
+
+        _repository.Add("01-one", (Text("# One\n\nIt is another."), null), (Code("a", "2"), Ran("a")));
+        await NextAsync();
+        await first.Page.EvaluateAsync(hide, false);
+
+        await first.Page.GetByText("It is another.").WaitForAsync();
+    }
+
     [Fact]
     public async Task A_cell_that_fails_is_reported_and_its_page_shows_it()
     {
