@@ -13,6 +13,7 @@ internal sealed class Shrinking
     {
         if (failing.Violation is null) throw new ArgumentException("Only a run that breaks a property can be shrunk.");
         (_property, _smallest, _replays) = (failing.Property, failing, replays);
+        failing.BeforeShrinking?.Invoke();
     }
 
     // The failing run may have a trace, but nobody reads the traces of the attempts.

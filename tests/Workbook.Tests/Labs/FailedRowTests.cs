@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using Workbook.Draw;
 using Workbook.Labs;
 using Workbook.Raft;
+using Workbook.Rpc;
 using Workbook.Sim;
 using Workbook.Tests.Labs.Students;
 using Workbook.Topics;
@@ -40,6 +41,17 @@ public sealed class FailedRowTests
 
         Assert.Matches("sign of trouble: at [^\"]+\" data-trouble=\"\\d+\"", Ask(key, "whole"));
         Assert.Contains("data-trouble=\"\"", Ask(key, "shrunk"));
+    }
+
+    [Fact]
+    public void A_run_shrinks_in_the_same_way_a_second_time()
+    {
+        var run = LockLab.A.Test("TestPutConcurrentReliable", () => new Careless()).Run(0);
+
+        var (first, second) = (run.Shrunk(), run.Shrunk());
+
+        Assert.True(first.Scenario.Run.Events < run.Scenario.Run.Events);
+        Assert.Equal((first.Message, first.Scenario.Run.Events), (second.Message, second.Scenario.Run.Events));
     }
 
     [Fact]
@@ -116,6 +128,18 @@ public sealed class FailedRowTests
         [.. Regex.Matches(report.ToMimeBundle().Html, "data-key=\"(\\w+)\"").Select(key => key.Groups[1].Value)];
 
     private static string Ask(string key, string form) => new LiveTopics().Answer("failed run", $"{key} {form}");
+
+    /// <summary>Ignores the version of a put.</summary>
+    private sealed class Careless : Process
+    {
+        private VersionReply _stored = new(VersionResult.NoKey);
+
+        protected override void Receive(Message message, Sender from)
+        {
+            if (message is PutVersion put) _stored = new(VersionResult.Done, put.Value, _stored.Version + 1);
+            from.Reply(_stored);
+        }
+    }
 
     /// <summary>Prints, and never leads.</summary>
     private class Talkative(IReadOnlyList<NodeId> servers, int lines = 1) : RaftPeer

@@ -320,6 +320,7 @@ public abstract class Harness
             History = failure is null ? null : Seen,
             SeenBy = failure is null || Seen is not { } history ? null
                 : () => StoreJudge.SeenBy(history, failure.Kind),
+            BeforeShrinking = shrinkage is null ? null : () => shrinkage.Restart(Run.Events),
             WithFaults = shrinkage is null ? null
                 : kept => test.Smaller(shrinkage, Setting with { LeftOut = LeftOut(kept), Trace = TraceLimit.Off }),
             WithSchedule =

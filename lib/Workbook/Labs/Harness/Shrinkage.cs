@@ -20,6 +20,9 @@ internal sealed class Shrinkage(LabFailure failure, long events)
     /// <summary>Whether enough has been played; a picture need not be perfect.</summary>
     public bool IsOver => _played > _most;
 
+    /// <summary>Begins a new search, from a run with this many events.</summary>
+    public void Restart(long size) => (Smallest, _played) = (size, 0);
+
     /// <summary>Whether the run fails in the same way, and is not longer.</summary>
     public bool Accepts(LabRun run)
     {
