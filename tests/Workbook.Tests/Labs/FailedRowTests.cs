@@ -55,6 +55,14 @@ public sealed class FailedRowTests
     }
 
     [Fact]
+    public void Servers_that_fail_with_the_same_words_keep_their_own_replays()
+    {
+        static LabRun Fail() => LockLab.A.Test("TestPutConcurrentReliable", () => new Careless()).Run(0);
+
+        Assert.NotEqual(FailedRuns.Keep(Fail()), FailedRuns.Keep(Fail()));
+    }
+
+    [Fact]
     public void A_run_that_is_forgotten_asks_for_the_cell_to_run_again() =>
         Assert.Contains("run the cell again", Assert.Throws<FormatException>(() => Ask("0", "whole")).Message);
 

@@ -21,6 +21,9 @@ internal static class FailedRuns
         var key = FigureHtml.Hash($"{run}");
         lock (Kept)
         {
+            // Other servers may have failed with the same words, and their row may still be shown.
+            while (Kept.Exists(kept => kept.Key == key && kept.Run.Origin?.Test != run.Origin?.Test))
+                key = FigureHtml.Hash(key);
             Kept.RemoveAll(kept => kept.Key == key);
             Kept.Add((key, run));
             if (Kept.Count > MaxKept) Kept.RemoveAt(0);
