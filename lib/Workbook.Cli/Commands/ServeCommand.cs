@@ -87,14 +87,14 @@ internal static class ServeCommand
         foreach (var notebook in news.Result?.Notebooks ?? [])
         {
             if (!notebook.FromCache)
-                Console.WriteLine(
-                    $"{notebook.Name}  {Plural.Of(notebook.Cells, "cell")}, {notebook.Elapsed.TotalSeconds:0.0} s");
+                Console.WriteLine(RenderScreen.Harmless(
+                    $"{notebook.Name}  {Plural.Of(notebook.Cells, "cell")}, {notebook.Elapsed.TotalSeconds:0.0} s"));
         }
 
         foreach (var warning in news.Result?.Warnings ?? [])
             Console.Error.WriteLine(RenderScreen.Harmless($"Warning: {warning}"));
-        if (news.Notice is { } notice) Console.Error.WriteLine(notice);
-        else if (news.Result is { } result) Console.WriteLine(result.Summary);
+        foreach (var line in news.Notice?.Split('\n') ?? []) Console.Error.WriteLine(RenderScreen.Harmless(line));
+        if (news is { Notice: null, Result: { } result }) Console.WriteLine(result.Summary);
     }
 
     private static void Open(Uri address)
