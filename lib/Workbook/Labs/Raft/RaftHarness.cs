@@ -242,7 +242,11 @@ public sealed class RaftHarness : GroupHarness
     {
         RaftMonitor?.Applied(server, index, command);
         var last = _applied[server];
-        if (index <= last)
+        if (index < 1)
+        {
+            Report("Impossible index", $"{server} applied index {index} (“{Short(command)}”); indices begin at 1.");
+        }
+        else if (index <= last)
         {
             Report("Applied twice",
                 $"{server} applied index {index} (“{Short(command)}”) after it had applied everything up to {last}: each index comes once.");
