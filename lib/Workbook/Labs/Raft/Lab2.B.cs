@@ -114,6 +114,16 @@ public static partial class Lab2
         return (index, term);
     }
 
+    /// <summary>Also checks the term, because a wrong one would look like an election.</summary>
+    private static (long Index, long Term) StartInTerm(RaftHarness harness, NodeId leader, string command)
+    {
+        var before = harness.GetState(leader).Term;
+        var (index, term) = StartOnLeader(harness, leader, command);
+        if (term != before && term != harness.GetState(leader).Term)
+            harness.Fail("Wrong term", $"{leader} leads term {before}, but Start(“{command}”) returns term {term}.");
+        return (index, term);
+    }
+
     private static async Task FailNoAgree(RaftHarness harness)
     {
         await harness.One("10", 5, retry: false);
@@ -145,7 +155,7 @@ public static partial class Lab2
         {
             if (attempt > 0) await harness.Sleep(3.Seconds());
             var leader = await harness.CheckOneLeader();
-            var (_, term) = StartOnLeader(harness, leader, "1");
+            var (_, term) = StartInTerm(harness, leader, "1");
             string[] commands = [.. Enumerable.Range(100, 5).Select(number => $"{number} of attempt {attempt}")];
             var started = commands.Select(command => harness.Start(leader, command)).ToList();
             if (started.Any(start => start.Term != term || !start.IsLeader)) continue;
@@ -286,7 +296,7 @@ public static partial class Lab2
             if (attempt > 0) await harness.Sleep(3.Seconds());
             var leader = await harness.CheckOneLeader();
             var before = harness.Traffic.Requests;
-            var (first, term) = StartOnLeader(harness, leader, "1");
+            var (first, term) = StartInTerm(harness, leader, "1");
             string[] commands = [.. Enumerable.Range(0, Commands + 1).Select(_ => harness.AnyCommand())];
             var started = commands.Select(command => harness.Start(leader, command)).ToList();
             if (started.Any(start => start.Term != term || !start.IsLeader)) continue;
