@@ -156,6 +156,7 @@ public sealed class RaftHarness : GroupHarness
     /// </param>
     public async Task<long> One(string command, int servers, bool retry)
     {
+        var earlier = _agreed.Count;
         for (var end = Run.Now + 10.Seconds(); Run.Now < end;)
         {
             if (TryStart(command) is not { } index)
@@ -174,10 +175,10 @@ public sealed class RaftHarness : GroupHarness
                 }
             }
 
-            if (!retry) FailToAgree(command, servers, index, "2 s");
+            if (!retry) FailToAgree(command, servers, earlier, index, "2 s");
         }
 
-        FailToAgree(command, servers, null, "10 s");
+        FailToAgree(command, servers, earlier, null, "10 s");
         return 0;
     }
 
@@ -330,20 +331,23 @@ public sealed class RaftHarness : GroupHarness
     }
 
     [DoesNotReturn]
-    private void FailToAgree(string command, int servers, long? index, string time)
+    private void FailToAgree(string command, int servers, int earlier, long? index, string time)
     {
-        var place = index is { } at ? at : _agreed.FindIndex(agreed => agreed.Command == command) + 1;
+        // Some tests give the same command twice, so the earlier entries don't count.
+        var place = _agreed.FindIndex(earlier, agreed => agreed.Command == command) + 1;
         var have = place < 1 ? [] : Servers.Where(server => _applied.GetValueOrDefault(server) >= place).ToList();
         var leader = Connected.Where(server => GetState(server).IsLeader)
             .Select(server => $"{server} leads")
             .DefaultIfEmpty("no connected server leads")
             .First();
-        var who = have.Count == 0 ? "nobody"
-            : place <= _agreed.Count && _agreed[(int)place - 1].Command == command ? $"only {Names(have)}"
-            : $"another command is there; nobody";
-        Fail("No agreement",
-            $"{servers} servers should have applied “{Short(command)}” within {time}, but {who} applied it "
-                + $"({leader}; connected: {Names(Connected)}).");
+        var who = have.Count == 0 ? "nobody" : $"only {Names(have)}";
+        var applied = $"{Names(have)} applied “{Short(command)}” at index {place}";
+        var fact = have.Count < servers
+                ? $"{servers} servers should have applied “{Short(command)}” within {time}, but {who} applied it"
+            : index is null ? $"{applied}, but each attempt took over 2 s, or Start gave another index"
+            : index == place ? $"{applied}, but that took too long: the limit is 2 s"
+            : $"{applied}, but Start gave index {index}";
+        Fail("No agreement", $"{fact} ({leader}; connected: {Names(Connected)}).");
     }
 
     private static string Short(string? command) =>
