@@ -57,7 +57,11 @@ public static class NotebookFile
             if (file.ResolveLinkTarget(returnFinalTarget: true) is FileInfo target) file = target;
             // A pipe or a device has no length either, and reading it might never end.
             if (file.Length == 0)
-                throw new NotebookException($"{path} is empty; write a notebook there, or delete it.");
+            {
+                var content = path.EndsWith(".md", StringComparison.OrdinalIgnoreCase) ? "a # heading" : "a notebook";
+                throw new NotebookException($"{path} is empty; write {content} there, or delete it.");
+            }
+
             if (file.Length > largest)
                 throw new NotebookException(
                     $"{path} has {file.Length >> 20} MiB; clear its outputs, a notebook may have {largest >> 20} MiB.");

@@ -150,6 +150,14 @@ public sealed class OwnCourseTests : IDisposable
     }
 
     [Fact]
+    public async Task An_empty_Markdown_file_is_not_called_a_notebook()
+    {
+        Write("later.md", "");
+
+        Assert.Contains("later.md is empty; write a # heading", Assert.Single((await RenderAsync()).Failures));
+    }
+
+    [Fact]
     public async Task A_failed_render_keeps_the_old_site()
     {
         await RenderAsync();
