@@ -93,8 +93,15 @@ internal sealed class CourseFile(Course course, IReadOnlyList<string> files)
         if (CoursePage.Reserved.TryGetValue(course.NameOf(file), out var place))
             throw Mistake(node, $"{course.Label(file)} would take the place of {place}; rename the file.");
         _pages.Add(new(course.NameOf(file), file, [.. List(settings("needs")).Select(FileOf).Select(course.NameOf)]));
-        return _pages[^1];
+        var page = _pages[^1];
+        foreach (var need in page.Needs.Where(need => LeadsTo(need, page.Name, [])))
+            throw Mistake(node, $"“{page.Name}” would build on itself; remove “{need}” from its needs.");
+        return page;
     }
+
+    /// <summary>Whether a page is the goal, or builds on it through the pages so far.</summary>
+    private bool LeadsTo(string name, string goal, HashSet<string> seen) => name == goal || (seen.Add(name)
+        && _pages.Exists(page => page.Name == name && page.Needs.Any(need => LeadsTo(need, goal, seen))));
 
     /// <summary>A name may lack its extension. The author's file wins over our lecture.</summary>
     private string FileOf(YamlNode node)

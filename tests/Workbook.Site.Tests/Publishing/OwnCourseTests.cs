@@ -92,6 +92,10 @@ public sealed class OwnCourseTests : IDisposable
     [InlineData("pages:\n  - page: 05-raft\n    needs: [03-gsf]", "line 3: .* is “03-gfs”")]
     [InlineData("pages:\n  - 05-raft\n  - 05-raft.ipynb", "line 3: .* twice")]
     [InlineData("pages:\n  - week-2/notes\n  - Week-2-notes.md", "line 3: .* would both be")]
+    [InlineData("pages: [{ page: 05-raft, needs: [05-raft] }]", "line 1: .* build on itself")]
+    [InlineData(
+        "pages:\n- { page: 03-gfs, needs: [05-raft] }\n- { page: 05-raft, needs: [03-gfs] }",
+        "line 3: “05-raft” would build on itself; remove “03-gfs”")]
     [InlineData("pages: [rules.md]", "line 1: .* atlas")]
     [InlineData("pages: [../secret.md]", "line 1: .* inside the course")]
     [InlineData("title: A\npages:", "line 2: a list")]
