@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
@@ -29,6 +30,10 @@ internal static class GoBuild
     public static Module Compile(string folder, GoCache cache, TextWriter output)
     {
         var copy = Directory.CreateTempSubdirectory("workbook-go-").FullName;
+
+        // A signal ends the program without running any finally block.
+        using PosixSignalRegistration interrupt = DiscardOn(PosixSignal.SIGINT),
+            hangUp = DiscardOn(PosixSignal.SIGHUP), termination = DiscardOn(PosixSignal.SIGTERM);
         try
         {
             var version = CheckVersion(Go(copy, isForWasm: false, "version"));
@@ -46,6 +51,9 @@ internal static class GoBuild
         {
             BusyFiles.Discard(copy);
         }
+
+        PosixSignalRegistration DiscardOn(PosixSignal signal) =>
+            PosixSignalRegistration.Create(signal, _ => BusyFiles.Discard(copy));
     }
 
     /// <summary>Reads the answer of <c>go version</c>.</summary>
