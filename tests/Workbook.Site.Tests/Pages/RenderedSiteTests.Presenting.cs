@@ -120,6 +120,34 @@ public sealed partial class RenderedSiteTests
         await EmbeddedStage.PlayAsync(site, host.Address("05-raft.html?stage=election"));
     }
 
+    [Theory]
+    [InlineData("", false, true)]
+    [InlineData("", true, false)]
+    [InlineData("?stage=election", false, false)]
+    public async Task A_frame_or_a_slide_ignores_a_link_with_code(string query, bool isFramed, bool opensDialog)
+    {
+        RenderedSite.WithProgram();
+        await using var open = await PresentAsync("05-raft.html", query);
+        if (isFramed)
+        {
+            await open.Page.EvaluateAsync("""
+                new Promise(resolve => document.body.append(Object.assign(
+                  document.createElement("iframe"), { name: "inner", src: "?framed", onload: () => resolve() })))
+                """);
+        }
+
+        var frame = isFramed ? open.Page.Frame("inner")! : open.Page.MainFrame;
+        await frame.WaitForFunctionAsync("!!window.workbookPage?.linkWithCode");
+
+        // A damaged link needs no unpacking, so its dialog opens before the next task.
+        Assert.Equal(opensDialog, await frame.EvaluateAsync<bool>("""
+            new Promise(resolve => {
+              addEventListener("hashchange", () => setTimeout(() => resolve(!!document.querySelector(".shared-code"))));
+              location.hash = "#code:!";
+            })
+            """));
+    }
+
     private async Task<OpenPage> PresentAsync(string page, string query, int width = 1920, int height = 1080)
     {
         var open = await site.OpenFileAsync(
