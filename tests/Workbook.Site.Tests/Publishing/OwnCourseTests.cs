@@ -188,6 +188,7 @@ public sealed class OwnCourseTests : IDisposable
     [InlineData("```{note}\nText\n```", "```{note}")]
     [InlineData("See {cite}`raft`.", "{cite}")]
     [InlineData("# Title {#sec-one}", "{#sec-one}")]
+    [InlineData("1. TOC\n{:toc}", "{:toc}")]
     [InlineData("As in [@ongaro].", "[@ongaro]")]
     [InlineData("{{< include a.md >}}", "{{< include a.md >}}")]
     [InlineData("<iframe src=\"x\"></iframe>", "<iframe>")]

@@ -54,7 +54,7 @@ internal static partial class ForeignMarkup
     [GeneratedRegex(
         """
         ^(?::::+|!!!)[ ]*[^\s:].* | ^\([\w:-]+\)=$      # a box; a label
-        | \{\{[^{}]+\}\} | \{%.*?%\}                    # a shortcode or a template
+        | \{\{[^{}]+\}\} | \{%.*?%\} | \{:toc\}         # a shortcode or a template
         | \{[a-z:]+\}(?=`) | \{:?[ ]?(?:[#.][a-z]|(?:width|height|fig-\w+)=)[^{}]*\} # a role; attributes
         | \[@[^\]]+\] | (?<!\w)@(?:fig|tbl|sec|eq)-[\w-]+  # a citation; a reference
         """,
