@@ -27,13 +27,15 @@ func workbookPause() { workbookSim.Pause() }
 func workbookSpin() { workbookSim.Spin() }
 `
 
-// A Raft of 2025 may annotate the timeline of the course's tester.
+// Since 2025, a Raft may annotate the timeline of the course's tester.
 const annotations = `package tester
 func GetAnnotateTimestamp() int64 { return 0 }
+func GetAnnotatorTimestamp() int64 { return 0 }
 func Annotate(...interface{}) {}
 var AnnotateInterval, AnnotateContinuous, AnnotateContinuousEnd = Annotate, Annotate, Annotate
 var AnnotatePointColor, AnnotateIntervalColor, AnnotateContinuousColor = Annotate, Annotate, Annotate
 var AnnotateInfo, AnnotateInfoInterval = Annotate, Annotate
+var AnnotatePoint, PostAnnotatorInfoInterval = Annotate, Annotate
 `
 
 var (

@@ -14,6 +14,7 @@ func (file *source) isTester() bool {
 		file.Name.Name == "tester" && file.name != "persister.go" ||
 		file.name == "config.go" && file.Scope.Lookup("make_config") != nil ||
 		file.name == "test.go" && file.Scope.Lookup("makeTest") != nil ||
+		file.name == "proxy.go" && file.Scope.Lookup("Rfproxy") != nil ||
 		file.Scope.Lookup("rfsrv") != nil
 }
 
