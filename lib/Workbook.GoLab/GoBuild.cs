@@ -95,6 +95,8 @@ internal static class GoBuild
                 .WithValidation(CommandResultValidation.None)
                 .ExecuteBufferedAsync(Encoding.UTF8).GetAwaiter().GetResult();
             if (result.IsSuccess) return result.StandardOutput;
+            if (result.ExitCode > 128 || result.StandardError is "")
+                throw new BadInputException("Go was stopped before it had finished, so run the command again.");
 
             // The copy has other folders and columns than the student's files.
             var error = Regex.Match(result.StandardError, @"([^/\\\n]+\.go:\d+)(?::\d+)?(: .*)");
