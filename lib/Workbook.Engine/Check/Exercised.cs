@@ -14,8 +14,8 @@ namespace Workbook.Check;
 internal readonly record struct Exercised(
     long Events, long Messages, long Asked, long Answered, long Checks, long Finished)
 {
-    /// <summary>Code of a process that starts a thread, in words; null if there is none.</summary>
-    public string? Thread { get; init; }
+    /// <summary>A call that leaves the simulation, in words; null if there is none.</summary>
+    public string? RealWorldCall { get; init; }
 
     /// <summary>The reason why some run's history proves nothing; null if there is none.</summary>
     public string? HistoryGap { get; init; }
@@ -38,7 +38,8 @@ internal readonly record struct Exercised(
     /// <summary>The reason why the runs prove nothing; null if they do.</summary>
     public string? Gap => this switch
     {
-        { Thread: { } code } => $"{code}, which a run cannot follow. Use Spawn, Sleep, After and Call instead.",
+        { RealWorldCall: { } code } =>
+            $"{code}, which a run cannot follow. Use Spawn, Now, Sleep, After, Call and Disk instead.",
         { Events: 0 } => "No event happened. Add nodes that do something, and call RunFor.",
         { Histories: 0, HistoryGap: { } gap } => gap,
         { Checks: 0 } =>
@@ -62,7 +63,7 @@ internal readonly record struct Exercised(
             run.Checks + (scenario.IsJudged ? 1 : 0),
             run.IsTruncated || run.Chosen is { IsCut: true } ? 0 : 1)
         {
-            Thread = run.Nodes.Select(OwnThreads.StartedBy).OfType<string>().FirstOrDefault(),
+            RealWorldCall = run.Nodes.Select(RealWorldCalls.FirstIn).OfType<string>().FirstOrDefault(),
             HistoryGap = scenario.HistoryGap,
             Histories = scenario is { History: not null, HistoryGap: null } ? 1 : 0,
             Sent = run.Network.Sent,
@@ -82,7 +83,7 @@ internal readonly record struct Exercised(
         Checks + other.Checks,
         Finished + other.Finished)
     {
-        Thread = Thread ?? other.Thread,
+        RealWorldCall = RealWorldCall ?? other.RealWorldCall,
         // A run with answers tells more about the gap than a run without.
         HistoryGap = HistoryGap is null or HistoryGaps.NoAnswer ? other.HistoryGap ?? HistoryGap : HistoryGap,
         Histories = Histories + other.Histories,

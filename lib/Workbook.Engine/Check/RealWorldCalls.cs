@@ -7,11 +7,11 @@ using Workbook.Sim;
 namespace Workbook.Check;
 
 /// <summary>
-/// Finds code that starts a thread of its own, or waits for the operating system. .NET announces
-/// timers and work for its pool, but not these, so a run can end before it notices them. The search
+/// Finds code that uses real threads, clocks, files or sockets. .NET announces timers and work for
+/// its pool, but not these, so a wrong protocol could pass without a run noticing them. The search
 /// reads a process's compiled methods, and those of the reader's other classes that they use.
 /// </summary>
-internal static class OwnThreads
+internal static class RealWorldCalls
 {
     private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic
         | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
@@ -22,7 +22,7 @@ internal static class OwnThreads
         .Select(field => (OpCode)field.GetValue(null)!).ToDictionary(code => code.Value, code => code.OperandType);
 
     /// <summary><c>Start of Server can start a thread</c>; null if no method does.</summary>
-    public static string? StartedBy(Node node) =>
+    public static string? FirstIn(Node node) =>
         node.Program is null || CodePlace.IsLibrarys(node.Program)
             ? null
             : From(node.Program) ?? From(node.Factory.Method);
@@ -64,6 +64,13 @@ internal static class OwnThreads
             ("System.Net.Sockets", "Socket" or "UdpClient", ".ctor") => "can open a real socket",
             ("System.Diagnostics", "Process", "Start") => "can start a program",
             ("System.IO", "FileSystemWatcher", ".ctor") => "can watch real files",
+            ("System", "DateTime" or "DateTimeOffset", "get_Now" or "get_UtcNow" or "get_Today")
+                or ("System", "Environment", "get_TickCount" or "get_TickCount64")
+                or ("System", "TimeProvider", "get_System")
+                or ("System.Diagnostics", "Stopwatch", _) => "can read the real clock",
+            ("System.Threading", "Thread", "Sleep") => "can sleep in real time",
+            ("System.IO", "File", var name) when !name.Contains("Read") && name is not ("Exists" or "OpenText") =>
+                "can change a real file",
             _ => null,
         };
 
