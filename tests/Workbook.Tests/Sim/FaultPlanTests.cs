@@ -28,6 +28,10 @@ public sealed class FaultPlanTests
     }
 
     [Fact]
+    public void A_profile_without_time_between_its_faults_is_refused() =>
+        Assert.Throws<ArgumentException>(() => new FaultProfile { CrashEvery = TimeSpan.Zero }.Draw(0, ["a"]));
+
+    [Fact]
     public void Faults_read_as_a_person_would_say_them()
     {
         PlannedFault[] faults =

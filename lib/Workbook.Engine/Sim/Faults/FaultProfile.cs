@@ -79,8 +79,16 @@ public sealed record FaultProfile
     /// <summary>Draws a plan of faults, sorted by time. Gaps and lengths are exponential.</summary>
     /// <param name="seed">The same number always gives the same plan.</param>
     /// <param name="nodes">The nodes that faults may hit, including the links between them.</param>
+    /// <exception cref="ArgumentException">Some <c>…Every</c> is zero or less.</exception>
     public IReadOnlyList<PlannedFault> Draw(ulong seed, IReadOnlyList<NodeId> nodes)
     {
+        TimeSpan?[] gaps =
+        [
+            CrashEvery, PauseEvery, PartitionEvery, CutEvery, LossEvery, SlowLinkEvery, ClockEvery, DiskEvery,
+            BitFlipEvery,
+        ];
+        if (gaps.Min() <= TimeSpan.Zero)
+            throw new ArgumentException("The time between faults must be more than zero; use null for never.");
         var plan = new List<PlannedFault>();
         var random = new Rng(seed).Fork("faults");
         foreach (var node in nodes) DrawCrashes(random.Fork(node.Name), node, plan);
