@@ -27,8 +27,6 @@ internal sealed class Members : IEquatable<Members>
         (_before, _toggles) = (null, 0);
     }
 
-    public static Members None { get; } = new([], 0, 0);
-
     public static Members Of(IEnumerable<int> elements)
     {
         var distinct = elements.ToHashSet();

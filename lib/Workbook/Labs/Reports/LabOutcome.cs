@@ -46,9 +46,6 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
     /// </summary>
     public string? ReproCode => Counterexample is { } run ? Test.Repeat(run.Seed) : null;
 
-    /// <summary>Events of all runs together.</summary>
-    public long Events { get; private init; }
-
     /// <summary>The lines that the servers have printed in all runs together.</summary>
     internal long Printed { get; private init; }
 
@@ -68,7 +65,7 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
     internal static LabOutcome Of(LabTest test, int seeds, Figure3Mode figure3, Func<string, bool> isDrawn)
     {
         if (LabRunner.IsSkipped) return new LabOutcome(test, 0, 0) { IsSkipped = true };
-        var runs = new List<(string? Kind, string[] Met, long Events)>();
+        var runs = new List<(string? Kind, string[] Met)>();
         LabRun? smallest = null, first = null;
         var printed = 0L;
         var settings = Enumerable.Range(0, seeds)
@@ -78,8 +75,7 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
             LabRun[] played = [.. LabRunner.Play(test, batch).OfType<LabRun>()];
             first ??= played.FirstOrDefault();
             runs.AddRange(played.Select(run =>
-                (run.Passed ? null : run.Failure!.Kind, run.Scenario.SometimesReached.Distinct().ToArray(),
-                    run.Scenario.Run.Events)));
+                (run.Passed ? null : run.Failure!.Kind, run.Scenario.SometimesReached.Distinct().ToArray())));
             printed += played.Sum(run => run.Printed);
             smallest = played.Where(run => !run.Passed).Append(smallest).OfType<LabRun>()
                 .MinBy(run => (run.Scenario.Run.Events, run.Seed));
@@ -95,7 +91,6 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
                 .GroupBy(met => met)
                 .OrderBy(group => group.Key, StringComparer.Ordinal)
                 .ToDictionary(group => group.Key, group => group.Count()),
-            Events = runs.Sum(run => run.Events),
             Printed = printed,
             Warning = first?.Warning,
             Obstacle = first?.Obstacle,

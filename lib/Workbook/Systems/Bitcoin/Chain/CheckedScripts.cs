@@ -13,14 +13,10 @@ public sealed class CheckedScripts(int most = 100_000)
     /// <summary>The number of cache misses, for which scripts had to run.</summary>
     public long Runs { get; private set; }
 
-    /// <summary>The number of cache hits.</summary>
-    public long Hits { get; private set; }
-
     internal bool Has(BitcoinTransaction transaction, ScriptRules rules)
     {
         var has = _checked.TryGetValue(transaction.Wtxid, out var held) && (held & rules) == rules;
-        if (has) Hits++;
-        else Runs++;
+        if (!has) Runs++;
         return has;
     }
 
