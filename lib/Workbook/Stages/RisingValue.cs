@@ -27,8 +27,7 @@ internal sealed class RisingValue
     public static int Number(string? value) => int.Parse(value ?? "0", CultureInfo.InvariantCulture);
 
     /// <summary>A value has the same color on every machine.</summary>
-    public static Chip ChipOf(string? value, bool isTentative = false) =>
-        new(value ?? "none", Number(value) % Hues, isTentative);
+    public static Chip ChipOf(string? value) => new(value ?? "none", Number(value) % Hues);
 
     /// <summary>The label of a client's request or its answer; null for other messages.</summary>
     public static string? Label(Message message) => message switch

@@ -115,12 +115,6 @@ public sealed class ClosedLoopTests
 
         Assert.Equal(50, run.Between(2.Seconds(), 4.Seconds()).Rate);
         Assert.Equal(5 / 7.0, run.Between(0.Seconds(), 1.Seconds()).Busy("s1"), 0.01);
-        Assert.Equal(
-            ["Requests", "Servers", "read", "s1", "s2"],
-            run.OverTime(1.Seconds())
-                .ToJsonObject()["layout"]!["annotations"]!
-                .AsArray()
-                .Select(note => (string?)note!["text"]));
     }
 
     [Fact]

@@ -6,7 +6,7 @@ namespace Workbook.Tests.Draw;
 public sealed class LogGridTests
 {
     private static LogGrid Lecture() => new("Logs that disagree",
-        LogRow.Of("S1", "3", 10), LogRow.Of("S2", "3 3 4", 10) with { Marks = [(12, "nextIndex")] },
+        LogRow.Of("S1", "3", 10), LogRow.Of("S2", "3 3 4", 10),
         LogRow.Of("S3", "3 3 5", 10) with { Committed = 11, Note = "leader of term 6" });
 
     [Fact]
@@ -14,7 +14,7 @@ public sealed class LogGridTests
         Logs that disagree. Logs of 3 servers (S1, S2 and S3), indexes 10 to 12.
             10 11 12
         S1  3
-        S2  3  3  4   (nextIndex at 12)
+        S2  3  3  4
         S3  3  3  5   (leader of term 6)  (committed up to 11)
         """.ReplaceLineEndings("\n"), Lecture().ToText());
 
@@ -41,17 +41,6 @@ public sealed class LogGridTests
         Assert.Equal(
             [false, false, false, false, true, true, false], cells.Select(cell => Class(cell) == "wb-lg-committed"));
         Assert.Equal(3, cells.Select(cell => (string)cell.Attribute("data-hue")!).Distinct().Count());
-    }
-
-    [Fact]
-    public void A_mark_stands_under_the_index_it_points_at()
-    {
-        var svg = XElement.Parse(Lecture().ToSvg());
-        var mark = Assert.Single(svg.Descendants(), part => Class(part) == "wb-lg-mark");
-        var twelve = Texts(svg, "wb-lg-soft").Single(text => text.Value == "12");
-        Assert.Equal(
-            ((string)twelve.Attribute("x")!, "nextIndex"),
-            ((string)mark.Elements().Last().Attribute("x")!, mark.Value));
     }
 
     [Fact]
@@ -108,24 +97,6 @@ public sealed class LogGridTests
     }
 
     [Fact]
-    public void Logs_after_something_stand_below_those_before_it_with_the_change_ringed()
-    {
-        var grid = new LogGrid("Logs", LogRow.Of("s1", "1 3"), LogRow.Of("s2", "1 3")) { Note = "s1 follows." }
-            .After(new LogGrid("Logs", LogRow.Of("s1", "1 2 2"), LogRow.Of("s2", "1 3")));
-        Assert.Equal("""
-            Logs. Logs of 2 servers (s1 and s2), indexes 1 to 3. s1 follows.
-                1 2 3
-            before:
-            s1  1 2 2
-            s2  1 3
-            after:
-            s1  1 3    (changed: 2 and 3)
-            s2  1 3
-            """.ReplaceLineEndings("\n"), grid.ToText());
-        Assert.EndsWith("s1 follows.</p>", grid.ToMimeBundle().Html);
-    }
-
-    [Fact]
     public void The_picture_is_named_and_described()
     {
         var svg = XElement.Parse(Lecture().ToSvg());
@@ -141,7 +112,7 @@ public sealed class LogGridTests
     public void Names_and_labels_are_text()
     {
         var svg = XElement.Parse(
-            new LogGrid("<b>", new LogRow("<i>&\"", [new(1, "<u>")]) { Note = "</svg>", Marks = [(1, "<&>")] })
+            new LogGrid("<b>", new LogRow("<i>&\"", [new(1, "<u>")]) { Note = "</svg>" })
                 .ToSvg());
         Assert.Contains("<u>", svg.Value);
         Assert.DoesNotContain(svg.Descendants(), part => part.Name.LocalName is "b" or "i" or "u");

@@ -176,7 +176,11 @@ public sealed class SpaceTimeDiagramTests
     [Fact]
     public void The_fatal_event_is_ringed_and_told_under_the_diagram()
     {
-        var diagram = Story().WithCulprit("server", Ms(12), "The server <forgot> it.");
+        var diagram = new SpaceTimeDiagram(
+            "t", ["client", "server"], [], marks: [new Mark("server", Ms(12), "", MarkKind.Fatal)])
+        {
+            Note = "The server <forgot> it.",
+        };
         var svg = XElement.Parse(diagram.ToSvg());
         var (ring, life) = (svg.Descendants().First(part => Class(part) == "wb-st-ring"),
             svg.Descendants().Where(part => Class(part) == "wb-st-life").ElementAt(1));

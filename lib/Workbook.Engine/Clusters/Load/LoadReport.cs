@@ -16,8 +16,6 @@ public sealed record RequestStatistics(string Kind, double Rate, TimeSpan Median
 [TypeFormatterSource]
 public sealed class LoadReport : IDisplay
 {
-    private const int Intervals = 60;
-
     private readonly List<AnsweredRequest> _answered;
     private readonly IReadOnlyList<LoadServer> _servers;
     private readonly TimeSpan _from;
@@ -68,32 +66,6 @@ public sealed class LoadReport : IDisplay
             to - from)
         : throw new ArgumentException(
             $"Measured was from {Words.Time(_from)} to {Words.Time(_from + Length)}; {Words.Time(from)} to {Words.Time(to)} is no part of it.");
-
-    /// <summary>Plots requests per second and the load on each server over time.</summary>
-    /// <param name="every">The interval of each point; a sixtieth of the whole by default.</param>
-    public Figure OverTime(TimeSpan? every = null)
-    {
-        var step = every ?? Length / Intervals;
-        var starts = Enumerable.Range(0, (int)(Length / step)).Select(at => _from + (at * step)).ToList();
-        var seconds = starts.Select(start => start.TotalSeconds).ToList();
-        var rates = ByKind().Aggregate(
-            new Figure("Requests").XAxis("time", "s").YAxis("requests", "a second"), (figure, kind) =>
-            {
-                var counts = new int[starts.Count + 1];
-                foreach (var request in kind)
-                    counts[Math.Min((int)((request.Answered.SinceStart - _from) / step), starts.Count)]++;
-                return figure.Line(
-                    seconds,
-                    counts.Take(starts.Count).Select(count => count / step.TotalSeconds),
-                    kind.Key,
-                    stepped: true);
-            });
-        var busy = _servers.Aggregate(
-            new Figure("Servers").XAxis("time", "s").YAxis("busy", "%", range: (0, 100)),
-            (figure, server) => figure.Line(
-                seconds, starts.Select(start => 100 * server.BusyShare(start, step)), server.Id.Name, stepped: true));
-        return Figure.Stack("Load over time", rates, busy);
-    }
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Below(

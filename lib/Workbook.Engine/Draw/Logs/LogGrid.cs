@@ -11,6 +11,9 @@ public sealed record LogGrid : IDisplay
     /// <summary>At most this many indexes are drawn, counted from the end.</summary>
     public const int MaxIndexes = 40;
 
+    /// <summary>The legend's text for a ring.</summary>
+    internal const string Ring = "different or missing";
+
     /// <param name="title">The title above the grid.</param>
     /// <param name="rows">The logs, the first at the top.</param>
     /// <exception cref="ArgumentException">There is no row, a first index is below 0, or an entry
@@ -33,45 +36,21 @@ public sealed record LogGrid : IDisplay
     public string Title { get; }
 
     /// <summary>The logs, the first at the top.</summary>
-    public IReadOnlyList<LogRow> Rows { get; private init; }
-
-    /// <summary>One sentence under the grid.</summary>
-    public string Note { get; init; } = "";
-
-    /// <summary>The legend's text for a ring.</summary>
-    internal string Ring { get; init; } = "different or missing";
-
-    /// <summary>Draws these logs below their earlier state, and rings the changes.</summary>
-    public LogGrid After(LogGrid before)
-    {
-        var old = before.Rows.Where(row => !row.IsDown).ToLookup(row => row.Name);
-        var rows =
-            Rows.Select(row => row.IsDown || !old.Contains(row.Name) ? row : row.ComparedTo(old[row.Name].First()));
-        return this with
-        {
-            Ring = "changed",
-            Rows = [.. Headed("before", before.Rows.Select(row => row with { Ringed = [] })), .. Headed("after", rows)],
-        };
-
-        static IEnumerable<LogRow> Headed(string heading, IEnumerable<LogRow> rows) =>
-            rows.Select((row, at) => row with { Heading = at == 0 ? heading : "" });
-    }
+    public IReadOnlyList<LogRow> Rows { get; }
 
     /// <summary>The text alternative.</summary>
     public string Alt =>
         $"{(Title[^1] is '.' or '?' or '!' ? Title : Title + ".")} Logs of {Words.Count(Names.Count, "server")} ({Words.List(Names)}), "
             + FormattableString.Invariant(
-                $"indexes {First} to {Last}{(First > Begin ? "; earlier ones are not shown" : "")}.")
-            + (Note.Length > 0 ? $" {Note}" : "");
+                $"indexes {First} to {Last}{(First > Begin ? "; earlier ones are not shown" : "")}.");
 
     private List<string> Names => [.. Rows.Select(row => row.Name).Distinct()];
 
     /// <summary>The first index that is drawn.</summary>
     internal long First => Math.Max(Math.Max(Begin, InAllSnapshots - 1), Last - MaxIndexes + 1);
 
-    /// <summary>The last index that is drawn: of an entry, or of what a mark points at.</summary>
-    internal long Last => Math.Max(
-        Begin, Rows.Max(row => row.Marks.Select(mark => mark.Index).Append(row.Last).Append(row.Snapshot).Max()));
+    /// <summary>The last index that is drawn.</summary>
+    internal long Last => Math.Max(Begin, Rows.Max(row => Math.Max(row.Last, row.Snapshot)));
 
     /// <summary>
     /// Every running server has a snapshot up to this index. Only the last two of those indexes are
@@ -94,9 +73,7 @@ public sealed record LogGrid : IDisplay
             .ToList();
         var widths = Range().Select(
             (index, at) => shown.Select(row => row.Cells[at].Length).Append($"{index}".Length).Max()).ToList();
-        var lines = shown.Select(row => (row.Row.Heading.Length > 0 ? $"{row.Row.Heading}:\n" : "")
-            + Line(row.Row.Name, row.Cells)
-            + Remarks(row.Row));
+        var lines = shown.Select(row => Line(row.Row.Name, row.Cells) + Remarks(row.Row));
         return string.Join(
             '\n', [Alt, Line("", Range().Select(index => $"{index}")), .. lines.Select(line => line.TrimEnd())]);
 
@@ -106,7 +83,7 @@ public sealed record LogGrid : IDisplay
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() =>
-        Fitting.Bundle(Title, room => new LogGridSvg(this, room).ToString(), ToText(), Note);
+        Fitting.Bundle(Title, room => new LogGridSvg(this, room).ToString(), ToText(), note: "");
 
     public override string ToString() => Alt;
 
@@ -115,15 +92,14 @@ public sealed record LogGrid : IDisplay
         for (var index = First; index <= Last; index++) yield return index;
     }
 
-    /// <summary>A row's notes and marks, in words.</summary>
-    internal string Remarks(LogRow row)
+    /// <summary>A row's notes, in words.</summary>
+    private static string Remarks(LogRow row)
     {
         List<string> remarks =
         [
             row.Note, row.IsDown ? "down" : "", row.Committed > 0 ? $"committed up to {row.Committed}" : "",
             row.Ringed.Count > 0 ? $"{Ring}: {Words.List(row.Ringed.Select(index => $"{index}"))}" : "",
             row.Snapshot > 0 ? $"snapshot up to {row.Snapshot}" : "",
-            .. row.Marks.Select(mark => $"{mark.Label} at {mark.Index}"),
         ];
         return string.Concat(remarks.Where(remark => remark.Length > 0).Select(remark => $"  ({remark})"));
     }

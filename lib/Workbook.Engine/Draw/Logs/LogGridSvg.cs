@@ -4,13 +4,12 @@ using System.Xml.Linq;
 namespace Workbook.Draw;
 
 /// <summary>
-/// Draws one log grid: names at the left, indexes above, cells, notes at the right, marks under
-/// their row. Indexes that do not fit the room continue in another block below.
+/// Draws one log grid: names at the left, indexes above, cells, notes at the right.
+/// Indexes that do not fit the room continue in another block below.
 /// </summary>
 internal sealed class LogGridSvg
 {
     private const double Height = 40;
-    private const double MarkHeight = 30;
     private const double Gap = 4;
     private const int LongestLabel = 16;
 
@@ -68,29 +67,27 @@ internal sealed class LogGridSvg
 
     private void Draw(LogRow row)
     {
-        if (row.Heading.Length > 0) _parts.Add(Below("wb-lg-name", row.Heading));
         var content = Name(row);
         if (row.Snapshot >= _block[0]) content.Add(Snapshot(row));
         content.AddRange(_block.Where(index => row[index] is not null).Select(index => Cell(row, index)));
         content.AddRange(Rings(row));
         var (end, middle) = (X(_block[^1] + 1), _y + 25);
         _y += Height + 6;
-        if (row.Marks.Any(mark => _block.Contains(mark.Index))) Mark(row);
         if (Note(row).Length > 0 && _block[^1] == _grid.Last)
         {
             content.AddRange(end + NoteWidth(row) <= _width
                 ? [Svg.Text("wb-lg-label", end + 4, middle, Note(row))]
-                : Below("wb-lg-label", $"{row.Name}: {Note(row)}"));
+                : Below($"{row.Name}: {Note(row)}"));
         }
 
         _parts.Add(Svg.Group(row.IsDown ? "wb-lg-row wb-lg-dead" : "wb-lg-row", content));
     }
 
     /// <summary>A text on lines of its own.</summary>
-    private List<XElement> Below(string cssClass, string text)
+    private List<XElement> Below(string text)
     {
         _y += 12;
-        var lines = Fitting.Lines(cssClass, text, (12, _width - 12), ref _y, Svg.BoldCharacter);
+        var lines = Fitting.Lines("wb-lg-label", text, (12, _width - 12), ref _y, Svg.BoldCharacter);
         _y -= 10;
         return lines;
     }
@@ -156,24 +153,6 @@ internal sealed class LogGridSvg
         return Svg.Group("wb-lg-cell", stripes);
     }
 
-    /// <summary>Arrows from below; two at one index share it.</summary>
-    private void Mark(LogRow row)
-    {
-        foreach (var group in row.Marks.Where(mark => _block.Contains(mark.Index)).GroupBy(mark => mark.Index))
-        {
-            var (x, top) = (Middle(group.Key), _y - 3);
-            var label = string.Join(", ", group.Select(mark => mark.Label));
-            var half = Math.Min(label.Length * Svg.BoldCharacter, _width) / 2;
-            _parts.Add(Svg.Group(
-                "wb-lg-mark",
-                Svg.Line("wb-lg-stem", x, top + 5, x, top + 14),
-                Svg.Path("wb-lg-head", $"M{x} {top}L{x - 5.0} {top + 8}L{x + 5.0} {top + 8}Z"),
-                Svg.Text("wb-lg-label", Math.Clamp(x, half, _width - half), top + 26, label, "middle")));
-        }
-
-        _y += MarkHeight;
-    }
-
     private void Legend()
     {
         var x = 14.0;
@@ -202,7 +181,7 @@ internal sealed class LogGridSvg
             entries.AddRange([("wb-lg-committed", "committed"), ("wb-lg-open", "not known to be committed")]);
         if (_grid.Rows.Any(row => row.Snapshot >= _grid.First)) entries.Add(("wb-lg-hatched", "in a snapshot"));
         if (_grid.Rows.Any(row => row.Ringed.Any(index => index >= _grid.First)))
-            entries.Add(("wb-lg-ring", _grid.Ring));
+            entries.Add(("wb-lg-ring", LogGrid.Ring));
         return entries;
     }
 }

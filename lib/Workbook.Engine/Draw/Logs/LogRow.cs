@@ -25,17 +25,8 @@ public sealed record LogRow(string Name, IReadOnlyList<LogCell> Cells, long Firs
     /// <summary>Whether the server is down; its row is then pale.</summary>
     public bool IsDown { get; init; }
 
-    /// <summary>
-    /// Arrows that point at an index from below, such as the leader's <c>nextIndex</c> for this
-    /// server.
-    /// </summary>
-    public IReadOnlyList<(long Index, string Label)> Marks { get; init; } = [];
-
     /// <summary>The indexes to ring, because their entries are wrong or missing.</summary>
     public IReadOnlyList<long> Ringed { get; init; } = [];
-
-    /// <summary>A heading above this row and the rows that follow.</summary>
-    public string Heading { get; init; } = "";
 
     /// <summary>
     /// The index of the last entry; one below <see cref="First"/> when there is none.

@@ -94,9 +94,6 @@ public sealed record Mark(string? Node, TimeSpan At, string Label, MarkKind Kind
     /// <summary>More text for the tooltip.</summary>
     public string Detail { get; init; } = "";
 
-    /// <summary>Its color, by <see cref="Palette"/>; null for the color of text.</summary>
-    public int? Hue { get; init; }
-
     /// <summary>The mark's emphasis.</summary>
     public Accent Accent { get; init; }
 }

@@ -155,7 +155,7 @@ internal sealed partial class SpaceTimeSvg
             MarkKind.Note when !IsThick(mark.Accent) => "wb-st-label",
             _ => "wb-st-bold",
         };
-        var hit = Svg.Group(Styled("wb-st-hit", mark.Accent), Svg.Hue(mark.Hue),
+        var hit = Svg.Group(Styled("wb-st-hit", mark.Accent),
             Svg.Title($"{SpaceTimeAlt.Of(mark)}, {Words.Time(mark.At)}"));
         if (mark.Node is not { } node)
         {

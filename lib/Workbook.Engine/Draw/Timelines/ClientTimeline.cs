@@ -47,12 +47,6 @@ public sealed record ClientTimeline : IDisplay
     /// <summary>One or two sentences under the drawing.</summary>
     public string Note { get; init; } = "";
 
-    /// <summary>
-    /// Whether times are seconds; otherwise they are columns or counts, which say only what came
-    /// first.
-    /// </summary>
-    public bool IsInSeconds { get; init; }
-
     internal (int First, int Count) Shown { get; private init; } = (0, DefaultShown);
 
     /// <summary>The text alternative.</summary>

@@ -34,7 +34,7 @@ internal static class TimelineAlt
         {
             text.Append(CultureInfo.InvariantCulture,
                 $"\n{(bar.Place is { } place ? $"{place}." : ""),6}  {bar.Client}: {bar.Label}, ");
-            text.Append(When(timeline, bar))
+            text.Append(When(bar))
                 .Append(bar.StandsOut ? " (highlighted)" : "")
                 .Append(bar.Detail.Length > 0 ? $"; {bar.Detail}" : "");
         }
@@ -42,8 +42,8 @@ internal static class TimelineAlt
         return text.ToString();
     }
 
-    public static string Of(ClientTimeline timeline, TimelineBar bar) =>
-        $"{bar.Client}: {bar.Label}, {When(timeline, bar)}"
+    public static string Of(TimelineBar bar) =>
+        $"{bar.Client}: {bar.Label}, {When(bar)}"
         + (bar.Place is { } place ? $", number {Words.Number(place)} in the order" : "")
         + (bar.Detail.Length > 0 ? $"; {bar.Detail}" : "");
 
@@ -57,11 +57,9 @@ internal static class TimelineAlt
         : $"{string.Join(", ", bars.Take(MaxInOrder).Select(bar => bar.Label))} "
             + $"and {Words.Number(bars.Count - MaxInOrder)} more";
 
-    private static string When(ClientTimeline timeline, TimelineBar bar) => bar.To is { } to
-        ? $"{Time(timeline, bar.From)} to {Time(timeline, to)}{(bar.GaveUp ? ", no reply" : "")}"
-        : $"from {Time(timeline, bar.From)} on, no reply";
+    private static string When(TimelineBar bar) => bar.To is { } to
+        ? $"{Time(bar.From)} to {Time(to)}{(bar.GaveUp ? ", no reply" : "")}"
+        : $"from {Time(bar.From)} on, no reply";
 
-    private static string Time(ClientTimeline timeline, double time) => timeline.IsInSeconds
-        ? $"{Words.Number(time)} s"
-        : time.ToString("#,0.###", CultureInfo.InvariantCulture);
+    private static string Time(double time) => time.ToString("#,0.###", CultureInfo.InvariantCulture);
 }

@@ -173,7 +173,7 @@ internal sealed partial class TimelineSvg
         var bar = _timeline.Bars[number];
         var ((from, to), y) = (X(number), Y(number));
         var look = bar.StandsOut ? "wb-tl-wrong" : Steps ? "wb-tl-aside" : "wb-tl-usual";
-        var group = Svg.Group(look, Svg.Hue(Cast.Shirt(Symbol(bar.Client))), Svg.Title(TimelineAlt.Of(_timeline, bar)));
+        var group = Svg.Group(look, Svg.Hue(Cast.Shirt(Symbol(bar.Client))), Svg.Title(TimelineAlt.Of(bar)));
         if (!bar.IsOpen)
         {
             var rect = Svg.Rect("wb-tl-bar", from, y - BarHeight / 2, to - from, BarHeight);
@@ -201,7 +201,7 @@ internal sealed partial class TimelineSvg
             var x = _left + _layout.Point(bar)!.Value;
             return Svg.Group(
                 "wb-tl-at",
-                Svg.Title(TimelineAlt.Of(_timeline, _timeline.Bars[bar])),
+                Svg.Title(TimelineAlt.Of(_timeline.Bars[bar])),
                 Svg.Line("wb-tl-tick", x, Badge(bar), x, Y(bar) - BarHeight / 2 + 6),
                 Svg.Line("wb-tl-tick", x, Y(bar) + BarHeight / 2 - 3, x, Y(bar) + BarHeight / 2 + 4),
                 Numbered(x, Badge(bar), _timeline.Bars[bar].Place!.Value));
@@ -233,8 +233,7 @@ internal sealed partial class TimelineSvg
         // Beside such arrows, one for the direction of time would look like a third kind.
         if (_window.Arrows.Count == 0)
         {
-            entries.Add((Svg.Path("wb-tl-time", $"M0 -4L24 -4M19 -8L24 -4L19 0"),
-                _timeline.IsInSeconds ? "time, roughly to scale" : "time"));
+            entries.Add((Svg.Path("wb-tl-time", $"M0 -4L24 -4M19 -8L24 -4L19 0"), "time"));
         }
 
         var items = new List<object?>();

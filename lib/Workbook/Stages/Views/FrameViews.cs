@@ -122,14 +122,8 @@ public enum TextStyle
     /// <summary>The heading of a part of the picture.</summary>
     Heading,
 
-    /// <summary>Large, for a value.</summary>
-    Data,
-
     /// <summary>Italic, for a remark that points at the evidence.</summary>
     Note,
-
-    /// <summary>Fixed width, for a hash or a file's name.</summary>
-    Code,
 }
 
 /// <summary>Words in a picture. A part between two <c>**</c> is bold.</summary>

@@ -152,11 +152,10 @@ public static class RaftDiagrams
 
     /// <summary>
     /// Draws all logs, one tile per entry. A ring marks where a log differs from the latest
-    /// leader's, or what has changed since <paramref name="before"/>.
+    /// leader's.
     /// </summary>
     /// <param name="run">A run with Raft servers in it: <c>cluster.Run.Logs()</c>.</param>
-    /// <param name="before">The same servers' logs at an earlier time, drawn above.</param>
-    public static LogGrid Logs(this Simulation run, LogGrid? before = null)
+    public static LogGrid Logs(this Simulation run)
     {
         var replicas = run.Nodes.Select(node => (node.Id.Name, Replica: node.Process as Replica));
         var servers = replicas
@@ -175,7 +174,6 @@ public static class RaftDiagrams
                 },
             }
             : new LogRow(server.Name, []) { IsDown = true }).ToList();
-        if (before is not null) return new LogGrid("Logs", rows).After(before);
         var model = rows.Find(row => row.Name == leader?.Self.Name);
         return new LogGrid("Logs", rows.Select(row => model is null || row.IsDown ? row : row.ComparedTo(model)));
 
