@@ -99,6 +99,14 @@ public sealed class ClientTimelineTests
     }
 
     [Fact]
+    public void An_unanswered_operation_has_room_for_its_label_and_its_dashed_tail()
+    {
+        var timeline = new ClientTimeline("t", [new("a", 0, 1, "Wx1?") { GaveUp = true }]);
+        var layout = TimelineLayout.Of(timeline, room: 0);
+        Assert.True(layout[0].Right - layout[0].Left > layout.Least(timeline.Bars[0]) + 10);
+    }
+
+    [Fact]
     public void No_two_bars_lie_on_each_other()
     {
         var (timeline, _) = ByChance(7, clients: 4, operations: 60);

@@ -12,6 +12,7 @@ internal sealed class TimelineLayout
     private const double LeastGap = 13;
     private const double LargestGap = 120;
     private const double OpenEnd = 34;
+    private const double LeastTail = 14;
     private const double Page = 640;
     private const double Spread = 21;
     private const double Inside = 5;
@@ -87,7 +88,7 @@ internal sealed class TimelineLayout
             if (at > 0 && (moment.Time, moment.IsReturn) != (moments[at - 1].Time, moments[at - 1].IsReturn))
                 x += Math.Clamp((moment.Time - moments[at - 1].Time) * scale, LeastGap, LargestGap);
             var bar = _timeline.Bars[moment.Bar];
-            if (moment.IsReturn) x = Math.Max(x, _spans[moment.Bar].Left + Least(bar));
+            if (moment.IsReturn) x = Math.Max(x, _spans[moment.Bar].Left + Least(bar) + (bar.GaveUp ? LeastTail : 0));
             if (order.Until(at) is { } last) x = Math.Max(x, last + Inside + 4);
             _spans[moment.Bar] = moment.IsReturn ? (_spans[moment.Bar].Left, x) : (x, x);
             order.Pass(at, x + Inside, Spread);

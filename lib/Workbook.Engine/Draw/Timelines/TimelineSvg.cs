@@ -182,7 +182,7 @@ internal sealed partial class TimelineSvg
         }
         else
         {
-            var solid = Math.Min(to - 14, from + _layout.Least(bar));
+            var solid = from + _layout.Least(bar);
             var (over, under) = (y - BarHeight / 2, y + BarHeight / 2);
             group.Add(Svg.Path("wb-tl-bar",
                 $"M{solid} {over}L{from + 4} {over}Q{from} {over} {from} {over + 4}L{from} {under - 4}Q{from} {under} {from + 4} {under}L{solid} {under}"));
