@@ -88,6 +88,13 @@ public sealed partial class RunningCellsTests
             Assert.NotEqual(published, await WordsAsync(cell));
         }
 
+        var count = new CellOnPage(open.Page, "word-count-plot");
+        await open.Page.Locator($"#cell-{count.Id}")
+            .EvaluateAsync("(cell, code) => cellText.write(cell, code)", "TextFiles.Find(\"/books/mine.txt\")");
+        await count.Run.ClickAsync();
+        await Expect(count.Output).ToContainTextAsync("Open your own file", Soon);
+        await Expect(count.Button("Open your own file")).ToBeVisibleAsync();
+
         Assert.Empty(PacksOf(await FetchedAsync(open.Page)).Intersect(["book", "flights"]));
         Assert.Empty(open.Complaints);
     }

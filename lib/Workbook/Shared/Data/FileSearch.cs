@@ -45,7 +45,7 @@ internal static class FileSearch
         var root = path[..(path.AsSpan(0, wildcard).LastIndexOfAny('/', Path.DirectorySeparatorChar) + 1)];
         return (Matches(root, path[root.Length..].Replace(Path.DirectorySeparatorChar, '/')),
             $"No file matches {path} in {Path.GetFullPath(Path.Join(root, "."))}: "
-            + "check the folder and the pattern, whose wildcards are ?, * and **.");
+            + $"check the folder and the pattern, whose wildcards are ?, * and **.{TextInput.BrowserAdvice}");
     }
 
     private static List<string> Matches(string root, string pattern)
