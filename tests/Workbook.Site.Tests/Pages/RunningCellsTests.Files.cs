@@ -67,6 +67,18 @@ public sealed partial class RunningCellsTests
     }
 
     [Fact]
+    public async Task An_edit_of_a_function_marks_the_results_that_use_it()
+    {
+        await using var open = await OpenAsync("examples.html");
+
+        await open.Page.Locator("#cell-checker")
+            .EvaluateAsync("cell => cellText.write(cell, cellText.text(cell).replace('!left', 'left'))");
+
+        await Expect(new CellOnPage(open.Page, "linearizability-plot").Status).ToContainTextAsync("before your change");
+        await Expect(new CellOnPage(open.Page, "mining-plot").Status).ToBeEmptyAsync();
+    }
+
+    [Fact]
     public async Task Each_of_the_five_plots_follows_an_edit_of_its_cell_and_needs_no_dataset()
     {
         await using var open = await OpenAsync("examples.html");
