@@ -147,6 +147,30 @@ test("the C# cells of Polyglot Notebooks become C#, unless that extension is the
   }
 });
 
+test("the cell of a new notebook becomes C#, unless the reader may want Python", async () => {
+  async function languageOf(properties, python) {
+    const document = { languageId: "python" };
+    const notebook = {
+      notebookType: "jupyter-notebook", isUntitled: true, metadata: {}, cellCount: 1, cellAt: () => ({ document }),
+      ...properties,
+    };
+    let changed;
+    const vscode = {
+      extensions: { getExtension: () => python },
+      languages: { setTextDocumentLanguage: (text, language) => text.languageId = language },
+      workspace: { notebookDocuments: [], onDidChangeNotebookDocument: listener => changed = listener },
+    };
+    await load("./new-notebook.js", { vscode }).activate({ subscriptions: [] });
+    await changed({ notebook, contentChanges: [{}] });
+    return document.languageId;
+  }
+
+  assert.equal(await languageOf({}), "csharp");
+  assert.equal(await languageOf({}, {}), "python");
+  assert.equal(await languageOf({ isUntitled: false }), "python");
+  assert.equal(await languageOf({ metadata: { metadata: { kernelspec: { name: "python3" } } } }), "python");
+});
+
 test("a reader without the kernel is offered the task, and a reload once it has succeeded", async () => {
   const task = { name: require("../../tasks.json").tasks[0].label };
   for (const [spec, expected] of [[undefined, [task, "workbench.action.reloadWindow"]], [{}, []]]) {
