@@ -67,7 +67,7 @@ internal sealed class TextFormat(
     }
 
     public Exception HasZeros(string file) => Refuse(
-        $"The file {file} has zero bytes, so it is binary data, or UTF-16 without a byte order mark: "
+        $"The file {file} contains NUL bytes, so it is binary data, or UTF-16 without a byte order mark: "
         + $"{Advice("utf-16")}.");
 
     public Exception IsNotUtf8(string place) => Refuse($"{place} is not UTF-8: {Advice("windows-1252")}.");

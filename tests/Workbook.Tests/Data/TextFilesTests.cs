@@ -53,6 +53,12 @@ public sealed class TextFilesTests : IDisposable
     }
 
     [Theory]
+    [InlineData("~/books/*.txt", "write the full path")]
+    [InlineData("https://example.org/book.txt", "download the file")]
+    public void A_path_for_a_shell_or_a_browser_is_refused_with_advice(string path, string advice) =>
+        AssertRefused(advice, path);
+
+    [Theory]
     [InlineData("utf-8", true, "é𠮷")]
     [InlineData("utf-16", true, "é𠮷")]
     [InlineData("utf-16BE", true, "é𠮷")]

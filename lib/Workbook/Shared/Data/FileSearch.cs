@@ -40,6 +40,14 @@ internal static class FileSearch
                 : (Matches(path, "*"), $"The folder {path} has no files to read: name another folder.");
         }
 
+        if (path is ['~', '/' or '\\', ..])
+            return ([], $"The path {path} begins with ~, which only a shell understands: write the full path.");
+        if (path.StartsWith("http://", StringComparison.Ordinal)
+            || path.StartsWith("https://", StringComparison.Ordinal))
+        {
+            return ([], $"The input {path} is a web address: download the file, and name your copy.");
+        }
+
         var wildcard = path.AsSpan().IndexOfAny('*', '?');
         if (wildcard < 0) return ([], TextInput.IsMissing(path));
         var root = path[..(path.AsSpan(0, wildcard).LastIndexOfAny('/', Path.DirectorySeparatorChar) + 1)];
