@@ -293,7 +293,8 @@ public abstract class Harness
             Report(
                 "Circles",
                 $"more than {MaxEventsInOneSecond:N0} events in one second of virtual time, the last on {Run.LastRan?.Id.Name ?? "no server"}: "
-                    + "servers answer each other in circles, or one sleeps again and again without letting time pass.");
+                    + "servers answer each other in circles, old timers are never canceled, "
+                    + "or a loop sleeps again and again without letting time pass.");
         }
         else if (Run.Now.SinceStart > TestTimeout)
         {
