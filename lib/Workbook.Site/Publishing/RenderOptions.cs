@@ -132,7 +132,8 @@ public sealed record RenderResult(string Site, IReadOnlyList<NotebookResult> Not
     public IReadOnlyList<string> LinkedFiles { get; init; } = [];
 
     private IEnumerable<string> SiteFailures => Lacks
-        .Select(part => $"The script for the site's {part} could not be fetched; go online, then render again.")
+        .Select(part => $"The script for the site's {part} could not be fetched; "
+            + "go online, or install npm if your network blocks jsDelivr, then render again.")
         .Concat(WhyNoRunner is null ? [] :
         [
             $"The pages have no live stages or cells, because .NET for the browser could not be built ({WhyNoRunner}); "
