@@ -71,6 +71,11 @@ public sealed partial class RunningCellsTests
     {
         await using var open = await OpenAsync("examples.html");
 
+        // These two cells share only the word "ms", which is a loop's variable in the first.
+        await open.Page.Locator("#cell-raft-plot")
+            .EvaluateAsync("cell => cellText.write(cell, cellText.text(cell).replace('1500', '900'))");
+        await Expect(new CellOnPage(open.Page, "linearizability-plot").Status).ToBeEmptyAsync();
+
         await open.Page.Locator("#cell-checker")
             .EvaluateAsync("cell => cellText.write(cell, cellText.text(cell).replace('!left', 'left'))");
 
