@@ -48,7 +48,8 @@ public static class TrialProgram
     internal static IEnumerable<string> Folders() =>
     [
         .. (Environment.GetEnvironmentVariable("PATH") ?? "")
-            .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries).Select(Path.GetFullPath),
+            .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries).Select(Path.GetFullPath)
+            .Where(Directory.Exists),
         "/usr/bin",
         "/usr/sbin",
         .. (Directory.Exists(Postgres) ? Directory.GetDirectories(Postgres) : [])
