@@ -47,7 +47,7 @@ public sealed class StreamingCommandTests : IDisposable
         foreach (var name in new[] { "lib", "data" })
             Directory.CreateSymbolicLink(Path.Combine(_folder.Path, name), Repository.FullPath(name));
 
-        var (code, _, errors) = await Shell($"cd '{_folder.Path}'\n{Block("Spark", "sh", "spark-submit")}");
+        var (code, _, errors) = await Shell($"cd {Quoted(_folder.Path)}\n{Block("Spark", "sh", "spark-submit")}");
 
         Assert.True(code == 0, errors);
         var parts = Directory.GetFiles(Path.Combine(_folder.Path, "counts"), "part-*");
@@ -60,7 +60,7 @@ public sealed class StreamingCommandTests : IDisposable
     {
         _folder.Write("named", "pepper\n");
         var run = await Shell($$"""
-            cd '{{_folder.Path}}'
+            cd {{Quoted(_folder.Path)}}
             {
                 echo salt | mapreduce_map_input_file=hdfs:/1871.txt dotnet "$program" node map --app indexer
                 workbook node map --app indexer named
@@ -75,7 +75,7 @@ public sealed class StreamingCommandTests : IDisposable
     {
         _folder.Write("old.txt", Encoding.Latin1.GetBytes("café"));
         var (code, output, errors) = await Shell($"""
-            cd '{_folder.Path}'
+            cd {Quoted(_folder.Path)}
             workbook node map --app indexer '*.txt' --encoding windows-1252
             echo salt | gzip | workbook node map --app indexer
             workbook node map --app indexer < old.txt
@@ -88,7 +88,8 @@ public sealed class StreamingCommandTests : IDisposable
     public async Task Map_runs_a_job_from_another_library() => Assert.Equal(
         (0, "4\t1\n", ""),
         await Shell(
-            $"echo salt | workbook node map --app line-lengths --apps-from '{typeof(OwnJobs).Assembly.Location}'"));
+            "echo salt | workbook node map --app line-lengths --apps-from "
+            + Quoted(typeof(OwnJobs).Assembly.Location)));
 
     [Fact]
     public async Task Map_ends_quietly_when_the_pipe_is_closed() => Assert.Equal(
@@ -116,6 +117,8 @@ public sealed class StreamingCommandTests : IDisposable
         .RunSequentially(Repository.Under("data/harbour", ".txt")
             .Select(file => MapReduceInputs.Input(file, Repository.Text(file))))
         .Lines().Select(line => line.Replace(' ', '\t'));
+
+    private static string Quoted(string path) => $"'{path.Replace("'", @"'\''")}'";
 
     private static Task<(int Code, string Output, string Errors)> Shell(string script)
     {
