@@ -51,7 +51,7 @@ internal sealed partial class RaftMonitor(RaftHarness harness) : RuleMonitor(har
         "Late votes are counted" => ["IgnoreOldVotes", "WinByMajority"],
         "Votes add up" => ["CountVotesAnew", "WinByMajority"],
         "No timer runs out" => ["ResetTimerSparingly", "RefuseOldTerms", "NewTermPerElection", "OneVotePerTerm"],
-        "Applied twice" or "Out of order" =>
+        "Impossible index" or "Applied twice" or "Out of order" =>
             ["ApplyInOrder", "CountFromOne", "CountFromSnapshot", "KeepSnapshotWithState", "LeaveOutNoOp"],
         _ => [],
     };
