@@ -57,6 +57,13 @@ internal sealed class BlindSpot
         (run.BlindSpot ??= new())._sentence = $"{new EscapeException(what, new StackTrace(true)).Message}.";
     }
 
+    /// <summary>A process has made a mistake that counts even if it catches the error.</summary>
+    public static void OnMistake(Node node, string mistake)
+    {
+        var spot = node.Simulation.BlindSpot ??= new();
+        spot._sentence ??= $"{node.Id}: {mistake} A catch or a task that nobody awaits has hidden this error.";
+    }
+
     /// <summary>The first sentence about runs that nobody holds any more; null if none.</summary>
     public static string? FirstOf(IReadOnlyList<BlindSpot> spots)
     {
@@ -74,10 +81,8 @@ internal sealed class BlindSpot
         if (exception is LifeIsOverException or SimulationException or OutOfMemoryException) return;
         if (SynchronizationContext.Current is not SimulatedHost { IsReaders: true, Node: var node }) return;
         var spot = node.Simulation.BlindSpot ??= new();
-        if (exception is AssertionException)
-            spot._sentence ??= $"{node.Id}: {exception.Message} A catch or a task that nobody awaits has hidden that.";
-        else
-            Thrown.AddOrUpdate(exception, new(spot, node.Id));
+        if (exception is AssertionException) OnMistake(node, exception.Message);
+        else Thrown.AddOrUpdate(exception, new(spot, node.Id));
     }
 
     private static void OnLost(AggregateException lost)

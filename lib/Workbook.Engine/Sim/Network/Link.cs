@@ -73,6 +73,23 @@ internal sealed class Links(Node from)
     private Link Open(NodeId to)
     {
         var simulation = from.Simulation;
-        return new Link(from, simulation[to], simulation.Network.Random.Fork(from.Id.Name).Fork(to.Name));
+        return new Link(from, Receiver(to), simulation.Network.Random.Fork(from.Id.Name).Fork(to.Name));
+    }
+
+    private Node Receiver(NodeId to)
+    {
+        try
+        {
+            return from.Simulation[to];
+        }
+        catch (ArgumentException unknown) when (SynchronizationContext.Current is SimulatedHost { IsReaders: true })
+        {
+            var isFirstBoot = from.Program is null;
+            var mistake = isFirstBoot
+                ? $"{unknown.Message} Add runs Start at once, so await Sleep(TimeSpan.Zero) before the first message."
+                : unknown.Message;
+            BlindSpot.OnMistake(from, mistake);
+            throw new ArgumentException(mistake);
+        }
     }
 }
