@@ -45,8 +45,8 @@ internal sealed class LivePages(string folder, PageNews news, CancellationToken 
         if (page is null && path != "/index.html")
         {
             context.Response.StatusCode = StatusCodes.Status404NotFound;
-            await WriteAsync(context, "text/plain", $"There is no page {path}.\n");
-            return;
+            // It gets the script, too, because a render may be about to make this page.
+            page = $"<!DOCTYPE html><title>No page</title><p>There is no page {WebUtility.HtmlEncode(path)}.</p>\n";
         }
 
         page ??= WaitingPage.First;

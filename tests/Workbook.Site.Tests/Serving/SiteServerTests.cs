@@ -226,6 +226,18 @@ public sealed class SiteServerTests(SiteInBrowser chromium) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_missing_page_listens_for_the_render_that_makes_it()
+    {
+        await StartAsync();
+
+        var answer = await RawAsync("GET /a&b.html HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
+
+        Assert.StartsWith("HTTP/1.1 404 ", answer);
+        Assert.Contains("There is no page /a&amp;b.html.", answer);
+        Assert.Contains("/_live/live.js", answer);
+    }
+
+    [Fact]
     public async Task Nothing_but_the_site_is_served()
     {
         string[] paths =
