@@ -26,7 +26,7 @@ public static partial class Lab2
         // Every server has voted for itself, so it refuses all of these.
         var requests = await harness.HoldUntilCandidates(harness.Servers.Count);
         harness.Run.Network.ReleaseAll();
-        await harness.RepeatUntilElection(requests, "requests for votes that they refused");
+        await harness.RepeatUntilElection(requests, "requests for votes that they must refuse");
 
         var first = await harness.CheckOneLeader();
         var heartbeats = await harness.Heartbeats(first);
