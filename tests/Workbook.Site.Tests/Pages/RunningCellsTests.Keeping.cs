@@ -29,6 +29,17 @@ public sealed partial class RunningCellsTests
             NotebookFile.Read(await download.PathAsync()).Cells.Select(cell => (cell.Id, cell.Source)));
     }
 
+    [Fact]
+    public async Task A_page_on_disk_saves_its_notebook_even_if_no_cell_has_changed()
+    {
+        await using var open = await OpenLabAsync();
+
+        var download = await open.Page.RunAndWaitForDownloadAsync(() => open.Page.ClickAsync(".colophon [download]"));
+
+        Assert.StartsWith("blob:", download.Url, StringComparison.Ordinal);
+        Assert.Equal("lab-2-raft.ipynb", download.SuggestedFilename);
+    }
+
     /// <summary>It may come from a stranger's file, and later cells would run it.</summary>
     [Fact]
     public async Task Saved_code_hides_neither_in_a_solution_nor_behind_a_prediction()

@@ -11,8 +11,9 @@ export const editedNotebook = (function editedNotebook() {
   const link = document.querySelector(".runs .colophon a[download]"), cells = [...document.querySelectorAll("section.cell")];
   const sourceOf = cell => [cell.source].flat().join(""), linesOf = text => text.split(/(?<=\n)/);
   const codeCellsOf = notebook => notebook.cells.filter(cell => cell.cell_type === "code" && sourceOf(cell).trim());
-  // Without a network, only the script is at hand.
-  const isOffline = () => !navigator.onLine && location.protocol !== "file:";
+  // Without a network, only the script is at hand. A plain link to a file on disk saves nothing:
+  // Chromium ignores `download` there, and leaves the page to show the JSON.
+  const needsScript = () => !navigator.onLine || location.protocol === "file:";
   const complaint = element("strong", { role: "alert" });
 
   // The notebook as it was published. Its code cells are the page's cells, in the same order.
@@ -61,7 +62,7 @@ export const editedNotebook = (function editedNotebook() {
   }
 
   link?.addEventListener("click", event => {
-    if (!link.dataset.script || !(isOffline() || cells.some(cellText.isChanged) || strayCode.all().length > 0)) return;
+    if (!link.dataset.script || !(needsScript() || cells.some(cellText.isChanged) || strayCode.all().length > 0)) return;
     event.preventDefault();
     save(link.parentNode);
   });
