@@ -94,7 +94,7 @@ internal sealed class CourseFile(Course course, IReadOnlyList<string> files)
             throw Mistake(node, $"{course.Label(file)} would take the place of {place}; rename the file.");
         _pages.Add(new(course.NameOf(file), file, [.. List(settings("needs")).Select(FileOf).Select(course.NameOf)]));
         var page = _pages[^1];
-        foreach (var need in page.Needs.Where(need => LeadsTo(need, page.Name, [])))
+        if (page.Needs.FirstOrDefault(other => LeadsTo(other, page.Name, [])) is { } need)
             throw Mistake(node, $"“{page.Name}” would build on itself; remove “{need}” from its needs.");
         return page;
     }
