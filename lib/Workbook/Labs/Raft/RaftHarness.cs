@@ -175,10 +175,10 @@ public sealed class RaftHarness : GroupHarness
                 }
             }
 
-            if (!retry) FailToAgree(command, servers, earlier, index, "2 s");
+            if (!retry) FailToAgree(command, servers, earlier, index);
         }
 
-        FailToAgree(command, servers, earlier, null, "10 s");
+        FailToAgree(command, servers, earlier, index: null);
         return 0;
     }
 
@@ -331,7 +331,7 @@ public sealed class RaftHarness : GroupHarness
     }
 
     [DoesNotReturn]
-    private void FailToAgree(string command, int servers, int earlier, long? index, string time)
+    private void FailToAgree(string command, int servers, int earlier, long? index)
     {
         // Some tests give the same command twice, so the earlier entries don't count.
         var place = _agreed.FindIndex(earlier, agreed => agreed.Command == command) + 1;
@@ -340,6 +340,7 @@ public sealed class RaftHarness : GroupHarness
             .Select(server => $"{server} leads")
             .DefaultIfEmpty("no connected server leads")
             .First();
+        var time = index is null ? "10 s" : "2 s";
         var who = have.Count == 0 ? "nobody" : $"only {Names(have)}";
         var applied = $"{Names(have)} applied “{Short(command)}” at index {place}";
         var fact = have.Count < servers
