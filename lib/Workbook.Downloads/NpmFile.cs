@@ -15,7 +15,7 @@ namespace Workbook.Downloads;
 /// <param name="Name">The name of our copy.</param>
 internal record NpmFile(string Package, string Version, string Path, string Sha384, string Name)
 {
-    /// <summary>Enough for plotly.js, compressed, at 50 kbit/s.</summary>
+    /// <summary>Enough for MathJax, compressed, at 50 kbit/s.</summary>
     private static readonly TimeSpan DownloadTimeout = TimeSpan.FromMinutes(5);
 
     public static NpmFile MobyDick { get; } = new(

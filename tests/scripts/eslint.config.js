@@ -35,7 +35,7 @@ export default [
 
   {
     files: modules,
-    ignores: [`${draw}/Figures/figure.js`],
+    ignores: [`${draw}/Figures/*.js`],
     plugins: { joined: { rules: { "no-hidden-global": noHiddenGlobal } } },
     rules: {
       "joined/no-hidden-global": "error",
@@ -48,7 +48,7 @@ export default [
   },
 
   // These scripts stand in a page as they are.
-  { files: [`${site}/Assets/*.js`, `${draw}/Figures/figure.js`], languageOptions: { sourceType: "script" } },
+  { files: [`${site}/Assets/*.js`, `${draw}/Figures/*.js`], languageOptions: { sourceType: "script" } },
   { files: [`${site}/Assets/support.js`], languageOptions: { ecmaVersion: 5, globals: { Uint8Array: "readonly" } } },
 
   // Node runs these.

@@ -28,6 +28,8 @@ interface Window {
   workbookFiles: (pack: string, part: number, text: string) => void;
   /** It is fulfilled when plotly.js has loaded. */
   workbookPlotly?: Promise<unknown>;
+  /** The address at which an editor's kernel serves plotly.js. */
+  workbookPlotlyCopy?: string;
 }
 
 // A file that can't import these names declares them for ESLint in a `global` comment.

@@ -4,11 +4,11 @@
 // only for a nearby figure or for printing. All drawing code waits for this promise, including a
 // cell's own HTML. After a failed download, the promise waits for the reader to try again.
 (function () {
-  const { address, integrity } = document.currentScript.dataset;
+  const { address } = document.currentScript.dataset;
   let plotly;
   const load = async () => {
     if (document.readyState !== "complete") await new Promise(done => addEventListener("load", done));
-    const attempt = tell => downloads.load([address], tell, integrity);
+    const attempt = tell => downloads.load([address], tell);
     const onFailure = () => document.body.classList.add("without-plotly");
     await downloadNotices.insist("the figures", attempt, { places: ".figure, .wb-figure", onFailure });
   };

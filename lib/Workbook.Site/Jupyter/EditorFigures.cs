@@ -1,5 +1,5 @@
 using Workbook.Cells;
-using Workbook.Site.Pages;
+using Workbook.Draw;
 
 namespace Workbook.Site.Jupyter;
 
@@ -19,36 +19,14 @@ internal static class EditorFigures
         // The library's figures bring their own loader.
         if (html.Contains("window.workbookPlotly ??=", StringComparison.Ordinal)) return forms;
         // A cell's HTML may wait for this promise. Other libraries hand over only JSON.
-        if (!html.Contains("window.workbookPlotly", StringComparison.Ordinal))
-        {
-            if (!forms.TryGetValue(Plotly, out var json) || PlotlyJson.Read(json) is not { } figure) return forms;
-            html = Drawing(figure.Json, figure.Height);
-        }
+        if (html.Contains("window.workbookPlotly", StringComparison.Ordinal))
+            html = $"<script>{FigureHtml.Loader}</script>{html}";
+        else if (forms.TryGetValue(Plotly, out var json) && PlotlyJson.Read(json) is { } figure)
+            html = FigureHtml.Of(figure.Json, forms.GetValueOrDefault(MimeTypes.Plain, "A figure."));
+        else
+            return forms;
 
         // An editor that can draw the JSON would prefer it, and ignore its own theme.
-        return new(forms.Where(form => form.Key != Plotly)) { [Html] = Loader() + html };
+        return new(forms.Where(form => form.Key != Plotly)) { [Html] = html };
     }
-
-    private static string Drawing(string json, int height)
-    {
-        var name = $"wb-plot-{Guid.NewGuid():N}";
-        return $$"""
-            <div class="{{name}}" style="height:{{height}}px"></div>
-            <script>
-            document.querySelectorAll('.{{name}}:empty').forEach(place => window.workbookPlotly.then(
-              () => window.Plotly.newPlot(place, {{json}}),
-              () => place.append('This figure needs plotly.js: run its cell again with a network.')));
-            </script>
-            """;
-    }
-
-    private static string Loader() => $$"""
-        <script>
-        window.workbookPlotly ??= new Promise((onload, onerror) => document.head.append(Object.assign(
-          document.createElement('script'), { onload, onerror, crossOrigin: 'anonymous' },
-          { integrity: '{{PlotlyScript.Remote.Integrity}}', src: '{{PlotlyScript.Remote.Source}}' })))
-          .catch(error => { delete window.workbookPlotly; throw error; });
-        </script>
-
-        """;
 }

@@ -72,18 +72,11 @@ public sealed record LectureCard(string Name, string Title, string Summary, int 
 /// <param name="Html">Its text with formulas; null when it has none.</param>
 public sealed record Heading(int Level, string Id, string Text, string? Html = null);
 
-/// <summary>The place from which a page loads plotly.js.</summary>
-/// <param name="Source">The script's address, relative to the site's folder or absolute.</param>
-/// <param name="Integrity">The hash a browser must demand, when the script comes from
-/// elsewhere.</param>
-public sealed record PlotlyLink(string Source, string? Integrity);
-
 /// <summary>The information about the whole site that every page needs.</summary>
 /// <param name="Lectures">All lectures, in reading order.</param>
 /// <param name="AssetVersion">Changes when our style or script does, and with it their names in
 /// every page.</param>
-/// <param name="Plotly">The link to plotly.js; null when no page of the site has a figure.</param>
-public sealed record SiteMap(IReadOnlyList<LectureCard> Lectures, string AssetVersion, PlotlyLink? Plotly)
+public sealed record SiteMap(IReadOnlyList<LectureCard> Lectures, string AssetVersion)
 {
     /// <summary>The site's title and description.</summary>
     public CourseCover Cover { get; init; } = new("");

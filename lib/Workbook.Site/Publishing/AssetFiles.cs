@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Workbook.Downloads;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 
@@ -21,6 +22,8 @@ internal static partial class AssetFiles
     {
         PageWriter.WriteFile(Path.Combine(site, SiteAssets.ManifestFile), SiteAssets.Manifest(cover.Title));
         PageWriter.WriteFile(Path.Combine(site, "assets", SiteAssets.StoragePage.Name), SiteAssets.StoragePage.Text);
+        PageWriter.WriteFile(Path.Combine(site, "assets", PlotlyScript.Name), PlotlyScript.Read());
+        PageWriter.WriteFile(Path.Combine(site, "assets", PlotlyScript.LicensesName), PlotlyScript.ReadLicenses());
         SiteFonts.Write(site);
         foreach (var address in SiteAssets.Sources.Keys)
         {

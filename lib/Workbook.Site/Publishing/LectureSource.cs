@@ -125,9 +125,8 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
         var file = text.File;
         if (!folder.IsPublished || !File.Exists(Path.Combine(folder.Path, text.Name + ".html"))) return null;
         var card = Waiting(text).Card;
-        var hasFigure = File.Exists(Path.Combine(folder.Path, PlotlyScript.Local.Source));
         var facts = new PublishedFacts(course).Read(folder.Path, card.Name) ?? new([], []);
-        return new RenderedLecture(file, card with { HasFigure = hasFigure }, null, null, [], true, TimeSpan.Zero)
+        return new RenderedLecture(file, card, null, null, [], true, TimeSpan.Zero)
         {
             KeepsPage = true,
             Facts = facts.Facts,

@@ -35,15 +35,12 @@ internal sealed record PageWriter(string Folder, ContentCache Cache, PageLayout 
 
     /// <summary>The information about the whole site, as far as the lectures have run.</summary>
     /// <param name="lectures">The lectures, in reading order.</param>
-    /// <param name="hasPlotly">Whether the site has its own copy of plotly.js.</param>
     /// <param name="runsCells">Whether the pages can run their cells, now or later.</param>
-    public SiteMap MapOf(IReadOnlyList<RenderedLecture> lectures, bool hasPlotly, bool runsCells)
+    public SiteMap MapOf(IReadOnlyList<RenderedLecture> lectures, bool runsCells)
     {
         var course = new CourseWriter(lectures, Texts);
-        var hasFigures = lectures.Any(lecture => lecture.Card.HasFigure);
-        var plotly = !hasFigures ? null : hasPlotly ? PlotlyScript.Local : PlotlyScript.Remote;
         LectureCard[] cards = [.. lectures.Select(lecture => lecture.Card)];
-        return new SiteMap(cards, SiteAssets.Version, plotly)
+        return new SiteMap(cards, SiteAssets.Version)
         {
             Cover = Texts.Course.Cover,
             Examples = Texts.Links(CourseLink.Examples, cards),
@@ -118,8 +115,7 @@ internal sealed record PageWriter(string Folder, ContentCache Cache, PageLayout 
             .Concat(site.Threads.Select(thread => $"{thread.Name} {string.Join(' ', thread.Lectures)}")))
         + string.Concat(site.Mistakes.Select(kind => kind.Name + string.Concat(kind.Items)))
         + string.Concat(site.Examples)
-        + site.AssetVersion
-        + site.Plotly;
+        + site.AssetVersion;
 
     private static async Task<LaidOutPage> LayOutAsync(string name, Func<Task<LaidOutPage>> layOut)
     {

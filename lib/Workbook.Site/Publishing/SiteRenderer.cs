@@ -64,15 +64,12 @@ public sealed class SiteRenderer
             if (stamp.LinkedFilesIfCurrent(lectures, pages.Texts) is { } linked)
                 return Result(folder, lectures, asked) with { LinkedFiles = linked };
 
-            var hasFigure = lectures.Any(lecture => lecture.Card.HasFigure);
-            var plotly = hasFigure ? await _scripts.FindAsync(PinnedScript.Plotly, cancellationToken) : null;
             if (!program.IsCompleted && _program.Exists) progress?.Report(WaitingForProgram(asked.Length));
-            var scripts = new SiteScripts(plotly, await miniSearch, await program);
+            var scripts = new SiteScripts(await miniSearch, await program);
             var writer = new SiteWriter(folder, pages, scripts);
             lectures = await writer.WriteAsync(lectures, cancellationToken);
             (string Part, bool IsMissing)[] parts =
             [
-                ("plots", hasFigure && plotly is null),
                 ("search", scripts.MiniSearch is null),
                 ("editor", scripts.Program is { Folder: not null, CodeMirror: null }),
                 ("formulas", writer.HasFormula && !await AddMathJaxAsync(folder, cancellationToken)),

@@ -3,12 +3,11 @@ using Workbook.Site.Pages;
 namespace Workbook.Site.Publishing;
 
 /// <summary>The third-party scripts on this machine; null for each that is missing.</summary>
-/// <param name="Plotly">The file of plotly.js.</param>
 /// <param name="MiniSearch">The file of MiniSearch.</param>
 /// <param name="Program">
 /// The program that runs cells in pages. It is ours, but contains .NET and its compiler.
 /// </param>
-internal sealed record SiteScripts(string? Plotly, string? MiniSearch, PublishedProgram Program);
+internal sealed record SiteScripts(string? MiniSearch, PublishedProgram Program);
 
 /// <summary>Writes a whole site into the folder where it waits to be published.</summary>
 /// <param name="folder">The folder.</param>
@@ -44,7 +43,7 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
             : [];
         runner = [.. runner, .. RunScripts.WriteCodeMirror(folder.Staging, scripts.Program)];
         var whole = writer with { Runner = runner };
-        var site = whole.MapOf(lectures, scripts.Plotly is not null, runner.Count > 0) with
+        var site = whole.MapOf(lectures, runner.Count > 0) with
         {
             WhyNoRunner = scripts.Program.Problem,
         };
@@ -83,7 +82,6 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
     {
         AssetFiles.WriteOwn(folder.Staging, writer.Layout.Course.Cover, writer.Cache);
         var assets = Path.Combine(folder.Staging, "assets");
-        if (scripts.Plotly is not null) File.Copy(scripts.Plotly, Path.Combine(assets, PinnedScript.Plotly.Name));
         if (scripts.MiniSearch is not null)
             File.Copy(scripts.MiniSearch, Path.Combine(assets, PinnedScript.MiniSearch.Name));
     }

@@ -63,7 +63,7 @@ internal sealed partial class SourcePages(PageLayout layout)
         var files = _users.OrderBy(entry => entry.Key, StringComparer.Ordinal).ToArray();
         var pages = new LaidOutPage[files.Length];
         // A source's page needs no more of the site map than this. A guide links to lectures.
-        var bare = new SiteMap([], site.AssetVersion, null) { Cover = site.Cover };
+        var bare = new SiteMap([], site.AssetVersion) { Cover = site.Cover };
         await Parallel.ForAsync(0, files.Length, cancellationToken, async (place, canceled) =>
         {
             var (path, users) = files[place];

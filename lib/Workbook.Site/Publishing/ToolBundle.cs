@@ -21,7 +21,7 @@ internal static class ToolBundle
         if (program.Folder is null)
             throw new SiteException($".NET for the browser could not be built ({program.Problem}).");
         var scripts = await new ScriptStore(Path.Combine(kept, "scripts")) { RetryAfter = TimeSpan.Zero }.FindAllAsync(
-            [PinnedScript.Plotly, PinnedScript.MiniSearch, PinnedScript.MathJax, .. CodeMirrorScript.Packages],
+            [PinnedScript.MiniSearch, PinnedScript.MathJax, .. CodeMirrorScript.Packages],
             cancellationToken) ?? throw new SiteException("The scripts could not be fetched; pack again online.");
 
         using var zip = new ZipArchive(File.Create(archive), ZipArchiveMode.Create);

@@ -25,7 +25,7 @@ public sealed class ChannelTests
     [Fact]
     public async Task Only_a_small_request_from_this_computer_that_proves_the_secret_is_answered_and_only_once()
     {
-        using var outputs = new EditorOutputs("");
+        using var outputs = new EditorOutputs();
         var stage = new ShownStage(Election(outputs));
         var hello = ShownStage.Request(stage.Secret, "hello", "");
         async Task<HttpStatusCode> StatusAsync(string body, string? host = null) =>
@@ -54,7 +54,7 @@ public sealed class ChannelTests
     [InlineData("POST /a", null)]
     public async Task Junk_and_idle_connections_do_no_harm(string junk, string? reply)
     {
-        using var outputs = new EditorOutputs("");
+        using var outputs = new EditorOutputs();
         var stage = new ShownStage(Election(outputs));
         using var idle = new TcpClient(stage.Url.Host, stage.Url.Port);
         using var client = new TcpClient(stage.Url.Host, stage.Url.Port);
@@ -111,7 +111,7 @@ public sealed class ChannelTests
     [Fact]
     public async Task A_notebook_that_was_saved_with_its_outputs_is_published_without_the_secret()
     {
-        using var outputs = new EditorOutputs("");
+        using var outputs = new EditorOutputs();
         var html = Election(outputs);
         using var repository = new SmallRepository();
         var file = repository.Add(

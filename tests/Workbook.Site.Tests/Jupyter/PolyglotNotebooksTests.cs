@@ -19,7 +19,7 @@ public sealed class PolyglotNotebooksTests(SiteInBrowser site) : IDisposable
     [MemberData(nameof(NotebookTests.Notebooks), MemberType = typeof(NotebookTests))]
     public async Task Every_notebook_runs_in_the_real_tool(string name)
     {
-        using var tool = new PolyglotTool(_folder.Path);
+        using var tool = new PolyglotTool();
 
         foreach (var cell in CellsOf(name)) await tool.ShowAsync(cell.Source);
     }
@@ -35,10 +35,8 @@ public sealed class PolyglotNotebooksTests(SiteInBrowser site) : IDisposable
     public async Task An_example_runs_whole_and_its_plots_are_drawn_without_a_network(
         string name, params string[] plots)
     {
-        using var tool = new PolyglotTool(_folder.Path);
+        using var tool = new PolyglotTool();
         await using var open = await site.OpenServedAsync(new Uri("about:blank"));
-        var copy = _folder.Write($"kernels/.net-csharp/workbook-scripts/{Path.GetFileName(site.PlotlyFile)}", "");
-        File.Copy(site.PlotlyFile, copy, overwrite: true);
         var shown = new Dictionary<string, string>();
 
         foreach (var cell in CellsOf(name)) shown[cell.Id] = await tool.ShowAsync(cell.Source);
@@ -55,7 +53,7 @@ public sealed class PolyglotNotebooksTests(SiteInBrowser site) : IDisposable
     [Fact(Explicit = true)]
     public async Task A_stage_answers_a_click_that_no_recording_has_and_the_channel_takes_no_edit()
     {
-        using var tool = new PolyglotTool(_folder.Path);
+        using var tool = new PolyglotTool();
         await tool.ShowAsync(OpenNotebook.Setup);
         var first = new ShownStage(await tool.ShowAsync(OpenNotebook.ElectionInSimulation));
         await using var open = await site.OpenServedAsync(new Uri("about:blank"));
@@ -78,7 +76,7 @@ public sealed class PolyglotNotebooksTests(SiteInBrowser site) : IDisposable
     [Fact(Explicit = true)]
     public async Task After_the_set_up_cell_a_chart_shows_inline_and_a_cell_may_use_types_of_FSharp()
     {
-        using var tool = new PolyglotTool(_folder.Path);
+        using var tool = new PolyglotTool();
         await tool.ShowAsync(CellsOf("00-start.ipynb")[0].Source);
 
         Assert.Contains("Lag. Scatter plot", await tool.ShowAsync("""

@@ -20,8 +20,7 @@ internal sealed class PolyglotTool : IDisposable
     private readonly Task<string> _errors;
     private readonly Task _ready;
 
-    /// <param name="jupyterData">The folder in which the library looks for plotly.js.</param>
-    internal PolyglotTool(string jupyterData)
+    internal PolyglotTool()
     {
         _process = Process.Start(new ProcessStartInfo(
             "dotnet", ["tool", "run", "dotnet-interactive", "--", "[vscode]", "stdio", "--working-dir", Notebooks])
@@ -31,7 +30,7 @@ internal sealed class PolyglotTool : IDisposable
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             StandardOutputEncoding = Encoding.UTF8,
-            Environment = { ["JUPYTER_DATA_DIR"] = jupyterData, ["DOTNET_INTERACTIVE_CLI_TELEMETRY_OPTOUT"] = "1" },
+            Environment = { ["DOTNET_INTERACTIVE_CLI_TELEMETRY_OPTOUT"] = "1" },
         })!;
         _errors = _process.StandardError.ReadToEndAsync();
         _ready = NextAsync();

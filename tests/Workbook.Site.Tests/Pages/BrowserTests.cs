@@ -27,8 +27,6 @@ public sealed class BrowserTests(SiteInBrowser site)
 
         await open.Page.EvaluateAsync("scrollTo(0, document.body.scrollHeight)");
         await open.Page.WaitForLoadStateAsync(LoadState.NetworkIdle);
-        if (!site.HasPlotly && (name is Everything or "03-pictures.html"))
-            Assert.Skip("npm could not fetch plotly.js, so this page links to a public copy.");
 
         Assert.Empty(open.Complaints);
         Assert.Empty(open.RequestsElsewhere);
@@ -74,7 +72,7 @@ public sealed class BrowserTests(SiteInBrowser site)
         await using var open = await site.OpenAsync(Everything, width, height: 6000);
         await open.Page.RouteAsync("**/*.woff2", route => route.AbortAsync());
         await open.Page.ReloadAsync();
-        if (site.HasPlotly) await open.Page.WaitForSelectorAsync("figure.figure .plot[data-drawn]");
+        await open.Page.WaitForSelectorAsync("figure.figure .plot[data-drawn]");
         var moved = await open.Page.EvaluateAsync<string[]>("""
             () => new Promise(done => {
               const moved = [];
@@ -311,7 +309,6 @@ public sealed class BrowserTests(SiteInBrowser site)
     private async Task<OpenPage> WithFigureAsync()
     {
         var open = await site.OpenAsync(Everything);
-        Assert.SkipUnless(site.HasPlotly, "npm could not fetch plotly.js, and these tests use no network.");
         await open.Page.EvaluateAsync(
             "document.querySelector('figure.figure').scrollIntoView({ behavior: 'instant' })");
         await open.Page.WaitForSelectorAsync("figure.figure .plot[data-drawn]");

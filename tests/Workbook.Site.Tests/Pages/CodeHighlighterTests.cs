@@ -35,8 +35,8 @@ public sealed class CodeHighlighterTests
     public void Directives_are_colored_and_their_libraries_known() =>
         Assert.Equal(
             "<span class=\"d\">#</span><span class=\"d\">r</span> <span class=\"s\">&quot;Workbook.Site.dll&quot;</span>\n"
-            + "<span class=\"k\">using</span> Workbook.Site.Pages;\n<span class=\"k\">new</span> <span class=\"t\">PlotlyLink</span>(<span class=\"s\">&quot;x&quot;</span>, <span class=\"k\">null</span>)",
-            _highlighter.ToHtml("#r \"Workbook.Site.dll\"\nusing Workbook.Site.Pages;\nnew PlotlyLink(\"x\", null)"));
+            + "<span class=\"k\">using</span> Workbook.Site.Pages;\n<span class=\"k\">new</span> <span class=\"t\">SiteMap</span>(<span class=\"s\">&quot;x&quot;</span>, <span class=\"k\">null</span>)",
+            _highlighter.ToHtml("#r \"Workbook.Site.dll\"\nusing Workbook.Site.Pages;\nnew SiteMap(\"x\", null)"));
 
     [Theory]
     [InlineData("")]

@@ -39,7 +39,7 @@ public sealed class CourseMapTests
     [Fact]
     public async Task The_first_page_explains_each_part_and_adds_up_the_hours_without_the_labs()
     {
-        var site = new SiteMap([.. Lectures.Select(lecture => lecture with { Minutes = 45 })], "", null);
+        var site = new SiteMap([.. Lectures.Select(lecture => lecture with { Minutes = 45 })], "");
 
         var html = await PageRenderer.RenderAsync(site, new FirstPage(Map));
 

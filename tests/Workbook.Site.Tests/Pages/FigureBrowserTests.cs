@@ -1,3 +1,6 @@
+using Microsoft.Playwright;
+using Workbook.Draw;
+using Workbook.Site.Tests.Publishing;
 using Xunit;
 
 namespace Workbook.Site.Tests.Pages;
@@ -103,10 +106,31 @@ public sealed class FigureBrowserTests(SiteInBrowser site)
         });
     }
 
+    [Theory]
+    [InlineData("""{"type": "area", "r": [2, 5], "t": ["a", "b"]}""", false)]
+    [InlineData("""{"type": "scattermapbox", "lon": [8], "lat": [47]}""", false)]
+    [InlineData("""{"type": "scattergeo", "locations": ["PER"]}""", false)]
+    [InlineData("""{"x": [], "y": []}""", false)]
+    [InlineData("""{"y": [1, 2]}, {"r": [2, 5], "t": [0, 120]}""", true)]
+    public async Task A_chart_that_cannot_be_drawn_says_so_on_the_site_and_in_an_editor(string traces, bool hasPart)
+    {
+        var json = $$"""{"data": [{{traces}}]}""";
+        var run = Samples.Ran(
+            "a", Samples.Shown((MimeTypes.Plotly, json)), Samples.Shown((MimeTypes.Html, FigureHtml.Of(json, "Dots"))));
+        using var repository = new SmallRepository();
+        repository.Add("01-one", (Samples.Code("a", "1"), run));
+        await repository.RenderAsync();
+
+        await using var open =
+            await site.OpenFileAsync(Path.Combine(repository.Site, "01-one.html"), "", 1280, 900, default, true);
+
+        await Assertions.Expect(open.Page.GetByText("chart can't be drawn")).ToHaveCountAsync(2);
+        Assert.Equal(hasPart ? 2 : 0, await open.Page.Locator(".plot-container").CountAsync());
+    }
+
     private async Task<OpenPage> DrawnAsync(string cell, int width = 1280)
     {
         var open = await site.OpenAsync("03-pictures.html", width);
-        Assert.SkipUnless(site.HasPlotly, "npm could not fetch plotly.js, and these tests use no network.");
         await open.Page.EvaluateAsync(
             $"document.querySelector('#cell-{cell}').scrollIntoView({{ behavior: 'instant' }})");
         await open.Page.WaitForSelectorAsync($"#cell-{cell} .plot[data-drawn]");

@@ -98,7 +98,6 @@ public sealed class FirstPageBrowserTests(SiteInBrowser site)
     public async Task On_paper_every_picture_fits_its_page_and_no_button_is_printed()
     {
         await using var open = await site.OpenAsync("03-pictures.html");
-        Assert.SkipUnless(site.HasPlotly, "npm could not fetch plotly.js.");
         await open.Page.EvaluateAsync(
             "async () => { await window.workbookPlotly; await new Promise(done => setTimeout(done)); }");
         await open.Page.SetViewportSizeAsync(680, 1000);

@@ -69,7 +69,7 @@ public sealed class GlossaryTests
         Assert.Empty(glossary.Terms);
         Assert.Contains(sentence, glossary.Failure);
         var html = await PageRenderer.RenderAsync(
-            new SiteMap([], SiteAssets.Version, null), GlossaryPage.Of(glossary, []));
+            new SiteMap([], SiteAssets.Version), GlossaryPage.Of(glossary, []));
         Assert.Contains("data/glossary/glossary.md", html);
         Assert.Contains("<h1>Glossary</h1>", html);
     }
@@ -167,7 +167,7 @@ public sealed class GlossaryTests
     private static Task<string> HtmlAsync((Notebook, NotebookRun) lecture, Glossary? glossary = null)
     {
         var page = Page(lecture, glossary ?? Glossary.Of(CourseText.Parse(Words)));
-        return PageRenderer.RenderAsync(new SiteMap([page.Card], SiteAssets.Version, null), page);
+        return PageRenderer.RenderAsync(new SiteMap([page.Card], SiteAssets.Version), page);
     }
 
     private static LecturePage Page((Notebook Notebook, NotebookRun Run) lecture, Glossary glossary)

@@ -18,7 +18,7 @@ public sealed class GuidedStageTests(SiteInBrowser site) : IDisposable
     private const string Offers = ".sg-offers button";
 
     private readonly TemporaryFolder _folder = new();
-    private readonly EditorOutputs _kernel = new("");
+    private readonly EditorOutputs _kernel = new();
 
     public void Dispose()
     {

@@ -310,7 +310,7 @@ public sealed partial class PageTests
     {
         var card = LectureReader.CardOfBroken("01-broken");
         var site = new SiteMap(
-            [new("00-start", "Start", "", 0, 0, false), card, new("02-next", "Next", "", 0, 0, false)], "v", null);
+            [new("00-start", "Start", "", 0, 0, false), card, new("02-next", "Next", "", 0, 0, false)], "v");
 
         var html = await PageRenderer.RenderAsync(
             site, LectureReader.BrokenPage(card, "01-broken.ipynb is not JSON: <line 3>."));

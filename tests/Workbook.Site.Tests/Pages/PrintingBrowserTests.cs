@@ -11,7 +11,6 @@ public sealed class PrintingBrowserTests(SiteInBrowser site)
     public async Task The_keys_print_only_when_even_a_covered_figure_has_been_drawn_for_the_paper()
     {
         await using var open = await site.OpenAsync("04-covered-figure.html");
-        Assert.SkipUnless(site.HasPlotly, "npm could not fetch plotly.js.");
         await open.Page.EvaluateAsync("""
             () => { window.printed = new Promise(done => window.print = () =>
               done(document.querySelector('.plot[data-drawn] .main-svg')?.getAttribute('width'))); }
@@ -27,7 +26,6 @@ public sealed class PrintingBrowserTests(SiteInBrowser site)
     public async Task A_figure_that_was_first_drawn_for_the_paper_fills_its_place_again_afterwards()
     {
         await using var open = await site.OpenAsync("04-covered-figure.html");
-        Assert.SkipUnless(site.HasPlotly, "npm could not fetch plotly.js.");
         await open.Page.EvaluateAsync("dispatchEvent(new Event('beforeprint'))");
         await open.Page.WaitForSelectorAsync(".plot[data-drawn]", new() { State = WaitForSelectorState.Attached });
         await AccessibilityTests.ShowAllAsync(open);

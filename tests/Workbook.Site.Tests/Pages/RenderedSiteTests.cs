@@ -97,8 +97,7 @@ public sealed partial class RenderedSiteTests(SiteInBrowser site)
             () => [...document.querySelectorAll('.plot')]
               .filter(plot => !(plot.querySelector('.main-svg')?.getBoundingClientRect().width > 100)).map(plot => plot.ariaLabel)
             """));
-        if (!hasFigures || Directory.EnumerateFiles(Path.Combine(Rendered, "assets"), "plotly*").Any())
-            Assert.Empty(open.RequestsElsewhere);
+        Assert.Empty(open.RequestsElsewhere);
         Assert.Empty(await PageAccess.ViolationsAsync(open.Page, await NeedsAxesContrastAsync(open, name)));
 
         await open.Page.SetViewportSizeAsync(1100, 900);

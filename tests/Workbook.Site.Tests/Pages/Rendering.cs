@@ -9,7 +9,7 @@ internal static class Rendering
     public static async Task<string> HtmlAsync((Notebook Notebook, NotebookRun Run) lecture)
     {
         var card = LectureReader.Card(lecture.Notebook, lecture.Run);
-        var site = new SiteMap([card], SiteAssets.Version, new PlotlyLink("assets/plotly.js", null));
+        var site = new SiteMap([card], SiteAssets.Version);
         return await PageRenderer.RenderAsync(
             site, LectureReader.Page(card, lecture.Notebook, lecture.Run, [card.Name]));
     }

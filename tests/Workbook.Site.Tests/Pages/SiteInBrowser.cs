@@ -56,11 +56,6 @@ public sealed class SiteInBrowser : IAsyncLifetime
     internal static string Chromium { get; } = Environment.GetEnvironmentVariable("CHROMIUM")
         ?? (!OperatingSystem.IsLinux() ? "chromium" : File.Exists(HeadlessShell) ? HeadlessShell : "/usr/bin/chromium");
 
-    /// <summary>Whether the site's pages have plotly.js beside them.</summary>
-    public bool HasPlotly => File.Exists(PlotlyFile);
-
-    internal string PlotlyFile => Path.Combine(_repository.Site, "assets", "plotly-4.1.2.min.js");
-
     /// <summary>Whether the search has its engine.</summary>
     public bool HasMiniSearch => File.Exists(Path.Combine(_repository.Site, "assets", "minisearch-7.2.0.js"));
 

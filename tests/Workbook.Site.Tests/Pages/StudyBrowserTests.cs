@@ -159,9 +159,7 @@ public sealed class StudyBrowserTests(SiteInBrowser site)
     [Fact]
     public async Task A_figure_that_was_covered_is_drawn_as_wide_as_its_place()
     {
-        Assert.SkipUnless(await site.OpenAsync(WithFigure) is var open && site.HasPlotly,
-            "npm could not fetch plotly.js, and these tests use no network.");
-        await using var page = open;
+        await using var open = await site.OpenAsync(WithFigure);
         await open.Page.ClickAsync("#cell-guess .choice:has([value='2'])");
         await open.Page.WaitForSelectorAsync("#cell-result .plot[data-drawn]");
         var widths = await open.Page.EvaluateAsync<int[]>("""

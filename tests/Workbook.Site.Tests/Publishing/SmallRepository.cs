@@ -82,8 +82,7 @@ internal sealed class SmallRepository : IDisposable
     private static string FetchScripts()
     {
         var folder = Path.Combine(Clone.Root, ".workbook", "scripts");
-        Task.WaitAll(((PinnedScript[])[PinnedScript.Plotly, PinnedScript.MiniSearch])
-            .Select(script => new ScriptStore(folder).FindAsync(script, CancellationToken.None)));
+        new ScriptStore(folder).FindAsync(PinnedScript.MiniSearch, CancellationToken.None).Wait();
         return folder;
     }
 

@@ -10,7 +10,7 @@ namespace Workbook.Draw;
 /// shown literally; markup in them is not interpreted.
 /// </summary>
 /// <remarks>
-/// The members are those of plotly.js 4, kept to what versions 2 and 3 understand too.
+/// The members are those of plotly.js 2.28.
 /// </remarks>
 [TypeFormatterSource(PreferredMimeTypes = [MimeTypes.Plotly, MimeTypes.Html, MimeTypes.Plain])]
 public sealed partial record Figure : IDisplay

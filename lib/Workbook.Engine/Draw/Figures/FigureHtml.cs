@@ -8,20 +8,27 @@ namespace Workbook.Draw;
 /// <summary>
 /// A figure as self-contained HTML: its text alternative, which remains if nothing can be drawn,
 /// and a script that draws it. The script uses the page's <c>window.Plotly</c>, or loads Plotly
-/// from a public server and checks its hash.
+/// and checks its hash.
 /// </summary>
 internal static class FigureHtml
 {
+    /// <summary>The version of plotly.js that Plotly.NET contains.</summary>
+    public const string PlotlyVersion = "2.28.0";
+
     /// <summary>
     /// The file <c>plotly.min.js</c> of the npm package <c>plotly.js-dist-min</c>, as jsDelivr
     /// serves it.
     /// </summary>
-    public const string Source = "https://cdn.jsdelivr.net/npm/plotly.js-dist-min@4.1.2/plotly.min.js";
+    public const string Source = $"https://cdn.jsdelivr.net/npm/plotly.js-dist-min@{PlotlyVersion}/plotly.min.js";
 
     /// <summary>SHA-384 of that file, in the form of the attribute <c>integrity</c>.</summary>
-    public const string Integrity = "sha384-hHv6D3tTUUBpp4tVv6t2Dc3oGuRhphmWOTKUR8jWyN0Pnon1g3iebKCNDNmKmxo8";
+    public const string Integrity = "sha384-53bFwj3AXyrFzPyqXWI5rZuuEa3GbWeuLmgC04XqmiE7CairskQMPvcdXh+OLuir";
 
     private static readonly Lazy<string> Script = new(() => EmbeddedAssets.Engine.Text("figure.js"));
+
+    /// <summary>An expression that loads plotly.js, and gives a promise for that.</summary>
+    public static string Loader =>
+        $"{EmbeddedAssets.Engine.Text("plotly-loader.js").TrimEnd()}(\"{Source}\", \"{Integrity}\")";
 
     /// <param name="json">The figure's JSON, with every <c>&lt;</c> escaped.</param>
     /// <param name="words">The text alternative.</param>
@@ -30,9 +37,9 @@ internal static class FigureHtml
         var hash = Hash(json);
         var alt = WebUtility.HtmlEncode(words);
         return string.Create(CultureInfo.InvariantCulture, $"""
-            <div class="wb-figure" data-figure="{hash}" role="img" aria-label="{alt}">{alt}</div>
+            <div class="wb-figure" data-figure="{hash}" role="img" aria-label="{alt}" style="min-width:240px">{alt}</div>
             <script>
-            {Script.Value.TrimEnd()}({json}, "{hash}", "{Source}", "{Integrity}");
+            {Script.Value.TrimEnd()}({json}, "{hash}", () => {Loader});
             </script>
             """);
     }

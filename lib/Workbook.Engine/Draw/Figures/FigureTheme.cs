@@ -19,7 +19,7 @@ internal static class FigureTheme
         .With("layout.colorway", Enumerable.Range(0, Palette.Count).Select(Palette.Color))
         .With("layout.title", Members.None.With("x", 0).With("xref", "container").With("xanchor", "left")
             .With("y", 1).With("yref", "container").With("yanchor", "top").With("pad.t", 14).With("pad.l", 12)
-            .With("font", Members.None.With("size", 17).With("weight", 700)
+            .With("font", Members.None.With("size", 17)
                 .With("family", "'Noto Serif', Charter, Georgia, serif")))
         .With(
             "layout.legend",

@@ -1,5 +1,5 @@
 // Draws one figure in place. `document.currentScript` is not to be relied on in editors, so the place is found by its content's hash.
-(function (figure, hash, source, integrity) {
+(function (figure, hash, load) {
   function places() {
     return document.querySelectorAll('.wb-figure[data-figure="' + hash + '"]:not([data-drawn])');
   }
@@ -12,45 +12,46 @@
     window.Plotly.relayout(place, { 'font.color': color });
   }
 
-  function draw() {
-    return Promise.all(Array.from(places(), function (place) {
-      place.dataset.drawn = 'true';
-      place.textContent = '';
-      var own = JSON.parse(JSON.stringify(figure));
-      return window.Plotly.newPlot(place, own.data, own.layout, own.config)
-        .then(function () {
-          // Drawn, it has buttons: the words stay its name, and screen readers skip the shapes.
-          place.setAttribute('role', 'group');
-          place.querySelectorAll('svg.main-svg').forEach(function (svg) { svg.setAttribute('aria-hidden', 'true'); });
-          paint(place);
-          var again = function () { if (place.isConnected) paint(place); };
-          matchMedia('(prefers-color-scheme: dark)').addEventListener('change', again);
-          new MutationObserver(again).observe(document.documentElement, { attributes: true });
-          new MutationObserver(again).observe(document.body, { attributes: true });
-        });
-    }));
+  // Plotly silently hides a trace that it doesn't understand. The site's figures.js asks the same.
+  function findProblem(place) {
+    const filled = place.data.filter(trace => trace.visible !== false && Object.values(trace).some(value => Array.isArray(value) && value.length > 0));
+    const hidden = place._fullData.filter(trace => !trace.visible && filled.includes(place.data[trace.index]));
+    if (hidden.length > 0) return `plotly.js ${window.Plotly.version} does not understand ${hidden.length} of its ${place.data.length} series.`;
+    return place._fullData.some(trace => trace.visible) || place.layout.annotations || place.layout.shapes ? null : 'It has no data.';
   }
 
-  function load() {
-    window.workbookPlotly = window.workbookPlotly || new Promise(function (done, failed) {
-      var script = document.createElement('script');
-      script.src = source;
-      script.integrity = integrity;
-      script.crossOrigin = 'anonymous';
-      script.onload = done;
-      script.onerror = function (error) { delete window.workbookPlotly; failed(error); };
-      document.head.appendChild(script);
-    });
-    return window.workbookPlotly;
+  function explain(place, problem) {
+    place.setAttribute('role', 'group');
+    place.textContent = `This chart can't be drawn. ${problem} (${place.getAttribute('aria-label')})`;
+  }
+
+  async function drawIn(place) {
+    place.dataset.drawn = 'true';
+    place.textContent = '';
+    await window.Plotly.newPlot(place, JSON.parse(JSON.stringify(figure)));
+    const problem = findProblem(place);
+    if (problem && !place._fullData.some(trace => trace.visible)) throw new Error(problem);
+    if (problem) place.after(`A part of this chart can't be drawn. ${problem}`);
+    // Drawn, it has buttons: the words stay its name, and screen readers skip the shapes.
+    place.setAttribute('role', 'group');
+    place.querySelectorAll('svg.main-svg').forEach(svg => svg.setAttribute('aria-hidden', 'true'));
+    paint(place);
+    const again = () => { if (place.isConnected) paint(place); };
+    matchMedia('(prefers-color-scheme: dark)').addEventListener('change', again);
+    new MutationObserver(again).observe(document.documentElement, { attributes: true });
+    new MutationObserver(again).observe(document.body, { attributes: true });
+  }
+
+  function draw() {
+    return Promise.all(Array.from(places(), place => drawIn(place).catch(error => {
+      window.Plotly?.purge(place);
+      explain(place, error.message.split('\n')[0]);
+    })));
   }
 
   function begin() {
     if (window.Plotly) return draw();
-    return load().then(draw, function () {
-      places().forEach(function (place) {
-        place.append(' (The picture is not drawn: plotly.js could not be loaded from ' + source + '.)');
-      });
-    });
+    return load().then(draw, () => places().forEach(place => explain(place, 'plotly.js could not be loaded: run the cell again, or go online.')));
   }
 
   // plotly.js keeps a browser busy for most of a second. A page that has it at hand gets it when the picture is near.

@@ -55,20 +55,33 @@ function drawer() {
   const drawn = new Map();
   let paperWidth; // In pixels; none on a screen, where a figure is as wide as its place.
   function drawOne(figure) {
-    if (!begun.has(figure)) begun.set(figure, plotOne(figure));
+    if (!begun.has(figure)) begun.set(figure, plotOne(figure).catch(error => explain(figure, error)));
     return begun.get(figure);
+  }
+
+  function explain(figure, error) {
+    const plot = figure.querySelector(".plot");
+    drawn.delete(figure);
+    window.Plotly?.purge(plot);
+    plot.replaceChildren(element("p", { class: "unplotted" }, `This chart can't be drawn. ${error.message.split("\n")[0]} (${plot.getAttribute("aria-label")})`));
+    plot.setAttribute("role", "group");
+    plot.removeAttribute("style");
+    plot.classList.add("explained");
+  }
+
+  // Plotly silently hides a trace that it doesn't understand. The engine's figure.js asks the same.
+  function findProblem(plot) {
+    const filled = plot.data.filter(trace => trace.visible !== false && Object.values(trace).some(value => Array.isArray(value) && value.length > 0));
+    const hidden = plot._fullData.filter(trace => !trace.visible && filled.includes(plot.data[trace.index]));
+    if (hidden.length > 0) return `plotly.js ${Plotly.version} does not understand ${hidden.length} of its ${plot.data.length} series.`;
+    return plot._fullData.some(trace => trace.visible) || plot.layout.annotations || plot.layout.shapes ? null : "It has no data.";
   }
 
   async function plotOne(figure) {
     const plot = figure.querySelector(".plot");
-    try {
-      // Don't wait if the script is already loaded, because printing does not wait.
-      if (!window.Plotly) await (window.workbookPlotly ?? Promise.reject());
-    } catch {
-      plot.replaceChildren(element("p", { class: "unplotted" }, plot.getAttribute("aria-label") + " (plotly.js could not be loaded.)"));
-      plot.classList.add("explained");
-      return;
-    }
+    // Don't wait if the script is already loaded, because printing does not wait.
+    if (!window.Plotly) await window.workbookPlotly;
+    if (!window.Plotly) throw new Error("plotly.js could not be loaded.");
     const { data, layout = {}, frames = [], config = {} } = JSON.parse(figure.querySelector("script").textContent);
     const hasTemplate = Boolean(layout.template?.layout);
     drawn.set(figure, hasTemplate);
@@ -86,6 +99,9 @@ function drawer() {
     if (narrow && own.title?.text) own.title = fitted(own.title, plot.clientWidth || innerWidth);
     for (const [path, value] of Object.entries(themed())) set(own, path.split("."), value);
     await Plotly.newPlot(plot, { data, layout: own, frames, config: { displaylogo: false, responsive: true, ...(narrow && { displayModeBar: false }), ...config } });
+    const problem = findProblem(plot);
+    if (problem && !plot._fullData.some(trace => trace.visible)) throw new Error(problem);
+    if (problem) plot.after(element("p", { class: "unplotted" }, `A part of this chart can't be drawn. ${problem}`));
     plot.dataset.drawn = "true";
     dispatchEvent(new Event("workbook:figure"));
 

@@ -18,15 +18,6 @@ internal sealed record PinnedScript(string Package, string Version, string Path,
         "minisearch-7.2.0.js",
         86_348);
 
-    /// <summary>Draws the figures.</summary>
-    public static PinnedScript Plotly { get; } = new(
-        "plotly.js-dist-min",
-        "4.1.2",
-        "plotly.min.js",
-        "hHv6D3tTUUBpp4tVv6t2Dc3oGuRhphmWOTKUR8jWyN0Pnon1g3iebKCNDNmKmxo8",
-        "plotly-4.1.2.min.js",
-        4_834_409);
-
     /// <summary>
     /// Typesets formulas, as it does in Jupyter. Version 3 has all its glyphs and extensions in one
     /// file; version 4 fetches them on demand, which fails offline.
@@ -43,17 +34,4 @@ internal sealed record PinnedScript(string Package, string Version, string Path,
     public string Meta =>
         $"<meta name=\"workbook-{Package}\" content=\"assets/{Name}#{Bytes}\" data-remote=\"{Remote}#{Bytes}\" "
         + $"data-integrity=\"sha384-{Sha384}\">";
-}
-
-/// <summary>
-/// The places from which pages load plotly.js: beside them, or from a public copy when the script
-/// could not be fetched. Browsers then check the same hash.
-/// </summary>
-internal static class PlotlyScript
-{
-    /// <summary>The link of pages that have the script beside them, in <c>assets/</c>.</summary>
-    public static PlotlyLink Local { get; } = new($"assets/{PinnedScript.Plotly.Name}", null);
-
-    /// <summary>The link of pages whose site has no copy of its own.</summary>
-    public static PlotlyLink Remote { get; } = new(PinnedScript.Plotly.Remote, $"sha384-{PinnedScript.Plotly.Sha384}");
 }

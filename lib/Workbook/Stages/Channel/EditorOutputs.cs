@@ -34,28 +34,19 @@ internal sealed class EditorOutputs : IDisposable
     private const string NoScripts = "<p class=\"wb-no-scripts\">This viewer runs none of the notebook's scripts, "
         + "so you see only text. Run the cell in an editor to make it live.</p>";
 
-    private readonly string _plotlyFile;
     private readonly Lazy<EditorChannel> _channel =
         new(() => new(new OutputQuestions(LongestAnswerSeconds, EditorKernel.AdoptThread)));
 
     /// <summary>The port opens when the first output needs it.</summary>
     private readonly Lazy<LoopbackServer> _server;
 
-    /// <param name="plotlyFile">This machine's copy of plotly.js, which may be missing.</param>
-    internal EditorOutputs(string plotlyFile)
-    {
-        _plotlyFile = plotlyFile;
-        _server = new(() => new(Answer));
-    }
-
-    /// <summary>The copy of plotly.js that <c>workbook jupyter install</c> has fetched.</summary>
-    internal static string InstalledPlotly =>
-        Path.Combine(JupyterData.Folder(), "kernels", ".net-csharp", "workbook-scripts", "plotly-4.1.2.min.js");
+    internal EditorOutputs() => _server = new(() => new(Answer));
 
     /// <summary>A value's HTML, as an editor needs it.</summary>
     internal string Prepare(string html)
     {
-        if (html.Contains("window.workbookPlotly", StringComparison.Ordinal)) html = PlotlyLoader() + html;
+        if (html.Contains("window.workbookPlotly", StringComparison.Ordinal))
+            html = $"<script>window.workbookPlotlyCopy = '{_server.Value.Url}/plotly.js';</script>{html}";
         var keys = $"class=\"wb-editor\" onkeydown=\"{WebUtility.HtmlEncode(KeepKeys.ReplaceLineEndings(" "))}\"";
         if (!html.Contains("function openChannel(", StringComparison.Ordinal)) return $"<div {keys}>{html}</div>";
 
@@ -74,28 +65,9 @@ internal sealed class EditorOutputs : IDisposable
     {
         "/ask" => _channel.Value.Answer(request),
         // The script is public, so a request for it needs no secret.
-        "/plotly.js" => new(HttpStatusCode.OK, File.ReadAllText(_plotlyFile), "text/javascript"),
+        "/plotly.js" => new(HttpStatusCode.OK, PlotlyScript.Read(), "text/javascript"),
         _ => new(HttpStatusCode.NotFound),
     };
-
-    /// <summary>
-    /// Tries this machine's copy before the public one. A saved notebook names a port that another
-    /// program may have by then. The browser checks the hash, so that program can't slip in code.
-    /// </summary>
-    private string PlotlyLoader()
-    {
-        var nearest = File.Exists(_plotlyFile) ? $"{_server.Value.Url}/plotly.js" : FigureHtml.Source;
-        return $$"""
-            <script>
-            (load => window.workbookPlotly ??= load('{{nearest}}').catch(() => load('{{FigureHtml.Source}}'))
-              .catch(error => { delete window.workbookPlotly; throw error; })
-            )(src => new Promise((onload, onerror) => document.head.append(Object.assign(
-              document.createElement('script'),
-              { integrity: '{{FigureHtml.Integrity}}', crossOrigin: 'anonymous', onload, onerror, src }))));
-            </script>
-
-            """;
-    }
 }
 
 /// <summary>Sends all HTML through <see cref="EditorOutputs"/>, if an editor shows it.</summary>
@@ -110,6 +82,5 @@ internal static class EditorRegistration
 
     /// <summary>A browser has no sockets, so it must not even load the server's types.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static void AdaptOutputs() =>
-        DisplayFormatter.ForEditor = new EditorOutputs(EditorOutputs.InstalledPlotly).Prepare;
+    private static void AdaptOutputs() => DisplayFormatter.ForEditor = new EditorOutputs().Prepare;
 }

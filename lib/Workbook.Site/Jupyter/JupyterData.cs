@@ -1,6 +1,6 @@
-namespace Workbook.Downloads;
+namespace Workbook.Site.Jupyter;
 
-/// <summary>Jupyter's data for the current user. It holds our copy of plotly.js.</summary>
+/// <summary>Jupyter's data for the current user.</summary>
 internal static class JupyterData
 {
     public static string Folder()
