@@ -7,6 +7,9 @@ namespace Workbook;
 /// <summary>The start of both test programs.</summary>
 internal static class TestProcess
 {
+    /// <summary>Whether the quick suite runs. It must need no network.</summary>
+    internal static bool IsQuick { get; private set; }
+
     private static Task<int> Main(string[] arguments)
     {
         // Simulations occupy pool threads for seconds, and a busy machine's pool grows slowly.
@@ -15,8 +18,8 @@ internal static class TestProcess
         // As in xUnit's own entry point, a program that is started directly takes xUnit's options.
         if (!arguments.Any(option => option is "--server" or "--internal-msbuild-node"))
             return ConsoleRunner.Run(arguments);
-        if (IsQuickSuite(arguments, Environment.GetEnvironmentVariable))
-            arguments = [.. arguments, "--filter-not-trait", "Category=Slow"];
+        IsQuick = IsQuickSuite(arguments, Environment.GetEnvironmentVariable);
+        if (IsQuick) arguments = [.. arguments, "--filter-not-trait", "Category=Slow"];
         return TestPlatformTestFramework.RunAsync(arguments, SelfRegisteredExtensions.AddSelfRegisteredExtensions);
     }
 

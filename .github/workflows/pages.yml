@@ -35,8 +35,8 @@ jobs:
       - run: sed -i "s|(#build-the-api-reference)|($ADDRESS/api/)|" data/guides/own-protocol.md
         env:
           ADDRESS: ${{ steps.pages.outputs.base_url }}
-      # A failed cell or link ends the job, so the old site stays.
-      - run: dotnet run -v m --project lib/Workbook.Cli -c Release -- render --url "$ADDRESS"
+      # A failure or a warning ends the job, so the old site stays.
+      - run: dotnet run -v m --project lib/Workbook.Cli -c Release -- render --strict --url "$ADDRESS"
         env:
           ADDRESS: ${{ steps.pages.outputs.base_url }}
       # DocFX reads the library that the render has built, and writes site/api.

@@ -56,7 +56,7 @@ jobs:
           name: packages
           path: ${{ runner.temp }}/packages
           if-no-files-found: error
-      - run: dotnet run --project lib/Workbook.Cli -c Release -- render && zip -qr workbook-site.zip site
+      - run: dotnet run --project lib/Workbook.Cli -c Release -- render --strict && zip -qr workbook-site.zip site
       - uses: actions/upload-artifact@v4
         with:
           name: site

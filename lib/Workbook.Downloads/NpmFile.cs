@@ -15,6 +15,9 @@ namespace Workbook.Downloads;
 /// <param name="Name">The name of our copy.</param>
 internal record NpmFile(string Package, string Version, string Path, string Sha384, string Name)
 {
+    /// <summary>A cell prints these words when it lacks a dataset, and a render warns.</summary>
+    public const string SampleNotice = "could not be downloaded, so this cell reads the small sample";
+
     /// <summary>Enough for MathJax, compressed, at 50 kbit/s.</summary>
     private static readonly TimeSpan DownloadTimeout = TimeSpan.FromMinutes(5);
 

@@ -59,7 +59,7 @@ internal static class NewCommand
                   dotnet-version: 10.0.x
               - uses: actions/configure-pages@v5
                 id: pages
-              - run: dotnet run --project workbook/lib/Workbook.Cli -c Release -- render course --url "$ADDRESS"
+              - run: dotnet run --project workbook/lib/Workbook.Cli -c Release -- render course --strict --url "$ADDRESS"
                 env:
                   ADDRESS: ${{ steps.pages.outputs.base_url }}
               - uses: actions/upload-pages-artifact@v4

@@ -32,6 +32,11 @@ internal static class RenderCommand
         Description = "Run every notebook again, even if it has not changed.",
     };
 
+    private static readonly Option<bool> Strict = new("--strict")
+    {
+        Description = "Fail on every warning, such as a failed download. Use this before you publish.",
+    };
+
     private static readonly Option<string?> Url = new("--url")
     {
         Description = "The site's public address, for link previews and the sitemap. Default: that in course.yml.",
@@ -59,10 +64,10 @@ internal static class RenderCommand
         });
         var command = new Command(
             "render", "Run all notebooks and publish the course site. "
-            + "Exit code: 0 nothing failed, 1 a cell or a link failed, or the site lacks a part, "
+            + "Exit code: 0 nothing failed, 1 a cell or a link failed, or --strict met a warning, "
             + "2 the render could not start or write the site, 130 interrupted.")
         {
-            CourseArgument.Folder, Output, Url, Only, NoCache, Jobs,
+            CourseArgument.Folder, Output, Url, Only, NoCache, Strict, Jobs,
         };
         Limits.AddTo(command);
         command.SetAction(RenderAsync);
@@ -111,6 +116,7 @@ internal static class RenderCommand
     private static RenderOptions Options(ParseResult arguments) => CourseArgument.Read(arguments) with
     {
         KeepsOldSiteOnFailure = true,
+        IsStrict = arguments.GetValue(Strict),
         Output = arguments.GetValue(Output),
         Address = arguments.GetValue(Url) is { } url ? SiteAddress.Parse(url) : SiteAddress.Unknown,
         Only = arguments.GetValue(Only) ?? [],

@@ -20,4 +20,6 @@ internal sealed record LaidOutPage(string Html, IReadOnlyList<SearchRecord> Sear
 /// <summary>A lecture's contribution to the pages of the whole course.</summary>
 /// <param name="Facts">The values that its cells showed.</param>
 /// <param name="Mentions">The places where it uses the glossary's terms.</param>
-internal sealed record LectureFacts(IReadOnlyList<CourseFact> Facts, IReadOnlyList<Mention> Mentions);
+/// <param name="MissingData">See <see cref="RenderedLecture.MissingData"/>.</param>
+internal sealed record LectureFacts(
+    IReadOnlyList<CourseFact> Facts, IReadOnlyList<Mention> Mentions, IReadOnlyList<string>? MissingData = null);

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Workbook.Cells;
+using Workbook.Downloads;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 using Workbook.Site.Running;
@@ -15,6 +16,9 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
     private const string Cards = "cards";
     private const string Runs = "runs";
     private const string Facts = "facts";
+
+    /// <summary>Runs that lack a dataset. Only a render that retries nothing reads them.</summary>
+    private const string RunsOnSamples = "runs-on-samples";
 
     private readonly NotebookKeys _keys = new(course);
 
@@ -86,25 +90,25 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
             card = LectureReader.WithRun(card, result);
             var facts = CourseFact.Of(notebook, result);
             var failures = Failures(text, result);
-            if (failures.Count > 0)
+            var lecture = new RenderedLecture(
+                file, card, null, () => (notebook, result), failures, cached is not null, result.Elapsed)
             {
-                return new RenderedLecture(file, card, null, () => (notebook, result), failures, false, result.Elapsed)
-                {
-                    Facts = facts,
-                };
-            }
+                Facts = facts,
+                MissingData = FindMissingData(text, result),
+            };
+            if (failures.Count > 0) return lecture;
 
             var kind = result.Cells.Any(cell => cell.Outcome == CellOutcome.Skipped) ? RunsOfToday : Runs;
-            var page = KeyOfPage(text, kind, key);
+            if (lecture.MissingData.Count > 0) kind = RunsOnSamples;
             if (cached is null) cache.Write(kind, key, JsonSerializer.Serialize(result, CacheJson.Default.NotebookRun));
+            // The same code may give another page next time, so this page gets no key.
+            if (kind == RunsOnSamples) return lecture;
+
+            var page = KeyOfPage(text, kind, key);
             cache.Write(
                 Facts, page, JsonSerializer.Serialize(new LectureFacts(facts, []), CacheJson.Default.LectureFacts));
             cache.Write(Cards, page, JsonSerializer.Serialize(card, CacheJson.Default.LectureCard));
-            return new RenderedLecture(
-                file, card, page, () => (notebook, result), [], cached is not null, result.Elapsed)
-            {
-                Facts = facts,
-            };
+            return lecture with { Key = page };
         }
         catch (Exception error) when (error is NotebookException
             or InvalidOperationException
@@ -131,12 +135,14 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
             KeepsPage = true,
             Facts = facts.Facts,
             Mentions = facts.Mentions,
+            MissingData = facts.MissingData ?? [],
         };
     }
 
     private (string Kind, Func<NotebookRun> Read)? FindRun(string key)
     {
-        foreach (var kind in (string[])[Runs, RunsOfToday])
+        string[] kinds = options.RetriesFailures ? [Runs, RunsOfToday] : [Runs, RunsOfToday, RunsOnSamples];
+        foreach (var kind in kinds)
         {
             if (cache.Find(kind, key) is { } json)
                 return (kind, () => JsonSerializer.Deserialize(json(), CacheJson.Default.NotebookRun)!);
@@ -176,6 +182,15 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
     private static List<string> Failures(NotebookText text, NotebookRun run) =>
         [.. run.Cells.Index().Where(cell => cell.Item.Outcome == CellOutcome.Failed)
             .Select(cell => $"{text.Label}, cell {cell.Index + 1}: {Why(cell.Item)}")];
+
+    private static List<string> FindMissingData(NotebookText text, NotebookRun run) =>
+    [
+        .. from cell in run.Cells.Index()
+           from output in cell.Item.Outputs.OfType<StreamOutput>()
+           from line in output.Text.Split('\n')
+           where line.Contains(NpmFile.SampleNotice, StringComparison.Ordinal)
+           select $"{text.Label}, cell {cell.Index + 1}: {line.Trim()}",
+    ];
 
     private static string Why(CellRun cell)
     {

@@ -46,7 +46,8 @@ internal sealed class PublishedFacts(Course course)
     {
         foreach (var lecture in lectures)
         {
-            var json = JsonSerializer.Serialize(new(lecture.Facts, lecture.Mentions), CacheJson.Default.LectureFacts);
+            var facts = new LectureFacts(lecture.Facts, lecture.Mentions, lecture.MissingData);
+            var json = JsonSerializer.Serialize(facts, CacheJson.Default.LectureFacts);
             _store.Write("", KeyOf(site, lecture.Card.Name), json);
         }
 

@@ -15,6 +15,9 @@ public sealed record RenderOptions
     /// <summary>Whether a render with failures leaves an existing site as it is.</summary>
     public bool KeepsOldSiteOnFailure { get; init; }
 
+    /// <summary>Whether warnings count as failures, as they should before publishing.</summary>
+    public bool IsStrict { get; init; }
+
     /// <summary>The course before its folder has been read.</summary>
     internal Course EmptyCourse => new(
         Path.TrimEndingDirectorySeparator(Path.GetFullPath(Root)),
@@ -27,10 +30,10 @@ public sealed record RenderOptions
     public string? Output { get; init; }
 
     /// <summary>
-    /// The folder that keeps third-party scripts between renders. By default
-    /// <c>.workbook/scripts</c> in the repository.
+    /// Finds third-party scripts. By default they are downloaded into <c>.workbook/scripts</c> in
+    /// the repository.
     /// </summary>
-    public string? Scripts { get; init; }
+    internal ScriptStore? Scripts { get; init; }
 
     /// <summary>
     /// Names of the only notebooks to run; empty for all. The other pages stay as they are.
@@ -119,11 +122,13 @@ public sealed record RenderResult(string Site, IReadOnlyList<NotebookResult> Not
     /// </summary>
     public string? WhyNoRunner { get; init; }
 
-    /// <summary>The parts whose scripts could not be fetched, such as <c>search</c>.</summary>
-    public IReadOnlyList<string> Lacks { get; init; } = [];
-
-    /// <summary>One sentence for each skipped file, and each page with foreign markup.</summary>
+    /// <summary>
+    /// One sentence for each skipped file, page with foreign markup, and failed download.
+    /// </summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <inheritdoc cref="RenderOptions.IsStrict"/>
+    public bool IsStrict { get; init; }
 
     /// <summary>Whether the old site was kept because of a failure.</summary>
     public bool KeptOldSite { get; init; }
@@ -131,21 +136,18 @@ public sealed record RenderResult(string Site, IReadOnlyList<NotebookResult> Not
     /// <summary>Full paths of the files that pages link to, even missing ones.</summary>
     public IReadOnlyList<string> LinkedFiles { get; init; } = [];
 
-    private IEnumerable<string> SiteFailures => Lacks
-        .Select(part => $"The script for the site's {part} could not be fetched; "
-            + "go online, or install npm if your network blocks jsDelivr, then render again.")
-        .Concat(WhyNoRunner is null ? [] :
-        [
-            $"The pages have no live stages or cells, because .NET for the browser could not be built ({WhyNoRunner}); "
-                + "correct that, then render again.",
-        ]);
+    private IEnumerable<string> SiteFailures => WhyNoRunner is null ? [] :
+    [
+        $"The pages have no live stages or cells, because .NET for the browser could not be built ({WhyNoRunner}); "
+            + "correct that, then render again.",
+    ];
 
     /// <summary>One sentence per failure: those of the notebooks, and those of the site.</summary>
     public IReadOnlyList<string> Failures =>
         [.. Notebooks.SelectMany(notebook => notebook.Failures).Concat(SiteFailures)];
 
-    /// <summary>The number of failures.</summary>
-    public int Failed => Failures.Count;
+    /// <summary>The number of failures. A strict render counts its warnings, too.</summary>
+    public int Failed => Failures.Count + (IsStrict ? Warnings.Count : 0);
 
     /// <summary>The last line of a render: <c>2 notebooks, 61 cells, 0 failed</c>.</summary>
     public string Summary =>

@@ -9,7 +9,7 @@ namespace Workbook.Site.Publishing;
 /// <param name="File">The notebook's path.</param>
 /// <param name="Card">Its card.</param>
 /// <param name="Key">Stands for its run in the keys of pages; null when the run may not be kept,
-/// because it failed.</param>
+/// because it failed or lacks a dataset.</param>
 /// <param name="Content">Reads the notebook and its run; null for a notebook that could not be read
 /// or is not read.</param>
 /// <param name="Failures">One sentence per failure.</param>
@@ -34,6 +34,12 @@ internal sealed record RenderedLecture(
 
     /// <summary>The uses of the glossary's terms in a page that is taken over.</summary>
     public IReadOnlyList<Mention> Mentions { get; init; } = [];
+
+    /// <summary>One sentence for each cell that has read a sample in place of a dataset.</summary>
+    public IReadOnlyList<string> MissingData { get; init; } = [];
+
+    /// <summary>The warnings about its text and its run.</summary>
+    public IReadOnlyList<string> Warnings => Card.Warning is { } markup ? [markup, .. MissingData] : MissingData;
 
     /// <summary>The same lecture with more failures.</summary>
     public RenderedLecture And(IEnumerable<string> failures) => this with { Failures = [.. Failures, .. failures] };

@@ -30,7 +30,7 @@ public sealed class SiteRenderer
         _source = new LectureSource(_options, _course, _cache, run ?? NotebookRunner.RunAsync);
         _times = new RememberedTimes(new ContentCache(Path.Combine(kept, "cache"), ignoresOldEntries: false));
         _facts = new PublishedFacts(_course);
-        _scripts = new ScriptStore(options.Scripts ?? Path.Combine(shared, "scripts"))
+        _scripts = options.Scripts ?? new ScriptStore(Path.Combine(shared, "scripts"))
         {
             RetryAfter = options.RetriesFailures ? TimeSpan.Zero : TimeSpan.FromHours(1),
         };
@@ -62,22 +62,21 @@ public sealed class SiteRenderer
                 ?? Task.Run(() => FindProgramAsync(stop.Token), CancellationToken.None);
             var lectures = await course.RunAsync(_options, _times, early, progress, cancellationToken);
             if (stamp.LinkedFilesIfCurrent(lectures, pages.Texts) is { } linked)
-                return Result(folder, lectures, asked) with { LinkedFiles = linked };
+                return Result(folder, lectures, asked, lacks: []) with { LinkedFiles = linked };
 
             if (!program.IsCompleted && _program.Exists) progress?.Report(WaitingForProgram(asked.Length));
             var scripts = new SiteScripts(await miniSearch, await program);
             var writer = new SiteWriter(folder, pages, scripts);
             lectures = await writer.WriteAsync(lectures, cancellationToken);
-            (string Part, bool IsMissing)[] parts =
-            [
-                ("search", scripts.MiniSearch is null),
-                ("editor", scripts.Program is { Folder: not null, CodeMirror: null }),
-                ("formulas", writer.HasFormula && !await AddMathJaxAsync(folder, cancellationToken)),
-            ];
-            var result = Result(folder, lectures, asked) with
+            var lacks = new List<string>();
+            if (scripts.MiniSearch is null) lacks.Add(DescribeLack("MiniSearch", "the search forgives no typos"));
+            if (scripts.Program is { Folder: not null, CodeMirror: null })
+                lacks.Add(DescribeLack("CodeMirror", "the editor in the pages is a plain text field"));
+            if (writer.HasFormula && !await AddMathJaxAsync(folder, cancellationToken))
+                lacks.Add(DescribeLack("MathJax", "formulas appear as TeX while a reader is offline"));
+            var result = Result(folder, lectures, asked, lacks) with
             {
                 WhyNoRunner = scripts.Program.Problem,
-                Lacks = [.. parts.Where(part => part.IsMissing).Select(part => part.Part)],
                 LinkedFiles = writer.Links.Files,
             };
             cancellationToken.ThrowIfCancellationRequested();
@@ -86,7 +85,8 @@ public sealed class SiteRenderer
             _facts.Keep(folder.Staging, lectures);
             folder.Publish();
             // The next render tries again whatever is missing.
-            if (result.Failed == 0 && writer.IsFlawless) stamp.Keep(lectures, pages.Texts, result.LinkedFiles);
+            if (result.Failed == 0 && lacks.Count == 0 && writer.IsFlawless)
+                stamp.Keep(lectures, pages.Texts, result.LinkedFiles);
             _cache.DeleteUnused();
             return result;
         }
@@ -121,6 +121,9 @@ public sealed class SiteRenderer
         });
     }
 
+    private static string DescribeLack(string script, string effect) =>
+        $"{script} could not be fetched with npm or from jsDelivr, so {effect}; the next render tries again.";
+
     private static RenderProgress WaitingForProgram(int notebooks) =>
         new("pages", 0, 0, "building the browser runtime, once", null) { Ended = notebooks, Total = notebooks };
 
@@ -152,10 +155,12 @@ public sealed class SiteRenderer
                 $"There is no notebook {name}; choose from {string.Join(", ", notebooks.Select(_course.NameOf))}.")),
     ];
 
-    private RenderResult Result(SiteFolder folder, IReadOnlyList<RenderedLecture> lectures, string[] asked) =>
+    private RenderResult Result(
+        SiteFolder folder, IReadOnlyList<RenderedLecture> lectures, string[] asked, IReadOnlyList<string> lacks) =>
         new(folder.Path, [.. from lecture in lectures where asked.Contains(lecture.File) select lecture.Result])
         {
-            Warnings = [.. _course.Warnings, .. lectures.Select(lecture => lecture.Card.Warning).OfType<string>()],
+            Warnings = [.. _course.Warnings, .. lectures.SelectMany(lecture => lecture.Warnings), .. lacks],
+            IsStrict = _options.IsStrict,
         };
 }
 

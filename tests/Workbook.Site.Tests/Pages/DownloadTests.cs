@@ -208,7 +208,7 @@ public sealed class DownloadTests(SiteInBrowser chromium, SiteForHost small) : I
     {
         using var repository = new SmallRepository();
         repository.Add("01-one", (Text("# One\n\nA majority has $2f + 1$ servers."), null));
-        Assert.SkipWhen((await repository.RenderAsync()).Lacks.Contains("formulas"), "npm could not fetch MathJax.");
+        Assert.SkipWhen((await repository.RenderAsync()).Warnings.Count > 0, "npm could not fetch MathJax.");
         await using var host = await StaticHost.StartAsync(repository.Site);
         _ = host.Spoil("/mathjax", StaticHost.DropAsync);
         await using var open = await chromium.OpenServedAsync(host.Address("01-one.html"));
@@ -227,7 +227,7 @@ public sealed class DownloadTests(SiteInBrowser chromium, SiteForHost small) : I
     {
         using var repository = new SmallRepository();
         repository.Add("01-one", (Text("# One\n\nA majority has $2f + 1$ servers."), null));
-        Assert.SkipWhen((await repository.RenderAsync()).Lacks.Contains("formulas"), "npm could not fetch MathJax.");
+        Assert.SkipWhen((await repository.RenderAsync()).Warnings.Count > 0, "npm could not fetch MathJax.");
         var file = Path.Combine(repository.Site, "assets", PinnedScript.MathJax.Name);
         var (real, sent) = (File.ReadAllBytes(file), "window.isForged = true;"u8.ToArray());
         File.Delete(file);

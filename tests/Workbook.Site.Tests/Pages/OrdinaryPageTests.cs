@@ -62,7 +62,7 @@ public sealed class OrdinaryPageTests(SiteInBrowser site)
             Tagged("E", "hide-cell"),
             Tagged("F", "remove-cell", CellOutcome.Failed),
             (Code("G", "inG") with { Language = "html" }, null));
-        Assert.SkipWhen((await repository.RenderAsync()).Lacks.Contains("formulas"), "npm could not fetch MathJax.");
+        Assert.SkipWhen((await repository.RenderAsync()).Warnings.Count > 0, "npm could not fetch MathJax.");
 
         await using var open =
             await site.OpenFileAsync(Path.Combine(repository.Site, "01-n.html"), "", 360, 700, default, true);

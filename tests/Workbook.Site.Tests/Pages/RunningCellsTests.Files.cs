@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using System.Text;
 using Microsoft.Playwright;
+using Workbook.Downloads;
 using Xunit;
 using static Microsoft.Playwright.Assertions;
 
@@ -25,7 +26,8 @@ public sealed partial class RunningCellsTests
 
         await cell.Run.ClickAsync();
         await Expect(cell.Status).ToContainTextAsync("Ran in", Soon);
-        Assert.Equal([pack], PacksOf(await FetchedAsync(open.Page)).Intersect(["book", "flights", "data"]));
+        Assert.Equal([pack], PacksOf(await FetchedAsync(open.Page)).Intersect(["book", "flights", pack]));
+        await Expect(cell.Output).Not.ToContainTextAsync(NpmFile.SampleNotice);
 
         await ChooseAsync([0x89, .. "PNG"u8, 0, 0, 0, 1]);
         await Expect(cell.Status).ToContainTextAsync("failed", Soon);

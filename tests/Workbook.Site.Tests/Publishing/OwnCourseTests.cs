@@ -173,16 +173,6 @@ public sealed class OwnCourseTests : IDisposable
         Assert.Contains("Our plan", Page("syllabus"));
     }
 
-    [Fact]
-    public async Task A_site_without_its_search_is_a_failure()
-    {
-        var scripts = Path.GetDirectoryName(_workbook.Write($"none/{PinnedScript.MiniSearch.Name}.npm-failed", "x"));
-
-        var result = await _workbook.RenderAsync(all => all with { Scripts = scripts, RetriesFailures = false });
-
-        Assert.Contains(result.Failures, failure => failure.Contains("site's search", StringComparison.Ordinal));
-    }
-
     [Theory]
     [InlineData("::: {.callout-note}\nText\n:::", "::: {.callout-note}")]
     [InlineData("```{note}\nText\n```", "```{note}")]

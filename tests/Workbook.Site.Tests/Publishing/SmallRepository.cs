@@ -11,8 +11,9 @@ namespace Workbook.Site.Tests.Publishing;
 internal sealed class SmallRepository : IDisposable
 {
     /// <summary>The real repository's scripts, so that no test's render has to ask npm.</summary>
-    private static readonly string Scripts = FetchScripts();
+    private static readonly Lazy<string> RealScripts = new(FetchScripts);
 
+    private readonly ScriptStore _scripts;
     private readonly Dictionary<string, NotebookRun> _runs = new(StringComparer.Ordinal);
     private readonly List<string> _order = [];
 
@@ -22,9 +23,16 @@ internal sealed class SmallRepository : IDisposable
         Directory.CreateDirectory(Path.Combine(Root, "data"));
         File.WriteAllText(Path.Combine(Root, "Workbook.sln"), "");
         Write("notebooks/course.yml", "title: The 6.824 Workbook\ndescription: A course.\nheadline: Break it.\n");
+        if (TestProcess.IsQuick)
+        {
+            _scripts = new StandInScripts(Write(".workbook/stand-in.js", ""));
+            return;
+        }
+
+        _scripts = new ScriptStore(RealScripts.Value);
         // Commands look for the scripts here.
         var own = Directory.CreateDirectory(Path.Combine(Root, ".workbook", "scripts")).FullName;
-        foreach (var script in Directory.CreateDirectory(Scripts).EnumerateFiles("*.js"))
+        foreach (var script in Directory.CreateDirectory(RealScripts.Value).EnumerateFiles("*.js"))
             script.CopyTo(Path.Combine(own, script.Name));
     }
 
@@ -73,7 +81,7 @@ internal sealed class SmallRepository : IDisposable
         IProgress<RenderProgress>? progress = null,
         CancellationToken cancellationToken = default)
     {
-        var options = new RenderOptions { Root = Root, Scripts = Scripts };
+        var options = new RenderOptions { Root = Root, Scripts = _scripts };
         return new SiteRenderer(change?.Invoke(options) ?? options, RunAsync).RenderAsync(progress, cancellationToken);
     }
 
@@ -82,7 +90,8 @@ internal sealed class SmallRepository : IDisposable
     private static string FetchScripts()
     {
         var folder = Path.Combine(Clone.Root, ".workbook", "scripts");
-        new ScriptStore(folder).FindAsync(PinnedScript.MiniSearch, CancellationToken.None).Wait();
+        new ScriptStore(folder) { RetryAfter = TimeSpan.Zero }
+            .FindAsync(PinnedScript.MiniSearch, CancellationToken.None).Wait();
         return folder;
     }
 

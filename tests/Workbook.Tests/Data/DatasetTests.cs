@@ -30,7 +30,7 @@ public sealed class DatasetTests : IDisposable
         var error = Assert.Throws<IOException>(() => Datasets.Fetch(file, _folder));
 
         Assert.Contains(file.Remote, error.Message);
-        Assert.Contains(Path.Combine(_folder, file.Name), error.Message);
+        Assert.Contains(Path.Combine(Path.GetFileName(_folder), file.Name), error.Message);
         Assert.Empty(Directory.GetFileSystemEntries(_folder));
     }
 

@@ -21,7 +21,10 @@ function showFormulas() {
   const { remote, integrity } = source.dataset;
   downloadNotices.insist("the formulas", tell => downloads.load([source.content], tell).catch(error => {
     if (!error.isGone) throw error;
-    return downloads.load([remote], tell, integrity);
+    return downloads.load([remote], tell, integrity).catch(failure => {
+      failure.message = `This site was made without MathJax, so formulas appear as TeX until its public copy has loaded. ${failure.message}`;
+      throw failure;
+    });
   }), { places: ".formula" });
 }
 showFormulas();

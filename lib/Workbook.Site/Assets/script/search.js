@@ -27,6 +27,7 @@ import { withQuestions } from "./search-questions.js";
     count.replaceChildren("Loading the index…", meter);
     try {
       find = await load(meter.show);
+      if (!window.MiniSearch) count.before(element("p", { class: "search-count" }, "This site was made without its search engine, so the search forgives no typos."));
       show();
     } catch (error) {
       const again = error.offer ? downloadButton(error, () => { input.focus(); prepare(); }) : "";

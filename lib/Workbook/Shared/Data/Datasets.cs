@@ -11,8 +11,8 @@ namespace Workbook.Data;
 /// </summary>
 public static class Datasets
 {
-    /// <summary>Short enough to try the public copy within a cell's minute.</summary>
-    private static readonly TimeSpan NpmTimeout = TimeSpan.FromSeconds(25);
+    /// <summary>For npm, and again for the public copy. Both fit into a cell's minute.</summary>
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(22);
 
     /// <summary>
     /// The 135 chapters of Herman Melville's <i>Moby-Dick</i> (1851), as 1.2 MB of UTF-8. The
@@ -28,26 +28,74 @@ public static class Datasets
     /// <exception cref="IOException">The file could not be downloaded.</exception>
     public static string UsFlights => PathOf(NpmFile.UsFlights);
 
+    /// <summary>
+    /// <see cref="MobyDick"/> if it can be downloaded. Otherwise the cell says so, and gets the
+    /// path <paramref name="sample"/>. A render then warns, and the next render tries again.
+    /// </summary>
+    public static string MobyDickOr(string sample) => FetchOr(NpmFile.MobyDick, sample);
+
+    /// <summary><see cref="UsFlights"/> or a sample, as in <see cref="MobyDickOr"/>.</summary>
+    public static string UsFlightsOr(string sample) => FetchOr(NpmFile.UsFlights, sample);
+
     internal static string Fetch(NpmFile file, string folder)
     {
         var path = Path.Combine(folder, file.Name);
-        if (file.IsIn(folder)) return path;
-        var scratch = Directory.CreateDirectory(Path.Combine(folder, $"npm-{Guid.NewGuid():n}")).FullName;
+        if (TryInstall(file, folder)) return path;
+
+        // Pages hide the user's folders, but not a path that begins with ~.
+        var home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
+        if (home.Length > 0 && path.StartsWith(home + Path.DirectorySeparatorChar, StringComparison.Ordinal))
+            path = $"~{path[home.Length..]}";
+        throw new IOException(
+            $"{file.Name} could not be downloaded: check your connection, or save {file.Remote} as {path}.");
+    }
+
+    private static string FetchOr(NpmFile file, string sample)
+    {
         try
         {
+            return PathOf(file);
+        }
+        catch (IOException)
+        {
+            Console.Error.WriteLine($"{file.Name} {NpmFile.SampleNotice} {sample} instead.");
+            return sample;
+        }
+    }
+
+    /// <summary>A page loads the file from its own site, before the cell runs.</summary>
+    private static string PathOf(NpmFile file)
+    {
+        if (!OperatingSystem.IsBrowser()) return Fetch(file, NpmFile.DatasetFolder);
+        var path = $"../datasets/{file.Name}";
+        return File.Exists(path)
+            ? path
+            : throw new IOException($"This site was made without {file.Name}: render it again with a network.");
+    }
+
+    private static bool TryInstall(NpmFile file, string folder)
+    {
+        var scratch = Path.Combine(folder, $"npm-{Guid.NewGuid():n}");
+        try
+        {
+            if (file.IsIn(folder)) return true;
+            Directory.CreateDirectory(scratch);
             Pack(file, scratch);
-            return file.TryInstall(scratch, folder, CancellationToken.None) ? path : throw new IOException(
-                $"{file.Name} could not be downloaded: check your connection, or save {file.Remote} as {path}.");
+            using var timeout = new CancellationTokenSource(Timeout);
+            return file.TryInstall(scratch, folder, timeout.Token);
+        }
+        catch (Exception error) when (error is IOException
+            or UnauthorizedAccessException
+            or InvalidDataException
+            or OperationCanceledException)
+        {
+            return false;
         }
         finally
         {
             BusyFiles.Discard(scratch);
         }
     }
-
-    /// <summary>A page loads the file from its own site, before the cell runs.</summary>
-    private static string PathOf(NpmFile file) =>
-        OperatingSystem.IsBrowser() ? $"../datasets/{file.Name}" : Fetch(file, NpmFile.DatasetFolder);
 
     /// <summary>npm knows the user's mirror and proxy.</summary>
     private static void Pack(NpmFile file, string scratch)
@@ -64,7 +112,7 @@ public static class Datasets
         try
         {
             using var npm = Process.Start(start)!;
-            if (!npm.WaitForExit(NpmTimeout)) npm.Kill(entireProcessTree: true);
+            if (!npm.WaitForExit(Timeout)) npm.Kill(entireProcessTree: true);
         }
         catch (Win32Exception)
         {
