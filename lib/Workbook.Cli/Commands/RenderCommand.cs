@@ -84,7 +84,11 @@ internal static class RenderCommand
         {
             var options = Options(arguments) with
             {
-                Reader = new WaitingReader(Invite) { ExamplesReady = () => RenderScreen.Say(ExamplesReady) },
+                Reader = new WaitingReader(Invite)
+                {
+                    PlotsReady = page => RenderScreen.Say($"The five examples have their plots: open {page}"),
+                    ExamplesReady = () => RenderScreen.Say(ExamplesReady),
+                },
             };
             var renderer = new SiteRenderer(options);
             var result = await RenderScreen.ShowAsync(

@@ -76,6 +76,9 @@ public sealed record RenderOptions
 /// </param>
 public sealed record WaitingReader(Action<string>? Invite = null, Func<string?>? Wants = null)
 {
+    /// <summary>Receives the full path of the five examples' page, once it can be read.</summary>
+    public Action<string>? PlotsReady { get; init; }
+
     /// <summary>Called once, when the first page, its examples and the live parts work.</summary>
     public Action? ExamplesReady { get; init; }
 }

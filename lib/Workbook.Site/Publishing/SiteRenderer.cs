@@ -117,7 +117,7 @@ public sealed class SiteRenderer
         var lectures = course.Preview();
         return (pages, new EarlySite(pages with { Folder = folder.Path }, _scripts, lectures, _program.Exists)
         {
-            ExamplesReady = _options.Reader?.ExamplesReady,
+            Reader = _options.Reader,
         });
     }
 

@@ -58,6 +58,20 @@ public sealed class EarlySiteTests : IDisposable
     }
 
     [Fact]
+    public async Task The_five_plots_come_second_and_their_address_is_announced()
+    {
+        _repository.Write("data/course/first-page.md", "## Examples\n\n- [Three](../../notebooks/03-three.ipynb): Go.");
+        _repository.Add("examples", (Text("# Five\n\nAll the plots."), null));
+        List<string> pages = [];
+        var reader = new WaitingReader { PlotsReady = page => pages.Add(File.ReadAllText(page)) };
+
+        await _repository.RenderAsync(options => options with { Jobs = 1, Reader = reader });
+
+        Assert.Equal(["01-one", "examples", "03-three", "02-two"], _repository.Order);
+        Assert.Contains("All the plots.", Assert.Single(pages));
+    }
+
+    [Fact]
     public async Task A_source_comes_with_its_first_lecture_and_finally_names_all_its_lectures()
     {
         const string source = "source/lib/Shared.cs.html";
