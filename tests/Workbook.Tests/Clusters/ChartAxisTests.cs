@@ -42,6 +42,16 @@ public sealed class ChartAxisTests
         Assert.Contains("\"autotypenumbers\":\"strict\"", ForeignChart.Of(Chart.Column([("404", 2)]))!.Plotly);
 
     [Fact]
+    public void A_chart_is_shown_in_our_colors_and_keeps_its_own_template()
+    {
+        var chart = Chart.Combine([Chart.Point([1], [2]), Chart.Point([2], [3])]).WithTitle("Two");
+        var before = Json(chart);
+
+        Assert.Contains(Palette.Color(0), ForeignChart.Of(chart)!.Plotly);
+        Assert.True(JsonNode.DeepEquals(before, Json(chart)));
+    }
+
+    [Fact]
     public void Any_other_type_is_refused_by_name() => Assert.StartsWith(
         "A Guid can't go on an axis", Assert.Throws<ArgumentException>(() => Chart.Point([Guid.Empty], [1])).Message);
 

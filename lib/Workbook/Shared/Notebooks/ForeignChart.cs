@@ -16,9 +16,6 @@ internal static class ForeignChart
     /// <summary>Plotly.NET gives every chart this width and height, in pixels.</summary>
     private const int PlotlyNetSize = 600;
 
-    /// <summary>The template that Plotly.NET gives every chart has this background.</summary>
-    private const string PlotlyNetBackground = "rgba(229, 236, 246, 1.0)";
-
     /// <summary>XPlot gives every chart this height, in pixels.</summary>
     private const int XPlotHeight = 500;
 
@@ -44,19 +41,43 @@ internal static class ForeignChart
     /// <summary>Size and template stay only if the chart's author has chosen them.</summary>
     private static JsonObject FromPlotlyNet(Type type, object value)
     {
-        var chart = JsonNode.Parse((string)type.GetMethod("toJson")!.Invoke(null, [value])!)!.AsObject();
+        var chart = JsonNode.Parse(Serialize(type, value))!.AsObject();
         if (chart["layout"] is not JsonObject layout) return chart;
         foreach (var size in (string[])["width", "height"])
         {
             if ((double?)layout[size] == PlotlyNetSize) layout.Remove(size);
         }
 
-        if ((string?)layout["template"]?["layout"]?["plot_bgcolor"] == PlotlyNetBackground) layout.Remove("template");
         // Without this setting of the template, a few words such as "404" make an axis numeric.
         layout["autotypenumbers"] ??= "strict";
         WrapTitles(layout);
         return chart;
     }
+
+    /// <summary>Leaves out the default template, which takes a browser ten seconds.</summary>
+    private static string Serialize(Type type, object chart)
+    {
+        var members = GetMembers(type.GetMethod("getLayout")!.Invoke(null, [chart]));
+        var template = members.GetValueOrDefault("template");
+        var usual = type.Assembly.GetType("Plotly.NET.ChartTemplates")!.GetProperty("plotly")!.GetValue(null);
+        if (Equals(GetBackground(template), GetBackground(usual))) members.Remove("template");
+        try
+        {
+            return (string)type.GetMethod("toJson")!.Invoke(null, [chart])!;
+        }
+        finally
+        {
+            if (template is not null) members["template"] = template;
+        }
+    }
+
+    /// <summary>Each chart has its own copy of a template, so this color identifies it.</summary>
+    private static object? GetBackground(object? template) =>
+        GetMembers(GetMembers(template).GetValueOrDefault("layout")).GetValueOrDefault("plot_bgcolor");
+
+    /// <summary>The dictionary behind one of Plotly.NET's dynamic objects.</summary>
+    private static Dictionary<string, object> GetMembers(object? owner) =>
+        owner?.GetType().GetProperty("Properties")?.GetValue(owner) as Dictionary<string, object> ?? [];
 
     /// <summary>XPlot hands out its JSON only inside a script.</summary>
     private static JsonObject FromXPlot(Type type, object value)
