@@ -41,9 +41,16 @@ internal static class BadArguments
 
     public static int Refuse(ParseResult arguments)
     {
-        var help = arguments.CommandResult.Command is RootCommand
-            ? "workbook --help"
-            : $"workbook {arguments.CommandResult.Command.Name} --help";
+        var command = arguments.CommandResult.Command;
+        if (command.Subcommands.Count > 0)
+        {
+            // The parser lists the commands, and suggests the nearest one for a typo.
+            arguments.Invoke();
+            return NotTried;
+        }
+
+        var parent = command.Parents.First();
+        var help = $"workbook {(parent is RootCommand ? "" : $"{parent.Name} ")}{command.Name} --help";
         // An argument may have swallowed an unknown option, whose value then seems to be wrong.
         var error = arguments.Errors.MinBy(error => error.SymbolResult is not ArgumentResult)!;
         Console.Error.WriteLine($"{error.Message} `{help}` lists the options.");

@@ -58,12 +58,11 @@ internal sealed class GradeCommand
         DefaultValueFactory = _ => TimeSpan.FromSeconds(1),
     };
 
-    private readonly Option<long> _memory = new("--memory")
+    private readonly Option<long?> _memory = new("--memory")
     {
-        Description = "How much memory a submission may use: 512M, 2G.",
+        Description = "How much memory a submission may use: 512M, 2G. Default: 2G.",
         HelpName = "SIZE",
-        CustomParser = LimitOptions.Size,
-        DefaultValueFactory = _ => 2L << 30,
+        CustomParser = result => LimitOptions.Size(result),
     };
 
     private readonly Option<int> _jobs = Number(
@@ -201,7 +200,7 @@ internal sealed class GradeCommand
 
     private GradeSettings Settings(ParseResult parsed, GradedLab lab) => new(
         lab.Name, GradedLabs.Parts(lab, parsed.GetValue(_parts) ?? [], parsed.GetValue(_with) ?? []),
-        parsed.GetValue(_seeds), parsed.GetValue(_runTime), parsed.GetValue(_memory), GradedLabs.Build);
+        parsed.GetValue(_seeds), parsed.GetValue(_runTime), parsed.GetValue(_memory) ?? 2L << 30, GradedLabs.Build);
 
     private Points PointsFor(ParseResult parsed, GradeSettings settings) =>
         new(settings, parsed.GetValue(_points) ?? []);

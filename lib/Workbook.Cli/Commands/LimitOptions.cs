@@ -21,7 +21,6 @@ internal sealed class LimitOptions
             $"How long one cell may take: 90, 90s, 1.5m. Default: {new RunOptions().CellTimeout.TotalSeconds:0}s.",
         HelpName = "TIME",
         CustomParser = Time,
-        DefaultValueFactory = _ => new RunOptions().CellTimeout,
     };
 
     private readonly Option<TimeSpan> _notebook = new("--notebook-timeout")
@@ -37,7 +36,6 @@ internal sealed class LimitOptions
             + $"Default: {ByteSize.Text(new RunOptions().MemoryLimitBytes)}.",
         HelpName = "SIZE",
         CustomParser = Size,
-        DefaultValueFactory = _ => new RunOptions().MemoryLimitBytes,
     };
 
     /// <summary>Adds the options to a command.</summary>
@@ -54,7 +52,8 @@ internal sealed class LimitOptions
     /// </summary>
     public RunOptions Read(ParseResult arguments)
     {
-        var (usual, cell) = (new RunOptions(), arguments.GetValue(_cell));
+        var usual = new RunOptions();
+        var cell = arguments.GetResult(_cell) is null ? usual.CellTimeout : arguments.GetValue(_cell);
         return new()
         {
             CellTimeout = cell,
@@ -62,7 +61,8 @@ internal sealed class LimitOptions
             RestoreTimeout = cell > usual.RestoreTimeout ? cell : usual.RestoreTimeout,
             NotebookTimeout =
                 arguments.GetResult(_notebook) is { Implicit: false } ? arguments.GetValue(_notebook) : null,
-            MemoryLimitBytes = arguments.GetValue(_memory),
+            MemoryLimitBytes =
+                arguments.GetResult(_memory) is null ? usual.MemoryLimitBytes : arguments.GetValue(_memory),
         };
     }
 

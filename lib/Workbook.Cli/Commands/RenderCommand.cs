@@ -45,7 +45,7 @@ internal static class RenderCommand
 
     private static readonly Option<int> Jobs = new("--jobs", "-j")
     {
-        Description = "How many notebooks run at once. Default: one per core, or fewer if memory is short.",
+        Description = "How many notebooks run at once. Each needs a core and some memory.",
         HelpName = "N",
         DefaultValueFactory = _ => Parallelism.Jobs(),
     };

@@ -45,7 +45,6 @@ internal static class RpcCommands
     {
         Description = "The client's name, which must be unique. Default: a random name.",
         HelpName = "NAME",
-        DefaultValueFactory = _ => $"client-{Guid.NewGuid():N}",
     };
 
     private static readonly Argument<string[]> Requests = new("requests")
@@ -109,7 +108,7 @@ internal static class RpcCommands
         {
             using var node = new LiveNode(new LiveOptions
             {
-                Self = arguments.GetRequiredValue(Name),
+                Self = arguments.GetValue(Name) ?? $"client-{Guid.NewGuid():N}",
                 Folder = folder.FullName,
                 Log = Console.Error.WriteLine,
             });

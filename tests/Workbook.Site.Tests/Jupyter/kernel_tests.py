@@ -256,7 +256,7 @@ class Kernel(jupyter_kernel_test.KernelTests):
 
     def test_a_cell_before_the_set_up_cells_says_which_to_run(self):
         self.run_cell("Environment.Exit(0);")
-        self.assertIn("first code cell loads the library", self.failure("new GfsCluster()"))
+        self.assertIn("first code cell loads the library", self.failure("new GfsCluster()").splitlines()[0])
         self.assertIn("Workbook.dll", self.failure("using Workbook.Raft;"))
         self.run_cell('#r "Workbook.dll"')
         self.assertIn("`using` lines in a folded cell", self.failure("new GfsCluster()"))

@@ -66,6 +66,20 @@ public sealed class RenderFailureTests : IDisposable
         Assert.Equal($"{sentence} `workbook {command} --help` lists the options.\n", errors);
     }
 
+    [Theory]
+    [InlineData(2, "render")]
+    [InlineData(2, "render", "rendr")]
+    [InlineData(2, "uninstall", "jupyter")]
+    [InlineData(0, "render", "help")]
+    [InlineData(0, "--strict", "help", "render")]
+    public async Task A_reader_who_names_no_command_sees_the_choices(int expected, string choice, params string[] typed)
+    {
+        var (exitCode, output, _) = await CommandLine.RunAsync(_repository.Root, typed);
+
+        Assert.Equal(expected, exitCode);
+        Assert.Contains(choice, output);
+    }
+
     [Fact]
     public async Task Limits_given_on_the_command_line_hold()
     {

@@ -62,6 +62,7 @@ public sealed partial class ShellTests
                 Repository.Root, [Repository.Program, .. same.Key.Split(' '), "--help"], exitCode: 0);
 
             Assert.Matches($@"Usage:\s+\S+ {same.Key} ", help);
+            Assert.DoesNotMatch(@"[Dd]efault.*\[default", help);
             Complaints.None(
                 from call in same
                 from option in call.Options
