@@ -7,7 +7,7 @@ namespace Workbook;
 /// <summary>The start of both test programs.</summary>
 internal static class TestProcess
 {
-    /// <summary>Whether the quick suite runs. It must need no network.</summary>
+    /// <summary>Whether the quick suite runs. It needs no network and no notebook.</summary>
     internal static bool IsQuick { get; private set; }
 
     private static Task<int> Main(string[] arguments)
@@ -19,7 +19,9 @@ internal static class TestProcess
         if (!arguments.Any(option => option is "--server" or "--internal-msbuild-node"))
             return ConsoleRunner.Run(arguments);
         IsQuick = IsQuickSuite(arguments, Environment.GetEnvironmentVariable);
-        if (IsQuick) arguments = [.. arguments, "--filter-not-trait", "Category=Slow"];
+        // xUnit would ask even the slow theories for their rows, and some read the notebooks.
+        if (IsQuick)
+            arguments = [.. arguments, "--filter-not-trait", "Category=Slow", "--pre-enumerate-theories", "off"];
         return TestPlatformTestFramework.RunAsync(arguments, SelfRegisteredExtensions.AddSelfRegisteredExtensions);
     }
 
@@ -35,7 +37,8 @@ internal static class TestProcess
 
 /// <summary>
 /// Keeps a test or a class out of the quick suite: a sweep over seeds, a paper's figure, or a test
-/// that starts a browser or a process.
+/// that starts a browser or a process. It also marks a test that needs a network, a server or outside
+/// data, or that reads <c>notebooks</c>, where a student may have changed anything.
 /// </summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
 internal sealed class SlowAttribute : Attribute, ITraitAttribute

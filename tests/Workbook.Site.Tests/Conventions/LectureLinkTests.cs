@@ -5,6 +5,7 @@ using Xunit;
 namespace Workbook.Site.Tests.Conventions;
 
 /// <summary>Every lecture tells its reader where to go with a question that is left open.</summary>
+[Slow]
 public sealed class LectureLinkTests
 {
     private static IEnumerable<string> Lectures => Directory.EnumerateFiles(BuildIt.Folder, "??-*.ipynb")

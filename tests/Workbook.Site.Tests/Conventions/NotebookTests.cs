@@ -9,6 +9,7 @@ namespace Workbook.Site.Tests.Conventions;
 /// <summary>
 /// The notebooks of this repository keep to <see cref="NotebookRules"/>, and each rule bites.
 /// </summary>
+[Slow]
 public sealed class NotebookTests : IDisposable
 {
     private const string Accept = "WORKBOOK_ACCEPT";

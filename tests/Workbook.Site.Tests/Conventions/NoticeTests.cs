@@ -54,7 +54,7 @@ public sealed class NoticeTests
         Directory.GetDirectories(Path.Combine(Clone.Root, "data"))
             .Select(Path.GetFileName).Except(OurData).Select(folder => $"data/{folder}"));
 
-    [Fact]
+    [Fact, Slow]
     public void Every_package_that_a_project_or_a_notebook_uses_is_named() => AssertNamed(
         Notices,
         PackagesOf("Directory.Packages.props")

@@ -192,7 +192,7 @@ public sealed class DownloadTests : IDisposable
         Assert.Equal($"{name}|||{name}.cs", Summary("class.zip"));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Names_in_GBK_are_read_from_a_Linux_folder_and_from_its_tar_file()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux allows such names.");
@@ -221,7 +221,7 @@ public sealed class DownloadTests : IDisposable
         Assert.Equal(code, AnyEncoding.Text([.. hasMark ? encoding.Preamble : [], .. encoding.GetBytes(code)]));
     }
 
-    [Fact]
+    [Fact, Slow]
     public void A_link_to_another_student_is_not_read()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Links need privileges on Windows.");

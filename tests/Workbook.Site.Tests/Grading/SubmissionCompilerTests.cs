@@ -10,7 +10,7 @@ public sealed class SubmissionCompilerTests
     private const string RunTests = "Workbook.Labs.Lab2.A.Run()";
     private const string Project = "<Project><PropertyGroup><ImplicitUsings>enable</ImplicitUsings></PropertyGroup>";
 
-    [Fact]
+    [Fact, Slow]
     public void The_other_cells_of_a_notebook_neither_run_nor_have_to_compile()
     {
         var raft = Compile(("lab.ipynb", Classroom.Notebook(

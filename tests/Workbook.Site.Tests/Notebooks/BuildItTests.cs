@@ -7,6 +7,7 @@ using Xunit;
 namespace Workbook.Site.Tests.Notebooks;
 
 /// <summary>Every system's lecture builds its idea in cells, and a check judges them.</summary>
+[Slow]
 public sealed partial class BuildItTests
 {
     public static TheoryData<string> Lectures => [.. BuildIt.Lectures];
@@ -29,7 +30,6 @@ public sealed partial class BuildItTests
         where cell.Source.Split('\n').Length > SetupLines.Count(cell.Source)
         select cell.Id);
 
-    [Slow]
     [Theory]
     [MemberData(nameof(Lectures))]
     public async Task The_check_passes_as_written_and_draws_a_counterexample_without_the_key_line(string lecture)
@@ -52,7 +52,6 @@ public sealed partial class BuildItTests
         Assert.DoesNotContain("Nothing went wrong", deaf.Text());
     }
 
-    [Slow]
     [Theory]
     [InlineData("02-rpc-and-threads")]
     [InlineData("03-gfs")]

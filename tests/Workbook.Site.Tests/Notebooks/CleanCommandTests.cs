@@ -17,7 +17,7 @@ public sealed class CleanCommandTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_saved_lecture_gets_back_the_bytes_that_git_holds()
     {
         var lecture = File.ReadAllText(Path.Combine(Clone.Root, "notebooks", "01-mapreduce.ipynb"));

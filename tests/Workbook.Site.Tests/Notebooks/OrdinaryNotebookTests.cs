@@ -89,7 +89,7 @@ public sealed class OrdinaryNotebookTests
         Assert.Equal("x is 1", run.Cells[3].Error().Message);
     }
 
-    [Theory]
+    [Theory, Slow]
     [InlineData("No file '{root}/data/a.txt'.", "No file 'data/a.txt'.")]
     [InlineData("in {root}, or file://{root}-old/b/c.dll", "in ., or file://…/c.dll")]
     [InlineData("{home}/private/grades.csv(1,2) in {home}", "…/grades.csv(1,2) in …")]

@@ -90,7 +90,7 @@ public sealed partial class RenderedSiteTests(SiteInBrowser site)
     public async Task A_page_is_in_order_in_a_wide_window(string name)
     {
         await using var open = await OpenAsync(name, 1280, ColorScheme.Light);
-        var hasFigures = await DrawAllAsync(open);
+        await DrawAllAsync(open);
 
         Assert.Empty(open.Complaints);
         Assert.Empty(await open.Page.EvaluateAsync<string[]>("""
@@ -134,10 +134,9 @@ public sealed partial class RenderedSiteTests(SiteInBrowser site)
         return open;
     }
 
-    /// <summary>Draws the figures as for paper, wherever they are; whether there are any.</summary>
-    private static async Task<bool> DrawAllAsync(OpenPage open)
+    /// <summary>Draws the figures as for paper, wherever they are.</summary>
+    private static async Task DrawAllAsync(OpenPage open)
     {
-        var count = await open.Page.Locator("figure.figure").CountAsync();
         // Before plotly.js is there, nobody would draw. It takes a second to load, so a page
         // without a figure, and without a cell that draws for itself, does not ask for it.
         await open.Page.EvaluateAsync("""
@@ -151,6 +150,5 @@ public sealed partial class RenderedSiteTests(SiteInBrowser site)
         await open.Page.WaitForFunctionAsync(
             "[...document.querySelectorAll('figure.figure .plot')].every(plot => plot.dataset.drawn)");
         await open.Page.EvaluateAsync("dispatchEvent(new Event('afterprint'))");
-        return count > 0;
     }
 }

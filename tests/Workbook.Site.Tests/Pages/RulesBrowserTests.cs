@@ -7,6 +7,7 @@ using static Workbook.Site.Tests.Pages.Samples;
 namespace Workbook.Site.Tests.Pages;
 
 /// <summary>The atlas loads a story when a reader opens its row.</summary>
+[Slow]
 public sealed class RulesBrowserTests(SiteInBrowser site) : IAsyncLifetime
 {
     private readonly SmallRepository _repository = new();

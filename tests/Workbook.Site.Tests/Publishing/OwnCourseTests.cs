@@ -186,7 +186,7 @@ public sealed class OwnCourseTests : IDisposable
     public void Only_foreign_markup_gets_a_warning(string markdown, string? quoted) => Assert.Equal(
         quoted, ForeignMarkup.Warning(new("a.ipynb", [Text(markdown)]), "a")?.Split('“', '”')[1]);
 
-    [Fact]
+    [Fact, Slow]
     public void Our_own_course_has_no_warning_and_no_cell_that_needs_a_solution()
     {
         var course = CourseFolder.Read(new() { Root = Clone.Root });
@@ -216,6 +216,13 @@ public sealed class OwnCourseTests : IDisposable
         select Path.GetFileName(file);
 
     private Task<RenderResult> RenderAsync(params string[] only) => new SiteRenderer(
-        new() { Root = _course, Home = _workbook.Root, Only = only, KeepsOldSiteOnFailure = true },
+        new()
+        {
+            Root = _course,
+            Home = _workbook.Root,
+            Scripts = _workbook.Scripts,
+            Only = only,
+            KeepsOldSiteOnFailure = true,
+        },
         (_, _, _, _) => Task.FromResult(new NotebookRun([], TimeSpan.Zero))).RenderAsync();
 }

@@ -30,7 +30,7 @@ public sealed class RunScriptsTests : IDisposable
         Assert.NotEqual(Pack("first"), Pack("third"));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Hidden_files_and_symbolic_links_among_the_data_are_not_published()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Symbolic links need a privilege.");

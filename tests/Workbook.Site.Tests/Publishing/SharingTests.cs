@@ -140,7 +140,7 @@ public sealed class SharingTests : IDisposable
     public void A_summary_skips_bylines_and_pictures(string text, string summary) =>
         Assert.Equal(summary, MarkdownText.Opening([text]).Summary);
 
-    [Fact]
+    [Fact, Slow]
     public void Each_notebook_of_the_course_has_a_description_of_its_own_that_is_no_citation()
     {
         var summaries = Directory.GetFiles(Path.Combine(Clone.Root, "notebooks"), "*.ipynb")

@@ -58,7 +58,7 @@ public sealed partial class SiteFaultsTests : IDisposable
             .Select(match => Uri.UnescapeDataString(WebUtility.HtmlDecode(match.Groups[1].Value)))));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Links_that_lead_nowhere_or_in_circles_are_failures_of_their_own()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Makes symbolic links.");
@@ -78,7 +78,7 @@ public sealed partial class SiteFaultsTests : IDisposable
         Assert.Contains("does not exist.", _repository.ReadSite("03-nowhere.html"));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_file_with_nothing_in_it_is_a_failure_and_a_pipe_holds_nobody_up()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Makes a pipe and a symbolic link.");
@@ -112,7 +112,7 @@ public sealed partial class SiteFaultsTests : IDisposable
         Assert.Contains("has 200 MiB", _repository.ReadSite("02-huge.html"));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_link_to_a_huge_notebook_is_as_large_as_what_it_leads_to()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Makes a symbolic link.");

@@ -201,7 +201,7 @@ public sealed class SiteFolderTests : IDisposable
         Assert.Contains(
             "root of a disk", Assert.Throws<SiteException>(() => SiteFolder.Open(Path.GetPathRoot(_parent)!)).Message);
 
-    [Fact]
+    [Fact, Slow]
     public void A_link_to_a_folder_stays_a_link()
     {
         var real = Path.Combine(_parent, "real");
@@ -215,7 +215,7 @@ public sealed class SiteFolderTests : IDisposable
         Assert.Equal("new", File.ReadAllText(Path.Combine(real, "index.html")));
     }
 
-    [Fact]
+    [Fact, Slow]
     public void Two_folders_trade_names_in_one_step_where_the_system_can()
     {
         var one = Directory.CreateDirectory(Path.Combine(_parent, "one")).FullName;

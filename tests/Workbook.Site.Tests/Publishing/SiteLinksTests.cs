@@ -39,7 +39,7 @@ public sealed class SiteLinksTests : IDisposable
         Assert.Equal("new", _repository.ReadSite("files/notebooks/a.png"));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task No_file_and_no_path_from_outside_the_repository_is_published()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Makes a symbolic link.");

@@ -37,7 +37,7 @@ public sealed class SiteStampTests : IDisposable
         Assert.Equal(1, (await _repository.RenderAsync()).Failed);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_text_behind_a_symbolic_link_is_followed()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Symbolic links need a privilege.");

@@ -13,7 +13,6 @@ internal sealed class SmallRepository : IDisposable
     /// <summary>The real repository's scripts, so that no test's render has to ask npm.</summary>
     private static readonly Lazy<string> RealScripts = new(FetchScripts);
 
-    private readonly ScriptStore _scripts;
     private readonly Dictionary<string, NotebookRun> _runs = new(StringComparer.Ordinal);
     private readonly List<string> _order = [];
 
@@ -25,11 +24,11 @@ internal sealed class SmallRepository : IDisposable
         Write("notebooks/course.yml", "title: The 6.824 Workbook\ndescription: A course.\nheadline: Break it.\n");
         if (TestProcess.IsQuick)
         {
-            _scripts = new StandInScripts(Write(".workbook/stand-in.js", ""));
+            Scripts = new StandInScripts(Write(".workbook/stand-in.js", ""));
             return;
         }
 
-        _scripts = new ScriptStore(RealScripts.Value);
+        Scripts = new ScriptStore(RealScripts.Value);
         // Commands look for the scripts here.
         var own = Directory.CreateDirectory(Path.Combine(Root, ".workbook", "scripts")).FullName;
         foreach (var script in Directory.CreateDirectory(RealScripts.Value).EnumerateFiles("*.js"))
@@ -37,6 +36,9 @@ internal sealed class SmallRepository : IDisposable
     }
 
     public string Root { get; } = Directory.CreateTempSubdirectory("workbook-").FullName;
+
+    /// <summary>The third-party scripts for its renders; stand-ins in the quick suite.</summary>
+    public ScriptStore Scripts { get; }
 
     public Course Course => new(Root, Root);
 
@@ -81,7 +83,7 @@ internal sealed class SmallRepository : IDisposable
         IProgress<RenderProgress>? progress = null,
         CancellationToken cancellationToken = default)
     {
-        var options = new RenderOptions { Root = Root, Scripts = _scripts };
+        var options = new RenderOptions { Root = Root, Scripts = Scripts };
         return new SiteRenderer(change?.Invoke(options) ?? options, RunAsync).RenderAsync(progress, cancellationToken);
     }
 

@@ -7,6 +7,7 @@ using static Workbook.Site.Tests.Pages.Samples;
 namespace Workbook.Site.Tests.Serving;
 
 /// <summary>The server before there is a site.</summary>
+[Slow]
 public sealed class FirstServeTests
 {
     [Fact]

@@ -4,6 +4,7 @@ using System.Xml.Linq;
 namespace Workbook.Tests.Conventions;
 
 /// <summary>Public types have summaries, and READMEs name only files that exist.</summary>
+[Slow]
 public sealed partial class DocumentationTests
 {
     [Fact]

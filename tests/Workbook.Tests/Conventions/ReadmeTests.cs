@@ -5,6 +5,7 @@ using Workbook.Sim;
 
 namespace Workbook.Tests.Conventions;
 
+[Slow]
 public sealed partial class ReadmeTests
 {
     [Fact]

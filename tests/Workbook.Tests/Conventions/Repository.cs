@@ -21,10 +21,10 @@ internal static class Repository
     public static IReadOnlyList<string> Files { get; } = [.. Walk("").Order(StringComparer.Ordinal)];
 
     /// <summary>Files under a folder whose names end in one of the given endings.</summary>
-    public static IEnumerable<string> Under(string folder, params string[] endings) =>
-        Files.Where(file => file.StartsWith($"{folder}/", StringComparison.Ordinal) && endings.Any(file.EndsWith));
+    public static IEnumerable<string> Under(string folder, params string[] endings) => Files.Where(file =>
+        file.StartsWith($"{CheckReadable(folder)}/", StringComparison.Ordinal) && endings.Any(file.EndsWith));
 
-    public static string FullPath(string file) => Path.Combine(Root, file);
+    public static string FullPath(string file) => Path.Combine(Root, CheckReadable(file));
 
     public static string Text(string file) => File.ReadAllText(FullPath(file), Encoding.UTF8);
 
@@ -35,6 +35,13 @@ internal static class Repository
     public static string Folder(string file) => file.Contains('/') ? file[..file.LastIndexOf('/')] : "";
 
     public static string Name(string file) => file[(file.LastIndexOf('/') + 1)..];
+
+    /// <summary>A student may do anything in that folder, so the quick suite ignores it.</summary>
+    private static bool IsHidden(string path) => TestProcess.IsQuick && path.Split('/')[0] == "notebooks";
+
+    private static string CheckReadable(string path) => IsHidden(path)
+        ? throw new InvalidOperationException($"The quick suite may not read {path}: mark this test [Slow].")
+        : path;
 
     private static IEnumerable<string> Walk(string folder)
     {
@@ -48,6 +55,7 @@ internal static class Repository
             }
 
             var inner = folder.Length == 0 ? name : $"{folder}/{name}";
+            if (IsHidden(inner)) continue;
             if (!Directory.Exists(path))
             {
                 yield return inner;

@@ -8,6 +8,7 @@ namespace Workbook.Tests.Conventions;
 /// A command that we show works as it is written, in PowerShell as well as in a Unix shell.
 /// Otherwise the text beside it gives PowerShell's form, or says that the command needs Linux.
 /// </summary>
+[Slow]
 public sealed partial class ShellTests
 {
     /// <summary>Programs that PowerShell lacks, or whose namesakes take other options.</summary>
@@ -48,7 +49,7 @@ public sealed partial class ShellTests
             '\n', [echo, guide.Single(line => line.StartsWith(shortcut, StringComparison.Ordinal)), .. commands]));
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task The_help_of_workbook_has_every_command_and_option_that_we_show()
     {
         var calls = (

@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 namespace Workbook.Tests.Conventions;
 
 /// <summary>Rules about text that hold for every file that people write.</summary>
+[Slow]
 public sealed partial class TidyTests
 {
     /// <summary>

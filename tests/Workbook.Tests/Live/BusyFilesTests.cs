@@ -8,7 +8,7 @@ public sealed class BusyFilesTests : IDisposable
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    [Fact]
+    [Fact, Slow]
     public void A_rename_outlasts_a_program_that_has_the_file_open()
     {
         Assert.SkipUnless(OperatingSystem.IsWindows(), "Only Windows locks a file that is open.");

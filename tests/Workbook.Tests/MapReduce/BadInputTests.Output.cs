@@ -103,7 +103,7 @@ public sealed partial class BadInputTests
     }
 
     /// <summary>The map tasks fill a disk of one megabyte, if this user may mount one.</summary>
-    [Fact]
+    [Fact, Slow]
     public void A_full_disk_is_reported_and_left_clean()
     {
         using var folder = new Folder();

@@ -32,7 +32,7 @@ public sealed partial class BadInputTests
         Assert.Empty(folder.Others("there.txt"));
     }
 
-    [Fact]
+    [Fact, Slow]
     public void An_unreadable_input_file_is_named()
     {
         using var folder = new Folder();

@@ -32,7 +32,7 @@ public sealed class WordsTests
     [Fact]
     public void Half_a_character_is_no_word() => Assert.Equal(["a", "b"], Prose.Words("\udc00a\ud83db\ud83d"));
 
-    [Theory]
+    [Theory, Slow]
     [InlineData("books/alice.txt", 26_689, 2_629, "alice", 386)]
     [InlineData("books/being-earnest.txt", 20_748, 2_650, "i", 794)]
     [InlineData("books/frank*", 75_176, 7_049, "monster", 31)]
@@ -49,7 +49,7 @@ public sealed class WordsTests
         Assert.Equal(counts, WordCounts.Of(SparkInputs.Context().TextFile(path)).Collect().ToDictionary());
     }
 
-    [Fact]
+    [Fact, Slow]
     public void With_its_rule_both_engines_give_the_output_of_MITs_program()
     {
         var (books, answer) = (RealData.PathOf("books"), File.ReadLines(RealData.PathOf("answers/books.counts.txt")));

@@ -38,7 +38,7 @@ public sealed class ProposalTests
                 .Select(system => $"{system} has no proposals: write {Folder}/{system}.md."));
     }
 
-    [Theory]
+    [Theory, Slow]
     [MemberData(nameof(Files))]
     public void A_lecture_shows_a_few_lines_and_three_to_five_proposals_of_which_some_do_harm(string system)
     {

@@ -42,7 +42,7 @@ public sealed class FittedNumbersTests
         Complaints.None(Silent(NotebookFiles.CodeCells.Where(cell => cell.Code.Contains($"{name}("))));
     }
 
-    [Fact]
+    [Fact, Slow]
     public void A_comparison_that_a_lecture_builds_says_what_was_fitted()
     {
         var cells = NotebookFiles.CodeCells.Where(cell => cell.Code.Contains("new Comparison(")).ToList();

@@ -5,6 +5,7 @@ using Workbook.Trials;
 namespace Workbook.Tests.Trials;
 
 /// <summary>A wrong name is an error, and a fault that touched nothing gives no yes.</summary>
+[Slow]
 public sealed class EvidenceTests
 {
     [Fact]
@@ -53,7 +54,7 @@ public sealed class EvidenceTests
         Assert.Contains("no node primary", Assert.Throws<TrialException>(() => trial.JudgeLinearizable()).Message);
     }
 
-    [Theory, Slow]
+    [Theory]
     [InlineData("slow client", "")]
     [InlineData("crash", "")]
     [InlineData("cut", "No bytes waited at a proxy while s → other was cut.")]
@@ -85,7 +86,7 @@ public sealed class EvidenceTests
         Assert.Equal(trial.Mishaps, Recording.Parse(trial.Recording.ToText()).Faults);
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_held_request_counts_for_both_directions_of_a_cut()
     {
         await using var trial = TinyServer.NewTrial();

@@ -5,6 +5,7 @@ using Workbook.Trials;
 namespace Workbook.Tests.Trials;
 
 /// <summary>The habits of clients neither invent a violation nor hide one.</summary>
+[Slow]
 public sealed class FalseVerdictTests
 {
     [Fact]

@@ -5,6 +5,7 @@ using Program = System.Diagnostics.Process;
 namespace Workbook.Tests.Trials;
 
 /// <summary>A trial leaves no process and no folder behind, however it ends.</summary>
+[Slow]
 public sealed class LeftoverTests
 {
     private const string Report = "WORKBOOK_TEST_TRIAL_REPORT";
@@ -49,7 +50,7 @@ public sealed class LeftoverTests
     }
 
     /// <summary>The test starts itself again, as the process to be killed.</summary>
-    [Theory, Slow]
+    [Theory]
     [InlineData("alone")]
     [InlineData("with its descendants")]
     [InlineData("with all that have its environment")]

@@ -7,6 +7,7 @@ using Workbook.Trials;
 namespace Workbook.Tests.Trials;
 
 /// <summary>Faults reach real processes, and clients are recorded truthfully.</summary>
+[Slow]
 public sealed class TrialTests
 {
     [Theory]

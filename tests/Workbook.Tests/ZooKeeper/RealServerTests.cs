@@ -118,7 +118,7 @@ public sealed class RealServerTests : IAsyncLifetime
     }
 
     /// <summary>Python's client for ZooKeeper, where Debian's package is installed.</summary>
-    [Fact]
+    [Fact, Slow]
     public async Task An_existing_client_finds_its_lock_here()
     {
         const string program =

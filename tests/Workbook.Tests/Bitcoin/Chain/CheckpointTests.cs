@@ -55,7 +55,7 @@ public sealed class CheckpointTests
     public void A_checkpoint_needs_its_proof_of_work() =>
         Assert.Throws<BitcoinException>(() => new LightClient(ChainRules.Main, Checkpoint with { Nonce = 0 }, 1));
 
-    [Fact]
+    [Fact, Slow]
     public void Every_real_header_works_as_a_checkpoint()
     {
         var headers = RealHeaders();
@@ -64,7 +64,7 @@ public sealed class CheckpointTests
             new LightClient(ChainRules.Main, header, RealStart + index).Add(headers.Skip(index).Take(4))));
     }
 
-    [Theory]
+    [Theory, Slow]
     [InlineData(0, 1)]
     [InlineData(500, 2)]
     public void Real_headers_lead_past_a_real_fork_to_the_known_tip(int skipped, int incompleteChecks)
@@ -81,7 +81,7 @@ public sealed class CheckpointTests
         Assert.Equal((830_592, incompleteChecks), (client.Height, client.Unchecked.Count()));
     }
 
-    [Fact]
+    [Fact, Slow]
     public void All_real_changes_of_the_target_are_within_the_bounds() => Assert.All(
         HeaderFile.ReadWithHeights(RealData.PathOf("bitcoin/retargets.txt")).Skip(1).Chunk(2),
         pair => Assert.Null(new LightClient(ChainRules.Main, pair[0].Header, pair[0].Height).Add(pair[1].Header)));

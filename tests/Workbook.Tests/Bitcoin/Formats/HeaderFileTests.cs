@@ -63,14 +63,14 @@ public sealed class HeaderFileTests : IDisposable
         }
     }
 
-    [Fact]
+    [Fact, Slow]
     public void Fifteen_years_of_difficulty_equal_the_known_curve() => Assert.Equal(
         File.ReadLines(RealData.PathOf("answers/difficulty.csv")).Skip(1),
         from row in HeaderFile.ReadWithHeights(RealData.PathOf("bitcoin/retargets.txt"))
         where row.Height % 2016 == 0
         select $"{row.Height},{row.Header.Date:yyyy-MM-dd},{row.Header.Bits},{row.Header.Bits.Difficulty:F2}");
 
-    [Fact]
+    [Fact, Slow]
     public void The_waits_between_real_blocks_are_the_known_ones()
     {
         var headers = HeaderFile.Read(RealData.PathOf("bitcoin/headers-822528-830592.bin"));

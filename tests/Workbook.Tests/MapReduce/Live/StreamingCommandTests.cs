@@ -20,7 +20,7 @@ public sealed class StreamingCommandTests : IDisposable
         Assert.Equal(HarbourCounts(), output.Split('\n')[..^1]);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task The_PowerShell_form_of_that_pipeline_counts_the_same()
     {
         var program = OperatingSystem.IsWindows() ? "powershell" : "pwsh";
@@ -37,7 +37,7 @@ public sealed class StreamingCommandTests : IDisposable
         Assert.Equal(HarbourCounts(), output.ReplaceLineEndings("\n").Split('\n')[..^1]);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_real_Spark_runs_the_script_of_the_guide_and_counts_as_our_engine_does()
     {
         Assert.SkipWhen(

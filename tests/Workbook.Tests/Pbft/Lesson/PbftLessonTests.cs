@@ -70,7 +70,7 @@ public sealed class PbftLessonTests
         Assert.Equal(isRight, PbftExercises.CheckDoubleSale(sale).IsRight);
     }
 
-    [Fact]
+    [Fact, Slow]
     public void The_lines_that_the_lecture_quotes_are_in_the_protocol()
     {
         var cells = JsonNode.Parse(Repository.Text("notebooks/extra-pbft.ipynb"))!["cells"]!.AsArray();

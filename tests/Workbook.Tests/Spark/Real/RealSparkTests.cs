@@ -28,11 +28,11 @@ public sealed class RealSparkTests
         AssertAgrees((string)recording[0]!["outputs"]![0]!["data"]!["text/plain"]!);
     }
 
-    [Fact]
+    [Fact, Slow]
     public void A_real_Spark_ranks_the_large_graph_as_our_engine_does() =>
         AssertAgrees(Compare(_largeGraph, PageRank.Run(_largeGraph, 10, Notes).Result));
 
-    [Fact]
+    [Fact, Slow]
     public void A_real_Spark_exposes_a_missing_round()
     {
         var links = Rmat.Edges(new SparkContext(), 1 << 6, 200, seed: 7);
@@ -40,7 +40,7 @@ public sealed class RealSparkTests
         Assert.InRange(LargestDifference(Compare(links, PageRank.Run(links, 9, Notes).Result)), 1e-4, 1);
     }
 
-    [Fact]
+    [Fact, Slow]
     public void Lecture_15_shows_the_lines_that_Spark_runs() =>
         Assert.Contains(NotebookFiles.Block("15-spark", "python", "reduceByKey"), Repository.Text(Program));
 

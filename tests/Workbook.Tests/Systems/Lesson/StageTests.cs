@@ -66,7 +66,7 @@ public sealed class StageTests
     public void The_opening_moves_explains_and_is_small(string stage) =>
         Complaints.None(StageRules.OfOpening(All[stage]));
 
-    [Theory, MemberData(nameof(FirstStages))]
+    [Theory, MemberData(nameof(FirstStages)), Slow]
     public void A_lecture_opens_with_named_people_and_one_guess_before_the_break(string stage) =>
         Complaints.None(StageRules.OfFirstStage(All[stage]));
 
