@@ -12,8 +12,6 @@ namespace Workbook.Site.Tests.Conventions;
 [Slow]
 public sealed class NotebookTests : IDisposable
 {
-    private const string Accept = "WORKBOOK_ACCEPT";
-
     private static readonly Cell Title = new("title", CellKind.Markdown, "# A lecture\n", []);
     private static readonly Cell Load = new("load", CellKind.Code, $"{NotebookRules.Library}\nusing Workbook.Sim;", []);
 
@@ -34,13 +32,13 @@ public sealed class NotebookTests : IDisposable
     public void A_notebook_keeps_to_the_rules_of_the_house(string name)
     {
         var path = Path.Combine(Folder, name);
-        if (Environment.GetEnvironmentVariable(Accept) == "1")
+        if (Golden.IsAccepting)
             File.WriteAllText(path, NotebookFile.Format(path, File.ReadAllText(path)));
 
         var broken = NotebookRules.Broken(path).ToList();
         if (broken.Count > 0)
             Assert.Fail(
-                $"{string.Join('\n', broken)}\n{Accept}=1 writes notebooks in their one form; the rest is for their author.");
+                $"{string.Join('\n', broken)}\nThis corrects a notebook's form, but nothing else: {Golden.AcceptCommand}");
     }
 
     [Fact]

@@ -56,11 +56,8 @@ public sealed class CourseMapTests
             .Select(file => LectureReader.Card(NotebookFile.Read(file), new NotebookRun([], TimeSpan.Zero)));
         var parts = CourseFolder.Read(new() { Root = root }).Parts;
         var drawn = CourseMap.Of([.. cards.Where(card => !card.IsLab)], parts).ToSvg();
-        var file = Path.Combine(root, "data", "pictures", "course.svg");
-        if (Environment.GetEnvironmentVariable("WORKBOOK_ACCEPT") == "1") File.WriteAllText(file, drawn);
 
-        Assert.True(drawn == File.ReadAllText(file),
-            "data/pictures/course.svg is not the map of the notebooks; dotnet test -e WORKBOOK_ACCEPT=1 draws it anew.");
+        Golden.Check("data/pictures/course.svg", drawn);
     }
 
     private static ListedPage Page(string name, params string[] needs) => new(name, name, needs);

@@ -53,7 +53,7 @@ public sealed partial class EngineBorderTests
         var used = InternalsUsedBy(Library.Course.Location).Union(InternalsUsedBy(Repository.Program))
             .Order(StringComparer.Ordinal).ToList();
         var file = Repository.FullPath(Internals);
-        if (Environment.GetEnvironmentVariable("WORKBOOK_ACCEPT") == "1")
+        if (Golden.IsAccepting)
         {
             var remaining = File.Exists(file) ? used.Intersect(File.ReadAllLines(file)) : used;
             File.WriteAllText(file, string.Join('\n', remaining) + "\n");

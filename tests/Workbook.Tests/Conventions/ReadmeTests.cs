@@ -12,7 +12,8 @@ public sealed partial class ReadmeTests
     public void The_picture_is_the_run_that_notebook_00_draws()
     {
         var cluster = new MapReduceCluster(MapReduceScenarios.Count, MapReduceScenarios.ThreeInputs, seed: 7);
-        AssertPicture("one-crash.svg", cluster.RunFor(0.5.Seconds()).Crash("w2").RunToEnd().SpaceTime().ToSvg());
+        var drawn = cluster.RunFor(0.5.Seconds()).Crash("w2").RunToEnd().SpaceTime().ToSvg();
+        Golden.Check("data/pictures/one-crash.svg", drawn + "\n");
     }
 
     [Fact]
@@ -78,14 +79,6 @@ public sealed partial class ReadmeTests
     /// <summary>GitHub drops a heading's punctuation, and joins its words with hyphens.</summary>
     private static string Anchor(string heading) =>
         Punctuation().Replace(heading, "").Trim().Replace(' ', '-').ToLowerInvariant();
-
-    private static void AssertPicture(string name, string drawn)
-    {
-        var file = Repository.FullPath($"data/pictures/{name}");
-        if (Environment.GetEnvironmentVariable("WORKBOOK_ACCEPT") == "1") File.WriteAllText(file, drawn + "\n");
-        Assert.True(drawn + "\n" == File.ReadAllText(file),
-            $"data/pictures/{name} is not what the library draws; dotnet test -e WORKBOOK_ACCEPT=1 accepts it.");
-    }
 
     [GeneratedRegex(@"\]\((?<target>[^) ]+)|\bsrc(set)?=""(?<target>[^""]+)")]
     private static partial Regex Links();

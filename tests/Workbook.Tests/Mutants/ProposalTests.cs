@@ -22,8 +22,6 @@ public sealed class ProposalTests
 
     private static string? Chosen => Environment.GetEnvironmentVariable("WORKBOOK_SYSTEM");
 
-    private static bool IsAccepting => Environment.GetEnvironmentVariable("WORKBOOK_ACCEPT") == "1";
-
     private static IEnumerable<string> Written => Repository.Under(Folder, ".md")
         .Select(file => Repository.Name(file)[..^".md".Length]).Where(name => name != "README");
 
@@ -77,7 +75,7 @@ public sealed class ProposalTests
         var (proposals, path) = (Read(system).Proposals, Repository.FullPath($"{Folder}/recorded/{system}.json"));
         // Accepting other golden files must not judge a hundred edits.
         var isThorough = Chosen is not null || Seeds.Count(0) > 0;
-        var (isRecording, runs) = (IsAccepting && isThorough, isThorough ? Mutant.DefaultRuns : FewRuns);
+        var (isRecording, runs) = (Golden.IsAccepting && isThorough, isThorough ? Mutant.DefaultRuns : FewRuns);
         if (isRecording)
         {
             var verdicts = proposals.Select(proposal => RecordedVerdict.Of(proposal, Judge(proposal, runs)));

@@ -1,7 +1,6 @@
 using Workbook.Draw;
 using Workbook.Raft;
 using Workbook.Stages;
-using Workbook.Tests.Conventions;
 
 namespace Workbook.Tests.Raft;
 
@@ -21,9 +20,7 @@ public sealed class LogStageTests
             let picture = Sketch(Play($"{unfolded.Script}"))
             select $"{scenario.Title}: {unfolded.Step.Headline}\n{unfolded.Step.Text}\n{picture}\n");
 
-        var file = Repository.FullPath("tests/Workbook.Tests/Raft/Lesson/LogStageScenarios.txt");
-        if (Environment.GetEnvironmentVariable("WORKBOOK_ACCEPT") == "1") File.WriteAllText(file, told);
-        Assert.Equal(File.ReadAllText(file), told);
+        Golden.Check("tests/Workbook.Tests/Raft/Lesson/LogStageScenarios.txt", told);
     }
 
     [Fact]
