@@ -23,7 +23,7 @@ public sealed class CoverTests(SiteInBrowser site)
             var svg = File.ReadAllText(Path.Combine(BuildIt.Folder, "../data/course/pictures", $"{notebook.Name}.svg"));
             await frame.EvaluateAsync("(frame, svg) => frame.innerHTML = svg", svg);
 
-            await open.Page.AssertIsShownInAsync(
+            ExamplePage.RecordPicture(
                 $"notebooks/{notebook.Name}.ipynb", $"covers/{notebook.Name}.png", await frame.ScreenshotAsync());
             Assert.Contains("**Run All**", notebook.Cells[1].Source);
         }

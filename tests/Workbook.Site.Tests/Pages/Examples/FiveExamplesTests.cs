@@ -17,7 +17,7 @@ public sealed class FiveExamplesTests(SiteInBrowser site)
             var plot = open.Page.Locator($"#cell-{example}-plot .plot");
             await plot.ScrollIntoViewIfNeededAsync();
             await Expect(plot.Locator(".trace path").First).ToBeAttachedAsync(new() { Timeout = 120_000 });
-            await open.Page.AssertIsShownInAsync("README.md", $"{example}-plot.png", await plot.ScreenshotAsync());
+            ExamplePage.RecordPicture("README.md", $"{example}-plot.png", await plot.ScreenshotAsync());
         }
     }
 

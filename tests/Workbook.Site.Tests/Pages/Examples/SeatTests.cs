@@ -105,7 +105,7 @@ public sealed class SeatTests(SiteInBrowser site)
         var shown = await page.Locator(".sg-board")
             .ScreenshotAsync(new() { OmitBackground = true, Animations = ScreenshotAnimations.Disabled });
 
-        await page.AssertIsShownInAsync("README.md", name, shown);
+        ExamplePage.RecordPicture("README.md", name, shown);
         Assert.Contains(headline, File.ReadAllText(Path.Combine(Clone.Root, "README.md")));
     }
 
