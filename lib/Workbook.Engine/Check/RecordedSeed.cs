@@ -1,4 +1,3 @@
-using System.Globalization;
 using Workbook.Sim;
 
 namespace Workbook.Check;
@@ -6,9 +5,8 @@ namespace Workbook.Check;
 /// <summary>A counterexample that an earlier search found, as one line of a file.</summary>
 /// <param name="Rule">The rule that was off.</param>
 /// <param name="Property">The property that broke; empty if the scenario named none.</param>
-/// <param name="Events">The number of events in the run.</param>
 /// <param name="Schedule">The seed, and the parts of its run that shrinking kept.</param>
-internal sealed record RecordedSeed(string Rule, string Property, long Events, Schedule Schedule)
+internal sealed record RecordedSeed(string Rule, string Property, Schedule Schedule)
 {
     /// <summary>The seeds that are embedded in the assembly of these rules, if any.</summary>
     public static IReadOnlyList<RecordedSeed> Of(Type rules)
@@ -18,12 +16,12 @@ internal sealed record RecordedSeed(string Rule, string Property, long Events, S
         return [.. file.ReadToEnd().Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries).Select(Parse)];
     }
 
-    /// <summary>Whether a replay broke the same property after as many events.</summary>
-    public bool Matches(Finding replay) => (replay.Property ?? "") == Property && replay.Events == Events;
+    /// <summary>Whether a replay broke the same property.</summary>
+    public bool Matches(Finding replay) => (replay.Property ?? "") == Property;
 
-    public override string ToString() => FormattableString.Invariant($"{Rule}\t{Property}\t{Events}\t{Schedule}");
+    public override string ToString() => $"{Rule}\t{Property}\t{Schedule}";
 
-    private static RecordedSeed Parse(string line) => line.Split('\t') is [var rule, var broken, var events, var seed]
-        ? new(rule, broken, long.Parse(events, CultureInfo.InvariantCulture), seed)
-        : throw new FormatException($"The recorded seed “{line}” must have four fields with tabs between them.");
+    private static RecordedSeed Parse(string line) => line.Split('\t') is [var rule, var broken, var seed]
+        ? new(rule, broken, seed)
+        : throw new FormatException($"The recorded seed “{line}” must have three fields with tabs between them.");
 }

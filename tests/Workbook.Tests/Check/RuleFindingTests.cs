@@ -57,7 +57,7 @@ public sealed partial class RuleFindingTests
             return Odd(schedule, 7);
         });
 
-        var found = table.ReplayOrExplore(20, [new("checking", "", 0, 42)]);
+        var found = table.ReplayOrExplore(20, [new("checking", "", 42)]);
 
         Assert.StartsWith("An earlier search found seed 42 and shrank", RuleRow.Subtitle(found.Rows[0]));
         Assert.Equal("It was 42.", found.Rows[0].Observed);
@@ -66,16 +66,15 @@ public sealed partial class RuleFindingTests
     }
 
     [Theory]
-    [InlineData("another rule", "", 0, "seed 42")]
-    [InlineData("checking", "another property", 0, "seed 42")]
-    [InlineData("checking", "", 5, "seed 42")]
-    [InlineData("checking", "", 0, "seed 3")]
-    [InlineData("checking", "", 0, "seed 99")]
-    public void A_missing_or_stale_seed_falls_back_to_the_search(string rule, string property, int events, string seed)
+    [InlineData("another rule", "", "seed 42")]
+    [InlineData("checking", "another property", "seed 42")]
+    [InlineData("checking", "", "seed 3")]
+    [InlineData("checking", "", "seed 99")]
+    public void A_missing_or_stale_seed_falls_back_to_the_search(string rule, string property, string seed)
     {
         var table = TableOf(schedule => schedule.Seed == 99 ? throw new TimeoutException() : Odd(schedule, 7));
 
-        var found = table.ReplayOrExplore(20, [new(rule, property, events, seed)]);
+        var found = table.ReplayOrExplore(20, [new(rule, property, seed)]);
 
         Assert.StartsWith("13 of 20 runs went wrong. It took 8 seeds", RuleRow.Subtitle(found.Rows[0]));
     }
