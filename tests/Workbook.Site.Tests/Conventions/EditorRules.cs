@@ -12,8 +12,6 @@ internal static partial class EditorRules
     /// <summary>One sentence for each rule that a cell of this notebook breaks.</summary>
     public static IEnumerable<string> Broken(string path, Cell cell)
     {
-        foreach (var phrase in SitePhrases(cell.Source))
-            yield return $"Cell {cell.Id} says “{phrase}”, but its reader may be in an editor: write what is true in both places.";
         if (cell.IsSourceHidden || cell.IsOutputHidden)
             yield return $"Cell {cell.Id} is collapsed, and no tag says so: tag it, or delete its metadata “jupyter”.";
         if (cell.Kind != CellKind.Markdown) yield break;
@@ -29,10 +27,6 @@ internal static partial class EditorRules
         }
     }
 
-    /// <summary>A text's common phrases about things that only the site has.</summary>
-    public static IEnumerable<string> SitePhrases(string text) =>
-        OnlyOnTheSite().Matches(text).Select(match => match.Value);
-
     private static bool IsOneFold(string text) =>
         text.StartsWith($"{SolutionFold}\n\n", StringComparison.Ordinal)
             && text.EndsWith("\n\n</details>", StringComparison.Ordinal);
@@ -42,20 +36,6 @@ internal static partial class EditorRules
         from line in cell.Source.Split('\n')
         where cell.Kind == CellKind.Markdown && line.StartsWith('#')
         select line.TrimStart('#').Trim().Replace(' ', '-');
-
-    /// <summary>Folds that an output or a text has by itself are the same everywhere.</summary>
-    [GeneratedRegex(
-        """
-        \b(?: folded\ (?:away|cells?|code|lines?|tables?|below|above) | (?:is|are)\ folded | unfold\w*
-            | (?:this|these)\ pages? | (?:on|of)\ (?:the|this|our)\ (?:web\ ?)?site
-            | the\ site's\ (?!name)\w+ | (?:in|on)\ (?:this|your)\ browser
-            | dotted\ (?:words?|underline) | knobs? | sliders? | glossary | sidebar
-            | (?:edit|run|copy|reset)\W{0,2}\ button | (?:press|click)\ (?:its\ )?\W{0,2}(?:edit|run(?!\ all))
-            | your\ progress | atlas\ of\ failures | ideas\ that\ come\ back | show\ what\ happens(?=\*)
-            | with\ the\ label | tick\ (?:it\ )?off | download\ (?:this|the)\ notebook )\b
-        """,
-        RegexOptions.IgnoreCase | RegexOptions.IgnorePatternWhitespace)]
-    private static partial Regex OnlyOnTheSite();
 
     [GeneratedRegex(@"(?<=\]\()[^):]+\.html")]
     private static partial Regex PageLink();

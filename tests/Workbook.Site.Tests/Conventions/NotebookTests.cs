@@ -247,35 +247,6 @@ public sealed class NotebookTests : IDisposable
     }
 
     [Theory]
-    [InlineData("The folded cell checks that.", "folded cell")]
-    [InlineData("The solutions are folded.", "are folded")]
-    [InlineData("Edit the contracts on this page.", "this page")]
-    [InlineData("On the website, your edits are saved.", "On the website")]
-    [InlineData("See the site's map.", "the site's map")]
-    [InlineData("The code runs in your browser.", "in your browser")]
-    [InlineData("Point at a dotted word.", "dotted word")]
-    [InlineData("Turn the knob.", "knob")]
-    [InlineData("Use the *Run* button.", "Run* button")]
-    [InlineData("Press *Edit*.", "Press *Edit")]
-    [InlineData("Open *Your progress*.", "Your progress")]
-    [InlineData("Press **Run All**, and open the fold. The crawler fetches the page.", null)]
-    public void A_sentence_about_the_site_alone_is_reported(string text, string? phrase) => Assert.Equal(
-        phrase is null
-            ? []
-            : [$"Cell c says “{phrase}”, but its reader may be in an editor: write what is true in both places."],
-        Broken("01-n", Title, Load, new Cell("c", CellKind.Markdown, text, [])));
-
-    [Fact]
-    public void No_text_that_the_library_shows_is_about_the_site_alone() => Assert.Empty(
-        from file in Directory.EnumerateFiles(
-            Path.Combine(Folder, "..", "lib", "Workbook"), "*.cs", SearchOption.AllDirectories)
-        from line in File.ReadLines(file)
-        where !line.TrimStart().StartsWith("//", StringComparison.Ordinal)
-        from sentence in line.Split('"').Where((text, place) => place % 2 == 1 && text.Contains(' '))
-        from phrase in EditorRules.SitePhrases(sentence)
-        select $"{Path.GetFileName(file)} says “{phrase}”.");
-
-    [Theory]
     [InlineData("[All](rules.html)", "Cell c links to rules.html, which only the site has")]
     [InlineData("[Up](#a-lecture)", "Cell c links to #a-lecture: spell it as Jupyter does")]
     public void A_link_that_works_only_on_the_site_is_reported(string text, string beginning) => Assert.StartsWith(

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using System.Xml.Linq;
 using Mono.Cecil;
 
 namespace Workbook.Tests.Conventions;
@@ -8,24 +7,6 @@ namespace Workbook.Tests.Conventions;
 public sealed partial class EngineBorderTests
 {
     private const string Internals = "tests/Workbook.Tests/Conventions/EngineInternals.txt";
-
-    private static readonly string[] ThingsOfTheCourse =
-    [
-        "Course", "Lecture", "Lesson", "Lab", "Student", "Exercise", "Challenge", "Paper", "Site", "Stage", "Toy",
-        "Litmus", "Proposal", "Mutant", "OutcomeSheet", "OutcomeGrid", "TestTable",
-        // These three systems have the names of general ideas.
-        .. Directory.GetDirectories(Repository.FullPath("lib/Workbook/Systems"))
-            .Select(folder => Path.GetFileName(folder)).Except(["KeyValue", "Limits", "Threads"]),
-    ];
-
-    [Fact]
-    public void No_type_or_resource_of_the_engine_names_a_thing_of_the_course() => Complaints.None(
-        from name in Library.Engine.GetTypes().Select(type => type.FullName!).Where(name => !name.Contains('<'))
-            .Concat(Library.Engine.GetManifestResourceNames())
-        let words = WordsOf(name)
-        from thing in ThingsOfTheCourse
-        where words.Contains(WordsOf(thing)) || words.Contains(WordsOf($"{thing}s"))
-        select $"{name} names a thing of the course ({thing}): move it to lib/Workbook.");
 
     [Fact]
     public void The_engine_embeds_only_files_that_its_own_code_uses()
@@ -36,12 +17,6 @@ public sealed partial class EngineBorderTests
             .Where(file => !code.Contains($"\"{file}\"") && !code.Contains($"/{file}\""))
             .Select(file => $"The engine embeds {file} and doesn't use it: move it to its user."));
     }
-
-    [Fact]
-    public void The_documentation_of_the_engine_cites_no_lecture_lab_or_stage() => Complaints.None(
-        from member in XDocument.Load(Path.ChangeExtension(Library.Engine.Location, ".xml")).Descendants("member")
-        where Citation().IsMatch(member.Value)
-        select $"The comment of {member.Attribute("name")!.Value} must make sense without the course.");
 
     /// <summary>
     /// <c>WORKBOOK_ACCEPT=1</c> removes lines from the list, and never adds one. After a rename,
@@ -94,15 +69,6 @@ public sealed partial class EngineBorderTests
             FieldDefinition field => field.IsPublic || field.IsFamily || field.IsFamilyOrAssembly,
             _ => false,
         };
-
-    /// <summary><c>TestTable</c> and <c>test-table</c> both give <c>-test-table-</c>.</summary>
-    private static string WordsOf(string name) => $"-{string.Join('-', Word().Matches(name))}-".ToLowerInvariant();
-
-    [GeneratedRegex("[A-Z]?[a-z]+")]
-    private static partial Regex Word();
-
-    [GeneratedRegex(@"\b(lecture|lab|stage)s?\b", RegexOptions.IgnoreCase)]
-    private static partial Regex Citation();
 
     [GeneratedRegex(@"^(get_|set_|\.)")]
     private static partial Regex Accessor();

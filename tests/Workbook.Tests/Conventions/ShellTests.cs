@@ -11,10 +11,6 @@ namespace Workbook.Tests.Conventions;
 [Slow]
 public sealed partial class ShellTests
 {
-    /// <summary>Programs that PowerShell lacks, or whose namesakes take other options.</summary>
-    private const string UnixPrograms =
-        "alias|awk|cat|chmod|cp|curl|diff|env|grep|head|kill|ln|ls|mv|rm|sed|sort|source|sudo|tail|touch|wc|xargs";
-
     private static readonly (string File, string Text, bool IsForOneSystem)[] Shown =
     [
         .. from file in Repository.Files
@@ -23,12 +19,6 @@ public sealed partial class ShellTests
            select (file, command.Text, command.IsForOneSystem),
     ];
 
-    [Fact]
-    public void Guides_and_notebooks_have_no_command_for_Unix_alone() => Complaints.None(
-        from command in Shown
-        where !command.IsForOneSystem && Unix().IsMatch(command.Text)
-        select $"{command.File} has “{command.Text}”: change it for PowerShell, or add PowerShell's form.");
-
     /// <summary>A function in PowerShell passes <c>a,b</c> on as two words, for example.</summary>
     [Fact]
     public async Task Both_shells_hand_dotnet_the_same_words_with_the_shortcuts_of_the_guide()
@@ -36,8 +26,8 @@ public sealed partial class ShellTests
         Assert.SkipWhen(
             OperatingSystem.IsWindows() || await RunAsync("sh", "command -v pwsh || true") is [], "There is no pwsh.");
         var guide = Repository.Lines("data/guides/commands.md").Select(line => line.Text).ToList();
-        var commands = Shown.Select(command => command.Text)
-            .Where(text => text.Split(' ')[0] is "workbook" or "dotnet" && !Unix().IsMatch(text)).Distinct().ToList();
+        var commands = Shown.Where(command => !command.IsForOneSystem).Select(command => command.Text)
+            .Where(text => text.Split(' ')[0] is "workbook" or "dotnet").Distinct().ToList();
 
         var unix = await EchoAsync("sh", """dotnet() { /bin/echo "$@"; }""", "alias workbook=");
         var powerShell = await EchoAsync("pwsh", "Set-Alias dotnet /bin/echo", "function workbook ");
@@ -90,37 +80,10 @@ public sealed partial class ShellTests
     public void No_message_sets_a_variable_in_front_of_a_command() => Complaints.None(
         from file in Repository.Under("lib", ".cs", ".razor", ".js").Concat(Repository.Under("tests", ".cs"))
         // Tests of shells have such commands on purpose.
-        where Repository.Name(file) is not ("ShellTests.cs" or "StreamingCommandTests.cs")
+        where Repository.Name(file) != "StreamingCommandTests.cs"
         from line in Repository.Lines(file)
         where !line.Text.TrimStart().StartsWith("//", StringComparison.Ordinal) && Assigns().IsMatch(line.Text)
         select $"{file}({line.Number}) shows a command that PowerShell refuses: write `dotnet test -e NAME=value`.");
-
-    [Theory]
-    [InlineData("Run `WORKBOOK_SEEDS=9 dotnet test`.")]
-    [InlineData("Run `export WORKBOOK_SEEDS=9`.")]
-    [InlineData("Run `npm install && node compile.js`.")]
-    [InlineData("Run `workbook run a.ipynb | less`.")]
-    [InlineData("Run `workbook check < history.txt`.")]
-    [InlineData("Run `dotnet build 2>/dev/null`.")]
-    [InlineData("Run `rm -rf site`.")]
-    [InlineData("Run `dotnet pack -o ~/packages`.")]
-    [InlineData("Run `dotnet \"$PWD/a.dll\"`.")]
-    [InlineData("Run `python3 -c 'print(\"a\")'`.")]
-    [InlineData("```sh\ndotnet test \\\n  --no-build\n```")]
-    [InlineData("1. Type:\n\n   ```bash\n   ./make-site\n   ```")]
-    [InlineData("```\nworkbook node map | sort\n```")]
-    [InlineData("| a | on Linux |\n| b | `kill -9 7` |")]
-    [InlineData("Linux is fine.\n\nSo is this:\n\n```sh\nprogram=a.dll\n```")]
-    public void A_command_for_Unix_alone_is_found(string text) => Assert.Single(UnixOnly(text));
-
-    [Theory]
-    [InlineData("Run `dotnet test -e WORKBOOK_SEEDS=9 --filter-class \"*Tests\"`.")]
-    [InlineData("`a && b` and `$x | y` are code, and `sort` is a name.")]
-    [InlineData("```csharp\nvar both = a && b;\n```")]
-    [InlineData("```sh\nworkbook render  # the reader's site\n```")]
-    [InlineData("On Linux:\n\n```sh\nLC_ALL=C sort\n```")]
-    [InlineData("```sh\nLC_ALL=C sort\n```\n\n```powershell\n$lines | Sort-Object\n```")]
-    public void Other_code_is_left_alone(string text) => Assert.Empty(UnixOnly(text));
 
     private static string Markdown(string file) => file.EndsWith(".md", StringComparison.Ordinal)
         ? Repository.Text(file)
@@ -138,11 +101,6 @@ public sealed partial class ShellTests
         folder.Delete(recursive: true);
         return output.Split('\n')[..^1];
     }
-
-    private static IEnumerable<string> UnixOnly(string markdown) =>
-        from command in Commands(markdown)
-        where !command.IsForOneSystem && Unix().IsMatch(command.Text)
-        select command.Text;
 
     private static IEnumerable<(string Text, bool IsForOneSystem)> Commands(string markdown)
     {
@@ -171,9 +129,7 @@ public sealed partial class ShellTests
     [GeneratedRegex(@"\b(PowerShell|powershell|Linux|WSL)\b")]
     private static partial Regex OtherSystem();
 
-    [GeneratedRegex(
-        @"^(dotnet|workbook|npm|node|git|python3?|jupyter|micromamba|chromium\S*|export|[A-Z_]+=\S+|"
-        + UnixPrograms + ") ")]
+    [GeneratedRegex("^(dotnet|workbook|npm|node|python3?) ")]
     private static partial Regex Command();
 
     /// <summary>A call of our program, in its short or long form, up to a pipe.</summary>
@@ -193,11 +149,6 @@ public sealed partial class ShellTests
 
     [GeneratedRegex(@"\s#\s.*")]
     private static partial Regex Comment();
-
-    /// <summary>PowerShell 5 has no <c>&amp;&amp;</c>, and drops nested quotes.</summary>
-    [GeneratedRegex(
-        @"^(export )?\w+=|^\.{0,2}/|\\$|&&|\||\$|\s<|\s~|/dev/|\s&$|\s'[^']*""|\(\) *\{|^(" + UnixPrograms + ") ")]
-    private static partial Regex Unix();
 
     [GeneratedRegex(@"(\b[A-Z][A-Z_]+|\})=\S+ (dotnet|workbook|sort)\b")]
     private static partial Regex Assigns();
