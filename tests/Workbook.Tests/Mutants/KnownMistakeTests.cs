@@ -25,6 +25,7 @@ public sealed class KnownMistakeTests
         ["A candidate counts votes of an earlier term"] =
             (Votes, " && reply.Term == CurrentTerm && !_isPreVote", " && !_isPreVote"),
         ["A candidate keeps the votes of its last election"] = (Votes, "_votes.Clear();", ""),
+        ["A shop counts one voter twice"] = ("Seats/SeatServer.cs", "if (_votes.Contains(voter)) return;", ""),
         ["A candidate counts refusals"] = (Votes, "reply.VoteGranted && Role", "Role"),
         ["A candidate that gives up forgets its vote"] =
             (Server, "Role = Role.Follower;", "(Role, VotedFor) = (Role.Follower, null);"),

@@ -4,7 +4,7 @@ using Workbook.Sim;
 
 namespace Workbook.Seats;
 
-/// <summary>Attacks on the shop: three scripts, and two random mixes of faults.</summary>
+/// <summary>Attacks on the shop: four scripts, and two random mixes of faults.</summary>
 public static class SeatScenarios
 {
     private static readonly TimeSpan Takeover = 700.Milliseconds();
@@ -31,6 +31,16 @@ public static class SeatScenarios
     public static ScenarioRun VoterRestarts(Schedule schedule, SeatRules? rules = null) => Script(
         new(servers: 3, seed: schedule, rules: rules),
         shop => SellWithoutS3(shop).Crash("s2").Restart("s2").Restart("s3"));
+
+    /// <summary>
+    /// The cable breaks, and s2's answers are slow. So s1 asks again and again, and s2 votes for
+    /// Alice several times. Those votes must count as one, because the other shore sells to Bob.
+    /// </summary>
+    /// <inheritdoc cref="NewLeaderMissedTheSale" path="/param"/>
+    public static ScenarioRun RepeatedVote(Schedule schedule, SeatRules? rules = null) => Script(
+        new(servers: 5, seed: schedule, rules: rules),
+        shop => shop.PartitionShores().SlowOneWay("s2", "s1", 300.Milliseconds())
+            .Buy("Alice").RunFor(Takeover).Buy("Bob"));
 
     /// <summary>
     /// Both customers ask while the cable is cut, so each shore may begin a sale. Meanwhile five
