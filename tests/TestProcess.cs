@@ -15,6 +15,7 @@ internal static class TestProcess
         // Simulations occupy pool threads for seconds, and a busy machine's pool grows slowly.
         // Without spare threads, the timers and sockets of other tests would wait that long.
         ThreadPool.SetMinThreads(4 * Environment.ProcessorCount, 1);
+        if (!OperatingSystem.IsWindows()) ResolveTemporaryFolder();
         // As in xUnit's own entry point, a program that is started directly takes xUnit's options.
         if (!arguments.Any(option => option is "--server" or "--internal-msbuild-node"))
             return ConsoleRunner.Run(arguments);
@@ -23,6 +24,18 @@ internal static class TestProcess
         if (IsQuick)
             arguments = [.. arguments, "--filter-not-trait", "Category=Slow", "--pre-enumerate-theories", "off"];
         return TestPlatformTestFramework.RunAsync(arguments, SelfRegisteredExtensions.AddSelfRegisteredExtensions);
+    }
+
+    /// <summary>
+    /// On macOS, the temporary folder lies behind a link. A program that is started there sees its
+    /// real path, so the tests must expect that one.
+    /// </summary>
+    private static void ResolveTemporaryFolder()
+    {
+        var start = Environment.CurrentDirectory;
+        Environment.CurrentDirectory = Path.GetTempPath();
+        Environment.SetEnvironmentVariable("TMPDIR", Environment.CurrentDirectory);
+        Environment.CurrentDirectory = start;
     }
 
     /// <summary>
