@@ -15,13 +15,13 @@ public sealed class ScriptJoinerTests
                 import {
                   add,
                   Sum,
-                } from "../shared/sum.js";
+                } from "../common/sum.js";
                 /** @import { Term } from "./types.js" */
 
                 new Sum(add);
                 """),
-            ("app/first.js", "import { add } from \"../shared/sum.js\";\nadd();\n"),
-            ("shared/sum.js", "export async function add() {}\nexport class Sum {}\n"));
+            ("app/first.js", "import { add } from \"../common/sum.js\";\nadd();\n"),
+            ("common/sum.js", "export async function add() {}\nexport class Sum {}\n"));
 
         Assert.Equal(
             Strict + "async function add() {}\nclass Sum {}\nadd();\nnew Sum(add);\n", joiner.Join("app/main.js"));

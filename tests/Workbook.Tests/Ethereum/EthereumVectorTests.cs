@@ -15,22 +15,22 @@ public sealed class EthereumVectorTests
     [Fact]
     public void Transactions_lead_to_the_published_states()
     {
-        var failed = Vectors.Lines("state-cancun").Select(RunTransactions).Where(test => test.Wrong > 0).ToList();
+        var failed = OutsideData.ReadVectors("state-cancun").Select(RunTransactions).Where(test => test.Wrong > 0).ToList();
 
         Assert.All(failed, test => Assert.Contains(LeftOut, test.Name, StringComparison.Ordinal));
         Assert.InRange(failed.Sum(test => test.Wrong), 0, 5);
     }
 
     [Fact]
-    public void Programs_use_the_published_gas() => Assert.All(Vectors.Lines("vm"), CheckProgram);
+    public void Programs_use_the_published_gas() => Assert.All(OutsideData.ReadVectors("vm"), CheckProgram);
 
     [Fact]
     public void Encodings_are_the_published_ones() =>
-        Assert.All(Vectors.Lines("rlp"), line => Assert.True(IsEncodingRight(line), line));
+        Assert.All(OutsideData.ReadVectors("rlp"), line => Assert.True(IsEncodingRight(line), line));
 
     [Fact]
     public void Tries_have_the_published_roots() =>
-        Assert.All(Vectors.Lines("trie"), line => Assert.True(IsTrieRight(line), line));
+        Assert.All(OutsideData.ReadVectors("trie"), line => Assert.True(IsTrieRight(line), line));
 
     /// <summary>
     /// Runs the variants of one transaction under the Cancun rules, and compares each resulting

@@ -41,7 +41,7 @@ public sealed class WordsTests
     public void Both_engines_count_real_books_as_Python_does(
         string name, long words, int different, string word, long count)
     {
-        var path = RealData.PathOf(name);
+        var path = OutsideData.PathOf(name);
 
         var counts = Jobs.WordCount.Run(path).Pairs().ToDictionary();
 
@@ -52,7 +52,8 @@ public sealed class WordsTests
     [Fact, Slow]
     public void With_its_rule_both_engines_give_the_output_of_MITs_program()
     {
-        var (books, answer) = (RealData.PathOf("books"), File.ReadLines(RealData.PathOf("answers/books.counts.txt")));
+        var books = OutsideData.PathOf("books");
+        var answer = File.ReadLines(OutsideData.PathOf("answers/books.counts.txt"));
         var bySpark = WordCounts.Of(SparkInputs.Context().TextFile(books), words: Prose.MitWords).Collect();
 
         Assert.Equal(answer, Jobs.MitWordCount.Run(books, reducers: 1).Lines());

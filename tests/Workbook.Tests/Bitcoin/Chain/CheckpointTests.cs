@@ -70,7 +70,7 @@ public sealed class CheckpointTests
     public void Real_headers_lead_past_a_real_fork_to_the_known_tip(int skipped, int incompleteChecks)
     {
         var headers = RealHeaders();
-        var (height, stale) = HeaderFile.ReadWithHeights(RealData.PathOf("bitcoin/stale-header.txt")).Single();
+        var (height, stale) = HeaderFile.ReadWithHeights(OutsideData.PathOf("bitcoin/stale-header.txt")).Single();
         var client = new LightClient(ChainRules.Main, headers[skipped], RealStart + skipped);
 
         Assert.Null(client.Add(headers.Take(skipped..(height - RealStart)).Append(stale)));
@@ -83,11 +83,11 @@ public sealed class CheckpointTests
 
     [Fact, Slow]
     public void All_real_changes_of_the_target_are_within_the_bounds() => Assert.All(
-        HeaderFile.ReadWithHeights(RealData.PathOf("bitcoin/retargets.txt")).Skip(1).Chunk(2),
+        HeaderFile.ReadWithHeights(OutsideData.PathOf("bitcoin/retargets.txt")).Skip(1).Chunk(2),
         pair => Assert.Null(new LightClient(ChainRules.Main, pair[0].Header, pair[0].Height).Add(pair[1].Header)));
 
     private static IReadOnlyList<BitcoinHeader> RealHeaders() =>
-        HeaderFile.Read(RealData.PathOf("bitcoin/headers-822528-830592.bin"));
+        HeaderFile.Read(OutsideData.PathOf("bitcoin/headers-822528-830592.bin"));
 
     private static BitcoinHeader Next(LightClient client) =>
         client.Tip.Header with { Previous = client.Tip.Hash, Time = client.Tip.Header.Time + 600 };

@@ -65,15 +65,15 @@ public sealed class HeaderFileTests : IDisposable
 
     [Fact, Slow]
     public void Fifteen_years_of_difficulty_equal_the_known_curve() => Assert.Equal(
-        File.ReadLines(RealData.PathOf("answers/difficulty.csv")).Skip(1),
-        from row in HeaderFile.ReadWithHeights(RealData.PathOf("bitcoin/retargets.txt"))
+        File.ReadLines(OutsideData.PathOf("answers/difficulty.csv")).Skip(1),
+        from row in HeaderFile.ReadWithHeights(OutsideData.PathOf("bitcoin/retargets.txt"))
         where row.Height % 2016 == 0
         select $"{row.Height},{row.Header.Date:yyyy-MM-dd},{row.Header.Bits},{row.Header.Bits.Difficulty:F2}");
 
     [Fact, Slow]
     public void The_waits_between_real_blocks_are_the_known_ones()
     {
-        var headers = HeaderFile.Read(RealData.PathOf("bitcoin/headers-822528-830592.bin"));
+        var headers = HeaderFile.Read(OutsideData.PathOf("bitcoin/headers-822528-830592.bin"));
         var waits = headers.Zip(headers.Skip(1), (last, next) => (next.Date - last.Date).TotalSeconds).ToList();
 
         Assert.Equal((8064, 582.4, 7303.0), (waits.Count, Math.Round(waits.Average(), 1), waits.Max()));

@@ -63,10 +63,10 @@ public sealed class PageRankAppTests
     [InlineData("world-cups-1930-2022", "tsv")]
     public void The_default_ranks_of_a_real_graph_are_those_of_networkx(string graph, string extension)
     {
-        var expected = File.ReadLines(RealData.PathOf($"answers/{graph}.ranks.tsv")).Select(line => line.Split('\t'))
+        var expected = File.ReadLines(OutsideData.PathOf($"answers/{graph}.ranks.tsv")).Select(line => line.Split('\t'))
             .ToDictionary(row => row[0], row => double.Parse(row[1], CultureInfo.InvariantCulture));
 
-        var ranking = PageRank.Run(EdgeList.Read(RealData.PathOf($"graphs/{graph}.{extension}")));
+        var ranking = PageRank.Run(EdgeList.Read(OutsideData.PathOf($"graphs/{graph}.{extension}")));
 
         Assert.Equal(expected.Count, ranking.Ranks.Count);
         Assert.Equal(expected.Keys.Take(4), ranking.Top(4).Select(row => row.Page));
