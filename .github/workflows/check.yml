@@ -7,8 +7,12 @@ on:
   workflow_dispatch:
   workflow_call:
     inputs:
-      combinations:
-        description: With "all", the tests of pages try every combination of page, window and browser
+      step:
+        description: The only step of .ci/run to run
+        type: string
+        required: true
+      seeds:
+        description: The least number of seeds that the step `seeds` explores
         type: string
         required: true
 
@@ -16,7 +20,7 @@ permissions:
   contents: read
 
 concurrency:
-  group: check-${{ github.workflow }}-${{ github.ref }}
+  group: check-${{ github.workflow }}-${{ github.ref }}-${{ inputs.step }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 env:
@@ -25,9 +29,10 @@ env:
 
 jobs:
   linux:
-    name: The whole check, on Debian
+    name: Debian
     runs-on: ubuntu-latest
-    timeout-minutes: 150
+    # GitHub ends a job after six hours. With many seeds, the labs need most of that.
+    timeout-minutes: 330
     # .ci/run installs browsers and servers only as root on Debian 12.
     container:
       image: debian:12
@@ -54,21 +59,22 @@ jobs:
         run: |
           chown root "$HOME"
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run
+      - run: .ci/run ${STEP:+install "$STEP"}
         env:
-          WORKBOOK_COMBINATIONS: ${{ inputs.combinations }}
+          STEP: ${{ inputs.step }}
+          SEEDS: ${{ inputs.seeds }}
+          MUTANTS: 60
 
   others:
-    name: ${{ matrix.system }}, SDK ${{ matrix.sdk }}
-    # These jobs render no site, so they have no combinations to try.
-    if: ${{ !inputs.combinations }}
+    name: ${{ matrix.system }}, SDK ${{ matrix.sdk || '10.0.x' }}
+    if: ${{ !inputs.step }}
     strategy:
       fail-fast: false
       matrix:
         include:
-          - { system: windows-latest, sdk: 10.0.x }
+          - { system: windows-latest }
           - { system: windows-latest, sdk: 10.0.100 }
-          - { system: macos-latest, sdk: 10.0.x }
+          - { system: macos-latest }
     runs-on: ${{ matrix.system }}
     timeout-minutes: 90
     steps:
@@ -76,20 +82,10 @@ jobs:
         with:
           persist-credentials: false
       - uses: actions/setup-dotnet@v5
+        id: dotnet
         with:
-          dotnet-version: ${{ matrix.sdk }}
-      # The runner has newer SDKs, too, and global.json would roll forward to them.
-      - name: Allow no other SDK
-        if: matrix.sdk != '10.0.x'
-        shell: pwsh
+          dotnet-version: ${{ matrix.sdk || '10.0.x' }}
+      - run: .ci/steps/portable
+        shell: bash
         env:
-          SDK: ${{ matrix.sdk }}
-        run: |
-          $settings = Get-Content global.json -Raw | ConvertFrom-Json
-          $settings.sdk = @{ version = $env:SDK; rollForward = "disable" }
-          Set-Content global.json (($settings | ConvertTo-Json -Compress) + "`n") -NoNewline
-          if ((dotnet --version) -ne $env:SDK) { throw "The SDK in use is not $env:SDK." }
-      # A newcomer's first command is a render, so it comes before the build. Lecture 2 starts real processes.
-      - run: dotnet run --project lib/Workbook.Cli -c Release -- render --only 02-rpc-and-threads
-      - run: dotnet build
-      - run: dotnet test --no-build --no-progress --filter-class "*"
+          SDK: ${{ steps.dotnet.outputs.dotnet-version }}

@@ -17,6 +17,7 @@ env:
 
 jobs:
   render:
+    if: github.event.repository.has_pages
     runs-on: ubuntu-latest
     timeout-minutes: 45
     permissions:
@@ -31,17 +32,10 @@ jobs:
           dotnet-version: 10.0.x
       - uses: actions/configure-pages@v5
         id: pages
-      # Only this site has the API reference, so only here can the guide link straight to it.
-      - run: sed -i "s|(#build-the-api-reference)|($ADDRESS/api/)|" data/guides/own-protocol.md
-        env:
-          ADDRESS: ${{ steps.pages.outputs.base_url }}
       # A failure or a warning ends the job, so the old site stays.
-      - run: dotnet run -v m --project lib/Workbook.Cli -c Release -- render --strict --url "$ADDRESS"
+      - run: .ci/steps/publish-site
         env:
           ADDRESS: ${{ steps.pages.outputs.base_url }}
-      # DocFX reads the library that the render has built, and writes site/api.
-      - run: dotnet tool restore && dotnet docfx
-        working-directory: data/api
       - uses: actions/upload-pages-artifact@v4
         with:
           path: site

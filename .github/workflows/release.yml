@@ -31,32 +31,15 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
-      - name: Compare the tag with the version
-        run: |
-          version=$(dotnet msbuild lib/Workbook.Cli -getProperty:Version)
-          if [[ $GITHUB_REF_NAME != "v$version" ]]; then
-            echo "::error::The tag is $GITHUB_REF_NAME, but Directory.Build.props says $version: change one of them."
-            exit 1
-          fi
-          if ! grep -qFx "## $version" .github/CHANGELOG.md; then
-            echo "::error::.github/CHANGELOG.md has no heading for $version: write that section first."
-            exit 1
-          fi
-      - run: dotnet pack -o "$RUNNER_TEMP/packages"
+      - run: .ci/steps/release-pack
         env:
-          ToolRuntimes: linux-x64;linux-arm64;osx-arm64;win-x64;any
-      - run: dotnet pack lib/Workbook.GoLab -o "$RUNNER_TEMP/packages"
-      - uses: actions/upload-artifact@v4
-        with:
-          name: go-raft
-          path: tests/Workbook.GoLab.Tests/sample
-          if-no-files-found: error
+          TAG: ${{ github.ref_name }}
+          PACKAGES: ${{ runner.temp }}/packages
       - uses: actions/upload-artifact@v4
         with:
           name: packages
           path: ${{ runner.temp }}/packages
           if-no-files-found: error
-      - run: dotnet run --project lib/Workbook.Cli -c Release -- render --strict && zip -qr workbook-site.zip site
       - uses: actions/upload-artifact@v4
         with:
           name: site
@@ -81,7 +64,7 @@ jobs:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
 
-  # A published package can't be replaced, so the tool must first run on each system, without a clone.
+  # A published package can't be replaced, so the tool must first run on each system, outside a clone.
   # Windows on Arm has no package of its own, so it tries the one for `any`.
   try:
     needs: pack
@@ -90,39 +73,27 @@ jobs:
         system: [ubuntu-latest, ubuntu-24.04-arm, windows-latest, macos-latest, windows-11-arm]
     runs-on: ${{ matrix.system }}
     timeout-minutes: 15
+    permissions:
+      contents: read
     steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
       - uses: actions/download-artifact@v5
         with:
           name: packages
-          path: packages
-      - name: Install the tool, check a history, and run a notebook
-        run: |
-          dotnet tool install Workbook.Cli --version "${GITHUB_REF_NAME#v}" --tool-path tool --source packages
-          echo 'c1: Wx1 Rx1' >history.txt
-          tool/workbook check history.txt --model sequential
-          cat >own.ipynb <<'END'
-          {"nbformat": 4, "nbformat_minor": 4, "metadata": {}, "cells": [{"cell_type": "code", "metadata": {},
-            "source": "#r \"Workbook.dll\"\nnew Workbook.Raft.ElectionStage()", "outputs": [], "execution_count": null}]}
-          END
-          tool/workbook run own.ipynb
-          tool/workbook jupyter install
-          tool/workbook new course
-          tool/workbook render course
+          path: ${{ runner.temp }}/packages
       - uses: actions/setup-go@v6
         with:
           go-version: stable
           cache: false
-      - uses: actions/download-artifact@v5
-        with:
-          name: go-raft
-          path: go-raft
-      - name: Install workbook-go, and test a Go Raft
-        run: |
-          dotnet tool install Workbook.GoLab --version "${GITHUB_REF_NAME#v}" --tool-path tool --source packages
-          tool/workbook-go go-raft --test 2A
+      - run: .ci/steps/release-try
+        env:
+          TAG: ${{ github.ref_name }}
+          PACKAGES: ${{ runner.temp }}/packages
 
   # Only this job has the key, and it runs none of our code.
   publish:

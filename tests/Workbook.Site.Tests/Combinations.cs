@@ -1,3 +1,5 @@
+using Xunit.v3;
+
 namespace Workbook.Site.Tests;
 
 /// <summary>
@@ -9,4 +11,11 @@ internal static class Combinations
     public static bool AreAll => Environment.GetEnvironmentVariable("WORKBOOK_COMBINATIONS") == "all";
 
     public static T[] Of<T>(T[] usual, T[] rest) => AreAll ? [.. usual, .. rest] : usual;
+}
+
+/// <summary>Marks a test that asks <see cref="Combinations"/>, for the step of that name.</summary>
+[AttributeUsage(AttributeTargets.Method)]
+internal sealed class HasCombinationsAttribute : Attribute, ITraitAttribute
+{
+    public IReadOnlyCollection<KeyValuePair<string, string>> GetTraits() => [new("Category", "Combinations")];
 }

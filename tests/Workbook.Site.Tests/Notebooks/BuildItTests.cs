@@ -30,7 +30,7 @@ public sealed partial class BuildItTests
         where cell.Source.Split('\n').Length > SetupLines.Count(cell.Source)
         select cell.Id);
 
-    [Theory]
+    [Theory, HasCombinations]
     [MemberData(nameof(Lectures))]
     public async Task The_check_passes_as_written_and_draws_a_counterexample_without_the_key_line(string lecture)
     {
@@ -38,13 +38,13 @@ public sealed partial class BuildItTests
 
         var run = await Sketch.RunAsync(
             BuildIt.Folder, built.Setup,
-            built.Protocol, SeedCount().Replace(built.Check, "2_000"),
+            built.Protocol, Combinations.AreAll ? SeedCount().Replace(built.Check, "2_000") : built.Check,
             built.Protocol.Replace(built.KeyLine, ""), built.Check,
             HandlerStart().Replace(built.Protocol, "$0 return;"), built.Check);
 
         Assert.All(run.Cells.Take(6), cell => Assert.True(cell.Outcome == CellOutcome.Succeeded, cell.Text()));
         var (right, broken, deaf) = (run.Cells[2], run.Cells[4], run.Cells[6]);
-        Assert.StartsWith("[Nothing went wrong in 2,000 runs.", right.Text());
+        Assert.StartsWith("[Nothing went wrong in ", right.Text());
         Assert.DoesNotContain("never happened", right.Text());
         Assert.Contains("The smallest counterexample", broken.Text());
         Assert.DoesNotContain("Exception", broken.Text());

@@ -85,7 +85,7 @@ public sealed partial class RenderedSiteTests(SiteInBrowser site)
     [GeneratedRegex("(?s)class=\"cell skipped.*?</strong>(?<reason>[^<]*)")]
     private static partial Regex Skipped();
 
-    [Theory]
+    [Theory, HasCombinations]
     [MemberData(nameof(AllPages))]
     public async Task A_page_is_in_order_in_a_wide_window(string name)
     {
@@ -108,7 +108,7 @@ public sealed partial class RenderedSiteTests(SiteInBrowser site)
     }
 
     /// <summary>The wide window has given axe the same elements, in other colors.</summary>
-    [Theory]
+    [Theory, HasCombinations]
     [MemberData(nameof(AllPages))]
     public async Task A_page_is_in_order_on_a_phone(string name)
     {

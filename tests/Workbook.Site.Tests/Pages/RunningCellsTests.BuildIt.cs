@@ -12,7 +12,7 @@ public sealed partial class RunningCellsTests
         ? [.. BuildIt.Lectures]
         : ["07-linearizability", "11-transactions", "14-farm", "18-sundr"];
 
-    [Theory]
+    [Theory, HasCombinations]
     [MemberData(nameof(BuiltLectures))]
     public async Task A_reader_deletes_the_key_line_and_sees_the_counterexample(string lecture)
     {

@@ -35,7 +35,7 @@ public sealed partial class RunningCellsTests
         usual: [("01-mapreduce.html", 2), ("19-bitcoin.html", 6)],
         rest: [("07-raft-logs.html", 1), ("07-linearizability.html", 2), ("15-spark.html", 1)])];
 
-    [Theory]
+    [Theory, HasCombinations]
     [MemberData(nameof(PagesWithPackages))]
     public async Task A_published_cell_with_a_package_shows_the_same_when_it_runs(string page, int count)
     {

@@ -38,8 +38,8 @@ public sealed partial class ReadmeTests
 
     [Theory]
     [InlineData("notebooks/README.zh-CN.md")]
-    [InlineData(".ci/run")]
-    [InlineData(".github/workflows/pages.yml")]
+    [InlineData(".ci/steps/render")]
+    [InlineData(".ci/steps/publish-site")]
     public void The_first_command_is_the_same_everywhere(string file) => Assert.Contains(
         Repository.Text("README.md").Split("```sh\n")[1].Split('\n')[0], Repository.Text(file));
 

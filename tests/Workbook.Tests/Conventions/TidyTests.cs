@@ -20,11 +20,14 @@ public sealed partial class TidyTests
     private static readonly string[] Texts =
     [
         ".cs", ".razor", ".js", ".css", ".csproj", ".props", ".targets", ".json", ".md", ".txt", ".ipynb", ".sh",
-        ".yml", "/run", ".editorconfig", ".gitattributes", ".gitignore",
+        ".yml", ".editorconfig", ".gitattributes", ".gitignore",
     ];
 
     private static IEnumerable<string> Written =>
-        Repository.Files.Where(file => Texts.Any(file.EndsWith) && !file.StartsWith("data/", StringComparison.Ordinal));
+        from file in Repository.Files
+        let top = file.Split('/')[0]
+        where top == ".ci" || (top != "data" && Texts.Any(file.EndsWith))
+        select file;
 
     private static IEnumerable<string> Sources =>
         Repository.Under("lib", ".cs").Concat(Repository.Under("tests", ".cs"));

@@ -1,0 +1,56 @@
+# Every step begins with this file. It then runs in the repository's folder, and ends at its first error.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+
+export LC_NUMERIC=C NO_COLOR=1 DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_CLI_UI_LANGUAGE=en
+export HOME=${HOME:-$(mktemp -d)}
+# The steps share the build that a reader gets. Only `lint` asks for the analyzers.
+unset CI
+
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT
+
+program=lib/Workbook.Cli/bin/Release/net10.0/Workbook.Cli.dll
+
+# The steps `pages` and `servers` run these classes, and `slow` leaves them out.
+page_tests=(Workbook.Site.Tests.Pages.{RenderedSiteTests,RunningCellsTests,DownloadTests,OfflineTests,'Examples.*'} '*.WholeLectureTests')
+server_tests=('*.RealMemcachedTests' '*.SqlBankTests')
+
+fail() {
+  echo "$1" >&2
+  exit 1
+}
+
+# Builds a test project, and runs the tests that the other arguments choose.
+run_tests() { dotnet test --no-progress --report-xunit-xml --results-directory TestResults/ci --project "tests/$1" "${@:2}"; }
+
+# Brings the site up to date, and names it to the tests.
+use_site() {
+  dotnet run --project lib/Workbook.Cli -c Release -- render | tail -n 1
+  export WORKBOOK_SITE=$PWD/site
+}
+
+# Installs packages from conda-forge, once per machine, and sets $prefix to their folder.
+install_conda() {
+  prefix=${XDG_CACHE_HOME:-$HOME/.cache}/workbook-ci/$(echo "$@" | cksum | cut -d ' ' -f 1)
+  [[ -e $prefix/complete ]] || micromamba create -q -y -p "$prefix" -c conda-forge "$@"
+  touch "$prefix/complete"
+}
+
+# Debian has no driver for Firefox, no Firefox of 2023, no PowerShell, no actionlint and no JupyterLab.
+use_tools() {
+  install_conda geckodriver powershell actionlint
+  PATH=$PATH:$prefix/bin
+  install_conda jupyterlab=4
+  PATH=$PATH:$prefix/bin
+  install_conda --no-deps firefox=115.0
+  export OLD_FIREFOX=$prefix/bin/FirefoxApp/firefox
+}
+
+# Goes into a copy of the tree and of these ignored files. Its folder has a comma, an apostrophe and Chinese in its name.
+enter_copy() {
+  local copy="$scratch/O'Brien, 课程"
+  mkdir "$copy"
+  git ls-files -z --cached --others --exclude-standard | tar -c --null --ignore-failed-read -T - "$@" | tar -x -C "$copy"
+  cd "$copy"
+}
