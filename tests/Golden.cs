@@ -1,5 +1,4 @@
 using Workbook.Tests.Conventions;
-using Xunit;
 
 namespace Workbook;
 
@@ -12,7 +11,7 @@ internal static class Golden
     /// <summary>The command that records the files of the running test's class.</summary>
     public static string AcceptCommand =>
         $"dotnet test -e WORKBOOK_ACCEPT=1 --project tests/{typeof(Golden).Assembly.GetName().Name} "
-        + $"--filter-class {TestContext.Current.TestClass!.TestClassName}";
+        + $"--filter-class {Xunit.TestContext.Current.TestClass!.TestClassName}";
 
     /// <summary>Fails at the first line in which a text differs from its file.</summary>
     /// <param name="file">The path from the repository's folder.</param>
@@ -31,7 +30,7 @@ internal static class Golden
         var before = recorded.Split('\n');
         var after = text.Split('\n');
         var same = before.Zip(after).TakeWhile(pair => pair.First == pair.Second).Count();
-        Assert.Fail($"""
+        Xunit.Assert.Fail($"""
             {file} differs in line {same + 1}:
               recorded  {before.ElementAtOrDefault(same) ?? "(end)"}
               now       {after.ElementAtOrDefault(same) ?? "(end)"}

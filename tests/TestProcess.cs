@@ -50,8 +50,8 @@ internal static class TestProcess
 
 /// <summary>
 /// Keeps a test or a class out of the quick suite: a sweep over seeds, a paper's figure, or a test
-/// that starts a browser or a process. It also marks a test that needs a network, a server or outside
-/// data, or that reads <c>notebooks</c>, where a student may have changed anything.
+/// that starts a browser or a process. It also marks a test that may skip itself, or that reads
+/// <c>notebooks</c>, where a student may have changed anything.
 /// </summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
 internal sealed class SlowAttribute : Attribute, ITraitAttribute

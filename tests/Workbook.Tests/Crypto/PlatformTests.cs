@@ -4,6 +4,7 @@ using Workbook.Crypto;
 namespace Workbook.Tests.Crypto;
 
 /// <summary>Our keys against the platform's cryptography, where that has the curve.</summary>
+[Slow]
 public sealed class PlatformTests
 {
     private static readonly ECCurve curve = ECCurve.CreateFromValue("1.3.132.0.10");

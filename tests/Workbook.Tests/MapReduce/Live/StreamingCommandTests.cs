@@ -6,6 +6,7 @@ using Workbook.Tests.Conventions;
 namespace Workbook.Tests.MapReduce.Live;
 
 /// <summary><c>node map</c> and <c>node reduce</c> in a shell, and under a real Spark.</summary>
+[Slow]
 public sealed class StreamingCommandTests : IDisposable
 {
     private readonly MapReduceInputs.Folder _folder = new();
@@ -20,7 +21,7 @@ public sealed class StreamingCommandTests : IDisposable
         Assert.Equal(HarbourCounts(), output.Split('\n')[..^1]);
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task The_PowerShell_form_of_that_pipeline_counts_the_same()
     {
         var program = OperatingSystem.IsWindows() ? "powershell" : "pwsh";
@@ -37,7 +38,7 @@ public sealed class StreamingCommandTests : IDisposable
         Assert.Equal(HarbourCounts(), output.ReplaceLineEndings("\n").Split('\n')[..^1]);
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_real_Spark_runs_the_script_of_the_guide_and_counts_as_our_engine_does()
     {
         Assert.SkipWhen(
