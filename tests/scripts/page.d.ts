@@ -30,6 +30,8 @@ interface Window {
   workbookPlotly?: Promise<unknown>;
   /** The address at which an editor's kernel serves plotly.js. */
   workbookPlotlyCopy?: string;
+  /** The engine's chart-check.js. */
+  workbookCheckChart(plot: Element): string | null;
 }
 
 // A file that can't import these names declares them for ESLint in a `global` comment.

@@ -110,6 +110,8 @@ public sealed class FigureBrowserTests(SiteInBrowser site)
     [InlineData("""{"type": "area", "r": [2, 5], "t": ["a", "b"]}""", false)]
     [InlineData("""{"type": "scattermapbox", "lon": [8], "lat": [47]}""", false)]
     [InlineData("""{"type": "scattergeo", "locations": ["PER"]}""", false)]
+    [InlineData("""{"type": "treemap", "labels": ["a", "b"], "parents": ["b", "a"]}""", false)]
+    [InlineData("""{"x": [1, 2], "y": [null, null]}""", false)]
     [InlineData("""{"x": [], "y": []}""", false)]
     [InlineData("""{"y": [1, 2]}, {"r": [2, 5], "t": [0, 120]}""", true)]
     public async Task A_chart_that_cannot_be_drawn_says_so_on_the_site_and_in_an_editor(string traces, bool hasPart)

@@ -97,6 +97,7 @@ public sealed partial class RenderedSiteTests(SiteInBrowser site)
             () => [...document.querySelectorAll('.plot')]
               .filter(plot => !(plot.querySelector('.main-svg')?.getBoundingClientRect().width > 100)).map(plot => plot.ariaLabel)
             """));
+        Assert.Empty(await open.Page.GetByText("chart can't be drawn").AllTextContentsAsync());
         Assert.Empty(open.RequestsElsewhere);
         Assert.Empty(await PageAccess.ViolationsAsync(open.Page, await NeedsAxesContrastAsync(open, name)));
 

@@ -30,6 +30,9 @@ internal static class FigureHtml
     public static string Loader =>
         $"{EmbeddedAssets.Engine.Text("plotly-loader.js").TrimEnd()}(\"{Source}\", \"{Integrity}\")";
 
+    /// <summary>A function that finds out what is missing in a drawn chart.</summary>
+    public static string Check => EmbeddedAssets.Engine.Text("chart-check.js").TrimEnd();
+
     /// <param name="json">The figure's JSON, with every <c>&lt;</c> escaped.</param>
     /// <param name="words">The text alternative.</param>
     public static string Of(string json, string words)
@@ -39,7 +42,7 @@ internal static class FigureHtml
         return string.Create(CultureInfo.InvariantCulture, $"""
             <div class="wb-figure" data-figure="{hash}" role="img" aria-label="{alt}" style="min-width:240px">{alt}</div>
             <script>
-            {Script.Value.TrimEnd()}({json}, "{hash}", () => {Loader});
+            {Script.Value.TrimEnd()}({json}, "{hash}", {Check}, () => {Loader});
             </script>
             """);
     }

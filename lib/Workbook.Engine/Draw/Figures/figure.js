@@ -1,5 +1,5 @@
 // Draws one figure in place. `document.currentScript` is not to be relied on in editors, so the place is found by its content's hash.
-(function (figure, hash, load) {
+(function (figure, hash, check, load) {
   function places() {
     return document.querySelectorAll('.wb-figure[data-figure="' + hash + '"]:not([data-drawn])');
   }
@@ -12,14 +12,6 @@
     window.Plotly.relayout(place, { 'font.color': color });
   }
 
-  // Plotly silently hides a trace that it doesn't understand. The site's figures.js asks the same.
-  function findProblem(place) {
-    const filled = place.data.filter(trace => trace.visible !== false && Object.values(trace).some(value => Array.isArray(value) && value.length > 0));
-    const hidden = place._fullData.filter(trace => !trace.visible && filled.includes(place.data[trace.index]));
-    if (hidden.length > 0) return `plotly.js ${window.Plotly.version} does not understand ${hidden.length} of its ${place.data.length} series.`;
-    return place._fullData.some(trace => trace.visible) || place.layout.annotations || place.layout.shapes ? null : 'It has no data.';
-  }
-
   function explain(place, problem) {
     place.setAttribute('role', 'group');
     place.textContent = `This chart can't be drawn. ${problem} (${place.getAttribute('aria-label')})`;
@@ -29,9 +21,8 @@
     place.dataset.drawn = 'true';
     place.textContent = '';
     await window.Plotly.newPlot(place, JSON.parse(JSON.stringify(figure)));
-    const problem = findProblem(place);
-    if (problem && !place._fullData.some(trace => trace.visible)) throw new Error(problem);
-    if (problem) place.after(`A part of this chart can't be drawn. ${problem}`);
+    const note = check(place);
+    if (note) place.after(note);
     // Drawn, it has buttons: the words stay its name, and screen readers skip the shapes.
     place.setAttribute('role', 'group');
     place.querySelectorAll('svg.main-svg').forEach(svg => svg.setAttribute('aria-hidden', 'true'));

@@ -69,14 +69,6 @@ function drawer() {
     plot.classList.add("explained");
   }
 
-  // Plotly silently hides a trace that it doesn't understand. The engine's figure.js asks the same.
-  function findProblem(plot) {
-    const filled = plot.data.filter(trace => trace.visible !== false && Object.values(trace).some(value => Array.isArray(value) && value.length > 0));
-    const hidden = plot._fullData.filter(trace => !trace.visible && filled.includes(plot.data[trace.index]));
-    if (hidden.length > 0) return `plotly.js ${Plotly.version} does not understand ${hidden.length} of its ${plot.data.length} series.`;
-    return plot._fullData.some(trace => trace.visible) || plot.layout.annotations || plot.layout.shapes ? null : "It has no data.";
-  }
-
   async function plotOne(figure) {
     const plot = figure.querySelector(".plot");
     // Don't wait if the script is already loaded, because printing does not wait.
@@ -99,9 +91,8 @@ function drawer() {
     if (narrow && own.title?.text) own.title = fitted(own.title, plot.clientWidth || innerWidth);
     for (const [path, value] of Object.entries(themed())) set(own, path.split("."), value);
     await Plotly.newPlot(plot, { data, layout: own, frames, config: { displaylogo: false, responsive: true, ...(narrow && { displayModeBar: false }), ...config } });
-    const problem = findProblem(plot);
-    if (problem && !plot._fullData.some(trace => trace.visible)) throw new Error(problem);
-    if (problem) plot.after(element("p", { class: "unplotted" }, `A part of this chart can't be drawn. ${problem}`));
+    const note = window.workbookCheckChart(plot);
+    if (note) plot.after(element("p", { class: "unplotted" }, note));
     plot.dataset.drawn = "true";
     dispatchEvent(new Event("workbook:figure"));
 

@@ -112,7 +112,8 @@ public static class SiteAssets
     public static string ThemeScript { get; } = Read("theme.js");
 
     /// <summary>The script that loads plotly.js as soon as something waits for it.</summary>
-    public static string PlotlyPromiseScript { get; } = Read("plotly-promise.js");
+    public static string PlotlyPromiseScript { get; } =
+        $"{Read("plotly-promise.js")};window.workbookCheckChart = {Draw.FigureHtml.Check};";
 
     /// <summary>The script that says when a browser is too old. Each page contains it.</summary>
     public static string SupportScript { get; } = Read("support.js");
