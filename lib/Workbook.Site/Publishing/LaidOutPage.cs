@@ -20,6 +20,6 @@ internal sealed record LaidOutPage(string Html, IReadOnlyList<SearchRecord> Sear
 /// <summary>A lecture's contribution to the pages of the whole course.</summary>
 /// <param name="Facts">The values that its cells showed.</param>
 /// <param name="Mentions">The places where it uses the glossary's terms.</param>
-/// <param name="MissingData">See <see cref="RenderedLecture.MissingData"/>.</param>
+/// <param name="RunWarnings">See <see cref="RenderedLecture.RunWarnings"/>.</param>
 internal sealed record LectureFacts(
-    IReadOnlyList<CourseFact> Facts, IReadOnlyList<Mention> Mentions, IReadOnlyList<string>? MissingData = null);
+    IReadOnlyList<CourseFact> Facts, IReadOnlyList<Mention> Mentions, IReadOnlyList<string>? RunWarnings = null);

@@ -37,11 +37,13 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
             if (FindRun(key) is not var (kind, run)) return null;
             var page = KeyOfPage(text, kind, key);
             if (cache.Read(Facts, page) is not { } facts || cache.Read(Cards, page) is not { } card) return null;
+            var kept = JsonSerializer.Deserialize(facts, CacheJson.Default.LectureFacts)!;
             return new RenderedLecture(
                 text.File, JsonSerializer.Deserialize(card, CacheJson.Default.LectureCard)!, page,
                 () => (text.Read(), run()), [], true, TimeSpan.Zero)
             {
-                Facts = JsonSerializer.Deserialize(facts, CacheJson.Default.LectureFacts)!.Facts,
+                Facts = kept.Facts,
+                RunWarnings = kept.RunWarnings ?? [],
             };
         }
         catch (Exception error) when (error is NotebookException
@@ -90,23 +92,24 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
             card = LectureReader.WithRun(card, result);
             var facts = CourseFact.Of(notebook, result);
             var failures = Failures(text, result);
+            var missingData = FindMissingData(text, result);
             var lecture = new RenderedLecture(
                 file, card, null, () => (notebook, result), failures, cached is not null, result.Elapsed)
             {
                 Facts = facts,
-                MissingData = FindMissingData(text, result),
+                RunWarnings = [.. missingData, .. FindSkippedCells(text, result).Take(1)],
             };
             if (failures.Count > 0) return lecture;
 
             var kind = result.Cells.Any(cell => cell.Outcome == CellOutcome.Skipped) ? RunsOfToday : Runs;
-            if (lecture.MissingData.Count > 0) kind = RunsOnSamples;
+            if (missingData.Count > 0) kind = RunsOnSamples;
             if (cached is null) cache.Write(kind, key, JsonSerializer.Serialize(result, CacheJson.Default.NotebookRun));
             // The same code may give another page next time, so this page gets no key.
             if (kind == RunsOnSamples) return lecture;
 
             var page = KeyOfPage(text, kind, key);
-            cache.Write(
-                Facts, page, JsonSerializer.Serialize(new LectureFacts(facts, []), CacheJson.Default.LectureFacts));
+            var kept = new LectureFacts(facts, [], lecture.RunWarnings);
+            cache.Write(Facts, page, JsonSerializer.Serialize(kept, CacheJson.Default.LectureFacts));
             cache.Write(Cards, page, JsonSerializer.Serialize(card, CacheJson.Default.LectureCard));
             return lecture with { Key = page };
         }
@@ -135,7 +138,7 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
             KeepsPage = true,
             Facts = facts.Facts,
             Mentions = facts.Mentions,
-            MissingData = facts.MissingData ?? [],
+            RunWarnings = facts.RunWarnings ?? [],
         };
     }
 
@@ -191,6 +194,11 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
            where line.Contains(NpmFile.SampleNotice, StringComparison.Ordinal)
            select $"{text.Label}, cell {cell.Index + 1}: {line.Trim()}",
     ];
+
+    private static IEnumerable<string> FindSkippedCells(NotebookText text, NotebookRun run) =>
+        from cell in run.Cells.Index()
+        where cell.Item is { Outcome: CellOutcome.Skipped, RecordedOn: null }
+        select $"{text.Label}, cell {cell.Index + 1}: {Why(cell.Item)} Try again with --no-cache.";
 
     private static string Why(CellRun cell)
     {

@@ -46,7 +46,7 @@ internal sealed class PublishedFacts(Course course)
     {
         foreach (var lecture in lectures)
         {
-            var facts = new LectureFacts(lecture.Facts, lecture.Mentions, lecture.MissingData);
+            var facts = new LectureFacts(lecture.Facts, lecture.Mentions, lecture.RunWarnings);
             var json = JsonSerializer.Serialize(facts, CacheJson.Default.LectureFacts);
             _store.Write("", KeyOf(site, lecture.Card.Name), json);
         }

@@ -35,11 +35,11 @@ internal sealed record RenderedLecture(
     /// <summary>The uses of the glossary's terms in a page that is taken over.</summary>
     public IReadOnlyList<Mention> Mentions { get; init; } = [];
 
-    /// <summary>One sentence for each cell that has read a sample in place of a dataset.</summary>
-    public IReadOnlyList<string> MissingData { get; init; } = [];
+    /// <summary>One sentence per missing dataset, and one if a package was missing.</summary>
+    public IReadOnlyList<string> RunWarnings { get; init; } = [];
 
     /// <summary>The warnings about its text and its run.</summary>
-    public IReadOnlyList<string> Warnings => Card.Warning is { } markup ? [markup, .. MissingData] : MissingData;
+    public IReadOnlyList<string> Warnings => Card.Warning is { } markup ? [markup, .. RunWarnings] : RunWarnings;
 
     /// <summary>The same lecture with more failures.</summary>
     public RenderedLecture And(IEnumerable<string> failures) => this with { Failures = [.. Failures, .. failures] };

@@ -1,5 +1,6 @@
 using Workbook.Cells;
 using Workbook.Downloads;
+using Workbook.Site.Notebooks;
 using Workbook.Site.Publishing;
 using Xunit;
 using static Workbook.Site.Tests.Pages.Samples;
@@ -34,10 +35,11 @@ public sealed class WarningTests : IDisposable
     public async Task A_strict_render_fails_on_the_warning_of_a_cached_page()
     {
         _repository.Add("01-one", (Text("# One\n\nSee {cite}`raft`."), null));
+        _repository.Add("02-two", (Code("a", "1"), Ran("a") with { Outcome = CellOutcome.Skipped }));
 
         Assert.Equal(0, (await _repository.RenderAsync()).Failed);
-        Assert.Equal(1, (await RenderStrictlyAsync()).Failed);
-        Assert.Equal(1, _repository.Started);
+        Assert.Equal(2, (await RenderStrictlyAsync()).Failed);
+        Assert.Equal(2, _repository.Started);
     }
 
     [Fact]
