@@ -30,7 +30,8 @@ public sealed class HashTreeVectorTests
     }
 
     private static IEnumerable<T> Read<T>(string name) =>
-        OutsideData.ReadVectors($"merkle-{name}").Select(line => JsonSerializer.Deserialize<T>(line, JsonSerializerOptions.Web)!);
+        OutsideData.ReadVectors($"merkle-{name}")
+            .Select(line => JsonSerializer.Deserialize<T>(line, JsonSerializerOptions.Web)!);
 
     private static IReadOnlyList<TreeHash> Hashes(byte[][]? proof) =>
         [.. (proof ?? []).Select(hash => TreeHash.Of(hash))];

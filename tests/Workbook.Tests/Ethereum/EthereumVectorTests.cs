@@ -15,7 +15,8 @@ public sealed class EthereumVectorTests
     [Fact]
     public void Transactions_lead_to_the_published_states()
     {
-        var failed = OutsideData.ReadVectors("state-cancun").Select(RunTransactions).Where(test => test.Wrong > 0).ToList();
+        var failed = OutsideData.ReadVectors("state-cancun")
+            .Select(RunTransactions).Where(test => test.Wrong > 0).ToList();
 
         Assert.All(failed, test => Assert.Contains(LeftOut, test.Name, StringComparison.Ordinal));
         Assert.InRange(failed.Sum(test => test.Wrong), 0, 5);
