@@ -36,7 +36,7 @@ public sealed class BrowserTests(SiteInBrowser site)
     public async Task A_figure_fills_its_place_takes_the_colors_of_the_theme_and_shares_its_plotly()
     {
         await using var open = await WithFigureAsync();
-        var plot = open.Page.Locator("figure.figure .plot");
+        var plot = open.Page.Locator("figure.figure div.plot");
         var lines = await plot.Locator(".scatterlayer .trace").CountAsync();
         var box = await plot.BoundingBoxAsync();
 
@@ -51,12 +51,12 @@ public sealed class BrowserTests(SiteInBrowser site)
             "#own-plot .scatterlayer .trace", new() { State = WaitForSelectorState.Attached });
         Assert.Empty(open.RequestsElsewhere);
 
-        var title = open.Page.Locator(".plot .gtitle");
+        var title = open.Page.Locator("div.plot .gtitle");
         var light = await title.EvaluateAsync<string>("text => getComputedStyle(text).fill");
         await open.Page.ClickAsync("#theme");
         await open.Page.WaitForFunctionAsync(
-            "before => getComputedStyle(document.querySelector('.plot .gtitle')).fill !== before", light);
-        var background = await open.Page.Locator(".plot .main-svg").First
+            "before => getComputedStyle(document.querySelector('div.plot .gtitle')).fill !== before", light);
+        var background = await open.Page.Locator("div.plot .main-svg").First
             .EvaluateAsync<string>("svg => getComputedStyle(svg).backgroundColor");
 
         Assert.Equal("rgba(0, 0, 0, 0)", background);
@@ -72,7 +72,7 @@ public sealed class BrowserTests(SiteInBrowser site)
         await using var open = await site.OpenAsync(Everything, width, height: 6000);
         await open.Page.RouteAsync("**/*.woff2", route => route.AbortAsync());
         await open.Page.ReloadAsync();
-        await open.Page.WaitForSelectorAsync("figure.figure .plot[data-drawn]");
+        await open.Page.WaitForSelectorAsync("figure.figure div.plot[data-drawn]");
         var moved = await open.Page.EvaluateAsync<string[]>("""
             () => new Promise(done => {
               const moved = [];
@@ -311,7 +311,7 @@ public sealed class BrowserTests(SiteInBrowser site)
         var open = await site.OpenAsync(Everything);
         await open.Page.EvaluateAsync(
             "document.querySelector('figure.figure').scrollIntoView({ behavior: 'instant' })");
-        await open.Page.WaitForSelectorAsync("figure.figure .plot[data-drawn]");
+        await open.Page.WaitForSelectorAsync("figure.figure div.plot[data-drawn]");
         return open;
     }
 

@@ -33,7 +33,7 @@ internal static class Contrast
           const weak = [];
           for (const element of document.querySelectorAll('body *')) {
             const own = [...element.childNodes].some(node => node.nodeType === 3 && node.textContent.trim());
-            if (!own || element.closest('script, noscript, .plot, svg, .permalink, .visually-hidden') || !element.checkVisibility()) continue;
+            if (!own || element.closest('script, noscript, div.plot, svg, .permalink, .visually-hidden') || !element.checkVisibility()) continue;
             const style = getComputedStyle(element);
             const under = ground(element);
             const [light, dark] = [luminance(over(rgba(style.color), under)), luminance(under)].sort((a, b) => b - a);

@@ -23,7 +23,7 @@ public sealed class DownloadTests(SiteInBrowser chromium, SiteForHost small) : I
         ["search"] = new("01-text.html", "/search-index.", SearchAsync, "$('[role=option]')"),
         ["name of the search's index"] = new("01-text.html", "/search.js", SearchAsync, "$('[role=option]')"),
         ["search's engine"] = new("01-text.html", "/minisearch", SearchAsync, "$('[role=option]')"),
-        ["figure"] = new("02-figure.html", "/plotly", ShowFigureAsync, "$('.plot[data-drawn]')"),
+        ["figure"] = new("02-figure.html", "/plotly", ShowFigureAsync, "$('div.plot[data-drawn]')"),
         ["phone's picture"] = new(
             "03-drawing.html", "/shared/*.js", page => page.SetViewportSizeAsync(390, 800), "$('.wb-narrow > svg')"),
         ["editor"] = new(Lecture, "/codemirror-", Click("button:text-is('Edit'):visible"), "$('.cm-editor')"),

@@ -14,7 +14,7 @@ public sealed class FigureBrowserTests(SiteInBrowser site)
     /// 0.7 rem.
     /// </summary>
     private const string SmallLabels = """
-        () => [...document.querySelectorAll('.plot .main-svg text, .wb-scroll svg text')]
+        () => [...document.querySelectorAll('div.plot .main-svg text, .wb-scroll svg text')]
         .filter(label => label.textContent.trim() && label.ownerSVGElement.checkVisibility()).map(label => {
           const svg = label.ownerSVGElement, scale = svg.getBoundingClientRect().width / (svg.viewBox.baseVal?.width || svg.clientWidth);
           return [parseFloat(getComputedStyle(label).fontSize) * scale, label.textContent];
@@ -26,7 +26,7 @@ public sealed class FigureBrowserTests(SiteInBrowser site)
     {
         await using var open = await DrawnAsync("curves");
         var axes = await open.Page.EvaluateAsync<double[][]>("""
-            () => ['xaxis', 'xaxis4', 'yaxis', 'yaxis2', 'yaxis3', 'yaxis4'].map(axis => document.querySelector('#cell-curves .plot')._fullLayout[axis].range)
+            () => ['xaxis', 'xaxis4', 'yaxis', 'yaxis2', 'yaxis3', 'yaxis4'].map(axis => document.querySelector('#cell-curves div.plot')._fullLayout[axis].range)
             """);
 
         Assert.Equal([[0, 120], [0, 120]], axes[..2]);
@@ -57,13 +57,13 @@ public sealed class FigureBrowserTests(SiteInBrowser site)
     public async Task A_figure_is_drawn_in_the_place_that_the_page_kept_for_it(int width)
     {
         await using var open = await site.OpenAsync("03-pictures.html", width, scripts: false);
-        const string heights = "[...document.querySelectorAll('.output.figure .plot')].map(plot => plot.offsetHeight)";
+        const string heights = "[...document.querySelectorAll('.output.figure div.plot')].map(plot => plot.offsetHeight)";
         var before = await open.Page.EvaluateAsync<int[]>(heights);
 
         await using var drawn = await DrawnAsync("curves", width);
         await drawn.Page.EvaluateAsync("dispatchEvent(new Event('beforeprint'))");
         await drawn.Page.WaitForFunctionAsync(
-            "[...document.querySelectorAll('.plot')].every(plot => plot.dataset.drawn)");
+            "[...document.querySelectorAll('div.plot')].every(plot => plot.dataset.drawn)");
 
         Assert.Equal(3, before.Length);
         Assert.All(before, height => Assert.InRange(height, 200, 2000));
@@ -90,7 +90,7 @@ public sealed class FigureBrowserTests(SiteInBrowser site)
 
         var boxes = await open.Page.EvaluateAsync<double[][]>("""
             () => {
-              const plot = document.querySelector('#cell-crowded .plot, .wb-figure');
+              const plot = document.querySelector('#cell-crowded div.plot, .wb-figure');
               return [plot, ...plot.querySelectorAll('.annotation-text, .legend')]
                 .map(found => found.getBoundingClientRect()).map(box => [box.left, box.top, box.right, box.bottom]);
             }
@@ -135,7 +135,7 @@ public sealed class FigureBrowserTests(SiteInBrowser site)
         var open = await site.OpenAsync("03-pictures.html", width);
         await open.Page.EvaluateAsync(
             $"document.querySelector('#cell-{cell}').scrollIntoView({{ behavior: 'instant' }})");
-        await open.Page.WaitForSelectorAsync($"#cell-{cell} .plot[data-drawn]");
+        await open.Page.WaitForSelectorAsync($"#cell-{cell} div.plot[data-drawn]");
         return open;
     }
 }

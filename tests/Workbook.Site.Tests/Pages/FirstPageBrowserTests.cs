@@ -104,7 +104,7 @@ public sealed class FirstPageBrowserTests(SiteInBrowser site)
         await open.Page.EmulateMediaAsync(new() { Media = Media.Print });
         await open.Page.EvaluateAsync("dispatchEvent(new Event('beforeprint'))");
         await open.Page.WaitForFunctionAsync("""
-            [...document.querySelectorAll('.figure .plot')].every(plot => plot.dataset.drawn && plot.querySelector('.main-svg').getBoundingClientRect().width <= 640)
+            [...document.querySelectorAll('.figure div.plot')].every(plot => plot.dataset.drawn && plot.querySelector('.main-svg').getBoundingClientRect().width <= 640)
             """);
 
         Assert.Empty(await open.Page.EvaluateAsync<string[]>("""

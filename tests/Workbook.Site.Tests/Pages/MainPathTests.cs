@@ -87,14 +87,14 @@ public sealed class MainPathTests(SiteInBrowser browser, MainPathTests.FoldedLec
     {
         await using var open = await OpenAsync("#cell-result");
         await Expect(open.Page.Locator("#cell-result")).ToBeInViewportAsync();
-        await open.Page.WaitForSelectorAsync(".plot[data-drawn]");
+        await open.Page.WaitForSelectorAsync("div.plot[data-drawn]");
 
         await open.Page.ClickAsync("#choices");
         await open.Page.SetViewportSizeAsync(600, 900);
         await open.Page.ClickAsync("#choices");
 
         await open.Page.WaitForFunctionAsync("""
-            Math.abs(document.querySelector('.main-svg').clientWidth - document.querySelector('.plot').clientWidth) < 2
+            Math.abs(document.querySelector('.main-svg').clientWidth - document.querySelector('div.plot').clientWidth) < 2
             """);
         Assert.Empty(open.Complaints);
     }

@@ -13,7 +13,7 @@ public sealed class PrintingBrowserTests(SiteInBrowser site)
         await using var open = await site.OpenAsync("04-covered-figure.html");
         await open.Page.EvaluateAsync("""
             () => { window.printed = new Promise(done => window.print = () =>
-              done(document.querySelector('.plot[data-drawn] .main-svg')?.getAttribute('width'))); }
+              done(document.querySelector('div.plot[data-drawn] .main-svg')?.getAttribute('width'))); }
             """);
 
         await open.Page.Keyboard.PressAsync("ControlOrMeta+p");
@@ -27,7 +27,7 @@ public sealed class PrintingBrowserTests(SiteInBrowser site)
     {
         await using var open = await site.OpenAsync("04-covered-figure.html");
         await open.Page.EvaluateAsync("dispatchEvent(new Event('beforeprint'))");
-        await open.Page.WaitForSelectorAsync(".plot[data-drawn]", new() { State = WaitForSelectorState.Attached });
+        await open.Page.WaitForSelectorAsync("div.plot[data-drawn]", new() { State = WaitForSelectorState.Attached });
         await AccessibilityTests.ShowAllAsync(open);
 
         await open.Page.EvaluateAsync("dispatchEvent(new Event('afterprint'))");

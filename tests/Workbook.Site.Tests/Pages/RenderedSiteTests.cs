@@ -94,7 +94,7 @@ public sealed partial class RenderedSiteTests(SiteInBrowser site)
 
         Assert.Empty(open.Complaints);
         Assert.Empty(await open.Page.EvaluateAsync<string[]>("""
-            () => [...document.querySelectorAll('.plot')]
+            () => [...document.querySelectorAll('div.plot')]
               .filter(plot => !(plot.querySelector('.main-svg')?.getBoundingClientRect().width > 100)).map(plot => plot.ariaLabel)
             """));
         Assert.Empty(await open.Page.GetByText("chart can't be drawn").AllTextContentsAsync());
@@ -149,7 +149,7 @@ public sealed partial class RenderedSiteTests(SiteInBrowser site)
             }
             """);
         await open.Page.WaitForFunctionAsync(
-            "[...document.querySelectorAll('figure.figure .plot')].every(plot => plot.dataset.drawn)");
+            "[...document.querySelectorAll('figure.figure div.plot')].every(plot => plot.dataset.drawn)");
         await open.Page.EvaluateAsync("dispatchEvent(new Event('afterprint'))");
     }
 }

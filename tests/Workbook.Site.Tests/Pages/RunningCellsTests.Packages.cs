@@ -134,7 +134,7 @@ public sealed partial class RunningCellsTests
 
     /// <summary>The text of a cell's first output, or the text alternative of its chart.</summary>
     private static Task<string> WordsAsync(CellOnPage cell) => cell.Output.EvaluateAsync<string>(
-        "output => output.querySelector('.plot')?.getAttribute('aria-label') ?? output.innerText.trim()");
+        "output => output.querySelector('div.plot')?.getAttribute('aria-label') ?? output.innerText.trim()");
 
     private Task<OpenPage> OpenAsync(string page) =>
         chromium.OpenFileAsync(Path.Combine(Folder, page), "", 1280, 900, ColorScheme.Light, scripts: true);

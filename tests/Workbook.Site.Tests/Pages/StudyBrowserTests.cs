@@ -161,9 +161,9 @@ public sealed class StudyBrowserTests(SiteInBrowser site)
     {
         await using var open = await site.OpenAsync(WithFigure);
         await open.Page.ClickAsync("#cell-guess .choice:has([value='2'])");
-        await open.Page.WaitForSelectorAsync("#cell-result .plot[data-drawn]");
+        await open.Page.WaitForSelectorAsync("#cell-result div.plot[data-drawn]");
         var widths = await open.Page.EvaluateAsync<int[]>("""
-            () => ['.plot', '.plot .main-svg'].map(name => Math.round(document.querySelector('#cell-result ' + name).getBoundingClientRect().width))
+            () => ['div.plot', 'div.plot .main-svg'].map(name => Math.round(document.querySelector('#cell-result ' + name).getBoundingClientRect().width))
             """);
 
         Assert.Equal(widths[0], widths[1]);

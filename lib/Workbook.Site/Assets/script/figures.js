@@ -60,7 +60,7 @@ function drawer() {
   }
 
   function explain(figure, error) {
-    const plot = figure.querySelector(".plot");
+    const plot = figure.querySelector("div.plot");
     drawn.delete(figure);
     window.Plotly?.purge(plot);
     plot.replaceChildren(element("p", { class: "unplotted" }, `This chart can't be drawn. ${error.message.split("\n")[0]} (${plot.getAttribute("aria-label")})`));
@@ -70,7 +70,7 @@ function drawer() {
   }
 
   async function plotOne(figure) {
-    const plot = figure.querySelector(".plot");
+    const plot = figure.querySelector("div.plot");
     // Don't wait if the script is already loaded, because printing does not wait.
     if (!window.Plotly) await window.workbookPlotly;
     if (!window.Plotly) throw new Error("plotly.js could not be loaded.");
@@ -131,7 +131,7 @@ function drawer() {
     await Promise.resolve();
     await Promise.all(all.filter(figure => figure.isConnected).map(async figure => {
       await drawOne(figure);
-      const plot = figure.querySelector(".plot");
+      const plot = figure.querySelector("div.plot");
       if (!plot.dataset.drawn || plot.layout.width === paperWidth) return;
       plot.querySelectorAll(".main-svg").forEach(svg => svg.removeAttribute("viewBox"));
       await Plotly.relayout(plot, paperWidth ? { width: paperWidth, autosize: false } : { autosize: true });
@@ -144,7 +144,7 @@ function drawer() {
   addEventListener("afterprint", () => fitTo());
   addEventListener("workbook:theme", () => {
     for (const [figure, hasTemplate] of drawn)
-      Plotly.relayout(figure.querySelector(".plot"), { ...themed(), ...(!hasTemplate && { template: template() }) });
+      Plotly.relayout(figure.querySelector("div.plot"), { ...themed(), ...(!hasTemplate && { template: template() }) });
   });
   return figures => {
     all.push(...figures);

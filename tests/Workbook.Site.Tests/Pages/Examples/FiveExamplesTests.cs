@@ -14,7 +14,7 @@ public sealed class FiveExamplesTests(SiteInBrowser site)
 
         foreach (var example in (string[])["word-count", "raft", "linearizability", "pagerank", "mining"])
         {
-            var plot = open.Page.Locator($"#cell-{example}-plot .plot");
+            var plot = open.Page.Locator($"#cell-{example}-plot div.plot");
             await plot.ScrollIntoViewIfNeededAsync();
             await Expect(plot.Locator(".trace path").First).ToBeAttachedAsync(new() { Timeout = 120_000 });
             ExamplePage.RecordPicture("README.md", $"{example}-plot.png", await plot.ScreenshotAsync());
@@ -29,9 +29,9 @@ public sealed class FiveExamplesTests(SiteInBrowser site)
         await Expect(open.Page.Locator("#cell-word-count-agrees .output")).ToHaveTextAsync("True");
         await Expect(open.Page.Locator("#cell-checker .output")).ToHaveTextAsync("False");
         Assert.Contains(
-            "1100 of 1100", await open.Page.GetAttributeAsync("#cell-linearizability-plot .plot", "aria-label"));
+            "1100 of 1100", await open.Page.GetAttributeAsync("#cell-linearizability-plot div.plot", "aria-label"));
 
-        var plot = open.Page.Locator("#cell-pagerank-plot .plot");
+        var plot = open.Page.Locator("#cell-pagerank-plot div.plot");
         await plot.ScrollIntoViewIfNeededAsync();
         await Expect(plot.Locator(".trace path").First).ToBeAttachedAsync(new() { Timeout = 120_000 });
         var ours = await plot.EvaluateAsync<double>("plot => Math.max(...plot.data.map(line => line.y.at(-1)))");
