@@ -57,7 +57,8 @@ public sealed class FigureBrowserTests(SiteInBrowser site)
     public async Task A_figure_is_drawn_in_the_place_that_the_page_kept_for_it(int width)
     {
         await using var open = await site.OpenAsync("03-pictures.html", width, scripts: false);
-        const string heights = "[...document.querySelectorAll('.output.figure div.plot')].map(plot => plot.offsetHeight)";
+        const string heights =
+            "[...document.querySelectorAll('.output.figure div.plot')].map(plot => plot.offsetHeight)";
         var before = await open.Page.EvaluateAsync<int[]>(heights);
 
         await using var drawn = await DrawnAsync("curves", width);

@@ -76,10 +76,10 @@ public sealed partial class ShellTests
             select $"{command.File} has “{command.Text}”, but nothing fits {named.Value.Trim()}.");
     }
 
+    /// <summary>The tests of pipelines have such commands on purpose.</summary>
     [Fact]
     public void No_message_sets_a_variable_in_front_of_a_command() => Complaints.None(
         from file in Repository.Under("lib", ".cs", ".razor", ".js").Concat(Repository.Under("tests", ".cs"))
-        // Tests of shells have such commands on purpose.
         where Repository.Name(file) != "StreamingCommandTests.cs"
         from line in Repository.Lines(file)
         where !line.Text.TrimStart().StartsWith("//", StringComparison.Ordinal) && Assigns().IsMatch(line.Text)
