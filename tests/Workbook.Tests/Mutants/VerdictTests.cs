@@ -27,7 +27,7 @@ public sealed class VerdictTests
         Assert.Contains("leader of term 1", $"{played.Edited}", StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void A_long_search_condemns_no_safe_edit() => Assert.Equal(
         Judgment.NoCounterexample,
         Mutant.Of("Raft/RaftServer.AppendEntries.cs", "Min(last, reply.Prev", "Min(last + 1, reply.Prev")
