@@ -19,8 +19,7 @@ internal static class PageAccess
     /// <summary>
     /// A line for each element that breaks a rule; hidden elements are not looked at.
     /// </summary>
-    public static Task<string[]> ViolationsAsync(IPage page, bool withContrast = true) =>
-        RunAsync(page, null, withContrast);
+    public static Task<string[]> ViolationsAsync(IPage page) => RunAsync(page, null);
 
     /// <summary>
     /// The same in the other scheme, dark or light, by the rules that can tell the two apart.
@@ -37,17 +36,16 @@ internal static class PageAccess
     /// a page opened from a file. Of what is in order only one element a rule is named: naming all
     /// takes longer than judging.
     /// </summary>
-    private static async Task<string[]> RunAsync(IPage page, string[]? rules, bool withContrast = true)
+    private static async Task<string[]> RunAsync(IPage page, string[]? rules)
     {
         if (!await page.EvaluateAsync<bool>("'axe' in window")) await page.EvaluateAsync(Axe);
         return await page.EvaluateAsync<string[]>("""
-            async ([rules, withContrast]) => {
+            async rules => {
               const chosen = rules ? { runOnly: rules } : { rules: { 'css-orientation-lock': { enabled: false }, 'no-autoplay-audio': { enabled: false } } };
-              if (!withContrast) chosen.rules['color-contrast'] = { enabled: false };
               const { violations } = await axe.run({ ...chosen, resultTypes: ['violations'] });
               return violations.flatMap(rule => rule.nodes.map(node => `${rule.id}: ${rule.help}: ${node.html.slice(0, 200)}`));
             }
-            """, new object?[] { rules, withContrast });
+            """, rules);
     }
 
     /// <summary>

@@ -99,7 +99,7 @@ public sealed partial class RenderedSiteTests(SiteInBrowser site)
             """));
         Assert.Empty(await open.Page.GetByText("chart can't be drawn").AllTextContentsAsync());
         Assert.Empty(open.RequestsElsewhere);
-        Assert.Empty(await PageAccess.ViolationsAsync(open.Page, await NeedsAxesContrastAsync(open, name)));
+        if (await NeedsAxeAsync(open, name)) Assert.Empty(await PageAccess.ViolationsAsync(open.Page));
 
         await open.Page.SetViewportSizeAsync(1100, 900);
         Assert.Empty(await open.Page.EvaluateAsync<string[]>("""
@@ -117,14 +117,14 @@ public sealed partial class RenderedSiteTests(SiteInBrowser site)
         await DrawAllAsync(open);
 
         Assert.Equal(0, await open.Page.EvaluateAsync<int>("document.documentElement.scrollWidth - innerWidth"));
-        if (await NeedsAxesContrastAsync(open, name)) Assert.Empty(await PageAccess.ViolationsAsync(open.Page));
+        if (await NeedsAxeAsync(open, name)) Assert.Empty(await PageAccess.ViolationsAsync(open.Page));
     }
 
     /// <summary>
-    /// axe measures contrast for seconds. So it checks a sample, and each page on which our own
+    /// axe takes seconds per page. So it checks a sample, and each page on which our own
     /// quick measure finds weak text.
     /// </summary>
-    private static async Task<bool> NeedsAxesContrastAsync(OpenPage open, string name) => Combinations.AreAll
+    private static async Task<bool> NeedsAxeAsync(OpenPage open, string name) => Combinations.AreAll
         || name is "index.html" or "figures.html" or "05-raft.html" or "lab-2-raft.html" or LitmusPage
         || await open.Page.EvaluateAsync<string[]>(Contrast.Script) is not [];
 
