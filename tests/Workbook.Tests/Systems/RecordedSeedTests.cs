@@ -5,6 +5,8 @@ namespace Workbook.Tests.Systems;
 /// <summary>The lectures replay the seeds in <c>data/seeds</c>.</summary>
 public sealed class RecordedSeedTests
 {
+    private const int MaxSeeds = 1024;
+
     public static TheoryData<string> Names => GoldenStoryTests.Names;
 
     [Theory]
@@ -21,11 +23,16 @@ public sealed class RecordedSeedTests
             select seed).ToDictionary(seed => seed.Rule);
         var stale = table.Scenarios.Select(rule => rule.Name).Except(seeds.Keys).ToList();
 
-        if (stale.Count > 0)
+        // After a change, a rare harm may need more seeds than before.
+        for (var count = 4; stale.Count > 0; count *= 4)
         {
-            Assert.True(Golden.IsAccepting, $"Stale seeds: {string.Join(", ", stale)}. Run {Golden.AcceptCommand}");
-            foreach (var row in TablesInLecturesTests.Search(name).Where(row => stale.Contains(row.Rule)))
-                seeds.Add(row.Rule, SeedOf(row));
+            var names = string.Join(", ", stale);
+            Assert.True(Golden.IsAccepting, $"These seeds are stale: {names}. Run {Golden.AcceptCommand}");
+            Assert.True(count <= MaxSeeds, $"No run goes wrong without {names}. Write a scenario that shows the harm.");
+            foreach (var row in TablesInLecturesTests.Search(name, count).Where(row => row.SeedsNeeded is not null))
+            {
+                if (stale.Remove(row.Rule)) seeds.Add(row.Rule, SeedOf(row));
+            }
         }
 
         Golden.Check($"data/seeds/{name}.tsv", string.Concat(table.Scenarios.Select(rule => $"{seeds[rule.Name]}\n")));
