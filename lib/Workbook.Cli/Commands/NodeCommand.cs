@@ -8,13 +8,11 @@ namespace Workbook.Cli.Commands;
 /// </summary>
 internal static class NodeCommand
 {
-    internal const int Failed = 1;
+    private const int Failed = 1;
     private const int Interrupted = 130;
 
     public static Command Create() => new("node", "Run one of the library's nodes as a separate process.")
     {
-        StreamingCommands.CreateMap(),
-        StreamingCommands.CreateReduce(),
         ZooKeeperCommand.Create(),
         RpcCommands.CreateServer(),
         RpcCommands.CreateClient(),

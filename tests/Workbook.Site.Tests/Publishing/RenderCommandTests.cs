@@ -76,14 +76,10 @@ public sealed class RenderCommandTests : IDisposable
     [Fact]
     public async Task Commands_expand_wildcards_without_a_shell()
     {
-        _repository.Write("data/a.txt", "raft");
-        _repository.Write("data/b.txt", "paxos");
         _repository.Add("01-one", (Text("# One"), null));
 
-        var mapped = await RunAsync("node", "map", "--app", "wc", "data/*.txt");
         var recorded = await RunAsync("record", "notebooks/01-*");
 
-        Assert.Equal(["raft\t1", "paxos\t1"], mapped.Lines);
         Assert.Contains("01-one", recorded.Errors + string.Concat(recorded.Lines));
     }
 

@@ -76,11 +76,9 @@ public sealed partial class ShellTests
             select $"{command.File} has “{command.Text}”, but nothing fits {named.Value.Trim()}.");
     }
 
-    /// <summary>The tests of pipelines have such commands on purpose.</summary>
     [Fact]
     public void No_message_sets_a_variable_in_front_of_a_command() => Complaints.None(
         from file in Repository.Under("lib", ".cs", ".razor", ".js").Concat(Repository.Under("tests", ".cs"))
-        where Repository.Name(file) != "StreamingCommandTests.cs"
         from line in Repository.Lines(file)
         where !line.Text.TrimStart().StartsWith("//", StringComparison.Ordinal) && Assigns().IsMatch(line.Text)
         select $"{file}({line.Number}) shows a command that PowerShell refuses: write `dotnet test -e NAME=value`.");

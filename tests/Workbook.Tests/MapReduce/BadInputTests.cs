@@ -136,16 +136,6 @@ public sealed partial class BadInputTests
     }
 
     [Fact]
-    public void A_job_is_known_by_its_name()
-    {
-        Assert.Same(Jobs.WordCount, JobCatalog.BuiltIn.Find("wc"));
-        Assert.Equal(["f a b"], JobCatalog.BuiltIn.Find("grep a b").RunSequentially([Input("f", "a b\nab")]).Lines());
-        Assert.Equal(
-            "There is no job named 'word count': name grep PATTERN, indexer, mit-wc, reverse-links, url-count or wc.",
-            Refused(() => JobCatalog.BuiltIn.Find("word count")).Message);
-    }
-
-    [Fact]
     public void A_map_function_cannot_swallow_a_failed_emit()
     {
         var job = Job.Map((Line line, Emit<string, string> emit) =>

@@ -1,5 +1,4 @@
 using Workbook.Data;
-using Workbook.MapReduce.Streaming;
 using Workbook.MapReduce.Tasks;
 
 namespace Workbook.MapReduce;
@@ -58,13 +57,6 @@ public sealed class Job<TKey, TValue, TResult> : Job
     /// <inheritdoc/>
     public override SequentialResult RunSequentially(IEnumerable<InputFile> inputs, int reducers = 1) =>
         Sequential.Run(this, inputs, reducers);
-
-    private protected override void MapLines(LineReader lines, Stream output) =>
-        new StreamingMap<TKey, TValue, TResult>(this, output).Run(lines);
-
-    /// <inheritdoc/>
-    public override void StreamReduce(Stream input, Stream output) =>
-        new StreamingReduce<TKey, TValue, TResult>(this, input, output).Run();
 
     /// <summary>The reduce task that a key belongs to.</summary>
     internal int PartitionOf(ByteString keyBytes, int reducers, ulong seed = 0)

@@ -1,8 +1,11 @@
 using System.Globalization;
+using System.Text;
 using System.Text.Json.Nodes;
+using Workbook.Data;
 using Workbook.Spark;
 using Workbook.Spark.Apps;
 using Workbook.Tests.Conventions;
+using Workbook.Tests.MapReduce;
 
 namespace Workbook.Tests.Spark.Real;
 
@@ -16,28 +19,34 @@ public sealed class RealSparkTests
 
     private static readonly string? Master = Environment.GetEnvironmentVariable("WORKBOOK_SPARK");
 
-    private static readonly PageRankRules Notes = new() { KeepAllMass = false };
-
-    private readonly Rdd<(int From, int To)> _largeGraph = Rmat.Edges(new SparkContext(), 1 << 16, 500_000, seed: 7);
+    /// <summary>A duplicate, a loop, a dangling page, and a page that nobody links to.</summary>
+    private static readonly EdgeList Links = EdgeList.Parse(["a b", "a b", "a a", "b c", "a c", "b a", "d a"]);
 
     [Fact, Slow]
     public void The_recorded_ranks_of_lecture_15_are_still_ours()
     {
         var recording = JsonNode.Parse(Repository.Text("data/recordings/15-spark.json"))!;
 
-        AssertAgrees((string)recording[0]!["outputs"]![0]!["data"]!["text/plain"]!);
+        var airports = EdgeList.Read(Datasets.UsFlights);
+        AssertAgrees(airports, (string)recording[0]!["outputs"]![0]!["data"]!["text/plain"]!);
     }
 
     [Fact, Slow]
-    public void A_real_Spark_ranks_the_large_graph_as_our_engine_does() =>
-        AssertAgrees(Compare(_largeGraph, PageRank.Run(_largeGraph, 10, Notes).Result));
+    public void A_real_Spark_ranks_as_our_default_PageRank_does() =>
+        AssertAgrees(Links, RealSpark.CompareRanks(RequireMaster(), Repository.FullPath(Program), Links).ToText());
 
     [Fact, Slow]
-    public void A_real_Spark_exposes_a_missing_round()
+    public async Task A_real_Spark_refuses_links_that_are_not_UTF_8_and_names_the_file()
     {
-        var links = Rmat.Edges(new SparkContext(), 1 << 6, 200, seed: 7);
+        using var folder = new MapReduceInputs.Folder();
+        folder.Write("old.txt", Encoding.Latin1.GetBytes("bar pub\npub café\n"));
+        folder.Write("pagerank.py", Repository.Text(Program));
 
-        Assert.InRange(LargestDifference(Compare(links, PageRank.Run(links, 9, Notes).Result)), 1e-4, 1);
+        var said = await Dotnet.RunAsync(
+            "spark-submit", folder.Path, ["--master", RequireMaster(), "pagerank.py", "old.txt", "out"], exitCode: 1);
+
+        Assert.Contains("old.txt has the line", said);
+        Assert.False(Path.Exists(folder.Output));
     }
 
     [Fact, Slow]
@@ -45,22 +54,21 @@ public sealed class RealSparkTests
         Assert.Contains(NotebookFiles.Block("15-spark", "python", "reduceByKey"), Repository.Text(Program));
 
     [Fact]
-    public void Without_Spark_the_table_says_what_to_do() => Assert.Contains(
-        "WORKBOOK_SPARK",
-        RealSpark.CompareRanks(null, Program, _largeGraph, PageRank.Run(_largeGraph, 10, Notes).Result).ToText());
+    public void Without_Spark_the_table_says_what_to_do() =>
+        Assert.Contains("WORKBOOK_SPARK", RealSpark.CompareRanks(null, Program, Links).ToText());
 
-    private static string Compare(Rdd<(int From, int To)> links, Rdd<(int Key, double Value)> ranks)
+    private static string RequireMaster()
     {
         Assert.SkipWhen(Master is null, "WORKBOOK_SPARK is not set; lecture 15 says how to get Spark.");
-        return RealSpark.CompareRanks(Master, Repository.FullPath(Program), links, ranks).ToText();
+        return Master;
     }
 
     /// <summary>Checks a comparison against the ranks that we compute now.</summary>
-    private void AssertAgrees(string table)
+    private static void AssertAgrees(EdgeList links, string table)
     {
-        var ranks = PageRank.Run(_largeGraph, 10, Notes).Result.Collect();
+        var ranks = PageRank.Run(links).Result.Collect();
         var expected = ranks.OrderByDescending(page => page.Value).Take(5)
-            .Select(page => (Page: $"{page.Key}", Rank: page.Value))
+            .Select(page => (Page: page.Key, Rank: page.Value))
             .Append((Page: "all pages", Rank: ranks.Sum(page => page.Value)));
         var rows = table.Split('\n')[3..].Select(row => row.Split("  ", StringSplitOptions.RemoveEmptyEntries));
 

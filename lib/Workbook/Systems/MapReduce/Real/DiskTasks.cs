@@ -8,7 +8,7 @@ namespace Workbook.MapReduce.Real;
 /// reduce task r, and reduce task r writes <c>mr-out-r</c>. No other program sees these files
 /// before the job publishes its output folder (§3.3).
 /// </summary>
-internal sealed class DiskTasks(Job job, TextInput input, int maps, int reducers, OutputFolder folder)
+internal sealed class DiskTasks(Job job, TextInput input, int reducers, string intermediate, string finished)
 {
     /// <summary>A reduce task with more files than this merges them in rounds.</summary>
     private const int MergeWidth = 128;
@@ -25,7 +25,7 @@ internal sealed class DiskTasks(Job job, TextInput input, int maps, int reducers
         reduce => File.Create(Intermediate($"mr-{map}-{reduce}"), BufferBytes),
         cancel);
 
-    public TaskCounters Reduce(int reduce, CancellationToken cancel)
+    public TaskCounters Reduce(int reduce, int maps, CancellationToken cancel)
     {
         var files = Enumerable.Range(0, maps).Select(map => Intermediate($"mr-{map}-{reduce}")).ToList();
         for (var round = 0; files.Count > MergeWidth; round++)
@@ -34,7 +34,7 @@ internal sealed class DiskTasks(Job job, TextInput input, int maps, int reducers
                 .Select((group, number) => Merge(group, Intermediate($"mr-merged-{round}-{number}-{reduce}")))];
         }
 
-        using var output = File.Create(Path.Combine(folder.Finished, $"mr-out-{reduce}"));
+        using var output = File.Create(Path.Combine(finished, $"mr-out-{reduce}"));
         Directory.CreateDirectory(PairsFolder);
         using var pairs = new SegmentWriter(File.Create(Path.Combine(PairsFolder, $"{reduce}"), BufferBytes));
         return Consume(files, segments => job.RunReduce(segments, output, pairs, cancel));
@@ -63,5 +63,5 @@ internal sealed class DiskTasks(Job job, TextInput input, int maps, int reducers
         }
     }
 
-    private string Intermediate(string name) => Path.Combine(folder.Intermediate, name);
+    private string Intermediate(string name) => Path.Combine(intermediate, name);
 }

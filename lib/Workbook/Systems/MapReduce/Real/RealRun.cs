@@ -39,11 +39,11 @@ internal sealed class RealRun
     public JobResult Run()
     {
         using var folder = new OutputFolder(_output, CheckReplaceable, MapReduceException.Refuse);
-        var tasks = new DiskTasks(_job, _input, _maps.Count, _reducers, folder);
+        var tasks = new DiskTasks(_job, _input, _reducers, folder.Intermediate, folder.Finished);
         try
         {
             RunAll(TaskKind.Map, _maps.Count, (map, cancel) => tasks.Map(map, _maps[map], cancel));
-            RunAll(TaskKind.Reduce, _reducers, tasks.Reduce);
+            RunAll(TaskKind.Reduce, _reducers, (reduce, cancel) => tasks.Reduce(reduce, _maps.Count, cancel));
             _options.Cancel.ThrowIfCancellationRequested();
             folder.Publish();
         }

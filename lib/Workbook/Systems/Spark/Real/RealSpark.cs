@@ -1,7 +1,8 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using System.Text.Json;
+using System.Globalization;
 using Workbook.Draw;
+using Workbook.Spark.Apps;
 using static System.FormattableString;
 
 namespace Workbook.Spark;
@@ -13,16 +14,14 @@ public static class RealSpark
 
     /// <summary>Gives a graph to a PySpark program, and compares the rank of every page.</summary>
     /// <param name="master">
-    /// Spark's address: <c>local[2]</c> for two cores of this machine, or a cluster's URL. If it is
+    /// Spark's address: <c>local[2]</c> for two cores of this machine, for example. If it is
     /// null, the table says how to get Spark.
     /// </param>
     /// <param name="program">The path of a program such as <c>data/spark/pagerank.py</c>.</param>
     /// <param name="links">The graph.</param>
-    /// <param name="ranks">The ranks that our engine computes for that graph.</param>
     /// <returns>The highest ranks, the sum of all, and the largest difference.</returns>
     /// <exception cref="SparkException">Spark is not installed, or the program failed.</exception>
-    public static Table CompareRanks(
-        string? master, string program, Rdd<(int From, int To)> links, Rdd<(int Key, double Value)> ranks)
+    public static Table CompareRanks(string? master, string program, EdgeList links)
     {
         if (master is null)
         {
@@ -31,15 +30,15 @@ public static class RealSpark
         }
 
         var (version, theirs) = Rank(master, program, links);
-        var ours = ranks.CollectAsMap();
+        var ours = PageRank.Run(links).Result.CollectAsMap();
         var rows = ours.Keys.Union(theirs.Keys)
-            .Select(page => new Row($"{page}", ours.GetValueOrDefault(page), theirs.GetValueOrDefault(page)))
+            .Select(page => new Row(page, ours.GetValueOrDefault(page), theirs.GetValueOrDefault(page)))
             .OrderByDescending(row => row.Ours)
             .ToList();
         var largest = rows.Select(row => row.Difference).DefaultIfEmpty().Max();
         var sum = new Row("all pages", rows.Sum(row => row.Ours), rows.Sum(row => row.Theirs));
         return Table.Of(
-            Invariant($"All {rows.Count:N0} ranks, beside Spark {version}: ")
+            Invariant($"All {rows.Count:N0} ranks, beside {version}: ")
                 + Invariant($"the largest relative difference is {largest:0.0e0}"),
             rows.Take(PagesShown).Append(sum),
             ("page", row => row.Page),
@@ -47,7 +46,7 @@ public static class RealSpark
             ("real Spark", row => Invariant($"{row.Theirs:G16}")));
     }
 
-    private static Answer Rank(string master, string program, Rdd<(int From, int To)> links)
+    private static Answer Rank(string master, string program, EdgeList links)
     {
         var folder = Directory.CreateTempSubdirectory("workbook-ranks-");
         try
@@ -56,10 +55,14 @@ public static class RealSpark
             File.Copy(program, Path.Combine(folder.FullName, "pagerank.py"));
             File.WriteAllText(
                 Path.Combine(folder.FullName, "links.txt"),
-                string.Concat(links.Collect().Select(link => $"{link.From} {link.To}\n")));
-            Submit(folder.FullName, "--master", master, "pagerank.py", "links.txt", "ranks.json");
-            return JsonSerializer.Deserialize<Answer>(
-                File.ReadAllText(Path.Combine(folder.FullName, "ranks.json")), JsonSerializerOptions.Web)!;
+                string.Concat(links.NumberedLinks.Select(link => $"{link.From} {link.To}\n")));
+            var version = Submit(folder.FullName, "--master", master, "pagerank.py", "links.txt", "ranks");
+            var rows = Directory.GetFiles(Path.Combine(folder.FullName, "ranks"), "part-*")
+                .SelectMany(File.ReadLines)
+                .Select(line => line.Split('\t'));
+            return new(version, rows.ToDictionary(
+                row => links.Pages[int.Parse(row[0], CultureInfo.InvariantCulture)],
+                row => double.Parse(row[1], CultureInfo.InvariantCulture)));
         }
         finally
         {
@@ -67,7 +70,8 @@ public static class RealSpark
         }
     }
 
-    private static void Submit(string folder, params string[] arguments)
+    /// <summary>Runs a program, and returns the last line that it has printed.</summary>
+    private static string Submit(string folder, params string[] arguments)
     {
         var start = new ProcessStartInfo("spark-submit", arguments)
         {
@@ -80,7 +84,7 @@ public static class RealSpark
             using var spark = Process.Start(start)!;
             var (output, log) = (spark.StandardOutput.ReadToEndAsync(), spark.StandardError.ReadToEndAsync());
             spark.WaitForExit();
-            if (spark.ExitCode == 0) return;
+            if (spark.ExitCode == 0) return output.Result.Trim().Split('\n')[^1];
 
             // Python's errors are in the output. Java's are in the log, among many other lines.
             var words = output.Result.Length > 0 ? output.Result : log.Result;
@@ -93,7 +97,7 @@ public static class RealSpark
         }
     }
 
-    private sealed record Answer(string Version, Dictionary<int, double> Ranks);
+    private sealed record Answer(string Version, Dictionary<string, double> Ranks);
 
     /// <summary>A page's two ranks. A missing rank counts as 0.</summary>
     private sealed record Row(string Page, double Ours, double Theirs)

@@ -1,0 +1,60 @@
+using System.Text.Json;
+using Workbook.Data;
+using Workbook.MapReduce.Real;
+
+namespace Workbook.MapReduce;
+
+public abstract partial class Job
+{
+    /// <summary>
+    /// Runs one task for a scheduler such as Apache Spark: see <c>data/spark/mapreduce.py</c>. A
+    /// program ends with <c>return job.RunTask(args);</c>. The tasks are those of <c>Run</c>, so
+    /// they read the same input and write the same output.
+    /// </summary>
+    /// <param name="arguments">
+    /// <c>plan FOLDER FILE…</c> writes the file <c>plan</c> into the folder: R, and then one line
+    /// per map task. <c>map FOLDER m</c> finds its line in the file <c>splits</c>, and writes
+    /// <c>mr-m-r</c> for each r. <c>reduce FOLDER r</c> finds <c>mr-m-r</c> for each m, and writes
+    /// <c>mr-out-r</c>.
+    /// </param>
+    /// <param name="reducers">The number of reduce tasks and output files, R; at least 1.</param>
+    /// <param name="encoding">A name such as <c>windows-1252</c>. The default is UTF-8.</param>
+    /// <returns>The exit code: 0, or 1 with one sentence on standard error.</returns>
+    public int RunTask(string[] arguments, int reducers = 8, string? encoding = null)
+    {
+        try
+        {
+            CheckReducers(reducers);
+            DispatchTask(arguments, reducers, new TextInput(MapReduceException.Refuse, encoding));
+            return 0;
+        }
+        catch (Exception error) when (error is MapReduceException or IOException or UnauthorizedAccessException)
+        {
+            Console.Error.WriteLine(error.Message);
+            return 1;
+        }
+    }
+
+    private void DispatchTask(string[] arguments, int reducers, TextInput input)
+    {
+        switch (arguments)
+        {
+            case ["plan", var folder, .. var files]:
+                var tasks = InputFiles.Plan(input, files, splitSize: null, Environment.ProcessorCount);
+                var lines = tasks.Select(task => JsonSerializer.Serialize(task));
+                File.WriteAllLines(Path.Combine(folder, "plan"), lines.Prepend($"{reducers}"));
+                break;
+            case ["map", var folder, var number] when int.TryParse(number, out var map):
+                var splits = JsonSerializer.Deserialize<Split[]>(File.ReadAllText(Path.Combine(folder, "splits")))!;
+                new DiskTasks(this, input, reducers, folder, folder).Map(map, splits, default);
+                break;
+            case ["reduce", var folder, var number] when int.TryParse(number, out var reduce):
+                var maps = Directory.GetFiles(folder, $"mr-*-{reduce}").Length;
+                new DiskTasks(this, input, reducers, folder, folder).Reduce(reduce, maps, default);
+                break;
+            default:
+                throw new MapReduceException(
+                    "This program runs tasks for Spark: start `spark-submit mapreduce.py PROGRAM FILES OUTPUT`.");
+        }
+    }
+}
