@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Workbook.Bitcoin;
+using Workbook.Data;
 using Workbook.MapReduce;
 using Workbook.Spark;
 using Workbook.Spark.Apps;
@@ -23,6 +24,11 @@ internal static class Contests
             input => ZipfText.Write(input, bytes: 200_000_000),
             [Contestant.CSharp("mapreduce-words"), Contestant.CSharp("spark-words")],
             [Contestant.Node("duckdb.js"), Contestant.Spark("word-count")]),
+        new(
+            "count the words of *Moby-Dick*, 160 times over",
+            input => File.WriteAllLines(input, Enumerable.Repeat(File.ReadAllText(Datasets.MobyDick), 160)),
+            [Contestant.CSharp("mapreduce-words")],
+            [Contestant.Node("duckdb.js")]),
         new(
             "ten rounds of PageRank on 500,000 links",
             WriteLinks,

@@ -5,13 +5,17 @@ const [input, output] = process.argv.slice(2).map(path => `'${path.replaceAll("'
 const database = await DuckDBInstance.create(":memory:", { preserve_insertion_order: "false" });
 const connection = await database.connect();
 
-// string_split is three times as fast as a regular expression.
-await connection.run(`
+// The words are those of Prose.Words. The query first counts the pieces between spaces, so that
+// the regular expression runs only once per different piece.
+await connection.run(String.raw`
   COPY (
-    SELECT word, count(*)
-    FROM (
-      SELECT unnest(string_split(line, ' ')) AS word
-      FROM read_csv(${input}, columns = {'line': 'VARCHAR'}, header = false, auto_detect = false))
-    GROUP BY word)
+    WITH pieces AS (
+      SELECT unnest(string_split(line, ' ')) AS piece
+      FROM read_csv(${input}, columns = {'line': 'VARCHAR'}, header = false, delim = chr(1), quote = '', escape = '', auto_detect = false)),
+    counted AS (SELECT piece, count(*) AS times FROM pieces GROUP BY piece),
+    words AS (
+      SELECT unnest(regexp_extract_all(replace(lower(piece), '’', chr(39)), '[\pL\p{Nd}]+(?:''[\pL\p{Nd}]+)*')) AS word, times
+      FROM counted)
+    SELECT word, sum(times) FROM words GROUP BY word)
   TO ${output} (FORMAT csv, DELIMITER ' ', HEADER false)`);
 console.log("DuckDB", version().replace("v", ""));
