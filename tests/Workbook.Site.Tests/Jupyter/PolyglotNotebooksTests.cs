@@ -25,9 +25,9 @@ public sealed class PolyglotNotebooksTests(SiteInBrowser site) : IDisposable
     }
 
     [Theory(Explicit = true)]
-    [InlineData("01-mapreduce.ipynb", "813f4aac", "7077f8b4")]
+    [InlineData("01-mapreduce.ipynb", "813f4aac", "own-book", "zipf-chart")]
     [InlineData("07-raft-logs.ipynb", "commit-chart")]
-    [InlineData("07-linearizability.ipynb", "chart")]
+    [InlineData("07-linearizability.ipynb", "lag-chart")]
     [InlineData("15-spark.ipynb", "rank-chart")]
     [InlineData("19-bitcoin.ipynb", "mining-chart")]
     [InlineData(

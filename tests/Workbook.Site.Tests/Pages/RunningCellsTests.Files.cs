@@ -91,9 +91,9 @@ public sealed partial class RunningCellsTests
         await using var open = await OpenAsync("examples.html");
 
         foreach (var (example, old, edited) in ((string, string, string)[])[
-            ("word-count", "*.txt", "1871.*"), ("raft", "ms == 1500", "ms == 9000"),
+            ("word-count", "*.txt", "1871.*"), ("raft", "1500", "9000"),
             ("linearizability", "write + 5", "write + 9"), ("pagerank", "(\"Shop\", \"Wiki\"), ", ""),
-            ("mining", "\"00\"", "\"0\"")])
+            ("mining", "Skip(1)", "Skip(200)")])
         {
             var cell = new CellOnPage(open.Page, $"{example}-plot");
             var published = await WordsAsync(cell);

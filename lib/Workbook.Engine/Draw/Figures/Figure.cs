@@ -18,16 +18,19 @@ public sealed partial record Figure : IDisplay
     /// <summary>Creates an empty figure.</summary>
     /// <param name="title">The title above the figure. It also begins the text alternative.</param>
     /// <exception cref="ArgumentException">The title is empty.</exception>
-    public Figure(string title)
-    {
-        if (string.IsNullOrWhiteSpace(title))
-            throw new ArgumentException(
-                "A figure needs a title: it is the first thing its text alternative says.", nameof(title));
-        Title = title;
-    }
+    public Figure(string title) => Title = CheckTitle(title);
 
     /// <summary>The title above the figure.</summary>
     public string Title { get; private init; }
+
+    /// <summary>The same figure with another title, which should state its finding.</summary>
+    /// <exception cref="ArgumentException">The title is empty.</exception>
+    public Figure WithTitle(string title) => this with { Title = CheckTitle(title) };
+
+    private static string CheckTitle(string title) => string.IsNullOrWhiteSpace(title)
+        ? throw new ArgumentException(
+            "A figure needs a title: it is the first thing its text alternative says.", nameof(title))
+        : title;
 
     internal ImmutableList<Trace> Traces { get; private init; } = [];
 

@@ -1,5 +1,7 @@
 using System.Numerics;
 using Plotly.NET.CSharp;
+using Plotly.NET.LayoutObjects;
+using Workbook.Draw;
 using Workbook.Notebooks;
 using GenericChart = Plotly.NET.GenericChart;
 
@@ -9,7 +11,7 @@ using GenericChart = Plotly.NET.GenericChart;
 #pragma warning disable CA1050, IDE1006
 
 /// <summary>
-/// Titles, inferred type arguments and an inline <c>Show</c> for the charts of Plotly.NET. A
+/// Titles, labels, inferred type arguments and an inline <c>Show</c> for Plotly.NET's charts. A
 /// coordinate may be a number, a string, a date or a <see cref="TimeSpan"/>, which is drawn in
 /// seconds. A date with an offset is drawn in UTC. For more options, call Plotly.NET's own method
 /// of the same name, with its three type arguments.
@@ -53,6 +55,25 @@ public static class ChartExtensions
             return Column(values, keys, Name);
         }
 
+        /// <summary>A ranking: horizontal bars from the top down, each with its value.</summary>
+        public static GenericChart Ranking<TKey, TValue>(IEnumerable<(TKey Key, TValue Value)> keysValues)
+        {
+            var (keys, values) = Unzip(keysValues.Reverse());
+            return Bar(values, keys)
+                .WithTraceStyle(new { texttemplate = "%{x:,.2~f}", textposition = "outside", cliponaxis = false })
+                .WithLayoutStyle(new { margin = new { l = 56, r = 36, t = 52, b = 64 } });
+        }
+
+        /// <summary>A graph of the ten largest nodes, with their values as areas.</summary>
+        /// <param name="links">The arrows. One is left out unless both its ends are drawn.</param>
+        /// <param name="sizes">The nodes, each with a value above 0.</param>
+        /// <param name="colorOf">A node's color as <c>#rrggbb</c>. The default is blue.</param>
+        public static GenericChart Graph(
+            IEnumerable<(string From, string To)> links,
+            IEnumerable<(string Node, double Value)> sizes,
+            Func<string, string>? colorOf = null) =>
+            GraphChart.Draw(links, [.. sizes], colorOf ?? (_ => Palette.Color(0)));
+
         /// <summary>Bars that count how many of the values fall into each range.</summary>
         public static GenericChart Histogram<TX>(IEnumerable<TX> X, string? Name = null) =>
             Labeled<TX, int>(Chart.Histogram<IConvertible, int, string>(X: Coordinates(X)), Name);
@@ -85,19 +106,68 @@ public static class ChartExtensions
     /// </param>
     public static GenericChart WithTraceStyle(this GenericChart chart, object attributes)
     {
-        foreach (var trace in chart.GetTraces())
-        {
-            foreach (var attribute in attributes.GetType().GetProperties())
-                trace.SetProperty(attribute.Name, attribute.GetValue(attributes));
-        }
-
+        foreach (var trace in chart.GetTraces()) SetAttributes(trace, attributes);
         return chart;
     }
+
+    /// <summary>Sets attributes of the layout, such as <c>new { bargap = 0.1 }</c>.</summary>
+    public static GenericChart WithLayoutStyle(this GenericChart chart, object attributes) =>
+        Plotly.NET.Chart.withLayout(SetAttributes(new Plotly.NET.Layout(), attributes)).Invoke(chart);
+
+    /// <summary>Colors a line, and writes its name beside it instead of in the legend.</summary>
+    /// <param name="line">A chart with one line.</param>
+    /// <param name="name">The text, which ends above the point.</param>
+    /// <param name="at">A point of the line, in the units of the axes.</param>
+    /// <param name="color">A color such as <c>#c16312</c>: see <see cref="Palette"/>.</param>
+    public static GenericChart WithLabel(this GenericChart line, string name, (double X, double Y) at, string color) =>
+        line.WithTraceStyle(new { name, showlegend = false, line = new { color, width = 4 } }).WithAnnotation(new
+        {
+            text = $"<b>{name}</b>",
+            x = at.X,
+            y = at.Y,
+            xanchor = "right",
+            yanchor = "bottom",
+            yshift = 4,
+            showarrow = false,
+            font = new { color, size = 15 },
+        });
+
+    /// <summary>Shades a range of the horizontal axis, and names it at the top.</summary>
+    public static GenericChart WithBand(this GenericChart chart, double from, double to, string text) => chart
+        .WithShape(new
+        {
+            x0 = from,
+            x1 = to,
+            yref = "paper",
+            y0 = 0,
+            y1 = 1,
+            layer = "below",
+            fillcolor = "rgba(128,128,128,0.16)",
+            line = new { width = 0 },
+        })
+        .WithAnnotation(new { text, x = (from + to) / 2, yref = "paper", y = 1, showarrow = false });
+
+    /// <summary>Points at (x, y) from above, with an arrow and a few words.</summary>
+    public static GenericChart WithNote(this GenericChart chart, double x, double y, string text) =>
+        chart.WithAnnotation(new { text, x, y, ax = 0, ay = -72, arrowhead = 2, arrowcolor = "gray", standoff = 4 });
 
     /// <summary>Draws the chart under the running cell. A program opens it in a browser.</summary>
     public static void Show(this GenericChart chart)
     {
         if (!NotebookSetup.TryDisplay(chart)) GenericChartExtensions.Show(chart);
+    }
+
+    internal static GenericChart WithAnnotation(this GenericChart chart, object attributes) =>
+        Plotly.NET.Chart.withAnnotation(SetAttributes(new Annotation(), attributes), true).Invoke(chart);
+
+    private static GenericChart WithShape(this GenericChart chart, object attributes) =>
+        Plotly.NET.Chart.withShape(SetAttributes(new Shape(), attributes), true).Invoke(chart);
+
+    private static T SetAttributes<T>(T target, object attributes) where T : DynamicObj.DynamicObj
+    {
+        foreach (var attribute in attributes.GetType().GetProperties())
+            target.SetProperty(attribute.Name, attribute.GetValue(attributes));
+        return target;
     }
 
     private static (TX[], TY[]) Unzip<TX, TY>(IEnumerable<(TX X, TY Y)> pairs)
@@ -129,7 +199,7 @@ public static class ChartExtensions
     private static GenericChart WithUnit<T>(this GenericChart chart, string axisName)
     {
         if (typeof(T) != typeof(TimeSpan) && typeof(T) != typeof(TimeSpan?)) return chart;
-        var axis = new Plotly.NET.LayoutObjects.LinearAxis();
+        var axis = new LinearAxis();
         axis.SetProperty("ticksuffix", " s");
         var layout = new Plotly.NET.Layout();
         layout.SetProperty(axisName, axis);

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 
 namespace Workbook.Draw;
 
@@ -9,6 +10,7 @@ namespace Workbook.Draw;
 internal static class ForeignChartAlt
 {
     private const int MaxSeries = 8;
+    private const int MaxLabels = 12;
 
     public static string Of(JsonObject chart)
     {
@@ -24,7 +26,8 @@ internal static class ForeignChartAlt
             Title(chart["layout"]?["yaxis"]) is { } y ? $"Vertical axis: {y}" : null,
             series.Count == 0 ? null : $"Data: {string.Join("; ", series)}",
         ];
-        return string.Join(' ', parts.Where(part => part is { Length: > 0 }).Select(part => FigureAlt.Sentence(part!)));
+        var sentences = parts.Where(part => part is { Length: > 0 }).Select(part => FigureAlt.Sentence(part!));
+        return Regex.Replace(string.Join(' ', sentences).Replace("<br>", " "), "</?(b|i|span)( [^>]*)?>", "");
     }
 
     private static string? Title(JsonNode? owner) => (owner?["title"] as JsonObject)?["text"]?.ToString();
@@ -64,6 +67,9 @@ internal static class ForeignChartAlt
 
     private static string? Points(JsonObject trace)
     {
+        // The places of a graph's nodes mean nothing, so only their labels count.
+        if (trace["hoverinfo"]?.ToString() == "text" && trace["text"] is JsonArray { Count: <= MaxLabels } labels)
+            return string.Join(", ", labels);
         var (x, y) = (Numbers(trace["x"]), Numbers(trace["y"]));
         if (x.Any(double.IsFinite) && y.Any(double.IsFinite))
             return IsLine(trace) ? FigureAlt.Course(x, y) : FigureAlt.Cloud(x, y);

@@ -76,6 +76,11 @@ public readonly record struct Hue
     /// <summary>Its name in <c>kit.css</c>.</summary>
     internal string Name { get; }
 
+    /// <summary>A data color, gold or gray as <c>#rrggbb</c>, for a plot.</summary>
+    internal string Hex => this == Gold
+        ? "#d99e00"
+        : Palette.Color(int.TryParse(Name, out var number) ? number : DataColors);
+
     /// <summary>Blue, orange, violet, teal, pink and olive, from 0 on. Below 0 is gray.</summary>
     public static implicit operator Hue(int number) => number < 0 ? Gray : new($"{number % DataColors}");
 }

@@ -20,12 +20,15 @@ public sealed class CoverTests(SiteInBrowser site)
 
         foreach (var notebook in Directory.EnumerateFiles(BuildIt.Folder, "*.ipynb").Select(NotebookFile.Read))
         {
+            Assert.Contains("**Run All**", notebook.Cells[1].Source);
+
+            // This notebook begins with its five plots.
+            if (notebook.Name == "examples") continue;
             var svg = File.ReadAllText(Path.Combine(BuildIt.Folder, "../data/course/pictures", $"{notebook.Name}.svg"));
             await frame.EvaluateAsync("(frame, svg) => frame.innerHTML = svg", svg);
 
             ExamplePage.RecordPicture(
                 $"notebooks/{notebook.Name}.ipynb", $"covers/{notebook.Name}.png", await frame.ScreenshotAsync());
-            Assert.Contains("**Run All**", notebook.Cells[1].Source);
         }
     }
 }

@@ -8,16 +8,18 @@ namespace Workbook.Site.Tests.Pages.Examples;
 public sealed class FiveExamplesTests(SiteInBrowser site)
 {
     [Fact]
-    public async Task The_README_shows_the_five_plots()
+    public async Task The_README_and_the_notebooks_cover_show_the_five_plots()
     {
         await using var open = await site.OpenExampleAsync("examples.html", 500, 900);
 
-        foreach (var example in (string[])["word-count", "raft", "linearizability", "pagerank", "mining"])
+        foreach (var example in (string[])["word-count", "raft", "history", "pagerank", "mining"])
         {
-            var plot = open.Page.Locator($"#cell-{example}-plot div.plot");
+            var plot = open.Page.Locator($"#cell-{example}-plot :is(.output, div.plot)").Last;
             await plot.ScrollIntoViewIfNeededAsync();
-            await Expect(plot.Locator(".trace path").First).ToBeAttachedAsync(new() { Timeout = 120_000 });
-            ExamplePage.RecordPicture("README.md", $"{example}-plot.png", await plot.ScreenshotAsync());
+            await Expect(plot.Locator(example == "history" ? "svg" : ".trace path").First).ToBeAttachedAsync();
+            var picture = await plot.ScreenshotAsync();
+            ExamplePage.RecordPicture("README.md", $"{example}-plot.png", picture);
+            ExamplePage.RecordPicture("notebooks/examples.ipynb", $"{example}-plot.png", picture);
         }
     }
 
@@ -28,13 +30,13 @@ public sealed class FiveExamplesTests(SiteInBrowser site)
 
         await Expect(open.Page.Locator("#cell-word-count-agrees .output")).ToHaveTextAsync("True");
         await Expect(open.Page.Locator("#cell-checker .output")).ToHaveTextAsync("False");
-        Assert.Contains(
-            "1100 of 1100", await open.Page.GetAttributeAsync("#cell-linearizability-plot div.plot", "aria-label"));
+        await Expect(open.Page.Locator("#cell-history-plot .output")).ToContainTextAsync("not linearizable");
 
         var plot = open.Page.Locator("#cell-pagerank-plot div.plot");
         await plot.ScrollIntoViewIfNeededAsync();
         await Expect(plot.Locator(".trace path").First).ToBeAttachedAsync(new() { Timeout = 120_000 });
-        var ours = await plot.EvaluateAsync<double>("plot => Math.max(...plot.data.map(line => line.y.at(-1)))");
+        var ours = await plot.EvaluateAsync<double>(
+            "plot => Math.max(...plot.data[0].text.map(label => label.split('<br>')[1]))");
         var library = await open.Page.Locator("#cell-pagerank-agrees tbody tr > :last-child").First.InnerTextAsync();
         Assert.Equal(double.Parse(library), ours, tolerance: 0.01);
     }

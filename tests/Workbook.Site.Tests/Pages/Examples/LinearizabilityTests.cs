@@ -84,17 +84,16 @@ public sealed class LinearizabilityTests(SiteInBrowser site)
     }
 
     [Fact]
-    public async Task The_chart_shows_the_verdict_on_a_history_that_the_reader_has_changed()
+    public async Task The_picture_shows_the_verdict_on_a_history_that_the_reader_has_changed()
     {
         await using var open = await OpenAsync(1366);
         var check = await CellOnPage.OpenAsync(open.Page, "check");
-        var chart = await CellOnPage.OpenAsync(open.Page, "chart");
-        await check.ReplaceAsync("Rx2", "Rx0");
+        await check.ReplaceAsync("Rx1", "Rx2");
 
-        await chart.Run.ClickAsync();
+        await check.Run.ClickAsync();
 
-        await Assertions.Expect(chart.Output.Locator(".gtitle"))
-            .ToHaveTextAsync("Is this history linearizable? No.", new() { Timeout = Timeout });
+        await Assertions.Expect(check.Output)
+            .ToContainTextAsync("This history is linearizable", new() { Timeout = Timeout });
         Assert.Empty(open.Complaints);
     }
 

@@ -26,7 +26,7 @@ public static class EthereumExamples
         }
 
         var blocks = Enumerable.Range(1, rounds).Select(round => (double)round).ToList();
-        return new Figure("Double or nothing, for 1 ether per block")
+        return new Figure("A player who knows the result never loses")
             .XAxis("block")
             .YAxis("won so far", "ether")
             .Line(blocks, bob, "bob always bets")

@@ -30,7 +30,7 @@ public static class EthereumPictures
     public static Figure MinerAdvantage(params IReadOnlyList<double> delays)
     {
         var runs = delays.Select(delay => UncleRewards.Run(delay, 20_000)).ToList();
-        var figure = new Figure("The advantage of a miner with 30 % of the power")
+        var figure = new Figure("Paying uncles shrinks a 30 % miner's advantage")
             .XAxis("network delay", "s")
             .YAxis("extra reward per hash", "%")
             .Line(delays, runs.Select(run => 100 * run.Advantage), "only the chain is paid")

@@ -39,7 +39,7 @@ public static class FarmFigures
     {
         double[] objects = [8, 16, 32, 64, 256, 1024];
         double[] locking = [.. objects.Select(count => Contest.Rate((int)count, isOptimistic: false))];
-        return new Figure("Optimistic or pessimistic?")
+        return new Figure("Optimism wins when conflicts are rare")
             .XAxis("objects", log: true)
             .YAxis("thousand transactions per second")
             .Layout("yaxis.rangemode", "tozero")

@@ -41,7 +41,7 @@ public static class FrangipaniFigures
     {
         double[] counts = [1, 2, 4, 6];
         double[] apart = [.. counts.Select(count => EditTime((int)count, isShared: false))];
-        return new Figure("Do workstations slow each other down?")
+        return new Figure("Only a shared file slows workstations down")
             .XAxis("workstations")
             .YAxis("time for 20 edits each", "ms")
             .Layout("yaxis.rangemode", "tozero")

@@ -13,7 +13,7 @@ public static class MemcacheFigures
         double[] rates = [100, 500, 1000, 2500, 5000];
         var unlimited = MemcacheRules.All with { LimitTokens = false };
         double[] herd = [.. rates.Select(rate => MemcacheCosts.QueriesOfAWrite(rate, unlimited))];
-        return new Figure("After one write")
+        return new Figure("With leases, a write causes only one query")
             .XAxis("reads of the key per second")
             .YAxis("queries to the database")
             .Layout("yaxis.rangemode", "tozero")

@@ -21,7 +21,7 @@ public static class PaxosFigures
     public static Figure BackOff()
     {
         int[] ranges = [2, 5, 10, 20, 50, 100, 200];
-        return new Figure("Five proposers start together (our own measurement)")
+        return new Figure("Five proposers do best with a moderate wait")
             .Line(ranges, ranges.Select(range => TimeToDecide(range.Milliseconds())), $"median of {Seeds} runs")
             .XAxis("longest random wait", "ms", log: true)
             .YAxis("median time until all know the value", "ms");

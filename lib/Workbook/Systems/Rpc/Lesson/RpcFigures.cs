@@ -20,7 +20,7 @@ public static class RpcFigures
         var atMostOnce = Measure(RpcRules.All);
         var bestEffort = Measure(RpcRules.All with { FilterDuplicates = false });
         var lost = Losses.Select(loss => 100 * loss).ToList();
-        return new Figure("Calls that are executed more than once")
+        return new Figure("Best effort executes some calls more than once")
             .Line(lost, lost, "predicted")
             .Scatter(lost, bestEffort, "best effort")
             .Scatter(lost, atMostOnce, "at most once")

@@ -20,7 +20,7 @@ public static class ShardedKeyValueFigures
                 nameof(maxGroups), maxGroups, "Give 1 to 20 groups; more than 10 have nothing to do.");
         double[] groups = [.. Enumerable.Range(1, maxGroups).Select(count => (double)count)];
         var baseline = Measured(1);
-        return new Figure("More groups, more requests?")
+        return new Figure("Throughput grows with the number of groups")
             .XAxis("groups")
             .YAxis("throughput, relative to one group")
             .Layout("yaxis.rangemode", "tozero")

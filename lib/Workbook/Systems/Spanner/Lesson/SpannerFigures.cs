@@ -27,7 +27,7 @@ public static class SpannerFigures
             return (Earliest: Off(clock.Now().Earliest), Latest: Off(clock.Now().Latest));
         }).ToList();
         var widest = seen.Index().MaxBy(sample => sample.Item.Latest);
-        return new Figure("TrueTime's interval on one machine")
+        return new Figure("TrueTime's interval grows between two polls")
             .XAxis("true time", "s")
             .YAxis("later than true time", "ms")
             .Line(times, seen.Select(sample => sample.Earliest), "earliest")
@@ -45,7 +45,7 @@ public static class SpannerFigures
     {
         double[] errors = [0, 1, 2, 3, 5, 7, 10];
         double[] writes = [.. errors.Select(error => SpannerExamples.Write(error.Milliseconds()).TotalMilliseconds)];
-        return new Figure("The price of bad clocks")
+        return new Figure("A write waits for twice the clock's error")
             .XAxis("a clock may be wrong by", "ms")
             .YAxis("a write takes", "ms")
             .Layout("yaxis.rangemode", "tozero")
@@ -76,7 +76,7 @@ public static class SpannerFigures
     public static Figure KilledCity()
     {
         double[] times = [.. Enumerable.Range(0, 41).Select(step => step / 2.0)];
-        return new Figure("A data center fails after 5 s")
+        return new Figure("Reads recover as the lost leaders' leases end")
             .XAxis("time", "s")
             .YAxis("reads so far, in thousands")
             .Line(times, times.Select(time => 50 * time), "no leader was there")
@@ -100,7 +100,7 @@ public static class SpannerFigures
     public static Figure StaleReads()
     {
         double[] apart = [.. Enumerable.Range(0, 17).Select(step => (double)step)];
-        return new Figure("When clocks are worse than they say")
+        return new Figure("Clocks beyond their bound give stale reads")
             .XAxis("distance between the two clocks", "ms")
             .YAxis("stale reads")
             .Layout("yaxis.dtick", 1)

@@ -16,7 +16,7 @@ internal sealed class RankPicture(RankProgram program, RankWatcher watcher, bool
 
     private static readonly MachineView Driver = new(SparkMachines.Driver.Name) { Size = MachineSize, IsQuiet = true };
 
-    private static readonly (double X, double Y, string Icon, Hue Hue)[] Looks =
+    internal static readonly (double X, double Y, string Icon, Hue Hue)[] Looks =
     [
         (0.45, 0.50, "book", 0), (0.85, 0.19, "paper", 4), (0.93, 0.67, "play", 2), (0.65, 0.92, "bag", 3),
         (0.32, 0.92, "house", Hue.Gold), (0.08, 0.60, "bowl", 1), (0.11, 0.13, "talk", Hue.Gray),

@@ -23,7 +23,8 @@ public static class TransactionExamples
             found[bar] = found.GetValueOrDefault(bar) + 1;
         }
 
-        return new Figure("What the audit reads").XAxis("x and y").YAxis("runs").Bars(found);
+        var wrong = runs - found[Moved] - found[Before];
+        return new Figure($"{wrong} of {runs} audits see a wrong total").XAxis("x and y").YAxis("runs").Bars(found);
     }
 
     /// <summary>

@@ -16,7 +16,7 @@ public static class TransactionFigures
     {
         double[] shares = [5, 10, 20, 50, 100];
         double[] late = [.. shares.Select(share => Rate(share / 100, isSimple: false))];
-        return new Figure("When is it better to lock at first use?")
+        return new Figure("Late locking pays if few need the record")
             .XAxis("transactions that need the record", "%")
             .YAxis("transactions per second")
             .Layout("yaxis.rangemode", "tozero")
@@ -33,7 +33,7 @@ public static class TransactionFigures
     {
         double[] outages = [0.5, 1, 2, 4];
         double[] replicated = [.. Waits(3, "x")];
-        return new Figure("Waiting for a crashed coordinator")
+        return new Figure("A replicated coordinator ends the wait early")
             .XAxis("the machine is down for", "s")
             .YAxis("a reader waits", "s")
             .Line(outages, Waits(1, "x"), "one machine")

@@ -1,0 +1,111 @@
+using System.Net;
+using Plotly.NET.CSharp;
+using GenericChart = Plotly.NET.GenericChart;
+
+namespace Workbook.Notebooks;
+
+/// <summary>Draws a small graph with Plotly.NET: circles on a ring, and arrows.</summary>
+internal static class GraphChart
+{
+    private const int MaxNodes = 10;
+
+    // Both diameters are in pixels.
+    private const double LargestDiameter = 92;
+    private const double DiameterWithRoomForText = 56;
+
+    public static GenericChart Draw(
+        IEnumerable<(string From, string To)> links,
+        List<(string Name, double Value)> sizes,
+        Func<string, string> colorOf)
+    {
+        var values = sizes.OrderByDescending(node => node.Value).Take(MaxNodes).ToDictionary();
+        var arrows = links.Where(link => values.ContainsKey(link.From) && values.ContainsKey(link.To))
+            .Distinct().ToList();
+        var nodes = PlaceNodes(values, arrows).ToDictionary(node => node.Name);
+        var chart = Chart.Point(nodes.Values.Select(node => node.X), nodes.Values.Select(node => node.Y));
+        chart.WithTraceStyle(new
+        {
+            mode = "markers+text",
+            text = nodes.Keys.Select(FormatLabel).ToArray(),
+            textposition = nodes.Values.Select(PlaceLabel).ToArray(),
+            hoverinfo = "text",
+            cliponaxis = false,
+            marker = new
+            {
+                size = nodes.Values.Select(node => node.Diameter).ToArray(),
+                opacity = 1,
+                color = nodes.Keys.Select(name => $"{colorOf(name)}55").ToArray(),
+                line = new { width = 3, color = nodes.Keys.Select(colorOf).ToArray() },
+            },
+        });
+        foreach (var (from, to) in arrows.Where(link => link.From != link.To))
+            chart = chart.WithAnnotation(CreateArrow(nodes[from], nodes[to], colorOf(from)));
+
+        var caption = sizes.Count > MaxNodes ? $"The largest {MaxNodes} of {sizes.Count:N0}. " : "";
+        return chart.WithLayoutStyle(new
+        {
+            xaxis = new { visible = false, range = new[] { -1.45, 1.45 } },
+            yaxis = new { visible = false, range = new[] { -1.35, 1.35 } },
+            margin = new { l = 8, r = 8, t = 48, b = 28 },
+        }).WithAnnotation(new
+        {
+            text = $"{caption}An arrow is a link.",
+            x = 0,
+            yref = "paper",
+            y = 0,
+            yanchor = "top",
+            showarrow = false,
+        });
+
+        string FormatLabel(string name) =>
+            $"<b>{WebUtility.HtmlEncode(name)}</b>{(arrows.Contains((name, name)) ? " ↺" : "")}<br>{values[name]:0.00}";
+    }
+
+    /// <summary>A hub, which has links with most other nodes, gets the center.</summary>
+    private static IEnumerable<Node> PlaceNodes(Dictionary<string, double> values, List<(string From, string To)> links)
+    {
+        var ring = links.Select(link => link.From).Union(values.Keys).ToList();
+        if (ring.Count > 5 && ring.MaxBy(CountLinks) is { } hub && 2 * CountLinks(hub) > ring.Count)
+        {
+            ring.Remove(hub);
+            yield return CreateNode(hub, 0, 0);
+        }
+
+        // With an odd number of places, no arrow crosses the very center.
+        var step = 2 * Math.PI / (ring.Count | 1);
+        foreach (var (place, name) in ring.Index())
+            yield return CreateNode(name, Math.Sin(place * step), Math.Cos(place * step));
+
+        int CountLinks(string name) => links.Count(link => link.From == name || link.To == name);
+
+        Node CreateNode(string name, double x, double y) =>
+            new(name, x, y, LargestDiameter * Math.Sqrt(values[name] / values.Values.Max()));
+    }
+
+    private static string PlaceLabel(Node node)
+    {
+        if (node.Diameter >= DiameterWithRoomForText) return "middle center";
+
+        // At the far left and right, arrows come from above and below.
+        if (Math.Abs(node.X) > 0.9) return node.X < 0 ? "bottom left" : "bottom right";
+        return node.Y > 0 ? "top center" : "bottom center";
+    }
+
+    private static object CreateArrow(Node from, Node to, string color) => new
+    {
+        text = "",
+        axref = "x",
+        ayref = "y",
+        ax = from.X,
+        ay = from.Y,
+        x = to.X,
+        y = to.Y,
+        startstandoff = from.Diameter / 2 + 4,
+        standoff = to.Diameter / 2 + 4,
+        arrowhead = 2,
+        arrowwidth = 2,
+        arrowcolor = color,
+    };
+
+    private sealed record Node(string Name, double X, double Y, double Diameter);
+}
