@@ -15,6 +15,8 @@ program=lib/Workbook.Cli/bin/Release/net10.0/Workbook.Cli.dll
 # The steps `pages` and `servers` run these classes, and `slow` leaves them out.
 page_tests=(Workbook.Site.Tests.Pages.{RenderedSiteTests,RunningCellsTests,DownloadTests,OfflineTests,'Examples.*'} '*.WholeLectureTests')
 server_tests=('*.RealMemcachedTests' '*.SqlBankTests')
+# The thorough step `judge` runs these.
+judge_tests=(Workbook.Tests.Mutants.{KnownMistake,Verdict,MutationSweep}Tests)
 
 fail() {
   echo "$1" >&2
