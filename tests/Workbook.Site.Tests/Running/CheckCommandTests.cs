@@ -224,7 +224,7 @@ public sealed class CheckCommandTests : IDisposable
 
         var html = await File.ReadAllTextAsync(page);
         Assert.Equal((1, ""), (exitCode, error));
-        Assert.Contains("This history is not linearizable</title>", html, StringComparison.Ordinal);
+        Assert.Contains("not linearizable</title>", html, StringComparison.Ordinal);
         Assert.Contains("&amp;two.txt</h1>", html, StringComparison.Ordinal);
         Assert.DoesNotMatch("(?i)https?://(?!www.w3.org/2000/svg)|<script|<link|src=", html);
         Assert.Equal(

@@ -123,6 +123,8 @@ internal static class LinearizabilityPicture
     private static string Title(Linearizability verdict) => verdict.Verdict switch
     {
         Verdict.Yes => "This history is linearizable",
+        Verdict.No when verdict.Stuck is { Function: "read", Result.Length: > 0 and < 8 } read =>
+            $"No order explains {read.Client}'s read of {read.Result}: not linearizable",
         Verdict.No => "This history is not linearizable",
         _ => "The checker could not decide",
     };

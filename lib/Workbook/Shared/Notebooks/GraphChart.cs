@@ -41,15 +41,15 @@ internal static class GraphChart
         foreach (var (from, to) in arrows.Where(link => link.From != link.To))
             chart = chart.WithAnnotation(CreateArrow(nodes[from], nodes[to], colorOf(from)));
 
-        var caption = sizes.Count > MaxNodes ? $"The largest {MaxNodes} of {sizes.Count:N0}. " : "";
+        var caption = sizes.Count > MaxNodes ? $"The largest {MaxNodes} of {sizes.Count:N0}<br>" : "";
         return chart.WithLayoutStyle(new
         {
             xaxis = new { visible = false, range = new[] { -1.45, 1.45 } },
             yaxis = new { visible = false, range = new[] { -1.35, 1.35 } },
-            margin = new { l = 8, r = 8, t = 48, b = 28 },
+            margin = new { l = 8, r = 8, t = 48, b = 40 },
         }).WithAnnotation(new
         {
-            text = $"{caption}An arrow is a link.",
+            text = $"{caption}Arrows are links; areas show the numbers.",
             x = 0,
             yref = "paper",
             y = 0,
