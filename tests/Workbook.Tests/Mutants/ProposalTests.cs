@@ -75,7 +75,8 @@ public sealed class ProposalTests
         var (proposals, path) = (Read(system).Proposals, Repository.FullPath($"{Folder}/recorded/{system}.json"));
         // Accepting other golden files must not judge a hundred edits.
         var isThorough = Chosen is not null || Seeds.Count(0) > 0;
-        var (isRecording, runs) = (Golden.IsAccepting && isThorough, isThorough ? Mutant.DefaultRuns : FewRuns);
+        var isRecording = Golden.IsAccepting && isThorough;
+        var runs = isRecording || Chosen is not null ? Mutant.DefaultRuns : Seeds.Count(FewRuns);
         if (isRecording)
         {
             var verdicts = proposals.Select(proposal => RecordedVerdict.Of(proposal, Judge(proposal, runs)));
