@@ -33,14 +33,20 @@ public interface ICluster
 /// The derived class, so that calls can be chained:
 /// <c>chain.Crash("s1").RunFor(1.Seconds()).Put("x", "1")</c>.
 /// </typeparam>
-/// <param name="run">The simulation to drive. You may add its nodes later.</param>
 [TypeFormatterSource]
-public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where TSelf : Cluster<TSelf>
+public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<TSelf>
 {
     private readonly List<StoryFrame> _frames = [];
 
+    /// <summary>Creates a cluster on a simulation. You may add its nodes later.</summary>
+    protected Cluster(Simulation run)
+    {
+        Run = run;
+        Run.AddFinalCheck(() => WithFinalChecks(new ScenarioRun(null, Run)).Broken);
+    }
+
     /// <summary>The underlying simulation: network, disks, clocks and trace.</summary>
-    public Simulation Run => run;
+    public Simulation Run { get; }
 
     /// <summary>
     /// Records the run for a replay; null if the system has no replay, or the run does not keep its
@@ -60,7 +66,7 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     /// <summary>
     /// The run that the verbs act on. A cluster that boots its nodes later throws here until then.
     /// </summary>
-    protected virtual Simulation BootedRun => run;
+    protected virtual Simulation BootedRun => Run;
 
     private TSelf Self => (TSelf)this;
 
@@ -81,7 +87,7 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     /// <param name="nodes">The nodes that pictures show; all by default.</param>
     public TSelf DrawFromNow(params NodeId[] nodes)
     {
-        run.View = run.View with { Begins = run.Now.SinceStart, Nodes = [.. nodes.Select(node => node.Name)] };
+        Run.View = Run.View with { Begins = Run.Now.SinceStart, Nodes = [.. nodes.Select(node => node.Name)] };
         return Self;
     }
 
@@ -89,7 +95,7 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     /// <param name="sentence">See <see cref="TraceView.Explains"/>.</param>
     public TSelf Explain(Func<TraceRecord, string?> sentence)
     {
-        run.View = run.View with { Explains = sentence };
+        Run.View = Run.View with { Explains = sentence };
         return Self;
     }
 
@@ -158,7 +164,7 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     /// <inheritdoc cref="Simulation.Invoke"/>
     public TSelf Invoke<T>(NodeId node, Action<T> what) where T : Process
     {
-        run.Invoke(node, what);
+        Run.Invoke(node, what);
         return Self;
     }
 
@@ -209,7 +215,7 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
 
             isOver = true;
         }));
-        var hasEnded = run.RunUntil(() => isOver, atMost);
+        var hasEnded = Run.RunUntil(() => isOver, atMost);
         thrown?.Throw();
         return hasEnded;
     }
@@ -217,7 +223,7 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     /// <summary>Starts a script on a node that is up, and runs until the script ends.</summary>
     /// <exception cref="TimeoutException">The script did not end in time.</exception>
     protected TSelf RunScript<T>(NodeId node, Func<T, Task> script) where T : ScriptedProcess<T> =>
-        TryRunScript(run.Process<T>(node).Self, script, LivenessTimeout) ? Self : throw new TimeoutException(
+        TryRunScript(Run.Process<T>(node).Self, script, LivenessTimeout) ? Self : throw new TimeoutException(
             $"The script of {node} has not ended in {Words.Time(LivenessTimeout)}: is a server down or cut off? "
             + "Start a longer script with Do, and then call RunFor.");
 
@@ -230,7 +236,7 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     protected internal bool EndFaults(params IEnumerable<NodeId> nodes)
     {
         if (!OutlastFaults()) return false;
-        run.Network.Options = new NetworkOptions { InOrder = run.Network.Options.InOrder };
+        Run.Network.Options = new NetworkOptions { InOrder = Run.Network.Options.InOrder };
         foreach (var node in nodes) Restart(node);
         return true;
     }
@@ -241,7 +247,7 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     /// <exception cref="ArgumentException">The client has no such operation.</exception>
     public TSelf Ask(NodeId client, string operation)
     {
-        run.Ask(client, operation);
+        Run.Ask(client, operation);
         return Self;
     }
 
@@ -252,12 +258,12 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     public virtual TSelf Quiesce()
     {
         if (!OutlastFaults()) return Self;
-        run.Network.Options =
-            run.Network.Options with { Loss = 0, Duplication = 0, Reordering = 0, ReplyReordering = 0 };
-        foreach (var node in run.Nodes) Restart(node.Id);
-        AwaitAnswers(Property.Answered, run.Unanswered, LivenessTimeout);
-        foreach (var look in run.Operations.Where(operation => operation.IsRead)) run.Ask(look);
-        AwaitAnswers(Property.Answered, run.Unanswered, LivenessTimeout);
+        Run.Network.Options =
+            Run.Network.Options with { Loss = 0, Duplication = 0, Reordering = 0, ReplyReordering = 0 };
+        foreach (var node in Run.Nodes) Restart(node.Id);
+        AwaitAnswers(Property.Answered, Run.Unanswered, LivenessTimeout);
+        foreach (var look in Run.Operations.Where(operation => operation.IsRead)) Run.Ask(look);
+        AwaitAnswers(Property.Answered, Run.Unanswered, LivenessTimeout);
         return Self;
     }
 
@@ -265,16 +271,16 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     /// <returns>False if the run is cut off first.</returns>
     private bool OutlastFaults()
     {
-        if (run.FaultsEnd > run.Now) RunFor(run.FaultsEnd - run.Now);
-        if (run.IsTruncated) return false;
+        if (Run.FaultsEnd > Run.Now) RunFor(Run.FaultsEnd - Run.Now);
+        if (Run.IsTruncated) return false;
         Heal();
-        foreach (var node in run.Nodes) run.Resume(node.Id);
+        foreach (var node in Run.Nodes) Run.Resume(node.Id);
         return true;
     }
 
     /// <summary>Waits until nothing is missing. Every answer restarts the timeout.</summary>
     private protected void AwaitAnswers(Property property, Func<string?> missing, TimeSpan timeout) =>
-        AwaitProgress(property, missing, () => run.Requests.Count(request => request.IsOpen), timeout);
+        AwaitProgress(property, missing, () => Run.Requests.Count(request => request.IsOpen), timeout);
 
     /// <summary>
     /// Waits until nothing is missing. A long backlog may take its time, as long as it shrinks.
@@ -286,7 +292,7 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
         do
         {
             before = backlog();
-            run.Eventually(property, () => backlog() < before ? null : missing(), timeout).RunToDeadlines();
+            Run.Eventually(property, () => backlog() < before ? null : missing(), timeout).RunToDeadlines();
         }
         while (backlog() < before && missing() is not null);
     }
@@ -296,16 +302,16 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
 
     ScenarioRun ICluster.RunToCompletion(Action<Simulation> story) => Play(cluster =>
     {
-        story(run);
+        story(Run);
         cluster.Quiesce();
-        if (!run.IsTruncated) run.Judge(Property.Answered, run.Unanswered());
+        if (!Run.IsTruncated) Run.Judge(Property.Answered, Run.Unanswered());
     });
 
     /// <summary>Draws a space-time diagram of the messages between the nodes.</summary>
     /// <param name="all">Also draws the messages that the view leaves out as routine.</param>
     /// <param name="shows">A filter, such as <c>message => message is Put</c>.</param>
     public SpaceTimeDiagram SpaceTime(bool all = false, Func<Message, bool>? shows = null) =>
-        run.SpaceTime(all: all, shows: shows);
+        Run.SpaceTime(all: all, shows: shows);
 
     /// <summary>
     /// Lets you step through the run so far, showing each node's state, the messages in flight, and
@@ -314,8 +320,8 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     /// <exception cref="InvalidOperationException">
     /// The cluster has no <see cref="Recorder"/>.
     /// </exception>
-    public Replay Replay() => Recorder?.ToReplay(run.View.Title)
-        ?? throw new InvalidOperationException((run.Schedule.Trace ?? TraceLimit.Unlimited) == TraceLimit.Unlimited
+    public Replay Replay() => Recorder?.ToReplay(Run.View.Title)
+        ?? throw new InvalidOperationException((Run.Schedule.Trace ?? TraceLimit.Unlimited) == TraceLimit.Unlimited
             ? $"{GetType().Name} has no replay, because its constructor sets no Recorder. Draw it with SpaceTime()."
             : "This cluster does not keep its whole run; begin it without a trace limit.");
 
@@ -323,9 +329,9 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     /// Runs a script, and then waits for the <em>eventually</em> properties. A broken property or
     /// an exception in a process is returned as a violation, not thrown.
     /// </summary>
-    public ScenarioRun Play(Action<TSelf> story) => Concluded(ScenarioRun.Play(run, _ => story(Self)));
+    public ScenarioRun Play(Action<TSelf> story) => Concluded(ScenarioRun.Play(Run, _ => story(Self)));
 
-    ScenarioRun ICluster.Verdict() => Concluded(new ScenarioRun(null, run));
+    ScenarioRun ICluster.Verdict() => Concluded(new ScenarioRun(null, Run));
 
     private ScenarioRun Concluded(ScenarioRun played) => WithFinalChecks(played) with
     {
@@ -334,7 +340,9 @@ public abstract class Cluster<TSelf>(Simulation run) : ICluster, IDisplay where 
     };
 
     /// <summary>
-    /// Adds the system's own verdict on a finished scenario, such as a check of its history.
+    /// Adds the system's own verdict on a finished scenario, such as a check of its history. It is
+    /// also called before a missed deadline is reported, so that lasting damage counts as unsafe.
+    /// So it must change nothing, and be right at any moment, even while machines are down.
     /// </summary>
     protected virtual ScenarioRun WithFinalChecks(ScenarioRun played) => played;
 

@@ -3,6 +3,8 @@ namespace Workbook.Sim;
 // The properties that a run must keep, and the failure when one breaks.
 public sealed partial class Simulation
 {
+    private readonly List<Func<Violation?>> _finalChecks = [];
+
     /// <summary>The <em>sometimes</em> properties, in the order they were stated.</summary>
     public IReadOnlyList<string> SometimesProperties => _properties.Wanted;
 
@@ -128,15 +130,25 @@ public sealed partial class Simulation
     /// <summary>The time that a script allows for something that must happen.</summary>
     internal TimeSpan Deadline(TimeSpan usual) => TimeSpan.FromTicks(usual.Ticks * Schedule.DeadlineFactor);
 
+    /// <summary>Adds a check for damage, which runs before a missed deadline is reported.</summary>
+    internal void AddFinalCheck(Func<Violation?> check) => _finalChecks.Add(check);
+
     /// <summary>
     /// Records a broken property: one that this event broke, or one that missed its deadline.
     /// </summary>
-    internal void Break(Violation violation, Instant? deadline = null) =>
-        Failure ??= new SimulationException(Seed, deadline ?? Now, default, violation.ToString(), null)
+    internal void Break(Violation violation, Instant? deadline = null)
+    {
+        if (Failure is not null) return;
+        if (violation.Kind == PropertyKind.Liveness) violation = FindDamage() ?? violation;
+        Failure = new SimulationException(Seed, deadline ?? Now, default, violation.ToString(), null)
         {
             Run = this,
             Violation = violation,
         };
+    }
+
+    private Violation? FindDamage() => _finalChecks.Select(check => check())
+        .FirstOrDefault(found => found is { Kind: PropertyKind.Safety, IsInconclusive: false });
 
     internal static string Sentence(string text) => $"{text.TrimEnd('.')}.";
 
