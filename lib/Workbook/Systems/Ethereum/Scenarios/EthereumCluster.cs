@@ -1,3 +1,4 @@
+using Workbook.Check;
 using Workbook.Clusters;
 using Workbook.Crypto;
 using Workbook.Draw;
@@ -19,6 +20,8 @@ namespace Workbook.Ethereum;
 [TypeFormatterSource]
 public sealed class EthereumCluster : Cluster<EthereumCluster>
 {
+    internal const string FindBlock = "find a block";
+
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(20);
 
     private readonly Dictionary<Address, string> _names = [];
@@ -76,6 +79,7 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
             .With(Mallory.Address, 1000.Ethers());
         prepare?.Invoke(first);
         _nodes = [.. nodes];
+        Audit = new EthereumAudit(rules ?? EthereumRules.All);
         foreach (var (at, name) in _nodes.Index())
         {
             var chain = chainOf?.Invoke(at + 1) ?? 1;
@@ -116,6 +120,8 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
 
     /// <summary>The payments that users have signed in the run's operations.</summary>
     internal HashSet<UInt256> Signed { get; } = [];
+
+    internal EthereumAudit Audit { get; }
 
     /// <summary>A node.</summary>
     public EthereumNode this[NodeId node] => Run.Process<EthereumNode>(node);
@@ -252,10 +258,7 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
 
     // The operations that users can start at their nodes while the network runs.
 
-    /// <summary>
-    /// Ends the faults, and checks that all honest nodes reach the same chain, that every payment
-    /// that was once mined is in a block or a pool, and that no payment answered two requests.
-    /// </summary>
+    /// <summary>Ends the faults, and checks that all honest nodes reach the same chain.</summary>
     public override EthereumCluster Quiesce()
     {
         base.Quiesce();
@@ -263,12 +266,7 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
 
         // Only a new block makes nodes compare their chains, and on a stage nobody mines unasked.
         if (!Agree()) Invoke<EthereumNode>(Honest().MaxBy(node => node.Height)!.Self, node => node.FindBlock());
-        if (Run.Eventually(OneChain, Agree, LivenessTimeout).RunToDeadlines().IsTruncated) return this;
-        var isLost = _paid.Exists(payment => ReceiptOf(payment) is null
-            && !_nodes.Exists(node => this[node].Pool.Any(waiting => waiting.Hash == payment.Hash)));
-        Run.Judge(Kept, isLost ? "A mined payment is now in no block and no pool" : null);
-        var areOne = _paid.DistinctBy(payment => payment.Hash).Count() < _paid.Count;
-        Run.Judge(Kept, areOne ? "Two requests were answered by one payment" : null);
+        Run.Eventually(OneChain, Agree, LivenessTimeout).RunToDeadlines();
         return this;
 
         IEnumerable<EthereumNode> Honest() => Up.Select(node => this[node]).Where(node => !node.Tree.Head.IsForged);
@@ -279,13 +277,31 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
     /// <inheritdoc/>
     protected override TimeSpan LivenessTimeout => Longest;
 
+    /// <summary>Checks each node's chain, and that no mined payment is lost.</summary>
+    protected override ScenarioRun WithFinalChecks(ScenarioRun played) => played.Broken is { Kind: PropertyKind.Safety }
+        ? played
+        : played.WithViolation(Audit.Check(Up.Select(node => this[node])) ?? FindLostPayment());
+
+    private Violation? FindLostPayment()
+    {
+        var paid = _paid.Select(payment => payment.Hash).ToHashSet();
+        if (paid.Count < _paid.Count) return new(Kept, "Two requests were answered by one payment.");
+
+        // A node that is down may have the payment on its disk.
+        if (Up.Count() < _nodes.Count) return null;
+        var kept = _nodes.Select(node => this[node])
+            .SelectMany(node => node.Tree.Head.Chain.SelectMany(known => known.Block.Transactions).Concat(node.Pool));
+        paid.ExceptWith(kept.Select(payment => payment.Hash));
+        return paid.Count == 0 ? null : new(Kept, "A mined payment is now in no block and no pool.");
+    }
+
     /// <summary>
     /// Alice's wallet talks to the first node, Bob's to the second, Mallory's to the third.
     /// </summary>
     private IEnumerable<ClientOperation> OperationsOf(NodeId name, Wallet payer, Wallet payee) =>
     [
         new(name, $"{payer.Name} pays {payee.Name} 1 ether", process => Pay((EthereumNode)process, payer, payee)),
-        new(name, "find a block", process =>
+        new(name, FindBlock, process =>
         {
             var node = (EthereumNode)process;
             node.FindBlock();
@@ -295,10 +311,13 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
             Task.FromResult(Ether.Text(((EthereumNode)process).State.BalanceOf(payer.Address)))) { IsRead = true },
     ];
 
+    private Task<string> Pay(EthereumNode node, Wallet payer, Wallet payee) =>
+        Transact(node, payer, () => payer.Sign(payee.Address, [], 1.Ethers(), node));
+
     /// <summary>
-    /// Pays one ether, and signs again if another transaction has used the nonce first.
+    /// Sends at most one ether, and signs again if another transaction has used the nonce first.
     /// </summary>
-    private async Task<string> Pay(EthereumNode node, Wallet payer, Wallet payee)
+    internal async Task<string> Transact(EthereumNode node, Wallet payer, Func<Transaction> sign)
     {
         while (true)
         {
@@ -306,7 +325,7 @@ public sealed class EthereumCluster : Cluster<EthereumCluster>
             var waiting = node.Pool.Count(pooled => pooled.Sender() == payer.Address);
             if (node.State.BalanceOf(payer.Address) <= (1.1 * (waiting + 1)).Ethers())
                 return "refused: too little money";
-            var payment = payer.Sign(payee.Address, [], 1.Ethers(), node);
+            var payment = sign();
             Signed.Add(payment.Hash);
             if (node.Submit(payment) is { } refusal) return $"refused: {refusal}";
             if (await node.Await(payment) is null) continue;

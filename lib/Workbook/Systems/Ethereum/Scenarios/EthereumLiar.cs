@@ -44,32 +44,13 @@ internal sealed class EthereumLiar
         return Task.FromResult("sent");
     }
 
-    /// <summary>The first flaw of a node's chain, or null. This uses none of its checks.</summary>
-    public string? Audit(NodeId node) => _world[node].Tree.Head.Chain.Reverse().Skip(1)
-        .Select(known => Flaw(known, known.Parent!) is { } flaw ? $"{node} has accepted a block that {flaw}." : null)
-        .FirstOrDefault(flaw => flaw is not null);
-
-    private string? Flaw(KnownBlock known, KnownBlock parent)
-    {
-        var (block, header) = (known.Block, known.Block.Header);
-        if (!block.IsFound) return "has no proof of work";
-        if (header.Number != parent.Number + 1 || header.Time < parent.Block.Header.Time)
-            return "does not follow its parent";
-        if (new Draft(header, block.Transactions, block.Uncles).Fitted().Hash != block.Hash)
-            return "has other contents than its header says";
-        if (header.StateRoot != known.State.Root || header.GasUsed != known.Receipts.Sum(receipt => receipt.GasUsed))
-            return "claims a false result";
-        foreach (var sent in block.Transactions.GroupBy(transaction => transaction.Sender() ?? default))
-        {
-            if (sent.Any(transaction => transaction.ChainId is not (null or 1))) return "has another chain's payment";
-            if (sent.Where((transaction, at) => transaction.Nonce != parent.State.NonceOf(sent.Key) + (ulong)at).Any())
-                return "repeats or skips a sender's nonce";
-            if (_world.NameOf(sent.Key) is { } name && !sent.All(payment => _world.Signed.Contains(payment.Hash)))
-                return $"has a payment that {name} has not signed";
-        }
-
-        return null;
-    }
+    /// <summary>Finds a mined transaction that the liar has made in a user's name.</summary>
+    public Violation? FindForgery() => _world.Up.SelectMany(node => _world[node].Tree.Head.Chain)
+        .SelectMany(known => known.Block.Transactions)
+        .Where(mined => !_world.Signed.Contains(mined.Hash))
+        .Select(mined => _world.NameOf(mined.Sender() ?? default)).OfType<string>()
+        .Select(name => new Violation(EthereumProperties.ValidBlocks, $"{name} has not signed a mined payment."))
+        .FirstOrDefault();
 
     private object Sealed(object changed)
     {

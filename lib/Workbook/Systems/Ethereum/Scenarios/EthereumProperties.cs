@@ -33,6 +33,14 @@ internal static class EthereumProperties
         "Only the rewards for blocks change the total of all balances.",
         "Ether comes or goes");
 
+    public static Property Executed { get; } = new(
+        "Correct execution",
+        "A transaction changes the accounts exactly as it and its contracts say.",
+        "A transaction has the wrong effect");
+
+    public static Property Provable { get; } = new(
+        "Account verification", "A Merkle proof shows an account's real balance.", "A proof gives the wrong answer");
+
     public static Property Solvent { get; } = new(
         "Solvency", "The bank holds as much as it owes.", "The bank is robbed");
 

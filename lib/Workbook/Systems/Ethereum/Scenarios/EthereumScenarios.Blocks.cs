@@ -48,7 +48,7 @@ public static partial class EthereumScenarios
             Block With(params BlockHeader[] uncles)
             {
                 var (header, state) = (tree.Mine(new BlockHeader(default, 0), []).Header, tree.Head.State.Copy());
-                foreach (var (miner, reward) in Rewards(header, uncles))
+                foreach (var (miner, reward) in BlockModel.Rewards(header, uncles))
                     state.SetBalance(miner, state.BalanceOf(miner) + reward);
                 header = header with { StateRoot = state.Root, Uncles = [.. uncles.Select(uncle => uncle.Hash)] };
                 return Block.Find(header, [], uncles);
@@ -84,18 +84,5 @@ public static partial class EthereumScenarios
             }
 
             world.Run.Judge(Atomic, world.Call(board, "read") == "bread" ? null : "The billboard is not bob's.");
-            var chain = world["n1"].Tree.Head.Chain.ToList();
-            var made = chain.SkipLast(1).SelectMany(known => Rewards(known.Block.Header, known.Block.Uncles))
-                .Aggregate(Total(chain[^1].State), (sum, reward) => sum + reward.Amount);
-            world.Run.Judge(Conserved, Total(world.State) == made ? null : $"There should be {Ether.Text(made)}.");
-
-            static UInt256 Total(WorldState state) =>
-                state.Accounts.Aggregate(default(UInt256), (sum, account) => sum + state.BalanceOf(account));
         });
-
-    /// <summary>The rewards that a block may pay, computed without the node's code.</summary>
-    private static IEnumerable<(Address Miner, UInt256 Amount)> Rewards(
-        BlockHeader header, IReadOnlyList<BlockHeader> uncles) => uncles
-        .Select(uncle => (uncle.Coinbase, 1.Ethers() / 8 * (8 + uncle.Number - header.Number)))
-        .Append((header.Coinbase, 1.Ethers() / 32 * (32 + (ulong)uncles.Count)));
 }

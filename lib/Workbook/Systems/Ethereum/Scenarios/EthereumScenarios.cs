@@ -273,8 +273,8 @@ public static partial class EthereumScenarios
     // The hard scenario.
 
     /// <summary>
-    /// The <see cref="HardScenario"/>, on two to four nodes. People pay, and nodes mine and send
-    /// altered blocks and payments. No chain may have one that breaks the rules.
+    /// The <see cref="HardScenario"/>, on two to four nodes. People pay, deploy and call, and nodes
+    /// mine and send altered blocks and payments. No chain may have one that breaks the rules.
     /// </summary>
     /// <inheritdoc cref="RepeatedPayment"/>
     public static ScenarioRun Hard(Schedule schedule, EthereumRules? rules = null)
@@ -282,16 +282,15 @@ public static partial class EthereumScenarios
         var random = new Rng(schedule.Seed).Fork("cluster");
         var world = new EthereumCluster(
             EthereumCluster.Numbered(random.Next(2, 5)), EthereumCluster.Interval, schedule, rules, network: null,
-            prepare: first => first.With(EthereumLiar.Account, 1000.Ethers()));
+            prepare: first => EthereumWorkload.AddContracts(first).With(EthereumLiar.Account, 1000.Ethers()));
         var liar = new EthereumLiar(world, random);
-        world.Run.Operations = [.. world.Run.Operations, .. world.Nodes.Select(
+        var workload = new EthereumWorkload(world, random.Fork("workload"));
+        world.Run.Always(() => workload.Broken).Operations = [.. workload.Operations, .. world.Nodes.Select(
             name => new ClientOperation(name, "cheat", process => liar.Cheat((EthereumNode)process)))];
         world.Run.SometimesInTheEnd("a block has an uncle", () => world.Up.Any(
             node => world[node].Tree.Head.Chain.Any(known => known.Block.Uncles.Count > 0)));
         var played = HardScenario.Play(world, new Swarm(Request: 1.Seconds(), Timeout: 2 * EthereumCluster.Interval));
-        var flaw = world.Up.DistinctBy(node => world[node].Tree.Head.Block).Select(liar.Audit)
-            .FirstOrDefault(found => found is not null);
-        return flaw is null ? played : played.WithViolation(new(ValidBlocks, flaw));
+        return played.WithViolation(liar.FindForgery());
     }
 
     /// <summary>A block that the node could have mined, with one thing wrong.</summary>
