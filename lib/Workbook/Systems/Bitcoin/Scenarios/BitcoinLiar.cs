@@ -1,4 +1,3 @@
-using NBitcoin;
 using Workbook.Byzantine;
 using Workbook.Sim;
 
@@ -14,12 +13,13 @@ internal sealed class BitcoinLiar
 
     private readonly Rng _random;
     private readonly Tamperer _requests, _contents;
-    private readonly HashSet<Hash256> _altered = [];
+    private readonly HashSet<Hash256> _altered;
 
-    public BitcoinLiar(Simulation run, Rng random)
+    public BitcoinLiar(BitcoinCluster cluster, Rng random)
     {
+        _altered = cluster.Audit.Altered;
         (_random, _requests, _contents) = (random, new(random), new(random));
-        run.Network.Sending += sent =>
+        cluster.Run.Network.Sending += sent =>
         {
             if (sent.Message is Inventory or GetData or GetBlocks) _requests.Remember(sent.Message);
         };
@@ -57,61 +57,6 @@ internal sealed class BitcoinLiar
             var half = new TxOutput(coin.Amount / 2, peer.Wallet.Script);
             return Signed(new([new(coin.OutPoint, BitcoinScript.Empty)], [half, half]), peer);
         }
-    }
-
-    /// <summary>The first flaw of a chain, or null. This uses none of the peers' checks.</summary>
-    public string? Audit(BlockChain chain)
-    {
-        var coins = new Dictionary<TxOutPoint, TxOutput>();
-        foreach (var known in chain.Blocks.Skip(1))
-        {
-            if (Flaw(known.Block!, chain.Rules.SubsidyAt(known.Height), coins) is { } flaw)
-                return $"Block {known.Height} of the chain {flaw}.";
-        }
-
-        return null;
-    }
-
-    private string? Flaw(BitcoinBlock block, long money, Dictionary<TxOutPoint, TxOutput> coins)
-    {
-        if (!block.ToNBitcoin().CheckMerkleRoot()) return "has other contents than its header says";
-        foreach (var (place, payment) in block.Transactions.Index())
-        {
-            if (place > 0)
-            {
-                List<TxOutput> spent = [];
-                foreach (var input in payment.Inputs)
-                {
-                    if (!coins.Remove(input.Previous, out var coin)) return "spends a coin that is not there";
-                    spent.Add(coin);
-                }
-
-                if (_altered.Contains(payment.Wtxid) && !IsSigned(payment, spent))
-                    return "has a payment that the coin's owner has not signed";
-                money += spent.Sum(coin => coin.Amount);
-            }
-
-            if (payment.Outputs.Any(output => output.Amount < 0)) return "pays a negative amount";
-            money -= payment.Outputs.Sum(output => output.Amount);
-            foreach (var (index, output) in payment.Outputs.Index()) coins[payment.Output(index)] = output;
-        }
-
-        return money < 0 ? "creates more money than its subsidy" : null;
-    }
-
-    private static bool IsSigned(BitcoinTransaction payment, List<TxOutput> spent)
-    {
-        // A lambda over NBitcoin's types would make reflection load that package.
-        List<TxOut> coins = [];
-        foreach (var coin in spent) coins.Add(coin.ToNBitcoin());
-        var validator = payment.ToNBitcoin().CreateValidator(coins.ToArray());
-        validator.ScriptVerify = (ScriptVerify)ScriptRules.Consensus;
-        for (var input = 0; input < spent.Count; input++)
-        {
-            if (validator.ValidateInput(input).Error is not null) return false;
-        }
-
-        return true;
     }
 
     /// <summary>The reward is a small part of a block, but its miner needs no signature.</summary>

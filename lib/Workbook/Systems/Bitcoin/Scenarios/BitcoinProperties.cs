@@ -26,6 +26,11 @@ internal static class BitcoinProperties
     public static Property ValidBlocks { get; } = new(
         "Valid blocks", "A chain has only blocks that keep all rules.", "A peer accepts a false block");
 
+    public static Property TrueBooks { get; } = new(
+        "Correct wallets",
+        "A wallet pays what its user asks, and accepts each payment once, when it is confirmed.",
+        "A wallet miscounts a payment");
+
     public static Property Kept { get; } = new(
         "No lost payments",
         "A valid payment that was mined stays in the chain, or waits to be mined again.",

@@ -73,7 +73,7 @@ public static partial class BitcoinScenarios
             Step(cluster, $"p3 accepts a block that contains {mined} of the 2 payments.", "p3", "p6");
             cluster.RunFor(cluster.Interval * 20);
             Step(cluster, $"The chain grows. {Delivered(cluster)}", "p3", "p6");
-            cluster.Run.Judge(SpentOnce, SpentTwice(cluster)).Judge(Final, Undone(cluster))
+            cluster.Run.Judge(Final, Undone(cluster))
                 .Judge(Ignored(cluster["p3"], toFirst) ?? Ignored(cluster["p6"], toSecond));
         });
     }
@@ -256,21 +256,6 @@ public static partial class BitcoinScenarios
             ? null
             : new(Delivers, $"{seller.Self} has been paid, but does not deliver.") { IsLiveness = true };
 
-    private static string? SpentTwice(BitcoinCluster cluster)
-    {
-        foreach (var peer in cluster.HonestPeers)
-        {
-            var twice = peer.Chain.Blocks.SelectMany(block => block.Block!.Transactions)
-                .Where(transaction => !transaction.IsCoinbase)
-                .SelectMany(transaction => transaction.Inputs)
-                .CountBy(input => input.Previous)
-                .FirstOrDefault(spent => spent.Value > 1);
-            if (twice.Value > 1) return $"In {peer.Self}'s chain, a coin is spent {twice.Value} times.";
-        }
-
-        return null;
-    }
-
     /// <summary>
     /// A payment that its payee has accepted and that its own chain does not have any more.
     /// </summary>
@@ -320,14 +305,12 @@ public static partial class BitcoinScenarios
             AttackerShare = random.Pick([0, 0, 0, 0.3]),
             Rules = rules ?? BitcoinRules.All,
         });
-        var liar = new BitcoinLiar(cluster.Run, random);
-        cluster.Run.Operations = [.. cluster.Run.Operations, .. cluster.HonestPeers.Select(
+        var liar = new BitcoinLiar(cluster, random);
+        var workload = new BitcoinWorkload(cluster, random.Fork("workload"));
+        cluster.Run.Always(() => workload.Broken).Operations = [.. workload.Operations, .. cluster.HonestPeers.Select(
             peer => new ClientOperation(peer.Self, "cheat", process => liar.Cheat((BitcoinPeer)process)))];
         cluster.Run.SometimesInTheEnd(
             "a peer leaves six blocks", () => cluster.Peers.Any(peer => peer.Switches.Any(left => left.Depth >= 6)));
-        var played = HardScenario.Play(cluster, new Swarm(Request: 10.Seconds(), Timeout: 2 * cluster.Interval));
-        var flaw = cluster.HonestPeers.DistinctBy(peer => peer.Chain.Tip.Hash).Select(peer => liar.Audit(peer.Chain))
-            .FirstOrDefault(found => found is not null);
-        return flaw is null ? played : played.WithViolation(new(ValidBlocks, flaw));
+        return HardScenario.Play(cluster, new Swarm(Request: 10.Seconds(), Timeout: 2 * cluster.Interval));
     }
 }
