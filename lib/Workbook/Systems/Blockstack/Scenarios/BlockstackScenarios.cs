@@ -1,4 +1,3 @@
-using System.Globalization;
 using Workbook.Bitcoin;
 using Workbook.Byzantine;
 using Workbook.Check;
@@ -346,15 +345,17 @@ public static partial class BlockstackScenarios
     {
         var random = new Rng(schedule.Seed).Fork("cluster");
         var names = new BlockstackCluster(schedule, rules, random.Next(2, 5), random.Pick([1, 2, 2, 6]));
-        string[] wanted = [.. Enumerable.Range(1, random.Next(1, 5)).Select(number => $"shop{number}.id")];
-        var (updates, tamperer) = (0, new Tamperer(random.Fork("lies")));
+        string[] pool = ["shop1.id", "myshop1.id", "shop.id".PadLeft(NameOperation.MaxNameLength, '1'), "shop2.id"];
+        var wanted = pool[..random.Next(1, 5)];
+        var tamperer = new Tamperer(random.Fork("lies"));
         names.Run.Operations = [.. names.Bitcoin.Names.SelectMany(IEnumerable<ClientOperation> (peer) =>
         [
             .. wanted.SelectMany(name => names.OperationsOf(peer, name)),
-            names.Change(peer, "update", claim => names.Update(claim, $"zone file {++updates}")),
-            names.Change(peer, "renew", names.Renew),
-            names.Change(peer, "transfer", claim => names.Transfer(claim, random.Pick([.. names.Bitcoin.Peers]).Self)),
-            names.Change(peer, "revoke", names.Revoke),
+            names.Change(peer, "update", random, claim => names.Update(claim, $"zone file {random.Next(3)}")),
+            names.Change(peer, "renew", random, names.Renew),
+            names.Change(
+                peer, "transfer", random, claim => names.Transfer(claim, random.Pick([.. names.Bitcoin.Peers]).Self)),
+            names.Change(peer, "revoke", random, names.Revoke),
             names.Copy(peer, bytes => random.Chance(0.5) ? tamperer.Alter(bytes) : bytes),
         ])];
         names.Run.SometimesInTheEnd(
@@ -372,13 +373,17 @@ public static partial class BlockstackScenarios
         var trick = new Rng(schedule.Seed).Fork("cluster").Pick([Trick.None, Trick.AnyVersion]);
         var bitcoin = new BitcoinCluster(schedule, new BitcoinClusterOptions { Peers = 2 });
         var names = new BlockstackCluster(bitcoin, rules ?? BlockstackRules.All, 2, trick);
-        var (saved, newest, harm) = (0, new Dictionary<NodeId, int>(), default(Violation));
-        var rtm = names.AddUser("rtm", "p1").Account;
+
+        // A lie shows only after several reads of one file.
+        (string App, string Name)[] files =
+            trick == Trick.None ? [(List, Items), (List, "later"), ("mail", Items)] : [(List, Items)];
+        var workload = new FileWorkload(Wanted, files, trick == Trick.None, new Rng(schedule.Seed).Fork("workload"));
+        names.AddUser("rtm", "p1");
         names.AddUser("ann", "p2");
         names.AddUser("bob", "p1");
         try
         {
-            Settle(names, names.Run.Process<BlockstackUser>("rtm"), "p1", Wanted, List);
+            Settle(names, names.Run.Process<BlockstackUser>("rtm"), "p1", Wanted, workload.Apps);
         }
         catch (TimeoutException) when (names.Run.IsTruncated)
         {
@@ -386,46 +391,26 @@ public static partial class BlockstackScenarios
         }
 
         if (trick != Trick.None) AlterFiles(names.Run, new Rng(schedule.Seed).Fork("lies"));
-        names.Run.Always(() => harm).SometimesInTheEnd("a user reads a file", () => newest.Count > 0).Operations =
+        names.Run.Always(() => workload.Broken).SometimesInTheEnd("a user reads a file", () => workload.HasRead);
+        names.Run.Operations =
         [
-            new("rtm", "save", user => Save((BlockstackUser)user)),
-            new("rtm", "save another file", user => SaveAnother((BlockstackUser)user)),
-            new("rtm", "change phones", user => ChangePhones((BlockstackUser)user)),
-            new("ann", "read", user => Read((BlockstackUser)user)) { IsRead = true },
-            new("bob", "read", user => Read((BlockstackUser)user)) { IsRead = true },
+            new("rtm", "save", user => workload.Save((BlockstackUser)user, workload.DrawFile())),
+            new("rtm", "save another file", user => workload.Save((BlockstackUser)user, (List, "done"))),
+            new("rtm", "change phones", user => workload.ChangePhones((BlockstackUser)user)),
+            new("ann", "read", user => workload.Read((BlockstackUser)user, workload.DrawFile())) { IsRead = true },
+            new("bob", "read", user => workload.Read((BlockstackUser)user, workload.DrawFile())) { IsRead = true },
         ];
         var played = HardScenario.Play(names, new Swarm(Request: 4.Seconds(), Timeout: 1.Minutes()));
         return played.Violation is not null || trick != Trick.None || names.Run.IsTruncated ? played : names.Play(_ =>
         {
-            names.Ask("rtm", ChangePhones);
-            names.Ask("rtm", Save);
-            var text = names.Ask("ann", Read);
-            names.Run.Judge(Durable, text == $"{saved}" ? null : $"rtm has saved “{saved}”, but ann finds “{text}”");
+            names.Ask("rtm", user => user.Publish(workload.Apps));
+            foreach (var file in files)
+            {
+                var saved = names.Ask("rtm", user => workload.Save(user, file));
+                var text = names.Ask("ann", user => workload.Read(user, file));
+                names.Run.Judge(Durable, text == saved ? null : $"rtm's save says “{saved}”, but ann finds “{text}”");
+            }
         });
-
-        async Task<string> Save(BlockstackUser user) => await user.Save(List, Items, $"{++saved}") ? "saved" : "late";
-
-        async Task<string> SaveAnother(BlockstackUser user) => await user.Save(List, "done", "tea") ? "saved" : "late";
-
-        async Task<string> ChangePhones(BlockstackUser user)
-        {
-            rtm.Phone++;
-            await user.Publish(List);
-            return "published";
-        }
-
-        async Task<string> Read(BlockstackUser user)
-        {
-            var before = newest.GetValueOrDefault(user.Self);
-            var visit = await user.Read(Wanted, List, Items);
-            if (visit.Text is not { } text) return $"{visit}";
-            if (!int.TryParse(text, CultureInfo.InvariantCulture, out var number))
-                harm ??= new(Authentic, $"{user.Self} accepts “{text}”, which rtm never wrote in this file.");
-            else if (number < before)
-                harm ??= new(Monotonic, $"{user.Self} has read “{before}”, and now accepts the older “{text}”.");
-            newest[user.Self] = Math.Max(number, newest.GetValueOrDefault(user.Self));
-            return text;
-        }
     }
 
     /// <summary>The provider and one Atlas peer alter the files that they hand out.</summary>
