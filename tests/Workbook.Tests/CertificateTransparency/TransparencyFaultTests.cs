@@ -43,6 +43,17 @@ public sealed class TransparencyFaultTests
         Assert.False(broken?.IsLiveness);
     }
 
+    [Fact]
+    public void A_forgotten_promise_is_reported_before_its_merge_is_due()
+    {
+        var net = new TransparencyCluster().Ask("owner", "log a certificate").RunFor(1.Minutes());
+        Assert.Null(net.Play(_ => net.Crash("log")).Broken);
+
+        net.Run["log"].Disk.Write("journal", []);
+
+        Assert.Equal(TransparencyProperties.MergedInTime, net.Play(_ => net.Restart("log")).Broken?.Property);
+    }
+
     private static TransparencyCluster Fooled(LogAttack attack, TransparencyRules? rules = null) =>
         new TransparencyCluster(attack: attack, rules: rules)
             .Ask("M", "forge a certificate").RunFor(1.Minutes())

@@ -31,13 +31,15 @@ internal sealed class ThiefServer(LogAttack attack) : Party
 /// <summary>Other sites that submit certificates, so that the tree keeps growing.</summary>
 internal sealed class OtherSites : Party
 {
+    public Task<Promise> Submit(Certificate certificate) => Ask<Promise>(LogWatcher.Log, new AddChain(certificate));
+
     protected override void Start() => Spawn(async () =>
     {
         await Sleep(10.Minutes());
         for (var count = 1; ; count++)
         {
             var name = $"site{count}.example";
-            await Ask<Promise>(LogWatcher.Log, new AddChain(new Certificate(name, name)));
+            await Submit(new Certificate(name, name));
             await Sleep(5.Hours());
         }
     });

@@ -79,9 +79,7 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
         base.Quiesce();
         if (Run.IsTruncated) return this;
         RunFor(TransparencyLog.MergeEvery + 1.Minutes());
-        var lost = _promised.Find(entry => !Log.Entries.Contains(entry));
-        if (_isHonest && !HasAlteredReply && lost is not null)
-            Run.Judge(TransparencyProperties.MergedInTime, $"The entry for {lost.Certificate.Name} is not in the log");
+        if (!Run.IsTruncated) Run.Judge(FindBrokenPromise(Log.Entries));
 
         // The design promises an alarm by a deadline, so a later one is a failure of safety.
         if (Browser.IsFooled && !Run.RunUntil(IsAlarmRaised, FoundWithin) && !Run.IsTruncated)
@@ -130,6 +128,8 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
         // Any forgery stays hidden if the shrinker drops the gossip, so it may remove only faults.
         if (played.Broken?.Property == TransparencyProperties.Detected) played = played with { IsSafety = false };
         if (HasAlteredReply) return played;
+        if (played.Violation is null && Run[LogWatcher.Log].IsUp)
+            played = played.WithViolation(FindBrokenPromise(Log.Entries.Concat(Log.Waiting)));
         if (Run[LogWatcher.Log].IsUp && !Log.KnowsForgery && Run["owner"].Process is Owner { Found.IsLie: false })
             return played.WithViolation(new(TransparencyProperties.OnlyForgeries, "The log has never seen a forgery."));
         if (!_isHonest || Watchers.FirstOrDefault(watcher => watcher.Found is { IsLie: true }) is not { } wrong)
@@ -140,6 +140,19 @@ public sealed class TransparencyCluster : Cluster<TransparencyCluster>
 
     /// <summary>The browser and the owner, as far as they are up.</summary>
     internal IEnumerable<LogWatcher> Watchers => Run.Nodes.Select(node => node.Process).OfType<LogWatcher>();
+
+    /// <summary>Submits another site's certificate, which the log must then keep.</summary>
+    internal async Task<string> Submit(OtherSites sites, Certificate certificate)
+    {
+        var promise = await sites.Submit(certificate);
+        _promised.Add(promise.Entry with { Certificate = certificate });
+        return "the log promises to take it in";
+    }
+
+    private Violation? FindBrokenPromise(IEnumerable<LogEntry> kept) =>
+        _isHonest && !HasAlteredReply && _promised.Except(kept).FirstOrDefault() is { } lost
+            ? new(TransparencyProperties.MergedInTime, $"The entry for {lost.Certificate.Name} is not in the log.")
+            : null;
 
     private async Task<string> Certify(Process owner)
     {

@@ -136,7 +136,14 @@ public static class TransparencyScenarios
         var lies = random.Fork("lies");
         if (lies.Chance(attack == LogAttack.None ? 0.4 : 0.7)) new TransparencyLiar(lies).Attack(net);
         var timeout = random.Pick([1.Minutes(), 1.Hours(), 10.Hours()]);
+        net.Run.Operations =
+            [.. net.Run.Operations, new("others", "submit", sites => net.Submit((OtherSites)sites, DrawCertificate()))];
         return HardScenario.Play(net, new Swarm(Request: 1.Seconds(), timeout));
+
+        // These names only resemble the shop's, so its owner must not report them.
+        Certificate DrawCertificate() => new(
+            random.Pick([$"my{TransparencyLog.Victim}", $"{TransparencyLog.Victim}.org"]),
+            random.Pick([TransparencyLog.Victim, TransparencyLog.Thief]));
     }
 
     private static ScenarioRun Play(Schedule schedule, TransparencyRules? rules, LogAttack attack) =>
