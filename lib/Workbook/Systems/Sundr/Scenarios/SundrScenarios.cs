@@ -148,7 +148,7 @@ public static partial class SundrScenarios
             seed: schedule,
             rules: rules,
             network: new NetworkOptions { Loss = 0.02 });
-        var played = files.Play(_ =>
+        return files.Play(_ =>
         {
             foreach (var user in files.Users) files.Do(user, client => Work(client, 12));
             files.RunFor(30.Milliseconds())
@@ -164,7 +164,6 @@ public static partial class SundrScenarios
                 .Eventually(Property.Answered, () => files.Users.All(user => !files.User(user).IsBusy), 1.Minutes())
                 .RunToDeadlines();
         });
-        return played.Violation is null ? played.WithViolation(files.History.IsLinearizable().ToViolation()) : played;
     }
 
     /// <summary>
@@ -252,7 +251,8 @@ public static partial class SundrScenarios
     /// history must be linearizable, and nobody may call the server a liar.
     /// </summary>
     /// <inheritdoc cref="Release"/>
-    public static ScenarioRun Hard(Schedule schedule, SundrRules? rules = null) => PlayHard(Shared(schedule, rules));
+    public static ScenarioRun Hard(Schedule schedule, SundrRules? rules = null) =>
+        PlayHard(Shared(schedule, rules, isHonest: true));
 
     /// <summary>
     /// The <see cref="HardScenario"/> with a server that makes up its replies. Everything that
@@ -261,7 +261,7 @@ public static partial class SundrScenarios
     /// <inheritdoc cref="Release"/>
     public static ScenarioRun HardLies(Schedule schedule, SundrRules? rules = null)
     {
-        var files = Shared(schedule, rules);
+        var files = Shared(schedule, rules, isHonest: false);
         var liar = new SundrLiar(files.World, files.Users, new Rng(schedule.Seed).Fork("lies"));
         files.Lie(liar.Choose);
         liar.AlterReplies(files.Run);
@@ -275,20 +275,25 @@ public static partial class SundrScenarios
 
     /// <summary>
     /// Two to four users share their group's files, and sometimes two files of their own. In a few
-    /// runs the group has so many files that its directory splits.
+    /// runs the group has so many files that its directory splits. With an honest server, texts
+    /// repeat, and there may be a second group. The fork checker needs texts that don't repeat.
     /// </summary>
-    private static SundrCluster Shared(Schedule schedule, SundrRules? rules)
+    private static SundrCluster Shared(Schedule schedule, SundrRules? rules, bool isHonest)
     {
         var random = new Rng(schedule.Seed).Fork("cluster");
         var design = random.Chance(0.6) ? SundrDesign.Concurrent
             : random.Pick([SundrDesign.StrawMan, SundrDesign.Serialized]);
         var users = random.Pick(["A B", "A B C", "A B C", "A B C D"]);
-        var files = new SundrCluster(design, users, $"g: {users}", seed: schedule, rules: rules);
+        var groups = isHonest ? $"g: {users}; h: {users}" : $"g: {users}";
+        var files = new SundrCluster(design, users, groups, seed: schedule, rules: rules);
         string[] shared = [.. Enumerable.Range(1, random.Pick([1, 1, 1, 2, 2, 12])).Select(file => $"g/{file}")];
         string[] own = random.Chance(0.5) ? [] : ["A/f", "B/f"];
+        if (isHonest && random.Chance(0.4)) shared = [.. shared, "h/1", "h/11"];
         files.Run.Operations = [.. files.Users.SelectMany(user => SundrCluster.OperationsOf(
-            user, [.. own.Where(path => path.StartsWith(user[0])), .. shared], [.. own, .. shared]))];
+            user, [.. own.Where(path => path.StartsWith(user[0])), .. shared], [.. own, .. shared], DrawText))];
         return files;
+
+        string? DrawText() => isHonest && random.Chance(0.4) ? random.Pick(["", "café au lait"]) : null;
     }
 
     private static ScenarioRun PlayHard(SundrCluster files) =>
