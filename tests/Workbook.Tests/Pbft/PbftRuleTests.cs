@@ -54,4 +54,9 @@ public sealed class PbftRuleTests
     public void The_random_liar_finds_the_hole_by_itself(string rule) => Assert.Contains(
         Enumerable.Range(0, 100).Select(seed => Schedule.FromSeed((ulong)seed) with { Trace = TraceLimit.Off }),
         schedule => PbftScenarios.Hard(schedule, PbftRules.Table[rule].Without).Broken is { IsLiveness: false });
+
+    [Fact]
+    public void A_readers_own_script_shows_a_false_quorum() => Assert.Equal(
+        QuorumAudit.RealQuorums,
+        new PbftCluster(rules: new() { WaitForVotes = false }).Play(pbft => pbft.Put("x", "1")).Broken?.Property);
 }

@@ -1,3 +1,4 @@
+using Workbook.Check;
 using Workbook.Clusters;
 using Workbook.Draw;
 using Workbook.Sim;
@@ -38,6 +39,11 @@ public sealed class PbftCluster : StoreCluster<PbftCluster>
     {
         if (Liars.Count > f)
             throw new ArgumentException($"At most f = {f} replicas may lie: raise f, or name fewer liars.");
+
+        // A script with puppets lacks these early checks, because it goes on until the harm shows.
+        Run.Always(() => Witness.TwoOrders);
+        var audit = Witness.Audit = new QuorumAudit(Group, Liars);
+        Run.Network.Sending += sent => audit.See(sent.From.Id, sent.Message);
     }
 
     /// <summary>Boots any group. Its liars act at random, or are puppets for a script.</summary>
@@ -97,6 +103,15 @@ public sealed class PbftCluster : StoreCluster<PbftCluster>
             + $"stable checkpoint {replica.Stable.Number}",
         _ => "down",
     }));
+
+    /// <summary>Checks the clients' history, and that every quorum was real.</summary>
+    protected override ScenarioRun WithFinalChecks(ScenarioRun played)
+    {
+        played = base.WithFinalChecks(played);
+
+        // If a false quorum has already done harm, that makes the better story.
+        return played.Broken is { Kind: PropertyKind.Safety } ? played : played.WithViolation(Witness.Audit?.Broken);
+    }
 
     /// <summary>A quorum is n − f, unless an experiment names another size.</summary>
     /// <exception cref="ArgumentException">The numbers don't fit together.</exception>

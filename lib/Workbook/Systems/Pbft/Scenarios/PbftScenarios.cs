@@ -32,19 +32,13 @@ public static class PbftScenarios
         var first = random.Chance(0.5) ? 0 : random.Next(replicas);
         NodeId[] liars = [.. Enumerable.Range(first, f).Select(number => (NodeId)$"r{number % replicas}")];
         var pbft = new PbftCluster(f, 3, schedule, rules, options, liars: liars, replicas: replicas);
-        pbft.Run.Operations = [.. pbft.RequestsOn("x")];
-        pbft.Run.Always(() => pbft.Witness.TwoOrders)
+        string[] keys = random.Fork("keys").Chance(0.3) ? ["x", "y"] : ["x"];
+        pbft.Run.Operations = [.. keys.SelectMany(key => pbft.RequestsOn(key))];
+        pbft.Run
             .SometimesInTheEnd("a new view proposes a request again", () => pbft.Witness.HasSeenCarryOver)
             .SometimesInTheEnd("a replica fetches a state", () => pbft.Witness.HasSeenStateTransfer);
         if (random.Chance(0.5)) LoseVotes(pbft.Run, random.Pick([0.2, 0.35, 0.5]), random.Fork("votes"));
-        var audit = pbft.Witness.Audit = new QuorumAudit(pbft.Group, liars);
-        pbft.Run.Network.Sending += sent => audit.See(sent.From.Id, sent.Message);
-        var played = HardScenario.Play(pbft, new Swarm(5.Milliseconds(), timeout) { ClockDrift = 0.1 });
-
-        // If a false quorum has already done harm, that makes the better story.
-        return audit.Broken is null || played.Broken is { Kind: PropertyKind.Safety }
-            ? played
-            : played.WithViolation(audit.Broken);
+        return HardScenario.Play(pbft, new Swarm(5.Milliseconds(), timeout) { ClockDrift = 0.1 });
     }
 
     /// <summary>

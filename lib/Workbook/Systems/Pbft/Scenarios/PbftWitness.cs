@@ -49,7 +49,7 @@ internal sealed class PbftWitness(SigningKey key, PbftOptions options)
     /// <summary>Whether a new view has proposed a request again.</summary>
     public bool HasSeenCarryOver { get; private set; }
 
-    /// <summary>Also hears of each step, if a scenario sets it.</summary>
+    /// <summary>Also hears of each step, if the cluster sets it.</summary>
     public QuorumAudit? Audit { get; set; }
 
     /// <summary>The request that a replica has executed at this number, if any.</summary>
