@@ -71,6 +71,16 @@ public sealed class KnownMistakeTests
             "Sundr/LogClient.cs",
             "notes.OfType<AppendToLog>().LastOrDefault()",
             "(notes.LastOrDefault() as AppendToLog)"),
+        ["A payment to oneself makes ether"] = (
+            "Ethereum/Machine/WorldState.cs",
+            "SetBalance(from, BalanceOf(from) - value);",
+            "if (from != to) SetBalance(from, BalanceOf(from) - value);"),
+        ["A wallet sends its change to the payee"] =
+            ("Bitcoin/Network/BitcoinWallet.cs", ".Change(Script, fee)", ".Change(to, fee)"),
+        ["An owner reports a name that only ends like its own"] = (
+            "CertificateTransparency/Owner.cs",
+            "Name == TransparencyLog.Victim",
+            "Name.EndsWith(TransparencyLog.Victim)"),
     };
 
     public static TheoryData<string> Names => [.. Mistakes.Keys];
