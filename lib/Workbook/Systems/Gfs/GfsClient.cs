@@ -40,14 +40,14 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
         // A client forgets its counter in a crash, so each boot has a new unique name.
         var id = $"{UniqueName}.{++_records}";
         var record = new GfsRecord(id, text ?? id);
-        var ends = Observer?.BeginAppend(file, record);
-        var reply = await Append(file, record.ToBytes());
-        ends?.Invoke(reply);
-        return reply;
+        return await ReportOutcome(Observer?.BeginAppend(file, record), Append(file, record.ToBytes()));
     }
 
     /// <summary>Appends bytes as they are, at least once and in one piece.</summary>
-    public Task<Message> Append(string file, byte[] bytes) => bytes.Length <= options.MaxRecordSize
+    public Task<Message> Append(string file, byte[] bytes) =>
+        ReportOutcome(Observer?.BeginMutation(file, null, bytes), AppendBytes(file, bytes));
+
+    private Task<Message> AppendBytes(string file, byte[] bytes) => bytes.Length <= options.MaxRecordSize
         ? Change(file, null, null, bytes)
         : Task.FromResult<Message>(new Refused(
             GfsError.Never, $"A record may fill a quarter of a chunk, {options.MaxRecordSize} bytes with its id "
@@ -57,7 +57,10 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     /// Writes at an offset in a file. A write that is long, or crosses the end of a chunk, becomes
     /// several operations, and other writes may come between them.
     /// </summary>
-    public async Task<Message> Write(string file, long offset, byte[] bytes)
+    public Task<Message> Write(string file, long offset, byte[] bytes) =>
+        ReportOutcome(Observer?.BeginMutation(file, offset, bytes), WriteParts(file, offset, bytes));
+
+    private async Task<Message> WriteParts(string file, long offset, byte[] bytes)
     {
         for (var at = 0; at < bytes.Length;)
         {
@@ -83,7 +86,13 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     }
 
     /// <summary>Reads a part of a file, as far as the file goes: <see cref="ChunkData"/>.</summary>
-    public async Task<Message> Read(string file, long offset, int length)
+    public Task<Message> Read(string file, long offset, int length)
+    {
+        var ends = _places.Keys.Any(cached => cached.File == file) ? null : Observer?.BeginRead(file, offset, length);
+        return ReportOutcome(ends, ReadParts(file, offset, length));
+    }
+
+    private async Task<Message> ReadParts(string file, long offset, int length)
     {
         var bytes = new List<byte>();
         while (bytes.Count < length)
@@ -144,8 +153,12 @@ public sealed class GfsClient(NodeId master, GfsRules rules, GfsOptions options)
     public async Task<Message> Ask(FileOrder order)
     {
         order = order with { Id = new DataId(UniqueName, ++_orders) };
-        var ends = Observer?.BeginOrder(order);
-        var reply = await AskMaster(order, options.MutationTimeout);
+        return await ReportOutcome(Observer?.BeginOrder(order), AskMaster(order, options.MutationTimeout));
+    }
+
+    private static async Task<Message> ReportOutcome(Action<Message>? ends, Task<Message> operation)
+    {
+        var reply = await operation;
         ends?.Invoke(reply);
         return reply;
     }

@@ -5,9 +5,9 @@ namespace Workbook.Gfs;
 /// <summary>
 /// Checks GFS's property from outside (lecture 3). If a record append was acknowledged, a client
 /// that opens the file later and reads all of it finds the record. It also checks that programs
-/// count each record once.
+/// count each record once, and that a snapshot gets no later record. The model checks the rest.
 /// </summary>
-internal sealed class GfsProperties(Simulation run, GfsRules rules) : IGfsObserver
+internal sealed class GfsProperties(Simulation run, GfsRules rules, GfsModel model) : IGfsObserver
 {
     public static readonly Property AtLeastOnce = new(
         "Record append",
@@ -26,6 +26,9 @@ internal sealed class GfsProperties(Simulation run, GfsRules rules) : IGfsObserv
     public static readonly Property Defined = new(
         "Defined region", "A client reads what a successful write has put there alone.", "A write is lost");
 
+    public static readonly Property Durable = new(
+        "Durability", "Every chunk of a file is on at least one server.", "A chunk is lost");
+
     public static readonly Property OnePrimary = new(
         "One primary", "At most one server has the lease on a chunk.", "A chunk has two primaries");
 
@@ -42,6 +45,14 @@ internal sealed class GfsProperties(Simulation run, GfsRules rules) : IGfsObserv
     private readonly Dictionary<string, List<GfsRecord>> _files = [];
     private readonly List<string> _beingDeleted = [];
 
+    /// <summary>The files whose records a write at an offset may have damaged.</summary>
+    private readonly HashSet<string> _overwritten = [];
+
+    /// <summary>The file of each mutation and order so far.</summary>
+    private readonly List<string> _changed = [];
+    private readonly Dictionary<string, Instant> _appendedAt = [];
+    private readonly Dictionary<string, Instant> _copiedAt = [];
+
     /// <summary>The first violation, or null.</summary>
     public Violation? Broken { get; private set; }
 
@@ -51,12 +62,13 @@ internal sealed class GfsProperties(Simulation run, GfsRules rules) : IGfsObserv
     /// </summary>
     public List<GfsRecord> Acknowledged(string file)
     {
-        if (_beingDeleted.Contains(file)) return [];
+        if (_beingDeleted.Contains(file) || _overwritten.Contains(file)) return [];
         return _files.TryGetValue(file, out var records) ? records : _files[file] = [];
     }
 
     public Action<Message> BeginAppend(string file, GfsRecord record)
     {
+        _appendedAt[record.Id] = run.Now;
         var acknowledged = Acknowledged(file);
         return reply =>
         {
@@ -71,15 +83,22 @@ internal sealed class GfsProperties(Simulation run, GfsRules rules) : IGfsObserv
         return records => Check(reader, file, acknowledged, count, records);
     }
 
-    public Action<Message> BeginOrder(FileOrder order) => order switch
+    public Action<Message> BeginMutation(string file, long? offset, byte[] bytes)
     {
-        Delete => BeginDelete(order.File),
-        Snapshot snapshot => BeginSnapshot(snapshot.From, snapshot.To),
-        _ => Ignore,
-    };
+        _changed.Add(file);
+        if (offset is not null) _overwritten.Add(file);
+        return model.BeginMutation(file, offset, bytes);
+    }
 
-    private static void Ignore(Message reply)
+    public Action<Message> BeginRead(string file, long offset, int length) => model.BeginRead(file, offset, length);
+
+    public Action<Message> BeginOrder(FileOrder order)
     {
+        _changed.Add((order as Snapshot)?.To ?? order.File);
+        var ends = model.BeginOrder(order);
+        if (order is Delete) ends += BeginDelete(order.File);
+        if (order is Snapshot snapshot) ends += BeginSnapshot(snapshot.From, snapshot.To);
+        return ends;
     }
 
     /// <summary>The file may vanish at any time, until the client has a final answer.</summary>
@@ -100,6 +119,7 @@ internal sealed class GfsProperties(Simulation run, GfsRules rules) : IGfsObserv
         var count = original.Count;
         return reply =>
         {
+            if (reply is Done) _copiedAt[to] = run.Now;
             if (reply is Done && ReferenceEquals(Acknowledged(from), original)) copy.AddRange(original[..count]);
         };
     }
@@ -113,9 +133,9 @@ internal sealed class GfsProperties(Simulation run, GfsRules rules) : IGfsObserv
         NodeId reader, string file, List<GfsRecord> acknowledged, int count, IReadOnlyList<GfsRecord> records)
     {
         if (Broken is not null) return;
-        var found = records.Select(record => record.Id).ToHashSet();
+        var found = records.ToHashSet();
         var isSameFile = ReferenceEquals(Acknowledged(file), acknowledged);
-        if (isSameFile && acknowledged.Take(count).FirstOrDefault(record => !found.Contains(record.Id)) is { } lost)
+        if (isSameFile && acknowledged.Take(count).FirstOrDefault(record => !found.Contains(record)) is { } lost)
         {
             Break(AtLeastOnce, $"“{lost.Text}” was acknowledged before {reader} opened {file}, yet {reader} misses it.",
                 new GfsExplanation(run, lost).OfLoss(reader, rules));
@@ -126,6 +146,17 @@ internal sealed class GfsProperties(Simulation run, GfsRules rules) : IGfsObserv
             Break(CountedOnce, $"“{twice.Text}” was appended to {file} once, and {reader} counts it twice.",
                 new GfsExplanation(run, twice).OfDuplicate(reader));
         }
+        else if (FindLaterRecord(file, records) is { } later)
+        {
+            Broken = new(Frozen, $"{reader} finds the later record “{later.Text}” in {file}.");
+        }
+    }
+
+    /// <summary>Finds a record that is too new for a snapshot that nobody has changed.</summary>
+    private GfsRecord? FindLaterRecord(string file, IReadOnlyList<GfsRecord> records)
+    {
+        if (!_copiedAt.TryGetValue(file, out var copied) || _changed.Count(name => name == file) > 1) return null;
+        return records.FirstOrDefault(record => _appendedAt.GetValueOrDefault(record.Id) >= copied);
     }
 
     private void Break(Property property, string sentence, GfsExplanation explanation)

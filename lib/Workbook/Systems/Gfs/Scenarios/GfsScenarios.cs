@@ -176,6 +176,7 @@ public static class GfsScenarios
     /// The <see cref="HardScenario"/>, with small chunks and two to five chunkservers. A lease
     /// counts from its arrival, so a late one can make a second primary, which only versions stop.
     /// In a third of the runs no message is late, and there must never be two primaries.
+    /// One run in eight has no faults, because only then does GFS define every answer.
     /// </summary>
     /// <inheritdoc cref="Chaos"/>
     public static ScenarioRun Hard(Schedule schedule, GfsRules? rules = null)
@@ -188,6 +189,7 @@ public static class GfsScenarios
             MaxWriteSize = 16,
             KeepDeleted = 1.Seconds(),
         };
+        if (schedule.Seed % 8 == 2) return PlayInTurns(schedule, rules, options with { ChunkSize = 128 }, random);
         var gfs = new GfsCluster(random.Next(2, 6), random.Next(1, 4), schedule, rules, options);
         gfs.Run.Operations = [.. gfs.Clients.SelectMany(new GfsWorkload(gfs).All)];
         gfs.Run.SometimesInTheEnd("a copy made again", () => Sum<GfsMaster>(gfs, master => master.Clones) > 0)
@@ -200,6 +202,10 @@ public static class GfsScenarios
         var punctual = FaultKinds.Crashes | FaultKinds.Partitions | FaultKinds.Cuts | FaultKinds.Losses;
         return HardScenario.Play(gfs, swarm with { Kinds = punctual });
     }
+
+    private static ScenarioRun PlayInTurns(Schedule schedule, GfsRules? rules, GfsOptions options, Rng random) =>
+        new GfsCluster(random.Next(2, 5), random.Next(1, 3), schedule, rules, options)
+            .Play(gfs => new GfsWorkload(gfs).TakeTurns(options, random));
 
     private static Violation? TwoPrimariesIn(GfsCluster gfs) => gfs.Run.LastRan?.Process is GfsChunkserver server
         ? (from chunk in server.Chunks

@@ -5,12 +5,18 @@ namespace Workbook.Gfs;
 
 /// <summary>
 /// The operations that clients can be asked to do. <see cref="GfsProperties"/> judges their
-/// records, and the operations check everything else themselves.
+/// answers. Only the write to a region of its own checks itself.
 /// </summary>
 internal sealed class GfsWorkload(GfsCluster gfs)
 {
-    private const string Log = "/log", Copy = "/copy", Data = "/data", Scratch = "/scratch";
+    private const string Log = "/log", Copy = "/copy", Data = "/data";
     private const int RegionSize = 24;
+
+    // Most changes go to one file, so that it grows, and most orders to the other. One name begins
+    // with the other, and the master must keep them apart.
+    private static readonly string[] Files = ["/a", "/ab"];
+    private static readonly string[] Originals = ["/ab", "/ab", "/ab", "/a"];
+    private static readonly string[] Copies = ["/a", "/a", "/a", "/a", "/ab"];
 
     private int _snapshots;
     private int _regions;
@@ -44,7 +50,7 @@ internal sealed class GfsWorkload(GfsCluster gfs)
         Read(name, Copy),
     ];
 
-    /// <summary>The operations of the hard scenario, which use all that GFS can do.</summary>
+    /// <summary>The operations of the hard scenario in a run with faults.</summary>
     public IEnumerable<ClientOperation> All(NodeId name) =>
     [
         .. Basic(name),
@@ -52,20 +58,70 @@ internal sealed class GfsWorkload(GfsCluster gfs)
             Answer((await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => client.Append(Log))))[^1])),
         Operation(name, "append after a snapshot", AppendAfterSnapshot),
         Operation(name, "write and read back", WriteAndReadBack),
-        Operation(name, $"append to {Scratch}", async client => Answer(await client.Append(Scratch))),
-        Operation(name, $"delete {Scratch}", async client => Answer(await client.Ask(new Delete(Scratch)))),
-        Operation(name, $"undelete {Scratch}", async client => Answer(await client.Ask(new Undelete(Scratch)))),
-        Operation(name, $"snapshot as {Scratch}", async client => Answer(await client.Ask(new Snapshot(Log, Scratch)))),
-        Read(name, Scratch),
+        .. OnRecords(name),
     ];
+
+    /// <summary>Lets clients take turns with all verbs, so that each answer is defined.</summary>
+    public void TakeTurns(GfsOptions options, Rng random)
+    {
+        var operations = gfs.Clients.SelectMany(name => OnRecords(name).Concat(OnBytes(name, options))).ToList();
+        // A new master waits for more servers to report.
+        gfs.RunFor(options.Silence);
+        foreach (var operation in gfs.Run.Script([.. Enumerable.Range(0, 300).Select(_ => random.Pick(operations))]))
+        {
+            if (gfs.Run.IsTruncated) return;
+            gfs.Run.Ask(operation);
+            gfs.Run.Eventually(Property.Answered, gfs.Run.Unanswered, 1.Minutes()).RunToDeadlines();
+        }
+    }
+
+    private static IEnumerable<ClientOperation> OnRecords(NodeId name) =>
+    [
+        OnAnyFile(name, "append", Originals, (client, file) =>
+            client.Append(file, client.ScriptRandom.Pick([null, null, "é"]))),
+        OnAnyFile(name, "delete", Copies, (client, file) => client.Ask(new Delete(file))),
+        OnAnyFile(name, "undelete", Copies, (client, file) => client.Ask(new Undelete(file))),
+        OnAnyFile(name, "snapshot", Copies, async (client, file) =>
+        {
+            if (client.ScriptRandom.Chance(0.5)) await client.Ask(new Delete(file));
+            return await client.Ask(new Snapshot(client.ScriptRandom.Pick([Log, .. Originals, .. Originals]), file));
+        }),
+        .. Files.Select(file => Read(name, file)),
+    ];
+
+    /// <summary>The offsets and lengths meet or cross the ends of blocks and chunks.</summary>
+    private static IEnumerable<ClientOperation> OnBytes(NodeId name, GfsOptions options)
+    {
+        int[] offsets = [0, options.BlockSize - 1, options.ChunkSize - 1, options.ChunkSize];
+        int[] lengths = [0, 1, options.MaxRecordSize, options.MaxRecordSize + 1];
+        var write = OnAnyFile(name, "write", Originals, (client, file) =>
+            client.Write(file, client.ScriptRandom.Pick(offsets), DrawBytes(client.ScriptRandom)));
+        var read = OnAnyFile(name, "read bytes", Files, (client, file) =>
+        {
+            client.Open(file);
+            var dice = client.ScriptRandom;
+            return dice.Chance(0.7)
+                ? client.Read(file, 0, 10 * options.ChunkSize)
+                : client.Read(file, dice.Pick(offsets), dice.Pick(lengths));
+        });
+        var append = OnAnyFile(name, "append bytes", Originals, (client, file) =>
+            client.Append(file, DrawBytes(client.ScriptRandom)));
+        return [write, write, write, read, read, read, append];
+
+        byte[] DrawBytes(Rng dice) =>
+            [.. Enumerable.Range(0, dice.Pick(lengths)).Select(_ => (byte)dice.Next('a', 'z'))];
+    }
+
+    private static ClientOperation OnAnyFile(
+        NodeId name, string verb, string[] files, Func<GfsClient, string, Task<Message>> ask) =>
+        Operation(name, verb, async client => Answer(await ask(client, client.ScriptRandom.Pick(files))));
 
     private async Task<string> AppendAfterSnapshot(GfsClient client)
     {
         var (snapshot, text) = ($"/snapshot{++_snapshots}", $"after{_snapshots}");
         if (await client.Ask(new Snapshot(Log, snapshot)) is Refused refused) return refused.Why;
         await client.Append(Log, text);
-        if ((await client.Records(snapshot)).Records?.Any(record => record.Text == text) == true)
-            gfs.Run.Break(new(GfsProperties.Frozen, $"{client.Self} finds the later record “{text}” in {snapshot}."));
+        await client.Records(snapshot);
         return Answer(await client.Ask(new Delete(snapshot)));
     }
 
