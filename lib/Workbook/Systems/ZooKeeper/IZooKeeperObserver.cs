@@ -19,8 +19,8 @@ internal interface IZooKeeperObserver
     void Asked(ZooKeeperClient client, Request request);
 
     /// <summary>A program gets the reply to a request.</summary>
-    void Answered(ZooKeeperClient client, Request request, ZooKeeperReply reply);
+    void Answered(ZooKeeperClient client, Request request, ZooKeeperReply reply, Watch? watch);
 
     /// <summary>A client hears that a watch has fired.</summary>
-    void Told(ZooKeeperClient client, Notification told);
+    void Told(ZooKeeperClient client);
 }

@@ -34,6 +34,9 @@ public sealed class Watch
     /// </summary>
     public Task<Notification> Event => _event.Task;
 
+    /// <summary>The event; null until it has come.</summary>
+    internal Notification? Fired => Event.IsCompleted ? Event.GetAwaiter().GetResult() : null;
+
     internal void Fire(Notification told) => _event.TrySetResult(told);
 }
 
@@ -162,7 +165,7 @@ public sealed class ZooKeeperClient(
                 End(SessionState.Expired);
                 break;
             case Notification told:
-                Observer?.Told(this, told);
+                Observer?.Told(this);
                 Fire(told);
                 break;
             case ZooKeeperReply reply:
@@ -220,7 +223,7 @@ public sealed class ZooKeeperClient(
             watches.Add(watch);
         }
 
-        Observer?.Answered(this, open.Request, reply);
+        Observer?.Answered(this, open.Request, reply, open.Watch);
         open.Reply.TrySetResult(reply);
 
         // No server will ever fire the watch of a session that is over.
@@ -228,7 +231,7 @@ public sealed class ZooKeeperClient(
     }
 
     /// <summary>The watch that a server has set with this answer; null for none.</summary>
-    internal static WatchKind? KindOf(Request request, ZooKeeperReply reply) => (request, reply.Error) switch
+    private static WatchKind? KindOf(Request request, ZooKeeperReply reply) => (request, reply.Error) switch
     {
         (Exists { Watch: true }, ErrorCode.NoNode) => WatchKind.Missing,
         (Exists { Watch: true } or GetData { Watch: true }, ErrorCode.Ok) => WatchKind.Data,

@@ -279,7 +279,7 @@ public sealed partial class ZooKeeperServer
     }
 
     /// <summary>The event that a watch has missed since that zxid; null if there is none.</summary>
-    internal static EventKind? Missed(WatchKind kind, Znode? znode, long since) => kind switch
+    private static EventKind? Missed(WatchKind kind, Znode? znode, long since) => kind switch
     {
         WatchKind.Missing => znode is null ? null : EventKind.Created,
         _ when znode is null => EventKind.Deleted,

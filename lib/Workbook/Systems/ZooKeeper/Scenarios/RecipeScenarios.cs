@@ -8,9 +8,6 @@ namespace Workbook.ZooKeeper;
 /// </summary>
 public static class RecipeScenarios
 {
-    private static readonly Property Specification = new(
-        "Specification", "Requests and recipes do what the paper says.", "A client gets a wrong result");
-
     private static readonly Property LastingSessions = new(
         "Lasting sessions", "Without faults, no session expires.", "A client must start over", PropertyKind.Cost);
 
@@ -110,5 +107,5 @@ public static class RecipeScenarios
         });
 
     private static void Expect(ZooKeeperCluster cluster, bool holds, string otherwise) =>
-        cluster.Run.Judge(Specification, holds ? null : otherwise);
+        cluster.Run.Judge(ZooKeeperProperties.Specification, holds ? null : otherwise);
 }

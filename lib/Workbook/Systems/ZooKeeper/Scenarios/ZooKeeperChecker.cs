@@ -7,15 +7,13 @@ namespace Workbook.ZooKeeper;
 /// linearizable. Each client's requests are executed in order. A client's view never goes back, and
 /// includes its own writes. A notification arrives before the data that it announces. A read after
 /// a sync is not stale. It also checks the two invariants behind these: all trees are equal at the
-/// same zxid, and an ended session changes nothing.
+/// same zxid, and an ended session changes nothing. Each reply must fit the tree at its zxid, and
+/// the end of a session must delete exactly that session's znodes.
 /// </summary>
 public sealed class ZooKeeperChecker : IZooKeeperObserver
 {
     private readonly Dictionary<long, ulong> _digests = [];
-    private readonly Dictionary<string, List<(long Zxid, Znode? Znode)>> _past = new(StringComparer.Ordinal)
-    {
-        ["/"] = [(0, new ZnodeTree()["/"])],
-    };
+    private readonly ZnodeHistory _past = new();
     private readonly Dictionary<long, long> _lastXids = [];
     private readonly HashSet<long> _over = [];
     private readonly Dictionary<NodeId, Client> _clients = [];
@@ -25,7 +23,7 @@ public sealed class ZooKeeperChecker : IZooKeeperObserver
     {
         public Dictionary<long, long> NewestWhenAsked { get; } = [];
 
-        public Dictionary<(WatchKind Kind, string Path), long> Watches { get; } = [];
+        public List<(Watch Watch, Request Read, long Since)> Watches { get; } = [];
 
         public long AtLeast { get; set; }
 
@@ -58,6 +56,9 @@ public sealed class ZooKeeperChecker : IZooKeeperObserver
     /// </summary>
     public int LateEvents { get; private set; }
 
+    /// <summary>Whether replies are checked in full. A missing rule has its own harm.</summary>
+    internal bool HasAllRules { get; set; }
+
     /// <summary>Whether some server has applied the end of the session.</summary>
     internal bool IsOver(long session) => _over.Contains(session);
 
@@ -66,7 +67,7 @@ public sealed class ZooKeeperChecker : IZooKeeperObserver
         if (zxid > Newest) Add(server.Tree, zxid, transaction);
         if (!server.IsConsistent) return;
         if (_digests.TryAdd(zxid, server.Tree.Digest) || _digests[zxid] == server.Tree.Digest) return;
-        var path = _past.Keys.Order(StringComparer.Ordinal).LastOrDefault(path => server.Tree[path] != At(path, zxid))
+        var path = _past.Paths.Order(StringComparer.Ordinal).LastOrDefault(path => server.Tree[path] != At(path, zxid))
             ?? "/";
         Break(ZooKeeperProperties.SameTree,
             $"{server.Self} has {path} at {Words(server.Tree[path])} after write {zxid}, and another server at {Words(At(path, zxid))}");
@@ -91,21 +92,12 @@ public sealed class ZooKeeperChecker : IZooKeeperObserver
     void IZooKeeperObserver.Asked(ZooKeeperClient client, Request request) =>
         _clients[client.Self].NewestWhenAsked[request.Xid] = _newestAnswered;
 
-    void IZooKeeperObserver.Told(ZooKeeperClient client, Notification told)
+    void IZooKeeperObserver.Told(ZooKeeperClient client)
     {
-        var watches = _clients[client.Self].Watches;
         if (_clients[client.Self].HasMoved) LateEvents++;
-        foreach (var kind in Enum.GetValues<WatchKind>())
-        {
-            if (told.Kind == EventKind.Deleted
-                || kind == WatchKind.Children == (told.Kind == EventKind.ChildrenChanged))
-            {
-                watches.Remove((kind, told.Path));
-            }
-        }
     }
 
-    void IZooKeeperObserver.Answered(ZooKeeperClient client, Request request, ZooKeeperReply reply)
+    void IZooKeeperObserver.Answered(ZooKeeperClient client, Request request, ZooKeeperReply reply, Watch? watch)
     {
         var known = _clients[client.Self];
         if (!known.NewestWhenAsked.Remove(request.Xid, out var newestWhenAsked) || reply.Zxid == 0) return;
@@ -135,10 +127,13 @@ public sealed class ZooKeeperChecker : IZooKeeperObserver
             Break(ZooKeeperProperties.RealReads,
                 $"{client.Self} read “{reply.Data}” at {ZooKeeperClient.PathOf(request)}, which held other data");
 
+        if (HasAllRules && !_past.IsRight(client.Session, request, reply))
+            Break(ZooKeeperProperties.Specification,
+                $"{client.Self}'s {request} ends with {reply.Error}, but its reply or effect does not fit the tree");
         known.HasMoved = false;
         LookAtWatches(client, known, reply.Zxid);
-        if (ZooKeeperClient.KindOf(request, reply) is { } kind)
-            known.Watches.TryAdd((kind, ZooKeeperClient.PathOf(request)), reply.Zxid);
+        if (watch is { Fired: null } && (reply.IsOk || request is Exists))
+            known.Watches.Add((watch, request, reply.Zxid));
     }
 
     private static void Expect(Client client, long zxid, Property why)
@@ -148,28 +143,26 @@ public sealed class ZooKeeperChecker : IZooKeeperObserver
 
     /// <summary>
     /// Before a client sees new data, it must have been notified of every watched change up to
-    /// there.
+    /// there. A watch must not report a change that has not happened.
     /// </summary>
     private void LookAtWatches(ZooKeeperClient client, Client known, long zxid)
     {
-        foreach (var ((kind, path), since) in known.Watches)
+        foreach (var (watch, read, since) in known.Watches)
         {
-            if (zxid <= since || ZooKeeperServer.Missed(kind, At(path, zxid), since) is not { } missed) continue;
+            if (watch.Fired is { } told && HasAllRules && !_past.HasHappened(told, since))
+                Break(ZooKeeperProperties.Specification, $"{client.Self} gets {told}, which has not happened");
+            if (watch.Fired is not null || zxid <= since) continue;
+            if (_past.FindChange(read, since, zxid) is not { } missed) continue;
             Break(ZooKeeperProperties.NotificationOrder,
-                $"{client.Self} sees newer data before it hears that {path} was {Words(missed)}");
+                $"{client.Self} sees newer data before it hears that {ZooKeeperClient.PathOf(read)} was {missed}");
         }
+
+        known.Watches.RemoveAll(set => set.Watch.Fired is not null);
     }
 
     private static string Words(Znode? znode) => znode is null
         ? "no version, for there is none,"
         : $"version {znode.Version} with “{znode.Data}”{(znode.NextSequence > 0 ? $" and {znode.NextSequence} created under it" : "")}";
-
-    private static string Words(EventKind kind) => kind switch
-    {
-        EventKind.Created => "created",
-        EventKind.Deleted => "deleted",
-        _ => "changed",
-    };
 
     /// <summary>
     /// Records a transaction's effect, as seen on the first server that applies it.
@@ -190,17 +183,16 @@ public sealed class ZooKeeperChecker : IZooKeeperObserver
         if (Violation is null && Mistake(transaction) is { } mistake)
             Break(ZooKeeperProperties.LinearizableWrites, mistake);
 
-        foreach (var path in Changed(transaction))
-        {
-            Remember(path);
-            Remember(ZnodeTree.Parent(path));
-        }
+        if (transaction is CloseSessionTxn close) CheckEphemerals(tree, zxid, close);
+        foreach (var path in Changed(transaction)) _past.RecordChange(tree, path, zxid);
+    }
 
-        void Remember(string path)
-        {
-            if (!_past.TryGetValue(path, out var past)) _past[path] = past = [];
-            past.Add((zxid, tree[path]));
-        }
+    private void CheckEphemerals(ZnodeTree tree, long zxid, CloseSessionTxn close)
+    {
+        if (tree.Znodes.FirstOrDefault(znode => znode.Value.Owner == close.Session).Key is { } orphan)
+            Break(ZooKeeperProperties.Ephemeral, $"{orphan} is still there, and session {close.Session} is over");
+        if (close.Paths.FirstOrDefault(path => At(path, zxid - 1)?.Owner != close.Session) is { } other && HasAllRules)
+            Break(ZooKeeperProperties.Specification, $"{other} is deleted with a session that does not own it");
     }
 
     /// <summary>
@@ -229,8 +221,7 @@ public sealed class ZooKeeperChecker : IZooKeeperObserver
         _ => [],
     };
 
-    private Znode? At(string path, long zxid) =>
-        _past.TryGetValue(path, out var past) ? past.FindLast(state => state.Zxid <= zxid).Znode : null;
+    private Znode? At(string path, long zxid) => _past.At(path, zxid);
 
     private void Break(Property property, string how) => Violation ??= new Violation(property, $"{how}.");
 }

@@ -68,6 +68,9 @@ internal static class ZooKeeperProperties
         "Convergence", "Once the faults are over, all servers catch up.", "A server stays behind",
         PropertyKind.Liveness);
 
+    public static readonly Property Specification = new(
+        "Specification", "Requests and recipes do what the paper says.", "A client gets a wrong result");
+
     public static readonly Property Ephemeral = new(
         "Ephemeral znodes", "An ephemeral znode disappears when its session ends.", "A znode outlives its session");
 }

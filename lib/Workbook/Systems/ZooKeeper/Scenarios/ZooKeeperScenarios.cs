@@ -64,15 +64,29 @@ public static class ZooKeeperScenarios
         var cluster = new ZooKeeperCluster(
             random.Pick([1, 2, 3, 3, 3, 5, 5]), random.Next(2, 5), schedule, rules, options, script: StayInSession);
         HashSet<long> holders = [];
+        string[] paths = ["/", "/a", .. Paths];
+        string[] texts = ["", "x", "yz"];
+        int[] versions = [-1, -1, 0, 1];
+        string[] deeds =
+            ["create", "change", "read", "watch", "wait", "sync", "hurry", "sync and write", "move", "close"];
         cluster.Run.Operations =
         [
             .. cluster.Run.Operations,
-            .. Deeds.Concat(["sync and write", "move", "close"]).Distinct().SelectMany(deed => ForAll(
+            .. deeds.SelectMany(deed => ForAll(
                 deed, client => new Deed(client.Time.SinceStart, client.Self, deed, random.Pick(Paths)).Do(client))),
+            .. ForAll("ephemeral", client => Create(client, CreateFlags.Ephemeral)),
+            .. ForAll("sequential", client =>
+                Create(client, CreateFlags.Sequential | random.Pick([CreateFlags.None, CreateFlags.Ephemeral]))),
+            .. ForAll("delete", client => client.Delete(random.Pick(paths), random.Pick(versions))),
+            .. ForAll("set", client => client.SetData(random.Pick(paths), random.Pick(texts), random.Pick(versions))),
+            .. ForAll("list", client => client.GetChildren(random.Pick(paths), new Watch())),
             .. ForAll("wait in line", client => WaitInLine(cluster, client, holders)),
             .. RaftScenarios.HandOvers(cluster.Raft, random),
         ];
         return HardScenario.Play(Expect(cluster), RaftScenarios.HardSwarm with { Timeout = 500.Milliseconds() });
+
+        Task Create(ZooKeeperClient client, CreateFlags flags) =>
+            client.Create(random.Pick(paths), random.Pick(texts), flags);
 
         IEnumerable<ClientOperation> ForAll(string name, Func<ZooKeeperClient, Task> script) =>
             cluster.Clients.Select(client => new ClientOperation(client, name, async process =>
@@ -173,7 +187,6 @@ public static class ZooKeeperScenarios
             ZooKeeperProperties.Convergence,
             () => cluster.Up.All(server => server.LastApplied == cluster.Checker.Newest),
             1.Seconds()).RunToDeadlines();
-        cluster.Run.Judge(ZooKeeperProperties.Ephemeral, cluster.Up.SelectMany(Orphans).FirstOrDefault());
     }
 
     private static string? Unanswered(ZooKeeperCluster cluster)
@@ -183,11 +196,6 @@ public static class ZooKeeperScenarios
         return waiting is null ? null
             : $"{waiting.Self} is {waiting.State.ToString().ToLowerInvariant()} and waits for {waiting.OpenRequests} answers";
     }
-
-    private static IEnumerable<string> Orphans(ZooKeeperServer server) =>
-        from znode in server.Tree.Znodes
-        where znode.Value.Owner != 0 && !server.Tree.Sessions.ContainsKey(znode.Value.Owner)
-        select $"{znode.Key} is still there at {server.Self}, and session {znode.Value.Owner} is over";
 
     private static IEnumerable<PlannedFault> Faults(ulong seed, ZooKeeperCluster cluster)
     {
