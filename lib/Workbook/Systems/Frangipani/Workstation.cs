@@ -92,6 +92,8 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     /// <inheritdoc cref="List"/>
     public async Task<bool> Move(int from, int to, string name)
     {
+        // A log record must not hold one directory twice, because a replay would skip the second.
+        if (from == to) return (await List(from)).Contains(name);
         if (!rules.KeepLocksUntilDone)
         {
             var old = (await Take(from, LockMode.Write))!;
