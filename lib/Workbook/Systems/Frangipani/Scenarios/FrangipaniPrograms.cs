@@ -16,6 +16,7 @@ internal sealed class FrangipaniPrograms(Simulation run)
     private readonly HistoryRecorder _recorder = new(run);
     private readonly List<(int Operation, Workstation On)> _unsaved = [];
     private readonly HashSet<string> _made = [];
+    private readonly HashSet<string?> _ignored = [];
 
     /// <summary>All operations, on the contents of files and on the names in directories.</summary>
     public History History
@@ -34,11 +35,18 @@ internal sealed class FrangipaniPrograms(Simulation run)
     /// An anomaly that a single disk without caches could not produce, or a search that gave up.
     /// Null if the history is linearizable.
     /// </summary>
-    public Linearizability? Wrong => History.Operations.GroupBy(
+    public Linearizability? Wrong => History.Operations.Where(call => !_ignored.Contains(call.Key)).GroupBy(
         operation => operation.Function is FunctionNames.Add or FunctionNames.Read ? Model.Set : Model.KeyValue)
         .Select(alike => new History(alike).IsLinearizable(alike.Key, Limits))
         .Where(seen => seen.Verdict != Verdict.Yes && !seen.IsUnanswered)
         .MinBy(seen => seen.Verdict == Verdict.No ? 0 : 1);
+
+    /// <summary>The history knows no deletions or moves, so it can't judge their files.</summary>
+    public void IgnoreFile(int directory, string name)
+    {
+        _ignored.Add(Path(directory, name));
+        if (_made.Contains(name)) _ignored.Add(Path(directory, ""));
+    }
 
     /// <summary>Writes an existing file.</summary>
     public async Task<bool> Write(Workstation workstation, int directory, string name, string text)

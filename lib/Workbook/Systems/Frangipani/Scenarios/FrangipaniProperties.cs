@@ -27,6 +27,9 @@ internal static class FrangipaniProperties
     internal static readonly Property Exclusion = new(
         "Mutual exclusion", "A workstation with a write lock is the only one with that lock.", "A lock is given twice");
 
+    internal static readonly Property OneFileSystem = new(
+        "One file system", "Programs get the answers that one computer would give.", "A program gets a wrong answer");
+
     public static Violation Nowhere(string name) =>
         new(Atomicity, $"{name} is in neither directory, although nobody deleted it.") { Headline = "A file vanishes" };
 

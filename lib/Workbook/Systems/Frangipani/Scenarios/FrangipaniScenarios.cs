@@ -102,6 +102,7 @@ public static class FrangipaniScenarios
     /// The <see cref="HardScenario"/>, on two to four workstations. The design needs clocks that
     /// agree, and writes that reach the disk within the margin of 15 s (§6). So messages to the
     /// disk are late by less than that, and only the other links hold messages for longer.
+    /// One run in eight has no faults, so that every answer can be checked.
     /// </summary>
     /// <inheritdoc cref="Sharing"/>
     public static ScenarioRun Hard(Schedule schedule, FrangipaniRules? rules = null)
@@ -110,6 +111,7 @@ public static class FrangipaniScenarios
         var options = new FrangipaniOptions { PollInterval = 100.Milliseconds() };
         var fs = new FrangipaniCluster(random.Next(2, 5), schedule, rules, options);
         var (run, workload) = (fs.Run, new FrangipaniWorkload(fs));
+        if (schedule.Seed % 8 == 2) return fs.Play(_ => workload.TakeTurns(random));
         workload.Begin();
         run.Operations = [.. run.Operations, .. fs.Workstations.SelectMany(workload.Operations)];
         run.Network.Options = new NetworkOptions

@@ -13,14 +13,15 @@ internal sealed class FrangipaniWorkload(FrangipaniCluster fs)
 
     private int _texts;
 
-    /// <summary>Puts the ball into photos, and begins to watch the locks.</summary>
-    public void Begin() => fs.Create($"photos/{Ball}", fs.Workstations[0]).Sync(fs.Workstations[0])
-        .Run.Always(() => Clash(A) ?? Clash(B));
+    /// <summary>Puts the ball into photos.</summary>
+    public void Begin() => fs.Create($"photos/{Ball}", fs.Workstations[0]).Sync(fs.Workstations[0]);
 
     public IEnumerable<ClientOperation> Operations(NodeId name) =>
     [
-        Operation(name, "move the ball to trash", machine => machine.Move(A, B, Ball)),
-        Operation(name, "move the ball to photos", machine => machine.Move(B, A, Ball)),
+        Operation(name, "move the ball to trash", machine =>
+            machine.Move(machine.ScriptRandom.Pick([A, A, B]), B, Ball)),
+        Operation(name, "move the ball to photos", machine =>
+            machine.Move(machine.ScriptRandom.Pick([B, B, A]), A, Ball)),
         Operation(name, "write trash/y and save", async machine =>
         {
             await machine.Create(B, "y");
@@ -40,16 +41,39 @@ internal sealed class FrangipaniWorkload(FrangipaniCluster fs)
         }) with { IsRead = true },
     ];
 
-    private Violation? Clash(int directory)
+    /// <summary>Lets workstations take turns with all verbs, on two names.</summary>
+    public void TakeTurns(Rng random)
     {
-        if (fs.Run.LastRan?.Process is not Workstation machine || LockOf(machine) is not { } mode) return null;
-        var rival = fs.Workstations.Select(name => fs.Run[name].Process).OfType<Workstation>().FirstOrDefault(
-            other => other != machine && (mode, LockOf(other)) is (LockMode.Write, not null) or (_, LockMode.Write));
-        return rival is null ? null : new(
-            FrangipaniProperties.Exclusion,
-            $"{machine.Self} and {rival.Self} both have the lock on {Inode.NameOf(directory)}.");
+        try
+        {
+            foreach (var step in fs.Run.Script([.. Enumerable.Range(0, 400).Select(_ => DrawStep(random))])) step();
+        }
+        catch (Exception stuck) when (stuck is TimeoutException or IOException && !fs.Run.IsTruncated)
+        {
+            fs.Run.Judge(Property.Answered, stuck.Message);
+        }
+        catch (InvalidDataException dangling)
+        {
+            fs.Run.Judge(FrangipaniProperties.Atomicity, dangling.Message);
+        }
+    }
 
-        LockMode? LockOf(Workstation holder) => fs.Programs.IsGone(holder) ? null : holder.Peek(directory).Lock;
+    private Action DrawStep(Rng random)
+    {
+        var client = random.Pick(fs.Workstations);
+        var directory = random.Pick(["photos", "trash"]);
+        var path = $"{random.Pick(["photos", "trash"])}/{random.Pick(["x", "X"])}";
+        var text = random.Pick(["", "a", "bc"]);
+        return random.Pick<Action>(
+        [
+            () => fs.Create(path, client),
+            () => fs.Remove(path, client),
+            () => fs.Move(path, directory, client),
+            () => fs.TryWrite(path, text, client),
+            () => fs.Read(path, client),
+            () => fs.List(directory, client),
+            () => fs.Sync(client),
+        ]);
     }
 
     private async Task LookForBall(Workstation machine)
