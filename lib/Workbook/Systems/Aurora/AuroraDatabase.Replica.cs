@@ -69,6 +69,6 @@ public sealed partial class AuroraDatabase
 
         _reads.Remove(point.Lsn);
         if (!IsWriter) Evict();
-        if (values.Count == look.Keys.Count) Reply(client, new ReplicaReadReply(point.Lsn, values));
+        if (look.Keys.All(values.ContainsKey)) Reply(client, new ReplicaReadReply(point.Lsn, values));
     }
 }
