@@ -29,6 +29,9 @@ internal sealed class AuroraAuditor(IReadOnlyList<NodeId> databases, IReadOnlyLi
     /// <summary>The violation that a replica has shown, or null.</summary>
     public Violation? Wrong { get; private set; }
 
+    /// <summary>The answers that the cluster has not yet compared with the log.</summary>
+    public Queue<ReplicaReadReply> Unchecked { get; } = [];
+
     /// <summary>Its operations. Each is tried once, and may get no answer.</summary>
     public static IEnumerable<ClientOperation> Operations =>
     [
@@ -68,6 +71,7 @@ internal sealed class AuroraAuditor(IReadOnlyList<NodeId> databases, IReadOnlyLi
         var read = new ReplicaRead([.. Page.Accounts, Random.Pick(keys)]);
         if (await Call<ReplicaReadReply>(asked, read, 50.Milliseconds()) is not { } seen) return "no answer";
         Audit(asked, seen);
+        Unchecked.Enqueue(seen);
         return "counted";
     }
 

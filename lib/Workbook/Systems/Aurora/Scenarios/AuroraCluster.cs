@@ -26,6 +26,9 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
     public static readonly Property OneRecord = new(
         "One log", "A record number means the same change on every storage node.", "Two records have the same number");
 
+    private static readonly Property OneWriter =
+        new("No split brain", "A writer's lease ends before the next writer begins.", "Two writers answer clients");
+
     private static readonly Property CaughtUp = new(
         "Catching up", "Once the faults are over, every machine gets the whole durable log.", "A machine stays behind",
         PropertyKind.Liveness);
@@ -34,6 +37,7 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
     private readonly Dictionary<int, (NodeId Writer, long End, long First)> _recoveries = [];
     private readonly SortedSet<long> _shown = [];
     private readonly Dictionary<long, (LogRecord Record, NodeId Node)> _records = [];
+    private readonly bool _hasAllRules;
 
     /// <summary>
     /// Boots storage nodes A1, A2, B1, B2, C1 and C2, databases db1, db2… and clients c1, c2…, at
@@ -61,6 +65,7 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
         if (databases < 1) throw new ArgumentException("At least one database is needed: somebody has to write.");
         (rules, options) = (rules ?? AuroraRules.All, options ?? new AuroraOptions());
         options.Check();
+        _hasAllRules = rules == AuroraRules.All;
         Databases = [.. Enumerable.Range(1, databases).Select(number => new NodeId($"db{number}"))];
         Run.View = AuroraDiagrams.View;
         AddClients(clients, () => new AuroraClient(Control, Databases[0], options));
@@ -70,7 +75,7 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
         foreach (var node in Storage)
             Run.Add(node, () => new StorageNode([.. Storage.Where(other => other != node)], rules, options));
         Run.Add(Control, () => new ControlPlane(Databases, options));
-        Run.Always(Look);
+        Run.Always(Look).Always(TwoWriters);
     }
 
     /// <summary>The storage nodes, by zone.</summary>
@@ -165,13 +170,51 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
 
     private Violation? Look()
     {
-        if (Run.LastRan is { Process: AuroraAuditor { Wrong: { } wrong } }) return wrong;
+        if (Run.LastRan is { Process: AuroraAuditor auditor }) return auditor.Wrong ?? CompareWithLog(auditor);
         if (Run.LastRan is { Process: StorageNode storage }) return SameNumber(storage);
         if (Run.LastRan is not { Process: AuroraDatabase database }) return null;
         var hasRecovered = database.IsWriter
             && _recoveries.TryAdd(database.Epoch, (database.Self, database.Point.Lsn, database.First));
         return _shown.Add(database.Shown) || hasRecovered ? ShownAndAnnulled() : null;
     }
+
+    private Violation? TwoWriters()
+    {
+        if (Run.LastRan?.Process is not AuroraDatabase { IsWriter: true } writer) return null;
+        foreach (var name in Databases)
+        {
+            if (Run[name].Process is not AuroraDatabase { IsWriter: true } other || other == writer) continue;
+            var (old, next) = other.Epoch < writer.Epoch ? (other, writer) : (writer, other);
+            if (old.HasLease)
+                return new(OneWriter, $"{old.Self} still answers reads, although {next.Self} now takes writes.");
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// A replica must show each key as the log has it at the read point. A rule that is off is left
+    /// to show its own harm.
+    /// </summary>
+    private Violation? CompareWithLog(AuroraAuditor auditor)
+    {
+        if (!auditor.Unchecked.TryDequeue(out var seen) || !_hasAllRules) return null;
+        foreach (var (key, value) in seen.Values)
+        {
+            var last = _records.Values.Select(known => known.Record)
+                .Where(record => record.Lsn <= seen.At && record.Change is SetKey set && set.Key == key)
+                .OrderByDescending(record => record.Lsn)
+                .FirstOrDefault(record => !IsAnnulled(record.Lsn));
+            if (last?.Change is not SetKey logged || logged.Value == value) continue;
+            var sentence = $"A replica shows {key} = “{value}” at record {seen.At}, but the log says “{logged.Value}”.";
+            return new(AuroraAuditor.Money, sentence) { Headline = "A replica shows a wrong value" };
+        }
+
+        return null;
+    }
+
+    private bool IsAnnulled(long lsn) =>
+        _recoveries.Values.Any(recovery => lsn > recovery.End && lsn <= recovery.First);
 
     private Violation? ShownAndAnnulled() => (
         from recovery in _recoveries.Values

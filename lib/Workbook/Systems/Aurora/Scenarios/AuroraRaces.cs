@@ -43,6 +43,15 @@ public static class AuroraRaces
         db.RunFor(150.Milliseconds()).Get("a", "c2");
     });
 
+    /// <summary>A record reaches one node per zone, and recovery asks the other three.</summary>
+    /// <inheritdoc cref="LongRead"/>
+    public static ScenarioRun OneCopyPerZone(Schedule schedule) => new AuroraCluster(seed: schedule).Play(db =>
+    {
+        db.Put("a", "old").Cut("db1", "A2", "B2", "C2").Cut("db2", "A1", "B1", "C1");
+        db.Do("c1", client => client.Put("a", "new")).RunFor(10.Milliseconds()).Crash("db1");
+        db.RunFor(100.Milliseconds()).Quiesce(["a"]);
+    });
+
     /// <summary>A writer asks for a page, and has been replaced when the page arrives.</summary>
     /// <inheritdoc cref="LongRead"/>
     public static ScenarioRun LatePage(Schedule schedule) => new AuroraCluster(seed: schedule).Play(db =>

@@ -12,9 +12,6 @@ public static class AuroraScenarios
 {
     private static readonly TimeSpan Until = 400.Milliseconds();
 
-    private static readonly Property OneWriter =
-        new("No split brain", "A writer's lease ends before the next writer begins.", "Two writers answer clients");
-
     private static readonly StoreWorkload Load = new()
     {
         Keys = ["a", "b", "c", "d", "e", "f", "g", "h"],
@@ -175,8 +172,10 @@ public static class AuroraScenarios
         [
             .. db.Clients.SelectMany(name => (ClientOperation[])
             [
-                OnAnyKey(name, "put", (client, key) => client.Put(key, client.NewValue())),
+                OnAnyKey(name, "put", (client, key) => client.Put(key, DrawValue(client))),
                 OnAnyKey(name, "append", (client, key) => client.Append(key, client.NewValue())),
+                OnAnyKey(name, "cas", (client, key) =>
+                    client.CompareAndSet(key, client.Seen.GetValueOrDefault(key, ""), DrawValue(client))),
                 OnAnyKey(name, "get", (client, key) => client.Get(key)),
                 new(name, "get all", GetAll) { IsRead = true },
             ]),
@@ -187,15 +186,9 @@ public static class AuroraScenarios
 
         // A lease of 30 ms must end within the control plane's 50 ms of silence.
         var swarm = new Swarm(Request: 4.Milliseconds(), Timeout: 80.Milliseconds()) { ClockDrift = 0.2 };
-        Node[] databases = [.. db.Databases.Select(name => db.Run[name])];
-        db.Run.Always(TwoWriters);
         return HardScenario.Play(db, swarm);
 
-        Violation? TwoWriters() => db.Run.LastRan?.Process is not AuroraDatabase ? null
-            : databases.Select(node => node.Process).OfType<AuroraDatabase>().Where(database => database.IsWriter)
-                .OrderBy(writer => writer.Epoch).ToList() is [{ HasLease: true } old, .., var next]
-                ? new(OneWriter, $"{old.Self} still answers reads, although {next.Self} now takes writes.")
-                : null;
+        static string DrawValue(StoreClient client) => client.ScriptRandom.Chance(0.1) ? "" : client.NewValue();
 
         ClientOperation OnAnyKey(NodeId client, string name, Func<StoreClient, string, Task<KeyValueReply>> request) =>
             new(client, name, async process =>
