@@ -53,10 +53,12 @@ public sealed class FtClient(int number, IReadOnlyList<NodeId> servers, HistoryR
     /// <summary>
     /// Makes a request as soon as the previous one is answered, and waits for the answer.
     /// </summary>
-    public async Task<int> Request()
+    public Task<int> Request() => Request([]);
+
+    internal async Task<int> Request(IReadOnlyList<int> data)
     {
         while (IsWaiting) await _answered.Task;
-        Ask();
+        Ask(data);
         await _answered.Task;
         return Answer;
     }

@@ -14,6 +14,12 @@ public static class FtScenarios
     private static readonly FtOptions Quick = new()
     { FailureTimeout = 100.Milliseconds(), HeartbeatInterval = 20.Milliseconds(), RetryAfter = 60.Milliseconds() };
 
+    /// <summary>This ledger keeps each client's reply at the end of that client's block.</summary>
+    private static readonly GuestProgram LedgerWithRepliesOnDisk = GuestProgram.Parse(Programs.Ledger.Text
+        .Replace("store g reply+e", "store h block\nstore g block+7\nwrite e\nwait", StringComparison.Ordinal)
+        .Replace("load g reply+e", "read e\nwait\nload g block+7", StringComparison.Ordinal)) with
+    { CheckProperty = FtJudge.Counts };
+
     /// <summary>
     /// The logging channel is cut, a client sends a request, the primary dies, and then another
     /// client sends a request.
@@ -153,6 +159,7 @@ public static class FtScenarios
     {
         var random = new Rng(schedule.Seed).Fork("cluster");
         var program = random.Pick<GuestProgram>([Programs.Counter, Programs.Ledger]);
+        if (schedule.Seed % 8 == 2) program = LedgerWithRepliesOnDisk;
         var options = Quick with
         {
             Tick = 30.Milliseconds(),
@@ -164,8 +171,13 @@ public static class FtScenarios
             random.Chance(0.5) ? program : WithTimer(program), schedule, rules, options,
             random.Next(2, 5), random.Next(1, 5), new NetworkOptions { InOrder = random.Chance(0.3) });
         pair.Run.SometimesInTheEnd("a third pair", () => pair.Recordings.Any(recording => recording.Pair >= 3));
+        pair.Run.Operations = [.. pair.Run.Operations.Select(known => known.IsRead ? known : known with { Do = Ask })];
         RestartSoon();
         return HardScenario.Play(pair, new Swarm(Request: 4.Milliseconds(), Timeout: options.FailureTimeout));
+
+        // The counter ignores these words, but they must reach the backup's memory, too.
+        async Task<string> Ask(Process client) =>
+            $"{await ((FtClient)client).Request(random.Pick<int[]>([[], [0], [-1, 2, 3, 4, 5, 6]]))}";
 
         void RestartSoon() => pair.Run.At(pair.Run.Now.SinceStart + options.FailureTimeout, () =>
         {
