@@ -4,7 +4,7 @@ namespace Workbook.Tests.Mutants;
 
 /// <summary>
 /// Mistakes that lectures, labs and real systems warn of, planted in the real source. Each needs
-/// faults at just the right moments.
+/// faults at just the right moments, or requests with just the right arguments.
 /// </summary>
 [Slow]
 public sealed class KnownMistakeTests
@@ -57,6 +57,16 @@ public sealed class KnownMistakeTests
         ["A leader commits an entry of an earlier term"] = (Appends, "Rules.CommitOnlyOwnTerm &&", "false &&"),
         ["A writer's lease begins when the reply arrives"] =
             ("Aurora/AuroraDatabase.cs", "asked + options.Lease", "Now + options.Lease"),
+        ["A GFS snapshot revokes only the last chunk's lease"] = (
+            "Gfs/GfsMaster.cs",
+            "|| !await Quieten(file))",
+            "|| !await Quieten(file with { Chunks = [.. file.Chunks.TakeLast(1)] }))"),
+        ["A deleted GFS file does not count as a user of its chunks"] =
+            ("Gfs/MasterLog.cs", "_files.Values.Sum(", "_files.Values.Where(file => file.Deleted is null).Sum("),
+        ["The end of a session overlooks a pending ephemeral znode"] =
+            ("ZooKeeper/ZooKeeperServer.Leader.cs", "Rules.CheckAgainstPending ?", "request is not CloseSession ?"),
+        ["A Frangipani move keeps the file that it should replace"] =
+            ("Frangipani/Workstation.cs", "names[name] = number;", "names.TryAdd(name, number);"),
         ["A voter replies before it persists its vote"] = (
             Votes,
             "VotedFor = request.CandidateId;",
