@@ -132,4 +132,27 @@ public sealed class RaftMembershipTests
         cluster.RunFor(20.Milliseconds());
         Assert.True(answer);
     }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_wiped_server_rejoins_despite_a_late_reply_from_its_earlier_membership(bool isToSnapshot)
+    {
+        var cluster = RaftCluster.Scripted(3, snapshotEvery: isToSnapshot ? 1 : 0);
+        var network = cluster.Run.Network;
+        var disk = cluster.Run["s3"].Disk;
+        cluster.Partition("s3").StartElection("s1").RunUntilLeader().Start("a").RunFor(1.Seconds());
+        network.Hold(held =>
+            held is { From.Name: "s3", Message: InstallSnapshotReply or AppendEntriesReply { Success: true } });
+        cluster.Heal().RunFor(1.Seconds());
+        cluster.Invoke("s1", leader => leader.ChangeServers(["s1", "s2"])).RunFor(1.Seconds()).Crash("s3");
+        foreach (var file in disk.Files()) disk.Delete(file);
+        disk.Flush();
+        cluster.Invoke("s1", leader => leader.ChangeServers(cluster.Servers)).RunFor(1.Seconds());
+        Assert.Contains(network.Held, held => held.Message is InstallSnapshotReply == isToSnapshot);
+
+        network.ReleaseAll();
+        cluster.RunFor(1.Seconds()).Restart("s3").RunFor(1.Seconds());
+
+        Assert.Equal("s1 s2 s3", cluster["s3"].Configuration.ToString());
+        Assert.Equal(cluster["s1"].CommitIndex, cluster["s3"].CommitIndex);
+    }
 }

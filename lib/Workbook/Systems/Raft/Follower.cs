@@ -22,6 +22,12 @@ public sealed class Follower(NodeId id)
     /// <summary>The latest broadcast that it has answered in this term.</summary>
     public long AnsweredRound { get; internal set; }
 
+    /// <summary>
+    /// The broadcast with which this leader began to add the server; 0 if it was a member already.
+    /// Replies to earlier rounds are from an earlier membership, whose log may have been wiped.
+    /// </summary>
+    internal long FirstRound { get; init; }
+
     /// <summary>The time of its latest reply; at first, when the leader began to send.</summary>
     internal Instant HeardAt { get; set; }
 

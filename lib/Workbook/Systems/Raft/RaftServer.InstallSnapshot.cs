@@ -51,6 +51,7 @@ public sealed partial class RaftServer
         SeeTerm(reply.Term);
         if (Role != Role.Leader || FollowerOf(from) is not { } follower) return;
         if (Rules.IgnoreOldReplies && reply.Term != CurrentTerm) return;
+        if (reply.Round < follower.FirstRound) return;
         Answered(follower, reply.Round);
         Matched(follower, reply.LastIncludedIndex);
     }

@@ -26,7 +26,7 @@ public sealed partial class RaftServer
         if (target.Length == 0) throw new ArgumentException("A group needs at least one server.");
         if (Role != Role.Leader || Configuration.IsJoint || !IsConfigurationCommitted()) return false;
         _newcomers = target;
-        FollowConfiguration();
+        FollowConfiguration(firstRound: _round + 1);
         Broadcast();
         GoOnWithNewcomers();
         return true;
@@ -146,14 +146,14 @@ public sealed partial class RaftServer
     }
 
     /// <summary>Keeps one <see cref="Follower"/> per other member and per newcomer.</summary>
-    private void FollowConfiguration()
+    private void FollowConfiguration(long firstRound = 0)
     {
         NodeId[] others = [.. Configuration.Servers.Union(_newcomers ?? []).Where(server => server != Self)];
         foreach (var server in _followers.Keys.Except(others).ToList()) _followers.Remove(server);
         foreach (var server in others)
         {
-            if (FollowerOf(server) is null)
-                _followers[server] = new Follower(server) { NextIndex = Log.LastIndex + 1, HeardAt = Now };
+            if (FollowerOf(server) is not null) continue;
+            _followers[server] = new(server) { NextIndex = Log.LastIndex + 1, HeardAt = Now, FirstRound = firstRound };
         }
     }
 }
