@@ -75,4 +75,44 @@ public sealed class ChainRepairTests
 
         Assert.Equal("1", new ChainCluster(options: options, network: slow).Put("x", "1").Get("x"));
     }
+
+    [Fact]
+    public void Late_news_of_an_earlier_successor_does_not_stop_the_resending()
+    {
+        var chain = new ChainCluster(4, 1, network: Even).CutOneWay("s3", "s4").CutOneWay("s1", "s4");
+        var repeat = RecordFirst<NewSuccessor>(chain.Run, to: "s1");
+        chain.Do("c1", client => client.Put("x", "1")).RunFor(10.Milliseconds());
+        chain.Crash("s2").RunFor(300.Milliseconds()).Crash("s3").RunFor(300.Milliseconds());
+
+        repeat();
+
+        Assert.Equal(1, chain.Heal().RunFor(1.Seconds())["s4"].LastSequence);
+    }
+
+    [Fact]
+    public void A_late_order_from_an_earlier_failover_does_not_wake_a_stopped_backup()
+    {
+        var group = new PrimaryBackupCluster(3, 1, network: Even);
+        var network = group.Run.Network;
+        var repeat = RecordFirst<Stop>(group.Run, to: "s3");
+        group.Crash("s1").RunFor(300.Milliseconds()).CutOneWay("s2", "master");
+        network.Hold(held => held.Message is LastReceived);
+        Assert.True(group.Run.RunUntil(() => network.Held.Count > 0, 1.Seconds()));
+
+        repeat();
+        group.Do("c1", client => client.Put("x", "1")).RunFor(10.Milliseconds());
+
+        Assert.Equal((1, 0), (group["s2"].LastSequence, group["s3"].LastSequence));
+    }
+
+    /// <summary>Returns an action that delivers the first such message again.</summary>
+    private static Action RecordFirst<TMessage>(Simulation run, NodeId to)
+    {
+        Delivery? first = null;
+        run.Network.Arriving += delivery =>
+        {
+            if (delivery.Message is TMessage && delivery.To.Id == to) first ??= delivery;
+        };
+        return () => run.Plan(run.Now, first!.Again());
+    }
 }

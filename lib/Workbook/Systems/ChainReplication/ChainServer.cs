@@ -227,7 +227,8 @@ public class ChainServer(NodeId master, Configuration? first, ChainRules rules, 
                 from.Reply(new LastReceived(LastSequence));
                 break;
             case NewSuccessor news:
-                _successorHas = news.Sequence;
+                // Old news may be about an earlier successor, which had more updates.
+                if (news.Configuration.Number > Configuration?.Number) _successorHas = news.Sequence;
                 AdoptConfiguration(news.Configuration);
                 break;
             case NewConfiguration news:

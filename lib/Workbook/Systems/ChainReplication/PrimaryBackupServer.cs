@@ -53,7 +53,8 @@ public sealed class PrimaryBackupServer(
                 Commit();
                 break;
             case Stop stop:
-                _stopped = stop.Configuration;
+                // A late copy of an earlier order must not undo a later one.
+                _stopped = Math.Max(_stopped, stop.Configuration);
                 from.Reply(new LastReceived(LastSequence));
                 break;
             case NewConfiguration news:
