@@ -79,4 +79,8 @@ public sealed class ShardControllerTests
     private static ShardedKeyValueCluster Store() => new(groups: 4, clients: 1, replicas: 1);
 
     private static string Owners(ShardedKeyValueCluster store) => string.Join(" ", store.Latest.Shards);
+
+    [Fact]
+    public void A_group_that_a_join_names_twice_joins_once() =>
+        Assert.Single(new ShardedKeyValueCluster(replicas: 1).Join(1, 1).Latest.Groups);
 }

@@ -92,7 +92,7 @@ public sealed class ShardController(ShardedKeyValueRules? rules = null, long? ma
         var groups = change switch
         {
             Join join => last.Groups.Where(group => join.Groups.All(joining => joining.Id != group.Id))
-                .Concat(join.Groups),
+                .Concat(join.Groups.DistinctBy(joining => joining.Id)),
             Leave leave => last.Groups.Where(group => !leave.Groups.Contains(group.Id)),
             _ => last.Groups,
         };
