@@ -173,18 +173,7 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
 
     /// <summary>Every kind of request on one key, for each client.</summary>
     internal IEnumerable<ClientOperation> RequestsOn(string key) =>
-        _clients.SelectMany(client => RequestsOn(key, client));
-
-    private static IEnumerable<ClientOperation> RequestsOn(string key, NodeId client) =>
-    [
-        Operation(client, $"put {key}", asked => asked.Put(key, asked.NewValue())),
-        Operation(client, $"append to {key}", asked => asked.Append(key, asked.NewValue())),
-        Operation(
-            client,
-            $"cas {key}",
-            asked => asked.CompareAndSet(key, asked.Seen.GetValueOrDefault(key, ""), asked.NewValue())),
-        Operation(client, $"get {key}", asked => asked.Get(key)) with { IsRead = true },
-    ];
+        _clients.SelectMany(new KeyOperations(Run, key).Of);
 
     /// <summary>
     /// Demands that a client can write a new key and read it. Giving up does not count.
