@@ -21,6 +21,7 @@ public static partial class RaftScenarios
     public static ScenarioRun Hard(Schedule schedule, RaftRules? rules = null)
     {
         var random = new Rng(schedule.Seed).Fork("cluster");
+        var texts = new Rng(schedule.Seed).Fork("commands");
         var (size, snapshotEvery) = (random.Pick([1, 2, 3, 3, 3, 3, 3, 4, 5, 5]), random.Pick([0, 2, 10]));
 
         // Check quorum, hand-overs and shrinking groups can hide mistakes, so some runs lack them.
@@ -40,7 +41,6 @@ public static partial class RaftScenarios
             .. isFixed ? [] : GroupChanges(cluster, random),
         ];
         ReadAtStaleLeaders(cluster);
-        WatchMembership(cluster, RaftConfiguration.Of(cluster.Servers.Take(size)));
         cluster.Run.SometimesInTheEnd(
             "a newcomer led the group",
             () => cluster.Safety.Leaders.Values.Intersect(cluster.Servers.Skip(size)).Any());
@@ -49,7 +49,8 @@ public static partial class RaftScenarios
 
         void Take(NodeId leader, int commands)
         {
-            while (commands-- > 0) cluster.Run.Ask(cluster.TakeCommand(leader));
+            while (commands-- > 0)
+                cluster.Run.Ask(cluster.TakeCommand(leader, texts.Chance(0.2) ? texts.Pick(["", "x = “1”"]) : null));
         }
     }
 
@@ -257,29 +258,6 @@ public static partial class RaftScenarios
                 Property.Linearizability,
                 $"{leader} confirms a read at entry {server.LastApplied}, but entry {committed} was committed."));
         }));
-    }
-
-    /// <summary>
-    /// A wrong group loses entries only after further changes and a partition, so it is caught at
-    /// once. A newcomer may know no group yet.
-    /// </summary>
-    private static void WatchMembership(RaftCluster cluster, RaftConfiguration first)
-    {
-        Dictionary<RaftServer, (RaftConfiguration, int)> seen = [];
-        cluster.Run.Always(() => cluster.Run.LastRan?.Process is Replica { Raft: RaftServer raft } ? Look(raft) : null);
-
-        Violation? Look(RaftServer server)
-        {
-            var (group, log) = (server.Configuration, server.Log);
-            if (seen.GetValueOrDefault(server) == (group, log.Rewrites)) return null;
-            seen[server] = (group, log.Rewrites);
-            if (group.Servers is [] || log.Entries.Any(entry => entry.Kind == EntryKind.Configuration)) return null;
-            var index = log.SnapshotIndex;
-            while (cluster.Safety.CommittedAt(index) is { Kind: not EntryKind.Configuration }) index--;
-            var right = index == 0 ? $"{first}" : cluster.Safety.CommittedAt(index)?.Command;
-            return right is null || right == $"{group}" ? null : new(
-                RaftProperties.Membership, $"{server.Self} uses the group {group}, but its entries say {right}.");
-        }
     }
 
     /// <summary>

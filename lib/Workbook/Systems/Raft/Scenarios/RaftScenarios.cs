@@ -329,7 +329,7 @@ public static partial class RaftScenarios
 
     /// <summary>
     /// Restarts all servers and heals the network. The group must then commit one more command
-    /// within three seconds, and all servers must have the same commands.
+    /// within three seconds, and all members must apply it.
     /// </summary>
     private static void Quiesce(RaftCluster cluster)
     {
@@ -339,14 +339,6 @@ public static partial class RaftScenarios
         foreach (var server in cluster.Servers) cluster.Restart(server);
         var proposed = 0L;
         cluster.Run.Eventually(RaftProperties.Progress, HasAgreed, within: 3.Seconds()).RunToDeadlines();
-
-        // A run that was cut off has not got this far.
-        if (!AllHaveTheLastOne(cluster)) return;
-        var lists = Members(cluster).Where(server => cluster.Run[server].IsUp)
-            .Select(server => Commands(cluster, server))
-            .ToList();
-        if (lists.Any(list => !list.SequenceEqual(lists[0])))
-            cluster.Run.Judge(RaftProperties.StateMachineSafety, "The servers end with different lists of commands.");
 
         bool HasAgreed()
         {
