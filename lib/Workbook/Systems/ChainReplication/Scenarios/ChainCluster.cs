@@ -46,5 +46,8 @@ public sealed class ChainCluster : ConfiguredCluster<ChainCluster, ChainServer>
             first => new ChainClient(Master, first, rules, options));
         Recorder = ChainDiagrams.Record(Run);
         Run.Always(() => ChainInvariants.Look(Run));
+
+        // With a rule off, the run goes on until a client sees the harm.
+        if (rules == ChainRules.All) Run.Always(() => ChainInvariants.TwoTails(this));
     }
 }

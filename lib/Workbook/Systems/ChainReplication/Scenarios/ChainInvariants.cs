@@ -44,15 +44,19 @@ internal static class ChainInvariants
     /// <summary>Returns a violation if two servers would both answer a query now.</summary>
     internal static Violation? TwoTails(ChainCluster chain)
     {
+        if (chain.Run.LastRan?.Process is not ChainServer { AnswersQueries: true }) return null;
         ChainServer[] tails = [.. chain.Up.Where(server => server.AnswersQueries)];
         return tails.Length < 2 ? null : new(OneTail, $"{tails[0].Self} and {tails[1].Self} both answer queries.");
     }
 
     /// <summary>Returns a violation if two primaries both have a lease now.</summary>
-    internal static Violation? TwoPrimaries(PrimaryBackupCluster group) =>
-        group.Up.Where(server => server is { IsPrimary: true, HasLease: true }).ToList() is [var first, var other, ..]
-            ? new(OnePrimary, $"{first.Self} and {other.Self} both answer queries.")
-            : null;
+    internal static Violation? TwoPrimaries(PrimaryBackupCluster group)
+    {
+        if (group.Run.LastRan?.Process is not PrimaryBackupServer { IsPrimary: true }) return null;
+        PrimaryBackupServer[] leased = [.. group.Up.Where(server => server is { IsPrimary: true, HasLease: true })];
+        if (leased is not [var first, var other, ..]) return null;
+        return new(OnePrimary, $"{first.Self} and {other.Self} both answer queries.");
+    }
 
     private static Violation? Look(Simulation run, NodeId? before, ChainServer? server)
     {

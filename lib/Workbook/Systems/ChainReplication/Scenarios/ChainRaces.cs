@@ -56,7 +56,6 @@ public static class ChainRaces
     public static ScenarioRun MasterForgetsLease(Schedule schedule) =>
         new ChainCluster(3, 1, schedule, options: LongLease).Play(chain =>
         {
-            chain.Run.Always(() => ChainInvariants.TwoTails(chain));
             chain.Put("x", "1").Crash("s1").RunFor(Repair).Partition("s3");
             chain.Crash(ChainCluster.Master).Restart(ChainCluster.Master).Put("x", "2").Quiesce(["x"]);
         });
@@ -66,7 +65,6 @@ public static class ChainRaces
     public static ScenarioRun TailReturnsBriefly(Schedule schedule) =>
         new ChainCluster(3, 1, schedule, options: LongLease).Play(chain =>
         {
-            chain.Run.Always(() => ChainInvariants.TwoTails(chain));
             chain.Put("x", "1").Partition("s3").RunFor(65.Milliseconds()).Heal().RunFor(20.Milliseconds());
             chain.Partition("s3").Put("x", "2").Quiesce(["x"]);
         });
@@ -87,7 +85,7 @@ public static class ChainRaces
     public static ScenarioRun WriteWhileBackupLeaves(Schedule schedule) =>
         new PrimaryBackupCluster(3, 1, schedule).Play(group =>
         {
-            var network = group.Run.Always(() => ChainInvariants.TwoPrimaries(group)).Network;
+            var network = group.Run.Network;
             network.Hold(held => held is { To.Name: "s2", Message: Stop or NewConfiguration });
             group.Put("x", "1").Crash("s3").Run.RunUntil(() => network.Held.Count > 0, Repair);
             group.RunFor(3.Milliseconds()).Do("c1", client => client.Put("x", "2")).RunFor(5.Milliseconds());

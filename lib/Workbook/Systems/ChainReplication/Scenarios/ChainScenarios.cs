@@ -39,10 +39,7 @@ public static class ChainScenarios
     public static ScenarioRun WithoutMaster(Schedule schedule, ChainRules? rules = null) =>
         Play(schedule, rules, ChainTroubles.WithoutMaster(schedule.Seed));
 
-    /// <summary>
-    /// All faults at once, and a server that joins. No two servers may answer queries at the same
-    /// time.
-    /// </summary>
+    /// <summary>All faults at once, and a server that joins.</summary>
     /// <inheritdoc cref="SlowLinks"/>
     public static ScenarioRun Chaos(Schedule schedule, ChainRules? rules = null)
     {
@@ -52,8 +49,7 @@ public static class ChainScenarios
                 .. ChainTroubles.Crashes(seed), .. ChainTroubles.Partitions(seed, withMaster: false),
                 .. ChainTroubles.SlowLinks(seed), .. ChainTroubles.Cuts(seed),
             ],
-            chain => chain.Run.Always(() => ChainInvariants.TwoTails(chain))
-                .At(100.Milliseconds(), () => chain.Add("s4")));
+            chain => chain.Run.At(100.Milliseconds(), () => chain.Add("s4")));
     }
 
     /// <summary>The <see cref="HardScenario"/>, on two to five servers.</summary>
@@ -62,7 +58,6 @@ public static class ChainScenarios
     {
         var (servers, clients, options) = ChainTroubles.AnyCluster(schedule.Seed);
         var chain = new ChainCluster(servers, clients, schedule, rules, options);
-        chain.Run.Always(() => ChainInvariants.TwoTails(chain));
         return ChainTroubles.PlayHard(chain);
     }
 
@@ -127,7 +122,9 @@ internal static class ChainTroubles
     public static ScenarioRun PlayHard<TCluster>(TCluster cluster, params ClientOperation[] others)
         where TCluster : StoreCluster<TCluster>
     {
-        cluster.Run.Operations = [.. cluster.RequestsOn("x"), .. others];
+        // Races are most likely when all clients use one key.
+        string[] keys = new Rng(cluster.Run.Seed).Fork("keys").Chance(0.5) ? ["x"] : ["x", "y"];
+        cluster.Run.Operations = [.. keys.SelectMany(cluster.RequestsOn), .. others];
         return HardScenario.Play(cluster, new Swarm(4.Milliseconds(), 60.Milliseconds()) { ClockDrift = 0.045 });
     }
 

@@ -29,5 +29,8 @@ public sealed class PrimaryBackupCluster : ConfiguredCluster<PrimaryBackupCluste
         Boot(servers, clients, (first, told) => new PrimaryBackupMaster(first, told, rules, options),
             first => new PrimaryBackupServer(Master, first, rules, options), first => new PrimaryBackupClient(
                 Master, first, options));
+
+        // With a rule off, the run goes on until a client sees the harm.
+        if (rules == PrimaryBackupRules.All) Run.Always(() => ChainInvariants.TwoPrimaries(this));
     }
 }

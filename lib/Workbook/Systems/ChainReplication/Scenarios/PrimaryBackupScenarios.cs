@@ -41,7 +41,6 @@ public static class PrimaryBackupScenarios
     {
         var (servers, clients, options) = ChainTroubles.AnyCluster(schedule.Seed);
         var group = new PrimaryBackupCluster(servers, clients, schedule, rules, options);
-        group.Run.Always(() => ChainInvariants.TwoPrimaries(group));
         return ChainTroubles.PlayHard(group);
     }
 

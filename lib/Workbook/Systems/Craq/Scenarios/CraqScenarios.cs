@@ -84,8 +84,9 @@ public static class CraqScenarios
         async Task<string> WeakGet(Process process)
         {
             var client = (CraqClient)process;
-            var reply =
-                await client.WeakGet("x", client.ScriptRandom.Pick(craq.Servers), Consistency.Eventual, options.Lease);
+            var random = client.ScriptRandom;
+            var consistency = random.Pick([Consistency.Strong, new(1, options.Lease), Consistency.Eventual]);
+            var reply = await craq.WeakGet(client, "x", random.Pick(craq.Servers), consistency, options.Lease);
             return reply?.Value ?? "nothing";
         }
     }
