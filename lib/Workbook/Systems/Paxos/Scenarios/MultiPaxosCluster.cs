@@ -1,3 +1,4 @@
+using Workbook.Check;
 using Workbook.Clusters;
 using Workbook.Draw;
 using Workbook.Sim;
@@ -78,7 +79,7 @@ public sealed class MultiPaxosCluster : StoreCluster<MultiPaxosCluster>
         base.Quiesce();
         WriteOnceMore();
         if (!Run.IsTruncated) Run.Eventually(PaxosProperties.Convergence, Behind, LivenessTimeout).RunToDeadlines();
-        return CompareCopies();
+        return this;
     }
 
     /// <summary>One line per server: its role, and each key's value.</summary>
@@ -86,16 +87,19 @@ public sealed class MultiPaxosCluster : StoreCluster<MultiPaxosCluster>
         ? $"{name}{(this[name].IsLeader ? ", leader" : "")}: {DataOf(this[name])}"
         : $"{name}: down"));
 
-    /// <summary>Ends the run if two servers have applied the same slots, and differ.</summary>
-    internal MultiPaxosCluster CompareCopies()
+    /// <summary>Also compares the servers that have applied the same slots.</summary>
+    protected override ScenarioRun WithFinalChecks(ScenarioRun played)
     {
+        played = base.WithFinalChecks(played);
+        if (played.Violation is not null) return played;
         var differences =
             from server in Up
             from other in Up
             where server.Chosen.Keys.SequenceEqual(other.Chosen.Keys) && !server.Data.SequenceEqual(other.Data)
-            select $"{server.Self} has {DataOf(server)}, but {other.Self} has {DataOf(other)}";
-        Run.Judge(PaxosProperties.SameState, differences.FirstOrDefault());
-        return this;
+            select new Violation(
+                PaxosProperties.SameState,
+                $"{server.Self} has {DataOf(server)}, but {other.Self} has {DataOf(other)}.");
+        return played.WithViolation(differences.FirstOrDefault());
     }
 
     private static string DataOf(MultiPaxosServer server) => server.Data.Count == 0

@@ -53,7 +53,6 @@ public static class MultiPaxosScenarios
                 + (store["s3"].Data.Count > 0 ? "applies it at once." : "waits for slot 1."));
             store.Run.Network.ReleaseAll();
             Show(store.RunFor(Moment), "The news of slot 1 arrives, and s3 applies it. All logs are equal.");
-            store.CompareCopies();
         });
 
     /// <summary>A leader is cut off with one client, and the others choose a new value.</summary>

@@ -1,3 +1,4 @@
+using Workbook.Check;
 using Workbook.Clusters;
 using Workbook.Draw;
 using Workbook.Sim;
@@ -17,6 +18,9 @@ public sealed class PaxosCluster : Cluster<PaxosCluster>
 {
     /// <summary>The usual wishes of p1, p2 and so on: the people who want the last seat.</summary>
     internal static readonly string[] Wishes = ["Alice", "Bob", "Carol", "Dave", "Erin", "Fay", "Gus", "Hana", "Ivo"];
+
+    /// <summary>With a rule off, early signs count only in the end, so the harm can show.</summary>
+    private bool _waitsForHarm;
 
     /// <summary>
     /// Boots the acceptors and the proposers at virtual time 0. Nobody proposes yet.
@@ -45,6 +49,7 @@ public sealed class PaxosCluster : Cluster<PaxosCluster>
         CheckWaits(options.MaxBackoff);
         Acceptors = [.. Enumerable.Range(1, acceptors).Select(number => (NodeId)$"a{number}")];
         Proposers = [.. Enumerable.Range(1, proposers).Select(number => (NodeId)$"p{number}")];
+        _waitsForHarm = rules != PaxosRules.All;
         Observer = new(Run, Acceptors);
         Run.View = PaxosDiagrams.View;
         foreach (var (place, name) in Proposers.Index())
@@ -94,13 +99,25 @@ public sealed class PaxosCluster : Cluster<PaxosCluster>
     public override PaxosCluster Quiesce()
     {
         base.Quiesce();
-        Run.Judge(Observer.HastyLearner ?? Observer.Contradiction());
+        _waitsForHarm = false;
         return this;
     }
 
     /// <summary>One line per machine, and the chosen value.</summary>
     public override string ToString() => string.Join('\n', Run.Nodes
         .Select(node => node.Process?.ToString() ?? $"{node.Id}: down").Append($"Chosen: {Chosen ?? "nothing"}"));
+
+    /// <inheritdoc/>
+    protected override ScenarioRun WithFinalChecks(ScenarioRun played) => played.Violation is null && !_waitsForHarm
+        ? played.WithViolation(Observer.HastyLearner ?? Observer.Contradiction() ?? FindWrongAnswer())
+        : played;
+
+    private Violation? FindWrongAnswer() => (
+        from request in Run.Requests
+        where request is { Operation.Name: "propose", Answer: not null } && request.Answer != Chosen
+        select new Violation(
+            PaxosProperties.Learning,
+            $"{request.Operation.Client} answers “{request.Answer}”, which is not chosen.")).FirstOrDefault();
 
     private string WishOf(NodeId proposer) => Proposers.ToList().IndexOf(proposer) is >= 0 and var place
         ? Wishes[place]

@@ -157,9 +157,10 @@ public static class PaxosScenarios
         var acceptors = random.Pick([1, 2, 3, 3, 3, 3, 3, 4, 5]);
         var paxos = new PaxosCluster(acceptors, random.Next(2, 5), schedule, rules, options, network);
         var (run, observer, wishes) = (paxos.Run, paxos.Observer, 0);
+        var values = new Rng(schedule.Seed).Fork("values");
         run.Operations = [.. run.Operations.Select(operation => operation with
         {
-            Do = process => ((PaxosProposer)process).Propose($"v{++wishes}"),
+            Do = process => ((PaxosProposer)process).Propose(values.Chance(0.1) ? "" : $"v{++wishes}"),
         })];
         run.Plan(Rush(paxos, random).OrderBy(planned => planned.At));
         run.SometimesInTheEnd("a value is chosen under two numbers", () => observer.Chosen.Count > 1);
