@@ -16,7 +16,11 @@ public sealed class SeatCluster : Cluster<SeatCluster>
 
     private const string Buying = "buy";
 
+    private static readonly Property OneBuyer = new(
+        "One buyer", "All answers name the same buyer, who has asked for the seat.", "The shop names a wrong buyer");
+
     private readonly List<NodeId> _ticketHolders = [];
+    private readonly List<NodeId> _namedBuyers = [];
 
     /// <summary>Boots the shop, and gives it the time to elect s1.</summary>
     /// <param name="servers">The number of servers, from 1 to 9.</param>
@@ -124,11 +128,20 @@ public sealed class SeatCluster : Cluster<SeatCluster>
 
     /// <inheritdoc/>
     protected override ScenarioRun WithFinalChecks(ScenarioRun played) =>
-        played.Violation is null ? played.WithViolation(SoldTwice()) : played;
+        played.Violation is null ? played.WithViolation(SoldTwice() ?? FindWrongBuyer()) : played;
+
+    private Violation? FindWrongBuyer() => _namedBuyers switch
+    {
+        [var first, var second, ..] => new(OneBuyer, $"One answer gives the seat to {first}, and one to {second}."),
+        [var buyer] when LastRequest(buyer) is null => new(OneBuyer, $"The seat goes to {buyer}, who never asked."),
+        _ => null,
+    };
 
     private async Task<string> Purchase(Process customer)
     {
-        if (await ((Customer)customer).Buy() != customer.Self) return "sold out";
+        var buyer = await ((Customer)customer).Buy();
+        if (!_namedBuyers.Contains(buyer)) _namedBuyers.Add(buyer);
+        if (buyer != customer.Self) return "sold out";
         if (!_ticketHolders.Contains(customer.Self)) _ticketHolders.Add(customer.Self);
         return "a ticket";
     }
