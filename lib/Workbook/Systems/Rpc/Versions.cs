@@ -105,7 +105,7 @@ public sealed class LockClient(NodeId server, RpcRules rules) : Process
         return isUnsure && rules.SayMaybe ? VersionResult.Maybe : reply.Result;
     }
 
-    private async Task<(VersionReply Reply, int Attempts)> Ask(Message request)
+    internal async Task<(VersionReply Reply, int Attempts)> Ask(Message request)
     {
         var attempts = new RetriedCall();
         for (var sent = 1; ; sent++)

@@ -12,7 +12,14 @@ internal sealed class LockCluster : Cluster<LockCluster>
     private static readonly Property MutualExclusion = new(
         "Mutual exclusion", "At most one client holds the lock.", "Two clients hold the lock");
 
+    private static readonly Property Versioning = new(
+        "Versioning",
+        "A put succeeds exactly if it names its key's version, and a get returns the last such put.",
+        "The server gives a wrong answer");
+
     private readonly NodeId[] _clients;
+    private readonly Dictionary<(NodeId Client, long Call), Message> _requests = [];
+    private readonly Dictionary<string, VersionReply> _model = [];
 
     public LockCluster(Simulation run, int clients, RpcRules? rules = null)
         : base(run)
@@ -28,6 +35,7 @@ internal sealed class LockCluster : Cluster<LockCluster>
         foreach (var name in _clients) run.Add(name, () => new LockClient(RpcCluster.Server, rules ?? RpcRules.All));
         run.Operations = [.. _clients.Select(name => new ClientOperation(name, "take the lock", TakeTurn))];
         run.Always(LockedOut).Always(TwoHolders);
+        run.Network.Sending += CheckAnswer;
     }
 
     /// <summary>Each turn waits for the turns of all other clients.</summary>
@@ -49,6 +57,42 @@ internal sealed class LockCluster : Cluster<LockCluster>
             Property.Answered, () => Waiting() ?? (Holder == "" ? null : "The lock is taken"), LivenessTimeout)
             .RunToDeadlines();
         return this;
+    }
+
+    /// <summary>Gets and puts beside the lock, with old, current and future versions.</summary>
+    public IEnumerable<ClientOperation> OtherRequests(Rng random) =>
+        _clients.Select(name => new ClientOperation(name, "use another key", async client =>
+        {
+            var key = random.Pick(["x", "y"]);
+            var version = Math.Max(0, Lookup(key).Version + random.Pick([-1, 0, 0, 1]));
+            var put = new PutVersion(key, random.Pick(["", "a", "b"]), version);
+            var (reply, _) = await ((LockClient)client).Ask(random.Pick<Message>([put, new GetVersion(key)]));
+            return $"{reply.Result}";
+        }));
+
+    private VersionReply Lookup(string key) => _model.GetValueOrDefault(key, new(VersionResult.NoKey));
+
+    /// <summary>Compares each answer with a model, at the moment when it is sent.</summary>
+    private void CheckAnswer(Delivery sent)
+    {
+        if (!sent.IsAnswer) _requests[(sent.From.Id, sent.Call)] = sent.Message;
+        if (sent.Message is not VersionReply reply) return;
+        var request = _requests.GetValueOrDefault((sent.To.Id, sent.Call));
+        var expected = request switch
+        {
+            GetVersion get => Lookup(get.Key),
+            PutVersion put => reply with { Result = ApplyToModel(put) },
+            _ => reply,
+        };
+        if (reply != expected) Run.Break(new(Versioning, $"{request} gets {reply} instead of {expected}."));
+    }
+
+    private VersionResult ApplyToModel(PutVersion put)
+    {
+        var version = Lookup(put.Key).Version;
+        if (put.Version != version) return version == 0 ? VersionResult.NoKey : VersionResult.WrongVersion;
+        _model[put.Key] = new(VersionResult.Done, put.Value, version + 1);
+        return VersionResult.Done;
     }
 
     private static async Task<string> TakeTurn(Process client)

@@ -108,6 +108,7 @@ public static class RpcScenarios
         var random = new Rng(schedule.Seed).Fork("cluster");
         var handling = Delay.Uniform(TimeSpan.Zero, random.Pick([1, 10, 250]).Milliseconds());
         var store = new RpcCluster(random.Next(1, 5), schedule, rules, handling: handling).ExpectFaultCoverage();
+        store.Run.Operations = [.. store.RequestsOn("x"), .. store.RequestsOn("y")];
         return HardScenario.Play(store, new Swarm(Request: 25.Milliseconds(), Timeout: 200.Milliseconds()));
     }
 
@@ -119,6 +120,7 @@ public static class RpcScenarios
     public static ScenarioRun HardLock(Schedule schedule, RpcRules? rules = null)
     {
         var locks = new LockCluster(new(schedule, Steady), new Rng(schedule.Seed).Fork("cluster").Next(1, 5), rules);
+        locks.Run.Operations = [.. locks.Run.Operations, .. locks.OtherRequests(new Rng(schedule.Seed).Fork("keys"))];
         var swarm = new Swarm(Request: 70.Milliseconds(), Timeout: 300.Milliseconds());
         return HardScenario.Play(locks, swarm with { Kinds = FaultKinds.All & ~FaultKinds.Crashes });
     }
