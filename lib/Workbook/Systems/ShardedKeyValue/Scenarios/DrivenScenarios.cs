@@ -100,12 +100,14 @@ public static class DrivenScenarios
         var store = new DrivenCluster(
             random.Next(2, 4), random.Next(2, 5), schedule, rules,
             replicas: random.Pick([1, 3]), raft: RaftScenarios.DrawOptions(random));
+        string[] keys = [Key, ShardedKeyValueScenarios.DrawSecondKey(random)];
         store.Run.Operations =
         [
-            .. store.Run.Operations.Where(operation => store.Clients.Contains(operation.Client)),
+            .. keys.SelectMany(key => store.Clients.SelectMany(client => DrivenCluster.VersionedRequests(client, key))),
             .. Changes("let a group join", (mover, group) => mover.Join(group)),
             .. Changes("let a group leave", (mover, group) => mover.Leave(group.Id)),
-            .. Changes("move x's shard", (mover, group) => mover.Move(0, group.Id)),
+            .. Changes(
+                "move a shard", (mover, group) => mover.Move(Configuration.ShardOf(random.Pick(keys)), group.Id)),
         ];
         store.Run.SometimesInTheEnd("a mover was refused", () => store.Refused > 0);
         return HardScenario.Play(

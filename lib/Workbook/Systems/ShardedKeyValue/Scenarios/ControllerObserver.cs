@@ -1,0 +1,89 @@
+using Workbook.Sim;
+
+namespace Workbook.ShardedKeyValue;
+
+/// <summary>
+/// Checks the controller's answers from outside (lab 4A). An administrator makes one change at a
+/// time, so each answer must follow from the one before. The checks end once a second or rebooted
+/// administrator asks for a change, because the order of changes is then unknown.
+/// </summary>
+internal sealed class ControllerObserver
+{
+    public static readonly Property Assignment = new(
+        "Assignment", "The controller makes the change that it is asked for.", "A configuration is wrong");
+
+    private static readonly Property Balance = new(
+        "Balance", "The groups' shares differ by at most one shard.", "A group has too many shards", PropertyKind.Cost);
+
+    private static readonly Property FewMoves = new(
+        "Few moves", "A join or a leave moves as few shards as possible.", "Too many shards move", PropertyKind.Cost);
+
+    private readonly Dictionary<long, (ControllerRequest Request, long Known)> _calls = [];
+    private readonly HashSet<string> _administrators = [];
+    private Configuration _latest = Configuration.First;
+    private long _answered;
+    private Violation? _damage;
+    private Violation? _cost;
+
+    /// <summary>The first wrong answer, or else the first costly one; null for none.</summary>
+    public Violation? Violation => _damage ?? _cost;
+
+    public void Observe(Delivery sent)
+    {
+        if (sent.Message is Change asked) _administrators.Add(asked.ClientId);
+        if (_administrators.Count > 1) return;
+        if (sent is { From.Id.Name: ShardedKeyValueCluster.Admin, Message: ControllerRequest request })
+            _calls[sent.Call] = (request, _latest.Num);
+        if (sent is not { To.Id.Name: ShardedKeyValueCluster.Admin, Message: Configuration answer }) return;
+        if (!_calls.Remove(sent.Call, out var call)) return;
+        if (call.Request is Query query) CheckQuery(query, call.Known, answer);
+        if (call.Request is not Change change || change.Sequence <= _answered) return;
+        CheckChange(change, answer);
+        _answered = change.Sequence;
+        _latest = answer;
+    }
+
+    private void CheckQuery(Query query, long known, Configuration answer)
+    {
+        var exists = query.Num >= 0 && query.Num <= known;
+        if (exists ? answer.Num == query.Num : answer.Num >= known) return;
+        _damage ??= new(Assignment, $"A query for {query.Num} gets configuration {answer.Num} of {known}.");
+    }
+
+    private void CheckChange(Change change, Configuration next)
+    {
+        var groups = _latest.Groups.Select(group => group.Id).ToHashSet();
+        if (change is Join join) groups.UnionWith(join.Groups.Select(group => group.Id));
+        if (change is Leave leave) groups.ExceptWith(leave.Groups);
+        if (next.Groups.Count != groups.Count || !groups.SetEquals(next.Groups.Select(group => group.Id)))
+            _damage ??= new(Assignment, $"Configuration {next.Num} has the wrong groups.");
+        if (groups.Count == 0) return;
+        foreach (var (shard, owner) in next.Shards.Index())
+        {
+            var isRight = change switch
+            {
+                Move move when move.Shard == shard && groups.Contains(move.Group) => owner == move.Group,
+                Move => owner == _latest.Shards[shard],
+                _ => groups.Contains(owner),
+            };
+            if (isRight) continue;
+            _damage ??= new(Assignment, $"Configuration {next.Num} gives shard {shard} to group {owner}.");
+        }
+
+        if (change is not Move) CheckShares(groups, next);
+    }
+
+    private void CheckShares(HashSet<GroupId> groups, Configuration next)
+    {
+        var shares = SharesIn(next);
+        if (shares[^1] > shares[0] + 1) _cost ??= new(Balance, $"One has {shares[^1]} shards.");
+
+        // The most shards stay if the groups that had the largest shares get the largest again.
+        var couldStay = SharesIn(_latest).Zip(shares, Math.Min).Sum();
+        var stay = _latest.Shards.Zip(next.Shards).Count(owners => owners.First == owners.Second);
+        if (stay < couldStay) _cost ??= new(FewMoves, $"Only {stay} shards stay, although {couldStay} could.");
+
+        int[] SharesIn(Configuration configuration) =>
+            [.. groups.Select(group => configuration.Shards.Count(owner => owner == group)).Order()];
+    }
+}
