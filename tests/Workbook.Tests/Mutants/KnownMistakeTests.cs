@@ -26,6 +26,11 @@ public sealed class KnownMistakeTests
             (Votes, " && reply.Term == CurrentTerm && !_isPreVote", " && !_isPreVote"),
         ["A candidate keeps the votes of its last election"] = (Votes, "_votes.Clear();", ""),
         ["A shop counts one voter twice"] = ("Seats/SeatServer.cs", "if (_votes.Contains(voter)) return;", ""),
+        ["An empty value deletes its key"] =
+            ("KeyValue/KeyValueServer.cs", "if (value is null)", "if (string.IsNullOrEmpty(value))"),
+        ["A put may name a future version"] = ("Rpc/Versions.cs", "put.Version ==", "put.Version >="),
+        ["Only the first of several groups leaves"] =
+            ("ShardedKeyValue/ShardController.cs", "!leave.Groups.Contains(group.Id)", "leave.Groups[0] != group.Id"),
         ["A candidate counts refusals"] = (Votes, "reply.VoteGranted && Role", "Role"),
         ["A candidate that gives up forgets its vote"] =
             (Server, "Role = Role.Follower;", "(Role, VotedFor) = (Role.Follower, null);"),
