@@ -140,7 +140,10 @@ public sealed class CopsClient : ScriptedProcess<CopsClient>
             // The other results may depend on a newer version of this key. That version is already
             // in this datacenter, or else they would not be visible.
             var versions = found.SelectMany(stored => stored.Dependencies).Where(needed => needed.Key == keys[at]);
-            var latest = versions.Select(needed => needed.Version).Append(found[at].Version).Max()!;
+
+            // A key that is named twice must get the same version both times.
+            var read = found.Where((_, place) => keys[place] == keys[at]).Select(stored => stored.Version);
+            var latest = versions.Select(needed => needed.Version).Concat(read).Max()!;
             if (latest == found[at].Version) continue;
             if (!_rules.SecondRound)
             {

@@ -120,11 +120,15 @@ public static class CopsScenarios
             Operation(
                 "get and put", 1, client => Task.WhenAll(client.Get(client.ScriptRandom.Pick(Keys)), Put(client))),
             Operation("get each key", 1, client => Task.WhenAll(Keys.Select(client.Get))) with { IsRead = true },
-            Operation("get all together", 3, client => client.GetTransaction(Keys)) with { IsRead = true },
+            Operation("get together", 3, client => client.GetTransaction(DrawKeys(client))) with { IsRead = true },
             Operation("move", 1, client => client.MoveTo(client.ScriptRandom.Pick(places.Datacenters))),
         ];
 
         static Task Put(CopsClient client) => client.Put(client.ScriptRandom.Pick(Keys), client.NewValue());
+
+        static string[] DrawKeys(CopsClient client) => client.ScriptRandom.Chance(0.5)
+            ? Keys
+            : [.. Enumerable.Range(0, client.ScriptRandom.Next(1, 5)).Select(_ => client.ScriptRandom.Pick(Keys))];
 
         ClientOperation Operation(string text, int times, Func<CopsClient, Task> step) => new(name, text, async user =>
         {
