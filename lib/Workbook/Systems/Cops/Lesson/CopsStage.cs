@@ -87,7 +87,7 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
                 """,
             Missed = AlbumHasCrossed,
         },
-        new("make the two albums disagree for good", () => Broken?.Property == CopsProperties.Convergence)
+        new("make the two albums disagree for good", () => Broken?.Property == CopsProperties.SameWinner)
         {
             Hint = "Each server keeps the album with the higher version. When is neither of them higher?",
             Lesson = "Each datacenter kept the write that it saw first. Real COPS breaks a tie by the server's name, "
@@ -123,13 +123,15 @@ public sealed class CopsStage() : SystemStage<CopsCluster, CopsRules>(CopsRules.
         cops.Ask("c1", "add photo").RunFor(5 * Pace);
         cops.Ask("c1", "view album").Ask("c2", "view album").RunFor(Pace);
         cops.Run.Always(() => Settled() is var (a, b) && a != b
-            ? new(CopsProperties.Convergence,
+            ? new(CopsProperties.SameWinner,
                 $"All writes have arrived, yet the album is “{a}” in America and “{b}” in Europe.")
             : null);
         return cops;
     }
 
-    protected internal override Violation? Judge() => _missingPhoto ?? base.Judge();
+    /// <summary>The stage reports two winners in its own words, once all writes arrive.</summary>
+    protected internal override Violation? Judge() =>
+        _missingPhoto ?? (base.Judge() is { } found && found.Property != CopsProperties.SameWinner ? found : null);
 
     protected internal override MachineAppearance AppearanceOf(Process process) => process is CopsServer server
         ? new(server.VersionOf(Album).Time is > 0 and var version ? $"v{version}" : "",

@@ -51,7 +51,7 @@ internal sealed class CopsStagePicture(CopsCluster cops, CopsCaptions explanatio
     /// <param name="broken">The violation that has ended the run, if any.</param>
     public StageView Draw(Violation? broken)
     {
-        var disagrees = broken?.Property == CopsProperties.Convergence;
+        var disagrees = broken?.Property == CopsProperties.SameWinner;
         return new StraitView(
             Datacenter("America", "A1", "A2", "c1", disagrees), Datacenter("Europe", "B1", "B2", "c2", disagrees));
     }

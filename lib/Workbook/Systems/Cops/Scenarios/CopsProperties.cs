@@ -17,6 +17,12 @@ internal static class CopsProperties
         "The data centers never agree",
         PropertyKind.Liveness);
 
+    /// <summary>No delay explains two servers that have the same writes and disagree.</summary>
+    internal static readonly Property SameWinner = Convergence with { Kind = PropertyKind.Safety };
+
+    internal static readonly Property Durability = new(
+        "Durability", "A server keeps every write that it has acknowledged.", "An acknowledged write is lost");
+
     internal static readonly Property TwoRounds = new(
         "Two rounds",
         "While nothing fails, a get transaction ends after two rounds, however fast others write.",
