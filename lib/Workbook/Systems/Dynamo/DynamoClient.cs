@@ -85,6 +85,7 @@ public sealed class DynamoClient : ScriptedProcess<DynamoClient>
         var known = _counters.GetValueOrDefault(key, PnCounter.Zero);
         var merged = seen.Values.Select(PnCounter.Parse).Aggregate(known, (all, sibling) => all.Merge(sibling));
         var counter = _counters[key] = merged.Add(UniqueName, amount);
+        _report(new AmountAdded(UniqueName, key, seen, amount, counter));
         if (amount != 0) await Write(key, $"{counter}", seen, NewName());
         return counter.Value;
     }
@@ -101,8 +102,12 @@ public sealed class DynamoClient : ScriptedProcess<DynamoClient>
         return (cart, seen);
     }
 
-    private async Task<Siblings?> Read(string key, bool isOnce) =>
-        await Ask(new ClientGet(key), isOnce) is Versions found ? _seen[key] = found.Siblings : null;
+    private async Task<Siblings?> Read(string key, bool isOnce)
+    {
+        if (await Ask(new ClientGet(key), isOnce) is not Versions found) return null;
+        _report(new KeyRead(Self, key, found.Siblings));
+        return _seen[key] = found.Siblings;
+    }
 
     private async Task<bool> Write(
         string key, string value, Siblings seen, string name, CartChange? change = null, bool isOnce = false)

@@ -16,3 +16,10 @@ internal sealed record PutAcknowledged(ClientPut Put) : ClientEvent;
 
 /// <summary>A client merges these siblings into a cart with these items.</summary>
 internal sealed record CartRead(NodeId Client, Siblings Seen, IReadOnlyList<string> Items) : ClientEvent;
+
+/// <summary>A client's get returns these siblings.</summary>
+internal sealed record KeyRead(NodeId Client, string Key, Siblings Seen) : ClientEvent;
+
+/// <summary>A client merges these siblings into a counter, and adds an amount.</summary>
+internal sealed record AmountAdded(string Writer, string Key, Siblings Seen, long Amount, PnCounter Result)
+    : ClientEvent;

@@ -29,11 +29,11 @@ public sealed partial class DynamoCluster
     internal IEnumerable<PutLedger.Entry> LostPuts() =>
         Ledger.Missing(_servers.SelectMany(CopiesAt).SelectMany(copy => copy.Siblings.Versions));
 
-    /// <summary>A wrong cart or a lost write; null if there is neither.</summary>
+    /// <summary>A wrong answer, a lost write or a wrong copy; null if there is none.</summary>
     internal Violation? Harm() =>
         Ledger.WrongCart is var (client, wrong) ? DynamoProperties.WrongCart(client, wrong)
         : LostPuts().FirstOrDefault() is { } lost ? DynamoProperties.Lost(lost)
-        : null;
+        : Ledger.WrongAnswer ?? FindWrongCopy();
 
     /// <summary>
     /// Harm that clients can see is reported before a violation inside the nodes.
@@ -44,6 +44,10 @@ public sealed partial class DynamoCluster
             : played.WithViolation(Harm());
 
     private IEnumerable<DynamoServer> Running() => _servers.Select(node => Run[node].Process).OfType<DynamoServer>();
+
+    private Violation? FindWrongCopy() => _servers
+        .SelectMany(CopiesAt, (node, copy) => Ledger.CheckVersions(node, copy.Key, copy.Siblings))
+        .FirstOrDefault(wrong => wrong is not null);
 
     private string? UnknownChange() => Running().Where(server => server.ChangesKnown < _changes.Count)
         .Select(server => $"{server.Self} believes that the ring has only {string.Join(" ", server.Ring.Nodes)}")
@@ -60,7 +64,6 @@ public sealed partial class DynamoCluster
                 return $"{first.Self} and {other.Self} still have different versions of {key}";
             if (Ledger.Missing(first[key].Versions).FirstOrDefault(entry => entry.Put.Key == key) is { } missing)
                 return $"No replica of {key} has got {missing.Client}'s write";
-            if (Ledger.Outdated(first[key]) is { } old) return $"{first.Self} still has the replaced version {old}";
         }
 
         return (from server in Running()

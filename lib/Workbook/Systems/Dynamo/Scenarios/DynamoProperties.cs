@@ -27,7 +27,15 @@ internal static class DynamoProperties
         "The cart has the wrong items");
 
     internal static readonly Property Counter = new(
-        "The counter's value", "Once the replicas agree, a counter is the sum of all amounts.", "The count is wrong");
+        "The counter's value", "A count is the sum of all amounts that have reached its client.", "The count is wrong");
+
+    internal static readonly Property RightVersions = new(
+        "Right versions",
+        "Each sibling is a value that was put, and that no other sibling's writer had read.",
+        "A key has a wrong version");
+
+    internal static readonly Property Quorums = new(
+        "Quorums", "A put is stored on W nodes, and a get merges the versions of R nodes.", "A quorum is too small");
 
     internal static readonly Property RepairedByRead = new(
         "Repair by reading", "Soon after a get, the replicas that answered it agree.",

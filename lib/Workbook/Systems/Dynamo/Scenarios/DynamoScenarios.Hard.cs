@@ -6,11 +6,11 @@ namespace Workbook.Dynamo;
 
 public static partial class DynamoScenarios
 {
-    private static readonly string[] PlainKeys = ["x", "y", "z"], Items = ["milk", "eggs"];
+    private static readonly string[] PlainKeys = ["x", "y", "z"], Items = ["milk", "milkshake"];
 
     /// <summary>
-    /// The <see cref="HardScenario"/>, with any N, R and W. Clients share a cart, and write three
-    /// keys with and without reading them first. Meanwhile nodes join and leave the ring.
+    /// The <see cref="HardScenario"/>, with any N, R and W. Clients share a cart and two counters,
+    /// and write three keys with and without reading them first. Meanwhile nodes join and leave.
     /// </summary>
     /// <inheritdoc cref="SplitCart"/>
     public static ScenarioRun Hard(Schedule schedule, DynamoRules? rules = null)
@@ -77,14 +77,23 @@ public static partial class DynamoScenarios
             Operation("add an item", client => client.AddToCart(client.ScriptRandom.Pick(Items))),
             Operation("remove an item", client => client.RemoveFromCart(client.ScriptRandom.Pick(Items))),
             Operation("view cart", client => client.ViewCart()) with { IsRead = true },
-            Operation("put a key", client => client.Put(client.ScriptRandom.Pick(PlainKeys), client.NewValue())),
+            Operation("count", client => client.AddToCounter(
+                client.ScriptRandom.Pick(["likes", "stock"]), client.ScriptRandom.Pick([-2, 0, 1, 2]))),
+            Operation("put a key", client => Put(client, client.ScriptRandom.Pick(PlainKeys))),
             Operation("get and put a key", async client =>
             {
                 var key = client.ScriptRandom.Pick(PlainKeys);
-                await client.Get(key);
-                await client.Put(key, client.NewValue());
+                if (client.ScriptRandom.Chance(0.2)) await client.TryGet(key);
+                else await client.Get(key);
+                await Put(client, key);
             }),
         ];
+
+        static Task Put(DynamoClient client, string key)
+        {
+            var value = client.ScriptRandom.Pick([client.NewValue(), "same", ""]);
+            return client.ScriptRandom.Chance(0.2) ? client.TryPut(key, value) : client.Put(key, value);
+        }
 
         // A load balancer sends each operation to any node.
         ClientOperation Operation(string text, Func<DynamoClient, Task> script) =>

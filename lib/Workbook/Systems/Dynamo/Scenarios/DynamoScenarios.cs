@@ -216,6 +216,40 @@ public static partial class DynamoScenarios
             dynamo.Run.Judge(DynamoProperties.Counter, count == 6 ? null : $"c2 reads {count}, but 5 + 3 − 2 is 6.");
         });
 
+    /// <summary>
+    /// Any R and W on three nodes, of which some are down. No fallback node exists, so the quorums
+    /// are strict: if R + W > N, a get finds the last acknowledged put.
+    /// </summary>
+    /// <inheritdoc cref="SplitCart"/>
+    public static ScenarioRun StrictQuorums(Schedule schedule, DynamoRules? rules = null)
+    {
+        var random = new Rng(schedule.Seed).Fork("quorums");
+        var options = new DynamoOptions { R = random.Next(1, 4), W = random.Next(1, 4) };
+        return new DynamoCluster(3, 1, schedule, rules, options).Play(dynamo =>
+        {
+            string? acknowledged = null;
+            foreach (var value in Keys(6))
+            {
+                var via = random.Pick(dynamo.Servers);
+                var down = dynamo.Servers.Where(node => node != via && random.Chance(0.4)).ToList();
+                var up = options.N - down.Count;
+                foreach (var node in down) dynamo.Crash(node);
+                if (dynamo.TryGet("x", via: via) is { } found)
+                {
+                    Check(up >= options.R, $"A get succeeds with {up} of R = {options.R} nodes.");
+                    if (acknowledged is not null && options.R + options.W > options.N)
+                        Check(found.Values.Contains(acknowledged), $"A get misses x = {acknowledged}.");
+                }
+
+                acknowledged = dynamo.TryPut("x", value, via: via) ? value : null;
+                Check(acknowledged is null || up >= options.W, $"A put succeeds with {up} of W = {options.W} nodes.");
+                foreach (var node in down) dynamo.RunFor(10.Milliseconds()).Restart(node);
+            }
+
+            void Check(bool holds, string harm) => dynamo.Run.Judge(DynamoProperties.Quorums, holds ? null : harm);
+        });
+    }
+
     private static ScenarioRun Play(Schedule schedule, DynamoRules? rules, Action<DynamoCluster> story) =>
         new DynamoCluster(seed: schedule, rules: rules).Play(story);
 

@@ -12,12 +12,16 @@ internal sealed class PutLedger
     private readonly List<Entry> _entries = [];
     private readonly Dictionary<string, Entry> _named = [];
     private readonly SortedDictionary<string, BigInteger> _addsOf = new(StringComparer.Ordinal);
+    private readonly CounterLedger _counters = new();
 
     /// <summary>All puts, in the order in which they began.</summary>
     public IReadOnlyList<Entry> Entries => _entries;
 
     /// <summary>The first item that a read wrongly added or left out; null for none.</summary>
     public (NodeId Client, CartChange Wrong)? WrongCart { get; private set; }
+
+    /// <summary>The first wrong result of a get or a counter; null for none.</summary>
+    public Violation? WrongAnswer { get; private set; }
 
     public Entry this[string put] => _named[put];
 
@@ -29,6 +33,8 @@ internal sealed class PutLedger
         if (happened is PutBegun begun) Add(begun.Client, begun.Put, begun.Seen, begun.Change);
         if (happened is PutAcknowledged done) _named[done.Put.Name].IsAcknowledged = true;
         if (happened is CartRead read) Check(read.Client, read.Seen, read.Items);
+        if (happened is KeyRead get) WrongAnswer ??= CheckVersions(get.Client, get.Key, get.Seen);
+        if (happened is AmountAdded added) WrongAnswer ??= _counters.CheckCount(added);
     }
 
     private void Add(NodeId client, ClientPut put, Siblings seen, CartChange? change)
@@ -65,10 +71,20 @@ internal sealed class PutLedger
     /// <summary>Whether a version's writer knew of the other, or both are the same put.</summary>
     public bool Descends(DataVersion version, DataVersion old) => !(this[version.Put].Past & this[old.Put].Own).IsZero;
 
-    /// <summary>A version that is still there, although a sibling's writer had read it.</summary>
-    public DataVersion? Outdated(Siblings siblings) => siblings.Versions
-        .SelectMany(version => _named.GetValueOrDefault(version.Put)?.Seen.Versions ?? [])
-        .FirstOrDefault(siblings.Versions.Contains);
+    /// <summary>Each version must match its put, and must have replaced what it had read.</summary>
+    public Violation? CheckVersions(NodeId holder, string key, Siblings siblings)
+    {
+        foreach (var version in siblings.Versions)
+        {
+            if (!_named.TryGetValue(version.Put, out var entry)) continue;
+            if (entry.Put.Key != key || entry.Put.Value != version.Value)
+                return new(DynamoProperties.RightVersions, $"{holder} has {key} = {version}, which nobody has put.");
+            if (entry.Seen.Versions.FirstOrDefault(siblings.Versions.Contains) is { } old)
+                return new(DynamoProperties.RightVersions, $"{holder} still has the replaced version {old}.");
+        }
+
+        return null;
+    }
 
     private (BigInteger Past, BigInteger Canceled) History(IEnumerable<DataVersion> versions)
     {
