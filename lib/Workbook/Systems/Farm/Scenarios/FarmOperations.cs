@@ -28,7 +28,7 @@ internal static class FarmOperations
     /// <summary>
     /// Further operations. A commit takes microseconds, so faults would rarely hit a single one.
     /// </summary>
-    public static IEnumerable<ClientOperation> More(NodeId machine, IReadOnlyList<string> objects)
+    public static IEnumerable<ClientOperation> More(NodeId machine, Simulation run)
     {
         yield return new(machine, "run several transactions", async process =>
         {
@@ -46,14 +46,27 @@ internal static class FarmOperations
 
         async Task<string> Any(FarmTransaction transaction, Rng dice)
         {
+            // The history has only a transaction's first read and last write of each object.
+            var known = new Dictionary<string, long>();
             for (var left = dice.Next(1, 4); left > 0; left--)
             {
-                var key = dice.Pick(objects);
-                var value = await transaction.Read(key);
-                if (dice.Chance(0.6)) await transaction.Write(key, value + 1);
+                var key = dice.Pick(FarmCluster.Keys);
+                var value = dice.Chance(0.8) ? await ReadAndCheck(key) : 0;
+                if (dice.Chance(0.4)) continue;
+                known[key] = dice.Chance(0.1) ? value : value + dice.Pick([1, 1, -1]);
+                await transaction.Write(key, known[key]);
             }
 
+            foreach (var key in known.Keys) await ReadAndCheck(key);
             return "";
+
+            async Task<long> ReadAndCheck(string key)
+            {
+                var value = await transaction.Read(key);
+                if (!known.TryAdd(key, value) && known[key] != value)
+                    run.Break(new(FarmScenarios.Effects, $"{machine} reads {key} = {value} instead of {known[key]}."));
+                return value;
+            }
         }
     }
 

@@ -12,7 +12,7 @@ public static class FarmScenarios
 {
     private static readonly TimeSpan Until = 500.Microseconds();
 
-    private static readonly Property Effects = new(
+    internal static readonly Property Effects = new(
         "Effects",
         "A transaction reads its own writes, and they last if it commits.",
         "A transaction's write is lost");
@@ -175,7 +175,7 @@ public static class FarmScenarios
         var run = farm.Run;
         var machines = run.Nodes.Select(node => node.Id).Except([FarmCluster.Manager]);
         run.Operations =
-            [.. run.Operations, .. machines.SelectMany(machine => FarmOperations.More(machine, FarmCluster.Keys))];
+            [.. run.Operations, .. machines.SelectMany(machine => FarmOperations.More(machine, run))];
         run.SometimesInTheEnd(
             "a backup has become a primary",
             () => run[FarmCluster.Manager].Process is FarmMaster master && master.Configuration.Regions[0][0] != "P1");
