@@ -13,6 +13,8 @@ public static class SpannerStories
     /// <summary>Moves money from one record to another one.</summary>
     public static Func<SpannerTransaction, Task> Transfer(string from, string to, int amount) => async transaction =>
     {
+        // A get does not see this transaction's puts, so the second put would create money.
+        if (from == to) return;
         transaction.Put(from, await transaction.Get(from) - amount);
         transaction.Put(to, await transaction.Get(to) + amount);
     };
