@@ -6,9 +6,12 @@ namespace Workbook.Spanner;
 /// Checks from outside that the past does not change. Once a record was read as of some time, no
 /// write to it may get a timestamp up to that time.
 /// </summary>
-internal sealed class ServedVersions(Simulation run) : IVersionObserver
+internal sealed class ServedVersions(Simulation run, long initially) : IVersionObserver
 {
     private readonly Dictionary<string, List<(TimeSpan At, TimeSpan Version)>> _served = [];
+    private readonly HashSet<(string Key, TimestampedValue Value)> _stored = [];
+
+    public IEnumerable<TimeSpan> Timestamps => _stored.Select(version => version.Value.At);
 
     /// <summary>The first violation, or null.</summary>
     public Violation? Wrong { get; private set; }
@@ -25,10 +28,24 @@ internal sealed class ServedVersions(Simulation run) : IVersionObserver
     /// <summary>A write to the record whose past has changed goes into the trace.</summary>
     public void Stored(NodeId replica, string key, TimestampedValue value)
     {
+        _stored.Add((key, value));
         Check(key, value);
         if (Missed?.Key != key) return;
         run.Record(TraceKind.Note, replica, FormattableString.Invariant(
             $"stores {value.Writer}'s {key} = {value.Number} at {Text(value.At)}"));
+    }
+
+    /// <summary>Compares a client's result with the versions that any replica has stored.</summary>
+    public Violation? CheckSnapshot(IReadOnlyList<string> keys, TimeSpan at, IReadOnlyList<long> numbers)
+    {
+        var right = keys.Select(FindNumber).ToList();
+        if (numbers.SequenceEqual(right)) return null;
+        var sentence = $"As of {Text(at)}, a client reads {string.Join(", ", keys)} = {string.Join(", ", numbers)} "
+            + $"instead of {string.Join(", ", right)}.";
+        return new(SpannerProperties.StableSnapshots, sentence) { Headline = "A read of the past is wrong" };
+
+        long FindNumber(string key) => _stored.Where(version => version.Key == key && version.Value.At <= at)
+            .Select(version => version.Value).MaxBy(value => value.At)?.Number ?? initially;
     }
 
     private static string Text(TimeSpan time) => TrueTime.Text(time);
