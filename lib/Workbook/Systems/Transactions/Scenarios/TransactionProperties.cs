@@ -12,6 +12,12 @@ internal static class TransactionProperties
     internal static readonly Property Money = new(
         "Conservation of money", "Transfers never change the total of all accounts.", "The accounts no longer add up");
 
+    internal static readonly Property AtMostOnce = new(
+        "At most once", "A client repeats a transaction only after an abort.", "A transfer may happen twice");
+
+    internal static readonly Property OwnWrites = new(
+        "Read your own writes", "A transaction sees the results of its own steps.", "A step has a wrong result");
+
     internal static readonly Property Progress = new(
         "Progress",
         "Once the faults are over, every transaction ends and releases its locks.",
@@ -22,8 +28,8 @@ internal static class TransactionProperties
         new((message, key) => message is Executed done && done.Request.Step.Key == key, IsWait);
 
     /// <summary>An anomaly that clients saw comes before any other violation.</summary>
-    public static ScenarioRun Judge(ScenarioRun played, TransactionCluster bank) =>
-        Explanation.Judge(played, bank.History, Property.StrictSerializability)
+    public static ScenarioRun Judge(ScenarioRun played, TransactionHistory history, TransactionCluster bank) =>
+        Explanation.Judge(played, history, Property.StrictSerializability)
         ?? played.ShownBy(trace => played.Property == Progress.Name ? Deadlock(trace, bank) : Mistakes(trace));
 
     /// <summary>The last wait of each transaction that still holds a lock.</summary>

@@ -98,10 +98,13 @@ public static class TransactionScenarios
             IdleTimeout = random.Pick([40, 100]).Milliseconds(),
             Raft = Groups.Times(new(), random.Pick([0.1, 0.2, 0.4])),
         };
-        var bank = new TransactionCluster(random.Next(1, 4), random.Next(2, 5), schedule, rules, replicas, options);
+        var bank = new TransactionCluster(random.Next(1, 4), random.Next(2, 5), schedule, rules, replicas, options)
+        {
+            KeepsMoney = random.Chance(0.5),
+        };
         var run = bank.Run;
         run.Operations =
-            [.. run.Operations, .. bank.Clients.SelectMany(client => BankOperations.More(client, bank.Accounts))];
+            [.. run.Operations, .. bank.Clients.SelectMany(client => BankOperations.More(client, bank))];
         foreach (var outcome in Enum.GetValues<TransactionOutcome>())
         {
             run.SometimesInTheEnd(
