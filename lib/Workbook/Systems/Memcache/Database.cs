@@ -21,7 +21,7 @@ public sealed class Database(
     MemcacheRules rules,
     MemcacheOptions options) : Process
 {
-    private static readonly Row Nothing = new("0", 0);
+    internal static readonly Row Nothing = new("0", 0);
 
     private readonly SortedDictionary<string, Row> _rows = new(StringComparer.Ordinal);
     private readonly Dictionary<(string Client, int Number), Row> _done = [];

@@ -17,8 +17,8 @@ internal interface IWebServerObserver
     /// <summary>A read begins. The web server passes its result to the returned action.</summary>
     Action<Row> BeginRead(string key);
 
-    /// <summary>The database has acknowledged a write.</summary>
-    void OnCommitted(string key, Row row);
+    /// <summary>A write begins. The returned action gets the row that was committed.</summary>
+    Action<Row> BeginWrite(string key, string value);
 
     /// <summary>A write is over, and the web server's own cache knows of it.</summary>
     void OnWritten(string key, Row row);
@@ -73,12 +73,13 @@ public sealed class WebServer : ScriptedProcess<WebServer>
     public async Task Write(string key, string value)
     {
         Busy++;
+        var reportCommit = Observer.BeginWrite(key, value);
         var hasMarker = _place.Database != _place.Master && _rules.RemoteMarkers;
         var isKnown = !hasMarker || await Tell(new SetMarker(key));
         if (!_rules.WriteBeforeDelete) isKnown &= await Forget(key);
         var write = new Write(key, value, hasMarker, UniqueName, ++_count);
         var row = (await Ask<Committed>(_place.Master, write)).Row;
-        Observer.OnCommitted(key, row);
+        reportCommit(row);
         if (!_rules.DeleteInOwnCluster) Note(new OwnDeleteSkipped(key, _place.Cache));
         if (_rules.WriteBeforeDelete) isKnown &= await Forget(key);
         if (!_rules.DeleteRatherThanSet) await Tell(new Replace(key, row));

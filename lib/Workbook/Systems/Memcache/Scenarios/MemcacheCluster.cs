@@ -33,7 +33,7 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
     private static readonly TimeSpan Longest = 20.Seconds();
 
     private readonly List<NodeId> _caches = [];
-    private readonly Dictionary<string, long> _acknowledged = [];
+    private readonly AnswerLedger _answers = new();
     private readonly TimeSpan _gutterFor;
     private readonly TimeSpan _lag;
 
@@ -82,7 +82,7 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
                 cluster, hasGutter && cluster == "X" ? GutterName : (NodeId?)null,
                 isCold && cluster == "X" ? "Y" : (NodeId?)null, cluster == "Z" ? East : West, West);
             Run.Add(name, () => new WebServer(
-                place, rules, options, new WebServerJudge(name, judgesOwnWrites && !hasGutter, _acknowledged)));
+                place, rules, options, new WebServerJudge(name, judgesOwnWrites && !hasGutter, _answers)));
         }
 
         foreach (var cluster in clusters)
@@ -116,6 +116,9 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
 
     /// <summary>Picks the reads that may miss their own write, because of a known race.</summary>
     internal Func<StaleValue, bool> MayMiss { get; set; } = _ => false;
+
+    /// <summary>The east region's database; null if it is down, or there is none.</summary>
+    private Database? Follower => Run.Nodes.FirstOrDefault(node => node.Id == East)?.Process as Database;
 
     /// <summary>The read, if any, in which the last node to run missed its own write.</summary>
     private StaleValue? MissedWrite =>
@@ -174,6 +177,7 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
     {
         if (played.Property == OwnWrites.Name && MissedWrite is { } read)
             return played.ShownBy(read.Origin);
+        if (played.Violation is null) return played.WithViolation(FindDamage());
         if (played.Broken is not { IsLiveness: true } || !Run.Nodes.All(node => node.IsUp) || !IsQuiet) return played;
         if (StaleEntries().FirstOrDefault() is not { } stale) return played;
         var violation = new Violation(Convergence, $"{stale}, and no further delete will come.");
@@ -206,29 +210,24 @@ public sealed class MemcacheCluster : Cluster<MemcacheCluster>
     private MemcacheCluster AwaitAgreement()
     {
         if (!Run.IsTruncated) Run.Eventually(Convergence, Old, 3.Seconds() + (4 * _lag)).RunToDeadlines();
+        Run.Judge(FindDamage());
         return this;
     }
+
+    private Violation? FindDamage() => _answers.FindDamage(Run[West].Process as Database, Follower);
 
     private string? Old()
     {
         if (WebServers.FirstOrDefault(name => Run.Process<WebServer>(name).Busy > 0) is { Name: not null } busy)
             return $"{busy} still waits";
         if (!IsQuiet) return "not all caches are told";
-        foreach (var (key, version) in _acknowledged)
-        {
-            if (Database[key].Version < version) return $"the database has forgotten a write to {key}";
-        }
-
-        if (Database.Log.CountBy(change => change.Write).Any(write => write.Value > 1))
-            return "the database has executed a write twice";
-        if (Run.Nodes.Any(node => node.Process is Database copy && !copy.Log.SequenceEqual(Database.Log)))
-            return "the two databases have different logs";
+        if (Follower?.Log.Count < Database.Log.Count) return "the east database lacks a write";
         return StaleEntries().Select(stale => stale.ToString()).FirstOrDefault();
     }
 
     private IEnumerable<StaleValue> StaleEntries() =>
         from cache in _caches
         from item in Run.Process<MemcachedServer>(cache).Items
-        where item.Row != Database[item.Key]
+        where item.Row.Value != Database[item.Key].Value
         select new StaleValue(cache, item.Key, item.Row, Database[item.Key]);
 }

@@ -160,7 +160,8 @@ public static class MemcacheScenarios
 
         static async Task<string> WriteAndRead(WebServer server, string key)
         {
-            await server.Write(key, server.NewValue());
+            var dice = server.ScriptRandom;
+            await server.Write(key, dice.Chance(0.8) ? server.NewValue() : dice.Pick([Database.Nothing.Value, ""]));
             return await server.Read(key);
         }
 

@@ -5,11 +5,8 @@ namespace Workbook.Memcache;
 /// <summary>Checks that a web server reads its own writes. Each boot gets a new judge.</summary>
 /// <param name="server">The web server.</param>
 /// <param name="judgesOwnWrites">Whether its users must always see their own changes.</param>
-/// <param name="acknowledged">
-/// The highest acknowledged version of each key. All judges of a site add to it.
-/// </param>
-internal sealed class WebServerJudge(NodeId server, bool judgesOwnWrites, Dictionary<string, long> acknowledged)
-    : IWebServerObserver
+/// <param name="answers">All judges of a site add to this ledger.</param>
+internal sealed class WebServerJudge(NodeId server, bool judgesOwnWrites, AnswerLedger answers) : IWebServerObserver
 {
     private readonly Dictionary<string, Row> _own = [];
 
@@ -22,12 +19,13 @@ internal sealed class WebServerJudge(NodeId server, bool judgesOwnWrites, Dictio
         var own = _own.GetValueOrDefault(key);
         return row =>
         {
+            answers.RecordRead(key, row);
+            if (row.Value == own?.Value) return;
             if (judgesOwnWrites && row.Version < own?.Version) Missed = new(server, key, row, own);
         };
     }
 
-    public void OnCommitted(string key, Row row) =>
-        acknowledged[key] = Math.Max(acknowledged.GetValueOrDefault(key), row.Version);
+    public Action<Row> BeginWrite(string key, string value) => answers.BeginWrite(key, value);
 
     public void OnWritten(string key, Row row)
     {
