@@ -4,6 +4,10 @@ using Workbook.MapReduce.Tasks;
 namespace Workbook.MapReduce;
 
 /// <summary>Hands one intermediate pair from a map function to the job.</summary>
+/// <remarks>
+/// Never change a key or a value after it was emitted, not even in the reduce function. The
+/// sequential program keeps the objects themselves, so two keys may share one value.
+/// </remarks>
 public delegate void Emit<in TKey, in TValue>(TKey key, TValue value);
 
 /// <summary>

@@ -94,6 +94,7 @@ public static partial class MapReduceScenarios
             .PartitionBy((key, reducers) => (key[^1] - '0') % reducers)
             .Reduce((_, lots) => lots.First());
         var cluster = Cluster(job, Inputs(schedule.Seed), schedule);
+        cluster.IsDeterministic = deterministic;
         var faults = new FaultProfile { Until = 15.Seconds(), CrashEvery = 5.Seconds(), RestartAfter = 1.Seconds() };
         cluster.Run.Plan(faults.Draw(schedule.Seed, ["w1", "w2", "w3"]));
         return Judge(cluster, Mixed, why => why.TwoRuns(DifferentLots(cluster)?.Map ?? -1));
@@ -139,8 +140,10 @@ public static partial class MapReduceScenarios
     public static ScenarioRun Hard(Schedule schedule, MapReduceRules? rules = null)
     {
         var random = new Rng(schedule.Seed).Fork("cluster");
-        var cluster = new MapReduceCluster(Count, Inputs(schedule.Seed), schedule, new ClusterOptions
+        var cluster = new MapReduceCluster(DrawJob(random), DrawFiles(random), schedule, new ClusterOptions
         {
+            SplitSize = random.Pick([8, 12, 1 << 20]),
+            HasLocalSplits = random.Chance(0.3),
             Workers = random.Next(1, 6),
             Reducers = random.Next(1, 5),
             Rules = rules ?? MapReduceRules.All,
@@ -165,6 +168,28 @@ public static partial class MapReduceScenarios
             });
             return cluster.Status;
         }
+    }
+
+    /// <summary>Draws a word count. A word may weigh as much as its line's offset.</summary>
+    private static Job DrawJob(Rng random)
+    {
+        var isWeighted = random.Chance(0.3);
+        var step = Job.Map((Line line, Emit<string, long> emit) =>
+        {
+            foreach (var word in line.Words()) emit(word, isWeighted ? line.Offset : 1);
+        });
+        if (random.Chance(0.5)) step = step.Combine((a, b) => a + b);
+        if (random.Chance(0.3)) step = step.PartitionBy((word, reducers) => word[0] % reducers);
+        return step.Reduce((_, counts) => counts.Sum());
+    }
+
+    /// <summary>Draws three files. They may be empty, equal, or lack the last line break.</summary>
+    private static IReadOnlyList<InputFile> DrawFiles(Rng random)
+    {
+        string[] lines = [Line(random, 4), Line(random, 3), "a a\r\n", "\n"];
+        return [.. Enumerable.Range(1, 3).Select(file => Text($"input{file}", DrawLines() + random.Pick(["", "b"])))];
+
+        string DrawLines() => string.Concat(Enumerable.Range(0, random.Next(4)).Select(_ => random.Pick(lines)));
     }
 
     private static MapReduceCluster Cluster(
