@@ -226,6 +226,15 @@ public static partial class SparkScenarios
         });
     }
 
+    /// <summary>
+    /// A program of random transformations and actions, while workers are lost. The run is broken
+    /// if a result differs from that of plain lists.
+    /// </summary>
+    /// <inheritdoc cref="Counter"/>
+    public static ScenarioRun AnyProgram(Schedule schedule, SparkRules? rules = null) =>
+        Play(schedule, DrawFaults(schedule.Seed), rules, (spark, _) =>
+            new RandomProgram(spark, new Rng(schedule.Seed).Fork("program")).FindWrongResult());
+
     /// <summary>The <see cref="HardScenario"/>: a shell on one to five workers.</summary>
     /// <inheritdoc cref="Counter"/>
     public static ScenarioRun Hard(Schedule schedule, SparkRules? rules = null)

@@ -1,0 +1,141 @@
+using Workbook.Sim;
+using Pair = (int Key, int Value);
+
+namespace Workbook.Spark;
+
+/// <summary>
+/// Draws operations and their arguments, and repeats each on a plain list. A second Spark would be
+/// no judge of an operation, because it would make the same mistake.
+/// </summary>
+internal sealed class RandomProgram(SparkContext spark, Rng random)
+{
+    private const int Steps = 16;
+    private const int MaxRecords = 12;
+
+    private Violation? _wrong;
+
+    /// <summary>A dataset, and the records that it must have in some order.</summary>
+    private sealed record Dataset(Rdd<Pair> Rdd, IEnumerable<Pair> Model);
+
+    /// <summary>Runs the program. Returns its first wrong result, or null.</summary>
+    public Violation? FindWrongResult()
+    {
+        Dataset[] pool = [DrawSource(), DrawSource(), DrawSource()];
+        for (var step = 0; step < Steps && _wrong is null; step++)
+        {
+            var (rdd, model) = DrawTransformation(random.Pick(pool), random.Pick(pool));
+            Pair[] records = [.. model];
+            if (random.Chance(0.5)) rdd.Unpersist().Persist(random.Pick(Enum.GetValues<StorageLevel>()));
+            if (random.Chance(0.1)) rdd.Checkpoint();
+            CheckAction(rdd, records);
+            Compare("Collect", rdd, rdd.Collect().Order(), records.Order());
+            pool[random.Next(pool.Length)] = records.Length is > 0 and <= MaxRecords ? new(rdd, records) : DrawSource();
+        }
+
+        return _wrong;
+    }
+
+    private Dataset DrawSource()
+    {
+        var count = random.Pick([0, 1, 5, 7, 8]);
+        var partitions = random.Next(1, 5);
+        if (random.Chance(0.3))
+        {
+            var numbers = spark.Range(-1, count - 1, partitions).Map(number => ((int)number, 1));
+            return new(numbers, Enumerable.Range(-1, count).Select(number => (number, 1)));
+        }
+
+        Pair[] pairs = [.. Enumerable.Range(0, count).Select(_ => (random.Next(-1, 3), random.Next(3)))];
+        return new(spark.Parallelize(pairs, partitions), pairs);
+    }
+
+    private Dataset DrawTransformation(Dataset left, Dataset right)
+    {
+        var (rdd, model) = left;
+        var partitions = random.Pick<int?>([null, null, 1, 2, 3]);
+        var ours = model.ToLookup(pair => pair.Key, pair => pair.Value);
+        var theirs = right.Model.ToLookup(pair => pair.Key, pair => pair.Value);
+        var sums = ours.Select(values => (values.Key, values.Sum()));
+        return random.Next(16) switch
+        {
+            0 => new(rdd.Map(Swap), model.Select(Swap)),
+            1 => new(rdd.Filter(pair => pair.Value != 1), model.Where(pair => pair.Value != 1)),
+            2 => new(rdd.FlatMap(Repeat), model.SelectMany(Repeat)),
+            3 => new(rdd.FlatMap<Pair>((pair, emit) => Repeat(pair).ForEach(emit)), model.SelectMany(Repeat)),
+            4 => new(rdd.MapValues(value => 1 - value), model.Select(pair => (pair.Key, 1 - pair.Value))),
+            5 => new(rdd.Union(right.Rdd), model.Concat(right.Model)),
+            6 => new(rdd.Distinct(partitions), model.Distinct()),
+            7 => new(rdd.PartitionBy(new HashPartitioner(partitions ?? 2)), model),
+            8 => new(rdd.ReduceByKey((a, b) => a + b, partitions), sums),
+            9 => new(rdd.GroupByKey(partitions).MapValues(values => values.Sum()), sums),
+            10 => new(
+                rdd.Join(right.Rdd, partitions).MapValues(both => both.Left - both.Right),
+                model.SelectMany(pair => theirs[pair.Key], Subtract)),
+            11 => new(
+                rdd.LeftOuterJoin(right.Rdd, partitions).MapValues(both => both.Left - (both.Found ? both.Right : 9)),
+                model.SelectMany(pair => theirs[pair.Key].DefaultIfEmpty(9), Subtract)),
+            12 => new(
+                rdd.CoGroup(right.Rdd, partitions).MapValues(both => both.Left.Sum() - both.Right.Sum()),
+                ours.Concat(theirs).Select(values => values.Key).Distinct()
+                    .Select(key => (key, ours[key].Sum() - theirs[key].Sum()))),
+            13 when rdd.Partitions * right.Rdd.Partitions < 10 => new(
+                rdd.Keys().Cartesian(right.Rdd.Values()),
+                model.SelectMany(_ => right.Model, (first, second) => (first.Key, second.Value))),
+            14 => DrawSample(left),
+            _ => DrawSort(left, partitions),
+        };
+
+        static Pair Swap(Pair pair) => (pair.Value, pair.Key);
+        static Pair Subtract(Pair pair, int amount) => (pair.Key, pair.Value - amount);
+        static List<Pair> Repeat(Pair pair) => [.. Enumerable.Repeat(Swap(pair), Math.Abs(pair.Value) % 3)];
+    }
+
+    private Dataset DrawSample(Dataset data)
+    {
+        var fraction = random.Pick([0, 1, 1]);
+        return new(data.Rdd.Sample(fraction, seed: 1), fraction == 0 ? [] : data.Model);
+    }
+
+    private Dataset DrawSort(Dataset data, int? partitions)
+    {
+        var isAscending = random.Chance(0.5);
+        var sorted = data.Rdd.SortByKey(isAscending, partitions);
+        var keys = data.Model.Select(pair => pair.Key).OrderBy(key => isAscending ? key : -key);
+        var count = random.Pick([1, 3, MaxRecords, MaxRecords]);
+        Compare($"Take({count})", sorted, sorted.Keys().Take(count), keys.Take(count));
+        return new(sorted, data.Model);
+    }
+
+    private void CheckAction(Rdd<Pair> rdd, Pair[] model)
+    {
+        var number = random.Next(4);
+        var values = model.Select(pair => pair.Value);
+        switch (random.Next(6))
+        {
+            case 0:
+                Compare("Count", rdd, [rdd.Count()], [model.LongLength]);
+                break;
+            case 1:
+                Compare("Sum", rdd, [rdd.Values().Sum()], [values.Sum()]);
+                break;
+            case 2 when model.Length > 0:
+                Compare("Reduce", rdd, [rdd.Values().Reduce(Math.Min)], [values.Min()]);
+                break;
+            case 3:
+                Compare($"Take({number}).Length", rdd, [rdd.Take(number).Length], [Math.Min(number, model.Length)]);
+                break;
+            default:
+                var found = model.Where(pair => pair.Key == number).Select(pair => pair.Value);
+                Compare($"Lookup({number})", rdd, rdd.Lookup(number).Order(), found.Order());
+                break;
+        }
+    }
+
+    private void Compare<T>(string action, Rdd rdd, IEnumerable<T> found, IEnumerable<T> right)
+    {
+        if (found.SequenceEqual(right)) return;
+        _wrong ??= new(
+            SparkProperties.FaultTolerance,
+            $"{action} on {rdd.Label} gives [{string.Join(", ", found)}] instead of [{string.Join(", ", right)}].");
+    }
+}
