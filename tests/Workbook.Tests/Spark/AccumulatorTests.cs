@@ -151,7 +151,7 @@ public sealed class AccumulatorTests
     public void The_program_may_add_and_read_and_a_function_may_not_read()
     {
         var spark = SparkInputs.Context();
-        var longest = spark.Accumulator("", (a, b) => b.Length > a.Length ? b : a);
+        var longest = spark.Accumulator(() => "", (a, b) => b.Length > a.Length ? b : a);
         longest.Add("ab");
         Assert.Equal("ab", longest.Value);
         AddAll(spark.Parallelize(["a", "abc", ""], 3), longest);
@@ -160,6 +160,22 @@ public sealed class AccumulatorTests
         Assert.Equal(
             "An accumulator cannot be read inside a transformation, where others add to it: read it in the program, after an action.",
             refused.Message);
+    }
+
+    [Fact]
+    public void An_addition_may_change_its_sum()
+    {
+        var spark = SparkInputs.Context();
+        int[] one = [1];
+        var count = spark.Accumulator(() => new int[1], (sum, amount) =>
+        {
+            sum[0] += amount[0];
+            return sum;
+        });
+
+        AddAll(spark.Range(0, 10, 3).Map(_ => one), count);
+
+        Assert.Equal((10, 10, 1), (count.Value[0], count.Value[0], one[0]));
     }
 
     private static void AddAll<T>(Rdd<T> records, Accumulator<T> sum) => records.Map(record =>

@@ -11,7 +11,7 @@ public sealed class ActionTests
         {
             ["collect"] = (rdd => rdd.Collect(), all => all),
             ["count"] = (rdd => rdd.Count(), all => (long)all.Length),
-            ["aggregate"] = (rdd => rdd.Aggregate("", (text, pair) => text + pair.Key % 10, (a, b) => a + b),
+            ["aggregate"] = (rdd => rdd.Aggregate(() => "", (text, pair) => text + pair.Key % 10, (a, b) => a + b),
                 all => string.Concat(all.Select(pair => pair.Key % 10))),
             ["take"] = (rdd => rdd.Take(5), all => all.Take(5)),
             ["take none"] = (rdd => rdd.Take(0), all => all.Take(0)),
@@ -72,6 +72,20 @@ public sealed class ActionTests
         Assert.Single(spark.LastJob.Tasks);
         Assert.Equal([49L], pairs.Map(pair => pair).Lookup(7));
         Assert.Equal(5, spark.LastJob.Tasks.Count);
+    }
+
+    [Fact]
+    public void Each_partition_aggregates_into_a_start_value_of_its_own()
+    {
+        var numbers = SparkInputs.Context().Range(0, 100, 4);
+
+        Assert.Equal([50, 50], numbers.Aggregate(() => new int[2], Count, (a, b) => [a[0] + b[0], a[1] + b[1]]));
+
+        static int[] Count(int[] counts, long number)
+        {
+            counts[number % 2]++;
+            return counts;
+        }
     }
 
     private static T? Or<T>(Func<T> action)

@@ -63,7 +63,7 @@ public sealed class BadInputTests
                 "The function of flatMap (dataset 1) failed at record 1500 of partition 1, '1500': "),
         ["reduce"] = (spark => Numbers(spark).Reduce((sum, number) => sum + (1 / (number - 1500))),
             "The function of reduce (on dataset 0) failed at record 1500 of partition 1, '1500': "),
-        ["aggregate"] = (spark => Numbers(spark).Aggregate(0, (_, number) => 1 / (number - 1500), Math.Max),
+        ["aggregate"] = (spark => Numbers(spark).Aggregate(() => 0, (_, number) => 1 / (number - 1500), Math.Max),
             "The function of aggregate (on dataset 0) failed at record 1500 of partition 1, '1500': "),
         ["combine before the shuffle"] =
             (spark => Numbers(spark).Map(number => (1, number)).ReduceByKey((_, number) => 1 / (number - 1500)).Count(),

@@ -29,12 +29,13 @@ public sealed class Accumulator<T> : Accumulator
 {
     private readonly Lock _lock = new();
     private readonly Func<T, T, T> _add;
+    private readonly Func<T, T> _beginSum;
     private readonly bool _countsOnce;
     private readonly SortedDictionary<(Work, int, int), (T Sum, long Extent)> _counted = [];
     private T _start;
 
-    internal Accumulator(T zero, Func<T, T, T> add, bool countsOnce) =>
-        (_start, _add, _countsOnce) = (zero, add, countsOnce);
+    internal Accumulator(T zero, Func<T, T, T> add, Func<T, T> beginSum, bool countsOnce) =>
+        (_start, _add, _beginSum, _countsOnce) = (zero, add, beginSum, countsOnce);
 
     /// <summary>The sum so far.</summary>
     /// <exception cref="SparkException">
@@ -47,7 +48,7 @@ public sealed class Accumulator<T> : Accumulator
             if (TaskContext.IsInside)
                 throw new SparkException(
                     "An accumulator cannot be read inside a transformation, where others add to it: read it in the program, after an action.");
-            lock (_lock) return _counted.Values.Aggregate(_start, (sum, each) => _add(sum, each.Sum));
+            lock (_lock) return _counted.Values.Aggregate(_beginSum(_start), (sum, each) => _add(sum, each.Sum));
         }
     }
 
@@ -57,7 +58,7 @@ public sealed class Accumulator<T> : Accumulator
         if (TaskContext.Current is { } task)
         {
             var told = task.Told<Sum>(this);
-            if (told is null) task.Tell(this, new Sum(amount));
+            if (told is null) task.Tell(this, new Sum(_beginSum(amount)));
             else (told.Value, told.Additions) = (_add(told.Value, amount), told.Additions + 1);
             return;
         }

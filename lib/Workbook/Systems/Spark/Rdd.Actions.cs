@@ -30,6 +30,7 @@ public abstract partial class Rdd<T>
     public long Count() => OfAll("count", (records, _) => records.LongCount()).Sum();
 
     /// <summary>Combines all records with a function that is associative and commutative.</summary>
+    /// <remarks>The function must not change its arguments, because they may be records.</remarks>
     /// <exception cref="SparkException">There are no records.</exception>
     public T Reduce(Func<T, T, T> reduce)
     {
@@ -42,15 +43,18 @@ public abstract partial class Rdd<T>
     }
 
     /// <summary>Combines all records into a value of another type.</summary>
-    /// <param name="zero">The start value of each partition's sum, and of the final merge.</param>
-    /// <param name="add">Adds a record to a sum.</param>
-    /// <param name="merge">Merges the sums of two partitions.</param>
-    public TSum Aggregate<TSum>(TSum zero, Func<TSum, T, TSum> add, Func<TSum, TSum, TSum> merge)
+    /// <param name="zero">
+    /// Makes a new start value for each partition's sum, and for the final merge.
+    /// </param>
+    /// <param name="add">Adds a record to a sum. It may change the sum, not the record.</param>
+    /// <param name="merge">Merges the sums of two partitions. It may change the first.</param>
+    public TSum Aggregate<TSum>(Func<TSum> zero, Func<TSum, T, TSum> add, Func<TSum, TSum, TSum> merge)
     {
+        ArgumentNullException.ThrowIfNull(zero);
         ArgumentNullException.ThrowIfNull(add);
         ArgumentNullException.ThrowIfNull(merge);
-        var sums = OfAll("aggregate", (records, _) => records.Aggregate(zero, add));
-        return Merged("aggregate", () => sums.Aggregate(zero, merge));
+        var sums = OfAll("aggregate", (records, _) => records.Aggregate(zero(), add));
+        return Merged("aggregate", () => sums.Aggregate(zero(), merge));
     }
 
     /// <summary>

@@ -148,7 +148,7 @@ public static class PageRank
             : $"The ranks are still moving after {rounds}: leave out the number of iterations to let them settle.");
 
         (long Pages, double Dangling, double Change) Total() => pages.Values().Aggregate(
-            (Pages: 0L, Dangling: 0.0, Change: 0.0),
+            () => (Pages: 0L, Dangling: 0.0, Change: 0.0),
             (sum, page) =>
                 (sum.Pages + 1, sum.Dangling + (page.IsDangling ? page.Rank : 0), Math.Max(sum.Change, page.Change)),
             (a, b) => (a.Pages + b.Pages, a.Dangling + b.Dangling, Math.Max(a.Change, b.Change)));
