@@ -82,6 +82,12 @@ public sealed class KnownMistakeTests
         ["A tail names the committed version without a lease"] = ("Craq/CraqServer.cs", "IsTail && HasLease", "IsTail"),
         ["A client keeps one dependency per key"] =
             ("Cops/CopsClient.cs", "if (!_nearest.Contains(seen))", "_nearest.RemoveAll(known => known.Key == key);"),
+        ["A transaction keeps its first write of an object"] =
+            ("Farm/FarmTransaction.cs", "Writes[key] = value;", "Writes.TryAdd(key, value);"),
+        ["An addition returns the old value"] =
+            ("Transactions/TransactionClient.cs", "return done.Result.Number;", "return done.Before.Number;"),
+        ["A put waits for R nodes"] = ("Dynamo/DynamoServer.Requests.cs", "options.W, client", "options.R, client"),
+        ["A descending sort ascends"] = ("Spark/PairRdd.cs", "KeyOrder<TKey>.Descending", "KeyOrder<TKey>.Ascending"),
         ["A user forgets its last entry if it crashes in the next operation"] = (
             "Sundr/LogClient.cs",
             "notes.OfType<AppendToLog>().LastOrDefault()",

@@ -30,6 +30,7 @@ public sealed class DirectedScenarioTests
         "CopsScenarios.OwnKeys",
         "DynamoScenarios.MissedKeys",
         "DynamoScenarios.SplitCounter",
+        "DynamoScenarios.StrictQuorums",
         "PaxosScenarios.ScatteredAttempts",
     ];
 
@@ -47,6 +48,7 @@ public sealed class DirectedScenarioTests
         "SparkScenarios.SecondAttempt",
         "SparkScenarios.NewDriver",
         "SparkScenarios.PermanentCrash",
+        "SparkScenarios.AnyProgram",
         "SundrScenarios.ManyFiles",
         "SundrScenarios.CrashedReader",
         "SundrScenarios.ForgedDirectory",
