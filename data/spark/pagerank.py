@@ -92,6 +92,8 @@ if len(sys.argv) != 3:
 links_file, output = sys.argv[1:]
 if "://" not in links_file and not os.path.isfile(links_file):
     sys.exit(f"There is no file {links_file}: name one file of links.")
+if re.search(r"[,*?\[\]{}\\]", links_file):
+    sys.exit(f"Spark would read {links_file} as a pattern: give the file a plainer name.")
 if os.path.lexists(output):
     sys.exit(f"The output {output} exists already: name a new folder.")
 

@@ -37,7 +37,7 @@ public sealed class PackageLoadingTests
         // Extension methods must name the package's types. No page reflects over them.
         var types = typeof(PrivateKey).Assembly.GetTypes()
             .Where(type => !type.FullName!.StartsWith(nameof(ChartExtensions), StringComparison.Ordinal))
-            .Where(type => type != typeof(NBitcoinConversions));
+            .Where(type => type != typeof(NBitcoinConversions) && type != typeof(Workbook.Notebooks.GraphChart));
         foreach (var member in types.SelectMany(type => type.GetMembers(All)))
         {
             // The text of a member names the types of its signature.

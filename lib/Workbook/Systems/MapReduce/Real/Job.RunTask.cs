@@ -42,7 +42,7 @@ public abstract partial class Job
             case ["plan", var folder, .. var files]:
                 var tasks = InputFiles.Plan(input, files, splitSize: null, Environment.ProcessorCount);
                 var lines = tasks.Select(task => JsonSerializer.Serialize(task));
-                File.WriteAllLines(Path.Combine(folder, "plan"), lines.Prepend($"{reducers}"));
+                File.WriteAllText(Path.Combine(folder, "plan"), string.Join('\n', lines.Prepend($"{reducers}")));
                 break;
             case ["map", var folder, var number] when int.TryParse(number, out var map):
                 var splits = JsonSerializer.Deserialize<Split[]>(File.ReadAllText(Path.Combine(folder, "splits")))!;
