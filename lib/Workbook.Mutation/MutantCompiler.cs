@@ -32,6 +32,8 @@ internal sealed class MutantCompiler(Assembly library)
         + "global using System.IO; global using System.Linq; global using System.Threading; "
         + "global using System.Threading.Tasks;";
 
+    private const string Mark = "[assembly: Workbook.Sim.CourseCode(IsMutant = true)]";
+
     /// <summary>A page must fetch these, so they count only if a source names them.</summary>
     private static readonly string[] Optional = ["NBitcoin", "Nethereum", "System.Data"];
 
@@ -149,7 +151,7 @@ internal sealed class MutantCompiler(Assembly library)
 
     private CSharpCompilation Empty(string[] packages) => CSharpCompilation.Create(
         AssemblyName,
-        [Parse("Usings.cs", Usings)],
+        [Parse("Usings.cs", Usings + Mark)],
         References(packages).Select(MetadataOf),
         new(OutputKind.DynamicallyLinkedLibrary, optimizationLevel: OptimizationLevel.Release, allowUnsafe: true,
             concurrentBuild: false, warningLevel: 0, nullableContextOptions: NullableContextOptions.Annotations));

@@ -40,7 +40,7 @@ internal static class RealWorldCalls
             foreach (var called in Calls(method))
             {
                 if (Deed(called) is { } deed) return $"{Name(method)} {deed}";
-                if (!CodePlace.IsReaders(called) || !IsNear(called.Module.Assembly, method.Module.Assembly)) continue;
+                if (!CodePlace.IsReaders(called) || !IsNear(called, method)) continue;
                 // Any method of a new object may be called, through an interface.
                 var isObject = called.IsConstructor && !IsGenerated(called.DeclaringType!);
                 foreach (var next in isObject ? Methods(called.DeclaringType) : [called]) open.Enqueue(next);
@@ -75,11 +75,15 @@ internal static class RealWorldCalls
         };
 
     /// <summary>
-    /// The search stays in one assembly, or in a notebook's cells, which have no files. A package
-    /// has many threads that its caller never starts.
+    /// The search stays in one assembly, or in a notebook's cells. A package has many threads that
+    /// its caller never starts.
     /// </summary>
-    private static bool IsNear(Assembly called, Assembly caller) => called == caller
-        || (called.Location == "" && called.GetName().Name?.Split('.')[0] is not (nameof(Workbook) or "Microsoft"));
+    private static bool IsNear(MethodBase called, MethodBase caller) =>
+        called.Module.Assembly == caller.Module.Assembly || IsInCell(called.DeclaringType);
+
+    /// <summary>A cell is a class such as Submission#3. No source can declare that name.</summary>
+    private static bool IsInCell(Type? type) =>
+        type is not null && (type.Name.Contains('#') || IsInCell(type.DeclaringType));
 
     private static bool IsGenerated(Type type) => type.Name.StartsWith('<');
 

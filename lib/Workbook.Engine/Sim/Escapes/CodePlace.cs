@@ -1,13 +1,29 @@
 using System.Diagnostics;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 
 namespace Workbook.Sim;
 
 /// <summary>Finds the place in a reader's code where something happened.</summary>
 internal static class CodePlace
 {
-    /// <summary>The name of the assembly with the course's systems.</summary>
+    /// <summary>The name under which the course's library is loaded.</summary>
     public const string CourseLibrary = "Workbook";
+
+    /// <summary>The tokens of the keys with which .NET's own assemblies are signed.</summary>
+    private static readonly string[] DotNetKeys =
+        ["7cec85d7bea7798e", "b03f5f7f11d50a3a", "b77a5c561934e089", "cc7b13ffcd2ddd51"];
+
+    /// <summary>The table is weak, so that a mutant can be unloaded.</summary>
+    private static readonly ConditionalWeakTable<Assembly, StrongBox<Owner>> Owners = [];
+
+    private enum Owner
+    {
+        Reader,
+        DotNet,
+        Library,
+        Mutant,
+    }
 
     /// <summary>
     /// The innermost method that is not the library's or .NET's own, with its line: there the
@@ -35,20 +51,19 @@ internal static class CodePlace
     public static IEnumerable<MethodBase> Methods(StackTrace stack) =>
         stack.GetFrames().Select(frame => frame.GetMethod()).OfType<MethodBase>();
 
-    public static bool IsDotNets(MethodBase method) =>
-        method.Module.Assembly.GetName().Name?.StartsWith("System.", StringComparison.Ordinal) == true;
+    public static bool IsDotNets(MethodBase method) => IsDotNets(method.Module.Assembly);
+
+    public static bool IsDotNets(Assembly assembly) => OwnerOf(assembly) == Owner.DotNet;
 
     /// <summary>Whether a type belongs to the engine or to the course's library.</summary>
-    public static bool IsLibrarys(Type? type) => type is not null
-        && (type.Assembly == typeof(CodePlace).Assembly
-            || type.Assembly.FullName!.StartsWith($"{CourseLibrary},", StringComparison.Ordinal)
-            || IsMutant(type.Assembly));
+    public static bool IsLibrarys(Type? type) => type is not null && IsLibrarys(type.Assembly);
+
+    public static bool IsLibrarys(Assembly assembly) => OwnerOf(assembly) is Owner.Library or Owner.Mutant;
 
     /// <summary>
     /// Whether an assembly is a system of the course, compiled again with an edit.
     /// </summary>
-    public static bool IsMutant(Assembly assembly) =>
-        assembly.FullName!.StartsWith($"{CourseLibrary}.Mutant,", StringComparison.Ordinal);
+    public static bool IsMutant(Assembly assembly) => OwnerOf(assembly) == Owner.Mutant;
 
     public static bool IsReaders(MethodBase method) =>
         method.DeclaringType is { } type && !IsLibrarys(type) && !IsDotNets(method)
@@ -67,6 +82,25 @@ internal static class CodePlace
                 return name[..end].TrimStart('<');
             if (type is null || !(name == "MoveNext" || name.StartsWith('<')))
                 return method.Name == ".ctor" ? "its constructor" : method.Name;
+        }
+    }
+
+    private static Owner OwnerOf(Assembly assembly) =>
+        Owners.GetValue(assembly, static assembly => new(FindOwner(assembly))).Value;
+
+    private static Owner FindOwner(Assembly assembly)
+    {
+        if (assembly == typeof(CodePlace).Assembly) return Owner.Library;
+        if (DotNetKeys.Contains(assembly.FullName!.Split("PublicKeyToken=")[^1])) return Owner.DotNet;
+        try
+        {
+            if (assembly.GetCustomAttribute<CourseCodeAttribute>() is not { } mark) return Owner.Reader;
+            return mark.IsMutant ? Owner.Mutant : Owner.Library;
+        }
+        catch (Exception error) when (error is IOException or TypeLoadException)
+        {
+            // Another attribute needs a missing assembly, as in a trimmed program. Ours never do.
+            return Owner.Reader;
         }
     }
 }

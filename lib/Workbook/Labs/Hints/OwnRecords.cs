@@ -86,8 +86,7 @@ internal static class OwnRecords
         return items?.Select(entry => new LogEntry(Number(entry, "Term") ?? 0, $"{Member(entry, "Command")}")).ToList();
     }
 
-    private static bool IsFromDotNet(object value) =>
-        value.GetType().Namespace?.StartsWith("System", StringComparison.Ordinal) == true;
+    private static bool IsFromDotNet(object value) => CodePlace.IsDotNets(value.GetType().Assembly);
 
     private static long? Number(object? owner, string name) => Number(Member(owner, name));
 

@@ -93,7 +93,7 @@ internal static class ProcessFields
                 : [field]);
 
     private static bool IsReaders([NotNullWhen(true)] Type? type) => type is not null && !type.IsArray
-        && !CodePlace.IsLibrarys(type) && type.Namespace?.Split('.')[0] != nameof(System);
+        && !CodePlace.IsLibrarys(type) && !CodePlace.IsDotNets(type.Assembly);
 
     private static (string, FieldInfo)[] FieldsOf(Type type) => [.. Ancestry(type).Reverse()
         .SelectMany(ancestor => ancestor.GetFields(

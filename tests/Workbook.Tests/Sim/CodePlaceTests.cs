@@ -1,0 +1,55 @@
+using System.Reflection;
+using System.Runtime.Loader;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Workbook.Check;
+using Workbook.Sim;
+
+namespace Workbook.Tests.Sim;
+
+/// <summary>An assembly's name does not decide whose code it is.</summary>
+public sealed class CodePlaceTests
+{
+    [Fact]
+    public void The_library_and_the_parts_of_DotNet_are_recognized()
+    {
+        Assert.True(CodePlace.IsLibrarys(Library.Course));
+        Assert.All(
+            Library.Engine.GetReferencedAssemblies().Select(Assembly.Load).Append(typeof(object).Assembly),
+            assembly => Assert.True(CodePlace.IsDotNets(assembly)));
+    }
+
+    [Theory, Slow]
+    [InlineData("Workbook")]
+    [InlineData("Workbook.Mutant")]
+    [InlineData("System.Design")]
+    public void The_real_clock_is_noticed_in_a_project_of_any_name(string name)
+    {
+        var type = Compile(name, """
+            public class Server : Workbook.Sim.Process
+            {
+                protected override void Start() => System.DateTime.Now.ToString();
+            }
+            """).GetType("Server")!;
+
+        var found = Explore.Seeds(1, schedule =>
+            ScenarioRun.Play(schedule, run => run.Add("s1", () => (Process)Activator.CreateInstance(type)!)));
+
+        Assert.Contains("can read the real clock", found.ToString());
+    }
+
+    private static Assembly Compile(string name, string source)
+    {
+        Assembly[] used = [typeof(object).Assembly, Assembly.Load("System.Runtime"), Library.Engine];
+        var project = CSharpCompilation.Create(
+            name,
+            [CSharpSyntaxTree.ParseText(source)],
+            used.Select(assembly => MetadataReference.CreateFromFile(assembly.Location)),
+            new(OutputKind.DynamicallyLinkedLibrary));
+        using var image = new MemoryStream();
+        var result = project.Emit(image);
+        Assert.True(result.Success, string.Join('\n', result.Diagnostics));
+        image.Position = 0;
+        return new AssemblyLoadContext(name).LoadFromStream(image);
+    }
+}
