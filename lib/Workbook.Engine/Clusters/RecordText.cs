@@ -22,7 +22,7 @@ public static class RecordText
     private static readonly JsonSerializerOptions Options = new()
     {
         Converters = { new StoredShape.NodeNames(), new JsonStringEnumConverter(), new Records() },
-        TypeInfoResolver = new DefaultJsonTypeInfoResolver(),
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { StoredValues.Guard } },
         IncludeFields = true,
         NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
@@ -48,7 +48,7 @@ public static class RecordText
     /// <summary>Writes a record as one line of text.</summary>
     /// <param name="record">A record; a list or dictionary of them will do as well.</param>
     /// <exception cref="ArgumentException">Some member would not come back as it was.</exception>
-    public static string Of(object record) => Of(record, ShortName(record.GetType()));
+    public static string Of(object record) => Of(record, record.GetType(), ShortName(record.GetType()));
 
     /// <summary>
     /// Writes a record that will be read as this type, which may be its base. Two protocols may
@@ -58,8 +58,9 @@ public static class RecordText
     {
         var type = record.GetType();
         if (type == place) return Of(record);
-        if (IsRecord(place)) return Of(record, FullName(type));
-        return Options.GetTypeInfo(place).ElementType is not null ? Of(record) : throw new ArgumentException(
+        if (IsRecord(place)) return Of(record, place, FullName(type));
+        if (Options.GetTypeInfo(place).ElementType is not null) return Of(record, place, place.Name);
+        throw new ArgumentException(
             $"A {type.Name} would not come back from a log of {place.Name}: derive it from an abstract record.");
     }
 
@@ -72,15 +73,15 @@ public static class RecordText
         ? throw new ArgumentException($"{type.Name} would not come back from the log: give it no type parameters.")
         : $"{type.Namespace}.{ShortName(type)}";
 
-    private static string Of(object record, string name)
+    private static string Of(object record, Type place, string name)
     {
         // A getter may write a record, too, so the buffer is taken away while it is in use.
         (var line, s_spare) = (s_spare ?? new ArrayBufferWriter<byte>(), null);
         using (var json = new Utf8JsonWriter(
             line, new JsonWriterOptions { Encoder = Options.Encoder, SkipValidation = true }))
         {
-            if (IsRecord(record.GetType())) Write(json, record, name);
-            else JsonSerializer.Serialize(json, record, Checked(record.GetType()));
+            if (IsRecord(place)) Write(json, record, name);
+            else WriteValue(json, record, Checked(place));
         }
 
         var text = Encoding.UTF8.GetString(line.WrittenSpan);
@@ -125,6 +126,18 @@ public static class RecordText
         if (name is not null) json.WriteStringValue(name);
         shape.WriteMembers(json, record);
         json.WriteEndArray();
+    }
+
+    private static void WriteValue(Utf8JsonWriter json, object? value, JsonTypeInfo type, string? member = null)
+    {
+        try
+        {
+            JsonSerializer.Serialize(json, value, type);
+        }
+        catch (LostValueException lost)
+        {
+            throw lost.ToRefusal(member ?? StoredShape.NameOf(type.Type));
+        }
     }
 
     private static object Read(ref Utf8JsonReader json, Type place, bool isNamed)
@@ -188,11 +201,8 @@ public static class RecordText
         return (isNear && !isKernel ? searched.GetTypes() : []).ToLookup(type => type.Name);
     }
 
-    private static JsonTypeInfo Checked(Type type) => CheckedTypes.GetOrAdd(type, static type =>
-    {
-        StoredShape.CheckComesBack(type, Options);
-        return Options.GetTypeInfo(type);
-    });
+    private static JsonTypeInfo Checked(Type type, string? member = null) =>
+        CheckedTypes.GetOrAdd(type, static (type, member) => StoredShape.Check(type, Options, member), member);
 
     private static bool IsRecord(Type type) => AreRecords.GetOrAdd(type, static type =>
         type.GetMethod(
@@ -205,23 +215,21 @@ public static class RecordText
     {
         private readonly ConstructorInvoker _constructor;
         private readonly (MethodInvoker Get, JsonTypeInfo Type, bool IsOptional, object? Default)[] _members;
+        private readonly string[] _names;
 
         public Shape(Type type)
         {
             var constructor = type.GetConstructors().MaxBy(candidate => candidate.GetParameters().Length)
                 ?? throw new ArgumentException($"{type.Name} has no public constructor.");
             var parameters = constructor.GetParameters();
-            var lost = type.GetProperties().FirstOrDefault(property =>
-                (property.SetMethod is not null || StoredShape.BackingField(property) is { IsInitOnly: true })
-                && parameters.All(parameter => parameter.Name != property.Name))
-                ?? (MemberInfo?)type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
-                    .FirstOrDefault(field => !field.Name.StartsWith('<'));
-            if (lost is not null)
-                throw new ArgumentException(
-                    $"{type.Name}.{lost.Name} would not come back from the log: let the record's constructor take it.");
+            StoredShape.CheckFields(
+                type,
+                [.. parameters.Select(parameter => type.GetProperty(parameter.Name!)).OfType<PropertyInfo>()],
+                "a log keeps only a record's arguments. Let the constructor take it");
             _constructor = ConstructorInvoker.Create(constructor);
-            _members = [.. parameters.Select(parameter =>
-                (Getter(type, parameter.Name!), Checked(parameter.ParameterType), parameter.HasDefaultValue,
+            _names = Array.ConvertAll(parameters, parameter => $"{StoredShape.NameOf(type)}.{parameter.Name}");
+            _members = [.. parameters.Zip(_names, (parameter, name) =>
+                (Getter(type, parameter.Name!), Checked(parameter.ParameterType, name), parameter.HasDefaultValue,
                     parameter.HasDefaultValue ? parameter.DefaultValue : null))];
             if (type.FullName!.Contains('#') && !type.IsGenericType)
                 InNotebook = (AssemblyLoadContext.GetLoadContext(type.Assembly), ShortName(type));
@@ -247,7 +255,7 @@ public static class RecordText
                 // Most members are strings or numbers, and writing them directly is faster.
                 if (values[index] is string text) json.WriteStringValue(text);
                 else if (values[index] is long number) json.WriteNumberValue(number);
-                else JsonSerializer.Serialize(json, values[index], _members[index].Type);
+                else WriteValue(json, values[index], _members[index].Type, _names[index]);
             }
         }
 
@@ -293,8 +301,8 @@ public static class RecordText
             public override void Write(Utf8JsonWriter json, object record, JsonSerializerOptions options)
             {
                 if (!place.IsAbstract && record.GetType() != place)
-                    throw new ArgumentException(
-                        $"A {record.GetType().Name} would come back as a {place.Name}; make {place.Name} abstract.");
+                    throw new LostValueException(
+                        $"its {record.GetType().Name} would be read as a plain {place.Name}. Make that type abstract");
 
                 var type = record.GetType();
                 var name = !place.IsAbstract ? null

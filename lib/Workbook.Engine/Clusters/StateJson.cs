@@ -8,6 +8,7 @@ namespace Workbook.Clusters;
 /// <summary>
 /// A process's durable state as JSON. Plain JSON silently drops the members that it can't set, and
 /// a server would lose them in a crash. This class refuses such a type at the first write.
+/// It also refuses a subclass in the place of its base, and a collection with its own comparer.
 /// </summary>
 /// <example><c>Disk.Save("state", state);</c></example>
 public static class StateJson
@@ -16,7 +17,7 @@ public static class StateJson
     {
         IncludeFields = true,
         Converters = { new StoredShape.NodeNames() },
-        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { StoredShape.RefuseSubclasses } },
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { StoredValues.Guard } },
     };
 
     private static readonly ConcurrentDictionary<Type, bool> Accepted = [];
@@ -27,11 +28,18 @@ public static class StateJson
     {
         if (!Accepted.ContainsKey(typeof(T)))
         {
-            StoredShape.CheckComesBack(typeof(T), Options);
+            StoredShape.Check(typeof(T), Options);
             Accepted[typeof(T)] = true;
         }
 
-        return JsonSerializer.SerializeToUtf8Bytes(state, Options);
+        try
+        {
+            return JsonSerializer.SerializeToUtf8Bytes(state, Options);
+        }
+        catch (LostValueException lost)
+        {
+            throw lost.ToRefusal(StoredShape.NameOf(typeof(T)));
+        }
     }
 
     /// <summary>Reads the bytes that <see cref="Serialize"/> wrote for the same type.</summary>

@@ -1,4 +1,3 @@
-using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Workbook.Sim;
@@ -7,26 +6,20 @@ namespace Workbook.Live;
 
 /// <summary>
 /// Adjusts the JSON form of the types in messages. It leaves out computed members, and refuses a
-/// type that would silently lose data.
+/// value that would silently lose data (<see cref="StoredShape"/>).
 /// </summary>
 internal static class MessageShapes
 {
     public static void Adjust(JsonTypeInfo info)
     {
-        if (info.Type == typeof(object))
-            throw new NotSupportedException("a value of type object would arrive as something else; give it its type.");
-
         if (info.Type.IsDefined(typeof(InProcessAttribute), false))
             throw new NotSupportedException($"{info.Type} holds what only the process has that made it.");
 
+        StoredValues.Guard(info);
+
         // A nullable value is written as its underlying type.
         if (info.Kind != JsonTypeInfoKind.Object || Nullable.GetUnderlyingType(info.Type) is not null) return;
-        if (!info.Type.IsSealed && !info.Type.IsAbstract && HasHeirs(info.Type))
-            throw new NotSupportedException(
-                $"in a place for {info.Type} might be one of the types that derive from it; make it abstract.");
-
         LeaveOutWhatIsComputed(info);
-        RefuseWhatWouldBeLost(info);
     }
 
     /// <summary>
@@ -36,6 +29,7 @@ internal static class MessageShapes
     /// <exception cref="NotSupportedException">
     /// The type, or something in it, can't be serialized.
     /// </exception>
+    /// <exception cref="ArgumentException">Some member would not arrive as it was.</exception>
     public static void Check(JsonSerializerOptions options, NamedTypes named, Type type)
     {
         var (waiting, seen) = (new Stack<Type>([type]), new HashSet<Type> { typeof(Message) });
@@ -49,13 +43,11 @@ internal static class MessageShapes
                 continue;
             }
 
-            var info = options.GetTypeInfo(next);
+            var info = StoredShape.Check(next, options);
             foreach (var property in info.Properties) waiting.Push(property.PropertyType);
             if (info.ElementType is { } element) waiting.Push(element);
-            var isBuilt = info.CreateObject is not null
-                || info.Properties.Any(property => property.AssociatedParameter is not null);
-            if (info.Kind == JsonTypeInfoKind.Object && !isBuilt)
-                throw new NotSupportedException($"{next} has no constructor that JSON could use.");
+            if (info is { Kind: JsonTypeInfoKind.Object, Type.IsSealed: false } && HasHeirs(next))
+                throw new NotSupportedException($"A member of type {next} might hold a subclass; make it abstract.");
         }
     }
 
@@ -66,27 +58,6 @@ internal static class MessageShapes
         for (var index = info.Properties.Count - 1; index >= 0; index--)
         {
             if (info.Properties[index] is { Set: null, AssociatedParameter: null }) info.Properties.RemoveAt(index);
-        }
-    }
-
-    private static void RefuseWhatWouldBeLost(JsonTypeInfo info)
-    {
-        const BindingFlags own = BindingFlags.Instance
-            | BindingFlags.Public
-            | BindingFlags.NonPublic
-            | BindingFlags.DeclaredOnly;
-        var traveling = info.Properties.Select(property => (property.AttributeProvider as MemberInfo)?.Name)
-            .ToHashSet();
-        for (var type = info.Type; type is not null && type != typeof(object); type = type.BaseType)
-        {
-            foreach (var field in type.GetFields(own))
-            {
-                // The compiler keeps the value of a property P in a field <P>k__BackingField.
-                var name = field.Name.StartsWith('<') ? field.Name[1..field.Name.IndexOf('>')] : field.Name;
-                if (traveling.Contains(name)) continue;
-                throw new NotSupportedException(
-                    $"{info.Type}.{name} would be lost on the way; make it a public property that can be set.");
-            }
         }
     }
 }

@@ -3,6 +3,7 @@ using System.Reflection;
 using System.Runtime.Loader;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 using Workbook.Sim;
 
 namespace Workbook.Live;
@@ -21,6 +22,7 @@ internal sealed class NamedTypes(IEnumerable<Assembly> assemblies) : JsonConvert
         [.. assemblies.SelectMany(WithLibrary).Prepend(typeof(Message).Assembly).Distinct()];
 
     private readonly ConcurrentDictionary<string, Type> _byName = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<Type, JsonTypeInfo> _shapes = [];
 
     public override bool CanConvert(Type type) => type.IsAbstract && _assemblies.Contains(type.Assembly);
 
@@ -35,7 +37,11 @@ internal sealed class NamedTypes(IEnumerable<Assembly> assemblies) : JsonConvert
     private static IEnumerable<Assembly> WithLibrary(Assembly assembly) => assembly.GetReferencedAssemblies()
         .Where(used => used.Name == CodePlace.CourseLibrary)
         .Select(AssemblyLoadContext.GetLoadContext(assembly)!.LoadFromAssemblyName)
+        .Where(CodePlace.IsLibrarys)
         .Append(assembly);
+
+    private JsonTypeInfo ShapeOf(Type type, JsonSerializerOptions options) =>
+        _shapes.GetOrAdd(type, static (type, options) => StoredShape.Check(type, options), options);
 
     private string NameOf(Type type) => Named(type.FullName) == type
         ? type.FullName!
@@ -72,7 +78,7 @@ internal sealed class NamedTypes(IEnumerable<Assembly> assemblies) : JsonConvert
                 && reader.TokenType == JsonTokenType.String);
             var named = types.Find(reader.GetString(), type);
             Require(reader.Read());
-            var value = JsonSerializer.Deserialize(ref reader, named, options) as T;
+            var value = JsonSerializer.Deserialize(ref reader, types.ShapeOf(named, options)) as T;
             Require(value is not null && reader.Read() && reader.TokenType == JsonTokenType.EndArray);
             return value!;
         }
@@ -81,7 +87,15 @@ internal sealed class NamedTypes(IEnumerable<Assembly> assemblies) : JsonConvert
         {
             writer.WriteStartArray();
             writer.WriteStringValue(types.NameOf(value.GetType()));
-            JsonSerializer.Serialize(writer, value, value.GetType(), options);
+            try
+            {
+                JsonSerializer.Serialize(writer, value, types.ShapeOf(value.GetType(), options));
+            }
+            catch (LostValueException lost)
+            {
+                throw lost.ToRefusal(value.GetType().Name);
+            }
+
             writer.WriteEndArray();
         }
 

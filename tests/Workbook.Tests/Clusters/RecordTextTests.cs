@@ -178,15 +178,15 @@ public sealed class RecordTextTests
     [Fact]
     public void A_record_that_would_lose_data_is_refused_when_written()
     {
-        Refused(new Forgetful(1) { Lost = 2 }, "Forgetful.Lost would not come back from the log");
-        Refused(new Holder(new Wider(1, 2)), "A Wider would come back as a Open; make Open abstract");
-        Refused(new Counting(new Counter()), "_count is private");
-        Refused(new Counter(), "_count is private");
+        Refused(new Forgetful(1) { Lost = 2 }, "Forgetful.Lost would not come back");
+        Refused(new Holder(new Wider(1, 2)), "its Wider would be read as a plain Open");
+        Refused(new Counting(new Counter()), "Counter._count");
+        Refused(new Counter(), "Counter._count");
         Refused(new Cart(), "Cart.Items would not come back");
-        Refused(new Box<IComparable>(1), "declare a concrete type");
+        Refused(new Box<IComparable>(1), "Declare a concrete type");
         Assert.Throws<ArgumentException>(() => RecordText.OfKind(typeof(object), new Dot()));
-        Refused(new Box<object>(1), "An object or a stack");
-        Refused(new Box<Stack<int>>(new()), "An object or a stack");
+        Refused(new Box<object>(1), "of type Object");
+        Refused(new Box<Stack<int>>(new()), "a stack");
         Refused(new Envelope(new Box<int>(1)), "no type parameters");
         Assert.Equal(new(1), RecordText.Parse<Box<int>>(RecordText.Of(new Box<int>(1))));
         Assert.Equal("""["RecordTextTests.Holder",[1]]""", RecordText.Of(new Holder(new Open(1))));

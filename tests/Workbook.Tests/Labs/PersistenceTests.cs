@@ -76,8 +76,7 @@ public sealed class PersistenceTests
             .MakeGenericMethod(type);
         var refused = Assert.Throws<System.Reflection.TargetInvocationException>(
             () => save.Invoke(keeper(), [Activator.CreateInstance(type)])).InnerException!;
-        Assert.Contains(
-            $"does not come back from the disk as it was: {member} is private, or cannot be set.", refused.Message);
+        Assert.Contains($".{member} would not come back as it was: it is not public", refused.Message);
     }
 
     private static Kept? Reloaded(Kept kept)

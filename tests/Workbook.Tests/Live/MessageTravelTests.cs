@@ -102,9 +102,9 @@ public sealed class MessageTravelTests
     [Fact]
     public void What_would_not_arrive_whole_is_not_sent()
     {
-        Refuses(Codec, new Secretive(1), "Secretive._secret would be lost");
-        Refuses(Codec, new Vague(1), "type object");
-        Refuses(Codec, new Family(new Child(1, "x")), "make it abstract");
+        Refuses(Codec, new Secretive(1), "Secretive._secret would not come back");
+        Refuses(Codec, new Vague(1), "Vague.Anything");
+        Refuses(Codec, new Family(new Child(1, "x")), "as a plain Parent");
         Refuses(new MessageCodec([]), new Nothing(), "Nothing cannot be sent: nobody would know the type");
         var half = new byte[200 << 20];
         Refuses(Codec, new Bytes(half, "", half, []), "send it in parts");
@@ -191,8 +191,8 @@ public sealed class MessageTravelTests
                 Codec.Check(type);
         }
 
-        Assert.Throws<NotSupportedException>(() => Codec.Check(typeof(Secretive)));
-        Assert.Throws<NotSupportedException>(() => Codec.Check(typeof(Vague)));
+        Assert.Throws<ArgumentException>(() => Codec.Check(typeof(Secretive)));
+        Assert.Throws<ArgumentException>(() => Codec.Check(typeof(Vague)));
     }
 
     private static Message Traveled(Message message)
