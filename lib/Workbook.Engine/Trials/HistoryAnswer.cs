@@ -67,7 +67,8 @@ public sealed record HistoryAnswer : IDisplay
         try
         {
             if (RecordingText.Looks(text)) return Read(Recording.Parse(text), file, name, start);
-            if (Mismatch(text, name) is { } mismatch) throw new InvalidDataException($"{file} holds {mismatch}.");
+            if (Mismatch(text, file, name) is { } mismatch)
+                throw new InvalidDataException($"{file} holds {mismatch}.");
             if (name == Causal || (name == Sequential && CausalHistory.IsIn(text)))
             {
                 var sessions = CausalHistory.Parse(text);
@@ -83,7 +84,6 @@ public sealed record HistoryAnswer : IDisplay
                 return limits => Of(transactions, text, file, name, isStartKnown: start is not null, limits);
             }
 
-            if (name is null or Sequential) RefuseUnnamedTransactions(text);
             var history = History.Parse(text);
             RefuseUnknownWorkload(history, file);
             if (name is null or Sequential && start is null) RefuseOnlyReads(history, file);
@@ -120,8 +120,9 @@ public sealed record HistoryAnswer : IDisplay
         }
 
         RefuseUnknownWorkload(calls, file);
+        var advice = transactions.Transactions.Count > 0 ? $"use --model {Serializable}" : "leave out --model";
         var model = name is null ? Model.Guess(calls) : Model.Named(name) ?? throw new InvalidDataException(
-            $"{file} is a recording, which cannot be checked against the model {name}; leave out --model.");
+            $"{file} is a recording, which cannot be checked against the model {name}; {advice}.");
         if (start is not null && model is not null) model = Beginning(model.Name, start, model.StartingAt);
         return limits => Of(recording.JudgeLinearizable(model, limits), limits);
     }
@@ -148,25 +149,16 @@ public sealed record HistoryAnswer : IDisplay
                     + "write a model for this workload in C#, with Model.Of.");
     }
 
-    /// <summary>Jepsen's long-fork test calls its transactions read and write.</summary>
-    private static void RefuseUnnamedTransactions(string text)
-    {
-        var first = EventPairs.Events(text).FirstOrDefault(recorded => !recorded.IsNemesis);
-        if (TransactionEvents.IsTransaction(first.Value))
-            throw new HistoryFormatException(first.Line,
-                $"the value of this {Texts.Shown(first.Function)} looks like a transaction; "
-                    + "rename each function to txn, or use --model register if it is a plain value.");
-    }
-
     /// <summary>A bank's or a set's reads alone would pass for a broken register.</summary>
     private static void RefuseOnlyReads(History history, string file)
     {
         if (history.Operations.All(call => FunctionNames.IsRead(FunctionNames.Name(call)))
             && history.Operations.Any(read => read.Result is ['[' or '{', ..] or ['#', '{', ..]))
         {
+            var fitting = history.Operations.Any(read => read.Result is ['{', ..]) ? Model.Register : Model.Set;
             throw new InvalidDataException(
                 $"{file} has only reads, and they return collections, so its workload is unclear; "
-                    + "name a model, as in --model set, or write one in C#, with Model.Of.");
+                    + $"name a model, as in --model {fitting.Name}, or write one in C#, with Model.Of.");
         }
     }
 
@@ -174,21 +166,29 @@ public sealed record HistoryAnswer : IDisplay
     /// The kind of history in a text and the models for it, if the model that was asked for judges
     /// another kind; else null. The reader of sessions has its own sentence for other texts.
     /// </summary>
-    private static string? Mismatch(string text, string? name)
+    private static string? Mismatch(string text, string file, string? name)
     {
         if (name == Causal) return null;
         if (CausalHistory.IsIn(text) && Reads(CausalHistory.Parse))
             return name == Sequential ? null : $"sessions without times; use --model {Sequential} or {Causal}";
         if (name is null) return null;
-        return (Levels.Contains(name), TransactionHistory.LooksTransactional(text)) switch
+        if (TransactionHistory.LooksTransactional(text))
         {
-            (false, true) when Reads(TransactionHistory.Parse) =>
-                $"transactions, but {name} is about single operations; "
-                    + $"use --model {Serializable} or {SnapshotIsolated}",
-            (true, false) when Reads(History.Parse) =>
-                $"single operations, but {name} is about transactions; leave out --model, or use --model {Sequential}",
-            _ => null,
-        };
+            if (Levels.Contains(name) || !Reads(TransactionHistory.Parse) || HasPlainValues()) return null;
+            return $"transactions, but {name} is about single operations; "
+                + $"use --model {Serializable} or {SnapshotIsolated}";
+        }
+
+        if (!Levels.Contains(name) || !Reads(History.Parse)) return null;
+        // The advice below would only lead to these refusals.
+        var history = History.Parse(text);
+        RefuseUnknownWorkload(history, file);
+        RefuseOnlyReads(history, file);
+        return $"single operations, but {name} is about transactions; leave out --model, or use --model {Sequential}";
+
+        // A register may hold a value that looks like a transaction.
+        bool HasPlainValues() => name != Sequential && Reads(History.Parse)
+            && History.Parse(text).Operations.All(call => FunctionNames.IsKnown(call.Function));
 
         bool Reads(Func<string, object> parse)
         {
@@ -291,7 +291,8 @@ public sealed record HistoryAnswer : IDisplay
             var what =
                 $"{Words.Count(history.Transactions.Count, "transaction")} of {Words.Count(clients, "client")}, {level ?? Serializable}";
             var said = Said(verdict.Verdict == Verdict.No ? $"no: {Anomaly(verdict)}" : verdict.ToString(), what);
-            var notes = Hint(isStartKnown ? null : verdict.PossibleStart(limits));
+            // Without quotes, the value "x 1" would mean that x begins with 1.
+            var notes = !isStartKnown && verdict.PossibleStart(limits) is { } start ? Hint(Texts.Quoted(start)) : "";
             // A user who names no level probably expects strict serializability, so mention it if
             // it fails.
             if (level is null
@@ -335,8 +336,12 @@ public sealed record HistoryAnswer : IDisplay
     }
 
     private static string Hint(string? start) => start is null ? ""
-        : $"\nA valid order exists if the initial state was {start}: "
-            + $"try --initially {(start.Contains(' ') ? $"'{start}'" : start)}.";
+        : $"\nA valid order exists if the initial state was {start}: try --initially {QuoteForShell(start)}.";
+
+    private static string QuoteForShell(string word) =>
+        word.Length > 0 && word.All(letter => char.IsLetterOrDigit(letter) || letter == '-')
+            ? word
+            : $"'{word.Replace("'", @"'\''")}'";
 
     /// <summary>
     /// Lists a cycle with one sentence per line, and then its transactions with their lines in the

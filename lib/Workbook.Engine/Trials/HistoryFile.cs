@@ -85,9 +85,13 @@ public static partial class HistoryFile
     }
 
     /// <summary>Advice for the command, <c>--initially 0</c>, becomes advice for C#.</summary>
-    private static string AsArguments(string advice) => Option().Replace(
-        advice, option => option.Result(option.Groups["value"].Success ? "${name}: \"${value}\"" : "${name}"));
+    private static string AsArguments(string advice) => Option().Replace(advice, option =>
+    {
+        if (!option.Groups["value"].Success) return option.Groups["name"].Value;
+        var value = option.Groups["value"].Value.Replace(@"'\''", "'").Replace(@"\", @"\\").Replace("\"", "\\\"");
+        return $"{option.Groups["name"]}: \"{value}\"";
+    });
 
-    [GeneratedRegex(@"--(?<name>model|initially)( '(?<value>[^']*)'| (?!does )(?<value>\S*[^\s.,]))?")]
+    [GeneratedRegex(@"--(?<name>model|initially)( '(?<value>('\\''|[^'])*)'| (?!does )(?<value>\S*[^\s.,]))?")]
     private static partial Regex Option();
 }

@@ -73,8 +73,6 @@ public sealed class HistoryFileTests : IDisposable
     [InlineData("history.txt", "0\t:invoke\t:echo\t\"a\"\n0\t:ok\t:echo\t{:echo \"a\"}", "'echo'; write a model")]
     [InlineData("history.txt", Written + "0\t:invoke\t:broadcast\t1", "line 3: no built-in model")]
     [InlineData("bank.txt", "0\t:invoke\t:read\tnil\n0\t:ok\t:read\t{0 5, 1 5}", "only reads")]
-    [InlineData("fork.txt", "0\t:invoke\t:read\t[[:r 1 nil]]\n0\t:ok\t:read\t[[:r 1 1]]", "to txn")]
-    [InlineData("fork.txt", "0\t:invoke\t:write\t[[:w 1 1]]\n0\t:ok\t:write\t[[:w 1 1]]", "to txn")]
     [InlineData("jepsen.log", "INFO jepsen.core: Running test:\n", "no client calls")]
     [InlineData("jepsen.log", "jepsen.util: 0 :invoke :read nil\nINFO jepsen.core: Running test:", "a second test")]
     [InlineData("results.edn", "{:stats {:count 3},\n :valid? true}", "use the run's history.edn")]

@@ -22,19 +22,18 @@ internal static class TransactionEvents
     public static bool IsTransaction(Datum? value) =>
         value is { Kind: DatumKind.List, Items: { Length: > 0 } items } && Array.TrueForAll(items, IsOperation);
 
-    /// <summary>Whether the first event of a client is about a transaction.</summary>
-    public static bool Looks(string text)
-    {
-        var first = EventPairs.Events(text).FirstOrDefault(recorded => !recorded.IsNemesis);
-        return first.Function is { } function && FunctionNames.Name(function) == FunctionNames.Transaction;
-    }
+    /// <summary>Whether the first event that says anything is about a transaction.</summary>
+    public static bool Looks(string text) => EventPairs.Events(text)
+        .Where(recorded => !recorded.IsNemesis && (recorded.Value is { IsNil: false } || IsAboutTransaction(recorded)))
+        .Select(IsAboutTransaction)
+        .FirstOrDefault();
 
     public static TransactionHistory Read(string text)
     {
         var transactions = new List<RecordedTransaction>();
         foreach (var pair in Pairs(text))
         {
-            if (FunctionNames.Name(pair.Call.Function) != FunctionNames.Transaction)
+            if (!IsAboutTransaction(pair.Call) && !IsTransaction(pair.End?.Value))
                 throw new HistoryFormatException(pair.Call.Line,
                     $"'{Texts.Shown(pair.Call.Function)}' is no transaction (txn), as others here are; a history has one kind.");
             transactions.Add(Transaction(pair, transactions.Count + 1));
@@ -53,6 +52,10 @@ internal static class TransactionEvents
             ? EventPairs.Events(text).Where(recorded => !recorded.IsNemesis)
                 .Select(Alone)
             : EventPairs.Of(EventPairs.Events(text));
+
+    /// <summary>Jepsen's long-fork test calls its transactions read and write.</summary>
+    private static bool IsAboutTransaction(RecordedEvent recorded) =>
+        FunctionNames.Name(recorded.Function) == FunctionNames.Transaction || IsTransaction(recorded.Value);
 
     private static EventPairs.Pair Alone(RecordedEvent result) => result.Type != EventType.Invoke
         ? new(result, 0) { Returned = 0, End = result }
