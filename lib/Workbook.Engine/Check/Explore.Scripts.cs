@@ -8,7 +8,8 @@ public static partial class Explore
 {
     /// <summary>
     /// Plays a script with seeds 0, 1, 2… As a cell's result, it draws the smallest counterexample.
-    /// If the script itself throws, or exceeds a limit, the verdict is unknown.
+    /// If the script itself throws, or exceeds a limit, the verdict is unknown, unless another seed
+    /// breaks a property.
     /// </summary>
     /// <param name="count">The number of seeds; 1 or more.</param>
     /// <param name="script">Adds the nodes, the faults and the properties, and lets time pass. Runs
@@ -38,7 +39,7 @@ public static partial class Explore
             var found = Seeds(count, scenario, $"_schedule => ScenarioRun.Play(_schedule, {script})");
             return found.Exercised.Sent > 0 ? found : found with { Doubt = new("No process sent a message.") };
         }
-        catch (ScenarioException failure) when (failure.InnerException is not OperationCanceledException)
+        catch (ScenarioException failure) when (!failure.IsCancellation)
         {
             var reason = failure.InnerException is EndlessRunException endless ? endless.Message : failure.Message;
             return new(count, TimeSpan.Zero, [], new Dictionary<string, int>()) { Doubt = new(reason) };

@@ -26,7 +26,8 @@ public static partial class Explore
     /// <param name="scenario">Plays one run. It must pass the schedule to its simulation, and share
     /// no state with other runs, because they run in parallel.</param>
     /// <param name="expression">Leave it out: the compiler fills it in.</param>
-    /// <exception cref="ScenarioException">The scenario threw outside any process.</exception>
+    /// <exception cref="ScenarioException">The scenario threw outside any process, and no run broke
+    /// a property.</exception>
     public static Exploration Seeds(
         int count,
         Func<Schedule, ScenarioRun> scenario,
@@ -43,7 +44,8 @@ public static partial class Explore
     /// <param name="depth">The number of orderings that the bug may need; 1 or more.</param>
     /// <param name="slack">The longest postponement of an event; 20 ms by default.</param>
     /// <param name="expression">Leave it out: the compiler fills it in.</param>
-    /// <exception cref="ScenarioException">The scenario threw outside any process.</exception>
+    /// <exception cref="ScenarioException">The scenario threw outside any process, and no run broke
+    /// a property.</exception>
     public static Exploration Priorities(
         int count,
         Func<Schedule, ScenarioRun> scenario,
@@ -51,7 +53,7 @@ public static partial class Explore
         TimeSpan? slack = null,
         [CallerArgumentExpression(nameof(scenario))] string expression = "")
     {
-        var steps = Math.Max(1, Guarded(scenario, Schedule.FromSeed(0) with { Trace = TraceLimit.Off }).Run.Events);
+        var steps = CountSteps(scenario);
         return Many(
             count,
             seed => Schedule.Priorities(seed, depth, steps, slack),
@@ -70,7 +72,8 @@ public static partial class Explore
     /// <param name="runs">The limit on runs; 1 or more. If there are more orders,
     /// <see cref="Exploration.IsComplete"/> is false, but the verdict can still be yes.</param>
     /// <param name="expression">Leave it out: the compiler fills it in.</param>
-    /// <exception cref="ScenarioException">The scenario threw outside any process.</exception>
+    /// <exception cref="ScenarioException">The scenario threw outside any process, and no run broke
+    /// a property.</exception>
     public static Exploration Everything(
         Func<Schedule, ScenarioRun> scenario,
         Bounds? bounds = null,
@@ -82,8 +85,7 @@ public static partial class Explore
         var orders = new Orders(scenario, bounds ?? new Bounds(), runs);
         while (orders.NextLot(Lot) is { Count: > 0 } lot)
         {
-            var results = new OrderRun[lot.Count];
-            OnAllCores(lot.Count, index => results[index] = orders.Run(lot[index]));
+            var results = orders.Tally.Failures.PlayAll(lot.Count, index => orders.Run(lot[index]));
             foreach (var result in results) orders.Add(result);
         }
 
@@ -121,6 +123,20 @@ public static partial class Explore
             : once;
     }
 
+    /// <summary>The length of a typical run. It is a guess if the first seed throws.</summary>
+    private static long CountSteps(Func<Schedule, ScenarioRun> scenario)
+    {
+        const int guess = 100;
+        try
+        {
+            return Math.Max(1, Guarded(scenario, Schedule.FromSeed(0) with { Trace = TraceLimit.Off }).Run.Events);
+        }
+        catch (ScenarioException failure) when (!failure.IsCancellation)
+        {
+            return guess;
+        }
+    }
+
     private static Exploration Many(
         int count,
         Func<ulong, Schedule> schedules,
@@ -130,14 +146,13 @@ public static partial class Explore
     {
         if (count < 1) throw new ArgumentOutOfRangeException(nameof(count), count, "Explore at least one seed.");
         var watch = Stopwatch.StartNew();
-        var runs = new Summary[count];
-        OnAllCores(count, seed =>
+        var tally = new Tally();
+        var runs = tally.Failures.PlayAll(count, seed =>
         {
             var schedule = schedules((ulong)seed) with { Trace = TraceLimit.Off };
-            runs[seed] = Summary.Of(Guarded(scenario, schedule), schedule);
+            return Summary.Of(Guarded(scenario, schedule), schedule);
         });
         var elapsed = watch.Elapsed;
-        var tally = new Tally();
         foreach (var run in runs) tally.Add(run);
 
         return tally.ToExploration(elapsed, schedule => Guarded(scenario, schedule)) with
@@ -227,8 +242,9 @@ public static partial class Explore
         var cores = new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount };
         Parallel.ForEach(Partitioner.Create(0, count, Math.Clamp(count / 64, 1, 100)), cores, range =>
         {
-            for (var number = range.Item1; number < range.Item2 && failures.IsEmpty; number++)
+            for (var number = range.Item1; number < range.Item2; number++)
             {
+                if (!failures.IsEmpty && failures.Keys.Min() < number) return;
                 try
                 {
                     action(number);
@@ -281,4 +297,7 @@ public static partial class Explore
 public sealed class ScenarioException(Schedule schedule, Exception inner)
     : Exception(
         $"The scenario itself failed under the schedule “{schedule}”, with {inner.GetType().Name}: {inner.Message}",
-        inner);
+        inner)
+{
+    internal bool IsCancellation => InnerException is OperationCanceledException;
+}

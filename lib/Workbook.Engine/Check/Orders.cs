@@ -31,13 +31,15 @@ internal sealed class Orders
 
     public int CutOff { get; private set; }
 
-    public bool IsComplete => _beginnings.Count == 0 && CutOff == 0;
+    public bool IsComplete => _beginnings.Count == 0 && CutOff == 0 && Tally.Failures.Count == 0;
 
     /// <summary>The next beginnings to try; none when all are done, or enough.</summary>
     public IReadOnlyList<int[]> NextLot(int count)
     {
         var lot = new List<int[]>();
-        while (lot.Count < count && Tally.Runs + lot.Count < _most && _beginnings.TryPop(out var beginning))
+        if (Tally.Failures.AreTooMany) return lot;
+        var played = Tally.Runs + Tally.Failures.Count;
+        while (lot.Count < count && played + lot.Count < _most && _beginnings.TryPop(out var beginning))
             lot.Add(beginning);
         return lot;
     }

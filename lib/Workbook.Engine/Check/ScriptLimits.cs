@@ -54,5 +54,5 @@ internal sealed class ScriptLimits
     }
 }
 
-/// <summary>Ends a whole exploration at once, because every such run would take long.</summary>
+/// <summary>A run has exceeded a limit of <see cref="ScriptLimits"/>.</summary>
 internal sealed class EndlessRunException(string message) : Exception(message);

@@ -212,8 +212,9 @@ internal sealed class Shrinking
         {
             smaller = play();
         }
-        catch (ScenarioException failure) when (failure.InnerException is EndlessRunException)
+        catch (ScenarioException failure) when (!failure.IsCancellation)
         {
+            // The script may need a message that the smaller run lacks.
             return false;
         }
 

@@ -43,6 +43,9 @@ internal sealed class Tally
 
     public int Runs { get; private set; }
 
+    /// <summary>The runs that threw, which <see cref="Runs"/> leaves out.</summary>
+    public ScenarioFailures Failures { get; } = new();
+
     private string? OneSeed => _wasGivenSeeds && !_hasUsedSeeds
         ? $"Every run had the seed {_samples[0].Seed}. Hand the scenario's schedule to its simulation."
         : null;
@@ -74,12 +77,17 @@ internal sealed class Tally
 
     public IEnumerable<Finding> Smallest(int count) => _violations.OrderBy(finding => finding.Events).Take(count);
 
-    public Exploration ToExploration(TimeSpan elapsed, Func<Schedule, ScenarioRun> scenario) => new(
-        Runs, elapsed, _violations, _met)
+    /// <exception cref="ScenarioException">A run threw, and none broke a property.</exception>
+    public Exploration ToExploration(TimeSpan elapsed, Func<Schedule, ScenarioRun> scenario)
     {
-        Exercised = _exercised,
-        Doubt = new(() => BlindSpot.FirstOf(_blindSpots) ?? _exercised.Gap ?? OneSeed
-            ?? Repeats.Doubt(scenario, _samples)),
-        NeverReached = [.. _wanted.Where(name => !_met.ContainsKey(name))],
-    };
+        if (_violations.Count == 0 && Failures.First is { } failure) throw failure;
+        return new(Runs + Failures.Count, elapsed, _violations, _met)
+        {
+            Exercised = _exercised,
+            Failures = Failures,
+            Doubt = new(() => BlindSpot.FirstOf(_blindSpots) ?? _exercised.Gap ?? OneSeed
+                ?? Repeats.Doubt(scenario, _samples)),
+            NeverReached = [.. _wanted.Where(name => !_met.ContainsKey(name))],
+        };
+    }
 }

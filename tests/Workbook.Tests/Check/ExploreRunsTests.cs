@@ -22,6 +22,51 @@ public sealed class ExploreRunsTests
         Assert.Contains(words, found.ToString().Split('\n')[0]);
     }
 
+    [Theory]
+    [InlineData(0, "is right")]
+    [InlineData(19, "is right")]
+    [InlineData(0, "recurses")]
+    public void A_seed_that_throws_does_not_hide_the_violations_of_others(ulong seed, string how)
+    {
+        Exploration[] explorations =
+            [Explore.Runs(20, Play), Explore.Priorities(20, schedule => ScenarioRun.Play(schedule, Play))];
+
+        Assert.All(explorations, found => Assert.Equal((20, 19), (found.Runs, found.Violations.Count)));
+        Assert.Contains("1 run had no verdict", explorations[0].ToString());
+
+        void Play(Simulation run)
+        {
+            Boot(run, run.Seed == seed ? how : "is right").RunFor(1.Seconds());
+            if (run.Seed == seed) throw new TimeoutException("no leader");
+            run.Judge("none arrives", "Some arrived.");
+        }
+    }
+
+    [Fact]
+    public void An_order_that_throws_does_not_hide_the_violations_of_others()
+    {
+        var found = Explore.Everything(schedule =>
+        {
+            List<string> finals = [];
+            var run = SmallScenarios.Writers(schedule, 3, finals);
+            return finals is ["321"] ? throw new TimeoutException() : run with { Violation = "Somebody wrote." };
+        });
+
+        Assert.Equal((Verdict.No, false), (found.Verdict, found.IsComplete));
+    }
+
+    [Fact]
+    public void A_smaller_run_that_throws_does_not_hide_the_counterexample()
+    {
+        var found = Explore.Seeds(1, schedule => ScenarioRun.Play(new Simulation(schedule), run =>
+        {
+            if (Boot(run, "is right").RunFor(1.Seconds()).Network.Delivered < 4) throw new TimeoutException();
+            run.Judge("none arrives", "Some arrived.");
+        }));
+
+        Assert.EndsWith("Some arrived.", found.Counterexample!.Violation);
+    }
+
     [Fact]
     public void A_counterexample_loses_no_message_and_keeps_the_end_that_is_judged()
     {
