@@ -164,7 +164,8 @@ internal sealed class CommitJudge(CommitHarness harness, TransactionRecorder his
                 {
                     var isOld = done.Before == CommitHarness.Initially || committed.Contains((step.Key, done.Before));
                     if (!isOld || write is null || write.Name == use.Name) WrongValue(use, write, isOld);
-                    else if (history.ToHistory().IsStrictlySerializable().Verdict != Verdict.Yes) Missed(use, write);
+                    else if (history.ToHistory().IsStrictlySerializable(SearchLimits.ForRuns).Verdict != Verdict.Yes)
+                        Missed(use, write);
                     return;
                 }
 

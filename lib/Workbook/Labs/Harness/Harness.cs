@@ -247,7 +247,8 @@ public abstract class Harness
                 "Too slow",
                 FormattableString.Invariant(
                     $"At {Seconds(Run.Now)} s: the run has taken {LongTimeout.TotalSeconds:0.#} s of real time so far. ")
-                    + $"Machines sleep in real time (use await Sleep), or compute for long; the last one was {server}.",
+                    + $"Machines sleep in real time (use await Sleep), or compute for long; the last one was {server}. "
+                    + "Or this computer is very busy: then run the test again.",
                 IsCertain: true)
             { CanBeRepeated = false, IsAbandoned = true });
         }

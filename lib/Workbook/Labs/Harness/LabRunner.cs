@@ -21,6 +21,10 @@ internal static class LabRunner
     private const int StackBytes = 1 << 20;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>A poll takes longer only if the computer stalls, and that does not count.</summary>
+    private static readonly TimeSpan LongestPoll = 5 * PollInterval;
+
     private static readonly List<Thread> LeftBehind = [];
 
     /// <summary>
@@ -99,9 +103,13 @@ internal static class LabRunner
         public int End { get; set; } = settings.Count;
 
         /// <summary>Plays one run after another, while there are any.</summary>
-        public void PlayAll(WatchdogHandle watchdog, Action<int> begin)
+        /// <param name="retried">A run to play again first.</param>
+        public void PlayAll(WatchdogHandle watchdog, Action<int> begin, int? retried = null)
         {
-            while (Take(out var index))
+            if (retried is { } first) PlayOne(first);
+            while (!watchdog.IsStopped && Take(out var index)) PlayOne(index);
+
+            void PlayOne(int index)
             {
                 begin(index);
                 Play(index, watchdog);
@@ -151,12 +159,14 @@ internal static class LabRunner
         private readonly Work _work;
         private readonly WatchdogHandle _watchdog = new();
         private readonly Thread _thread;
+        private readonly int? _retried;
         private volatile int _index;
 
-        public Player(Work work)
+        public Player(Work work, int? retried = null)
         {
             _work = work;
-            _thread = new Thread(() => _work.PlayAll(_watchdog, index => _index = index), StackBytes)
+            _retried = retried;
+            _thread = new Thread(() => _work.PlayAll(_watchdog, index => _index = index, retried), StackBytes)
             {
                 IsBackground = true,
                 Name = "lab test",
@@ -167,23 +177,45 @@ internal static class LabRunner
         /// <summary>Comes back when the thread is done, or given up.</summary>
         public void Look()
         {
-            var (seen, events, since, begun) = ((Harness?)null, 0L, Stopwatch.GetTimestamp(), Stopwatch.GetTimestamp());
-            while (!_thread.Join(PollInterval))
+            Harness? seen = null;
+            var events = 0L;
+            var inRun = TimeSpan.Zero;
+            var inEvent = TimeSpan.Zero;
+            while (true)
             {
-                var (harness, now) = (_watchdog.Harness, Stopwatch.GetTimestamp());
-                if (harness != seen) begun = now;
-                if (harness is null || harness != seen || harness.Run.Events != events)
-                    (seen, events, since) = (harness, harness?.Run.Events ?? 0, now);
-                if (harness is null) continue;
-                var isSlow = events < FewEvents && Stopwatch.GetElapsedTime(begun) > harness.LongTimeout;
-                if (isSlow || (Stopwatch.GetElapsedTime(since) > harness.EventTimeout && StandsStill(harness, events)))
+                var start = Stopwatch.GetTimestamp();
+                if (_thread.Join(PollInterval)) return;
+                if (_watchdog.Harness is not { } harness) continue;
+                var waited = Stopwatch.GetElapsedTime(start);
+                if (waited > LongestPoll) waited = LongestPoll;
+                inRun = harness == seen ? inRun + waited : TimeSpan.Zero;
+                inEvent = harness == seen && harness.Run.Events == events ? inEvent + waited : TimeSpan.Zero;
+                seen = harness;
+                events = harness.Run.Events;
+                var isSlow = events < FewEvents && inRun > harness.LongTimeout;
+                if (isSlow || (inEvent > harness.EventTimeout && StandsStill(harness, events)))
                 {
-                    _watchdog.Stop();
-                    _work.GiveUp(_index, harness, isSlow);
-                    lock (LeftBehind) LeftBehind.Add(_thread);
+                    StopRun(harness, isSlow);
                     return;
                 }
             }
+        }
+
+        /// <summary>
+        /// A thread that ends when it is told to may only have been held up by a busy computer. So
+        /// its run gets a second attempt.
+        /// </summary>
+        private void StopRun(Harness harness, bool isSlow)
+        {
+            _watchdog.Stop();
+            if (_index != _retried && _thread.Join(harness.EventTimeout))
+            {
+                new Player(_work, _index).Look();
+                return;
+            }
+
+            _work.GiveUp(_index, harness, isSlow);
+            lock (LeftBehind) LeftBehind.Add(_thread);
         }
 
         /// <summary>
