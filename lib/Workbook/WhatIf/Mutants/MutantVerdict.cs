@@ -118,7 +118,7 @@ public sealed class MutantVerdict : IDisplay
 
     /// <summary>Further lines about the search, each after a line break.</summary>
     internal string Notes =>
-        (Kind == Judgment.Slower ? $"\nNothing was unsafe or stuck in {Count(Runs)}, but that is no proof." : "")
+        (Kind == Judgment.Slower ? $"\nWe found nothing unsafe or stuck in {Count(Runs)}, but that is no proof." : "")
         + (FalseAssertion is null ? "" : NoteOn(FalseAssertion));
 
     /// <inheritdoc cref="LoadedMutant.IsProbed"/>

@@ -76,7 +76,7 @@ public sealed record ScriptOutcome(string Text, Judgment? Kind = null, ScenarioR
         run.Violation is { } violation ? Failed(MutantVerdict.KindOf(run), violation, run)
         : run.SometimesReached.Contains(ScenarioRun.CheckerGaveUp)
             ? Failed(Judgment.Inconclusive, "The checker gave up.", run)
-        : new("No safety property is broken.", Judgment.NoCounterexample, run);
+        : new("The checks found nothing unsafe, but they don't cover every harm.", Judgment.NoCounterexample, run);
 
     private static ScriptOutcome Failed(Judgment kind, string why, ScenarioRun? run = null) =>
         new($"{new MutantVerdict(kind).Headline}. {why}", kind, run);
