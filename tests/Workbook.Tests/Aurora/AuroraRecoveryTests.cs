@@ -128,10 +128,18 @@ public sealed class AuroraRecoveryTests
         Assert.Equal("1", db.Get("a"));
     }
 
+    /// <summary>Recovery 2 has missed record 1001, and recovery 3 has kept it.</summary>
     [Fact]
-    public void The_range_of_an_interrupted_recovery_hides_no_record_that_a_later_one_has_kept() => Assert.Null(
-        AuroraScenarios.Hard("seed 2001430 faults 12,15,19,28-30,37,42,64,68,71-73,78,89,91,96,98,114,120,123,125-126,"
-            + "134,137-138,160,247,252-253,258-259,261,264-265,300,302-303,454 until 1.3541178s").Violation);
+    public void The_range_of_an_interrupted_recovery_hides_no_record_that_a_later_one_has_kept()
+    {
+        var db = new AuroraCluster(databases: 1, options: new() { KeepsWholeLog = true }).Put("a", "1");
+        while (db["db1"].Epoch < 3) db.Crash("db1").Restart("db1").Get("a");
+        foreach (var node in AuroraCluster.Storage) Send(db, node, new GossipReply(0, [], [new(1, 2000, 2)]));
+
+        db.Crash("db1").Restart("db1");
+
+        Assert.Equal("1", db.Get("a"));
+    }
 
     private static void Send(AuroraCluster db, NodeId to, Message message) =>
         db.Run.Call("c1", to, message, 20.Milliseconds());

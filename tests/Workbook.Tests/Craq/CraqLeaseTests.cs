@@ -1,3 +1,5 @@
+using Workbook.ChainReplication;
+using Workbook.Clusters;
 using Workbook.Craq;
 using Workbook.Sim;
 
@@ -37,7 +39,24 @@ public sealed class CraqLeaseTests
         Assert.Equal("0B", craq.Get("x", "c3"));
     }
 
+    /// <summary>s2 commits 2 and 3 as the tail. They look dirty again once s3 takes over.</summary>
     [Fact]
-    public void A_late_version_reply_finds_the_version_that_was_committed_during_a_copy() => Assert.Null(
-        CraqScenarios.Hard("seed 2010970 faults 1-5,10-11,13-24,26-42,46-47,51,55,57-60 until 1.2119073s").Violation);
+    public void A_late_version_reply_finds_the_version_that_was_committed_during_a_copy()
+    {
+        var craq = new CraqCluster(options: new() { CopyTime = 100.Milliseconds(), RetryAfter = 1.Seconds() });
+        var network = craq.Run.Network;
+        KeyValueReply? reply = null;
+        network.Hold(held => held is { From.Name: "s3", Message: Ack or VersionReply });
+        craq.Do("c1", client => client.Put("x", "1")).RunFor(20.Milliseconds());
+        craq.Do("c2", async client =>
+            reply = await ((CraqClient)client).WeakGet("x", "s2", Consistency.Strong, 1.Seconds()));
+        craq.RunFor(10.Milliseconds()).Crash("s3").RunFor(100.Milliseconds());
+        craq.Restart("s3").RunFor(50.Milliseconds()).Put("x", "2").Put("x", "3").RunFor(100.Milliseconds());
+        Assert.DoesNotContain(craq["s2"].Versions("x"), craq["s2"].IsClean);
+
+        network.Release(network.Held.Single(held => held.Message is VersionReply));
+        craq.RunFor(10.Milliseconds());
+
+        Assert.Equal("2", reply?.Value);
+    }
 }

@@ -122,6 +122,18 @@ public sealed class FarmRecoveryTests
     }
 
     [Fact]
-    public void A_late_commit_may_reach_an_old_primary_that_is_a_backup_again() =>
-        Assert.Null(FarmScenarios.Hard("seed 4003274 faults 1,4,7,9,16,18,76 until 0.0301429s").Violation);
+    public void A_late_commit_may_reach_an_old_primary_that_is_a_backup_again()
+    {
+        var farm = new FarmCluster(regions: 1);
+        farm.Run.Network.Hold(held => held is { To.Name: "P1", Message: WriteRecord { Record: CommitPrimary } });
+        farm.Do("C1", client => client.Run(FarmStories.Increment)).RunFor(1.Milliseconds());
+        farm.Crash("P1").RunFor(50.Milliseconds()).Restart("P1").RunFor(5.Milliseconds());
+        farm.Transact("C2", FarmStories.Increment).RunFor(1.Milliseconds());
+
+        farm.Run.Network.ReleaseAll();
+        farm.RunFor(1.Milliseconds());
+
+        Assert.Contains(farm["P1"].KnownTransactions, known => known.IsCommitted);
+        Assert.Equal(2, farm["P1"].Objects["x"].Value);
+    }
 }

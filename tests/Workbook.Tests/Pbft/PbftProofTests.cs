@@ -65,8 +65,16 @@ public sealed class PbftProofTests
     public static TheoryData<string> Flaws => [.. Lies.Keys];
 
     [Fact]
-    public void A_primary_may_count_its_own_view_change_that_a_crash_kept_it_from_sending() => Assert.Null(
-        PbftScenarios.Hard("seed 1000113 faults 1-16,19,21-22,24-25,27-28,33-34,42,45 until 0.1144031s").Violation);
+    public void A_primary_may_count_its_own_view_change_that_a_crash_kept_it_from_sending()
+    {
+        var audit = new QuorumAudit(PbftCluster.GroupOf(1, 4), liars: []);
+        audit.See("r0", Change("r0"));
+        audit.See("r2", Change("r2"));
+
+        audit.See("r1", new EnteredView(Start([Change("r0"), Change("r1"), Change("r2")])));
+
+        Assert.Null(audit.Broken);
+    }
 
     [Fact]
     public void True_messages_are_believed() => Assert.All<PbftMessage>(
