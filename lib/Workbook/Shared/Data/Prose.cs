@@ -13,7 +13,7 @@ public static class Prose
     private const char SoftHyphen = '\u00AD', NonJoiner = '\u200C', Joiner = '\u200D';
 
     /// <summary>English filler words in lower case, which say nothing about a subject.</summary>
-    public static IReadOnlySet<string> StopWords => field ??= Words("""
+    public static IReadOnlySet<string> StopWords { get; } = Words("""
         a about after again all also am an and any are as at be because been before being both but by can could did do
         does don't down each even for from had has have he her here him his how i if in into is it it's its just like
         may me might more most much must my no nor not now of off on once one only or other our out over own same

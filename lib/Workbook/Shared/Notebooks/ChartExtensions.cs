@@ -163,10 +163,12 @@ public static class ChartExtensions
     private static GenericChart WithShape(this GenericChart chart, object attributes) =>
         Plotly.NET.Chart.withShape(SetAttributes(new Shape(), attributes), true).Invoke(chart);
 
-    private static T SetAttributes<T>(T target, object attributes) where T : DynamicObj.DynamicObj
+    /// <summary>A constraint on the type would make reflection load the package.</summary>
+    private static T SetAttributes<T>(T target, object attributes)
     {
+        var members = (DynamicObj.DynamicObj)(object)target!;
         foreach (var attribute in attributes.GetType().GetProperties())
-            target.SetProperty(attribute.Name, attribute.GetValue(attributes));
+            members.SetProperty(attribute.Name, attribute.GetValue(attributes));
         return target;
     }
 
