@@ -87,6 +87,7 @@ public sealed class KnownMistakeTests
         ["An addition returns the old value"] =
             ("Transactions/TransactionClient.cs", "return done.Result.Number;", "return done.Before.Number;"),
         ["A put waits for R nodes"] = ("Dynamo/DynamoServer.Requests.cs", "options.W, client", "options.R, client"),
+        ["A client does not store a subtraction"] = ("Dynamo/DynamoClient.cs", "amount != 0", "amount > 0"),
         ["A descending sort ascends"] = ("Spark/PairRdd.cs", "KeyOrder<TKey>.Descending", "KeyOrder<TKey>.Ascending"),
         ["A user forgets its last entry if it crashes in the next operation"] = (
             "Sundr/LogClient.cs",

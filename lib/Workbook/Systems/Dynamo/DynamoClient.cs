@@ -85,8 +85,10 @@ public sealed class DynamoClient : ScriptedProcess<DynamoClient>
         var known = _counters.GetValueOrDefault(key, PnCounter.Zero);
         var merged = seen.Values.Select(PnCounter.Parse).Aggregate(known, (all, sibling) => all.Merge(sibling));
         var counter = _counters[key] = merged.Add(UniqueName, amount);
-        _report(new AmountAdded(UniqueName, key, seen, amount, counter));
+        var added = new AmountAdded(UniqueName, key, seen, amount, counter);
+        _report(added);
         if (amount != 0) await Write(key, $"{counter}", seen, NewName());
+        _report(new AmountConfirmed(added));
         return counter.Value;
     }
 

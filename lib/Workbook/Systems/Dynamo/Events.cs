@@ -23,3 +23,6 @@ internal sealed record KeyRead(NodeId Client, string Key, Siblings Seen) : Clien
 /// <summary>A client merges these siblings into a counter, and adds an amount.</summary>
 internal sealed record AmountAdded(string Writer, string Key, Siblings Seen, long Amount, PnCounter Result)
     : ClientEvent;
+
+/// <summary>A client tells its program that an amount has been added.</summary>
+internal sealed record AmountConfirmed(AmountAdded Added) : ClientEvent;

@@ -35,6 +35,15 @@ internal sealed class PutLedger
         if (happened is CartRead read) Check(read.Client, read.Seen, read.Items);
         if (happened is KeyRead get) WrongAnswer ??= CheckVersions(get.Client, get.Key, get.Seen);
         if (happened is AmountAdded added) WrongAnswer ??= _counters.CheckCount(added);
+        if (happened is AmountConfirmed confirmed) WrongAnswer ??= CheckStored(confirmed.Added);
+    }
+
+    private Violation? CheckStored(AmountAdded added)
+    {
+        if (added.Amount == 0) return null;
+        var stored = _entries.Where(entry => entry.IsAcknowledged).Select(entry => (entry.Put.Key, entry.Put.Value));
+        if (stored.Contains((added.Key, $"{added.Result}"))) return null;
+        return new(DynamoProperties.Counter, $"{added.Writer} confirms {added.Amount}, but has not stored it.");
     }
 
     private void Add(NodeId client, ClientPut put, Siblings seen, CartChange? change)
