@@ -150,7 +150,7 @@ public sealed partial class Simulation
     private Violation? FindDamage() => _finalChecks.Select(check => check())
         .FirstOrDefault(found => found is { Kind: PropertyKind.Safety, IsInconclusive: false });
 
-    internal static string Sentence(string text) => $"{text.TrimEnd('.')}.";
+    internal static string Sentence(string text) => text.EndsWith('?') ? text : $"{text.TrimEnd('.')}.";
 
     /// <summary>
     /// Stops checking the invariants, so that a run goes on after one has broken.
