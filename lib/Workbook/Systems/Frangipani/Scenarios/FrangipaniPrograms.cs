@@ -103,7 +103,8 @@ internal sealed class FrangipaniPrograms(Simulation run)
 
     /// <summary>Whether a workstation has crashed, or its lease is over.</summary>
     public bool IsGone(Workstation workstation) =>
-        run[workstation.Self].Process != workstation || workstation.IsLost || workstation.LeaseEnds() <= run.Now;
+        run[workstation.Self].Process != workstation || workstation.IsLost
+        || workstation.LeaseEnds() <= run[workstation.Self].Clock.Now;
 
     private static string Path(int directory, string name) =>
         $"{Inode.NameOf(directory)}/{name}";
