@@ -48,6 +48,6 @@ public sealed class ChainCluster : ConfiguredCluster<ChainCluster, ChainServer>
         Run.Always(() => ChainInvariants.Look(Run));
 
         // With a rule off, the run goes on until a client sees the harm.
-        if (rules == ChainRules.All) Run.Always(() => ChainInvariants.TwoTails(this));
+        if (rules == ChainRules.All) Run.Always(() => ChainInvariants.TwoTails(Run));
     }
 }

@@ -42,10 +42,11 @@ internal static class ChainInvariants
     }
 
     /// <summary>Returns a violation if two servers would both answer a query now.</summary>
-    internal static Violation? TwoTails(ChainCluster chain)
+    internal static Violation? TwoTails(Simulation run)
     {
-        if (chain.Run.LastRan?.Process is not ChainServer { AnswersQueries: true }) return null;
-        ChainServer[] tails = [.. chain.Up.Where(server => server.AnswersQueries)];
+        if (run.LastRan?.Process is not ChainServer { AnswersQueries: true }) return null;
+        var servers = run.Nodes.Select(node => node.Process).OfType<ChainServer>();
+        ChainServer[] tails = [.. servers.Where(server => server.AnswersQueries)];
         return tails.Length < 2 ? null : new(OneTail, $"{tails[0].Self} and {tails[1].Self} both answer queries.");
     }
 
