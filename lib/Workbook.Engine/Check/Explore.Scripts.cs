@@ -9,7 +9,7 @@ public static partial class Explore
     /// <summary>
     /// Plays a script with seeds 0, 1, 2… As a cell's result, it draws the smallest counterexample.
     /// If the script itself throws, or exceeds a limit, the verdict is unknown, unless another seed
-    /// breaks a property.
+    /// breaks a property. The search ends after three runs that exceed a limit.
     /// </summary>
     /// <param name="count">The number of seeds; 1 or more.</param>
     /// <param name="script">Adds the nodes, the faults and the properties, and lets time pass. Runs
