@@ -1,3 +1,4 @@
+using Workbook.Clusters;
 using Workbook.Dynamo;
 using Workbook.Litmus;
 using Workbook.Sim;
@@ -108,6 +109,18 @@ public sealed class DynamoTests
         Assert.All(
             keys, key => Assert.All(dynamo.ReplicasOf(key), replica => Assert.NotNull(dynamo.CopyAt(replica, key))));
         Assert.Contains(keys, key => dynamo.CopyAt("B", key) is null);
+    }
+
+    [Fact]
+    public void A_node_that_crashes_right_after_it_logs_its_leaving_still_hands_over_its_keys()
+    {
+        var dynamo = new DynamoCluster(2, options: new() { N = 1, R = 1, W = 1 }).Put("x", "1");
+        var owner = dynamo.ReplicasOf("x")[0];
+        new Journal<RingChange>(dynamo.Crash(owner).Run[owner].Disk, "ring").Append([dynamo.Record(owner, [])]);
+
+        dynamo.Restart(owner).RunFor(5.Seconds());
+
+        Assert.NotNull(dynamo.CopyAt(dynamo.ReplicasOf("x")[0], "x"));
     }
 
     [Fact]

@@ -25,7 +25,15 @@ public sealed partial class DynamoServer
     /// <summary>Takes an administrator's order. Gossip then spreads it.</summary>
     internal void Order(RingChange change) => Learn([change]);
 
-    private void LoadRing() => Apply(founders.Concat(RingFile.Read()));
+    private void LoadRing()
+    {
+        Apply(founders.Concat(RingFile.Read()));
+        if (_history.Count == founders.Count) return;
+
+        // A crash may have come after a change was logged, but before the hints followed it.
+        var doubtful = Copies.Where(copy => copy.Hints.Count > 0 || !ReplicasOf(copy.Key).Contains(Self));
+        foreach (var copy in doubtful.ToList()) Keep(new Store(copy.Key, Siblings.None));
+    }
 
     private void Apply(IEnumerable<RingChange> changes)
     {
