@@ -136,4 +136,19 @@ public sealed class FarmRecoveryTests
         Assert.Contains(farm["P1"].KnownTransactions, known => known.IsCommitted);
         Assert.Equal(2, farm["P1"].Objects["x"].Value);
     }
+
+    /// <summary>The network is repaired, but C1's heartbeats queue behind a slow one.</summary>
+    [Fact]
+    public void The_last_transaction_starts_again_after_a_late_expulsion_of_its_machine()
+    {
+        var farm = new FarmCluster();
+        farm["P1"].OccupyCpu(30.Milliseconds());
+        farm.Run.Plan(
+            [new SlowLinkFault(TimeSpan.Zero, 3.Milliseconds(), "C1", FarmCluster.Manager, 20.Milliseconds())]);
+
+        var played = farm.Play(_ => farm.RunFor(5.Milliseconds()).Quiesce());
+
+        Assert.Null(played.Violation);
+        Assert.Equal(2, farm.Run.Process<FarmMaster>(FarmCluster.Manager).Configuration.Incarnations["C1"]);
+    }
 }
