@@ -58,7 +58,8 @@ public sealed class MutationSweepTests
             .First(compiled => compiled.Image is not null);
         var mutant = new LoadedMutant(compiled.Image!, compiled.IsProbed);
 
-        Assert.Contains(mutant.Scenarios, scenario => scenario.IsHard);
+        // Threads have no cluster, and so no hard scenario.
+        Assert.Contains(mutant.Scenarios, scenario => scenario.IsHard || system == "Threads");
         Assert.All(mutant.Scenarios, scenario =>
         {
             var (schedule, probe) = (Schedule.FromSeed(1), new Probe(switchedOn: null));
