@@ -47,7 +47,7 @@ public sealed class ChainCluster : ConfiguredCluster<ChainCluster, ChainServer>
         Recorder = ChainDiagrams.Record(Run);
         Run.Always(() => ChainInvariants.Look(Run));
 
-        // With a rule off, the run goes on until a client sees the harm.
-        if (rules == ChainRules.All) Run.Always(() => ChainInvariants.TwoTails(Run));
+        // With a rule off, only harm that a client sees counts.
+        if (rules == ChainRules.All) WatchForSplitBrain(() => ChainInvariants.TwoTails(Run));
     }
 }

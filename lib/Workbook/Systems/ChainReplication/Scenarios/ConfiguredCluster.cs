@@ -1,3 +1,4 @@
+using Workbook.Check;
 using Workbook.Clusters;
 using Workbook.Sim;
 
@@ -27,6 +28,7 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
     private readonly List<NodeId> _servers = [];
     private Func<Configuration?, TServer>? _server;
     private ConfigurationMaster _master = null!;
+    private Violation? _splitBrain;
 
     /// <inheritdoc/>
     public override IReadOnlyList<NodeId> Servers => _servers;
@@ -101,6 +103,20 @@ public abstract class ConfiguredCluster<TSelf, TServer>(Schedule? seed, NetworkO
         Run.Add(Master, () => _master = master(first, told));
         foreach (var name in first.Servers) Add(name, first);
         AddClients(clients, () => client(first));
+    }
+
+    /// <summary>Notes a split brain. The run goes on, so a client can see its harm.</summary>
+    private protected void WatchForSplitBrain(Func<Violation?> find) => Run.Always(() =>
+    {
+        _splitBrain ??= find();
+        return null;
+    });
+
+    /// <summary>Checks the clients' history, and then that there was no split brain.</summary>
+    protected override ScenarioRun WithFinalChecks(ScenarioRun played)
+    {
+        played = base.WithFinalChecks(played);
+        return played.Violation is null ? played.WithViolation(_splitBrain) : played;
     }
 
     private string? LeftOut() => _servers.Where(server => !Configuration.Has(server) || !this[server].IsMember)

@@ -30,7 +30,7 @@ public sealed class PrimaryBackupCluster : ConfiguredCluster<PrimaryBackupCluste
             first => new PrimaryBackupServer(Master, first, rules, options), first => new PrimaryBackupClient(
                 Master, first, options));
 
-        // With a rule off, the run goes on until a client sees the harm.
-        if (rules == PrimaryBackupRules.All) Run.Always(() => ChainInvariants.TwoPrimaries(this));
+        // With a rule off, only harm that a client sees counts.
+        if (rules == PrimaryBackupRules.All) WatchForSplitBrain(() => ChainInvariants.TwoPrimaries(this));
     }
 }
