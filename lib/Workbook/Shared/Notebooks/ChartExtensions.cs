@@ -61,7 +61,7 @@ public static class ChartExtensions
             var (keys, values) = Unzip(keysValues.Reverse());
             return Bar(values, keys)
                 .WithTraceStyle(new { texttemplate = "%{x:,.2~f}", textposition = "outside", cliponaxis = false })
-                .WithLayoutStyle(new { margin = new { l = 56, r = 36, t = 52, b = 64 } });
+                .WithLayoutStyle(new { margin = new { l = 56, r = 44, t = 52, b = 64 } });
         }
 
         /// <summary>A graph of the ten largest nodes, with their values as areas.</summary>

@@ -46,7 +46,7 @@ internal static class GraphChart
         {
             xaxis = new { visible = false, range = new[] { -1.45, 1.45 } },
             yaxis = new { visible = false, range = new[] { -1.35, 1.35 } },
-            margin = new { l = 8, r = 8, t = 48, b = 40 },
+            margin = new { l = 20, r = 20, t = 48, b = 40 },
         }).WithAnnotation(new
         {
             text = $"{caption}Arrows are links; areas show the numbers.",
