@@ -159,7 +159,7 @@ public sealed partial class RenderedSiteTests
     [Theory]
     [InlineData("11-transactions.html", "WORKBOOK_POSTGRES", "not serializable")]
     [InlineData("12-frangipani.html", "LateWrite", "LeaseIdMismatch")]
-    [InlineData("15-spark.html", "WORKBOOK_SPARK", "32,932 ranks")]
+    [InlineData("15-spark.html", "WORKBOOK_SPARK", "305 ranks")]
     [InlineData("16-memcache.html", "WORKBOOK_MEMCACHED", "mg k c v N30")]
     public void A_cell_that_asks_a_real_server_shows_its_answer(string page, string code, string answer) =>
         Assert.Contains(
