@@ -349,9 +349,6 @@ public static partial class RaftScenarios
         }
     }
 
-    /// <summary>The servers that make up the group in the end.</summary>
-    private static IEnumerable<NodeId> Members(RaftCluster cluster) => cluster.Leader?.Configuration.Servers ?? [];
-
     private static bool AllHaveTheLastOne(RaftCluster cluster)
     {
         if (cluster.Leader is not { } leader || leader.LastApplied < leader.Log.LastIndex) return false;
