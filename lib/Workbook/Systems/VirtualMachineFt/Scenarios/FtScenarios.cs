@@ -176,8 +176,11 @@ public static class FtScenarios
         return HardScenario.Play(pair, new Swarm(Request: 4.Milliseconds(), Timeout: options.FailureTimeout));
 
         // The counter ignores these words, but they must reach the backup's memory, too.
-        async Task<string> Ask(Process client) =>
-            $"{await ((FtClient)client).Request(random.Pick<int[]>([[], [0], [-1, 2, 3, 4, 5, 6]]))}";
+        async Task<string> Ask(Process client)
+        {
+            var count = await ((FtClient)client).Request(random.Pick<int[]>([[], [0], [-1, 2, 3, 4, 5, 6]]));
+            return $"{count}";
+        }
 
         void RestartSoon() => pair.Run.At(pair.Run.Now.SinceStart + options.FailureTimeout, () =>
         {
