@@ -34,7 +34,7 @@ internal sealed class MessageCodec
             {
                 new ByteTail.ArrayConverter(),
                 new ByteTail.MemoryConverter(),
-                new NodeIdConverter(),
+                new StoredShape.NodeNames(),
                 new NamedValues(),
                 _named,
             },
@@ -144,27 +144,6 @@ internal sealed class MessageCodec
         {
             throw new ArgumentException($"{message.GetType().Name} cannot be sent: {exception.Message}", exception);
         }
-    }
-
-    /// <summary>A node's name is a text, also where it is the key of a dictionary.</summary>
-    private sealed class NodeIdConverter : JsonConverter<NodeId>
-    {
-        public override bool HandleNull => true;
-
-        public override NodeId Read(ref Utf8JsonReader reader, Type type, JsonSerializerOptions options) =>
-            reader.TokenType is JsonTokenType.String or JsonTokenType.Null
-                ? new NodeId(reader.GetString()!)
-                : throw new JsonException();
-
-        public override void Write(Utf8JsonWriter writer, NodeId node, JsonSerializerOptions options) =>
-            writer.WriteStringValue(node.Name);
-
-        public override NodeId ReadAsPropertyName(
-            ref Utf8JsonReader reader, Type type, JsonSerializerOptions options) =>
-            new(reader.GetString()!);
-
-        public override void WriteAsPropertyName(Utf8JsonWriter writer, NodeId node, JsonSerializerOptions options) =>
-            writer.WritePropertyName(node.Name);
     }
 }
 

@@ -143,10 +143,15 @@ internal static class StoredShape
 
     private static IEnumerable<Type> Ancestry(Type? type) => type is null ? [] : [type, .. Ancestry(type.BaseType)];
 
+    /// <summary>A node's name is a text, also where it is the key of a dictionary.</summary>
     internal sealed class NodeNames : JsonConverter<NodeId>
     {
+        public override bool HandleNull => true;
+
         public override NodeId Read(ref Utf8JsonReader reader, Type type, JsonSerializerOptions options) =>
-            new(reader.GetString()!);
+            reader.TokenType is JsonTokenType.String or JsonTokenType.Null
+                ? new NodeId(reader.GetString()!)
+                : throw new JsonException();
 
         public override void Write(Utf8JsonWriter writer, NodeId node, JsonSerializerOptions options) =>
             writer.WriteStringValue(node.Name);
