@@ -74,7 +74,7 @@ internal sealed class LiveHost : IHost
         if (attempts is not null) attempts.Number = number;
         var call = new PendingCall(to, attempts);
         call.Timeout = new LiveTimer(_loop, () => GiveUp(number, call));
-        _loop.Schedule(SimulatedHost.Ahead(timeout), call.Timeout);
+        if (timeout < TimeSpan.MaxValue) _loop.Schedule(SimulatedHost.Ahead(timeout), call.Timeout);
         _calls.Add(number, call);
         Send(to, request, DeliveryKind.Request, number);
         return call.Reply.Task;

@@ -35,7 +35,8 @@ public interface IHost
 
     /// <summary>
     /// Sends a request and waits for its reply; null when none came in time, by the node's own
-    /// clock. With <paramref name="attempts"/> a reply to an earlier attempt counts, too.
+    /// clock. With <paramref name="attempts"/> a reply to an earlier attempt counts, too. A timeout
+    /// of <see cref="TimeSpan.MaxValue"/> never ends.
     /// </summary>
     Task<Message?> Call(NodeId to, Message request, TimeSpan timeout, RetriedCall? attempts = null);
 

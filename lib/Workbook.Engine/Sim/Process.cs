@@ -88,6 +88,51 @@ public abstract class Process
         where TReply : Message => await Host.Call(to, request, timeout, attempts) as TReply;
 
     /// <summary>
+    /// Sends a request once, and waits for its reply without a timeout. If the request or the reply
+    /// is lost, the call never returns.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The reply has another type.</exception>
+    protected async Task<TReply> Call<TReply>(NodeId to, Message request) where TReply : Message =>
+        CastReply<TReply>(to, request, (await Host.Call(to, request, TimeSpan.MaxValue))!);
+
+    /// <summary>
+    /// Sends a request to several nodes, and waits until a quorum of them has replied. Each node
+    /// counts once. The call never gives up.
+    /// </summary>
+    /// <param name="quorum">The number of replies; from 1 to the number of nodes.</param>
+    /// <param name="every">
+    /// The time after which a silent node gets the request again, until the quorum is complete. By
+    /// default, the request is sent once.
+    /// </param>
+    /// <returns>The first <paramref name="quorum"/> replies, in the order of arrival.</returns>
+    /// <exception cref="ArgumentException">The quorum is out of range.</exception>
+    protected Task<IReadOnlyList<TReply>> CallQuorum<TReply>(
+        IEnumerable<NodeId> to, Message request, int quorum, TimeSpan? every = null) where TReply : Message
+    {
+        var nodes = to.Distinct().ToList();
+        if (quorum < 1 || quorum > nodes.Count)
+            throw new ArgumentException($"A quorum of {quorum} is impossible: choose from 1 to {nodes.Count}.");
+        var replies = new List<TReply>();
+        var complete = new TaskCompletionSource<IReadOnlyList<TReply>>();
+        foreach (var node in nodes) Spawn(() => CollectReply(node));
+        return complete.Task;
+
+        async Task CollectReply(NodeId node)
+        {
+            var attempts = new RetriedCall();
+            Message? reply = null;
+            while (reply is null)
+            {
+                reply = await Host.Call(node, request, every ?? TimeSpan.MaxValue, attempts);
+                if (replies.Count == quorum) return;
+            }
+
+            replies.Add(CastReply<TReply>(node, request, reply));
+            if (replies.Count == quorum) complete.SetResult([.. replies]);
+        }
+    }
+
+    /// <summary>
     /// Resends a request until a reply arrives, so the receiver may get it several times. A late
     /// reply to an earlier attempt counts. The call never gives up.
     /// </summary>
@@ -214,6 +259,10 @@ public abstract class Process
     internal virtual Process Handling(Message message) => this;
 
     internal void Deliver(Message message, Sender from) => Receive(message, from);
+
+    private static TReply CastReply<TReply>(NodeId from, Message request, Message reply) where TReply : Message =>
+        reply as TReply ?? throw new InvalidOperationException($"{from} answered {request.GetType().Name} with "
+            + $"{reply.GetType().Name}, but this call expects {typeof(TReply).Name}.");
 }
 
 /// <summary>The sender of a message, and the destination of its reply.</summary>

@@ -114,11 +114,16 @@ internal sealed class Properties(Simulation run)
             if (goal.Deadline(run) >= time) continue;
             _goals.RemoveAt(index--);
             if (Checked(goal.Name, goal.Missing) is not { } missing) continue;
-            var waited =
-                FormattableString.Invariant($"The run waited {goal.Within.TotalSeconds:0.###} s for a change.");
-            var sentence = missing.Length == 0 ? waited : $"{Simulation.Sentence(missing)} {waited}";
-            run.Break(new(goal.Property, sentence) { IsLiveness = true }, goal.Deadline(run));
+            run.Break(MissDeadline(goal.Property, goal.Within, missing), goal.Deadline(run));
         }
+    }
+
+    /// <summary>The violation of a liveness property after a wait of that length.</summary>
+    public static Violation MissDeadline(Property property, TimeSpan within, string missing = "")
+    {
+        var waited = FormattableString.Invariant($"The run waited {within.TotalSeconds:0.###} s for a change.");
+        var sentence = missing.Length == 0 ? waited : $"{Simulation.Sentence(missing)} {waited}";
+        return new(property, sentence) { IsLiveness = true };
     }
 
     private bool Holds(string name, Func<bool> holds)

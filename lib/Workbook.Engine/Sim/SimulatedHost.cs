@@ -103,7 +103,7 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
         var call = new PendingCall(this, attempts is { Number: > 0 } ? attempts.Number : node.NextCall(), to, attempts);
         if (attempts is not null) attempts.Number = call.Number;
         _calls.Add(call.Number, call);
-        Simulation.Plan(AfterOwn(timeout), call);
+        if (timeout < TimeSpan.MaxValue) Simulation.Plan(AfterOwn(timeout), call);
         Send(to, request, DeliveryKind.Request, call.Number);
         return call.Task;
     }
