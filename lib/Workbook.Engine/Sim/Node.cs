@@ -64,6 +64,9 @@ public sealed class Node
     /// <summary>The code that builds the process.</summary>
     internal Func<Process> Factory => _program;
 
+    /// <summary>The number of the run's event in which it last sent a message.</summary>
+    internal long EventOfLastSend { get; set; } = -1;
+
     internal Links Links { get; }
 
     internal Lane Lane { get; } = new();

@@ -40,13 +40,24 @@ public sealed partial class Simulation
     /// <summary>Lists a planned fault in a form that says what it did.</summary>
     internal void Replace(PlannedFault planned, PlannedFault done) => _faults[_faults.IndexOf(planned)] = done;
 
+    /// <summary>Called before a node sends a message or, with null, flushes its disk.</summary>
+    internal Action<Node, Delivery?>? Acting { get; set; }
+
+    /// <summary>The swarms that have drawn a short plan for this run.</summary>
+    internal List<Swarm> Swarms { get; } = [];
+
+    /// <summary>Moves <see cref="FaultsEnd"/> to this time, if that is later.</summary>
+    internal void ExtendFaults(TimeSpan until)
+    {
+        if (until > FaultsEnd.SinceStart) FaultsEnd = Instant.Start + until;
+    }
+
     internal void Plan(PlannedFault fault)
     {
         FaultsPlanned++;
         if (_schedule.Faults?.Contains(FaultsPlanned) == false) return;
         _faults.Add(fault);
-        var end = Instant.Start + fault.Ends;
-        if (end > FaultsEnd) FaultsEnd = end;
+        ExtendFaults(fault.Ends);
         At(fault.At, () =>
         {
             Applying?.Invoke(fault);

@@ -92,7 +92,7 @@ public sealed class SimulatedDisk : IDisk
     public void Flush()
     {
         Guard("", 0);
-        if (_unflushed.Count > 0) _node.Simulation.Triggers?.Before(_node, null);
+        if (_unflushed.Count > 0) _node.Simulation.Acting?.Invoke(_node, null);
         _unflushed.Clear();
     }
 

@@ -27,6 +27,41 @@ public sealed record OneWayCutFault(TimeSpan At, TimeSpan Length, NodeId From, N
     public override string ToString() => While($"cut {From} → {To}");
 }
 
+/// <summary>One link is cut in both directions.</summary>
+internal sealed record TwoWayCutFault(TimeSpan At, TimeSpan Length, NodeId Node, NodeId Other)
+    : LastingFault(At, Length)
+{
+    private protected override void Begin(Simulation run) => run.Cut(Node, Other);
+
+    private protected override void End(Simulation run) => run.Heal(Node, Other);
+
+    public override string ToString() => While($"cut {Node} {Other}");
+}
+
+/// <summary>A message that is about to be sent is late, or a late copy follows it.</summary>
+internal sealed record LateDeliveryFault(TimeSpan At, TimeSpan By, Delivery Delivery, bool IsCopy) : PlannedFault(At)
+{
+    public override TimeSpan Ends => At + By;
+
+    internal override void Apply(Simulation run)
+    {
+        if (IsCopy) run.At(Ends, () => Repeat(run));
+        else Delivery.ExtraDelay += By;
+    }
+
+    /// <summary>A message has no number if its sender crashed just before sending it.</summary>
+    private void Repeat(Simulation run)
+    {
+        if (Delivery.Number > 0) new OldMessagesFault(Ends, [Delivery]).Apply(run);
+    }
+
+    public override string ToString()
+    {
+        var message = $"{Delivery.Message.GetType().Name} from {Delivery.From.Id} to {Delivery.To.Id}";
+        return Line($"delay {(IsCopy ? "a copy of " : "")}{message} by {By.TotalMilliseconds:0.###}ms");
+    }
+}
+
 /// <summary>
 /// The whole network loses a share of its messages, from 0 to 1, if that is more than it loses
 /// anyway.

@@ -231,6 +231,10 @@ public static class FaultPlan
         return run;
     }
 
+    /// <summary>Draws a swarm's faults from the run's seed, and plans them.</summary>
+    /// <inheritdoc cref="Swarm.Draw" path="/exception"/>
+    public static Simulation Plan(this Simulation run, Swarm swarm) => run.Plan(swarm.Draw(run));
+
     /// <summary>Draws faults for these nodes from the run's seed, and plans them.</summary>
     /// <exception cref="ArgumentException">Some kind of fault needs more nodes.</exception>
     public static Simulation Plan(this Simulation run, FaultProfile faults, params IReadOnlyList<NodeId> nodes)

@@ -47,7 +47,8 @@ public enum FaultKinds
 /// The pauses between steps and the lengths of faults cover all scales between the two given times.
 /// So faults land inside requests and inside recoveries, and machines return just as the others
 /// give up on them. With an even seed, all faults have fixed times. With an odd seed, most of them
-/// wait until a machine does something rare, and hit it just then.
+/// wait until a machine does something rare, and hit it just then. For a protocol that is over
+/// after a few dozen messages, set <see cref="During"/>.
 /// </remarks>
 /// <param name="Request">The time that a quick request takes without faults; above 0.</param>
 /// <param name="Timeout">
@@ -56,6 +57,8 @@ public enum FaultKinds
 /// </param>
 public sealed record Swarm(TimeSpan Request, TimeSpan Timeout)
 {
+    private const int DefaultMaxFaults = 6;
+
     /// <summary>The kinds of faults that the system's design allows for; all by default.</summary>
     public FaultKinds Kinds { get; init; } = FaultKinds.All;
 
@@ -74,19 +77,67 @@ public sealed record Swarm(TimeSpan Request, TimeSpan Timeout)
     public double ClockDrift { get; init; }
 
     /// <summary>
-    /// Draws a plan that begins at the run's present time. It has 20 to 400 steps, and one plan in
-    /// 40 has five times as many. Each step is a fault, or one of the run's
-    /// <see cref="Simulation.Operations"/>. The faults that wait come on top. Every fault ends.
+    /// Asks for a short plan, whose faults begin within this time, or as an earlier fault ends.
+    /// Give the time for which the protocol is busy. Most of these faults wait for a message or a
+    /// write, so a crash can fall between a send and the next write. Some runs have no fault.
+    /// </summary>
+    /// <remarks>A short plan has no requests: the clients must act by themselves.</remarks>
+    public TimeSpan? During { get; init; }
+
+    /// <summary>The most faults in a short plan; 1 or more, and 6 by default.</summary>
+    public int MaxFaults { get; init; } = DefaultMaxFaults;
+
+    /// <summary>
+    /// The length of a short plan's longest faults, which about one run in six has. They catch a
+    /// protocol that waits for a while, and then guesses. The default is 300 timeouts.
+    /// </summary>
+    public TimeSpan? LongestFault { get; init; }
+
+    /// <summary>Whether a short plan restarts the machines that crash; true by default.</summary>
+    public bool Restarts { get; init; } = true;
+
+    /// <summary>
+    /// A short plan crashes no more machines while this many of <see cref="Crashing"/> are down.
+    /// Null, the default, is no limit.
+    /// </summary>
+    public int? MaxDown { get; init; }
+
+    /// <summary>
+    /// The machines that a short plan's other faults hit. A link is faulty only if both of its ends
+    /// are among them, but a partition cuts some of them off from everybody. Null means all.
+    /// </summary>
+    public IReadOnlyList<NodeId>? Among { get; init; }
+
+    /// <summary>
+    /// Draws a plan that begins at the run's present time, for the nodes that it has now. Without
+    /// <see cref="During"/>, it has 20 to 400 steps, and one plan in 40 has five times as many.
+    /// Each step is a fault, or one of the run's <see cref="Simulation.Operations"/>, if there are
+    /// any. The faults that wait come on top.
     /// </summary>
     /// <exception cref="ArgumentException">
-    /// The times are out of range, or the run has no operations.
+    /// A setting is out of range or needs <see cref="During"/>, or a node is missing.
     /// </exception>
     public IReadOnlyList<PlannedFault> Draw(Simulation run)
     {
         if (Request <= TimeSpan.Zero || Timeout < Request)
             throw new ArgumentException("Give a request's time above 0, and a timeout that is at least as long.");
-        if (run.Operations.Count == 0)
-            throw new ArgumentException("The clients have nothing to do: set the run's Operations first.");
+        if (run.Nodes.Count == 0) throw new ArgumentException("Add the nodes first, and then plan their faults.");
+        if (During <= TimeSpan.Zero || LongestFault <= TimeSpan.Zero || MaxFaults < 1)
+            throw new ArgumentException("Give During, LongestFault and MaxFaults values above 0.");
+        if (During is { } during) return new ShortSwarmPlan(this, run, during).Draw();
+        if (this is not { MaxFaults: DefaultMaxFaults, LongestFault: null, Restarts: true, MaxDown: null, Among: null })
+            throw new ArgumentException("Set During: MaxFaults, LongestFault, Restarts, MaxDown and Among need it.");
         return new SwarmPlan(this, run).Draw();
     }
+
+    /// <summary>Whether this node may crash now.</summary>
+    internal bool MayCrash(Node node)
+    {
+        var candidates = node.Simulation.Nodes.Where(other => Crashing?.Contains(other.Id) != false).ToList();
+        var down = candidates.Count(other => !other.IsUp);
+        return node.IsUp && candidates.Contains(node) && down < (MaxDown ?? int.MaxValue);
+    }
+
+    /// <summary>Whether the link between two nodes may be faulty.</summary>
+    internal bool Covers(NodeId from, NodeId to) => Among is null || (Among.Contains(from) && Among.Contains(to));
 }

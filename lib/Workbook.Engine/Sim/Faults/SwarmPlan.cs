@@ -32,7 +32,7 @@ internal sealed class SwarmPlan(Swarm swarm, Simulation run)
         {
             _now += Between(swarm.Request / 20, longestGap);
             if (_random.Chance(share)) _random.Pick(faults)();
-            else Ask(_random.Pick(operations));
+            else if (operations.Count > 0) Ask(_random.Pick(operations));
         }
 
         Throughout(begins, _now - begins);

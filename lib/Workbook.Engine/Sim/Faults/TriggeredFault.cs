@@ -146,7 +146,7 @@ internal sealed record TriggeredFault(
             : others.SelectMany(other => (PlannedFault[])
                 [new OneWayCutFault(at, length, victim.Id, other), new OneWayCutFault(at, length, other, victim.Id)]);
 
-        IEnumerable<PlannedFault> Requests(TimeSpan at) => Enumerable.Range(0, 3)
+        IEnumerable<PlannedFault> Requests(TimeSpan at) => Enumerable.Range(0, run.Operations.Count > 0 ? 3 : 0)
             .Select(_ => random.Pick(run.Operations))
             .Select(operation => new PlannedOperation(at, operation.Client, operation.Name));
 

@@ -28,6 +28,7 @@ internal sealed class Triggers
 
     public Triggers(Simulation run)
     {
+        run.Acting += Before;
         run.BeforeEach += next => (_cause, _previous) = (next is Delivery delivery ? delivery.Message : next, 0);
         run.Network.Arriving += delivery =>
         {
@@ -43,7 +44,7 @@ internal sealed class Triggers
     public void Add(TriggeredFault fault) => _waiting.Add(fault);
 
     /// <summary>The node is about to send this message or, with null, to flush its disk.</summary>
-    public void Before(Node node, Delivery? sending)
+    private void Before(Node node, Delivery? sending)
     {
         var run = node.Simulation;
         if (run.Now > run.FaultsEnd || node.Host is not { } life || SynchronizationContext.Current != life) return;

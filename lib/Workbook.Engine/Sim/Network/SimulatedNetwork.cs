@@ -96,7 +96,8 @@ public sealed partial class SimulatedNetwork
 
     internal void Send(Delivery delivery)
     {
-        _simulation.Triggers?.Before(delivery.From, delivery);
+        _simulation.Acting?.Invoke(delivery.From, delivery);
+        delivery.From.EventOfLastSend = _simulation.Events;
         Sent++;
         var place = ++delivery.Link.Sent;
         (delivery.MessageId, delivery.Number) = (Sent, place);
@@ -193,7 +194,7 @@ public sealed partial class SimulatedNetwork
         if (Options.LinkBytesPerSecond is { } rate)
             depart = link.Wire.Serve(depart, ServiceQueue.Length(delivery.Message.WireBytes(), rate));
 
-        var arrival = depart + delay;
+        var arrival = depart + delay + delivery.ExtraDelay;
         foreach (var late in Late)
         {
             if (late.Type == delivery.Message.GetType() && late.To.Contains(link.To.Id)) arrival += late.By;

@@ -44,6 +44,9 @@ internal sealed class Delivery(Link link, Message message, DeliveryKind kind, lo
     /// <summary>The time that the receiver's network card spends on it.</summary>
     public TimeSpan CardTime { get; set; }
 
+    /// <summary>The time that a fault adds to its delay.</summary>
+    public TimeSpan ExtraDelay { get; set; }
+
     public Delivery Again() => new(link, Message, kind, call)
     {
         MessageId = MessageId,

@@ -1,0 +1,124 @@
+namespace Workbook.Sim;
+
+/// <summary>
+/// A fault of a short swarm plan that waits for an action of a process: a send, or a disk's flush.
+/// </summary>
+/// <param name="At">The time at which it begins to wait.</param>
+/// <param name="Wait">The longest time that it waits.</param>
+/// <param name="Skip">The number of fitting actions that it lets pass.</param>
+internal abstract record ActionTrigger(TimeSpan At, TimeSpan Wait, int Skip) : PlannedFault(At)
+{
+    public override TimeSpan Ends => At + Wait;
+
+    /// <summary>A trigger that fires is replaced by its fault in the run's list.</summary>
+    public sealed override string ToString() => Line($"a trigger waits");
+
+    internal override void Apply(Simulation run)
+    {
+        var skipped = 0;
+        run.Acting += Watch;
+
+        void Watch(Node actor, Delivery? sending)
+        {
+            if (run.Now.SinceStart > Ends)
+            {
+                run.Acting -= Watch;
+            }
+            else if (Fits(actor, sending) && skipped++ == Skip)
+            {
+                run.Acting -= Watch;
+                Fire(run, sending);
+            }
+        }
+    }
+
+    /// <summary>Whether the fault can hit this action. Null stands for a flush.</summary>
+    private protected abstract bool Fits(Node actor, Delivery? sending);
+
+    private protected abstract void Fire(Simulation run, Delivery? sending);
+
+    private protected void Inject(Simulation run, PlannedFault fault)
+    {
+        run.Replace(this, fault);
+        run.ExtendFaults(fault.Ends);
+        fault.Apply(run);
+    }
+}
+
+/// <summary>A node crashes in the middle of a handler, just before an action.</summary>
+/// <param name="NeedsSend">Whether the handler must have sent a message already.</param>
+internal sealed record CrashTrigger(TimeSpan At, TimeSpan Wait, int Skip, OutageFault Outage, bool NeedsSend)
+    : ActionTrigger(At, Wait, Skip)
+{
+    private protected override bool Fits(Node actor, Delivery? sending)
+    {
+        if (actor.Id != Outage.Node || SynchronizationContext.Current != actor.Host) return false;
+        if (NeedsSend && actor.EventOfLastSend != actor.Simulation.Events) return false;
+        return Outage.Swarm.MayCrash(actor);
+    }
+
+    private protected override void Fire(Simulation run, Delivery? sending)
+    {
+        var action = sending is null ? "write to its disk" : $"send {sending.Message.GetType().Name}";
+        run.Record(TraceKind.Note, Outage.Node, $"is about to {action}");
+        Inject(run, Outage with { At = run.Now.SinceStart });
+        throw new LifeIsOverException();
+    }
+}
+
+/// <summary>A message to or from a node is lost, late or repeated, or its link fails.</summary>
+internal sealed record MessageTrigger(
+    TimeSpan At, TimeSpan Wait, int Skip, NodeId Node, FaultKinds Kind, TimeSpan Length, Swarm Swarm)
+    : ActionTrigger(At, Wait, Skip)
+{
+    /// <summary>Whether a cut also stops the messages in the other direction.</summary>
+    public bool IsTwoWay { get; init; }
+
+    private protected override bool Fits(Node actor, Delivery? sending)
+    {
+        if (sending is not { From.Id: var from, To.Id: var to } || from == to) return false;
+        if (from != Node && to != Node) return false;
+        var network = actor.Simulation.Network;
+        if (Kind == FaultKinds.Duplicates && network.Options.InOrder) return false;
+        if (Kind is not (FaultKinds.Losses or FaultKinds.Cuts) && Swarm.Synchronous.Contains(to)) return false;
+        return Swarm.Covers(from, to) && network.Connects(from, to);
+    }
+
+    private protected override void Fire(Simulation run, Delivery? sending)
+    {
+        var now = run.Now.SinceStart;
+        var from = sending!.From.Id;
+        var to = sending.To.Id;
+        Inject(run, Kind switch
+        {
+            FaultKinds.Losses => new LostMessageFault(now, from, to, sending.Link.Sent + 1),
+            FaultKinds.Cuts when IsTwoWay => new TwoWayCutFault(now, Length, from, to),
+            FaultKinds.Cuts => new OneWayCutFault(now, Length, from, to),
+            FaultKinds.Holds => new SlowLinkFault(now, Length, from, to, Length),
+            _ => new LateDeliveryFault(now, Length, sending, IsCopy: Kind == FaultKinds.Duplicates),
+        });
+
+        // Delays add up, and they are over only when the last late message has arrived.
+        var lastLateSend = Kind == FaultKinds.Holds ? now + Length : now;
+        run.ExtendFaults(lastLateSend + sending.Link.Slowness + sending.ExtraDelay);
+    }
+}
+
+/// <summary>
+/// A node crashes, if its swarm allows that now, and restarts, if its swarm has restarts. Both are
+/// one fault, so that shrinking can't take only the restart away.
+/// </summary>
+internal sealed record OutageFault(TimeSpan At, TimeSpan Length, NodeId Node, Swarm Swarm) : PlannedFault(At)
+{
+    public override TimeSpan Ends => Swarm.Restarts ? At + Length : At;
+
+    internal override void Apply(Simulation run)
+    {
+        if (!Swarm.MayCrash(run[Node])) return;
+        run.Crash(Node);
+        if (Swarm.Restarts) run.At(run.Now.SinceStart + Length, () => run.Restart(Node));
+    }
+
+    public override string ToString() =>
+        Swarm.Restarts ? Line($"crash {Node} for {Length.TotalSeconds:0.###}s") : Line($"crash {Node}");
+}

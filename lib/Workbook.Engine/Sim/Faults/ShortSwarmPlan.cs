@@ -1,0 +1,104 @@
+namespace Workbook.Sim;
+
+/// <summary>One seed's plan of a <see cref="Swarm"/> with <see cref="Swarm.During"/>.</summary>
+/// <remarks>
+/// A small protocol uses few links, each for a moment. A fault at a random time and place would
+/// mostly miss, so these faults wait for a message, and hit that message or its link.
+/// </remarks>
+internal sealed class ShortSwarmPlan(Swarm swarm, Simulation run, TimeSpan during)
+{
+    private const int TimeoutsInLongestFault = 300;
+
+    // A run may have several swarms, which must not draw the same numbers.
+    private readonly Rng _random = run.Random.Fork("short swarm").Fork(run.Swarms.Count);
+    private readonly TimeSpan _start = run.Now.SinceStart;
+    private readonly TimeSpan _longest = swarm.LongestFault ?? TimeoutsInLongestFault * swarm.Timeout;
+
+    public IReadOnlyList<PlannedFault> Draw()
+    {
+        run.Swarms.Add(swarm);
+        List<PlannedFault> plan = [];
+        var kinds = DrawKinds();
+        var count = kinds.Count == 0 ? 0 : _random.Next(swarm.MaxFaults + 1);
+        var shareOfLongFaults = _random.Chance(0.25) ? 0.5 : 0;
+        TimeSpan? recovery = null;
+        for (var number = 0; number < count; number++)
+        {
+            var kind = _random.Pick(kinds);
+            var at = DrawStart(recovery);
+            var isLong = _random.Chance(shareOfLongFaults);
+            var length = isLong ? _random.Next(_longest / 2, _longest) : DrawUsualLength();
+            plan.Add(DrawFault(kind, at, length));
+            if (!isLong) recovery = at + length;
+        }
+
+        if (swarm.ClockDrift != 0 && _random.Chance(0.5)) plan.AddRange(ListNodes(swarm.Among).Select(DrawDrift));
+        return [.. plan.OrderBy(fault => fault.At)];
+    }
+
+    private List<FaultKinds> DrawKinds()
+    {
+        var allowed = Enum.GetValues<FaultKinds>()
+            .Where(kind => kind != FaultKinds.All && swarm.Kinds.HasFlag(kind) && ListVictims(kind).Count > 0)
+            .ToList();
+        var some = allowed.FindAll(_ => _random.Chance(0.5));
+        return some.Count > 0 ? some : allowed;
+    }
+
+    private TimeSpan DrawStart(TimeSpan? recovery)
+    {
+        if (recovery is { } time && _random.Chance(0.2)) return time + _random.Next(TimeSpan.Zero, swarm.Request);
+        return _random.Chance(0.15) ? _start : _start + _random.Next(TimeSpan.Zero, during);
+    }
+
+    private TimeSpan DrawUsualLength()
+    {
+        var least = _random.Chance(0.4) ? swarm.Timeout : swarm.Request;
+        var ticks = _random.NextLogUniform(least.Ticks / 2.0, 4.0 * swarm.Timeout.Ticks);
+        return new(Math.Min((long)ticks, _longest.Ticks));
+    }
+
+    private PlannedFault DrawFault(FaultKinds kind, TimeSpan at, TimeSpan length)
+    {
+        var victims = ListVictims(kind);
+        var node = _random.Pick(victims);
+        var skip = _random.Pick([0, 0, 0, 1, 1, 2]);
+        return kind switch
+        {
+            FaultKinds.Crashes when _random.Chance(0.4) => new OutageFault(at, length, node, swarm),
+            FaultKinds.Crashes => DrawCrashInHandler(new(at, length, node, swarm), skip),
+            FaultKinds.Partitions => new PartitionFault(at, length, DrawSide(node, victims)),
+            FaultKinds.Pauses => new PauseFault(at, length, node),
+            FaultKinds.SlowDisks => new SlowDiskFault(at, length, node, DrawUsualLength()),
+            FaultKinds.SlowNetwork => new SlowNetworkFault(at, DrawUsualLength(), _random.NextLogUniform(2, 5)),
+            _ => new MessageTrigger(at, during, skip, node, kind, length, swarm) { IsTwoWay = _random.Chance(0.5) },
+        };
+    }
+
+    /// <summary>Few handlers act after a send, so a crash that needs one waits early.</summary>
+    private CrashTrigger DrawCrashInHandler(OutageFault outage, int skip)
+    {
+        if (_random.Chance(0.4)) return new(outage.At, during, skip, outage, NeedsSend: false);
+        return new(_random.Chance(0.5) ? _start : outage.At, during, skip / 2, outage, NeedsSend: true);
+    }
+
+    private List<NodeId> DrawSide(NodeId node, List<NodeId> nodes)
+    {
+        var share = _random.Pick([0, 0.4]);
+        var side = nodes.FindAll(other => other == node || _random.Chance(share));
+        return side.Count < nodes.Count ? side : [node];
+    }
+
+    private DriftFault DrawDrift(NodeId node) => new(_start, node, swarm.ClockDrift * _random.Pick([-1, 1]));
+
+    private List<NodeId> ListVictims(FaultKinds kind) => kind switch
+    {
+        FaultKinds.Crashes => ListNodes(swarm.Crashing),
+        FaultKinds.Pauses => [.. ListNodes(swarm.Among).Except(swarm.Synchronous)],
+        _ => ListNodes(swarm.Among),
+    };
+
+    /// <exception cref="ArgumentException">The run has no node of some name.</exception>
+    private List<NodeId> ListNodes(IReadOnlyList<NodeId>? names) =>
+        [.. (names?.Select(name => run[name]) ?? run.Nodes).Select(node => node.Id)];
+}
