@@ -11,6 +11,12 @@ public static partial class Explore
     /// If the script itself throws, or exceeds a limit, the verdict is unknown, unless another seed
     /// breaks a property. The search ends after three runs that exceed a limit.
     /// </summary>
+    /// <remarks>
+    /// A run that misses a deadline gets ten times as long before it counts as stuck. The verdict
+    /// is unknown if the runs change a static field or a notebook's variable. That test looks into
+    /// collections and your own classes. It can't see into other objects, and it misses an object
+    /// that two processes of one run share through a message or a constructor.
+    /// </remarks>
     /// <param name="count">The number of seeds; 1 or more.</param>
     /// <param name="script">Adds the nodes, the faults and the properties, and lets time pass. Runs
     /// use all cores, so it must keep its state in local variables. A run may have 100,000 events,

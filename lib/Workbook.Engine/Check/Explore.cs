@@ -153,13 +153,15 @@ public static partial class Explore
             return Summary.Of(Guarded(scenario, schedule), schedule);
         });
         var elapsed = watch.Elapsed;
+        var slowness = LateRuns.Retry(runs, scenario);
         foreach (var run in runs) tally.Add(run);
 
         return tally.ToExploration(elapsed, schedule => Guarded(scenario, schedule)) with
         {
             Kind = kind,
+            Slowness = slowness,
             Found = new(Counterexample),
-            First = () => Guarded(scenario, schedules(0) with { Trace = TraceLimit.Unlimited }),
+            First = () => Guarded(scenario, runs[0].Schedule with { Trace = TraceLimit.Unlimited }),
         };
 
         ShrunkRun? Counterexample()

@@ -13,7 +13,8 @@ internal sealed record Summary(
     long Course,
     Exercised Exercised,
     ulong Seed,
-    BlindSpot? BlindSpot)
+    BlindSpot? BlindSpot,
+    Severity Severity)
 {
     public static Summary Of(ScenarioRun run, Schedule given) => new(
         run.Violation is null || run.Run.Chosen is null ? given : run.Run.Schedule,
@@ -25,7 +26,8 @@ internal sealed record Summary(
         run.Run.Course,
         Exercised.Of(run),
         run.Run.Seed,
-        run.Run.BlindSpot);
+        run.Run.BlindSpot,
+        run.Severity);
 }
 
 /// <summary>Counts runs, in the order in which they are added.</summary>
@@ -72,10 +74,16 @@ internal sealed class Tally
                 Schedule = run.Schedule,
                 Property = run.Property,
                 Course = run.Course,
+                Severity = run.Severity,
             });
     }
 
-    public IEnumerable<Finding> Smallest(int count) => _violations.OrderBy(finding => finding.Events).Take(count);
+    /// <summary>The shortest of the gravest failures.</summary>
+    public IEnumerable<Finding> Smallest(int count)
+    {
+        var gravest = _violations.Select(finding => finding.Severity).DefaultIfEmpty().Max();
+        return _violations.Where(finding => finding.Severity == gravest).OrderBy(finding => finding.Events).Take(count);
+    }
 
     /// <exception cref="ScenarioException">A run threw, and none broke a property.</exception>
     public Exploration ToExploration(TimeSpan elapsed, Func<Schedule, ScenarioRun> scenario)

@@ -33,6 +33,7 @@ internal static class ScheduleText
         if (schedule.Faults is { } faults) words.Add($"faults {faults}");
         if (schedule.Operations is { } operations) words.Add($"operations {operations}");
         if (schedule.Until is { } until) words.Add($"until {Length(until)}");
+        if (schedule.DeadlineFactor > 1) words.Add(Said($"deadlines times {schedule.DeadlineFactor}"));
         if (schedule.Messages is { } messages) words.Add($"messages {messages}");
         if (choice is null) return string.Join(' ', words);
         var made = choice.Made.Count == 0 ? "0" : string.Join(' ', choice.Made.Select(number => Said($"{number}")));
@@ -72,6 +73,7 @@ internal static class ScheduleText
                 "faults" => (schedule with { Faults = words.Places() }, bounds),
                 "operations" => (schedule with { Operations = words.Places() }, bounds),
                 "until" => (schedule with { Until = words.Length() }, bounds),
+                "deadlines" => (schedule with { DeadlineFactor = Small(words.NumberAfter("times")) }, bounds),
                 "messages" => (schedule with { Messages = words.Messages() }, bounds),
                 _ => throw words.Wrong($"has the word “{word}” where none such belongs"),
             };
