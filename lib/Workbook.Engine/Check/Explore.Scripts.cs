@@ -25,7 +25,7 @@ public static partial class Explore
     /// <param name="expression">Leave it out: the compiler fills it in.</param>
     public static Exploration Runs(
         int count, Action<Simulation> script, [CallerArgumentExpression(nameof(script))] string expression = "") =>
-        Scripted(count, schedule => ScenarioRun.Play(schedule, script), expression);
+        ExploreScript(count, run => ScenarioRun.PlayScript(run, script), script, expression);
 
     /// <summary>
     /// Plays a script with seeds 0, 1, 2…, and also checks that the calls in its recorder are
@@ -36,19 +36,57 @@ public static partial class Explore
         int count,
         Action<Simulation, HistoryRecorder> script,
         [CallerArgumentExpression(nameof(script))] string expression = "") =>
-        Scripted(count, schedule => ScenarioRun.Play(schedule, script), expression);
+        ExploreScript(count, run => ScenarioRun.PlayScript(run, script), script, expression);
 
-    private static Exploration Scripted(int count, Func<Schedule, ScenarioRun> scenario, string script)
+    private static Exploration ExploreScript(
+        int count, Func<Simulation, ScenarioRun> play, Delegate script, string expression)
     {
+        var globals = new GlobalState(script);
+        if (ProbeGlobals(globals, play) is { } change) return GiveNoVerdict(count, change);
         try
         {
-            var found = Seeds(count, scenario, $"_schedule => ScenarioRun.Play(_schedule, {script})");
+            var repeat = $"_schedule => ScenarioRun.Play(_schedule, {expression})";
+            var found = Seeds(count, schedule => play(ScenarioRun.CreateRun(schedule)), repeat);
+            if (globals.FindChange() is { } rareChange) return GiveNoVerdict(count, rareChange);
             return found.Exercised.Sent > 0 ? found : found with { Doubt = new("No process sent a message.") };
         }
         catch (ScenarioException failure) when (!failure.IsCancellation)
         {
             var reason = failure.InnerException is EndlessRunException endless ? endless.Message : failure.Message;
-            return new(count, TimeSpan.Zero, [], new Dictionary<string, int>()) { Doubt = new(reason) };
+            return GiveNoVerdict(count, globals.FindChange() ?? reason);
         }
     }
+
+    /// <summary>
+    /// Plays a few runs on this thread, and looks at the global state after their first events. So
+    /// a change shows even if the run undoes it, and before parallel runs fight over it.
+    /// </summary>
+    private static string? ProbeGlobals(GlobalState globals, Func<Simulation, ScenarioRun> play)
+    {
+        const int runs = 3;
+        const int events = 100;
+        if (globals.IsEmpty) return null;
+        for (ulong seed = 0; seed < runs && globals.FindChange() is null; seed++)
+        {
+            var run = ScenarioRun.CreateRun(Schedule.FromSeed(seed) with { Trace = TraceLimit.Off });
+            run.AfterEach += () =>
+            {
+                if (run.Events <= events) globals.FindChange();
+            };
+            try
+            {
+                Guarded(_ => play(run), seed);
+            }
+            catch (ScenarioException failure) when (!failure.IsCancellation)
+            {
+                // The exploration reports this failure.
+                break;
+            }
+        }
+
+        return globals.FindChange();
+    }
+
+    private static Exploration GiveNoVerdict(int count, string reason) =>
+        new(count, TimeSpan.Zero, [], new Dictionary<string, int>()) { Doubt = new(reason) };
 }

@@ -1,6 +1,4 @@
-using System.Buffers.Binary;
 using System.Reflection;
-using System.Reflection.Emit;
 using System.Runtime.CompilerServices;
 using Workbook.Sim;
 
@@ -13,13 +11,7 @@ namespace Workbook.Check;
 /// </summary>
 internal static class RealWorldCalls
 {
-    private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic
-        | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
-
     private static readonly ConditionalWeakTable<MemberInfo, string> Known = [];
-
-    private static readonly Dictionary<short, OperandType> Operands = typeof(OpCodes).GetFields()
-        .Select(field => (OpCode)field.GetValue(null)!).ToDictionary(code => code.Value, code => code.OperandType);
 
     /// <summary><c>Start of Server can start a thread</c>; null if no method does.</summary>
     public static string? FirstIn(Node node) =>
@@ -32,23 +24,9 @@ internal static class RealWorldCalls
 
     private static string Search(MemberInfo start)
     {
-        var open = new Queue<MethodBase>(start is Type type ? Methods(type) : [(MethodBase)start]);
-        var seen = new HashSet<(Module, int)>();
-        while (open.TryDequeue(out var method))
+        foreach (var (user, used) in CompiledCode.FindUses(start))
         {
-            if (!CodePlace.IsReaders(method) || !seen.Add((method.Module, method.MetadataToken))) continue;
-            foreach (var called in Calls(method))
-            {
-                if (Deed(called) is { } deed) return $"{Name(method)} {deed}";
-                if (!CodePlace.IsReaders(called) || !IsNear(called, method)) continue;
-                // Any method of a new object may be called, through an interface.
-                var isObject = called.IsConstructor && !IsGenerated(called.DeclaringType!);
-                foreach (var next in isObject ? Methods(called.DeclaringType) : [called]) open.Enqueue(next);
-            }
-
-            // The body of an async method or an iterator lives in a class of its own.
-            foreach (var next in Methods(method.GetCustomAttribute<StateMachineAttribute>()?.StateMachineType))
-                open.Enqueue(next);
+            if (used is MethodBase called && Deed(called) is { } deed) return $"{Name(user)} {deed}";
         }
 
         return "";
@@ -74,65 +52,10 @@ internal static class RealWorldCalls
             _ => null,
         };
 
-    /// <summary>
-    /// The search stays in one assembly, or in a notebook's cells. A package has many threads that
-    /// its caller never starts.
-    /// </summary>
-    private static bool IsNear(MethodBase called, MethodBase caller) =>
-        called.Module.Assembly == caller.Module.Assembly || IsInCell(called.DeclaringType);
-
-    /// <summary>A cell is a class such as Submission#3. No source can declare that name.</summary>
-    private static bool IsInCell(Type? type) =>
-        type is not null && (type.Name.Contains('#') || IsInCell(type.DeclaringType));
-
-    private static bool IsGenerated(Type type) => type.Name.StartsWith('<');
-
     private static string Name(MethodBase method)
     {
         var type = method.DeclaringType!;
-        while (IsGenerated(type) && type.DeclaringType is { } outer) type = outer;
+        while (CompiledCode.IsGenerated(type) && type.DeclaringType is { } outer) type = outer;
         return $"{CodePlace.Written(method)} of {type.Name.Split('`')[0]}";
-    }
-
-    private static IEnumerable<MethodBase> Methods(Type? type) => type is null || type == typeof(object)
-        ? []
-        : [.. type.GetMethods(Declared), .. type.GetConstructors(Declared), .. Methods(type.BaseType)];
-
-    /// <summary>The methods that a method calls, or makes a delegate of.</summary>
-    private static IEnumerable<MethodBase> Calls(MethodBase method)
-    {
-        var code = method.GetMethodBody()?.GetILAsByteArray() ?? [];
-        for (var at = 0; at < code.Length;)
-        {
-            var first = code[at++];
-            var operand = Operands[first == 0xFE ? (short)((first << 8) | code[at++]) : first];
-            if (operand == OperandType.InlineMethod && Resolved(method, Number(at)) is { } called) yield return called;
-            at += operand switch
-            {
-                OperandType.InlineNone => 0,
-                OperandType.ShortInlineBrTarget or OperandType.ShortInlineI or OperandType.ShortInlineVar => 1,
-                OperandType.InlineVar => 2,
-                OperandType.InlineI8 or OperandType.InlineR => 8,
-                OperandType.InlineSwitch => 4 + 4 * Number(at),
-                _ => 4,
-            };
-        }
-
-        int Number(int at) => BinaryPrimitives.ReadInt32LittleEndian(code.AsSpan(at));
-    }
-
-    /// <summary>Null if the method can't be loaded, as in a trimmed program.</summary>
-    private static MethodBase? Resolved(MethodBase caller, int token)
-    {
-        try
-        {
-            var own = caller.IsGenericMethod ? caller.GetGenericArguments() : null;
-            return caller.Module.ResolveMethod(token, caller.DeclaringType?.GetGenericArguments(), own);
-        }
-        catch (Exception error) when (error is ArgumentException or BadImageFormatException
-            or MissingMemberException or TypeLoadException or IOException)
-        {
-            return null;
-        }
     }
 }

@@ -1,0 +1,115 @@
+using System.Collections;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text;
+using Workbook.Sim;
+
+namespace Workbook.Check;
+
+/// <summary>
+/// Watches the static fields and the notebook's variables that a script and its processes use. All
+/// machines and all runs share these, and no crash erases them. So a change spoils any verdict.
+/// </summary>
+internal sealed class GlobalState
+{
+    private const BindingFlags OfInstance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+
+    /// <summary>A snapshot has at most this many parts of a value, the outer ones first.</summary>
+    private const int MaxParts = 2_000;
+
+    /// <summary>
+    /// The static fields that have changed before, by their class. A second check may write the
+    /// same values again, and so would see no change.
+    /// </summary>
+    private static readonly ConditionalWeakTable<Type, FieldInfo> ChangedBefore = [];
+
+    private readonly List<(FieldInfo Field, object? Owner, List<object?> Snapshot)> _watched = [];
+    private FieldInfo? _changed;
+
+    public GlobalState(Delegate script)
+    {
+        var cells = new HashSet<object>(ReferenceEqualityComparer.Instance);
+        CollectCells(script.Target, cells);
+        var fields = CompiledCode.FindUses(script.Method).Select(use => use.Used).OfType<FieldInfo>();
+        foreach (var field in fields.Distinct().Where(IsGlobal))
+        {
+            var owner = cells.FirstOrDefault(field.DeclaringType!.IsInstanceOfType);
+            if (field.IsStatic || owner is not null) _watched.Add((field, owner, TakeSnapshot(field, owner)));
+            if (ChangedBefore.TryGetValue(field.DeclaringType, out var known) && known == field) _changed ??= field;
+        }
+    }
+
+    public bool IsEmpty => _watched.Count == 0;
+
+    /// <summary>A sentence that names a changed field; null if there is none.</summary>
+    public string? FindChange()
+    {
+        _changed ??= _watched.Find(old => !old.Snapshot.SequenceEqual(TakeSnapshot(old.Field, old.Owner))).Field;
+        if (_changed is not { DeclaringType: { } type }) return null;
+        if (_changed.IsStatic) ChangedBefore.AddOrUpdate(type, _changed);
+
+        // The field behind a property is called <Name>k__BackingField.
+        var name = _changed.Name.TrimStart('<').Split('>')[0];
+        return CompiledCode.IsCell(type)
+            ? $"The runs change the notebook's variable “{name}”, which they all share. Declare it inside the check."
+            : $"The runs change the static field “{name}” of {type.Name}. All machines share it, and no crash erases "
+                + "it. Remove “static”, and send a message or use the Disk instead.";
+    }
+
+    private static bool IsGlobal(FieldInfo field)
+    {
+        var type = field.DeclaringType!;
+        if (!IsUserType(type) || CompiledCode.IsGenerated(type) || type.ContainsGenericParameters) return false;
+        return field.IsStatic || (CompiledCode.IsCell(type) && !CompiledCode.IsCell(field.FieldType));
+    }
+
+    private static bool IsUserType(Type type) => !CodePlace.IsLibrarys(type) && !CodePlace.IsDotNets(type.Assembly);
+
+    /// <summary>A closure refers to its cell, and a cell to the earlier cells it uses.</summary>
+    private static void CollectCells(object? value, HashSet<object> cells)
+    {
+        if (value?.GetType() is not { } type) return;
+        if (!(CompiledCode.IsCell(type) || CompiledCode.IsGenerated(type)) || !cells.Add(value)) return;
+        foreach (var field in type.GetFields(OfInstance)) CollectCells(field.GetValue(value), cells);
+    }
+
+    private static List<object?> TakeSnapshot(FieldInfo field, object? owner)
+    {
+        List<object?> parts = [];
+        try
+        {
+            parts.Add(field.GetValue(owner));
+            for (var index = 0; index < parts.Count && parts.Count < MaxParts; index++)
+                parts.AddRange(ListParts(parts[index]).Take(MaxParts - parts.Count));
+        }
+        catch (Exception error) when (error is TargetInvocationException or TypeInitializationException
+            or InvalidOperationException)
+        {
+            // An initializer has thrown, which the run reports, or parallel runs have broken a
+            // collection, which leaves the snapshot shorter.
+        }
+
+        // A record's own Equals could follow a cycle forever.
+        return parts.ConvertAll(part => part?.GetType() switch
+        {
+            { IsValueType: false } when part is not string => RuntimeHelpers.GetHashCode(part),
+            { IsEnum: false } type when IsUserType(type) || type.IsGenericType => type,
+            _ => part,
+        });
+    }
+
+    /// <summary>Other objects stay closed, because many fill a cache when they are read.</summary>
+    private static IEnumerable<object?> ListParts(object? value)
+    {
+        if (value is null or string or Enum or Delegate) return [];
+        if (value is StringBuilder text) return [text.ToString()];
+        if (value is HistoryRecorder calls) return [calls.Count];
+        if (value is Array array) return array.Cast<object?>();
+        var type = value.GetType();
+        if (CompiledCode.IsGenerated(type) || CompiledCode.IsCell(type)) return [];
+        if (IsUserType(type) || (type.IsValueType && type.IsGenericType))
+            return type.GetFields(OfInstance).Select(field => field.GetValue(value));
+        var isCollection = type.Namespace?.StartsWith("System.Collections", StringComparison.Ordinal) == true;
+        return isCollection && value is IEnumerable items ? items.Cast<object?>() : [];
+    }
+}
