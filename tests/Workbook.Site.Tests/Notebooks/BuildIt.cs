@@ -1,4 +1,5 @@
 using Workbook.Cells;
+using Workbook.Mutants;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 
@@ -7,6 +8,7 @@ namespace Workbook.Site.Tests.Notebooks;
 /// <summary>The cells on a lecture's main path that build its idea, and their check.</summary>
 internal sealed class BuildIt(string lecture)
 {
+    public const string ProtocolId = "build-protocol";
     public const string CheckId = "build-check";
 
     /// <summary>These notebooks are about no system of their own.</summary>
@@ -27,7 +29,11 @@ internal sealed class BuildIt(string lecture)
 
     public IEnumerable<Cell> Cells => _cells.Where(cell => cell.Has(CellTag.Protocol));
 
-    public string Protocol => string.Join('\n', Cells.Select(cell => cell.Source));
+    public string Protocol => _cells.Single(cell => cell.Id == ProtocolId).Source;
+
+    /// <summary>The lecture's edits of its protocol.</summary>
+    public IReadOnlyList<Proposal> Edits => ProposalFile.ReadEdits(
+        lecture, File.ReadAllText(Path.Combine(Folder, $"../data/proposals/cells/{lecture}.md")), Protocol).Proposals;
 
     public string Check => _cells.Single(cell => cell.Id == CheckId).Source;
 

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Workbook.Cells;
+using Workbook.Mutants;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Tests.Running;
 using Xunit;
@@ -10,15 +11,28 @@ namespace Workbook.Site.Tests.Notebooks;
 [Slow]
 public sealed partial class BuildItTests
 {
+    /// <summary>A harm that only a few runs find would hang on the luck of their seeds.</summary>
+    private const string Verdict = """
+
+        static string NameVerdict(this Workbook.Check.Exploration found) => found switch
+        {
+            { Verdict: Workbook.Check.Verdict.Yes } => "Safe",
+            { Violations.Count: >= 3, Counterexample.Broken: { } broken } => broken.IsLiveness ? "Stuck" : "Unsafe",
+            _ => found.ToString(),
+        };
+        """;
+
     public static TheoryData<string> Lectures => [.. BuildIt.Lectures];
 
     [Theory]
     [MemberData(nameof(Lectures))]
-    public void A_lecture_builds_its_idea_in_a_few_short_cells(string lecture)
+    public void A_lecture_builds_its_idea_in_one_short_cell_with_harmful_and_safe_edits(string lecture)
     {
         var built = new BuildIt(lecture);
 
-        Assert.InRange(built.Cells.Count(), 1, 3);
+        Assert.Equal(BuildIt.ProtocolId, Assert.Single(built.Cells).Id);
+        Assert.InRange(built.Edits.Count, 4, 6);
+        Assert.InRange(built.Edits.Count(edit => edit.Answer == Answer.Safe), 1, 3);
         Assert.InRange(built.Protocol.Split('\n').Count(line => line.Length > 0), 25, 75);
     }
 
@@ -32,24 +46,34 @@ public sealed partial class BuildItTests
 
     [Theory, HasCombinations]
     [MemberData(nameof(Lectures))]
-    public async Task The_check_passes_as_written_and_draws_a_counterexample_without_the_key_line(string lecture)
+    public async Task The_check_passes_as_written_and_judges_each_edit_as_the_lecture_says(string lecture)
     {
         var built = new BuildIt(lecture);
+        var edits = built.Edits;
+        var check = Combinations.AreAll ? SeedCount().Replace(built.Check, "2_000") : built.Check;
 
-        var run = await Sketch.RunAsync(
-            BuildIt.Folder, built.Setup,
-            built.Protocol, Combinations.AreAll ? SeedCount().Replace(built.Check, "2_000") : built.Check,
-            built.Protocol.Replace(built.KeyLine, ""), built.Check,
-            HandlerStart().Replace(built.Protocol, "$0 return;"), built.Check);
+        var run = await Sketch.RunAsync(BuildIt.Folder,
+        [
+            built.Setup + Verdict,
+            $"{built.Protocol}\n{check}",
+            $"{built.Protocol.Replace(built.KeyLine, "")}\n{built.Check}",
+            Judge(HandlerStart().Replace(built.Protocol, "$0 return;"), built.Check),
+            .. edits.Select(edit => Judge(edit.Edited, edit.Answer == Answer.Safe ? check : built.Check)),
+        ]);
 
-        Assert.All(run.Cells.Take(6), cell => Assert.True(cell.Outcome == CellOutcome.Succeeded, cell.Text()));
-        var (right, broken, deaf) = (run.Cells[2], run.Cells[4], run.Cells[6]);
+        Assert.All(run.Cells, cell => Assert.True(cell.Outcome == CellOutcome.Succeeded, cell.Text()));
+        var (right, broken, deaf) = (run.Cells[1], run.Cells[2], run.Cells[3]);
         Assert.StartsWith("[Nothing went wrong in ", right.Text());
-        Assert.DoesNotContain("never happened", right.Text());
-        Assert.Contains("The smallest counterexample", broken.Text());
+        Assert.DoesNotMatch("never happened|protocol is slow", right.Text());
+        Assert.Contains("runs went wrong", broken.Text());
         Assert.DoesNotContain("Exception", broken.Text());
         Assert.Contains("<svg", broken.Outputs.OfType<DisplayOutput>().Single().Data["text/html"]);
-        Assert.DoesNotContain("Nothing went wrong", deaf.Text());
+        Assert.NotEqual("[Safe]", deaf.Text());
+        Assert.Equal(
+            edits.Select(edit => $"{edit.Title}: [{edit.Answer}]"),
+            edits.Zip(run.Cells.Skip(4), (edit, cell) => $"{edit.Title}: {cell.Text()}"));
+
+        static string Judge(string protocol, string check) => $"{protocol}\n{check}.NameVerdict()";
     }
 
     [Theory]

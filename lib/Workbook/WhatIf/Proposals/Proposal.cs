@@ -7,6 +7,7 @@ internal enum Answer
     Stuck,
     Slower,
     Harmless,
+    Safe,
 }
 
 /// <summary>Somebody's idea for a change, in the style of an exam's question.</summary>

@@ -17,9 +17,17 @@ internal sealed partial record ProposalFile(
     /// <exception cref="FormatException">
     /// A section has the wrong form, or does not fit the source.
     /// </exception>
-    public static ProposalFile Read(string name, string text, Func<string, string?> sourceOf)
+    public static ProposalFile Read(string name, string text, Func<string, string?> sourceOf) =>
+        ReadSections(name, text, sourceOf, []);
+
+    /// <summary>Reads a file of the folder <c>cells</c>, whose edits change this cell.</summary>
+    /// <exception cref="FormatException">A section has the wrong form, or does not fit.</exception>
+    public static ProposalFile ReadEdits(string lecture, string text, string cell) =>
+        ReadSections($"cells/{lecture}", text, _ => null, [new("The protocol", lecture, 1, cell, 0)]);
+
+    private static ProposalFile ReadSections(
+        string name, string text, Func<string, string?> sourceOf, List<Excerpt> excerpts)
     {
-        List<Excerpt> excerpts = [];
         List<Proposal> proposals = [];
         foreach (var section in $"\n{text.ReplaceLineEndings("\n")}".Split("\n## ").Skip(1))
         {
@@ -87,6 +95,6 @@ internal sealed partial record ProposalFile(
     private static partial Regex ExcerptForm();
 
     [GeneratedRegex(@"\A(?<argument>[\s\S]+?)\n```diff\n(- ?(?<old>.*)\n)+(\+ ?(?<new>.*)\n)*```\s+"
-        + @"\*\*(?<answer>Unsafe|Stuck|Slower|Harmless)\.\*\*(?<explanation>[\s\S]+)\z")]
+        + @"\*\*(?<answer>Unsafe|Stuck|Slower|Harmless|Safe)\.\*\*(?<explanation>[\s\S]+)\z")]
     private static partial Regex ProposalForm();
 }
