@@ -44,6 +44,8 @@ internal static class CompiledCode
     /// <summary>A cell is a class such as Submission#3. No source can declare that name.</summary>
     public static bool IsCell(Type type) => type.Name.Contains('#');
 
+    public static bool IsInCell(Type? type) => type is not null && (IsCell(type) || IsInCell(type.DeclaringType));
+
     public static bool IsGenerated(Type type) => type.Name.StartsWith('<');
 
     /// <summary>
@@ -52,8 +54,6 @@ internal static class CompiledCode
     /// </summary>
     private static bool IsNear(MethodBase called, MethodBase caller) =>
         called.Module.Assembly == caller.Module.Assembly || IsInCell(called.DeclaringType);
-
-    private static bool IsInCell(Type? type) => type is not null && (IsCell(type) || IsInCell(type.DeclaringType));
 
     private static IEnumerable<MethodBase> ListMethods(Type? type) => type is null || type == typeof(object)
         ? []

@@ -12,16 +12,17 @@ namespace Workbook.Check;
 /// </summary>
 internal sealed class GlobalState
 {
-    private const BindingFlags OfInstance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+    private const BindingFlags OfInstance =
+        BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
     /// <summary>A snapshot has at most this many parts of a value, the outer ones first.</summary>
     private const int MaxParts = 2_000;
 
     /// <summary>
-    /// The static fields that have changed before, by their class. A second check may write the
+    /// The fields that have changed before, by their cell or class. A second check may write the
     /// same values again, and so would see no change.
     /// </summary>
-    private static readonly ConditionalWeakTable<Type, FieldInfo> ChangedBefore = [];
+    private static readonly ConditionalWeakTable<object, FieldInfo> ChangedBefore = [];
 
     private readonly List<(FieldInfo Field, object? Owner, List<object?> Snapshot)> _watched = [];
     private FieldInfo? _changed;
@@ -29,13 +30,20 @@ internal sealed class GlobalState
     public GlobalState(Delegate script)
     {
         var cells = new HashSet<object>(ReferenceEqualityComparer.Instance);
-        CollectCells(script.Target, cells);
-        var fields = CompiledCode.FindUses(script.Method).Select(use => use.Used).OfType<FieldInfo>();
-        foreach (var field in fields.Distinct().Where(IsGlobal))
+        var seen = new HashSet<FieldInfo>();
+        var open = new Queue<Delegate>([script]);
+        while (open.TryDequeue(out var code))
         {
-            var owner = cells.FirstOrDefault(field.DeclaringType!.IsInstanceOfType);
-            if (field.IsStatic || owner is not null) _watched.Add((field, owner, TakeSnapshot(field, owner)));
-            if (ChangedBefore.TryGetValue(field.DeclaringType, out var known) && known == field) _changed ??= field;
+            CollectCells(code.Target, cells);
+            var fields = CompiledCode.FindUses(code.Method).Select(use => use.Used).OfType<FieldInfo>();
+            foreach (var field in fields.Where(seen.Add))
+            {
+                var owner = field.IsStatic ? null : cells.FirstOrDefault(field.DeclaringType!.IsInstanceOfType);
+                if (IsGlobal(field) && (field.IsStatic || owner is not null)) WatchField(field, owner);
+
+                // A variable may hold more of the script, such as the factory of a process.
+                if (owner is not null && field.GetValue(owner) is Delegate more) open.Enqueue(more);
+            }
         }
     }
 
@@ -44,9 +52,8 @@ internal sealed class GlobalState
     /// <summary>A sentence that names a changed field; null if there is none.</summary>
     public string? FindChange()
     {
-        _changed ??= _watched.Find(old => !old.Snapshot.SequenceEqual(TakeSnapshot(old.Field, old.Owner))).Field;
+        _changed ??= FindChangedField();
         if (_changed is not { DeclaringType: { } type }) return null;
-        if (_changed.IsStatic) ChangedBefore.AddOrUpdate(type, _changed);
 
         // The field behind a property is called <Name>k__BackingField.
         var name = _changed.Name.TrimStart('<').Split('>')[0];
@@ -56,10 +63,32 @@ internal sealed class GlobalState
                 + "it. Remove “static”, and send a message or use the Disk instead.";
     }
 
+    private void WatchField(FieldInfo field, object? owner)
+    {
+        _watched.Add((field, owner, TakeSnapshot(field, owner)));
+        if (ChangedBefore.TryGetValue(owner ?? field.DeclaringType!, out var known) && known == field)
+            _changed ??= field;
+    }
+
+    private FieldInfo? FindChangedField()
+    {
+        foreach (var (field, owner, snapshot) in _watched)
+        {
+            if (snapshot.SequenceEqual(TakeSnapshot(field, owner))) continue;
+            ChangedBefore.AddOrUpdate(owner ?? field.DeclaringType!, field);
+            return field;
+        }
+
+        return null;
+    }
+
     private static bool IsGlobal(FieldInfo field)
     {
         var type = field.DeclaringType!;
         if (!IsUserType(type) || CompiledCode.IsGenerated(type) || type.ContainsGenericParameters) return false;
+
+        // Coverlet, which comes with every new xunit project, counts lines in a static array.
+        if (type.Namespace == "Coverlet.Core.Instrumentation.Tracker") return false;
         return field.IsStatic || (CompiledCode.IsCell(type) && !CompiledCode.IsCell(field.FieldType));
     }
 
@@ -80,7 +109,7 @@ internal sealed class GlobalState
         {
             parts.Add(field.GetValue(owner));
             for (var index = 0; index < parts.Count && parts.Count < MaxParts; index++)
-                parts.AddRange(ListParts(parts[index]).Take(MaxParts - parts.Count));
+                parts.AddRange(ListParts(parts[index], field.Module).Take(MaxParts - parts.Count));
         }
         catch (Exception error) when (error is TargetInvocationException or TypeInitializationException
             or InvalidOperationException)
@@ -99,7 +128,7 @@ internal sealed class GlobalState
     }
 
     /// <summary>Other objects stay closed, because many fill a cache when they are read.</summary>
-    private static IEnumerable<object?> ListParts(object? value)
+    private static IEnumerable<object?> ListParts(object? value, Module home)
     {
         if (value is null or string or Enum or Delegate) return [];
         if (value is StringBuilder text) return [text.ToString()];
@@ -107,8 +136,18 @@ internal sealed class GlobalState
         if (value is Array array) return array.Cast<object?>();
         var type = value.GetType();
         if (CompiledCode.IsGenerated(type) || CompiledCode.IsCell(type)) return [];
-        if (IsUserType(type) || (type.IsValueType && type.IsGenericType))
-            return type.GetFields(OfInstance).Select(field => field.GetValue(value));
+        return ListMembers(value, type, home);
+    }
+
+    /// <summary>The parts that a class and its base classes add to an object.</summary>
+    private static IEnumerable<object?> ListMembers(object value, Type type, Module home)
+    {
+        if (type.Module == home || CompiledCode.IsInCell(type) || (type.IsValueType && type.IsGenericType))
+        {
+            var own = type.GetFields(OfInstance).Select(field => field.GetValue(value));
+            return own.Concat(ListMembers(value, type.BaseType!, home));
+        }
+
         var isCollection = type.Namespace?.StartsWith("System.Collections", StringComparison.Ordinal) == true;
         return isCollection && value is IEnumerable items ? items.Cast<object?>() : [];
     }

@@ -1,0 +1,82 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Workbook.Check;
+using Workbook.Sim;
+using Workbook.Tests.Sim;
+
+namespace Workbook.Tests.Check;
+
+/// <summary>A script whose processes change a static field gets no verdict.</summary>
+public sealed class GlobalStateTests
+{
+    private static readonly ConcurrentDictionary<string, List<int>> Nested = new() { ["x"] = [0] };
+    private static readonly HashSet<int> Undone = [];
+    private static readonly Derived Inherited = new();
+    private static readonly Numbers Subclassed = [];
+    private static readonly int[] Rare = [0];
+    private static readonly Dictionary<NodeId, (double, ImmutableArray<int>)> Table = new() { ["a"] = (0.5, [1]) };
+    private static readonly Lazy<string> Cached = new(() => "text");
+    private static readonly Derived Cyclic = new();
+
+    private static bool IsSet { get; set; }
+
+    [Fact]
+    public void A_second_check_that_writes_the_same_value_gets_no_verdict_either()
+    {
+        AssertNamed(nameof(IsSet), _ => IsSet = true);
+        AssertNamed(nameof(IsSet), _ => IsSet = true);
+    }
+
+    [Fact]
+    public void A_change_deep_inside_a_value_is_found()
+    {
+        AssertNamed(nameof(Nested), _ => Nested["x"][0]++);
+        AssertNamed(nameof(Inherited), _ => Inherited.Count++);
+        AssertNamed(nameof(Subclassed), _ => Subclassed.Add(1));
+    }
+
+    [Fact]
+    public void A_change_that_the_next_event_undoes_is_found() =>
+        AssertNamed(nameof(Undone), _ => Undone.SymmetricExceptWith([1]));
+
+    [Fact]
+    public void A_change_in_one_late_seed_is_found() => AssertNamed(nameof(Rare), run =>
+    {
+        if (run.Seed == 7) Rare[0]++;
+    });
+
+    [Fact]
+    public void Unchanged_tables_caches_and_cycles_pass()
+    {
+        Cyclic.Next = Cyclic;
+
+        ExploreHandler(_ => Assert.NotEmpty($"{Table.Keys.First()} {Cached.Value} {Cyclic.Next.Count}")).AssertYes();
+    }
+
+    private static void AssertNamed(string field, Action<Simulation> handle)
+    {
+        var found = ExploreHandler(handle);
+
+        Assert.Equal(Verdict.Unknown, found.Verdict);
+        Assert.Contains($"“{field}”", found.ToString());
+    }
+
+    private static Exploration ExploreHandler(Action<Simulation> handle) => Explore.Runs(8, run =>
+    {
+        run.Add("server", () => new Script(_ => Task.CompletedTask, (_, _, _) => handle(run)));
+        run.Add("client", () => new PingClient("server", 2, 10.Milliseconds()));
+        run.Always("anything", () => true).RunFor(1.Seconds());
+    });
+
+    private record Counter
+    {
+        public int Count { get; set; }
+    }
+
+    private sealed record Derived : Counter
+    {
+        public Derived? Next { get; set; }
+    }
+
+    private sealed class Numbers : List<int>;
+}
