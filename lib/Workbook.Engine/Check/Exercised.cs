@@ -1,4 +1,5 @@
 using Workbook.Draw;
+using Workbook.Sim;
 
 namespace Workbook.Check;
 
@@ -68,7 +69,7 @@ internal readonly record struct Exercised(
             Histories = scenario is { History: not null, HistoryGap: null } ? 1 : 0,
             Sent = run.Network.Sent,
             Planned = run.Faults.Count,
-            Begun = run.Faults.Count(fault => fault.At <= run.Now.SinceStart),
+            Begun = run.Faults.Count(fault => fault is not ActionTrigger && fault.At <= run.Now.SinceStart),
             Undecided = scenario.SometimesReached.Contains(ScenarioRun.CheckerGaveUp) ? 1 : 0,
         };
 

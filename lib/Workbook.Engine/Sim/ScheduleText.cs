@@ -73,7 +73,7 @@ internal static class ScheduleText
                 "faults" => (schedule with { Faults = words.Places() }, bounds),
                 "operations" => (schedule with { Operations = words.Places() }, bounds),
                 "until" => (schedule with { Until = words.Length() }, bounds),
-                "deadlines" => (schedule with { DeadlineFactor = Small(words.NumberAfter("times")) }, bounds),
+                "deadlines" => (schedule with { DeadlineFactor = ReadFactor(words) }, bounds),
                 "messages" => (schedule with { Messages = words.Messages() }, bounds),
                 _ => throw words.Wrong($"has the word “{word}” where none such belongs"),
             };
@@ -81,6 +81,10 @@ internal static class ScheduleText
 
         return (schedule, bounds);
     }
+
+    private static int ReadFactor(Words words) => words.NumberAfter("times") is >= 1 and <= 1_000 and var factor
+        ? (int)factor
+        : throw words.Wrong("needs a factor from 1 to 1000 for its deadlines");
 
     private static PriorityRule ReadPriorities(Words words)
     {

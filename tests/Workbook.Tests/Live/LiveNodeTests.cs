@@ -25,6 +25,16 @@ public sealed class LiveNodeTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Calls_without_a_timeout_get_their_replies_although_a_minority_is_dead()
+    {
+        using var port = LiveCluster.DeadPort(out var nobody);
+        NodeId[] nodes = [nobody, _cluster.Start(new PongServer()).Self, _cluster.Start(new PongServer()).Self];
+
+        Assert.Equal(new Pong(5), await _cluster.Run(me => me.Call<Pong>(nodes[1], new Ping(5))));
+        Assert.Equal(2, (await _cluster.Run(me => me.PingQuorum(nodes, 2))).Count);
+    }
+
+    [Fact]
     public async Task A_node_is_named_by_its_address_unless_it_has_another_name()
     {
         var (plain, named) =

@@ -62,6 +62,11 @@ internal sealed class Script(Func<Script, Task> code, Action<Script, Message, Se
     public Task<T?> Call<T>(NodeId to, Message message, TimeSpan timeout)
         where T : Message => base.Call<T>(to, message, timeout);
 
+    public new Task<T> Call<T>(NodeId to, Message message) where T : Message => base.Call<T>(to, message);
+
+    public Task<IReadOnlyList<Pong>> PingQuorum(NodeId[] to, int quorum, TimeSpan? every = null) =>
+        CallQuorum<Pong>(to, new Ping(1), quorum, every);
+
     public new TimerHandle After(TimeSpan delay, Action action, string? name = null) => base.After(delay, action, name);
 
     public new void Note(string text) => base.Note(text);

@@ -86,7 +86,7 @@ public sealed class SwarmTests
     [Fact]
     public void A_swarm_that_does_not_fit_says_what_to_do()
     {
-        Assert.Contains("set the run's Operations", Refusal(Usual, new Simulation(1)));
+        Assert.Contains("Add the nodes", Refusal(Usual, new Simulation(1)));
         Assert.Contains("at least as long", Refusal(Usual with { Timeout = TimeSpan.Zero }, new ChainCluster().Run));
 
         static string Refusal(Swarm swarm, Simulation run) =>

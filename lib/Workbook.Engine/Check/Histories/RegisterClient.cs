@@ -48,7 +48,7 @@ public abstract class RegisterClient(HistoryRecorder calls) : Process
         var isIdle = IsDone;
         _readsLeft += reads;
         _writesLeft += writes;
-        if (isIdle) Spawn(RunOperations);
+        if (isIdle && !IsDone) Spawn(RunOperations);
     }
 
     /// <summary>Reads the value. It is null before the first write.</summary>
