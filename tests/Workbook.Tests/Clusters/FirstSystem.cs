@@ -7,36 +7,37 @@ namespace Workbook.Tests.Clusters.FirstSystem;
 #pragma warning disable CS1591, SA1649 // The page that shows this code explains it.
 
 // messages
-public sealed record Copy(string Key, string? Value) : Message;
-
-public sealed record Copied : Message;
+public sealed record Copy(KeyValueRequest Request) : Message;
 
 // server
 public sealed class PairServer(NodeId? backup, PairRules rules) : Process
 {
     private readonly Dictionary<string, string?> _data = [];
+    private readonly Dictionary<KeyValueRequest, KeyValueReply> _replies = [];
+    private Task _last = Task.CompletedTask;
+    private bool _isPrimary;
 
     protected override void Receive(Message message, Sender from)
     {
-        if (message is Copy copy)
-        {
-            _data[copy.Key] = copy.Value;
-            from.Reply(new Copied());
-        }
-        else if (message is KeyValueRequest request)
-        {
-            Spawn(() => Do(request, from.Caller));
-        }
+        if (Incarnation > 1) return; // A restarted server has lost its data.
+        if (message is Copy copy && !_isPrimary) from.Reply(ApplyOnce(copy.Request));
+        if (message is KeyValueRequest request) Spawn(() => _last = ServeAfter(_last, request, from));
     }
 
-    private async Task Do(KeyValueRequest request, Caller client)
+    private async Task ServeAfter(Task earlier, KeyValueRequest request, Sender client)
     {
-        var (value, reply) = request.On(_data.GetValueOrDefault(request.Key));
-        if (!rules.CopyFirst) Reply(client, reply);
-        if (backup is { } other && request is not Get)
-            await Call<Copied>(other, new Copy(request.Key, value), 50.Milliseconds());
-        _data[request.Key] = value;
-        Reply(client, reply);
+        _isPrimary = true;
+        await earlier; // Both servers must apply the requests in the same order.
+        if (!rules.CopyFirst) client.Reply(ApplyOnce(request));
+        if (backup is { } other) await CallWithRetry<KeyValueReply>(other, new Copy(request), 50.Milliseconds());
+        client.Reply(ApplyOnce(request));
+    }
+
+    private KeyValueReply ApplyOnce(KeyValueRequest request)
+    {
+        if (!_replies.ContainsKey(request))
+            (_data[request.Key], _replies[request]) = request.On(_data.GetValueOrDefault(request.Key));
+        return _replies[request];
     }
 }
 
@@ -59,7 +60,6 @@ public sealed class PairCluster : StoreCluster<PairCluster>
     public PairCluster(Schedule? seed = null, PairRules? rules = null)
         : base(new Simulation(seed ?? 1UL))
     {
-        Run.View = new TraceView { Title = "A pair of servers" };
         Run.Add("s2", () => new PairServer(null, rules ?? PairRules.All));
         Run.Add("s1", () => new PairServer("s2", rules ?? PairRules.All));
         AddClients(2, () => new PairClient());
@@ -79,17 +79,16 @@ public sealed record PairRules
 
     public static RuleTable<PairRules> Table { get; } = new("A pair")
     {
-        { nameof(CopyFirst), "", "what a client was told is lost with the first server",
-            PairScenarios.FirstServerDies },
+        { nameof(CopyFirst), "", "a confirmed write is lost", PairScenarios.Failover },
     };
 }
 
 public static class PairScenarios
 {
-    public static ScenarioRun FirstServerDies(Schedule schedule, PairRules? rules = null)
+    public static ScenarioRun Failover(Schedule schedule, PairRules? rules = null)
     {
         var pair = new PairCluster(schedule, rules);
-        pair.Run.Plan([new CrashFault(new Rng(schedule.Seed).Next(0.Milliseconds(), 6.Milliseconds()), "s1")]);
-        return pair.Play(_ => pair.Put("x", "1").Get("x", client: "c2"));
+        pair.Run.Plan(new Swarm(4.Milliseconds(), 100.Milliseconds()) { Crashing = ["s1"] });
+        return pair.Play(_ => pair.Quiesce(["x"]));
     }
 }

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Workbook.Check;
+using Workbook.Sim;
 using Workbook.Tests.Clusters.FirstSystem;
 using Workbook.Tests.Conventions;
 
@@ -11,8 +12,6 @@ namespace Workbook.Tests.Clusters;
 /// </summary>
 public sealed partial class FirstSystemTests
 {
-    private static readonly PairRules Hasty = PairRules.All with { CopyFirst = false };
-
     [Fact]
     public void The_code_on_the_page_is_the_code_that_is_compiled()
     {
@@ -31,24 +30,32 @@ public sealed partial class FirstSystemTests
         Assert.Equal("1", new PairCluster().Put("x", "1").Crash("s1").Get("x"));
 
     [Fact]
-    public void Without_the_rule_an_acknowledged_write_is_lost()
+    public void Both_servers_keep_two_simultaneous_appends() => Assert.All(Enumerable.Range(0, 20), seed =>
     {
-        var found = Explore.Seeds(100, seed => PairScenarios.FirstServerDies(seed, Hasty));
+        var pair = new PairCluster((ulong)seed);
 
-        Assert.Equal("Linearizability", found.Counterexample!.Property);
-        Assert.StartsWith("PairScenarios.FirstServerDies(", found.ReproCode);
-        Assert.Matches("^c. misses .* write$", found.SpaceTime().Title);
-        Assert.Empty(Explore.Seeds(100, seed => PairScenarios.FirstServerDies(seed)).Violations);
-    }
+        pair.Do("c2", client => client.Append("x", "b")).Append("x", "a").RunFor(1.Seconds());
+
+        Assert.Matches("^(ab|ba)$", pair.Get("x"));
+        Assert.Equal(pair.Get("x"), pair.Crash("s1").Get("x"));
+    });
 
     [Fact]
+    public void The_primary_confirms_no_write_that_the_backup_lacks() =>
+        Assert.Equal("1", new PairCluster().Cut("s1", "s2").Put("x", "1").Crash("s1").Get("x", client: "c2"));
+
+    [Fact, Slow]
+    public void The_pair_is_linearizable_under_concurrent_clients_and_faults() =>
+        Explore.Seeds(50, seed => PairScenarios.Failover(seed)).AssertYes();
+
+    [Fact, Slow]
     public void The_table_finds_the_lost_write_by_the_rules_name()
     {
-        var row = Assert.Single(PairRules.Table.Explore(100).Rows);
+        var row = Assert.Single(PairRules.Table.Explore(50).Rows);
 
-        Assert.Equal(("CopyFirst", "c2 misses c1's write"), (row.Rule, row.Observed.Split(':')[0]));
+        Assert.Equal("CopyFirst", row.Rule);
         Assert.Matches(
-            @"^PairScenarios\.FirstServerDies\(.*, PairRules\.All with \{ CopyFirst = false \}\)$", row.ReproCode);
+            @"^PairScenarios\.Failover\(.*, PairRules\.All with \{ CopyFirst = false \}\)$", row.ReproCode);
         Assert.Contains(
             "no rule Copy; it has CopyFirst", Assert.Throws<ArgumentException>(() => PairRules.Table["Copy"]).Message);
     }

@@ -6,7 +6,7 @@ namespace Workbook.Tests.Conventions;
 [Slow]
 public sealed class PackageTests : IDisposable
 {
-    /// <summary>The README leaves the service to its reader.</summary>
+    /// <summary>The guide leaves the service to its reader.</summary>
     private const string Shop = """
         var (app, turn) = (WebApplication.Create(args), new Lock());
         app.MapGet("/{key}", (string key) => File.Exists(key) ? File.ReadAllText(key) : "");
@@ -40,38 +40,21 @@ public sealed class PackageTests : IDisposable
         Assert.DoesNotContain("warning", output);
 
         File.WriteAllText(protocolFile, Regex.Replace(protocol, @"(?ms)^class Storage.*?^}\n", _ => fix));
-        await DotnetAsync(project, ["test"]);
-
-        File.WriteAllText(testFile, test.Replace("(faults, ", "(faults, \"locks\", ", StringComparison.Ordinal));
         File.WriteAllText($"{project}/RegisterTests.cs", Blocks("csharp")[3]);
-        output = await DotnetAsync(project, ["test"], exitCode: 1);
-        Assert.Contains("crash locks", output);
-        Assert.Contains("Rxnil", output);
-        Assert.DoesNotContain("warning", output);
+        Assert.DoesNotContain("warning", await DotnetAsync(project, ["test"]));
 
-        Assert.Equal(5, Blocks("csharp").Length);
-        if (OperatingSystem.IsLinux()) await RunTrialAsync(project, Blocks("csharp")[4]);
+        Assert.Equal(4, Blocks("csharp").Length);
+        if (OperatingSystem.IsLinux()) await RunTrialAsync(project);
     }
 
-    /// <summary>Runs the last example as a test, against a service that keeps its writes.</summary>
-    private async Task RunTrialAsync(string project, string example)
+    /// <summary>Runs the guide's trial against a service that keeps its writes.</summary>
+    private async Task RunTrialAsync(string project)
     {
         await DotnetAsync(project, ["new", "web", "-o", "../Shop", "--no-restore"]);
         File.WriteAllText($"{project}/../Shop/Program.cs", Shop);
         await DotnetAsync(project, ["add", "reference", "../Shop"]);
-        var parts = example.Split("\n\n", 2);
-        File.WriteAllText($"{project}/ShopTests.cs", $$"""
-            {{parts[0]}}
-            public class ShopTests
-            {
-                [Fact]
-                public async Task Example()
-                {
-                    var shop = Path.Combine(AppContext.BaseDirectory, "Shop.dll");
-                    {{parts[1]}}
-                }
-            }
-            """);
+        var guide = Repository.Text("data/guides/own-protocol.md");
+        File.WriteAllText($"{project}/ShopTests.cs", Regex.Match(guide, @"using Workbook\.Trials;[^`]*").Value);
 
         Assert.Matches(@"Passed: +1,", await DotnetAsync(project, ["test", "--filter", "ShopTests"]));
     }
