@@ -58,6 +58,9 @@ public sealed class SimulatedDisk : IDisk
     /// <summary>Bytes in all files.</summary>
     public long Used { get; private set; }
 
+    /// <summary>The files, without a copy of their bytes.</summary>
+    internal IReadOnlyDictionary<string, FileBytes> Contents => _files;
+
     public byte[]? Read(string file) => _files.TryGetValue(file, out var bytes) ? bytes.Span.ToArray() : null;
 
     public void Write(string file, ReadOnlySpan<byte> bytes)

@@ -13,6 +13,8 @@ internal static class Readable
     private const int LongestText = 40;
     private const int MaxItems = 8;
     private const int MaxDepth = 8;
+    private const int MaxValues = 1000;
+    private const int LongestOwnText = 1000;
 
     private static readonly ConcurrentDictionary<Type, PropertyInfo[]> Properties = new();
     private static readonly ConcurrentDictionary<Type, bool> Silent = new();
@@ -21,11 +23,16 @@ internal static class Readable
     [ThreadStatic]
     private static int _depth;
 
+    // A cycle with many branches is too large long before it is too deep.
+    [ThreadStatic]
+    private static int _values;
+
     /// <summary>
     /// <c>Append(key x, value 3)</c>; the name alone where there is nothing to add.
     /// </summary>
     public static string Of(Message message)
     {
+        if (_depth == 0) _values = 0;
         var text = new StringBuilder();
         AppendRecord(text, message);
         return text.ToString();
@@ -36,7 +43,7 @@ internal static class Readable
         var type = record.GetType();
         var properties = Properties.GetOrAdd(type, ReadProperties);
         text.Append(type.Name);
-        if (properties.Length == 0 || _depth == MaxDepth) return;
+        if (properties.Length == 0 || _depth == MaxDepth || _values > MaxValues) return;
         text.Append('(');
         for (var index = 0; index < properties.Length; index++)
         {
@@ -48,7 +55,7 @@ internal static class Readable
         text.Append(')');
     }
 
-    /// <summary>A computed property may throw, or make one new record after another.</summary>
+    /// <summary>A getter, a query or a <c>ToString</c> may throw, or go on without end.</summary>
     private static void AppendProperty(StringBuilder text, PropertyInfo property, object record)
     {
         _depth++;
@@ -56,7 +63,7 @@ internal static class Readable
         {
             AppendValue(text, property.GetValue(record));
         }
-        catch (TargetInvocationException)
+        catch (Exception exception) when (exception is not OperationCanceledException)
         {
             text.Append('?');
         }
@@ -81,8 +88,9 @@ internal static class Readable
     /// <summary>Turns <c>PrevLogIndex</c> into <c>prevLogIndex</c>.</summary>
     private static string Spoken(string name) => char.ToLowerInvariant(name[0]) + name[1..];
 
-    private static void AppendValue(StringBuilder text, object? value)
+    private static void AppendValue(StringBuilder text, object? value, int nesting = 0)
     {
+        _values++;
         switch (value)
         {
             case null:
@@ -101,15 +109,15 @@ internal static class Readable
                 text.Append(CultureInfo.InvariantCulture, $"{length.TotalMilliseconds:0.###}ms");
                 break;
             case IDictionary entries:
-                AppendItems(text, entries.Keys.Cast<object>().Select(key => new DictionaryEntry(key, entries[key])));
+                AppendItems(text, ListEntries(entries), nesting);
                 break;
             case DictionaryEntry(var key, var held):
-                AppendValue(text, key);
+                AppendValue(text, key, nesting);
                 text.Append(": ");
-                AppendValue(text, held);
+                AppendValue(text, held, nesting);
                 break;
             case IEnumerable items:
-                AppendItems(text, items);
+                AppendItems(text, items, nesting);
                 break;
             case IFormattable number:
                 text.Append(number.ToString(null, CultureInfo.InvariantCulture));
@@ -117,26 +125,36 @@ internal static class Readable
             case var record when Silent.GetOrAdd(record.GetType(), IsSilent):
                 AppendRecord(text, record);
                 break;
+            case Message message:
+                AppendRecord(text, message);
+                break;
             default:
-                text.Append(value);
+                var own = value.ToString();
+                text.Append(own?.Length > LongestOwnText ? own[..LongestOwnText] + "…" : own);
                 break;
         }
     }
 
-    private static void AppendItems(StringBuilder text, IEnumerable items)
+    private static IEnumerable<DictionaryEntry> ListEntries(IDictionary entries)
+    {
+        var cursor = entries.GetEnumerator();
+        while (cursor.MoveNext()) yield return cursor.Entry;
+    }
+
+    private static void AppendItems(StringBuilder text, IEnumerable items, int nesting)
     {
         text.Append('[');
         var count = 0;
         foreach (var item in items)
         {
-            if (count == MaxItems)
+            if (count == MaxItems || nesting == MaxDepth || _values > MaxValues)
             {
                 text.Append(" …");
                 break;
             }
 
             if (count++ > 0) text.Append(' ');
-            AppendValue(text, item);
+            AppendValue(text, item, nesting + 1);
         }
 
         text.Append(']');

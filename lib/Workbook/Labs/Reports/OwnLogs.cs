@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Workbook.Check;
 using Workbook.Draw;
 using Workbook.Raft;
 using Workbook.Sim;
@@ -73,7 +74,7 @@ internal sealed partial class OwnLogs
         List<Entry> entries = [];
         foreach (var item in list)
         {
-            var members = item is null ? [] : ProcessFields.ValuesOf(item).ToList();
+            var members = item is null ? [] : ObjectFields.ReadDeclared(item, isFlat: false).ToList();
             if (!members.Exists(member => EntryTerm().IsMatch(member.Name))) return null;
             var command = members.Find(member => member.Value is string).Value as string;
             entries.Add(new(item, Number(members, EntryTerm()), command ?? ""));
