@@ -11,8 +11,8 @@ namespace Workbook.Browser;
 public static partial class CellLine
 {
     /// <summary>
-    /// The key of the place in an exception's <c>Data</c>. The lab tests read it, too
-    /// (<c>Labs/Reports/Thrown.cs</c>).
+    /// The key of the place in an exception's <c>Data</c>. The engine reads it, too
+    /// (<c>Sim/Escapes/CodePlace.cs</c>).
     /// </summary>
     private const string PlaceKey = "Workbook.Place";
 

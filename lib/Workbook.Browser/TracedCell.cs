@@ -60,9 +60,9 @@ internal sealed class TracedCell
                 VisitArrow(arrow);
                 break;
             case ParenthesizedLambdaExpressionSyntax { ExpressionBody: { } body } lambda
-                when ActionOf(lambda) is { } action:
+                when FindResult(lambda) is { } hasValue:
                 Put(body.SpanStart, Opening(body));
-                VisitResult(body, hasValue: !action.ReturnsVoid && !(action.IsAsync && IsPlain(action.ReturnType)));
+                VisitResult(body, hasValue);
                 Put(body.Span.End, ";" + _ending);
                 break;
             case StatementSyntax statement when hasLine:
@@ -72,8 +72,6 @@ internal sealed class TracedCell
                 VisitChildren(node, hasLine);
                 break;
         }
-
-        static bool IsPlain(ITypeSymbol task) => task is INamedTypeSymbol { Arity: 0 };
     }
 
     private void VisitChildren(SyntaxNode node, bool hasLine)
@@ -123,13 +121,27 @@ internal sealed class TracedCell
     }
 
     /// <summary>
-    /// A class gives lambdas without parameters to timers, so no traced function is below them when
-    /// they run. Other short lambdas are left alone, because asking for their types takes time.
+    /// Timers, properties and planned steps are lambdas without parameters, and no traced function
+    /// knows their lines. Other short lambdas are left alone, because asking for types takes time.
     /// </summary>
-    private IMethodSymbol? ActionOf(ParenthesizedLambdaExpressionSyntax lambda) =>
-        lambda.ParameterList.Parameters.Count == 0 && lambda.FirstAncestorOrSelf<TypeDeclarationSyntax>() is not null
-            ? _model.GetSymbolInfo(lambda).Symbol as IMethodSymbol
-            : null;
+    /// <returns>Whether the lambda returns a value; null if it is left alone.</returns>
+    private bool? FindResult(ParenthesizedLambdaExpressionSyntax lambda)
+    {
+        if (lambda.ParameterList.Parameters.Count > 0) return null;
+        var method = GetCalledMember(lambda.Parent?.Parent?.Parent)?.Name.Identifier.Text;
+        var isProperty = method is "Always" or "Eventually" or "Sometimes" or "WaitFor" or "RunUntil";
+        if (isProperty && lambda.Ancestors().Any(IsExploration)) return true;
+        var isInClass = lambda.FirstAncestorOrSelf<TypeDeclarationSyntax>() is not null;
+        if (!isInClass && method is not ("At" or "When" or "Always" or "Eventually")) return null;
+        if (_model.GetSymbolInfo(lambda).Symbol is not IMethodSymbol action) return null;
+        return !action.ReturnsVoid && !(action.IsAsync && action.ReturnType is INamedTypeSymbol { Arity: 0 });
+    }
+
+    private static bool IsExploration(SyntaxNode node) =>
+        GetCalledMember(node)?.Expression is IdentifierNameSyntax { Identifier.Text: "Explore" };
+
+    private static MemberAccessExpressionSyntax? GetCalledMember(SyntaxNode? node) =>
+        (node as InvocationExpressionSyntax)?.Expression as MemberAccessExpressionSyntax;
 
     private static bool IsFunction(SyntaxNode? node) => node is BaseMethodDeclarationSyntax
         or AccessorDeclarationSyntax or LocalFunctionStatementSyntax or AnonymousFunctionExpressionSyntax;

@@ -298,7 +298,8 @@ public static partial class Explore
 /// <summary>The scenario's own code threw. The bug is in the test, not in the system.</summary>
 public sealed class ScenarioException(Schedule schedule, Exception inner)
     : Exception(
-        $"The scenario itself failed under the schedule “{schedule}”, with {inner.GetType().Name}: {inner.Message}",
+        $"The scenario itself failed under the schedule “{schedule}”, with {inner.GetType().Name}"
+            + $"{CodePlace.Locate(inner)}: {inner.Message}",
         inner)
 {
     internal bool IsCancellation => InnerException is OperationCanceledException;

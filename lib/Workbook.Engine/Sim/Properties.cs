@@ -152,10 +152,13 @@ internal sealed class Properties(Simulation run)
         }
     }
 
-    private void CannotCheck(string name, Exception exception) =>
-        run.Break(new(name, Simulation.Sentence($"{exception.GetType().Name}: {exception.Message}"))
+    private void CannotCheck(string name, Exception exception)
+    {
+        var sentence = $"{exception.GetType().Name}{CodePlace.Locate(exception)}: {exception.Message}";
+        run.Break(new(name, Simulation.Sentence(sentence))
         {
             Headline = $"“{name}” cannot be checked",
             IsInconclusive = true,
         });
+    }
 }

@@ -34,6 +34,40 @@ public sealed partial class RunningCellsTests
     }
 
     [Fact]
+    public async Task An_exception_in_a_process_a_property_or_the_script_names_its_line()
+    {
+        await using var open = await OpenAsync("07-linearizability.html");
+        var protocol = await CellOnPage.OpenAsync(open.Page, "build-protocol");
+        var check = await CellOnPage.OpenAsync(open.Page, BuildIt.CheckId);
+
+        await protocol.WriteAsync("""
+            class Thrower : Workbook.Sim.Process
+            {
+                protected override void Start() => throw new FormatException("process");
+            }
+            """);
+        await check.WriteAsync("""
+            using Workbook.Check;
+            Explore.Runs(2, run => run.Add("s1", () => new Thrower())).Display();
+            Explore.Runs(2, run =>
+            {
+                run.Always("it parses", () => int.Parse("property") > 0);
+            }).Display();
+            Explore.Runs(2, run =>
+            {
+                int.Parse("script");
+            }).Display();
+            """);
+        await check.Run.ClickAsync();
+
+        await Expect(check.Status).ToContainTextAsync("Ran in", Soon);
+        var shown = string.Concat(await check.Outputs.AllTextContentsAsync());
+        Assert.Contains("in Start (line 3", shown);
+        Assert.Contains("in the script (line 5", shown);
+        Assert.Contains("in the script (line 9", shown);
+    }
+
+    [Fact]
     public async Task An_endless_loop_in_a_protocol_ends_its_check_with_a_sentence()
     {
         await using var open = await OpenAsync("extra-paxos.html");

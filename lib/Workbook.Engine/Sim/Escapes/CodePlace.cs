@@ -42,6 +42,18 @@ internal static class CodePlace
         return null;
     }
 
+    /// <summary>
+    /// The words <c> in Receive (cell 3, line 7)</c>; empty if the reader's code did not throw. A
+    /// browser's stack traces have no lines, so the page notes the line in the exception
+    /// (<c>Workbook.Browser/CellLine.cs</c>).
+    /// </summary>
+    public static string Locate(Exception thrown)
+    {
+        var line = thrown.Data["Workbook.Place"] as string;
+        var method = Of(new StackTrace(thrown, fNeedFileInfo: line is null));
+        return (method is null ? "" : $" in {method}") + (line is null ? "" : $" ({line})");
+    }
+
     /// <summary>Whether the reader's code made the innermost call into .NET.</summary>
     public static bool IsReadersCall(StackTrace stack) =>
         Methods(stack).SkipWhile(method => !IsDotNets(method)).SkipWhile(IsDotNets).FirstOrDefault() is { } caller
@@ -78,6 +90,8 @@ internal static class CodePlace
         var type = method.DeclaringType;
         for (var name = method.Name; ; name = type.Name, type = type.DeclaringType)
         {
+            // A cell's own statements are in a method that the reader never wrote.
+            if (name.Contains("<<Initialize>>", StringComparison.Ordinal)) return "the script";
             if (name.StartsWith('<') && name.IndexOf('>', StringComparison.Ordinal) is > 1 and var end)
                 return name[..end].TrimStart('<');
             if (type is null || !(name == "MoveNext" || name.StartsWith('<')))

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Workbook.Draw;
 using Workbook.Sim;
 
@@ -21,20 +20,10 @@ internal static class Thrown
         var node = error.Node.Name ?? "the code";
         if (error.InnerException is not { } thrown) return $"{node}: {error.Message}";
         if (thrown is EscapeException) return $"{node}: {thrown.Message}.";
-        return $"{node} threw {Article(thrown.GetType().Name)}{Place(thrown)}{LineInPage(thrown)}: "
+        return $"{node} threw {Article(thrown.GetType().Name)}{CodePlace.Locate(thrown)}: "
             + $"{thrown.Message.ReplaceLineEndings(" ").TrimEnd('.')}.";
     }
 
-    /// <summary>
-    /// A browser's stack traces have no lines, so the page notes the line in the exception
-    /// (<c>Workbook.Browser/CellLine.cs</c>).
-    /// </summary>
-    private static string LineInPage(Exception thrown) =>
-        thrown.Data["Workbook.Place"] is string place ? $" ({place})" : "";
-
     private static string Article(string name) =>
         ("AEIOU".Contains(name[0], StringComparison.Ordinal) ? "an " : "a ") + name;
-
-    private static string Place(Exception thrown) =>
-        CodePlace.Of(new StackTrace(thrown, fNeedFileInfo: true)) is { } place ? $" in {place}" : "";
 }
