@@ -94,12 +94,14 @@ public static partial class Explore
             Kind = "orders",
             IsComplete = orders.IsComplete,
             TruncatedRuns = orders.CutOff,
-            First = () => Guarded(scenario, Schedule.Choices([], bounds) with { Trace = TraceLimit.Unlimited }),
+            First = () => PlayOrder(Schedule.Choices([], bounds) with { Trace = TraceLimit.Unlimited }),
             Found = new(() => orders.Tally.Smallest(1)
-                .Select(finding => Whole(scenario, finding))
+                .Select(finding => Whole(PlayOrder, finding))
                 .Select(run => new ShrunkRun(run.Run.Seed, run, Repetition(expression, run.Run.Schedule)))
                 .FirstOrDefault()),
         };
+
+        ScenarioRun PlayOrder(Schedule order) => Guarded(scenario, order) with { Rerun = PlayOrder };
     }
 
     /// <summary>

@@ -28,6 +28,7 @@ internal static class Repeats
             Broken = new Violation(Repeatable, sentence) { IsLiveness = true },
             WithFaults = null,
             WithSchedule = null,
+            Rerun = null,
         };
     }
 

@@ -5,6 +5,8 @@ namespace Workbook.Sim;
 /// </summary>
 internal sealed class Properties(Simulation run)
 {
+    private const string Unnamed = "what is watched";
+
     private readonly List<(Property Property, Func<bool> Holds)> _always = [];
     private readonly List<(string Name, Func<bool> Holds)> _unmet = [];
     private readonly List<(string Name, Func<Violation?> Look)> _looks = [];
@@ -32,6 +34,9 @@ internal sealed class Properties(Simulation run)
 
     public IReadOnlyList<(Property Property, Func<bool> Holds)> Always => _always;
 
+    public IEnumerable<string> InvariantNames => _always.Select(invariant => invariant.Property.Name)
+        .Concat(_looks.Select(look => look.Name).Where(name => name != Unnamed));
+
     public IReadOnlyList<string> Wanted => _sometimes;
 
     public IReadOnlyList<string> Met =>
@@ -46,7 +51,7 @@ internal sealed class Properties(Simulation run)
 
     public void AddAlways(Property property, Func<bool> holds) => _always.Add((property, holds));
 
-    public void AddAlways(Func<Violation?> look, string name = "what is watched") => _looks.Add((name, look));
+    public void AddAlways(Func<Violation?> look, string name = Unnamed) => _looks.Add((name, look));
 
     public void ForgetAlways()
     {

@@ -20,6 +20,9 @@ public sealed record Schedule
     /// </summary>
     public TraceLimit? Trace { get; init; }
 
+    /// <summary>Gets each new run with this schedule, to record it. It changes nothing.</summary>
+    internal Action<Simulation>? Observer { get; init; }
+
     /// <summary>
     /// The time at which the run is cut off, counted from its start; null for no limit.
     /// </summary>

@@ -20,6 +20,8 @@ public sealed partial class Simulation
     internal IReadOnlyList<(string Name, Func<bool> Holds)> Watched =>
         [.. _properties.Always.Select(watched => (watched.Property.Name, watched.Holds))];
 
+    internal IEnumerable<string> InvariantNames => _properties.InvariantNames;
+
     /// <summary>
     /// Adds an invariant, which is checked after every event. If it is false, the run ends with a
     /// <see cref="SimulationException"/> that names it.

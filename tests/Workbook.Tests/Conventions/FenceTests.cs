@@ -23,7 +23,7 @@ public sealed partial class FenceTests
     private static readonly string[] Exempt =
     [
         "lib/Workbook.Engine/{Live,Trials}/**.cs",
-        "lib/Workbook.Engine/{Check/Explore,Check/Linearizable/SearchClock,Clusters/SourceLines}.cs",
+        "lib/Workbook.Engine/{Check/Explore,Check/Linearizable/SearchClock,Check/Replays/SourceLines}.cs",
         "lib/Workbook/Systems/{MapReduce,Memcache,Spark,ZooKeeper}/Real/**.cs",
         "lib/Workbook/Systems/{Bitcoin/Formats/HeaderFile,Bitcoin/Mining/MiningRun,Rpc/Lesson/*Process*}.cs",
         "lib/Workbook/{Labs/Harness/LabRunner,Shared/Data/AllCores,Shared/Data/OutputFolder,Shared/Data/TextInput}.cs",

@@ -9,7 +9,7 @@ using System.Text;
 using Workbook.Draw;
 using Workbook.Sim;
 
-namespace Workbook.Clusters;
+namespace Workbook.Check;
 
 /// <summary>
 /// Finds a method in the source, using the library's symbol file. It reads real files, which a run

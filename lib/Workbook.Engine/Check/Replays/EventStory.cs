@@ -1,9 +1,8 @@
 using System.Reflection;
-using Workbook.Check;
 using Workbook.Draw;
 using Workbook.Sim;
 
-namespace Workbook.Clusters;
+namespace Workbook.Check;
 
 /// <summary>
 /// Describes an event of a run. It is captured before the event, and put into words afterwards.
