@@ -20,10 +20,12 @@ internal static class ScriptPicture
             ? Highlight.Last(run, record => record.Node.Name == wrong.Node && record.Time.SinceStart <= wrong.At)
             // A judgment after the run's last event can't tell which event was to blame.
             : Highlight.Fatal(scenario) is { } last && last.Time == run.Failure?.Time ? last : null;
-        var drawn = new TraceDrawing(run, [.. Highlight.Explained(run), .. Highlight.Culprit(run, fatal)], all, shows)
+        List<Highlight> highlights = [.. Highlight.Explained(run), .. Highlight.Culprit(run, fatal)];
+        var drawn = new TraceDrawing(run, highlights, all, shows) { IsLate = id => scenario.Log?.IsLate(id) == true }
             .Diagram(scenario.Headline);
         var arrows = Colored(drawn);
-        List<Mark> marks = [.. drawn.Marks, .. answers.Where(answer => drawn.Nodes.Contains(answer.Node))];
+        List<Mark> marks = [.. scenario.Log?.MarkWrongReplies() ?? [], .. drawn.Marks, .. answers];
+        marks.RemoveAll(mark => mark.Node is not null && !drawn.Nodes.Contains(mark.Node));
         if (fatal is { Node.Name: var node, Time.SinceStart: var time })
         {
             var clash = Clash(marks, node, time, scenario.Harm);
@@ -34,12 +36,15 @@ internal static class ScriptPicture
             if (clash.Count == 0) marks.Add(new(node, time, "", MarkKind.Fatal));
         }
 
-        var (title, subtitle) = scenario.Broken is { Property.Definition: "", Message.Length: > 0 and <= 140 }
+        var hasShortHarm = scenario.Broken is { Property.Definition: "", Message.Length: > 0 and <= 140 };
+        var (title, subtitle) = hasShortHarm && !scenario.IsStuck && scenario.Severity != Severity.Error
             ? (scenario.Harm, $"{scenario.Headline}.")
-            : (scenario.Headline, scenario.Harm);
+            : (scenario.Headline, scenario.Severity == Severity.Error ? "" : scenario.Harm);
         return new(title, Lanes(drawn), arrows, drawn.StateSpans, marks)
         {
             Subtitle = subtitle,
+            // A page rewrites the place of an error, so no line break of a drawing may split it.
+            Note = scenario.Severity == Severity.Error ? scenario.Harm : "",
             Callouts = drawn.Callouts,
             HidesIdle = true,
             IsBroken = true,

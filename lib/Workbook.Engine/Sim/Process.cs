@@ -76,7 +76,8 @@ public abstract class Process
 
     /// <summary>
     /// Sends a request and waits for its reply. Returns null if no reply of that type arrives
-    /// within <paramref name="timeout"/>.
+    /// within <paramref name="timeout"/>. A reply of another type gives null at once, and a
+    /// script's counterexample points that out.
     /// </summary>
     /// <param name="timeout">The longest wait, on this node's clock; 0 or more.</param>
     /// <param name="attempts">
@@ -85,7 +86,13 @@ public abstract class Process
     /// </param>
     protected async Task<TReply?> Call<TReply>(
         NodeId to, Message request, TimeSpan timeout, RetriedCall? attempts = null)
-        where TReply : Message => await Host.Call(to, request, timeout, attempts) as TReply;
+        where TReply : Message
+    {
+        var reply = await Host.Call(to, request, timeout, attempts);
+        if (reply is not (null or TReply) && Host is SimulatedHost host)
+            host.Node.Simulation.Discarding?.Invoke(new(Self, to, request, reply, typeof(TReply)));
+        return reply as TReply;
+    }
 
     /// <summary>
     /// Sends a request once, and waits for its reply without a timeout. If the request or the reply
@@ -119,7 +126,7 @@ public abstract class Process
 
         async Task CollectReply(NodeId node)
         {
-            var attempts = new RetriedCall();
+            var attempts = new RetriedCall { Quorum = complete.Task };
             Message? reply = null;
             while (reply is null)
             {

@@ -42,6 +42,7 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
     public void Boot(Process process)
     {
         Process = process;
+        Simulation.Booting?.Invoke(process);
         process.Boot(this);
     }
 
@@ -105,6 +106,7 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
         _calls.Add(call.Number, call);
         if (timeout < TimeSpan.MaxValue) Simulation.Plan(AfterOwn(timeout), call);
         Send(to, request, DeliveryKind.Request, call.Number);
+        Simulation.Calling?.Invoke(this, call, request);
         return call.Task;
     }
 

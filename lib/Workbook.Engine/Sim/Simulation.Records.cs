@@ -43,6 +43,15 @@ public sealed partial class Simulation
     /// <summary>Called before a node sends a message or, with null, flushes its disk.</summary>
     internal Action<Node, Delivery?>? Acting { get; set; }
 
+    /// <summary>Called before a process starts.</summary>
+    internal Action<Process>? Booting { get; set; }
+
+    /// <summary>Called when a process has sent a request, and begins to wait.</summary>
+    internal Action<SimulatedHost, PendingCall, Message>? Calling { get; set; }
+
+    /// <summary>Called when a call returns null because its reply has another type.</summary>
+    internal Action<WrongReply>? Discarding { get; set; }
+
     /// <summary>The swarms that have drawn a short plan for this run.</summary>
     internal List<Swarm> Swarms { get; } = [];
 

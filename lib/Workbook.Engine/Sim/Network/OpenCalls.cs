@@ -17,6 +17,9 @@ internal interface IOpenCall
     bool IsOver { get; }
 }
 
+/// <summary>A reply that has another type than its call expects.</summary>
+internal sealed record WrongReply(NodeId Caller, NodeId Callee, Message Request, Message Reply, Type Expected);
+
 /// <summary>The requests of one process that have no reply yet, by their numbers.</summary>
 internal sealed class OpenCalls<TCall> where TCall : class, IOpenCall
 {

@@ -15,6 +15,9 @@ public sealed class RetriedCall(Func<Message, bool>? settles = null)
     /// <summary>The number that all attempts share; 0 before the first.</summary>
     internal long Number { get; set; }
 
+    /// <summary>The quorum that the reply is for. Nobody waits once it is complete.</summary>
+    internal Task? Quorum { get; init; }
+
     internal bool Settles(Message answer) => settles?.Invoke(answer) != false;
 
     /// <summary>Keeps an answer that comes while nobody waits, between two attempts.</summary>

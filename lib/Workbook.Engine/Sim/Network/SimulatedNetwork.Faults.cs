@@ -84,7 +84,7 @@ public sealed partial class SimulatedNetwork
         else if (Traveling(link, place) is { } delivery)
         {
             _simulation.Cancel(delivery);
-            Drop(delivery, "lost");
+            Drop(delivery, Lost);
         }
     }
 

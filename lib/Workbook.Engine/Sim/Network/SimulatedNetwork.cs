@@ -7,6 +7,8 @@ public sealed record HeldMessage(NodeId From, NodeId To, Message Message)
 {
     internal Delivery Delivery { get; init; } = null!;
 
+    internal Instant Since { get; init; }
+
     public override string ToString() => $"{From} → {To} {Message}";
 }
 
@@ -16,6 +18,12 @@ public sealed record HeldMessage(NodeId From, NodeId To, Message Message)
 /// </summary>
 public sealed partial class SimulatedNetwork
 {
+    /// <summary>The reason in the trace when a working link loses a message.</summary>
+    internal const string Lost = "lost";
+
+    /// <summary>The reason in the trace when a cut or a partition stops a message.</summary>
+    internal const string CutOff = "cut off";
+
     /// <summary>The reason in the trace when shrinking drops a message.</summary>
     private static readonly MessageLeftOut LeftOut = new();
 
@@ -82,6 +90,7 @@ public sealed partial class SimulatedNetwork
     {
         if (!_held.Remove(message)) throw new ArgumentException($"{message} is not held; look in Network.Held.");
         Dispatch(message.Delivery);
+        message.Delivery.Lateness += _simulation.Now - message.Since;
     }
 
     /// <summary>Lets all held messages go, oldest first, and holds no more.</summary>
@@ -117,13 +126,17 @@ public sealed partial class SimulatedNetwork
 
         if (delivery.Link.Lost?.Remove(place) == true)
         {
-            Drop(delivery, "lost");
+            Drop(delivery, Lost);
             return;
         }
 
         if (_hold is not null)
         {
-            var held = new HeldMessage(delivery.From.Id, delivery.To.Id, delivery.Message) { Delivery = delivery };
+            var held = new HeldMessage(delivery.From.Id, delivery.To.Id, delivery.Message)
+            {
+                Delivery = delivery,
+                Since = _simulation.Now,
+            };
             if (_hold(held))
             {
                 _held.Add(held);
@@ -149,13 +162,13 @@ public sealed partial class SimulatedNetwork
         var delay = DrawDelay(link, link.Delays);
         if (link.IsCut || (_partitions.Count > 0 && IsDivided(delivery.From.Id, delivery.To.Id)))
         {
-            Drop(delivery, "cut off");
+            Drop(delivery, CutOff);
             return;
         }
 
         if (_simulation.Chosen?.Loses() ?? (Loss > 0 && link.Fate.Chance(Loss)))
         {
-            Drop(delivery, "lost");
+            Drop(delivery, Lost);
             return;
         }
 
@@ -201,6 +214,7 @@ public sealed partial class SimulatedNetwork
         }
 
         if (IsHeldUp(delivery)) arrival += Options.ReorderDelay.Draw(link.Fate);
+        delivery.Lateness = arrival - (depart + delay) + link.Slowness;
         return InTurn(link, arrival);
     }
 

@@ -47,6 +47,9 @@ internal sealed class Delivery(Link link, Message message, DeliveryKind kind, lo
     /// <summary>The time that a fault adds to its delay.</summary>
     public TimeSpan ExtraDelay { get; set; }
 
+    /// <summary>The time that all faults together have added to its delay, for pictures.</summary>
+    public TimeSpan Lateness { get; set; }
+
     public Delivery Again() => new(link, Message, kind, call)
     {
         MessageId = MessageId,
