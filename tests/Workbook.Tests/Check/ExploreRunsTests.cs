@@ -95,7 +95,8 @@ public sealed class ExploreRunsTests
 
     [Fact]
     public void A_script_that_throws_gets_a_sentence() =>
-        Assert.Contains("FormatException: Oh.", Explore.Runs(2, _ => throw new FormatException("Oh.")).ToString());
+        Assert.Matches(
+            @"FormatException in .*line \d+\): Oh.", Explore.Runs(2, _ => throw new FormatException("Oh.")).ToString());
 
     [Fact]
     public void A_burst_of_messages_makes_a_small_picture()

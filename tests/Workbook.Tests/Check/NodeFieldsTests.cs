@@ -37,7 +37,7 @@ public sealed class NodeFieldsTests
     [Fact]
     public void No_getter_query_or_ToString_of_the_reader_runs()
     {
-        Assert.Equal("Parcel(Hostile(3))", Write(new Parcel(new Hostile(3))));
+        Assert.Equal("Parcel(Content=Hostile(3))", Write(new Parcel(new Hostile(3))));
         Assert.Null(Write(Enumerable.Range(0, 3).Select(number => new Hostile(number).Computed)));
     }
 

@@ -90,7 +90,11 @@ internal static class ValueWriter
             return WritePair(GetProperty(value, "Key"), GetProperty(value, "Value"), room);
         if (!ObjectFields.CanRead(type)) return null;
         var name = type.Name.Split('`', '<')[0];
-        var parts = Join(ObjectFields.Read(value).Select(field => field.Value), room - name.Length);
+
+        // Only a record that has the whole line has room for the names of its fields.
+        var fields = ObjectFields.Read(value)
+            .Select(field => room == RoomForLine ? new DictionaryEntry(field.Name, field.Value) : field.Value);
+        var parts = Join(fields, room - name.Length);
         return parts.Length == 0 ? name : $"{name}({parts})";
     }
 

@@ -16,11 +16,21 @@ internal sealed class FieldReplay(ScenarioRun scenario)
         if (again.Run.Nodes.Count == 0 || !_builders.TryGetValue(again.Run, out var builder)) return null;
         var replay = builder.ToReplay(title);
         var steps = HideConstants(replay.Steps);
-
-        // A deadline or a history is judged after the last event.
-        if (scenario.Violation is { } violation)
-            steps.Add(new(steps[^1].Time, "the run ends", null, ReplayKind.Other) { Remarks = [violation] });
+        if (scenario.Violation is { } violation) AddEnding(steps, violation);
         return new(title, replay.Nodes, steps);
+    }
+
+    /// <summary>A deadline or a history is judged after the last event.</summary>
+    private void AddEnding(List<ReplayStep> steps, string violation)
+    {
+        if (steps.Exists(step => step.Verdicts.Any(verdict => !verdict.Holds))) return;
+        var property = scenario.Property ?? "no process throws";
+        steps[0] = steps[0] with { Verdicts = [.. steps[0].Verdicts, new(property, true)] };
+        steps.Add(new(steps[^1].Time, "the run ends", null, ReplayKind.Other)
+        {
+            Verdicts = [new(property, false)],
+            Remarks = [violation],
+        });
     }
 
     private void Observe(Simulation run)

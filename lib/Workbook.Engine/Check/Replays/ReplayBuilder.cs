@@ -30,8 +30,8 @@ internal sealed class ReplayBuilder
     public ReplayBuilder(Simulation run, Func<Process, IEnumerable<(string Field, ReplayView View)>> describe)
     {
         if (!run.Trace.IsOn)
-            throw new ArgumentException(
-                "A run without a trace cannot be replayed. Record only if run.Trace.IsOn, or use TraceLimit.Unlimited.");
+            throw new ArgumentException("A run without a trace cannot be replayed. "
+                + "Record only if run.Trace.IsOn, or use TraceLimit.Unlimited.");
         (_run, _describe, _began) = (run, describe, run.Now);
         run.BeforeEach += Before;
         run.AfterEach += After;
