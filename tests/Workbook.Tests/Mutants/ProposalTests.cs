@@ -23,6 +23,7 @@ public sealed class ProposalTests
     private static string? Chosen => Environment.GetEnvironmentVariable("WORKBOOK_SYSTEM");
 
     private static IEnumerable<string> Written => Repository.Under(Folder, ".md")
+        .Where(file => !file.StartsWith($"{Folder}/cells/", StringComparison.Ordinal))
         .Select(file => Repository.Name(file)[..^".md".Length]).Where(name => name != "README");
 
     public static TheoryData<string> Files => Chosen is null ? [.. Written] : [.. Chosen.Split(',')];
