@@ -46,7 +46,10 @@ public static partial class Explore
         try
         {
             var repeat = $"_schedule => ScenarioRun.Play(_schedule, {expression})";
-            var found = Seeds(count, schedule => play(ScenarioRun.CreateRun(schedule)), repeat);
+            var found = Seeds(count, schedule => play(ScenarioRun.CreateRun(schedule)), repeat) with
+            {
+                Script = script,
+            };
             if (globals.FindChange() is { } rareChange) return GiveNoVerdict(count, rareChange);
             return found.Exercised.Sent > 0 ? found : found with { Doubt = new("No process sent a message.") };
         }

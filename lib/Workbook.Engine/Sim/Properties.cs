@@ -22,7 +22,7 @@ internal sealed class Properties(Simulation run)
 
         public Instant Start(Simulation run) => run.FaultsEnd > Since ? run.FaultsEnd : Since;
 
-        public Instant Deadline(Simulation run) => Start(run) + Within;
+        public Instant Deadline(Simulation run) => (run.LastMove > Start(run) ? run.LastMove : Start(run)) + Within;
     }
     private int _checked;
 

@@ -23,7 +23,9 @@ internal sealed class LiveStages
     /// <exception cref="FormatException">The script does not fit the stage.</exception>
     public string Segment(string question)
     {
-        var (stage, from, script) = Read(question);
+        var (name, from, script) = Read(question);
+        if (ShownChecks.Shared.Find(name) is { } check) return check.Record(StageScript.Read(script)).ToSegment().Text;
+        var stage = StageName.Find(name);
         var goesOn = _last is { } last
             && (last.Stage, last.Script, last.Recording.Run.Now.Ticks + 1) == (stage, script, from.Ticks);
         var recording = goesOn
@@ -46,8 +48,11 @@ internal sealed class LiveStages
     /// <inheritdoc cref="Segment"/>
     public static string ReplayOf(string question)
     {
-        var (stage, until, text) = Read(question);
+        var (name, until, text) = Read(question);
         var script = StageScript.Read(text);
+        if (ShownChecks.Shared.Find(name) is { } check)
+            return StageJson.Of((check.Replay(script, until).ToMimeBundle().Html, TimeSpan.Zero)).Text;
+        var stage = StageName.Find(name);
         var (replay, start) = Replayed(stage, script, until);
         IDisplay shown = script.Without == "" ? replay : Replay.Beside(
             replay.Title,
@@ -67,9 +72,9 @@ internal sealed class LiveStages
         return (recorder.ToReplay("Replay"), -run.OnClock(Instant.Start));
     }
 
-    private static (Type Stage, TimeSpan Time, string Script) Read(string question) =>
+    private static (string Name, TimeSpan Time, string Script) Read(string question) =>
         question.Split('\n', 3) is [var name, var ticks, var script]
         && long.TryParse(ticks, NumberStyles.None, CultureInfo.InvariantCulture, out var time)
-            ? (StageName.Find(name), new TimeSpan(time), script)
+            ? (name, new TimeSpan(time), script)
             : throw new FormatException("This is no question about a stage: load the page again.");
 }

@@ -1,3 +1,4 @@
+using Workbook.Draw;
 using Workbook.Sim;
 
 namespace Workbook.Stages;
@@ -5,12 +6,17 @@ namespace Workbook.Stages;
 /// <summary>The path of one message across a stage, as its progress over time.</summary>
 internal sealed class StageFlight(Delivery delivery, string label, Instant sent)
 {
+    // Player/stage-recording.js has the same numbers.
+    private const int Arrives = 0, Lost = 1, Held = 2;
+
     private readonly List<(Instant At, int Percent)> _path = [(sent, 0)];
 
     public Delivery Delivery => delivery;
 
+    public Instant Sent => _path[0].At;
+
     /// <summary>The words on it; empty for routine.</summary>
-    public string Label => label;
+    public string Label { get; set; } = label;
 
     /// <summary>When it arrived or was lost; null until then.</summary>
     public Instant? Ended { get; private set; }
@@ -36,6 +42,18 @@ internal sealed class StageFlight(Delivery delivery, string label, Instant sent)
         Pass(now);
         (Ended, IsLost, IsHeld) = (now, isLost, false);
     }
+
+    /// <summary>The flight as the player takes it.</summary>
+    public object?[] ToRow(List<Node> machines, int placeOfLabel, int? hue, Func<Instant, TimeSpan> onClock) =>
+    [
+        machines.IndexOf(delivery.From),
+        machines.IndexOf(delivery.To),
+        delivery.Number,
+        placeOfLabel,
+        (Hue)(hue ?? -1),
+        IsLost ? Lost : IsHeld ? Held : Arrives,
+        .. Path.SelectMany(point => new object[] { onClock(point.At), point.Percent }),
+    ];
 
     private void Pass(Instant now)
     {

@@ -32,5 +32,5 @@ internal static class StageName
     private static Assembly? Loaded(string compilation) =>
         Array.Find(AppDomain.CurrentDomain.GetAssemblies(), assembly => Compilation(assembly) == compilation);
 
-    private static string Compilation(Assembly assembly) => $"{assembly.ManifestModule.ModuleVersionId:N}";
+    public static string Compilation(Assembly assembly) => $"{assembly.ManifestModule.ModuleVersionId:N}";
 }

@@ -85,7 +85,7 @@ internal sealed class StagePage
         };
     }
 
-    private static StageJson Json(StageScript script) => StageJson.Object(
+    public static StageJson Json(StageScript script) => StageJson.Object(
         ("seed", $"{script.Seed}"),
         ("without", script.Without),
         ("inputs", StageJson.Object(script.Inputs.Select(input => (input.Key, (object?)input.Value)))),

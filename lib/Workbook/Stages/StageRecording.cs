@@ -10,8 +10,7 @@ namespace Workbook.Stages;
 internal sealed class StageRecording
 {
     // Player/stage-recording.js has the same numbers.
-    private const int LookTrack = 0, CountdownTrack = 1, RequestsTrack = 2, CutsTrack = 3, TracksPerMachine = 4;
-    private const int Arrives = 0, Lost = 1, Held = 2;
+    internal const int LookTrack = 0, CountdownTrack = 1, RequestsTrack = 2, CutsTrack = 3, TracksPerMachine = 4;
 
     private readonly List<StageFlight> _flights = [];
     private readonly List<StageFlight> _underWay = [];
@@ -95,16 +94,8 @@ internal sealed class StageRecording
         return segment;
     }
 
-    private object?[] Row(StageFlight flight, List<string> labels) =>
-    [
-        Machines.IndexOf(flight.Delivery.From),
-        Machines.IndexOf(flight.Delivery.To),
-        flight.Delivery.Number,
-        labels.IndexOf(flight.Label),
-        (Hue)(Simulation.View.ColorOf(flight.Delivery.Message).Hue ?? -1),
-        flight.IsLost ? Lost : flight.IsHeld ? Held : Arrives,
-        .. flight.Path.SelectMany(point => new object[] { Run.OnClock(point.At), point.Percent }),
-    ];
+    private object?[] Row(StageFlight flight, List<string> labels) => flight.ToRow(
+        Machines, labels.IndexOf(flight.Label), Simulation.View.ColorOf(flight.Delivery.Message).Hue, Run.OnClock);
 
     private void Launch(Delivery delivery)
     {

@@ -20,6 +20,16 @@ public sealed partial class BuildItTests
             { Violations.Count: >= 3, Counterexample.Broken: { } broken } => broken.IsLiveness ? "Stuck" : "Unsafe",
             _ => found.ToString(),
         };
+
+        static Workbook.Stages.CheckStage ClickAtRandom(this Workbook.Stages.CheckStage stage, ulong visits)
+        {
+            for (ulong seed = 0; seed < visits; seed++)
+            {
+                if (stage.Visit(seed) is { } accusation) throw new System.Exception(accusation);
+            }
+
+            return stage;
+        }
         """;
 
     public static TheoryData<string> Lectures => [.. BuildIt.Lectures];
@@ -55,7 +65,7 @@ public sealed partial class BuildItTests
         var run = await Sketch.RunAsync(BuildIt.Folder,
         [
             built.Setup + Verdict,
-            $"{built.Protocol}\n{check}",
+            $"{built.Protocol}\n{check}.ClickAtRandom({(Combinations.AreAll ? 200 : 4)})",
             $"{built.Protocol.Replace(built.KeyLine, "")}\n{built.Check}",
             Judge(HandlerStart().Replace(built.Protocol, "$0 return;"), built.Check),
             .. edits.Select(edit => Judge(edit.Edited, edit.Answer == Answer.Safe ? check : built.Check)),
@@ -68,12 +78,15 @@ public sealed partial class BuildItTests
         Assert.Contains("runs went wrong", broken.Text());
         Assert.DoesNotContain("Exception", broken.Text());
         Assert.Contains("<svg", broken.Outputs.OfType<DisplayOutput>().Single().Data["text/html"]);
+        Assert.All([right, broken], cell =>
+            Assert.Contains("class=\"wb-stage\"", cell.Outputs.OfType<DisplayOutput>().Single().Data["text/html"]));
         Assert.NotEqual("[Safe]", deaf.Text());
         Assert.Equal(
             edits.Select(edit => $"{edit.Title}: [{edit.Answer}]"),
             edits.Zip(run.Cells.Skip(4), (edit, cell) => $"{edit.Title}: {cell.Text()}"));
 
-        static string Judge(string protocol, string check) => $"{protocol}\n{check}.NameVerdict()";
+        static string Judge(string protocol, string check) =>
+            $"{protocol}\n{check.Replace(".Play()", ".NameVerdict()")}";
     }
 
     [Theory]

@@ -69,6 +69,7 @@ public sealed partial class LayerTests
     {
         ["lib/Workbook/Shared/Notebooks"] = ["Workbook.Notebooks", "Workbook.Draw"],
         ["lib/Workbook/Stages/Channel"] = ["Workbook.Topics"],
+        ["lib/Workbook/Stages/Checks"] = ["Workbook.Check"],
         ["lib/Workbook/Stages/Player"] = ["Workbook.Draw"],
         ["lib/Workbook/Stages/Views"] = ["Workbook.Draw"],
         ["lib/Workbook/WhatIf/Outcomes"] = ["Workbook.Litmus"],

@@ -36,6 +36,8 @@ internal static class LibraryUses
     private static string? Folder(TypeReference type, string root)
     {
         while (type.DeclaringType is { } outer) type = outer;
+        // This extension has the namespace of the type that it extends, so a check needs no using.
+        if (type.Name == nameof(Workbook.Check.ExplorationStage)) return "Stages";
         return type.Namespace.StartsWith(root, StringComparison.Ordinal)
             ? type.Namespace[root.Length..].Split('.')[0]
             : null;

@@ -29,6 +29,9 @@ public sealed class HistoryRecorder(Func<Instant>? now = null)
     /// <summary>The number of operations invoked so far.</summary>
     public int Count => _operations.Count;
 
+    /// <summary>Called when an operation begins, and when it ends.</summary>
+    internal Action<Operation>? Changed { get; set; }
+
     /// <summary>Records the start of a call. Report its outcome on the returned value.</summary>
     /// <param name="client">A name such as <c>c1</c>. Each thread needs its own.</param>
     /// <param name="function">
@@ -60,6 +63,7 @@ public sealed class HistoryRecorder(Func<Instant>? now = null)
             Outcome = Outcome.Unknown,
         });
         _open.Add(client, number);
+        Changed?.Invoke(_operations[number]);
         return new(this, number);
     }
 
@@ -99,6 +103,7 @@ public sealed class HistoryRecorder(Func<Instant>? now = null)
         if (!_open.TryGetValue(operation.Client, out var open) || open != number) return;
         _open.Remove(operation.Client);
         _operations[number] = operation with { Returned = Tick(), Outcome = outcome, Result = result };
+        Changed?.Invoke(_operations[number]);
     }
 
     private long Tick() => _last = Math.Max(now?.Invoke().Ticks ?? 0, _last + 1);

@@ -127,6 +127,7 @@ public sealed record Swarm(TimeSpan Request, TimeSpan Timeout)
         if (During is { } during) return new ShortSwarmPlan(this, run, during).Draw();
         if (this is not { MaxFaults: DefaultMaxFaults, LongestFault: null, Restarts: true, MaxDown: null, Among: null })
             throw new ArgumentException("Set During: MaxFaults, LongestFault, Restarts, MaxDown and Among need it.");
+        run.Swarms.Add(this);
         return new SwarmPlan(this, run).Draw();
     }
 

@@ -17,6 +17,8 @@ internal sealed record StageJson(string Text)
 {
     private static readonly ConcurrentDictionary<Type, (string Name, PropertyInfo Property)[]> Properties = new();
 
+    public static StageJson EmptyList { get; } = new("[]");
+
     public static StageJson Of(object? value) => new(Write(new StringBuilder(), value, null).ToString());
 
     public static StageJson Object(params (string Name, object? Value)[] members) => Object(members, null);

@@ -51,7 +51,7 @@ export class Controls {
     this.meter = meter();
     this.say = tag("div", { class: "sg-say", tabindex: -1 }, this.outcome, this.small, this.sentence, this.meter);
     this.offers = tag("div", { class: "sg-offers", role: "group" });
-    this.play = button("", () => stage.play(!stage.isRunning), { class: "sg-play sg-timed" });
+    this.play = button("", () => this.togglePlay(), { class: "sg-play sg-timed" });
     this.slider = tag("input", {
       type: "range", min: 0, step: "any", "aria-label": "Time",
       oninput: () => stage.seek(stage.recording.toRun(+this.slider.value)),
@@ -76,6 +76,13 @@ export class Controls {
     this.bar = tag("div", { class: "sg-controls" }, this.play, button("Step", () => stage.step(1), timed),
       tag("span", { class: "sg-time sg-timed" }, this.marks, this.slider), this.clock,
       tag("span", { class: "sg-tools" }, button("Start over", () => stage.startOver()), this.rules, this.opener));
+  }
+
+  get isAtEnding() { return Boolean(this.stage.recording.ending) && this.stage.now >= this.stage.recording.end; }
+
+  togglePlay() {
+    if (this.isAtEnding) this.stage.seek(0);
+    this.stage.play(!this.stage.isRunning);
   }
 
   // The recording or the script has changed.
@@ -117,7 +124,7 @@ export class Controls {
     this.meter.show(download);
     this.offers.ariaLabel = mood === "guess" ? this.sentence.textContent : null;
     showButtons(this.offers, offers.map(named), this.say);
-    setText(this.play, stage.isRunning ? "Pause" : "Play");
+    setText(this.play, this.isAtEnding ? "Again" : stage.isRunning ? "Pause" : "Play");
     setText(this.clock, this.slider.ariaValueText = clockText(stage.now));
     this.slider.value = stage.recording.toShown(stage.now);
     if (!stage.canLive || stage.guide.step) this.more.hidden = true;

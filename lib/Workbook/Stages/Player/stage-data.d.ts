@@ -85,6 +85,10 @@ export interface Segment {
   /** From this time on, no repair can help. */
   death: Line | null;
   lines: Line[];
+  /** Only a check's run has these three. It comes whole, and a move may follow an end that is not final. */
+  ending?: [kind: string, headline: string, text: string, isFinal: Flag];
+  details?: Line[];
+  lastMove?: Ticks;
   met: [at: Ticks, challenge: number][];
   /** A rule has stopped the reader's attempt at a challenge. */
   stopped: [at: Ticks, challenge: number, sentence: string][];
@@ -109,12 +113,15 @@ export type Line = [at: Ticks, sentence: string];
 /** The values of each kind of track. */
 export interface TrackValues {
   /** Null while the machine is down. */
-  look: [status: string, emphasis: string, hue: Hue, rows: [title: string, chips: Chip[]][]] | null;
+  look: [status: string, emphasis: string, hue: Hue, rows: [title: string, chips: Chip[]][], fields?: FieldValue[]] | null;
   countdown: [since: Ticks, length: Ticks] | null;
   requests: [open: string[], lastAnswer: string];
   /** One flag per machine: the link to it is cut. */
   cuts: Flag[];
 }
+
+/** A field of a check's machine. A collection has its last items, or else its first. */
+export type FieldValue = string | [items: string[], count: number, areLast: Flag] | null;
 
 export type Chip = [text: string, hue: Hue, isTentative: Flag];
 

@@ -106,10 +106,11 @@ export class Network {
   drawMessages(wanted) {
     const { recording, now, chosen, guide } = this.stage;
     const shown = recording.toShown(now), recent = recording.toRun(shown - 2 * routineFlightTime);
+    // A step that waits is a still picture, in which routine would be clutter. So is a check's end.
+    const isStill = guide.isWaiting || recording.ending && now >= recording.end;
     const gone = new Set(this.dots.keys()), envelopes = new Map(), busy = new Set();
     for (const flight of recording.flights.values()) {
-      // A step that waits is a still picture, in which routine would be clutter.
-      if (flight.sent > now || flight.ended < recent || guide.isWaiting && !flight.label) continue;
+      if (flight.sent > now || flight.ended < recent || isStill && !flight.label) continue;
       const age = (shown - recording.toShown(flight.sent)) / routineFlightTime;
       const isAtCut = flight.isLost && flight.ended === flight.sent;
       let share = interpolate(flight.path, now, 0, 1);

@@ -126,7 +126,7 @@ export class Picture {
     patch(this.links, pen.links.filter(({ start, end }) => boxOf(start) && boxOf(end))
       .map(link => linkBetween(link, boxOf(link.start), boxOf(link.end), pen.isNarrow)));
     this.network.wire(centers, width);
-    this.network.things = [...pen.root.querySelectorAll(".sg-disc, .sg-state > *, .sg-asks > *, .sg-tile")]
+    this.network.things = [...pen.root.querySelectorAll(".sg-disc, .sg-state > *, .sg-asks > *, .sg-tile, .sg-memory")]
       .map(thing => pen.boxOf(thing));
     return true;
   }

@@ -15,6 +15,10 @@ export const routineFlightTime = 350;
 /** @param {string} text */
 const readingTime = text => Math.min(4000, 32 * text.length);
 
+// A check's run has no pace of its own. These are the most milliseconds for a lull, and for all of it.
+const longestLull = 900;
+const longestCheck = 27000;
+
 /** @param {any[][]} rows @param {number} value */
 function lastAtOrBefore(rows, value, column = 0) {
   let low = -1, high = rows.length;
@@ -47,6 +51,12 @@ function framesOf({ views, frames }) {
     [at, { score: whole[score], picture: whole[picture], controls: whole[controls] }]);
 }
 
+/** @param {number[]} spans @param {number} first @param {number} last */
+function fitSpans(spans, first, last) {
+  const factor = longestCheck / spans.slice(first, last).reduce((sum, span) => sum + span, 0);
+  for (let place = first; place < last && factor < 1; place++) spans[place] *= factor;
+}
+
 export class Recording {
   /** @type {[at: Ticks, value: any][][]} */
   tracks = [];
@@ -54,6 +64,9 @@ export class Recording {
   frames = [];
   /** @type {Line[]} */
   lines = [];
+  /** @type {Line[]} */
+  details = [];
+  lastMove = 0;
   /** @type {Map<string, Flight>} */
   flights = new Map();
   /** @type {[at: Ticks, shown: number][]} */
@@ -81,6 +94,9 @@ export class Recording {
     this.end = segment.end;
     this.isOver = segment.isOver;
     this.broken = segment.broken;
+    this.ending = segment.ending;
+    this.details = segment.details ?? [];
+    this.lastMove = segment.lastMove ?? 0;
     this.death = segment.death;
     this.met = segment.met;
     this.stopped = segment.stopped;
@@ -119,12 +135,14 @@ export class Recording {
     const legs = [...this.flights.values()].filter(flight => flight.label).flatMap(({ path }) =>
       path.slice(1).map(([until, far], leg) => [path[leg][0], until, flightTime * (far - path[leg][1])]));
     const said = this.lines.map(([at]) => at);
-    const times = [...new Set([0, this.end, ...said, ...legs.flatMap(([since, until]) => [since, until])])]
+    const changed = this.ending ? this.tracks.flat().map(([at]) => at) : [];
+    const times = [...new Set([0, this.end, ...said, ...changed, ...legs.flatMap(leg => leg.slice(0, 2))])]
       .filter(at => at <= this.end).sort((one, other) => one - other);
     const places = new Map(times.map((at, place) => [at, place]));
     /** @param {Ticks} at */
     const placeOf = at => places.get(at) ?? times.length - 1;
-    const spans = times.slice(1).map((at, place) => 1000 * (at - times[place]) / this.pace);
+    const spans = times.slice(1)
+      .map((at, place) => Math.min(this.ending ? longestLull : Infinity, 1000 * (at - times[place]) / this.pace));
     for (const [since, until, length] of legs) {
       for (let place = placeOf(since); place < spans.length && times[place] < until; place++)
         spans[place] = Math.max(spans[place], length * (times[place + 1] - times[place]) / (until - since));
@@ -138,6 +156,12 @@ export class Recording {
         / spans.slice(first, last).reduce((sum, span) => sum + span, 0);
       for (let place = first; place < last && factor > 1; place++) spans[place] *= factor;
     });
+    if (this.ending) {
+      // The reaction to a move gets its own time, however long the run before it was.
+      const move = times.findLastIndex(at => at <= this.lastMove);
+      fitSpans(spans, 0, move);
+      fitSpans(spans, move, spans.length);
+    }
     let shown = 0;
     this.scale = times.map((at, place) => [at, shown += spans[place - 1] ?? 0]);
     this.length = shown;
@@ -168,10 +192,11 @@ export class Recording {
   /** @param {Ticks} time */
   frameAt(time) { return this.frames[lastAtOrBefore(this.frames, time)][1]; }
 
-  // The sentence before the latest, and the latest.
+  // The sentence before the latest, and the latest. A check has its newest detail in place of the first.
   /** @param {Ticks} time */
   linesAt(time) {
     const at = lastAtOrBefore(this.lines, time);
+    if (this.ending) return [this.details[lastAtOrBefore(this.details, time)]?.[1] ?? "", this.lines[at][1]];
     return [this.lines[at - 1]?.[1] ?? "", this.lines[at]?.[1] ?? ""];
   }
 

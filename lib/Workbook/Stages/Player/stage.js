@@ -20,6 +20,7 @@ const howToPlay =
   "Click a machine to crash it, its scissors to cut it off, a link to cut it, or a message to catch it.";
 const howToDelay = "Here you may only delay messages. Click one to hold it, and later to release it.";
 const isHarm = move => /^(crash|isolate|cut|lose) /.test(move);
+const moodsOfEndings = { finished: "success", stuck: "broken", broken: "broken", lesson: "lesson" };
 const badLink = "This link does not describe a run on this stage, so here is the published run.";
 
 // A finger taps, and does not click.
@@ -235,7 +236,8 @@ export class Stage {
     if (this.pending?.from === 0) return void this.waiting.push(move);
     // A hasty move must not spoil the scenario that a challenge is still setting up.
     if (this.handOver) this.seek(this.handOver);
-    if (this.handOver || (this.recording.isOver && this.now >= this.recording.end)) return this.draw();
+    const { ending, isOver, end } = this.recording, isFinal = ending ? ending[3] : isOver;
+    if (this.handOver || (isFinal && this.now >= end)) return this.draw();
     const at = (this.pending?.at ?? Math.floor(this.now)) + 1, script = this.scriptUntil(at - 1);
     script.moves.push([at, move]);
     script.isOwn = true;
@@ -386,6 +388,7 @@ export class Stage {
   restIfQuiet() {
     const { recording, now, script } = this, lastMove = script.moves.at(-1)?.[0] ?? 0;
     const last = Math.max(this.steps.findLast(at => at <= now), lastMove, this.resumed);
+    if (recording.ending) return;
     if (!this.isLive || this.notice || recording.toShown(now) - recording.toShown(last) < restAfter) return;
     this.tell({ small: recording.linesAt(now)[1], sentence: "Nothing new has happened for a while. It's your move." });
   }
@@ -485,6 +488,10 @@ export class Stage {
     if (this.notice) return this.notice;
     if (this.guide.step) return this.guide.words();
     if (this.isToy) return { sentence };
+    if (isAtEnd && recording.ending) {
+      const [kind, headline, text] = recording.ending;
+      return { mood: moodsOfEndings[kind] ?? "step", small: headline, sentence: text };
+    }
     if (broken) {
       const property = broken[1] && ` Broken property: ${broken[1]}.`;
       return { mood: "broken", small: broken[0], sentence: sentence + property, offers: [this.again] };
@@ -507,6 +514,7 @@ export class Stage {
     if (this.challenges.current && now === this.challenges.firstChance && !this.isPlaying)
       return { small: sentence, sentence: forPointer(this.data.onlyDelays ? howToDelay : howToPlay), offers: resume };
     const skip = ["Setting up: skip to my turn", () => this.seek(this.handOver)];
+    if (recording.ending) return { small, sentence: forPointer(sentence) };
     return { small, sentence, offers: this.handOver ? [skip] : resume };
   }
 

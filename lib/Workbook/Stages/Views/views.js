@@ -8,6 +8,7 @@ import "./ladder-view.js";
 import "./line-chart-view.js";
 import "./machine-view.js";
 import "./pile-view.js";
+import "./processes-view.js";
 import "./quorum-view.js";
 import "./ring-view.js";
 import "./rows-view.js";

@@ -1,0 +1,82 @@
+using Workbook.Check;
+using Workbook.Draw;
+using Workbook.Sim;
+
+namespace Workbook.Stages;
+
+/// <summary>A check's verdict, and one of its runs on a stage that needs no drawing code.</summary>
+/// <remarks>
+/// A check drives time itself, so its run can't be paused. Each move plays the whole check again,
+/// and the player gets the whole run as one segment.
+/// </remarks>
+[TypeFormatterSource]
+public sealed class CheckStage : IDisplay
+{
+    private const string Title = "A run of the protocol";
+
+    private readonly Exploration _check;
+    private readonly Schedule? _schedule;
+    private readonly StageScript _script;
+    private readonly CheckRecording? _first;
+
+    internal CheckStage(Exploration check, string moves)
+    {
+        _check = check;
+        _schedule = Playback.ChooseSchedule(check);
+        _script = StageScript.Read($"seed {_schedule?.Seed ?? 0}; {moves}");
+        if (_schedule is not null) _first = Record(_script);
+    }
+
+    /// <summary>Tests the stage with a few random clicks. Each sees the run of the last.</summary>
+    /// <param name="seed">It decides the clicks.</param>
+    /// <returns>
+    /// Null, unless faults that the check allows break a property or the check itself. Then it is
+    /// the stage's last sentence, with the clicks.
+    /// </returns>
+    public string? Visit(ulong seed) => _first is null ? null : new CheckVisit(this, new Rng(seed)).Play(_first);
+
+    /// <inheritdoc/>
+    public MimeBundle ToMimeBundle()
+    {
+        var stage = _first is { Machines.Count: > 0 }
+            ? StageHtml.Of(Title, _first.ListSentences(), WriteJson(_first), """{"challenges":[]}""", [], false).Html
+            : "";
+        return new(CheckHtml.Write(_check, stage, _first?.Result), ToString());
+    }
+
+    /// <summary>The exploration's own text.</summary>
+    public override string ToString() => _check.ToString();
+
+    /// <exception cref="FormatException">The script does not fit the check.</exception>
+    internal CheckRecording Record(StageScript script)
+    {
+        var isAsFound = script.Moves.Count == 0 && script.Seed == _schedule!.Seed;
+        return new(Prepare(script, until: null), script, isAsFound ? _check.Counterexample : null);
+    }
+
+    internal Replay Replay(StageScript script, TimeSpan until) => Prepare(script, until).Play().Replay();
+
+    /// <summary>The chosen faults fit only the chosen seed. Another seed gets its own.</summary>
+    private Playback Prepare(StageScript script, TimeSpan? until)
+    {
+        List<PlannedFault> moves = [.. script.Moves.Select(move => move.Fault)];
+        if (script.Without != "" || script.Inputs.Count > 0 || moves.Exists(move => move is PlannedOperation))
+            throw new FormatException("A check takes only a seed and faults, such as “12ms crash s1”.");
+        var schedule = script.Seed == _schedule!.Seed ? _schedule : Schedule.FromSeed(script.Seed);
+        return new(_check, schedule with { Until = until }, moves);
+    }
+
+    private string WriteJson(CheckRecording recording) => StageJson.Object(
+        ("type", ShownChecks.Shared.Add(this, recording.Playback.Script.Method.Module.Assembly)),
+        ("title", Title),
+        ("invitation", CheckNarration.Invitation),
+        ("pace", 10.Milliseconds()),
+        ("playsAfterMove", true),
+        ("onlyDelays", false),
+        ("showsScore", false),
+        ("people", StageJson.EmptyList),
+        ("rules", StageJson.EmptyList),
+        ("challenges", StageJson.EmptyList),
+        ("scenarios", StageJson.EmptyList),
+        ("runs", new[] { (StagePage.Json(_script), recording.ToSegment()) })).Text;
+}
