@@ -227,3 +227,11 @@ test("A link with anything that the stage does not know is refused", () => {
 
   for (const text of texts) assert.equal(readScript(text, stage), null, text);
 });
+
+test("A check's run skips idle hours, and takes under half a minute however busy it is", () => {
+  const check = { end: ms(36e6), ending: ["finished", "", "", 0] };
+  const flights = Array.from({ length: 200 }, (_, at) => message(at, labeled, arrives, [at, 0], [at + 1, 100]));
+
+  assert.ok(recording(check).length < 3000);
+  assert.ok(recording({ ...check, flights }).length < 30000);
+});

@@ -37,7 +37,7 @@ internal static class LibraryUses
     {
         while (type.DeclaringType is { } outer) type = outer;
         // This extension has the namespace of the type that it extends, so a check needs no using.
-        if (type.Name == nameof(Workbook.Check.ExplorationStage)) return "Stages";
+        if (type.Name == "ExplorationStage") return "Stages";
         return type.Namespace.StartsWith(root, StringComparison.Ordinal)
             ? type.Namespace[root.Length..].Split('.')[0]
             : null;

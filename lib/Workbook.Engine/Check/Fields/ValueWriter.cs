@@ -100,6 +100,13 @@ internal static class ValueWriter
 
     private static string WritePair(object? key, object? value, int room)
     {
+        // A large key would leave no room for its value, so a key that has a name goes by it.
+        if (key is not null && ObjectFields.CanRead(key.GetType()) && ObjectFields.Read(key).ToList() is
+            [{ Name: "Name", Value: string name }, _, _, ..])
+        {
+            key = name;
+        }
+
         var start = $"{WritePart(key, room - 1)}=";
         return start + WritePart(value, room - start.Length);
     }

@@ -17,17 +17,31 @@ internal static class GoodRun
     private static Schedule? Choose(Exploration check, PositionSet? faults)
     {
         var factor = check.IsSlow ? LateRuns.DeadlineFactor : 1;
-        List<Simulation> runs = [];
+        List<(Simulation Run, int States)> runs = [];
         for (var seed = 0; seed < Math.Min(check.Runs, Candidates); seed++)
         {
             var schedule = Schedule.FromSeed((ulong)seed) with { Faults = faults, DeadlineFactor = factor };
             var playback = new Playback(check, schedule);
+            var states = CollectStates(playback);
             var isGood = playback.Play().Violation is null && playback.Error is null;
-            if (isGood && playback.Run.Nodes.Count > 0) runs.Add(playback.Run);
+            if (isGood && playback.Run.Nodes.Count > 0) runs.Add((playback.Run, states.Count));
             if (playback.IsTooLong) break;
         }
 
-        return runs.MinBy(RankRun)?.Schedule;
+        return runs.OrderBy(good => RankRun(good.Run)).ThenByDescending(good => good.States)
+            .Select(good => good.Run.Schedule).FirstOrDefault();
+    }
+
+    /// <summary>Of two similar runs, the one that changes more has done its work.</summary>
+    private static HashSet<(Node, NodeField)> CollectStates(Playback playback)
+    {
+        HashSet<(Node, NodeField)> states = [];
+        playback.Changed += node =>
+        {
+            if (node is not null && playback.Run.Events <= IdealMessages)
+                states.UnionWith(NodeFields.Read(node).Select(field => (node, field)));
+        };
+        return states;
     }
 
     private static (int Types, int Crashes, int Length) RankRun(Simulation run)

@@ -17,6 +17,7 @@ public sealed class Playback
     private readonly IReadOnlyList<PlannedFault> _moves;
     private readonly FaultModel _model;
     private readonly ScriptLog _log;
+    private readonly HashSet<long> _held = [];
     private HistoryRecorder? _calls;
     private bool _hasNewAnswer;
     private long _eventsLeft = EventsAfterLastMove;
@@ -88,6 +89,7 @@ public sealed class Playback
         Run.LastMove = Instant.Start + _moves.Select(move => move.At).DefaultIfEmpty().Max();
         Node? touched = null;
         Run.BeforeEach += next => touched = next.Node;
+        Changed += _ => _held.UnionWith(Run.Network.Held.Select(held => held.Delivery.MessageId));
         Run.AfterEach += () => EndEvent(touched);
         Run.AfterScript += () => Changed?.Invoke(null);
         var played = new ScenarioRun(null, Run);
@@ -120,6 +122,8 @@ public sealed class Playback
                 TraceKind.Fault or TraceKind.Note => words.Clause(record),
                 TraceKind.Dropped when record.Text == SimulatedNetwork.Lost =>
                     $"{record.Peer}'s {message} to {record.Node} is lost",
+                TraceKind.Sent when _held.Contains(record.MessageId) =>
+                    $"the network holds back {record.Node}'s {message}",
                 TraceKind.Sent when _log.IsLate(record.MessageId) => $"{record.Node}'s {message} to {record.Peer} "
                     + $"is delayed by {Words.Time(_log.Messages[record.MessageId].Lateness)}",
                 _ => null,

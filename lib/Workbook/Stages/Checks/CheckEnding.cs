@@ -1,5 +1,7 @@
+using System.Text.RegularExpressions;
 using Workbook.Check;
 using Workbook.Draw;
+using Workbook.Sim;
 
 namespace Workbook.Stages;
 
@@ -26,9 +28,10 @@ internal enum EndingKind
 }
 
 /// <summary>The last words of a check's run.</summary>
-internal sealed record CheckEnding(EndingKind Kind, string Headline, string Text)
+internal sealed partial record CheckEnding(EndingKind Kind, string Headline, string Text)
 {
     private const int LongestText = 300;
+    private const string Invitation = "Your turn: go to any moment, and crash a machine or cut a link.";
 
     public bool IsAccusation => Kind is EndingKind.Stuck or EndingKind.Broken;
 
@@ -38,7 +41,7 @@ internal sealed record CheckEnding(EndingKind Kind, string Headline, string Text
     public static CheckEnding Of(Playback playback, ScenarioRun result, ScenarioRun? found, bool hasMoves)
     {
         var excess = playback.ExcessMoves is [var move, ..] ? CheckNarration.DescribeExcess(move) : null;
-        var harm = Words.Cut(result.Harm, LongestText);
+        var harm = Words.Cut(DescribeHarm(result), LongestText);
         if (found is { Broken.IsLiveness: true })
             return new(EndingKind.Stuck, "The run is stuck.", Join(DescribeMissing(found), DescribeWaits(playback)));
         if (playback.Error is not null || (hasMoves && result.Broken is { IsInconclusive: true }))
@@ -57,12 +60,26 @@ internal sealed record CheckEnding(EndingKind Kind, string Headline, string Text
         if (result.Violation is not null)
         {
             var kind = excess is null ? EndingKind.Broken : EndingKind.Lesson;
-            return new(kind, $"{result.Headline}.", Join(harm, excess));
+            // The verdict above the stage has the counterexample's headline.
+            return new(kind, found is null ? $"{result.Headline}." : "The run goes wrong here.", Join(harm, excess));
         }
 
         return playback.IsTooLong
             ? new(EndingKind.Waiting, "The run goes on like this.", Join(DescribeWaits(playback), excess))
-            : new(EndingKind.Finished, "No property has broken.", excess ?? "Crash a machine now, or rewind first.");
+            : new(EndingKind.Finished, "No property has broken.", excess ?? Invitation);
+    }
+
+    /// <summary>A stage shows no history, so its shorthand, such as Wx1, is spelled out.</summary>
+    private static string DescribeHarm(ScenarioRun result)
+    {
+        if (result.Broken?.Property != Property.Linearizability) return result.Harm;
+        var text = RegisterCall().Replace(result.Harm, call => (call.Value[0], call.Groups["value"].Value) switch
+        {
+            ('W', var value) => $"the write of {value}",
+            (_, "nil") => "the empty read",
+            (_, var value) => $"the read of {value}",
+        });
+        return string.Concat(StepNumber().Split(text).Select(Words.Capital));
     }
 
     /// <summary>The property's own words, without the last sentence, about its deadline.</summary>
@@ -73,4 +90,10 @@ internal sealed record CheckEnding(EndingKind Kind, string Headline, string Text
 
     private static string Join(params string?[] sentences) =>
         string.Join(' ', sentences.Where(sentence => !string.IsNullOrEmpty(sentence)));
+
+    [GeneratedRegex(@"\b[RW]x(?<value>\d+|nil)\b\??")]
+    private static partial Regex RegisterCall();
+
+    [GeneratedRegex(@"\(\d+\) ")]
+    private static partial Regex StepNumber();
 }

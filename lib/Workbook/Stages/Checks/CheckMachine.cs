@@ -16,7 +16,7 @@ internal sealed class CheckMachine(Node node, Simulation run)
 
     private readonly List<State> _states = [];
     private readonly List<(TimeSpan At, List<Node> Ends)> _cuts = [(TimeSpan.Zero, [])];
-    private readonly OrderedDictionary<Field, (StageJson First, bool IsParameter)> _fields = [];
+    private readonly OrderedDictionary<Field, (StageJson First, bool IsSetting)> _fields = [];
     private readonly HashSet<Field> _changing = [];
     private readonly Dictionary<Field, int> _changesSinceFault = [];
     private int _statesSinceFault;
@@ -29,7 +29,10 @@ internal sealed class CheckMachine(Node node, Simulation run)
     /// <summary>The name of its process's class.</summary>
     public string Role { get; private set; } = "";
 
-    public Shape Shape => Cast.For(node.Id.Name)?.Split('-')[0] switch
+    /// <summary>The figure that diagrams draw for its name; null for most names.</summary>
+    public string? Symbol { get; } = Cast.For(node.Id.Name);
+
+    public Shape Shape => Symbol?.Split('-')[0] switch
     {
         null when Role.EndsWith("Client", StringComparison.Ordinal) => Shape.Person,
         "person" => Shape.Person,
@@ -78,7 +81,7 @@ internal sealed class CheckMachine(Node node, Simulation run)
             var hasAll = items?.Count == count;
             var shown = hasAll ? items!.TakeLast(MaxItems) : items?.Take(MaxItems);
             values[field] = shown is null ? StageJson.Of(text) : StageJson.Of((shown, count, hasAll));
-            _fields.TryAdd(field, (values[field], isParameter));
+            if (!_fields.ContainsKey(field)) _fields[field] = (values[field], isParameter || IsSetting(text, items));
             if (isFile || _fields[field].First != values[field]) _changing.Add(field);
             if (name is "IsLeader" or "isLeader" && text == "true" && emphasis == "none") emphasis = "leader";
         }
@@ -86,10 +89,10 @@ internal sealed class CheckMachine(Node node, Simulation run)
         AddState(new(Now, DescribeStatus(), emphasis, values));
     }
 
-    /// <summary>Fields that change get the room first. Constant parameters get none.</summary>
+    /// <summary>Fields that change get the room first. Constant settings get none.</summary>
     public List<Field> ChooseFields() =>
     [
-        .. _fields.Keys.Where(field => _changing.Contains(field) || !_fields[field].IsParameter)
+        .. _fields.Keys.Where(field => _changing.Contains(field) || !_fields[field].IsSetting)
             .OrderByDescending(_changing.Contains).Take(MaxFields)
             .OrderBy(field => field.IsFile).ThenBy(_fields.IndexOf),
     ];
@@ -108,6 +111,11 @@ internal sealed class CheckMachine(Node node, Simulation run)
             yield return (at, StageRecording.LookTrack, StageJson.Of(look));
         }
     }
+
+    /// <summary>A field that starts as a duration, or a list of nodes, is configuration.</summary>
+    private bool IsSetting(string text, IReadOnlyList<string>? items) => items is null
+        ? text.Split(' ') is [not "0", "ms" or "s" or "min"]
+        : items.Count > 1 && items.All(item => run.Nodes.Any(other => other.Id.Name == item));
 
     private string DescribeStatus() => node switch
     {

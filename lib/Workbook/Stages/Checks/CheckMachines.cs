@@ -53,6 +53,7 @@ internal sealed class CheckMachines(Simulation run)
         ("kind", "processes"),
         ("rows", ArrangeRows().Select(row => row.Select(machine => _machines.IndexOf(machine)))),
         ("fields", _machines.Select(machine => machine.ChooseFields())),
+        ("symbols", _machines.Select(machine => machine.Symbol)),
         ("omitted", run.Nodes.Count - Nodes.Count));
 
     /// <summary>A script may add a node at any time.</summary>

@@ -16,7 +16,7 @@ internal sealed partial class CheckMessages
     private const int LabelsBeforeViolation = 3;
     private const int MaxUnderWay = 60;
     private const int MaxFlights = 800;
-    private const int LongestLabel = 32;
+    private const int LongestLabel = 28;
     private const int LongestText = 100;
 
     private readonly Simulation _run;
@@ -32,6 +32,9 @@ internal sealed partial class CheckMessages
     }
 
     public List<StageFlight> Flights { get; } = [];
+
+    /// <summary>The time at which the picture first had no room for a message.</summary>
+    public TimeSpan? FloodBegins { get; private set; }
 
     public void LandMessage(TraceRecord record)
     {
@@ -60,8 +63,8 @@ internal sealed partial class CheckMessages
         foreach (var flight in arrived.TakeLast(LabelsBeforeViolation)) flight.Label = ShortenText(_texts[flight]);
     }
 
-    public TimeSpan FindLastNews(bool withRetries) => Flights.Where(flight => flight.Label != "")
-        .Concat(withRetries ? _retries : []).Select(GetLastTime).DefaultIfEmpty().Max();
+    public TimeSpan FindLastNews() => Flights.Where(flight => flight.Label != "")
+        .Concat(_retries).Select(GetLastTime).DefaultIfEmpty().Max();
 
     /// <summary>These sentences have room for more of a message than its label has.</summary>
     public IEnumerable<(TimeSpan At, string Text)> DescribeArrivals() =>
@@ -76,7 +79,13 @@ internal sealed partial class CheckMessages
 
     private void LaunchMessage(Delivery delivery)
     {
-        if (delivery.From == delivery.To || _underWay.Count == MaxUnderWay || Flights.Count == MaxFlights) return;
+        if (delivery.From == delivery.To) return;
+        if (_underWay.Count == MaxUnderWay || Flights.Count == MaxFlights)
+        {
+            FloodBegins ??= _run.Now.SinceStart;
+            return;
+        }
+
         var key = (delivery.From, delivery.To, delivery.Message.GetType());
         var (last, labels, dots) = _streams.GetValueOrDefault(key);
         if (labels == LabelsPerStream && dots >= DotsInARow) return;

@@ -10,7 +10,7 @@ internal sealed class CheckNarration(Playback playback, StageScript script)
     public const string Invitation = "Click a machine to crash it, a link to cut it, or a message to catch it.";
 
     private const int MaxSimilar = 4;
-    private const int MaxAtOnce = 3;
+    private const int MaxAtOnce = 4;
     private const int MaxLines = 200;
     private const int LongestClause = 120;
 
@@ -52,7 +52,7 @@ internal sealed class CheckNarration(Playback playback, StageScript script)
         }
     }
 
-    public List<(TimeSpan At, string Text)> ListLines(bool isCounterexample)
+    public List<(TimeSpan At, string Text)> ListLines(bool isCounterexample, TimeSpan? flood)
     {
         List<(TimeSpan At, string Text)> sentences =
         [
@@ -61,6 +61,7 @@ internal sealed class CheckNarration(Playback playback, StageScript script)
             .. playback.ExcessMoves.Select(move => (move.At, DescribeExcess(move))),
             .. _answers.Take(MaxLines),
         ];
+        if (flood is { } since) sentences.Add((since, "There are too many messages to draw them all."));
         LastNews = sentences.Select(line => line.At).Concat(script.Moves.Select(move => move.Fault.At))
             .DefaultIfEmpty().Max();
         return
@@ -97,8 +98,7 @@ internal sealed class CheckNarration(Playback playback, StageScript script)
         return record.Event switch
         {
             NodeCrashed when ListCrashed() is { Count: > 1 } all => $"{Words.List(all)} crash",
-            NodeCrashed => $"{record.Node} crashes, and forgets all that is not on disk",
-            NodeRestarted => $"{record.Node} restarts",
+            NodeRestarted => $"{record.Node} restarts, and knows only what is on the disk",
             NodePaused => $"{record.Node} is paused, so messages and timers wait",
             LinkCut link when Has(link.To, new LinkCut(record.Node)) => $"{NameLink(link.To)} is cut",
             LinkHealed link when Has(link.To, new LinkHealed(record.Node)) => $"{NameLink(link.To)} works again",

@@ -32,7 +32,7 @@ internal sealed class CheckRecording
         _machines.Finish();
         Ending = CheckEnding.Of(playback, Result, found, hasMoves: script.Moves.Count > 0);
         if (Ending.IsFinal) _messages.LabelLast();
-        _lines = _narration.ListLines(found is not null);
+        _lines = _narration.ListLines(found is not null, _messages.FloodBegins);
         End = FindEnd();
         _lines.RemoveAll(line => line.At > End);
     }
@@ -103,7 +103,7 @@ internal sealed class CheckRecording
         TimeSpan[] news =
         [
             _narration.LastNews,
-            _messages.FindLastNews(withRetries: !isFinished),
+            _messages.FindLastNews(),
             isFinished && Script.Moves.Count == 0 ? _machines.LastChange : _machines.LastNews,
         ];
         return news.Max();

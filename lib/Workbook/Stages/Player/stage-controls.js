@@ -90,7 +90,7 @@ export class Controls {
     const { recording, script } = this.stage;
     if (script !== this.script) this.drawer.replaceChildren();
     this.script = script;
-    this.slider.max = recording.length;
+    this.slider.max = recording.ending ? Math.ceil(recording.length) : recording.length;
     this.showRule();
     this.marks.replaceChildren(...script.moves.filter(([at]) => at <= recording.end)
       .map(([at]) => tag("i", { style: `left:${100 * recording.toShown(at) / recording.length}%` })));

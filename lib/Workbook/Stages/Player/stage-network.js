@@ -46,10 +46,11 @@ export class Network {
     const blocking = this.centers.filter((box, place) => box && place !== one && place !== other
       && Math.abs((box.x - x1) * (y2 - y1) + (box.y - y1) * (x1 - x2)) < 24 * length
       && (box.x - x1) * (box.x - x2) + (box.y - y1) * (box.y - y2) < 0);
-    if (!blocking.length) return 0;
+    // A check's rows are tight, so even neighbors talk through the room between the rows.
+    if (!blocking.length && !(this.stage.recording.ending && y1 === y2)) return 0;
     const isOnTop = [one, other].every(place => this.stage.picture.discs[place].closest(".sg-above"));
     const bendsLeft = y1 !== y2 && (Math.min(x1, x2) > this.width * 0.6 || x1 === x2 && x1 < this.width * 0.3);
-    return (isOnTop || bendsLeft ? -1 : 1) * (64 + 24 * blocking.length);
+    return (isOnTop || bendsLeft ? -1 : 1) * (blocking.length ? 64 + 24 * blocking.length : 44);
   }
 
   // Between machines in one column, a link is an arc in the room at their left. The more machines
@@ -146,9 +147,9 @@ export class Network {
   }
 
   drawLabels(envelopes) {
-    const taken = [...envelopes.values()];
+    const taken = [...envelopes.values()], isStrict = Boolean(this.stage.recording.ending);
     for (const [{ lastChild: label }, envelope] of envelopes) {
-      const box = placeLabel(label.textContent, envelope, taken, this.things, this.width);
+      const box = placeLabel(label.textContent, envelope, taken, this.things, this.width, isStrict);
       label.setAttribute("display", box ? "inline" : "none");
       if (!box) continue;
       label.setAttribute("transform", `translate(${box.x - envelope.x} ${box.y - envelope.y})`);

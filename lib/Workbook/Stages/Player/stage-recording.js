@@ -18,6 +18,8 @@ const readingTime = text => Math.min(4000, 32 * text.length);
 // A check's run has no pace of its own. These are the most milliseconds for a lull, and for all of it.
 const longestLull = 900;
 const longestCheck = 27000;
+// A shorter run plays slower, down to half the speed.
+const shortCheck = 10000;
 
 /** @param {any[][]} rows @param {number} value */
 function lastAtOrBefore(rows, value, column = 0) {
@@ -53,8 +55,9 @@ function framesOf({ views, frames }) {
 
 /** @param {number[]} spans @param {number} first @param {number} last */
 function fitSpans(spans, first, last) {
-  const factor = longestCheck / spans.slice(first, last).reduce((sum, span) => sum + span, 0);
-  for (let place = first; place < last && factor < 1; place++) spans[place] *= factor;
+  const length = spans.slice(first, last).reduce((sum, span) => sum + span, 0);
+  const factor = Math.min(longestCheck / length, Math.max(1, shortCheck / length), 2);
+  for (let place = first; place < last; place++) spans[place] *= factor;
 }
 
 export class Recording {

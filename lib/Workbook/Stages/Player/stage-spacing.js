@@ -3,6 +3,8 @@
 
 // An envelope tries this many places on its way.
 const stops = 40;
+// In square pixels: about the corner of a machine.
+const mostHidden = 330;
 
 /** @param {Box} box @param {Box[]} others */
 export function areaCovered(box, others) {
@@ -31,14 +33,18 @@ const swing = turn => turn % 2 ? (turn + 1) / 2 : -turn / 2;
 
 // A label stays inside the picture, and never covers an envelope or another label. It takes the side
 // on which it hides the least of the picture's things. Without a free side, it gets no place.
+// Nobody has laid out a check's picture by hand. So a strict label also tries the corners, and
+// waits while it would hide much.
 /** @param {string} text @param {Box} envelope @param {(Box & { text?: string })[]} taken @param {Box[]} things */
-export function placeLabel(text, { x, y }, taken, things, pictureWidth) {
+export function placeLabel(text, { x, y }, taken, things, pictureWidth, isStrict = false) {
   const width = 7.2 * text.length + 8;
   const inside = wanted => Math.max(width / 2, Math.min(pictureWidth - width / 2, wanted));
-  const sides = [[0, 19], [0, -19], [width / 2 + 13, 0], [-width / 2 - 13, 0]]
+  const corners = isStrict ? [19, -19].flatMap(down => [[width / 2 - 10, down], [10 - width / 2, down]]) : [];
+  const sides = [[0, 19], [0, -19], [width / 2 + 13, 0], [-width / 2 - 13, 0], ...corners]
     .map(([right, down]) => ({ x: inside(x + right), y: y + down, width, height: 15, text }));
   const [best] = sides.filter(side => !areaCovered(side, taken))
     .sort((one, other) => areaCovered(one, things) - areaCovered(other, things));
+  if (isStrict && best && areaCovered(best, things) > mostHidden) return undefined;
   // A text that is there already is repeated only where it has room.
   const same = taken.filter(other => other.text === text);
   return best && same.length && (areaCovered(sides[0], same) || areaCovered(best, things)) ? undefined : best;

@@ -237,6 +237,8 @@ export class Stage {
     // A hasty move must not spoil the scenario that a challenge is still setting up.
     if (this.handOver) this.seek(this.handOver);
     const { ending, isOver, end } = this.recording, isFinal = ending ? ending[3] : isOver;
+    if (ending && isFinal && this.now >= end)
+      return this.tell({ sentence: "This run has ended. Go back to an earlier moment, and make your move there." });
     if (this.handOver || (isFinal && this.now >= end)) return this.draw();
     const at = (this.pending?.at ?? Math.floor(this.now)) + 1, script = this.scriptUntil(at - 1);
     script.moves.push([at, move]);

@@ -12,18 +12,18 @@ const crashedLook = ["crashed", "down", "gray", []];
 const scissors = h("svg", { viewBox: "0 0 16 16", "aria-hidden": "true" },
   h("path", { d: "M5.5 5.5L14 12M5.5 10.5L14 4M6 4.2a2 2 0 1 0 0 .1M6 11.7a2 2 0 1 0 0 .1" }));
 
-function outlineOf(shapes, place, emphasis) {
+function outlineOf(shapes, place, emphasis, person) {
   const shape = shapes[place];
   if (shape === "server") return symbol(`server${faces[emphasis] ?? ""}`);
   const sameBefore = shapes.slice(0, place).filter(other => other === shape).length;
   return [
-    shape === "person" ? symbol(people[sameBefore % people.length], 0, 3) : symbol(shape, 0, -8),
+    shape === "person" ? symbol(person ?? people[sameBefore % people.length], 0, 3) : symbol(shape, 0, -8),
     emphasis === "down" && symbol("no", 24, -16),
   ];
 }
 
 // A view that places machines itself may give one another move than its crash: `press`.
-views.machine = ({ name, words, size, isQuiet, twinFace, press = `crash ${name}` }, pen) => {
+views.machine = ({ name, words, size, isQuiet, twinFace, person, press = `crash ${name}` }, pen) => {
   const { stage } = pen, { machines, shapes, buttons } = stage.recording, place = machines.indexOf(name);
   if (place < 0) return null;
   const { look, requests: [open, answer], isAlone, room } = stage.picture.stateOf(place);
@@ -39,7 +39,7 @@ views.machine = ({ name, words, size, isQuiet, twinFace, press = `crash ${name}`
   const asked = open.length ? `${open.at(-1)}: waiting…` : answer;
   const style = `--size:${pen.isNarrow ? Math.round(0.8 * size) : size}px`;
   const figure = face =>
-    h("svg", { viewBox: "-52 -92 104 104", "aria-hidden": "true" }, outlineOf(shapes, place, face));
+    h("svg", { viewBox: "-52 -92 104 104", "aria-hidden": "true" }, outlineOf(shapes, place, face, person));
   if (twinFace) {
     return h("div", { class: "sg-twin", style },
       h("div", { "data-key": `twin ${name}` }, figure(look ? twinFace : emphasis)), h("b", literal, name));

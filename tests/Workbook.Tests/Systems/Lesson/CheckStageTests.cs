@@ -1,0 +1,130 @@
+using Workbook.Check;
+using Workbook.Sim;
+using Workbook.Stages;
+
+namespace Workbook.Tests.Systems;
+
+/// <summary>A check on its stage. BuildItTests clicks on those of the lectures.</summary>
+public sealed class CheckStageTests
+{
+    private static readonly Swarm Losses = new(2.Milliseconds(), 10.Milliseconds())
+    {
+        During = 5.Milliseconds(),
+        LongestFault = 50.Milliseconds(),
+        Kinds = FaultKinds.Losses | FaultKinds.Cuts,
+    };
+
+    [Theory]
+    [InlineData("", "Finished")]
+    [InlineData("0.1ms cut Alice s1", "Waiting")]
+    [InlineData("0.1ms cut Alice s1; 900ms heal Alice s1", "Finished")]
+    [InlineData("50ms crash s1; 51ms restart s1", "Lesson")]
+    [InlineData("1ms crash nobody", "Stopped")]
+    public void Moves_never_accuse_a_correct_protocol(string moves, string ending) =>
+        Assert.Equal(ending, $"{Record(Check(Losses), moves).Ending.Kind}");
+
+    [Fact]
+    public void A_move_that_the_swarm_allows_can_break_a_property_after_the_script()
+    {
+        var check = Check(Losses with { Kinds = FaultKinds.Crashes, During = 0.01.Milliseconds(), MaxFaults = 1 });
+
+        Assert.Equal(EndingKind.Broken, Record(check, "500ms crash s1; 501ms restart s1").Ending.Kind);
+    }
+
+    [Fact]
+    public void Endless_retries_become_dots_and_are_cut_off()
+    {
+        var waiting = Record(Check(Losses), "0.1ms crash s1");
+
+        Assert.Single(waiting.Flights, flight => flight.Label != "");
+        Assert.InRange(waiting.Flights.Count, 2, 5);
+    }
+
+    [Fact]
+    public void A_player_gets_segments_and_replays_by_its_name()
+    {
+        var name = ShownChecks.Shared.Add(Check(Losses).Play(), GetType().Assembly);
+        var question = $"{name}\n50000\nseed 0; 1ms crash s1";
+
+        Assert.Contains("crashed", new LiveStages().Segment(question));
+        Assert.Contains("wb-replay", LiveStages.ReplayOf(question));
+    }
+
+    [Fact]
+    public void Only_the_newest_checks_are_kept()
+    {
+        var shown = new ShownChecks();
+        var stage = Check(Losses).Play();
+
+        var names = Enumerable.Range(0, ShownChecks.Capacity + 1)
+            .Select(_ => shown.Add(stage, GetType().Assembly)).ToList();
+
+        Assert.Throws<FormatException>(() => shown.Find(names[0]));
+        Assert.Same(stage, shown.Find(names[1]));
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(40)]
+    public void Cycles_markup_and_floods_give_a_small_picture(int nodes)
+    {
+        var check = Explore.Runs(1, run =>
+        {
+            for (var number = 0; number < nodes; number++) run.Add($"n{number}", () => new Flooder(4_000 / nodes));
+            run.Always("nothing", () => true).RunFor(1.Seconds());
+        });
+
+        Assert.DoesNotContain("<blink>", check.Play().ToMimeBundle().Html);
+        Assert.InRange(Record(check, "").ToSegment().Text.Length, 1, 100_000);
+    }
+
+    private static CheckRecording Record(Exploration check, string moves) =>
+        check.Play().Record(StageScript.Read($"seed {Playback.ChooseSchedule(check)!.Seed}; {moves}"));
+
+    private static Exploration Check(Swarm faults) => Explore.Runs(3, run =>
+    {
+        run.Add("s1", () => new Keeper());
+        run.Add("Alice", () => new Asker());
+        run.Plan(faults);
+        run.WaitFor("Alice is done", () => run.Find<Asker>("Alice") is { IsDone: true }, 200.Milliseconds());
+        run.Always("the text is kept", () => run.Find<Keeper>("s1") is not { Text: null });
+    });
+
+    private sealed record Keep(string Text) : Message;
+
+    private sealed class Keeper : Process
+    {
+        public string? Text { get; private set; }
+
+        protected override void Receive(Message message, Sender from)
+        {
+            Text = ((Keep)message).Text;
+            from.Reply(message);
+        }
+    }
+
+    private sealed class Asker : Process
+    {
+        public bool IsDone { get; private set; }
+
+        protected override void Start() => Spawn(async () =>
+        {
+            await Sleep(1.Milliseconds());
+            while (!IsDone) IsDone = await Call<Keep>("s1", new Keep("tea"), 10.Milliseconds()) is not null;
+        });
+    }
+
+    private sealed class Flooder(int messages) : Process
+    {
+        private readonly List<object> _items = ["</script><blink>"];
+
+        protected override void Start()
+        {
+            _items.Add(_items);
+            Note("says <blink>");
+            for (var count = 0; count < messages; count++) Send("n0", new Keep($"<blink>{count}"));
+        }
+
+        protected override void Receive(Message message, Sender from) => _items.Add(message);
+    }
+}
