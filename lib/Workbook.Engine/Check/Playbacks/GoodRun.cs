@@ -36,9 +36,10 @@ internal static class GoodRun
     private static HashSet<(Node, NodeField)> CollectStates(Playback playback)
     {
         HashSet<(Node, NodeField)> states = [];
-        playback.Changed += node =>
+        playback.Changed += touched =>
         {
-            if (node is not null && playback.Run.Events <= IdealMessages)
+            if (playback.Run.Events > IdealMessages) return;
+            foreach (var node in playback.Run.Nodes.Where(other => touched is null || other == touched))
                 states.UnionWith(NodeFields.Read(node).Select(field => (node, field)));
         };
         return states;

@@ -7,6 +7,8 @@ namespace Workbook.Stages;
 /// <summary>A check's output: a short verdict, the stage, and the whole report in a fold.</summary>
 internal static class CheckHtml
 {
+    private const int MaxDrawnMessages = 1_000;
+
     private static readonly string Style = EmbeddedAssets.Engine.Style("kit.css", "wb-verdict")
         + ColorFallbacks.AddTo("\n" + CourseAssets.Files.Text("check-verdict.css").TrimEnd());
 
@@ -14,7 +16,8 @@ internal static class CheckHtml
     {
         var (kind, headline, detail) = Summarize(check);
         var report = check.ToMimeBundle().Html;
-        if (check.Counterexample is null && stage != "") report += shown?.SpaceTime().ToMimeBundle().Html;
+        if (check.Counterexample is null && stage != "" && shown is { Run.Network.Sent: <= MaxDrawnMessages })
+            report += shown.SpaceTime().ToMimeBundle().Html;
         if (stage == "" && check.Counterexample is { } failed) detail = $"{failed.Harm} {detail}";
         var fold = stage == "" && check.Verdict == Verdict.Unknown
             ? ""

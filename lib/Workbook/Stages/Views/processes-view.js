@@ -30,13 +30,13 @@ export function writeField(value, letters = Infinity) {
     const shown = (areLast ? items.slice(items.length - kept) : items.slice(0, kept)).map(tidy);
     const rest = count > kept ? [`${(count - kept).toLocaleString("en")} more`] : [];
     const text = `[${(areLast ? [...rest, ...shown] : [...shown, ...rest]).join(", ")}]`;
-    if (text.length <= letters || count <= 1) return text;
-    if (kept <= 1) return letters >= 24 ? text : `${count.toLocaleString("en")} items`;
+    if (text.length <= letters || count === 0) return text;
+    if (kept <= 1) return letters >= 24 || count === 1 ? text : `${count.toLocaleString("en")} items`;
   }
 }
 
 // Words wrap, so a line that another follows is not full.
-const lettersIn = (lines, perLine) => lines * perLine - 3 * (lines - 1);
+const lettersIn = (lines, perLine) => lines * perLine - 6 * (lines - 1);
 
 // The most letters that each field needs. Machines with the same fields get the same card.
 function measureFields(allFields, place, recording) {
@@ -73,7 +73,8 @@ function drawCard(allFields, place, width, pen) {
     const value = values[field], isNew = value !== null && `${value}` !== `${older[field]}`;
     const text = writeField(value, lettersIn(lines[field], perLine) - name.length - (isFile ? 4 : 1));
     const attributes = {
-      class: isFile ? "sg-on-disk" : null, style: `--lines:${lines[field]}`, title: `${name}: ${writeField(value)}`,
+      class: isFile ? "sg-on-disk" : null, "data-lines": lines[field], style: `--lines:${lines[field]}`,
+      title: `${name}: ${writeField(value)}`,
     };
     // Two animations take turns, so that each change starts one.
     const changes = past.filter((later, at) => at && `${later[field]}` !== `${past[at - 1][field]}`).length;
