@@ -161,7 +161,7 @@ export class Recording {
     });
     if (this.ending) {
       // The reaction to a move gets its own time, however long the run before it was.
-      const move = times.findLastIndex(at => at <= this.lastMove);
+      const move = times.filter(at => at <= this.lastMove).length - 1;
       fitSpans(spans, 0, move);
       fitSpans(spans, move, spans.length);
     }
