@@ -65,6 +65,9 @@ public sealed record Cell(string Id, CellKind Kind, string Source, IReadOnlyList
     /// <summary>Whether the author collapsed the output, and no tag asks for that.</summary>
     public bool IsOutputHidden { get; init; }
 
+    /// <summary>The id of the cell that a render has copied to make this one; or null.</summary>
+    internal string? CopyOf { get; init; }
+
     /// <summary>Whether editors should fold the code: a tag says so, or it only sets up.</summary>
     internal bool IsCodeFolded => Has(CellTag.FoldingCode) || SetupLines.AreAll(Source);
 
