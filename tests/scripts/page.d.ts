@@ -9,6 +9,8 @@ interface Window {
     load(key: string): string | undefined;
     save(key: string, text: string | null): void;
     watchSaved(listener: () => void): void;
+    openCheck?(stage: Element): object | null;
+    runEdit?(old: string, replacement: string, place: Element): Promise<boolean | null>;
     codeField?(options: object): any;
     choiceFor(question: { id: string, version: string }): string[] | undefined;
     noteAnswer(question: { id: string, version: string }, choice: string[], isRight: boolean): void;
@@ -59,6 +61,9 @@ interface GlobalEventHandlersEventMap {
   "workbook:edited": CustomEvent<{ by: "typing" | "writing" | "storage" }>;
   "workbook:stored": CustomEvent<{ isKept: boolean, isClash: boolean }>;
 }
+
+/** running.js sends this from a cell, with the code of all cells. */
+interface GlobalEventHandlersEventMap { "workbook:began": CustomEvent<string[]> }
 
 /** The workbench hears these from a replay, from a failed row, and from a link to an error. */
 interface GlobalEventHandlersEventMap {

@@ -17,7 +17,7 @@ internal static class CellTag
     /// </summary>
     internal const string Workbench = "workbench";
 
-    /// <summary>Code that builds a lecture's idea, for the reader to read and to change.</summary>
+    /// <summary>Code that builds a lecture's idea; see <see cref="ProtocolSection"/>.</summary>
     internal const string Protocol = "protocol";
 
     /// <summary>An answer to an exercise, which is folded.</summary>
@@ -35,7 +35,7 @@ internal static class CellTag
     /// <summary>Code that is folded.</summary>
     internal const string HideInput = "hide-input";
 
-    /// <summary>The cell's output also opens the site's first page.</summary>
+    /// <summary>The site's first page also shows this protocol, or this cell's output.</summary>
     internal const string FirstPage = "first-page";
 
     /// <summary>The cell's output is folded.</summary>

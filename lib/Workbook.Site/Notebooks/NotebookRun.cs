@@ -48,4 +48,8 @@ public sealed record CellRun(
     /// <summary>The day its outputs were recorded; null when they come from this run.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateOnly? RecordedOn { get; init; }
+
+    /// <summary>A check's outputs when its protocol lacks the key line; or null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<CellOutput>? WithoutKeyLine { get; init; }
 }

@@ -85,10 +85,8 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
             var key = _keys.Of(text);
             var notebook = text.Read();
             var card = CardOf(text);
-            var limits = options.Limits with { WithPlainText = true };
             var cached = FindRun(key)?.Read();
-            var result = cached ?? new Recordings(course.Home).FillIn(
-                notebook, paths.Hide(await runNotebook(notebook, limits, progress, cancellationToken)));
+            var result = cached ?? await RunCellsAsync(notebook, paths, progress, cancellationToken);
             card = LectureReader.WithRun(card, result);
             var facts = CourseFact.Of(notebook, result);
             var failures = Failures(text, result);
@@ -140,6 +138,15 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
             Mentions = facts.Mentions,
             RunWarnings = facts.RunWarnings ?? [],
         };
+    }
+
+    private async Task<NotebookRun> RunCellsAsync(
+        Notebook notebook, PrivatePaths paths, IProgress<CellProgress> progress, CancellationToken cancellationToken)
+    {
+        var withCopies = KeyLineRuns.AddCopies(notebook);
+        var limits = options.Limits with { WithPlainText = true };
+        var run = paths.Hide(await runNotebook(withCopies, limits, progress, cancellationToken));
+        return new Recordings(course.Home).FillIn(notebook, KeyLineRuns.MergeCopies(withCopies, run));
     }
 
     private (string Kind, Func<NotebookRun> Read)? FindRun(string key)

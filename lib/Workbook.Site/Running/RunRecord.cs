@@ -19,6 +19,13 @@ internal sealed class RunRecord(IReadOnlyList<Cell> cells, RunOptions options, I
     /// <summary>A cell's outputs so far.</summary>
     internal CellRecord Of(int index) => _records[index];
 
+    /// <summary>A cell's number in messages, from 1. A copy has its original's number.</summary>
+    internal int NumberOf(int index)
+    {
+        var earlier = cells[index].CopyOf is { } id ? cells.TakeWhile(cell => cell.Id != id) : cells.Take(index);
+        return earlier.Count(cell => cell.CopyOf is null) + 1;
+    }
+
     /// <summary>A cell begins.</summary>
     internal void Begin(int index)
     {
@@ -62,7 +69,7 @@ internal sealed class RunRecord(IReadOnlyList<Cell> cells, RunOptions options, I
             End(
                 left,
                 CellOutcome.NotRun,
-                $"Not run: cell {index + 1} ended the notebook's process, so all variables are lost.",
+                $"Not run: cell {NumberOf(index)} ended the notebook's process, so all variables are lost.",
                 [],
                 TimeSpan.Zero);
         }

@@ -12,6 +12,7 @@ export const cellEditor = (function cellEditor() {
     if (!fields.has(cell)) fields.set(cell, make(cell));
     cellText.unfold(cell);
     cell.classList.add("editing");
+    cell.dispatchEvent(new Event("workbook:editing"));
     return fields.get(cell);
   }
 

@@ -28,9 +28,15 @@ export const editorMarks = (function editorMarks() {
     provide: field => EditorView.decorations.from(field),
   });
 
+  // A protocol's key line keeps the mark that it has in the published code.
+  const keyLineMark = EditorView.decorations.compute(["doc"], ({ doc }) => {
+    const at = doc.toString().search(/\/\/ the key line$/m);
+    return decorate("key", at < 0 ? [] : [{ line: doc.lineAt(at).number }], doc);
+  });
+
   return {
     // "wrong" and "shown" come from a run, "faulty" and "doubtful" from the compiler's check.
-    extension: ["shown", "doubtful", "faulty", "wrong"].map(fieldOf),
+    extension: [keyLineMark, ...["shown", "doubtful", "faulty", "wrong"].map(fieldOf)],
 
     // The effect that replaces the marks of one kind.
     replace: (kind, lines) => replace.of({ kind, lines }),

@@ -1,20 +1,20 @@
 import { progress } from "./progress-store.js";
 
+export function finishExercise(exercise) {
+  progress.update(state => {
+    const { exercises: done } = progress.lecture(state, progress.page);
+    if (!done.includes(exercise)) done.push(exercise);
+  });
+}
+
 (function exercises() {
   // An exercise is done once the reader has run its cell and its check has passed.
   addEventListener("workbook:output", ({ detail: outputs }) => {
     for (const output of outputs) {
       const cell = output.closest(".cell[data-checks]"), passed = output.querySelector("[data-passed=true]");
-      if (cell && passed && passed.dataset.check === cell.dataset.checkName) finish(cell.dataset.checks);
+      if (cell && passed && passed.dataset.check === cell.dataset.checkName) finishExercise(cell.dataset.checks);
     }
   });
-
-  function finish(exercise) {
-    progress.update(state => {
-      const { exercises: done } = progress.lecture(state, progress.page);
-      if (!done.includes(exercise)) done.push(exercise);
-    });
-  }
 
   function paint() {
     const done = progress.read().lectures[progress.page]?.exercises ?? [];

@@ -5,18 +5,23 @@ import { cellRuns } from "./running.js";
 
 // A run on a stage of the reader's own class needs that class, so its link holds code. Such code
 // runs only after the reader has seen it and agreed. It is never saved, and replaces nothing.
-(function sharedCode() {
+export const sharedCode = (function sharedCode() {
   if (!runner.isPossible) return;
   const address = "#code:", mostBytes = 1 << 20, sliceBytes = 1024, readingTime = 1000;
   const cells = () => cellText.sources().map((_, number) => cellText.cellAt(number));
 
-  // The part of a link behind the page's name. `hash` leads to the run on the stage.
-  async function link(output, hash) {
+  // A link with the code that has made an output. `hash` leads to the run on the stage.
+  function link(output, hash) {
     const cell = output.closest(".cell"), sources = cellRuns.sourcesOf(output);
     const code = cells().slice(0, cellText.number(cell) + 1).map((each, number) => ({ each, text: sources[number] }))
       .filter(({ each, text }) => text && text !== cellText.published(each)).map(({ each, text }) => [each.id, text]);
-    const bytes = await through(new CompressionStream("gzip"), new TextEncoder().encode(JSON.stringify({ cell: cell.id, code, hash })));
-    return address + btoa(bytes.map(byte => String.fromCharCode(byte)).join("")).replace(/=+$/, "").replaceAll("+", "-").replaceAll("/", "_");
+    return writeLink({ cell: cell.id, code, hash });
+  }
+
+  // `cell` is the id of the cell to run, and `code` has pairs of a changed cell's id and its text.
+  async function writeLink({ page = location.href.split(/[?#]/)[0], cell, code, hash }) {
+    const bytes = await through(new CompressionStream("gzip"), new TextEncoder().encode(JSON.stringify({ cell, code, hash })));
+    return page + address + btoa(bytes.map(byte => String.fromCharCode(byte)).join("")).replace(/=+$/, "").replaceAll("+", "-").replaceAll("/", "_");
   }
 
   // A browser unpacks each slice whole, and a slice may grow a thousandfold. So the slices are small.
@@ -73,7 +78,7 @@ import { cellRuns } from "./running.js";
       element("p", {}, no, " ", yes),
     ] : [
       element("h2", { id: "shared-title" }, "This link does not work"),
-      element("p", {}, "It is cut off, or it was made for another version of this lab. Ask its sender for a new one."),
+      element("p", {}, "It is cut off, or it was made for another version of this page. Ask its sender for a new one."),
       element("p", {}, no),
     ]);
     no.addEventListener("click", () => dialog.close());
@@ -89,11 +94,13 @@ import { cellRuns } from "./running.js";
     if (cell.closest(".covered")) document.documentElement.classList.add("has-own-code");
     cell.scrollIntoView({ block: "center" });
     if (!await cellRuns.run(cell, each => texts.get(each) ?? cellText.published(each))) return;
-    cell.querySelector(".wb-stage .sg-title")?.after(element("p", { class: "notice" }, "This stage runs the code from the link, and not yours."));
+    // A protocol's check has a note of its own (protocol.js).
+    if (!cell.dataset.judges) cell.querySelector(".wb-stage .sg-title")?.after(element("p", { class: "notice" }, "This stage runs the code from the link, and not yours."));
     location.hash = hash;
   }
 
   Object.assign(window.workbookPage, { linkWithCode: link });
   addEventListener("hashchange", offer);
   offer();
+  return { writeLink };
 })();

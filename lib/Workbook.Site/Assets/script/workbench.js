@@ -37,17 +37,20 @@ import { cellRuns } from "./running.js";
   codeTabs.hidden = codes.length < 2;
   viewTabs.append(...[...views].map(([view, name]) => button(name, () => chooseView(view))));
   document.body.append(root);
-  for (const cell of [...codes, ...parts]) {
+  partTabs.hidden = parts.length < 2 && Boolean(parts[0].dataset.judges);
+  for (const cell of [...codes, ...parts.filter(each => !each.dataset.judges)]) {
     const open = button("Open the workbench", () => enter(cell, open), { class: "open-workbench" });
     cell.querySelector(".run-bar .run")?.after(open);
   }
-  for (const cell of codes) {
+  for (const cell of codes.filter(each => !each.closest(".protocol"))) {
     cell.querySelector(".run-bar")?.append(element("span", { class: "no-workbench" },
       "Write your code here, and run the tests below. A wider window can show both side by side."));
   }
 
-  // The texts that ask for a part: the exercises since the part before it.
+  // The texts that ask for a part: the exercises since the part before it, or "Write it yourself".
   function taskOf(cell) {
+    const band = cell.closest(".protocol");
+    if (band) return [...document.querySelectorAll(`[data-exercise="${band.dataset.task}"]`)].map(mark => mark.closest(".prose"));
     const all = [...document.querySelectorAll("article .prose, .cell[data-workbench]")];
     const above = all.slice(all.indexOf(parts[parts.indexOf(cell) - 1] ?? codes[0]) + 1, all.indexOf(cell));
     return above.filter(each => each.matches(".prose.exercise"));
@@ -63,7 +66,7 @@ import { cellRuns } from "./running.js";
     const made = texts.map(text => text.cloneNode(true));
     for (const copy of made) {
       copy.className = "prose";
-      for (const each of copy.querySelectorAll(".label, .permalink")) each.remove();
+      for (const each of copy.querySelectorAll(".label, .permalink, .write-it")) each.remove();
       for (const each of copy.querySelectorAll("[id]")) each.removeAttribute("id");
     }
     return made;
@@ -76,7 +79,7 @@ import { cellRuns } from "./running.js";
     homes.set(cell, document.createComment(""));
     cell.replaceWith(homes.get(cell));
     cell.classList.add("in-workbench");
-    for (const fold of cell.querySelectorAll("details.input")) fold.open = true;
+    for (const fold of cell.querySelectorAll(":not([data-judges]) > details.input")) fold.open = true;
     place.append(cell);
   }
 
@@ -106,7 +109,8 @@ import { cellRuns } from "./running.js";
     root.dataset.role = cell.dataset.workbench;
     // A reload comes back to this part.
     history.replaceState({ ...history.state, part: cell.id }, "");
-    task.replaceChildren(...copies(tasks.get(cell)));
+    task.replaceChildren(...copies(tasks.get(cell).filter(text => !text.matches(".not-begun"))));
+    viewTabs.parentElement.hidden = Boolean(cell.dataset.judges) && !task.firstChild;
     chooseView(cell.querySelector(".output") || !task.firstChild ? results : task);
     paint();
   }
@@ -179,7 +183,7 @@ import { cellRuns } from "./running.js";
     tint([]);
     for (const cell of [code, part]) giveBack(cell);
     showPage(true);
-    (opener ?? code).scrollIntoView({ block: "center", behavior: "instant" });
+    (code.closest(".protocol") ?? opener ?? code).scrollIntoView({ block: "center", behavior: "instant" });
     opener?.focus({ preventScroll: true });
   }
 

@@ -7,7 +7,7 @@ namespace Workbook.Site.Pages;
 
 /// <summary>A value that a cell showed and that a page of the whole course collects.</summary>
 /// <param name="Kind">Its kind: <see cref="Rules"/>, <see cref="Comparison"/>,
-/// <see cref="Challenges"/> or <see cref="Opening"/>.</param>
+/// <see cref="Challenges"/>, <see cref="Opening"/> or <see cref="Protocol"/>.</param>
 /// <param name="Cell">The id of the cell's element in the lecture's page.</param>
 /// <param name="Plot">The id of the element of the cell that draws it; null when none does.</param>
 /// <param name="Json">The facts, as the value's formatter wrote them.</param>
@@ -19,8 +19,8 @@ public sealed partial record CourseFact(string Kind, string Cell, string? Plot, 
     /// <summary>The same in words.</summary>
     public string DrawingInWords { get; init; } = "";
 
-    /// <summary>The code behind an <see cref="Opening"/>; null when there is none.</summary>
-    public OpeningCode? Code { get; init; }
+    /// <summary>The code and results of a <see cref="Protocol"/>; otherwise null.</summary>
+    public ProtocolRecording? Recording { get; init; }
 
     /// <summary>The findings for each rule of a system, when that rule is off.</summary>
     public const string Rules = "application/vnd.workbook.rules+json";
@@ -39,6 +39,9 @@ public sealed partial record CourseFact(string Kind, string Cell, string? Plot, 
     /// the site's first page.
     /// </summary>
     public const string Opening = "text/html";
+
+    /// <summary>A protocol with that tag. The first page shows it with its switch.</summary>
+    public const string Protocol = "protocol";
 
     private static readonly string[] Kinds = [Rules, Comparison];
 
@@ -63,27 +66,18 @@ public sealed partial record CourseFact(string Kind, string Cell, string? Plot, 
                {
                    Drawing = drawn?.GetValueOrDefault("application/vnd.plotly.v1+json"),
                    DrawingInWords = drawn?.GetValueOrDefault("text/plain") ?? "",
-                   Code = kind == Opening ? CodeAfter(cells[at].Id) : null,
                },
             .. from cell in cells
                from shown in cell.Shown
                from stage in ForAtlas().Matches(shown.GetValueOrDefault("text/html", ""))
                select new CourseFact(
                    Challenges, PageIds.OfCell(cell.Id), null, WebUtility.HtmlDecode(stage.Groups["json"].Value)),
+            .. from section in ProtocolSection.In(notebook)
+               where section.Protocol.Has(CellTag.FirstPage)
+               let recording = ProtocolRecording.Of(section, notebook, run)
+               where recording is not null
+               select new CourseFact(Protocol, PageIds.OfCell(section.Protocol.Id), null, "") { Recording = recording },
         ];
-
-        // A cell with a tag is hidden, or an exercise, so it would not explain the stage.
-        OpeningCode? CodeAfter(string id)
-        {
-            var code = notebook.CellsToRun();
-            var next = code.FindIndex(code.FindIndex(cell => cell.Id == id) + 1, IsPlainCode);
-            return next < 0 || runs.GetValueOrDefault(code[next].Id) is not { Outcome: CellOutcome.Succeeded } ran
-                ? null
-                : new OpeningCode(
-                    PageIds.OfCell(code[next].Id), [.. code[..(next + 1)].Select(cell => cell.Source)], ran.Outputs);
-        }
-
-        static bool IsPlainCode(Cell cell) => cell.Tags.Count == 0 && !SetupLines.AreAll(cell.Source);
 
         // The cell itself, or the one whose figure has the title that the facts name.
         int Plot(int at, string json)
@@ -105,12 +99,6 @@ public sealed partial record CourseFact(string Kind, string Cell, string? Plot, 
     [GeneratedRegex("<div class=\"wb-stage\"[^>]* data-atlas=\"(?<json>[^\"]*)\"")]
     private static partial Regex ForAtlas();
 }
-
-/// <summary>The cell that follows the first page's stage, and does the same in code.</summary>
-/// <param name="Cell">The id of the cell's element in the lecture's page.</param>
-/// <param name="Sources">Its code, after that of all earlier cells, whose names it may use.</param>
-/// <param name="Outputs">Its outputs.</param>
-public sealed record OpeningCode(string Cell, IReadOnlyList<string> Sources, IReadOnlyList<CellOutput> Outputs);
 
 /// <summary>A place of a lecture's page.</summary>
 /// <param name="Lecture">The lecture.</param>

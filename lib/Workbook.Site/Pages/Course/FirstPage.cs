@@ -1,24 +1,26 @@
 using System.Net;
 using Workbook.Cells;
-using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Pages;
 
-/// <summary>The story that opens the first page: a stage, and the code behind it.</summary>
-/// <param name="Stage">The stage, as HTML.</param>
-/// <param name="Place">The cell that holds the code, or else the stage's own.</param>
-/// <param name="Code">The code in colors; empty when the notebook has none for it.</param>
-/// <param name="Result">The code's outputs.</param>
-public sealed record OpeningStory(string Stage, PlaceInLecture Place, string Code, IReadOnlyList<OutputBlock> Result);
+/// <summary>A lecture's protocol, as the first page shows it.</summary>
+/// <param name="Place">Its cell in the lecture.</param>
+/// <param name="Code">Its code in colors.</param>
+/// <param name="Recording">The results of its check.</param>
+/// <param name="File">The address of the file with those results.</param>
+public sealed record FeaturedProtocol(PlaceInLecture Place, string Code, ProtocolRecording Recording, string File);
 
 /// <summary>The site's first page, ready to be laid out. Each of its parts may be empty.</summary>
 /// <param name="Map">The map of the course.</param>
 public sealed record FirstPage(CourseMap Map)
 {
-    /// <summary>The story at its top; null when no cell has the tag for it.</summary>
-    public OpeningStory? Story { get; init; }
+    /// <summary>The stage at its top, as HTML; null when no cell has the tag for it.</summary>
+    public string? Story { get; init; }
 
-    /// <summary>The texts beside the story's code.</summary>
+    /// <summary>The protocol below the examples; null until one with the tag has run.</summary>
+    public FeaturedProtocol? Protocol { get; init; }
+
+    /// <summary>The texts above the protocol.</summary>
     public IReadOnlyList<CoursePart> Notes { get; init; } = [];
 
     /// <summary>The atlas, whose kinds of mistakes it shows.</summary>
@@ -30,7 +32,7 @@ public sealed record FirstPage(CourseMap Map)
     /// <summary>One sentence for each text that cannot be read.</summary>
     public IReadOnlyList<string> Complaints { get; init; } = [];
 
-    /// <summary>The styles and scripts that the story needs, each once.</summary>
+    /// <summary>The styles and scripts that the stages need, each once.</summary>
     public IReadOnlyList<string> Shared { get; init; } = [];
 
     /// <summary>The texts of those scripts, by their files relative to the site's folder.</summary>
@@ -46,11 +48,15 @@ public sealed record FirstPage(CourseMap Map)
     {
         var shared = new SharedParts();
         var story = facts.Where(each => each.Fact.Kind == CourseFact.Opening)
-            .Select(each => StoryOf(each.Lecture, each.Fact, shared, notebooks))
+            .Select(each => shared.Take(each.Fact.Json))
+            .FirstOrDefault();
+        var protocol = facts.Where(each => each.Fact.Kind == CourseFact.Protocol)
+            .Select(each => ReadProtocol(each.Lecture, each.Fact, shared, notebooks))
             .FirstOrDefault();
         return new FirstPage(map)
         {
             Story = story,
+            Protocol = protocol,
             Notes = [.. text.Parts.Where(part =>
                 part.Name is not (CourseLink.Examples or CourseLink.Readers or CourseLink.Questions))],
             Complaints = text.Failure is { } failure ? [failure] : [],
@@ -70,14 +76,13 @@ public sealed record FirstPage(CourseMap Map)
         static string Capitalized(string line) => line.Length == 0 ? "" : char.ToUpperInvariant(line[0]) + line[1..];
     }
 
-    private static OpeningStory StoryOf(LectureCard lecture, CourseFact opening, SharedParts shared, string notebooks)
+    private static FeaturedProtocol ReadProtocol(
+        LectureCard lecture, CourseFact fact, SharedParts shared, string notebooks)
     {
-        var stage = shared.Take(opening.Json);
-        if (opening.Code is not { } code) return new OpeningStory(stage, new(lecture, opening.Cell), "", []);
-        var painted = new CodeHighlighter(notebooks).ToHtml(code.Sources)[^1].TrimEnd();
-        var withoutSetup = painted.Split('\n').Skip(SetupLines.Count(code.Sources[^1]));
-        var outputs = new OutputReader(new PageIds("story"), WebUtility.HtmlEncode, shared.Take);
-        return new OpeningStory(
-            stage, new(lecture, code.Cell), string.Join('\n', withoutSetup), [.. code.Outputs.Select(outputs.Read)]);
+        var recording = fact.Recording!;
+        var painted = new CodeHighlighter(notebooks).ToHtml(recording.Sources)[^2];
+        var outputs = new OutputReader(new PageIds("protocol"), WebUtility.HtmlEncode, shared.Take);
+        return new FeaturedProtocol(
+            new(lecture, fact.Cell), recording.MarkKeyLine(painted), recording, recording.KeepFile(shared, outputs));
     }
 }

@@ -41,6 +41,7 @@ public static class SiteAssets
         "deeper",
         "frame",
         "workbench",
+        "protocol",
         "narrow",
         "paper",
     ];

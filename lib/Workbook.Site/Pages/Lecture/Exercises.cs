@@ -7,7 +7,7 @@ namespace Workbook.Site.Pages;
 
 /// <summary>
 /// A notebook's exercises. Each is a text cell with the tag <c>exercise</c>, and the code cells
-/// with that tag below it. The last of them is its check.
+/// with that tag below it. The last of them is its check. Only "Write it yourself" follows its check.
 /// </summary>
 internal sealed partial class Exercises
 {
@@ -35,6 +35,11 @@ internal sealed partial class Exercises
                 _textOf[cell.Id] = text.Id;
                 if (!text.Has(CellTag.OpenEnded)) _checkOf[text.Id] = cell.Id;
             }
+        }
+
+        foreach (var section in ProtocolSection.In(notebook))
+        {
+            if (section.Exercise is { } exercise) _checkOf[exercise.Id] = section.Check.Id;
         }
     }
 

@@ -84,6 +84,7 @@ public sealed partial record LecturePage(
         SolutionBlock solution => All(solution.Blocks),
         FoldBlock fold => All(fold.Blocks),
         DeeperBlock section => All(section.Blocks),
+        ProtocolBlock pair => [pair.Protocol, pair.Check],
         _ => [block],
     });
 
@@ -181,6 +182,9 @@ public sealed record CodeCellBlock(
 
     /// <summary>Whether it holds a whole protocol, whose length is no reason to fold it.</summary>
     public bool IsProtocol { get; init; }
+
+    /// <summary>For a check beside its protocol, the id of the protocol's element.</summary>
+    public string? Judges { get; init; }
 
     /// <summary>Whether the reader can run it on a file of their own.</summary>
     public bool OpensFile { get; init; }

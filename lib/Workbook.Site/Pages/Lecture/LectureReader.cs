@@ -147,6 +147,13 @@ public static partial class LectureReader
             }
         }
 
+        foreach (var section in ProtocolSection.In(notebook))
+        {
+            if (ProtocolRecording.Of(section, notebook, run) is not { } recording) continue;
+            var address = recording.KeepFile(shared, outputs, section.MakeSkeleton());
+            ProtocolBlock.JoinCells(blocks, section, recording, address);
+        }
+
         var laidOut = Predictions.Cover(MainPath.FoldTheRest(blocks));
         return new LecturePage(card, laidOut, markdown.Headings, run.Elapsed, null)
         {

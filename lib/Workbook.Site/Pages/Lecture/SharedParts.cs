@@ -17,6 +17,9 @@ internal sealed partial class SharedParts
     /// <summary>A shorter style stays in the page, because a file costs a round trip.</summary>
     private const int LongStyle = 5_000;
 
+    private static readonly JsonSerializerOptions Json =
+        new(JsonSerializerDefaults.Web) { Encoder = PlainJsonEncoder.Instance };
+
     private readonly List<string> _all = [];
     private readonly Dictionary<string, string> _scripts = new(StringComparer.Ordinal);
 
@@ -52,6 +55,10 @@ internal sealed partial class SharedParts
     /// <summary>Makes a script that hands over some HTML, and returns its file.</summary>
     public string KeepHtml(string html) =>
         Keep($"document.currentScript.html = \"{JsonEncodedText.Encode(html, PlainJsonEncoder.Instance)}\";\n");
+
+    /// <summary>Makes a script that hands over an object, and returns its file.</summary>
+    public string KeepJson(object value) =>
+        Keep($"document.currentScript.json = {JsonSerializer.Serialize(value, Json)};\n");
 
     private string WithoutParts(string html) => Part().Replace(html, part =>
     {

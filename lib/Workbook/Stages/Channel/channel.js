@@ -17,10 +17,14 @@
 //   codeField(options)          makes an editor for code. Only the site has it.
 //   searchTimeout               is the time in milliseconds after which a search pauses. Only the site has it.
 //   noteFailure(rule)           notes a failure for the atlas. Only the site has it.
+//   runEdit(old, replacement, place)  checks an edited copy of the page's protocol, and shows the
+//                               result in an element. Only the site has it.
 export function openChannel(output, needsCells) {
   const frame = output.closest("[data-kernel]");
   frame?.querySelector(".wb-no-scripts")?.remove();
-  return frame ? new KernelChannel(frame.dataset.kernel) : pageChannel(window.workbookPage, needsCells && !output.closest("[data-ran]"));
+  if (frame) return new KernelChannel(frame.dataset.kernel);
+  const page = window.workbookPage, check = output.closest(".wb-check") && page?.openCheck?.(output);
+  return { ...pageChannel(page, needsCells && !check && !output.closest("[data-ran]")), ...check };
 }
 
 // Calls `show` with the reader's kept choice, now and whenever another tab or a file changes it.

@@ -177,7 +177,7 @@ export class Controls {
   async share() {
     const { stage } = this, text = writeScript(stage.scriptUntil(stage.now), stage.now);
     const hash = `${stage.address}${encodeURIComponent(text)}`, hasCode = stage.isOwn && stage.channel.hasLinks;
-    const link = location.href.split(/[?#]/)[0] + (hasCode ? await stage.channel.linkWithCode(stage.root, hash) : hash);
+    const link = hasCode ? await stage.channel.linkWithCode(stage.root, hash) : location.href.split(/[?#]/)[0] + hash;
     const field = (name, value) =>
       tag("label", {}, name, tag("input", { readonly: "", value, onfocus: ({ target }) => target.select() }));
     this.drawer.replaceChildren(

@@ -1,0 +1,73 @@
+import { cellText } from "./cell-text.js";
+import { runner } from "./runner.js";
+import { cellRuns } from "./running.js";
+import { sharedCode } from "./shared-code.js";
+
+// A check's stage has a name that only the .NET that ran the check knows. But the same code gives the
+// same run. So a recorded stage, or one whose .NET was stopped, runs its code and takes the new name.
+export const liveChecks = (function liveChecks() {
+  const origins = new WeakMap();
+  let runs = new Map();
+  addEventListener("workbook:restart", () => { runs = new Map(); });
+
+  // Runs the last of these cells, and gives its outputs as HTML. All who wait hear of the download.
+  function run(sources, tell) {
+    const key = JSON.stringify(sources);
+    if (!runs.has(key)) {
+      const outputs = [], listeners = [];
+      const html = runner.runAside(sources, (what, ...values) => {
+        if (what === "load") listeners.forEach(listener => listener?.(values[0]));
+        if (what === "show") outputs[values[0]] = values[1];
+      }).then(() => outputs.join(""));
+      html.catch(() => runs.delete(key));
+      runs.set(key, { html, listeners });
+    }
+    runs.get(key).listeners.push(tell);
+    return runs.get(key).html;
+  }
+
+  async function findName(sources, place, tell) {
+    const { content } = Object.assign(document.createElement("template"), { innerHTML: await run(sources, tell) });
+    const data = content.querySelectorAll(".wb-check .wb-stage > script")[place];
+    if (!data) throw new Error(content.querySelector(".failure pre")?.textContent ?? "The check has no run to play.");
+    return JSON.parse(data.textContent).type;
+  }
+
+  // The members of a channel (channel.js) for a check's stage; null if its code is unknown.
+  function openCheck(stage) {
+    const output = stage.closest(".output"), origin = origins.get(output);
+    const sources = origin?.sources ?? cellRuns.sourcesOf(stage)?.slice(0, cellText.number(stage.closest(".cell")) + 1);
+    if (!sources) return null;
+    const place = [...output.parentElement.querySelectorAll(".wb-check .wb-stage")].indexOf(stage);
+    // The name holds as long as `runs` is this map.
+    let name = null, validFor = origin ? null : runs;
+
+    async function ask(topic, question, tell) {
+      if (validFor !== runs) {
+        name = await findName(sources, place, tell);
+        validFor = runs;
+      }
+      return window.workbookPage.ask(topic, question.replace(/.*/, own => name ?? own), tell).catch(error => {
+        // .NET keeps only its latest checks, so the next attempt runs this one again.
+        validFor = null;
+        runs.delete(JSON.stringify(sources));
+        throw error;
+      });
+    }
+    if (!origin) return { ask };
+    const linkWithCode = (_, hash) => sharedCode.writeLink({ ...origin.link, hash });
+    return { ask, linkWithCode, starting: "The page is compiling this code and repeating its check. Then your move follows…" };
+  }
+
+  // Puts outputs at the start of a place. `sources` have made them, and `link` shares that code.
+  function show(place, html, sources, link) {
+    const outputs = [...document.createRange().createContextualFragment(html).children];
+    for (const output of outputs) origins.set(output, { sources, link });
+    place.prepend(...outputs);
+    place.dispatchEvent(new Event("workbook:added", { bubbles: true }));
+    dispatchEvent(new CustomEvent("workbook:output", { detail: outputs.filter(output => output.matches(".figure")) }));
+  }
+
+  if (runner.isPossible) Object.assign(window.workbookPage, { openCheck });
+  return { run, show };
+})();

@@ -1,0 +1,157 @@
+import { cellProblems } from "./cell-problems.js";
+import { cellText } from "./cell-text.js";
+import { downloadMeter } from "./download-views.js";
+import { element, isRendered, writeText } from "./element.js";
+import { finishExercise } from "./exercises.js";
+import { liveChecks } from "./live-checks.js";
+import { ProtocolBand, switchKeyLine } from "./protocol-band.js";
+import { runner } from "./runner.js";
+import { cellRuns } from "./running.js";
+
+(function protocols() {
+  // Decides which result stands beside a protocol: a recording while the code is ours, and otherwise
+  // only what the reader has run.
+  const bands = [...document.querySelectorAll(".protocol[data-recording]")].map(root => new ProtocolBand(root));
+  // Skeleton.cs writes both comments.
+  const isFromSkeleton = code => /^\/\/ My own version/m.test(code), gap = "// Write this method.";
+  for (const band of bands) {
+    if (runner.isPossible && band.cell.id) followEdits(band);
+    else followSwitch(band);
+  }
+  if (runner.isPossible && bands.length > 0) Object.assign(window.workbookPage, { runEdit });
+
+  // Nobody can edit the code on the first page, or on a site without .NET.
+  function followSwitch(band) {
+    const code = band.cell.querySelector("code").textContent;
+    band.showSwitch(code);
+    band.onLoad = band.onSwitch = () => {
+      band.showSwitch(switchKeyLine(code, band.toggle.checked));
+      if (band.recording) band.showRecording(band.toggle.checked);
+    };
+  }
+
+  /** @param {ProtocolBand} band */
+  function followEdits(band) {
+    const { root, cell, check } = band, note = element("p", { class: "result-note" });
+    const on = cellText.published(cell), off = switchKeyLine(on, false);
+    // Until the editor opens, the switch only strikes the line out, and nothing is saved.
+    let isStruck = false;
+    // The code of the result in sight, and the reader's code when their last run began.
+    let shown = null, started = null;
+    const code = () => isStruck ? off : cellText.text(cell);
+    const both = () => code() + cellText.text(check);
+    const isRecorded = () => [on, off].includes(code().trimEnd()) && !cellText.isChanged(check);
+    const run = () => cellRuns.run(check, each => each === cell ? code() : null);
+
+    function showNote(words) {
+      writeText(note, words);
+      if (!note.isConnected) check.prepend(note);
+    }
+
+    function showResult() {
+      band.showSwitch(code());
+      if (shown === both()) return note.remove();
+      if (cellRuns.isRunning(check) && isRecorded()) return;
+      if (isRecorded()) {
+        if (!band.recording) return;
+        band.showRecording(band.toggle.checked);
+        writeText(cell.querySelector(".run-status"), "");
+        shown = both();
+      } else if (check.querySelector("[data-ran]")) showNote("This result is from before your change.");
+      else {
+        band.clearResult();
+        shown = null;
+        showNote(cellRuns.isRunning(check) ? "The check is testing your code…" : "Press Run to check your code, and to watch it play.");
+      }
+    }
+
+    function takeResult() {
+      const sources = cellRuns.sourcesOf(check.querySelector("[data-ran]"));
+      if (sources !== started.sources) return showResult();
+      const [ranCode, ranCheck] = [cell, check].map(each => sources[cellText.number(each)]);
+      shown = ranCode + ranCheck;
+      check.scrollTop = 0;
+      if (shown !== started.both) return showNote("This result comes from the link's code, and not from yours.");
+      const hasPassed = check.querySelector(".wb-check[data-passed=true]") && ranCheck.trimEnd() === cellText.published(check);
+      if (hasPassed && isFromSkeleton(ranCode) && root.dataset.task) finishExercise(root.dataset.task);
+      showResult();
+    }
+
+    band.onLoad = () => { if (shown === null) showResult(); };
+    band.onSwitch = isOn => {
+      if (cellRuns.isRunning(check)) cellRuns.stop();
+      if (cell.matches(".editing")) cellText.write(cell, switchKeyLine(code(), isOn), "before you used the switch");
+      else isStruck = !isOn;
+      showResult();
+      if (!isRecorded()) run();
+    };
+    cell.addEventListener("workbook:editing", () => { if (isStruck) cellText.write(cell, off); });
+    cell.addEventListener("workbook:edited", () => { isStruck = false; });
+    for (const name of ["workbook:editing", "workbook:reveal"])
+      cell.addEventListener(name, () => { if (!cellRuns.isRunning(check)) band.showTab(false); });
+    for (const each of [cell, check]) each.addEventListener("workbook:edited", showResult);
+    root.addEventListener("workbook:run", event => {
+      event.preventDefault();
+      run();
+    });
+    check.addEventListener("workbook:began", ({ detail: sources }) => {
+      started = { sources, both: both() };
+      band.showTab(true);
+      showResult();
+    });
+    check.addEventListener("workbook:ran", takeResult);
+    showResult();
+    if (root.dataset.task) offerSkeleton(band);
+  }
+
+  /** @param {ProtocolBand} band */
+  function offerSkeleton(band) {
+    const { root, cell } = band, button = element("button", { type: "button", class: "write-it" });
+    const task = document.querySelector(`[data-exercise="${root.dataset.task}"]`)?.closest(".prose");
+    if (!task) return;
+    const isBegun = () => isFromSkeleton(cellText.text(cell));
+    function paint() {
+      task.classList.toggle("not-begun", !isBegun());
+      writeText(button, isBegun() ? "Go on writing" : "Start writing");
+    }
+    button.onclick = async () => {
+      const { skeleton } = await band.load(), opener = cell.querySelector(".open-workbench");
+      if (!isBegun()) {
+        band.clearResult();
+        cellText.write(cell, skeleton, "before “Write it yourself”");
+      }
+      if (isRendered(opener)) opener.click();
+      const field = cellProblems.focus(cell), start = field.text().indexOf(gap);
+      if (start >= 0) field.select(start, start + gap.length);
+      field.ready.then(field.showCaret);
+    };
+    task.append(button);
+    cell.addEventListener("workbook:edited", paint);
+    paint();
+  }
+
+  // Runs the check on a copy of the original protocol, with one text replaced, and shows the result in
+  // `place`. Says whether the check has passed; null if it could not run.
+  async function runEdit(old, replacement, place) {
+    const meter = downloadMeter(), status = element("p", { role: "status" }, "The check is testing this edit… ");
+    place.replaceChildren(status);
+    try {
+      const band = bands.find(({ cell }) => cellText.published(cell).includes(old));
+      if (!band) throw new Error("The protocol does not have the text to replace.");
+      const code = (await band.load()).sources.at(-2).replace(old, () => replacement);
+      const html = await liveChecks.run(band.sourcesWith(code), progress => {
+        meter.show(progress);
+        if (progress.share === 1) meter.remove();
+        else status.append(meter);
+      });
+      // A later call has taken the place.
+      if (status.parentNode !== place) return null;
+      status.remove();
+      band.showOutputs(place, cellText.namePlaces(html), code);
+      return place.querySelector(".wb-check[data-passed=true]") !== null;
+    } catch (error) {
+      status.replaceChildren(`The check could not run. ${error.message}`);
+      return null;
+    }
+  }
+})();
