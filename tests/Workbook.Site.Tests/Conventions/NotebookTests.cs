@@ -64,7 +64,7 @@ public sealed class NotebookTests : IDisposable
     public void The_sites_first_page_opens_with_what_one_cell_shows() => Assert.Single(
         from file in Directory.EnumerateFiles(Folder, "*.ipynb")
         from cell in NotebookFile.Read(file).Cells
-        where cell.Kind == CellKind.Code && cell.Tags.Contains(CellTag.FirstPage)
+        where cell.Kind == CellKind.Code && cell.Tags.Contains(CellTag.FirstPage) && !cell.Has(CellTag.Protocol)
         select $"{Path.GetFileName(file)}, cell {cell.Id}");
 
     [Fact]

@@ -22,7 +22,7 @@ public sealed class AskYourOwnQuestionTests
         var plan = new CellPlan(code.Select(cell => cell.Source));
 
         Assert.All(code, (_, number) => Assert.Empty(
-            plan.For(number).Before.Select(earlier => code[earlier].Id).Except(["library", "usings"])));
+            plan.For(number).Before.Select(earlier => code[earlier].Id).Except(["library", "usings", "own-protocol"])));
     }
 
     [Fact]

@@ -37,6 +37,10 @@ internal sealed class BuildIt(string lecture)
 
     public string Check => _cells.Single(cell => cell.Id == CheckId).Source;
 
+    /// <summary>The code from which "Write it yourself" starts.</summary>
+    public string Skeleton =>
+        ProtocolSection.In(NotebookFile.Read(Path.Combine(Folder, $"{lecture}.ipynb"))).Single().MakeSkeleton()!;
+
     /// <summary>The cells that a page runs before the check.</summary>
     public IEnumerable<Cell> BeforeCheck => new CellPlan(_cells.Select(cell => cell.Source))
         .For(_cells.FindIndex(cell => cell.Id == CheckId)).Before.Select(number => _cells[number]);

@@ -65,15 +65,14 @@ public sealed class FirstPageTests : IDisposable
     }
 
     [Fact]
-    public async Task The_code_behind_the_story_is_the_next_plain_cell_with_its_result()
+    public async Task The_tagged_stage_and_the_tagged_protocol_appear()
     {
         _repository.Add(
             "00-start",
             (Code("stage", "Play()", "first-page"), Ran("stage", Shown(("text/html", "<p>The stage</p>")))),
             (Code("setup", "using System.Text;"), Ran("setup")),
-            (Code("hidden", "var secret = 1;", "hide-input"), Ran("hidden")),
-            (Code("sale", "using System.IO;\n\nnew StringBuilder()"), Ran("sale", Shown(("text/plain", "2 sold")))),
-            (Code("later", "var later = 2;"), Ran("later")));
+            (Code("sale", "new StringBuilder()", "protocol", "first-page"), Ran("sale")),
+            (Code("check", "Check().Play()"), Ran("check", Shown(("text/plain", "2 sold")))));
 
         var html = await RenderAsync();
 
@@ -85,7 +84,7 @@ public sealed class FirstPageTests : IDisposable
     }
 
     [Fact]
-    public async Task Without_a_story_the_words_about_it_are_left_out() =>
+    public async Task Without_a_protocol_the_words_about_it_are_left_out() =>
         Assert.DoesNotContain("It happened", await RenderAsync());
 
     [Fact]

@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Microsoft.Playwright;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
+using Workbook.Site.Tests.Pages.Examples;
 using Xunit;
 
 namespace Workbook.Site.Tests.Pages;
@@ -167,17 +168,26 @@ public sealed partial class RenderedSiteTests
         Assert.All(asked.Zip(firsts), pair => Assert.Contains(pair.Second, pair.First.See));
     }
 
-    [Fact]
-    public async Task The_code_on_the_first_page_is_a_cell_of_the_first_lecture()
+    [Theory]
+    [InlineData("key-line.png", ColorScheme.Light)]
+    [InlineData("key-line-dark.png", ColorScheme.Dark)]
+    public async Task The_protocol_on_the_first_page_fails_without_its_key_line_and_leads_to_its_lecture(
+        string picture, ColorScheme scheme)
     {
-        await using var open = await VisitFirstPageAsync(1366, 650);
-        var code = await open.Page.TextContentAsync(".behind code");
-        var result = await open.Page.Locator(".behind .output").First.TextContentAsync();
+        await using var open = await VisitFirstPageAsync(1280, 650, ReducedMotion.Reduce);
+        await open.Page.EmulateMediaAsync(new() { ColorScheme = scheme });
+        await open.Page.AddStyleTagAsync(new() { Content = "html, body { background: none } .bar { opacity: 0 }" });
+        var code = await open.Page.TextContentAsync(".protocol .code");
 
-        await open.FollowAsync(".behind .cell > a");
+        await open.Page.UncheckAsync(".key-switch input");
+        await open.Page.Locator(".wb-check[data-passed=false] .wb-stage")
+            .EvaluateAsync("({ stage }) => stage.seek(stage.recording.end)");
 
-        await Assertions.Expect(open.Page.Locator(":target code").First).ToContainTextAsync(code!);
-        await Assertions.Expect(open.Page.Locator(":target .output").First).ToHaveTextAsync(result!);
+        var shown = await open.Page.Locator(".protocol").ScreenshotAsync(new() { OmitBackground = true });
+        ExamplePage.RecordPicture("README.md", picture, shown);
+        Assert.Empty(open.Page.Workers);
+        await open.FollowAsync(".protocol .onward");
+        await Assertions.Expect(open.Page.Locator(":target .code")).ToHaveTextAsync(code!);
     }
 
     [Theory]

@@ -87,10 +87,10 @@ public sealed partial class RenderedSiteTests
               workbookPage.remember(challenges.keyOf(challenges.all[0]));
             }
             """);
-        await Expect(ring).ToContainTextAsync("0 of 1 exercises done, 1 challenge won");
+        await Expect(ring).ToContainTextAsync("0 of 2 exercises done, 1 challenge won");
         await Expect(ring).ToHaveClassAsync("state");
-        await page.EvalOnSelectorAsync("[data-exercise]", """
-            mark => progress.update(state => progress.lecture(state, progress.page).exercises.push(mark.dataset.exercise))
+        await page.EvalOnSelectorAllAsync("[data-exercise]", """
+            marks => marks.forEach(mark => finishExercise(mark.dataset.exercise))
             """);
 
         await page.ReloadAsync();

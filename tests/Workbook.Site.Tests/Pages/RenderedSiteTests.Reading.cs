@@ -152,7 +152,7 @@ public sealed partial class RenderedSiteTests
 
         var controls = await open.Page.Locator(".run-bar :is(button, input):not([hidden])").AllTextContentsAsync();
 
-        Assert.Equal(["Run", "Edit"], controls.Distinct());
+        Assert.Equal(["Edit", "Open the workbench", "Run"], controls.Distinct().Order());
     }
 
     /// <summary>The answer is fresh if the server was there, and recorded if not.</summary>

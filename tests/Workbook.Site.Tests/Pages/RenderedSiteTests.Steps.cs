@@ -10,7 +10,7 @@ public sealed partial class RenderedSiteTests
     private const string FaultsOfSteps = """
         async () => {
           const faults = new Set(), bar = document.querySelector('.bar').offsetHeight;
-          for (const root of document.querySelectorAll('.wb-stage')) {
+          for (const root of document.querySelectorAll('.wb-stage:not(.wb-check *)')) {
             for (const fold of document.querySelectorAll('details')) fold.open ||= fold.contains(root);
             await new Promise(requestAnimationFrame);
             const { guide, name } = root.stage, box = part => root.querySelector(part).getBoundingClientRect();

@@ -1,3 +1,4 @@
+using Microsoft.Playwright;
 using Workbook.Site.Tests.Notebooks;
 using Xunit;
 using static Microsoft.Playwright.Assertions;
@@ -7,6 +8,11 @@ namespace Workbook.Site.Tests.Pages;
 // The sections "Build it" in the page, whose .NET is trimmed.
 public sealed partial class RunningCellsTests
 {
+    private const string BankLecture = "02-rpc-and-threads";
+    private const string KeySwitch = ".key-switch input";
+    private const string PassedCheck = ".wb-check[data-passed=true]";
+    private const string FailedCheck = ".wb-check[data-passed=false]";
+
     /// <summary>The sample has a history, a disk, transactions and cryptography.</summary>
     public static TheoryData<string> BuiltLectures => Combinations.AreAll
         ? [.. BuildIt.Lectures]
@@ -17,28 +23,105 @@ public sealed partial class RunningCellsTests
     public async Task A_reader_deletes_the_key_line_and_sees_the_counterexample(string lecture)
     {
         var built = new BuildIt(lecture);
-        await using var open = await OpenAsync($"{lecture}.html");
-        var protocol = new CellOnPage(open.Page, built.Cells.Single(cell => cell.Source.Contains(built.KeyLine)).Id);
-        var check = new CellOnPage(open.Page, BuildIt.CheckId);
-        await open.Page.EvaluateAsync($"location.hash = 'cell-{check.Id}'");
-        await Expect(check.Output).ToContainTextAsync("Nothing went wrong");
+        await using var open = await OpenProtocolAsync(lecture);
+        var protocol = new CellOnPage(open.Page, BuildIt.ProtocolId);
 
         await protocol.ReplaceAsync(built.KeyLine, " ");
-        await check.Run.ClickAsync();
+        await Expect(open.Page.Locator(".wb-check")).ToHaveCountAsync(0);
+        await protocol.Run.ClickAsync();
 
-        await Expect(check.Status).ToContainTextAsync("Ran in", Soon);
-        await Expect(check.Output).ToContainTextAsync("The smallest counterexample");
-        await Expect(check.Output.Locator("svg:visible").First).ToBeVisibleAsync();
+        await Expect(protocol.Status).ToContainTextAsync("Ran in", Soon);
+        await Expect(open.Page.Locator($"{FailedCheck} .wb-verdict")).ToBeInViewportAsync();
+        await Expect(open.Page.Locator($"{FailedCheck} .sg-board")).ToBeInViewportAsync();
         Assert.Empty(open.Complaints);
-        TestContext.Current.TestOutputHelper?.WriteLine($"{lecture}: {await check.Status.InnerTextAsync()}");
+        TestContext.Current.TestOutputHelper?.WriteLine($"{lecture}: {await protocol.Status.InnerTextAsync()}");
+    }
+
+    [Theory]
+    [InlineData(1366, 650)]
+    [InlineData(390, 750)]
+    public async Task The_switch_needs_no_dotnet_and_changes_the_code_only_in_the_editor(int width, int height)
+    {
+        await using var open = await OpenProtocolAsync("05-raft", width, height);
+        var protocol = new CellOnPage(open.Page, BuildIt.ProtocolId);
+        await Expect(open.Page.Locator(".protocol mark")).ToBeInViewportAsync();
+
+        await open.Page.UncheckAsync(KeySwitch);
+
+        await Expect(open.Page.Locator($"{FailedCheck} .wb-verdict")).ToBeInViewportAsync();
+        await Expect(protocol.Button("Restore")).ToBeHiddenAsync();
+        Assert.Empty(open.Page.Workers);
+
+        await protocol.EditAsync();
+        await Expect(protocol.Code).ToContainTextAsync("// votedFor = from;");
+        await protocol.Button("Restore").ClickAsync();
+        await Expect(open.Page.Locator(KeySwitch)).ToBeCheckedAsync();
+        await Expect(open.Page.Locator(PassedCheck)).ToHaveCountAsync(1);
+        Assert.Empty(open.Complaints);
+    }
+
+    [Fact]
+    public async Task A_click_on_a_recording_goes_on_live_and_its_link_runs_only_when_the_receiver_asks()
+    {
+        await using var open = await OpenProtocolAsync(BankLecture);
+        var page = open.Page;
+        var crashed = page.Locator($"{FailedCheck} [data-move='restart bank']").First;
+        await page.UncheckAsync(KeySwitch);
+
+        await page.ClickAsync(".wb-check [data-move='crash bank']");
+        await Expect(crashed).ToBeVisibleAsync(Appears);
+        await page.ClickAsync(".wb-check .sg-controls >> text=More");
+        await page.ClickAsync(".wb-check >> text=Share this run");
+        var link = await page.Locator(".wb-check .sg-drawer input").First.InputValueAsync();
+
+        await page.CheckAsync(KeySwitch);
+        await page.GotoAsync(link);
+        await Expect(page.Locator("dialog[open] pre")).ToContainTextAsync("// saved[from]");
+        await Expect(page.Locator(".cell.running, [data-ran]")).ToHaveCountAsync(0);
+        await page.ClickAsync("text=Run this code");
+        await page.ClickAsync("text=Play that run", new() { Timeout = Timeout.Timeout });
+        await page.ClickAsync(".wb-check .sg-play:has(~ .sg-time i)");
+        await Expect(crashed).ToBeVisibleAsync(Appears);
+        await Expect(page.Locator(".result-note")).ToBeVisibleAsync();
+        await Expect(page.Locator(KeySwitch)).ToBeCheckedAsync();
+        Assert.Empty(open.Complaints);
+    }
+
+    [Fact]
+    public async Task Only_a_pass_from_the_skeleton_counts_and_the_earlier_version_is_kept()
+    {
+        var built = new BuildIt(BankLecture);
+        await using var open = await OpenProtocolAsync(BankLecture);
+        var page = open.Page;
+        var protocol = new CellOnPage(page, BuildIt.ProtocolId);
+        var done = page.Locator("[data-exercise=build-task]:not([hidden])");
+        await protocol.ReplaceAsync("Each deposit", "My first attempt");
+        await protocol.Run.ClickAsync();
+        await Expect(protocol.Status).ToContainTextAsync("Ran in", Soon);
+
+        await page.ClickAsync(".write-it");
+        await Expect(page.Locator(".workbench-task ul")).ToBeVisibleAsync();
+        Assert.True(await page.EvaluateAsync<bool>(
+            "workbookPage.runEdit('+= 10', '+= 5 + 5', document.createElement('div'))"));
+        await Expect(protocol.Code).ToHaveTextAsync(built.Skeleton);
+        await Expect(done).ToHaveCountAsync(0);
+
+        await protocol.CallAsync(
+            "(cell, code) => cellText.write(cell, code)", $"{built.Skeleton.Split('\n')[0]}\n{built.Protocol}");
+        await page.ClickAsync(".workbench-run");
+        await Expect(page.Locator(PassedCheck)).ToBeVisibleAsync(Appears);
+        await Expect(done).ToHaveCountAsync(1);
+        Assert.Contains("My first attempt", await page.EvaluateAsync<string>("JSON.stringify(codeHistory.read())"));
+        Assert.Empty(open.Complaints);
     }
 
     [Fact]
     public async Task An_exception_in_a_process_a_property_or_the_script_names_its_line()
     {
-        await using var open = await OpenAsync("07-linearizability.html");
-        var protocol = await CellOnPage.OpenAsync(open.Page, "build-protocol");
-        var check = await CellOnPage.OpenAsync(open.Page, BuildIt.CheckId);
+        await using var open = await OpenProtocolAsync(BankLecture);
+        var protocol = new CellOnPage(open.Page, BuildIt.ProtocolId);
+        var check = new CellOnPage(open.Page, BuildIt.CheckId);
+        await open.Page.ClickAsync("[data-judges] > .input > summary");
 
         await protocol.WriteAsync("""
             class Thrower : Workbook.Sim.Process
@@ -60,7 +143,7 @@ public sealed partial class RunningCellsTests
             """);
         await check.Run.ClickAsync();
 
-        await Expect(check.Status).ToContainTextAsync("Ran in", Soon);
+        await Expect(protocol.Status).ToContainTextAsync("Ran in", Soon);
         var shown = string.Concat(await check.Outputs.AllTextContentsAsync());
         Assert.Contains("in Start (line 3", shown);
         Assert.Contains("in the script (line 5", shown);
@@ -70,12 +153,22 @@ public sealed partial class RunningCellsTests
     [Fact]
     public async Task An_endless_loop_in_a_protocol_ends_its_check_with_a_sentence()
     {
-        await using var open = await OpenAsync("extra-paxos.html");
-        var check = new CellOnPage(open.Page, BuildIt.CheckId);
+        await using var open = await OpenProtocolAsync("extra-paxos");
+        var protocol = new CellOnPage(open.Page, BuildIt.ProtocolId);
 
-        await new CellOnPage(open.Page, "protocol").ReplaceAsync("if (highest is", "while (highest is");
-        await check.Run.ClickAsync();
+        await protocol.ReplaceAsync("if (highest is", "while (highest is");
+        await protocol.Run.ClickAsync();
 
-        await Expect(check.Output).ToContainTextAsync("A loop turned 250,000 times", Soon);
+        await Expect(open.Page.Locator(FailedCheck)).ToContainTextAsync("A loop turned 250,000 times", Soon);
+    }
+
+    /// <summary>With reduced motion, the recording waits at its start.</summary>
+    private async Task<OpenPage> OpenProtocolAsync(string lecture, int width = 1366, int height = 650)
+    {
+        var open = await chromium.OpenFileAsync(
+            Path.Combine(Folder, $"{lecture}.html"), $"#cell-{BuildIt.ProtocolId}", width, height, ColorScheme.Light,
+            scripts: true, ReducedMotion.Reduce);
+        await Expect(open.Page.Locator(PassedCheck)).ToHaveCountAsync(1);
+        return open;
     }
 }

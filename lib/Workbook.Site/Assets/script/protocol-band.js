@@ -15,6 +15,7 @@ export const switchKeyLine = (code, isOn) => code.replace(keyLine, (line, indent
 export class ProtocolBand {
   // The content of the recording's file (ProtocolRecording.cs), once it has loaded.
   recording = null;
+  loading = null;
   // Called when the file has loaded, and when the reader has used the switch.
   onLoad = () => {};
   /** @type {(isOn: boolean) => void} */

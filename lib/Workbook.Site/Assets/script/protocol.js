@@ -73,7 +73,7 @@ import { cellRuns } from "./running.js";
       check.scrollTop = 0;
       if (shown !== started.both) return showNote("This result comes from the link's code, and not from yours.");
       const hasPassed = check.querySelector(".wb-check[data-passed=true]") && ranCheck.trimEnd() === cellText.published(check);
-      if (hasPassed && isFromSkeleton(ranCode) && root.dataset.task) finishExercise(root.dataset.task);
+      if (hasPassed && isFromSkeleton(ranCode) && check.dataset.checks) finishExercise(check.dataset.checks);
       showResult();
     }
 
@@ -101,13 +101,13 @@ import { cellRuns } from "./running.js";
     });
     check.addEventListener("workbook:ran", takeResult);
     showResult();
-    if (root.dataset.task) offerSkeleton(band);
+    if (check.dataset.checks) offerSkeleton(band);
   }
 
   /** @param {ProtocolBand} band */
   function offerSkeleton(band) {
-    const { root, cell } = band, button = element("button", { type: "button", class: "write-it" });
-    const task = document.querySelector(`[data-exercise="${root.dataset.task}"]`)?.closest(".prose");
+    const { cell, check } = band, button = element("button", { type: "button", class: "write-it" });
+    const task = document.querySelector(`[data-exercise="${check.dataset.checks}"]`)?.closest(".prose");
     if (!task) return;
     const isBegun = () => isFromSkeleton(cellText.text(cell));
     function paint() {

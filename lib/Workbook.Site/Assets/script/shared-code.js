@@ -94,8 +94,9 @@ export const sharedCode = (function sharedCode() {
     if (cell.closest(".covered")) document.documentElement.classList.add("has-own-code");
     cell.scrollIntoView({ block: "center" });
     if (!await cellRuns.run(cell, each => texts.get(each) ?? cellText.published(each))) return;
-    // A protocol's check has a note of its own (protocol.js).
-    if (!cell.dataset.judges) cell.querySelector(".wb-stage .sg-title")?.after(element("p", { class: "notice" }, "This stage runs the code from the link, and not yours."));
+    // A check has a note of its own (protocol.js), and its later stages must not take the link's moves.
+    if (cell.dataset.judges) addEventListener("hashchange", () => location.replace(`#${cell.id}`), { once: true });
+    else cell.querySelector(".wb-stage .sg-title")?.after(element("p", { class: "notice" }, "This stage runs the code from the link, and not yours."));
     location.hash = hash;
   }
 

@@ -49,8 +49,8 @@ import { cellRuns } from "./running.js";
 
   // The texts that ask for a part: the exercises since the part before it, or "Write it yourself".
   function taskOf(cell) {
-    const band = cell.closest(".protocol");
-    if (band) return [...document.querySelectorAll(`[data-exercise="${band.dataset.task}"]`)].map(mark => mark.closest(".prose"));
+    if (cell.dataset.judges)
+      return [...document.querySelectorAll(`[data-exercise="${cell.dataset.checks}"]`)].map(mark => mark.closest(".prose"));
     const all = [...document.querySelectorAll("article .prose, .cell[data-workbench]")];
     const above = all.slice(all.indexOf(parts[parts.indexOf(cell) - 1] ?? codes[0]) + 1, all.indexOf(cell));
     return above.filter(each => each.matches(".prose.exercise"));

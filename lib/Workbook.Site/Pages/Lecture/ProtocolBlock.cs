@@ -7,9 +7,7 @@ namespace Workbook.Site.Pages;
 /// <param name="Protocol">The protocol's cell.</param>
 /// <param name="Check">The check's cell.</param>
 /// <param name="File">The address of its <see cref="ProtocolRecording"/>.</param>
-/// <param name="Exercise">The cell id of "Write it yourself"; or null.</param>
-public sealed record ProtocolBlock(CodeCellBlock Protocol, CodeCellBlock Check, string File, string? Exercise)
-    : PageBlock
+public sealed record ProtocolBlock(CodeCellBlock Protocol, CodeCellBlock Check, string File) : PageBlock
 {
     /// <summary>
     /// Joins a section's two cells, and the text between them then follows both. They stay apart
@@ -27,13 +25,14 @@ public sealed record ProtocolBlock(CodeCellBlock Protocol, CodeCellBlock Check, 
         protocol = protocol with { Html = recording.MarkKeyLine(protocol.Html), Workbench = ("code", "") };
         var check = (CodeCellBlock)blocks[last] with
         {
+            Checks = section.Exercise is { } exercise ? (exercise.Id, "protocol") : null,
             Hidden = true,
             IsOutputFolded = false,
             Judges = protocol.Id,
             Outputs = [recording.DescribeVerdicts()],
             Workbench = ("tests", "the check"),
         };
-        blocks[first] = new ProtocolBlock(protocol, check, file, section.Exercise?.Id);
+        blocks[first] = new ProtocolBlock(protocol, check, file);
         blocks.RemoveAt(last);
 
         int FindBlock(Cell cell) => blocks.FindIndex(block =>

@@ -182,7 +182,9 @@ export class Controls {
       tag("label", {}, name, tag("input", { readonly: "", value, onfocus: ({ target }) => target.select() }));
     this.drawer.replaceChildren(
       ...stage.channel.hasLinks ? [field(`A link to this run${hasCode ? " and your code" : ""}`, link)] : [],
-      field("The same run in a cell", `new ${stage.type} { Script = "${text}" }`));
+      stage.root.closest(".wb-check")
+        ? field("The same run, at the end of the check", `.Play("${text.replace(/ until [^;]*/, "")}")`)
+        : field("The same run in a cell", `new ${stage.type} { Script = "${text}" }`));
     this.drawer.querySelector("input").focus();
   }
 }

@@ -33,7 +33,7 @@ public sealed class SeatTests(SiteInBrowser site)
             await SaysAsync(page, headline);
             await Expect(page.Locator(".sg-verdict")).ToHaveTextAsync(verdict);
             await Expect(page.Locator("[data-emphasis=leader]")).ToHaveCountAsync(crowns);
-            await Expect(page.Locator(".sg-board")).ToBeInViewportAsync(new() { Ratio = 1 });
+            await Expect(page.Locator(".opening .sg-board")).ToBeInViewportAsync(new() { Ratio = 1 });
             await Expect(button).ToBeInViewportAsync(new() { Ratio = 1 });
         }
 
