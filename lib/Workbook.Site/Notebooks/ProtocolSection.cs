@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Workbook.Site.Notebooks;
 
-/// <summary>A protocol and its check. A page derives the switch and the skeleton from them.</summary>
+/// <summary>A protocol and its check, from which a page derives switch and skeleton.</summary>
 /// <param name="Protocol">A cell with the tag <c>protocol</c>.</param>
 /// <param name="Check">The next code cell, which calls <c>Play</c>.</param>
 /// <param name="Exercise">The text "Write it yourself" below the check; or null.</param>

@@ -14,7 +14,7 @@ internal static class Skeleton
         new(LanguageVersion.Latest, kind: Microsoft.CodeAnalysis.SourceCodeKind.Script);
 
     /// <summary>Empties the methods with these names, such as <c>Bank.Receive</c>.</summary>
-    /// <exception cref="NotebookException">The code has no method with one of the names.</exception>
+    /// <exception cref="NotebookException">The code lacks one of the methods.</exception>
     public static string Of(string code, IReadOnlyList<string> names)
     {
         var text = SourceText.From(code);

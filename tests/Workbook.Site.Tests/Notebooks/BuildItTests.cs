@@ -67,12 +67,12 @@ public sealed partial class BuildItTests
             built.Setup + Verdict,
             $"{built.Protocol}\n{check}.ClickAtRandom({(Combinations.AreAll ? 200 : 4)})",
             $"{built.Protocol.Replace(built.KeyLine, "")}\n{built.Check}",
-            Judge(HandlerStart().Replace(built.Protocol, "$0 return;"), built.Check),
+            Judge(built.Skeleton, SeedCount().Replace(built.Check, "20")),
             .. edits.Select(edit => Judge(edit.Edited, edit.Answer == Answer.Safe ? check : built.Check)),
         ]);
 
         Assert.All(run.Cells, cell => Assert.True(cell.Outcome == CellOutcome.Succeeded, cell.Text()));
-        var (right, broken, deaf) = (run.Cells[1], run.Cells[2], run.Cells[3]);
+        var (right, broken, skeleton) = (run.Cells[1], run.Cells[2], run.Cells[3]);
         Assert.StartsWith("[Nothing went wrong in ", right.Text());
         Assert.DoesNotMatch("never happened|protocol is slow", right.Text());
         Assert.Contains("runs went wrong", broken.Text());
@@ -80,7 +80,7 @@ public sealed partial class BuildItTests
         Assert.Contains("<svg", broken.Outputs.OfType<DisplayOutput>().Single().Data["text/html"]);
         Assert.All([right, broken], cell =>
             Assert.Contains("class=\"wb-stage\"", cell.Outputs.OfType<DisplayOutput>().Single().Data["text/html"]));
-        Assert.NotEqual("[Safe]", deaf.Text());
+        Assert.Matches(@"^\[(Stuck|Unsafe)]$|Write \w+\.\w+", skeleton.Text());
         Assert.Equal(
             edits.Select(edit => $"{edit.Title}: [{edit.Answer}]"),
             edits.Zip(run.Cells.Skip(4), (edit, cell) => $"{edit.Title}: {cell.Text()}"));
@@ -106,7 +106,4 @@ public sealed partial class BuildItTests
 
     [GeneratedRegex(@"(?<=Explore\.\w+\()[\d_]+")]
     private static partial Regex SeedCount();
-
-    [GeneratedRegex(@"void Receive\(.*\)\s*(=> Spawn\(async \(\) =>\s*)?\{")]
-    private static partial Regex HandlerStart();
 }

@@ -69,7 +69,7 @@ export class ProtocolBand {
     const line = pane.querySelector(this.cell.matches(".editing") ? ".key-line" : "mark");
     if (!line) return;
     const top = line.getBoundingClientRect().top - pane.getBoundingClientRect().top;
-    if (top < 0 || top > 0.85 * pane.clientHeight) pane.scrollTop += top - 0.6 * pane.clientHeight;
+    if (top < 0 || top > 0.7 * pane.clientHeight) pane.scrollTop += top - 0.5 * pane.clientHeight;
   }
 
   // Sets the switch as this code has it.
@@ -107,6 +107,5 @@ export class ProtocolBand {
 
   clearResult() {
     for (const old of this.check.querySelectorAll(":scope > :not(.input, .run-bar)")) old.remove();
-    this.check.scrollTop = 0;
   }
 }

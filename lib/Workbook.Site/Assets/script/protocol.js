@@ -70,7 +70,6 @@ import { cellRuns } from "./running.js";
       if (sources !== started.sources) return showResult();
       const [ranCode, ranCheck] = [cell, check].map(each => sources[cellText.number(each)]);
       shown = ranCode + ranCheck;
-      check.scrollTop = 0;
       if (shown !== started.both) return showNote("This result comes from the link's code, and not from yours.");
       const hasPassed = check.querySelector(".wb-check[data-passed=true]") && ranCheck.trimEnd() === cellText.published(check);
       if (hasPassed && isFromSkeleton(ranCode) && check.dataset.checks) finishExercise(check.dataset.checks);
@@ -93,6 +92,7 @@ import { cellRuns } from "./running.js";
     root.addEventListener("workbook:run", event => {
       event.preventDefault();
       run();
+      if (root.getBoundingClientRect().top < 0) root.scrollIntoView();
     });
     check.addEventListener("workbook:began", ({ detail: sources }) => {
       started = { sources, both: both() };
