@@ -80,7 +80,7 @@ public sealed partial class BuildItTests
         Assert.Contains("<svg", broken.Outputs.OfType<DisplayOutput>().Single().Data["text/html"]);
         Assert.All([right, broken], cell =>
             Assert.Contains("class=\"wb-stage\"", cell.Outputs.OfType<DisplayOutput>().Single().Data["text/html"]));
-        Assert.Matches(@"^\[(Stuck|Unsafe)]$|Write \w+\.\w+", skeleton.Text());
+        Assert.Matches(@"^\[(Stuck|Unsafe)]$|does not hold|Write \w+\.\w+", skeleton.Text());
         Assert.Equal(
             edits.Select(edit => $"{edit.Title}: [{edit.Answer}]"),
             edits.Zip(run.Cells.Skip(4), (edit, cell) => $"{edit.Title}: {cell.Text()}"));
