@@ -1,3 +1,4 @@
+import { cellEditor } from "./cell-editor.js";
 import { cellProblems } from "./cell-problems.js";
 import { cellText } from "./cell-text.js";
 import { downloadMeter } from "./download-views.js";
@@ -41,6 +42,7 @@ import { cellRuns } from "./running.js";
     const code = () => isStruck ? off : cellText.text(cell);
     const both = () => code() + cellText.text(check);
     const isRecorded = () => [on, off].includes(code().trimEnd()) && !cellText.isChanged(check);
+    const clearStatus = () => writeText(cell.querySelector(".run-status"), "");
     const run = () => cellRuns.run(check, each => each === cell ? code() : null);
 
     function showNote(words) {
@@ -55,7 +57,7 @@ import { cellRuns } from "./running.js";
       if (isRecorded()) {
         if (!band.recording) return;
         band.showRecording(band.toggle.checked);
-        writeText(cell.querySelector(".run-status"), "");
+        clearStatus();
         shown = both();
       } else if (check.querySelector("[data-ran]")) showNote("This result is from before your change.");
       else {
@@ -72,8 +74,10 @@ import { cellRuns } from "./running.js";
       shown = ranCode + ranCheck;
       if (shown !== started.both) return showNote("This result comes from the link's code, and not from yours.");
       const hasPassed = check.querySelector(".wb-check[data-passed=true]") && ranCheck.trimEnd() === cellText.published(check);
-      if (hasPassed && isFromSkeleton(ranCode) && check.dataset.checks) finishExercise(check.dataset.checks);
       showResult();
+      if (!hasPassed || !isFromSkeleton(ranCode) || !check.dataset.checks) return;
+      finishExercise(check.dataset.checks);
+      if (shown === both()) showNote("✓ Your own version passes, so this exercise is done.");
     }
 
     band.onLoad = () => { if (shown === null) showResult(); };
@@ -85,7 +89,14 @@ import { cellRuns } from "./running.js";
       if (!isRecorded()) run();
     };
     cell.addEventListener("workbook:editing", () => { if (isStruck) cellText.write(cell, off); });
-    cell.addEventListener("workbook:edited", () => { isStruck = false; });
+    // The caret starts at the key line, because that line is in sight.
+    cell.addEventListener("workbook:editing", () => {
+      cellEditor.fieldOf(cell).select(Math.max(0, code().indexOf("// the key line")));
+    }, { once: true });
+    cell.addEventListener("workbook:edited", ({ detail }) => {
+      isStruck = false;
+      if (detail.by !== "storage" && !cellRuns.isRunning(check)) clearStatus();
+    });
     for (const name of ["workbook:editing", "workbook:reveal"])
       cell.addEventListener(name, () => { if (!cellRuns.isRunning(check)) band.showTab(false); });
     for (const each of [cell, check]) each.addEventListener("workbook:edited", showResult);
