@@ -75,7 +75,9 @@ export class Stage {
     this.publish();
     this.guide.resume();
     // .NET loads from the first touch on, while the published runs play.
-    for (const touch of ["pointerdown", "input", "click"]) root.addEventListener(touch, () => this.warmUp());
+    // A cell's code also needs the compiler, which is too much for a finger that only scrolls.
+    const touches = this.isOwn ? ["click"] : ["pointerdown", "input", "click"];
+    for (const touch of touches) root.addEventListener(touch, () => this.warmUp());
     root.addEventListener("keydown", event => this.controls.key(event));
     // A screen reader hears the sentences only while its user is at the stage.
     root.addEventListener("focusin", () => { this.controls.sentence.ariaLive = "polite"; });
