@@ -91,7 +91,11 @@ import { cellRuns } from "./running.js";
     cell.addEventListener("workbook:editing", () => { if (isStruck) cellText.write(cell, off); });
     // The caret starts at the key line, because that line is in sight.
     cell.addEventListener("workbook:editing", () => {
-      cellEditor.fieldOf(cell).select(Math.max(0, code().indexOf("// the key line")));
+      const field = cellEditor.fieldOf(cell), box = cell.querySelector(".code-box");
+      field.select(Math.max(0, code().indexOf("// the key line")));
+      // The editor first guesses its height, and a low guess would scroll the code.
+      box.style.setProperty("--held-height", `${box.offsetHeight}px`);
+      field.ready.then(() => requestAnimationFrame(() => setTimeout(() => box.style.removeProperty("--held-height"))));
     }, { once: true });
     cell.addEventListener("workbook:edited", ({ detail }) => {
       isStruck = false;
@@ -123,15 +127,18 @@ import { cellRuns } from "./running.js";
     const isBegun = () => isFromSkeleton(cellText.text(cell));
     function paint() {
       task.classList.toggle("not-begun", !isBegun());
-      writeText(button, isBegun() ? "Go on writing" : "Start writing");
+      writeText(button, isBegun() ? "Go to my code" : "Start writing");
     }
     button.onclick = async () => {
       const { skeleton } = await band.load(), opener = cell.querySelector(".open-workbench");
       if (!isBegun()) {
         band.clearResult();
         cellText.write(cell, skeleton, "before “Write it yourself”");
+        // A phone has no workbench, so its reader first reads the task where it is.
+        if (!isRendered(opener)) return;
       }
       if (isRendered(opener)) opener.click();
+      else band.root.scrollIntoView({ behavior: "instant" });
       const field = cellProblems.focus(cell), start = field.text().indexOf(gap);
       if (start >= 0) field.select(start, start + gap.length);
       field.ready.then(field.showCaret);
