@@ -7,7 +7,7 @@ namespace Workbook.Site.Pages;
 
 /// <summary>
 /// A notebook's exercises. Each is a text cell with the tag <c>exercise</c>, and the code cells
-/// with that tag below it. The last of them is its check. Only "Write it yourself" follows its check.
+/// with that tag below it. The last of them is its check. "Write it yourself" follows its check.
 /// </summary>
 internal sealed partial class Exercises
 {
