@@ -126,7 +126,8 @@ internal sealed class Properties(Simulation run)
     /// <summary>The violation of a liveness property after a wait of that length.</summary>
     public static Violation MissDeadline(Property property, TimeSpan within, string missing = "")
     {
-        var waited = FormattableString.Invariant($"The run waited {within.TotalSeconds:0.###} s for a change.");
+        var (amount, unit) = within.TotalHours >= 2 ? (within.TotalHours, "hours") : (within.TotalSeconds, "s");
+        var waited = FormattableString.Invariant($"The run waited {amount:0.###} {unit} for a change.");
         var sentence = missing.Length == 0 ? waited : $"{Simulation.Sentence(missing)} {waited}";
         return new(property, sentence) { IsLiveness = true };
     }

@@ -133,7 +133,8 @@ public sealed partial class SimulatedNetwork
     internal void Stretch(double factor)
     {
         _stretch *= factor;
-        _simulation.Fault(default, FormattableString.Invariant($"messages take {_stretch:0.###} times as long"));
+        var text = FormattableString.Invariant($"messages take {_stretch:0.###} times as long");
+        _simulation.Fault(default, text, isRepair: factor < 1);
     }
 
     internal void BeginLoss(double share)
