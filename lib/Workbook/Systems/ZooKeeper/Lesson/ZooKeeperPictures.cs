@@ -64,44 +64,4 @@ public static class ZooKeeperPictures
             server.Value[path] is { } znode ? $"{znode.Data}, version {znode.Version}" : "–")));
         return Table.Of("What the servers have", paths, [("", path => path), .. columns]);
     }
-
-    /// <summary>
-    /// Draws which machine coordinated the job and which ran each task over time, as reported to
-    /// ZooKeeper (<see cref="ZooKeeperStories.Coordinators"/>).
-    /// </summary>
-    public static Figure Timeline(this ScenarioRun job)
-    {
-        var run = job.Traced().Run;
-        var bars = new List<GanttBar>();
-        var open = new Dictionary<string, (TimeSpan Since, string What)>();
-        foreach (var record in run.Trace.Records)
-        {
-            var (now, content) = (record.Time.SinceStart, (record.Message as Packet)?.Content);
-            if (record is { Kind: TraceKind.Delivered } && content is ZooKeeperReply { Path: "/mr/c" })
-                open[record.Node.Name] = (now, "coordinator");
-            if (record is { Kind: TraceKind.Sent }
-                && content is SetData { Path: var path, Data: var task }
-                && path.StartsWith("/mr/workers/", StringComparison.Ordinal))
-            {
-                End(path[12..], now);
-                if (task.Length > 0) open[path[12..]] = (now, task);
-            }
-
-            if (record is { Event: NodeCrashed }
-                or { Kind: TraceKind.Sent, Message: WriteFile { Name: "done" } })
-            {
-                End(record.Node.Name, now);
-            }
-        }
-
-        return new Figure("Who does what")
-            .Gantt(bars, run.Nodes.Select(node => node.Id.Name).Where(name => name.StartsWith('c')))
-            .XAxis("time", "s");
-
-        void End(string who, TimeSpan now)
-        {
-            if (open.Remove(who, out var old))
-                bars.Add(new GanttBar(who, old.Since, now, old.What.Split('-')[0], old.What));
-        }
-    }
 }
