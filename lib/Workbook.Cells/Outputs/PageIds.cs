@@ -15,7 +15,7 @@ internal sealed class PageIds(string opening = "")
     internal static readonly string[] Reserved =
     [
         "top", "main", "sidebar", "contents", "theme", "find", "fonts", "symbols", "search", "keys", "progress",
-        "progress-title",
+        "progress-title", "read-on",
     ];
 
     private readonly HashSet<string> _taken = new(Reserved, StringComparer.Ordinal);

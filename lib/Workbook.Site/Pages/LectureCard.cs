@@ -112,8 +112,8 @@ public sealed record SiteMap(IReadOnlyList<LectureCard> Lectures, string AssetVe
     /// <summary>The first page's link for each kind of reader.</summary>
     public IReadOnlyList<CourseLink> Readers { get; init; } = [];
 
-    /// <summary>The first page's link for each kind of question.</summary>
-    public IReadOnlyList<CourseLink> Questions { get; init; } = [];
+    /// <summary>The first page's links to the code of the examples.</summary>
+    public IReadOnlyList<CourseLink> ExampleCode { get; init; } = [];
 
     internal bool HasPractice => Course.Contains(CoursePage.Practice);
 

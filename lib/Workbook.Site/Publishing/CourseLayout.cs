@@ -25,7 +25,6 @@ internal sealed record CourseLayout(
             var map = CourseMap.Of(Site.Lectures, more.Course.Parts);
             var first = FirstPage.Of(map, Text, [.. facts], more.Course.Lectures) with
             {
-                Atlas = RulesPage.Of(facts, more.Mistakes),
                 Pictures = more.Pictures,
             };
             return new LaidOutPage(await PageRenderer.RenderAsync(Site, first), [], []) { Scripts = first.Scripts };

@@ -26,7 +26,7 @@ internal sealed record CourseTexts(
     /// <summary>One of the first page's lists, without the links that would lead nowhere.</summary>
     /// <remarks>An instructor's course has neither our examples nor our ways in.</remarks>
     public IReadOnlyList<CourseLink> Links(string list, IEnumerable<LectureCard> lectures) =>
-        !Course.IsWorkbook && list != CourseLink.Questions ? []
+        !Course.IsWorkbook ? []
         : CourseLink.Of(First, list, lectures, file => SiteLinks.Refusal(Course.Home, file) is null);
 
     /// <summary>Reads the texts. A thread needs two of the course's lectures.</summary>

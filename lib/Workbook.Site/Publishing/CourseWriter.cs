@@ -85,7 +85,7 @@ internal sealed class CourseWriter(IReadOnlyList<RenderedLecture> lectures, Cour
 
     /// <summary>The facts and the text that a page is made of.</summary>
     private (string[] Facts, CourseText Text) MadeOf(CoursePage page) =>
-        page == CoursePage.First ? ([CourseFact.Opening, CourseFact.Protocol, CourseFact.Rules], texts.First)
+        page == CoursePage.First ? ([CourseFact.Opening, CourseFact.Protocol], texts.First)
         : page == CoursePage.Rules ? ([CourseFact.Rules, CourseFact.Challenges], texts.Mistakes)
         : page == CoursePage.Figures ? ([CourseFact.Comparison], CourseText.None)
         : ([], page == CoursePage.Threads ? texts.Threads : CourseText.None);

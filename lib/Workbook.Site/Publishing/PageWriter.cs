@@ -45,7 +45,7 @@ internal sealed record PageWriter(string Folder, ContentCache Cache, PageLayout 
             Cover = Texts.Course.Cover,
             Examples = Texts.Links(CourseLink.Examples, cards),
             Readers = Texts.Links(CourseLink.Readers, cards),
-            Questions = Texts.Links(CourseLink.Questions, cards),
+            ExampleCode = Texts.Links(CourseLink.ExampleCode, cards),
             Course = course.Pages,
             Threads = course.Threads,
             Mistakes = course.Mistakes,

@@ -79,10 +79,7 @@ internal sealed class StagePage
     {
         var text = stage.Script ?? stage.Opening;
         var end = new StageRun(stage.GetType(), StageScript.Read(text)).End;
-        return new(caption, new GuidedStep("", caption) { Script = text, Until = end, Seconds = 10 })
-        {
-            HidesChallenges = true,
-        };
+        return new(caption, new GuidedStep("", caption) { Script = text, Until = end, Seconds = 10 });
     }
 
     public static StageJson Json(StageScript script) => StageJson.Object(
@@ -108,7 +105,6 @@ internal sealed class StagePage
                 ("guess", step.Guess is { } guess ? StageJson.Object(StageJson.PropertiesOf(guess)) : null)));
         }
 
-        return StageJson.Object(
-            ("title", scenario.Title), ("steps", steps), ("hidesChallenges", scenario.HidesChallenges));
+        return StageJson.Object(("title", scenario.Title), ("steps", steps));
     }
 }

@@ -7,9 +7,6 @@ namespace Workbook.Stages;
 /// <param name="Steps">The steps. The first one starts a run, and is shown as a still.</param>
 public sealed record StageScenario(string Title, params GuidedStep[] Steps)
 {
-    /// <summary>Hides the challenges until free play, so that they give nothing away.</summary>
-    public bool HidesChallenges { get; init; }
-
     /// <summary>Each step with the script of its run so far, and the time of its start.</summary>
     /// <exception cref="FormatException">A script makes no sense.</exception>
     internal IEnumerable<(GuidedStep Step, StageScript Script, TimeSpan Since)> Unfold()

@@ -26,7 +26,7 @@ public sealed class JupyterLabTests(SiteInBrowser site)
         await page.EvaluateAsync("jupyterapp.commands.execute('notebook:run-all-cells').then(() => {})");
 
         // The story crashes s3, and the challenge's solution lets s1 and s3 time out.
-        await page.PressOnStageAsync("get two leaders into one term");
+        await page.ChooseChallengeAsync("get two leaders into one term");
         await page.StageSaysAsync("Time is paused");
         await page.ClickAsync("[data-move='s2 time out']");
         await page.ClickAsync("[data-move='s4 time out']");

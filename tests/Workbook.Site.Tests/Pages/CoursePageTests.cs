@@ -125,7 +125,6 @@ public sealed partial class CoursePageTests : IDisposable
             ["forgot-it", "raft-co-persistvote", "paxos-persistvote", "paxos-clockdriftbound"],
             Ids().Matches(section).Select(id => id.Groups[1].Value));
         Assert.Contains("<a href=\"#paxos-persistvote\" style=\"--rules:2\"", html);
-        Assert.Contains("href=\"rules.html#forgot-it\"", Words("index.html"));
         Assert.DoesNotContain("Never made", html.Split("<main")[1]);
     }
 

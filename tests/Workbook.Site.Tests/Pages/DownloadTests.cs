@@ -28,9 +28,9 @@ public sealed class DownloadTests(SiteInBrowser chromium, SiteForHost small) : I
             "03-drawing.html", "/shared/*.js", page => page.SetViewportSizeAsync(390, 800), "$('.wb-narrow > svg')"),
         ["editor"] = new(Lecture, "/codemirror-", Click("button:text-is('Edit'):visible"), "$('.cm-editor')"),
         ["cell"] = new(Lecture, "/compiler-2.", Click(".run:visible"), "/Ran in \\d/.test($('main').textContent)"),
-        ["stage"] = new("05-raft.html", "/library-2.", Click(".sg-challenges button"), "$('.wb-stage').stage.isLive"),
+        ["stage"] = new("05-raft.html", "/library-2.", ChooseChallengeAsync, "$('.wb-stage').stage.isLive"),
         ["package"] =
-            new("18-sundr.html", "/nbitcoin-1.", Click(".sg-challenges button"), "$('.wb-stage').stage.isLive"),
+            new("18-sundr.html", "/nbitcoin-1.", ChooseChallengeAsync, "$('.wb-stage').stage.isLive"),
     };
 
     public static TheoryData<string> Names => [.. Parts.Keys];
@@ -323,6 +323,8 @@ public sealed class DownloadTests(SiteInBrowser chromium, SiteForHost small) : I
     }
 
     private static Func<IPage, Task> Click(string selector) => page => page.ClickAsync(selector);
+
+    private static Task ChooseChallengeAsync(IPage page) => page.ChooseChallengeAsync();
 
     private static Task ShowFigureAsync(IPage page) =>
         page.EvaluateAsync("document.querySelector('.figure').scrollIntoView({ behavior: 'instant' })");

@@ -18,13 +18,17 @@ public sealed class FirstPageTests : IDisposable
         - [Counting](../../notebooks/01-one.ipynb#counting): Count some words.
         - [Gone](../../notebooks/09-gone.ipynb#gone): Its notebook was removed.
 
+        ## Their code
+
+        - [Open it](../../notebooks/01-one.ipynb): All in one.
+
         ## It happened
 
         To *somebody*.
 
         ## Readers
 
-        - [Teachers](../../guide.md#teaching "Teach with it"): Publish a copy.
+        - [Teachers](../../guide.md#teaching): Publish a copy.
         - [Lost](../../lost.md): Its guide was removed.
         """;
 
@@ -47,7 +51,8 @@ public sealed class FirstPageTests : IDisposable
         var html = await RenderAsync();
 
         Assert.Contains("Count some words.", html);
-        Assert.Contains("""href="source/guide.md.html#teaching">Teach with it</a>""", html);
+        Assert.Contains("""href="01-one.html">Open it</a>""", html);
+        Assert.Contains("""href="source/guide.md.html#teaching">Teachers</a>""", html);
         Assert.Contains("id=\"teaching\"", _repository.ReadSite("source/guide.md.html"));
         Assert.DoesNotContain("was removed", html);
     }
@@ -77,6 +82,7 @@ public sealed class FirstPageTests : IDisposable
         var html = await RenderAsync();
 
         Assert.Contains("<p>The stage</p>", html);
+        Assert.Contains("data-read-on=\"00-start.html#read-on\"", html);
         Assert.Matches("""<code><span class="k">new</span> <span class="t">StringBuilder</span>\(\)</code>""", html);
         Assert.Contains("2 sold", html);
         Assert.Contains("href=\"00-start.html#cell-sale\"", html);
@@ -121,8 +127,7 @@ public sealed class FirstPageTests : IDisposable
         var examples = Parts("first-page.md").Single(part => part.Name == CourseLink.Examples).Items;
         var wanted = Directory.EnumerateFiles(Path.Combine(Root, "notebooks"), "*.ipynb")
             .Select(Path.GetFileNameWithoutExtension)
-            .Concat(examples.Select(example => example.Address.Split('#')[1]))
-            .Concat(Parts("mistakes.md").Select(mistake => PageIds.Slug(mistake.Name)));
+            .Concat(examples.Select(example => example.Address.Split('#')[1]));
         var files = Directory.GetFiles(Path.Combine(Root, "data/course/pictures"), "*.svg");
 
         Assert.Empty(files.Select(Path.GetFileNameWithoutExtension).Except(wanted));

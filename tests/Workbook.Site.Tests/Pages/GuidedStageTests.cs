@@ -61,7 +61,7 @@ public sealed class GuidedStageTests(SiteInBrowser site) : IDisposable
 
         await page.DblClickAsync(Offers, new() { Position = new() { X = 20, Y = 20 } });
 
-        await page.StageSaysAsync("What do you think?");
+        await page.StageSaysAsync("first attempt do?");
         Assert.Equal(before, await LayoutAsync());
         var looks = await page.Locator(Offers).EvaluateAllAsync<string[]>("""
             choices => choices.map(choice => getComputedStyle(choice))
@@ -80,6 +80,7 @@ public sealed class GuidedStageTests(SiteInBrowser site) : IDisposable
         var (page, rule) = (open.Page, open.Page.GetByRole(AriaRole.Switch));
         await page.EvalOnSelectorAsync(".wb-stage", "({ stage }) => { stage.animate = () => {}; }");
         await Expect(rule).ToBeHiddenAsync();
+        await Expect(page.Locator(".sg-attempt")).ToBeVisibleAsync();
 
         await page.ClickAsync(Offers);
         await page.GuessIfAskedAsync();
@@ -88,8 +89,24 @@ public sealed class GuidedStageTests(SiteInBrowser site) : IDisposable
         await page.PressOnStageAsync("Skip ahead");
 
         await Expect(rule).ToBeVisibleAsync();
+        await Expect(page.Locator(".sg-attempt")).ToBeHiddenAsync();
         await page.PressOnStageAsync("Try a rule");
         await Expect(rule).ToBeCheckedAsync();
+    }
+
+    [Fact]
+    public async Task The_challenges_wait_for_the_last_step_and_an_editor_gets_no_button_to_read_on()
+    {
+        await using var open = await OpenAsync(new Story());
+        var challenge = open.Page.Locator(".sg-challenges button");
+        await open.Page.ClickAsync(Offers);
+        await Expect(challenge).ToBeHiddenAsync();
+        await open.Page.GuessIfAskedAsync();
+
+        await open.Page.PressOnStageAsync("Try a rule");
+
+        await Expect(challenge).ToBeVisibleAsync();
+        await Expect(open.Page.Locator(Offers)).ToHaveTextAsync(["Free play", "Back"]);
     }
 
     [Fact]
@@ -157,7 +174,7 @@ public sealed class GuidedStageTests(SiteInBrowser site) : IDisposable
 
         await Expect(open.Page.Locator(".sg-name")).ToHaveTextAsync(["s1", "s2"]);
         await Expect(open.Page.Locator(".sg-score")).ToHaveCountAsync(showsScore ? 1 : 0);
-        await open.Page.PressOnStageAsync("Take over");
+        await open.Page.PressOnStageAsync("Free play");
         await Expect(open.Page.Locator(".sg-score")).ToBeVisibleAsync();
     }
 

@@ -10,13 +10,13 @@ public sealed partial class RenderedSiteTests
     [Theory]
     [InlineData(1100)]
     [InlineData(390)]
-    public async Task A_failure_on_the_first_page_leads_to_its_story_in_a_short_atlas(int width)
+    public async Task The_first_page_leads_to_the_story_of_a_failure_in_a_short_atlas(int width)
     {
         await using var open = await VisitAsync("index.html");
         await open.Page.SetViewportSizeAsync(width, 900);
-        Assert.Equal(6, await open.Page.Locator(".mistakes svg").CountAsync());
 
-        await open.FollowAsync(".mistakes a:has-text('Two leaders at once')");
+        await open.FollowAsync(".more-links a[href='rules.html']");
+        await open.Page.ClickAsync(".mistake-grid th a:has-text('Two leaders at once')");
         await Assertions.Expect(open.Page.Locator("h2:target")).ToBeInViewportAsync(new() { Timeout = Timeout });
         await open.Page.Locator(".mistake:has(:target) .example > a").First.ClickAsync();
 
@@ -40,6 +40,16 @@ public sealed partial class RenderedSiteTests
             .EvaluateAllAsync<string[]>("links => links.map(link => link.getAttribute('href'))");
         Assert.All(links.Distinct().Select(link => link.Split('#')), link =>
             Assert.Contains($"has-stage\" id=\"{link[1]}\"", Words(link[0])));
+    }
+
+    [Fact]
+    public async Task A_link_from_the_atlas_shows_the_challenges_before_the_story_has_ended()
+    {
+        await using var open = await VisitLiveAsync("rules.html");
+
+        await open.FollowAsync("a.winnable[href='07-raft-logs.html#cell-stage']");
+
+        await Assertions.Expect(OnStage(open, ".sg-challenges")).ToBeVisibleAsync();
     }
 
     [Fact]

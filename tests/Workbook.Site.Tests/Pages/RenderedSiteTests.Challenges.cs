@@ -10,7 +10,7 @@ public sealed partial class RenderedSiteTests
     public async Task The_same_moves_with_and_without_a_rule_end_side_by_side()
     {
         await using var open = await VisitLiveAsync("16-memcache.html");
-        await PressAsync(open, "make X send two readers");
+        await open.Page.ChooseChallengeAsync("make X send two readers");
         await SaysAsync(open, "Time is paused");
         await open.Page.ClickAsync("[data-move='c1 read k']");
         await open.Page.ClickAsync("[data-move='c2 read k']");
@@ -37,7 +37,7 @@ public sealed partial class RenderedSiteTests
     public async Task A_missed_chance_says_too_late_and_goes_back_to_a_moment_at_which_it_is_open()
     {
         await using var open = await VisitLiveAsync("16-memcache.html");
-        await PressAsync(open, "read the old k");
+        await open.Page.ChooseChallengeAsync("read the old k");
         await PressAsync(open, "Time is paused");
         await open.Page.ClickAsync("[data-move='c1 write k']");
 
@@ -62,10 +62,11 @@ public sealed partial class RenderedSiteTests
         var small = open.Page.Locator("[data-small]").First;
         const string IsAtItsEnd = "root => root.stage.now === root.stage.recording.end";
         Assert.True(await small.EvaluateAsync<bool>(IsAtItsEnd));
+        Assert.Equal(0, await open.Page.Locator("[data-small] + .stage-links").CountAsync());
 
         await small.GetByText("Play this run").ClickAsync();
         await Assertions.Expect(small.GetByText("Skip ahead")).ToBeVisibleAsync();
-        await small.GetByText("Take over").ClickAsync();
+        await small.GetByText("Free play", new() { Exact = true }).ClickAsync();
         await small.GetByText("Start over").ClickAsync();
         await small.Locator("button[data-move='crash s2']").PressAsync("Enter");
 
@@ -80,7 +81,7 @@ public sealed partial class RenderedSiteTests
         await using var open = await site.OpenFileAsync(
             Path.Combine(Rendered, "14-farm.html"), "", 390, 650, ColorScheme.Light, scripts: true);
 
-        await PressAsync(open, "make a client read from a backup");
+        await open.Page.ChooseChallengeAsync("make a client read from a backup");
         await SaysAsync(open, "a machine to crash it");
 
         foreach (var part in (string[])[".sg-chosen", ".sg-say", ".sg-offers button"])

@@ -62,7 +62,8 @@ public sealed partial class RenderedSiteTests
 
         for (var step = 0; step <= steps; step++)
         {
-            if (step > 0) await open.Page.ClickAsync(".sg-offers > :first-child");
+            if (step == steps) await PressAsync(open, "Free play");
+            else if (step > 0) await open.Page.ClickAsync(".sg-offers > :first-child");
             await open.Page.GuessIfAskedAsync();
             Assert.Empty(await open.Page.EvaluateAsync<string[]>("""
                 async () => {
@@ -191,17 +192,17 @@ public sealed partial class RenderedSiteTests
     }
 
     [Theory]
-    [InlineData("Go programmers", "your Go Raft")]
-    [InlineData("Students", "Studying")]
-    [InlineData("Instructors", "Teaching")]
-    [InlineData(".NET developers", "Testing your own protocol")]
-    [InlineData("Contributors", "Architecture")]
-    [InlineData("中文读者", "中文简介")]
+    [InlineData("Test your Go Raft", "your Go Raft")]
+    [InlineData("For students", "Studying")]
+    [InlineData("For instructors", "Teaching")]
+    [InlineData("Test your protocol", "Testing your own protocol")]
+    [InlineData("Contribute", "Architecture")]
+    [InlineData("中文简介", "中文简介")]
     public async Task Each_kind_of_reader_has_a_link_to_begin_with(string reader, string heading)
     {
         await using var open = await VisitFirstPageAsync(1366, 650);
 
-        await open.FollowAsync($".readers li:has-text('{reader}') a");
+        await open.FollowAsync($".more-links a:has-text('{reader}')");
 
         await Assertions.Expect(open.Page.Locator($"main :is(h1, h2):has-text('{heading}')").First)
             .ToBeInViewportAsync();

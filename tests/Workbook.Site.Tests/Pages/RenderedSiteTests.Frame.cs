@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Workbook.Site.Tests.Pages;
 
-/// <summary>The room that a lecture gives to its stage.</summary>
+/// <summary>The room that a lecture gives to its stage, and the way on from there.</summary>
 public sealed partial class RenderedSiteTests
 {
     [Fact]
@@ -16,7 +16,7 @@ public sealed partial class RenderedSiteTests
         Assert.Equal((32, 1302), (stage.X, stage.Width));
         Assert.InRange(stage.Y + stage.Height, 540, 650);
         Assert.InRange((await BoxAsync(open, "h1 + p a[href$='.pdf']")).Y, 52, stage.Y);
-        Assert.InRange((await BoxAsync(open, ".has-stage > .input")).Y, stage.Y + stage.Height, 700);
+        Assert.InRange((await BoxAsync(open, ".stage-links")).Y, stage.Y + stage.Height - 1, 700);
     }
 
     [Fact]
@@ -27,6 +27,33 @@ public sealed partial class RenderedSiteTests
         var stage = await BoxAsync(open, ".wb-stage");
 
         Assert.Equal((0, 390), (stage.X, stage.Width));
+    }
+
+    [Theory]
+    [InlineData("index.html", "00-start.html")]
+    [InlineData("07-raft-logs.html", "07-raft-logs.html")]
+    public async Task The_end_of_a_story_leads_to_the_text_below_it(string page, string lecture)
+    {
+        await using var open = await VisitAsync(page);
+        await open.Page.Locator(".wb-stage:has(.sg-frame)").First.EvaluateAsync(
+            "({ stage: { guide } }) => guide.go(guide.scenario, guide.scenario.steps.length - 1)");
+
+        await PressAsync(open, "Read on");
+
+        await Assertions.Expect(open.Page.Locator(":target ~ .prose").First).ToBeInViewportAsync();
+        Assert.EndsWith($"{lecture}#read-on", open.Page.Url);
+    }
+
+    [Fact]
+    public async Task A_lab_offers_its_workbench_on_its_first_screen()
+    {
+        await using var open = await VisitLiveAsync("lab-lock.html");
+        var start = open.Page.Locator(".lab-start button");
+        await Assertions.Expect(start).ToBeInViewportAsync();
+
+        await start.ClickAsync();
+
+        await Assertions.Expect(open.Page.Locator(".workbench-code .cell")).ToBeVisibleAsync();
     }
 
     private static async Task<LocatorBoundingBoxResult> BoxAsync(OpenPage open, string selector) =>

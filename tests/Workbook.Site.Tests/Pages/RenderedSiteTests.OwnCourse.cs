@@ -18,7 +18,7 @@ public sealed partial class RenderedSiteTests
         await Assertions.Expect(open.Page.Locator(".cell [data-ran]")).ToContainTextAsync("7 of RaftServer");
 
         await open.Page.GotoAsync(host.Address("election.html").AbsoluteUri);
-        await PressAsync(open, "impossible to elect anybody");
+        await open.Page.ChooseChallengeAsync("impossible to elect anybody");
         foreach (var server in (string[])["s1", "s2", "s3"])
         {
             await open.Page.WaitForFunctionAsync($"{TheStage}.isLive && !{TheStage}.pending && !{TheStage}.isPlaying");

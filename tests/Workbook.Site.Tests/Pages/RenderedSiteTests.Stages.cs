@@ -83,7 +83,7 @@ public sealed partial class RenderedSiteTests
     public async Task On_a_phone_a_newcomer_gets_two_leaders_into_one_term_and_learns_what_prevents_it()
     {
         await using var open = await VisitLiveAsync("05-raft.html", width: 390);
-        await PressAsync(open, "get two leaders into one term");
+        await open.Page.ChooseChallengeAsync("get two leaders into one term");
         await SaysAsync(open, "Time is paused");
         await open.Page.ClickAsync("[data-move='s2 time out']");
         await open.Page.ClickAsync("[data-move='s4 time out']");
@@ -122,7 +122,7 @@ public sealed partial class RenderedSiteTests
         await using var open = await VisitLiveAsync("06-debugging.html");
         await open.Page.EmulateMediaAsync(new() { ReducedMotion = ReducedMotion.Reduce });
         await open.Page.ReloadAsync();
-        await PressAsync(open, "make a copy of a committed entry vanish");
+        await open.Page.ChooseChallengeAsync("make a copy of a committed entry vanish");
         await SaysAsync(open, "skip to my turn");
 
         await open.Page.PressAsync("button[data-move='crash s2']", "Enter");
@@ -135,8 +135,7 @@ public sealed partial class RenderedSiteTests
     public async Task A_chain_that_has_lost_every_copy_says_so_for_as_long_as_the_run_goes_on()
     {
         await using var open = await VisitLiveAsync("10-chain-replication.html");
-        await PressAsync(open, "Can you…");
-        await PressAsync(open, "finish a put with only one server left");
+        await open.Page.ChooseChallengeAsync("finish a put with only one server left");
         await SaysAsync(open, "Time is paused");
         foreach (var move in new[] { "crash s1", "crash s2", "crash s3", "restart s1" })
             await open.Page.PressAsync($"button[data-move='{move}']", "Enter", new() { Timeout = Timeout });

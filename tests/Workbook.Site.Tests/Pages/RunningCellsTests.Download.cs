@@ -13,7 +13,7 @@ public sealed partial class RunningCellsTests
             Path.Combine(Folder, "05-raft.html"), "", 1280, 900, ColorScheme.Light, scripts: true);
         Assert.Empty(await FetchedAsync(open.Page));
 
-        await open.Page.ClickAsync(".wb-stage button:has-text('get two leaders into one term')");
+        await open.Page.ChooseChallengeAsync("get two leaders into one term");
         await open.Page.WaitForFunctionAsync(
             "document.querySelector('.wb-stage').stage.isLive", null, new() { Timeout = Timeout.Timeout });
         var forStage = await FetchedAsync(open.Page);

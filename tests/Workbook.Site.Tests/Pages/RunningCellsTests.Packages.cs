@@ -17,7 +17,7 @@ public sealed partial class RunningCellsTests
     {
         await using var open = await OpenAsync(page);
 
-        await open.Page.Locator(".sg-challenges button").First.ClickAsync();
+        await open.Page.ChooseChallengeAsync();
         await open.Page.WaitForFunctionAsync(
             "document.querySelector('.wb-stage').stage.isLive", null, new() { Timeout = Timeout.Timeout });
 

@@ -56,6 +56,7 @@ class Presenter {
     guide.keepsPlace = stage.controls.hasKeys = false;
     // A lecturer who has tried the stage at home still wants to ask the class.
     guide.guesses.clear();
+    stage.challenges.skipsStory = true;
     root.removeAttribute("data-small");
     root.querySelector(".sg-words").append(this.tools());
     this.slide.append(root);

@@ -1,6 +1,6 @@
 import { downloadNotices } from "./download-views.js";
 import { downloads } from "./downloads.js";
-import { element, scriptAddresses } from "./element.js";
+import { element, fragmentId, scriptAddresses } from "./element.js";
 import "./stages.js";
 /* global offerEmbedding, present -- withPresenter loads present.js, which declares them */
 
@@ -35,6 +35,8 @@ export function stageQuery(name, stage) {
     let name = stem;
     for (let count = 2; namedStages.has(name); count++) name = `${stem}.${count}`;
     namedStages.set(name, stage);
+    // A figure in the text, and the first page's copy of a story, have only their addresses.
+    if (stage.isSmall || !root.closest(".cell")) continue;
 
     const link = element("a", {}, "Present"), embed = element("button", { type: "button" }, "Embed");
     embed.onclick = () => withPresenter(() => offerEmbedding(name, stage));
@@ -42,5 +44,13 @@ export function stageQuery(name, stage) {
     stage.guide.onStep();
     root.after(element("div", { class: "stage-links" }, link, embed));
   }
+
+  // The atlas of failures links to a challenge by the cell of its stage.
+  function revealChallenges() {
+    for (const { root, challenges } of namedStages.values())
+      if (root.closest(".cell")?.id === fragmentId(location.hash)) challenges.reveal();
+  }
+  addEventListener("hashchange", revealChallenges);
+  revealChallenges();
   if (document.documentElement.matches(".presenting")) withPresenter(() => present());
 })();

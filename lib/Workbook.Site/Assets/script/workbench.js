@@ -42,9 +42,16 @@ import { cellRuns } from "./running.js";
     const open = button("Open the workbench", () => enter(cell, open), { class: "open-workbench" });
     cell.querySelector(".run-bar .run")?.after(open);
   }
-  for (const cell of codes.filter(each => !each.closest(".protocol"))) {
+  const labCodes = codes.filter(each => !each.closest(".protocol"));
+  for (const cell of labCodes) {
     cell.querySelector(".run-bar")?.append(element("span", { class: "no-workbench" },
       "Write your code here, and run the tests below. A wider window can show both side by side."));
+  }
+  if (labCodes.length) {
+    const start = button("Open the workbench", () => enter(null, start), { class: "begin" });
+    const title = document.querySelector("h1 + p") ?? document.querySelector("h1");
+    title.after(element("div", { class: "lab-start" },
+      start, element("a", { class: "begin", href: `#${labCodes[0].id}` }, "Go to your code")));
   }
 
   // The texts that ask for a part: the exercises since the part before it, or "Write it yourself".

@@ -30,5 +30,6 @@ import "./shared-code.js";
 import "./protocol.js";
 import "./workbench.js";
 import "./stage-links.js";
+import "./read-on.js";
 import "./printing.js";
 import "./started.js";

@@ -2,15 +2,14 @@ using Workbook.Site.Sources;
 
 namespace Workbook.Site.Pages;
 
-/// <summary>A link that the first page offers: an example, a way in, or a question.</summary>
+/// <summary>A link that the first page offers: an example, or a way in.</summary>
 /// <param name="Name">Its name: <c>Word count</c>.</param>
 /// <param name="Text">A sentence or two about it.</param>
 /// <param name="Href">Its address, relative to the site's folder.</param>
-/// <param name="Invitation">The words to click on; empty when those are its name.</param>
-public sealed record CourseLink(string Name, string Text, string Href, string Invitation)
+public sealed record CourseLink(string Name, string Text, string Href)
 {
     /// <summary>The headings of the lists in the first page's text.</summary>
-    internal const string Examples = "Examples", Readers = "Readers", Questions = "Test yourself";
+    internal const string Examples = "Examples", ExampleCode = "Their code", Readers = "Readers";
 
     /// <summary>The id of the section that it leads to; empty for a whole page.</summary>
     internal string Section => Href.Split('#') is [_, var section] ? Uri.UnescapeDataString(section) : "";
@@ -31,7 +30,7 @@ public sealed record CourseLink(string Name, string Text, string Href, string In
                from item in part.Items
                let href = Resolve(item.Address)
                where href.Length > 0
-               select new CourseLink(item.Name, item.Text, href, item.LinkTitle),
+               select new CourseLink(item.Name, item.Text, href),
         ];
 
         string Resolve(string address)

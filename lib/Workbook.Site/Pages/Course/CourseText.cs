@@ -13,9 +13,6 @@ public sealed record CourseItem(string Name, string Text)
 {
     /// <summary>The address of its first link, as written; empty when it has none.</summary>
     public string Address { get; init; } = "";
-
-    /// <summary>That link's title; empty when it has none.</summary>
-    public string LinkTitle { get; init; } = "";
 }
 
 /// <summary>A part of one of the course's own texts.</summary>
@@ -27,10 +24,6 @@ public sealed record CoursePart(string Name, string Html, string Plain, IReadOnl
 {
     /// <summary>The line of its heading, from 1.</summary>
     public int Line { get; init; }
-
-    /// <summary>The first sentence of its text.</summary>
-    internal string FirstSentence =>
-        Plain.IndexOf(". ", StringComparison.Ordinal) is var end and >= 0 ? Plain[..(end + 1)] : Plain;
 }
 
 /// <summary>
@@ -78,7 +71,6 @@ public sealed record CourseText(IReadOnlyList<CoursePart> Parts, string Version)
         return new CourseItem(parts[0], parts.Length > 1 ? parts[1] : "")
         {
             Address = link?.Url ?? "",
-            LinkTitle = link?.Title ?? "",
         };
     }
 

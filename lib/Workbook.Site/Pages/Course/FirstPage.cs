@@ -17,14 +17,14 @@ public sealed record FirstPage(CourseMap Map)
     /// <summary>The stage at its top, as HTML; null when no cell has the tag for it.</summary>
     public string? Story { get; init; }
 
+    /// <summary>The place where the story's lecture goes on; null without a story.</summary>
+    public PlaceInLecture? AfterStory { get; init; }
+
     /// <summary>The protocol below the examples; null until one with the tag has run.</summary>
     public FeaturedProtocol? Protocol { get; init; }
 
     /// <summary>The texts above the protocol.</summary>
     public IReadOnlyList<CoursePart> Notes { get; init; } = [];
-
-    /// <summary>The atlas, whose kinds of mistakes it shows.</summary>
-    public RulesPage Atlas { get; init; } = new([], []);
 
     /// <summary>The small pictures, by their file names without extension.</summary>
     public IReadOnlyDictionary<string, Thumbnail> Pictures { get; init; } = new Dictionary<string, Thumbnail>();
@@ -47,18 +47,18 @@ public sealed record FirstPage(CourseMap Map)
         CourseMap map, CourseText text, IReadOnlyList<(LectureCard Lecture, CourseFact Fact)> facts, string notebooks)
     {
         var shared = new SharedParts();
-        var story = facts.Where(each => each.Fact.Kind == CourseFact.Opening)
-            .Select(each => shared.Take(each.Fact.Json))
-            .FirstOrDefault();
+        var openings = facts.Where(each => each.Fact.Kind == CourseFact.Opening).ToList();
+        var story = openings.Select(each => shared.Take(each.Fact.Json)).FirstOrDefault();
         var protocol = facts.Where(each => each.Fact.Kind == CourseFact.Protocol)
             .Select(each => ReadProtocol(each.Lecture, each.Fact, shared, notebooks))
             .FirstOrDefault();
         return new FirstPage(map)
         {
             Story = story,
+            AfterStory = openings is [var first, ..] ? new PlaceInLecture(first.Lecture, LecturePage.ReadOnId) : null,
             Protocol = protocol,
             Notes = [.. text.Parts.Where(part =>
-                part.Name is not (CourseLink.Examples or CourseLink.Readers or CourseLink.Questions))],
+                part.Name is not (CourseLink.Examples or CourseLink.ExampleCode or CourseLink.Readers))],
             Complaints = text.Failure is { } failure ? [failure] : [],
             Shared = shared.All,
             Scripts = shared.Scripts,

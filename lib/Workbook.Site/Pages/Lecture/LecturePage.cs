@@ -21,6 +21,9 @@ public sealed partial record LecturePage(
     TimeSpan? Elapsed,
     string? Failure)
 {
+    /// <summary>The id of the place below the opening. <c>read-on.js</c> leads there.</summary>
+    internal const string ReadOnId = "read-on";
+
     /// <summary>Styles and scripts that several outputs need, each once.</summary>
     public IReadOnlyList<string> Shared { get; init; } = [];
 

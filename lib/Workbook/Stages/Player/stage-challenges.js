@@ -11,6 +11,9 @@ export class Challenges {
   won = null;
   // The last script whose failure has been looked at for the atlas.
   counted = null;
+  // The challenges don't wait: the reader has come for them, has won one, or has them in a menu.
+  skipsStory = false;
+  wereHeldBack = false;
 
   /** @param {Stage} stage */
   constructor(stage) {
@@ -24,6 +27,22 @@ export class Challenges {
     this.heading = tag("p", { class: "sg-invitation" }, this.task, this.help);
     // A win from another page or tab may arrive later.
     stage.channel.watch?.(() => { if (this.all.some(other => !other.isDone && this.isDone(other))) this.draw(); });
+  }
+
+  // Beside a guess, challenges would look like its answers.
+  get areHeldBack() {
+    const { guide, isSmall } = this.stage;
+    if (isSmall) return Boolean(guide.step);
+    return guide.isTelling && !this.skipsStory;
+  }
+
+  followStory() {
+    if (this.areHeldBack !== this.wereHeldBack) this.draw();
+  }
+
+  reveal() {
+    this.skipsStory = true;
+    this.showList("challenges");
   }
 
   showList(list) {
@@ -145,7 +164,11 @@ export class Challenges {
 
   draw() {
     const { stage, current } = this, { guide, people } = stage;
-    const challenges = stage.canLive ? this.all : [], list = challenges.length ? this.list : "scenarios";
+    this.skipsStory ||= this.all.some(challenge => this.isDone(challenge));
+    this.wereHeldBack = this.areHeldBack;
+    this.root.hidden = this.wereHeldBack && guide.all.length < 2;
+    const challenges = stage.canLive && !this.wereHeldBack ? this.all : [];
+    const list = challenges.length ? this.list : "scenarios";
     const item = (text, isChosen, onclick, isDone = false) => h("button", {
       type: "button", class: isDone ? "sg-done" : null, "aria-pressed": String(isChosen), onclick,
     }, isDone && h("span", { class: "sg-unseen" }, "✓ "), people.inText(text));

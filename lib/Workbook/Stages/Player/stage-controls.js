@@ -106,7 +106,8 @@ export class Controls {
       type: "checkbox", role: "switch", checked: !without,
       onchange: () => stage.canLive ? stage.switchOff(without ? "" : name) : this.showRule(),
     }), h("span", {}, h("b", {}, without ? "Rule off: " : "Rule on: "), words,
-      without && h("small", {}, ` Now this can happen: ${stage.people.inText(harm)}.`)))] : []);
+      without && h("small", {}, ` Now this can happen: ${stage.people.inText(harm)}.`))),
+    ...without ? [h("p", { class: "sg-attempt" }, "A first attempt: one rule is missing.")] : []] : []);
   }
 
   draw({ small = "", sentence, offers = [], mood = "", download, outcome }) {

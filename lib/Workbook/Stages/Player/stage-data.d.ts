@@ -34,7 +34,7 @@ export interface StageData {
   runs: [Script, Segment][];
 }
 
-export interface Scenario { title: string; steps: Step[]; hidesChallenges: Flag }
+export interface Scenario { title: string; steps: Step[] }
 
 /** A step plays a part of one of `StageData.runs`, in so many seconds at most. */
 export interface Step {

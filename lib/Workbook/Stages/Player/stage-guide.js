@@ -15,6 +15,9 @@ export class Guide {
   keepsPlace = false;
   // The site listens here, to keep the stage's address up to date.
   onStep = () => {};
+  // Leads to the text after an opening. Only the site sets it: an output can't scroll an editor.
+  /** @type {(() => void) | null} */
+  readOn = null;
   // The step whose words are shown. While a step plays, the words before it stay.
   told = null;
   // The next step waits for the reader's guess.
@@ -40,6 +43,8 @@ export class Guide {
   get until() { return this.step ? Math.min(this.step.until, this.stage.recording.end) : Infinity; }
 
   get isWaiting() { return this.stage.now >= this.until; }
+
+  get isTelling() { return Boolean(this.step) && (Boolean(this.next) || !this.isWaiting); }
 
   // The move in the picture that leads to the next step; empty for none.
   get wanted() { return this.isWaiting && this.next?.move || ""; }
@@ -119,7 +124,9 @@ export class Guide {
       this.stage.channel.noteAnswer?.(guessQuestion(next), [choice], choice === next.guess.answer);
       this.goOn();
     };
-    this.told = { headline: "What do you think?", text: question };
+    // A reader who knows the real system must not answer for that one.
+    const [{ without }] = this.stage.data.runs[next.run];
+    this.told = { headline: without ? "What does this first attempt do?" : "What do you think?", text: question };
     return {
       mood: "guess", small: this.told.headline, sentence: question,
       offers: choices.map(choice => [choice, choose(choice)]),
@@ -155,32 +162,39 @@ export class Guide {
 
   words() {
     if (this.isAsking) return this.ask();
-    const { stage, scenario, place, next } = this;
-    const following = this.all[this.all.indexOf(scenario) + 1];
     if (this.isWaiting) this.told = this.step;
-    if (stage.isSmall) return { mood: "step", sentence: this.step.text, offers: this.smallOffers() };
-    const free = stage.canLive ? [[next ? "Free play" : "Play freely", () => this.playFreely()]] : [];
-    const forward = !this.isWaiting ? [["Skip ahead", () => this.turnTo(scenario, place)]]
-      : next ? [[next.button, () => this.goOn()]]
-      : following ? [["Next scenario", () => this.turnTo(following, 0)]]
-      : free.length ? free.splice(0) : [["Start again", () => this.turnTo(this.all[0], 0)]];
-    const back = place ? [["Back", () => this.turnTo(scenario, place - 1)]] : [];
+    if (this.stage.isSmall) return { mood: "step", sentence: this.step.text, offers: this.smallOffers() };
+    const { scenario, place } = this;
+    const [main, other] = this.waysOn();
+    const back = place > 0 && ["Back", () => this.turnTo(scenario, place - 1)];
     return {
       mood: this.isWaiting ? "step" : "moving", small: this.told.headline, sentence: this.told.text,
-      outcome: this.outcome, offers: [...forward, ...back, ...free],
+      outcome: this.outcome, offers: [main, back, other].filter(Boolean),
     };
+  }
+
+  // The offers that lead on from this step, the best one first. A row has room for two of them.
+  waysOn() {
+    const { stage, scenario, place, next, readOn } = this;
+    const free = stage.canLive && ["Free play", () => this.playFreely()];
+    if (!this.isWaiting) return [["Skip ahead", () => this.turnTo(scenario, place)], free];
+    if (next) return [[next.button, () => this.goOn()], free];
+    const following = this.all[this.all.indexOf(scenario) + 1];
+    const ways = [following && ["Next scenario", () => this.turnTo(following, 0)], readOn && ["Read on", readOn], free]
+      .filter(Boolean);
+    return ways.length ? ways : [["Tell the story again", () => this.turnTo(this.all[0], 0)]];
   }
 
   smallOffers() {
     const { stage, scenario } = this;
     const play = this.isWaiting ? ["Play this run", () => this.go(scenario, 0, true)] : ["Skip ahead", () => this.go(scenario, 0)];
     return [...stage.isToy || stage.isStill ? [] : [play],
-      ...stage.canLive ? [["Take over", () => this.playFreely()]] : []];
+      ...stage.canLive ? [["Free play", () => this.playFreely()]] : []];
   }
 
   draw() {
     const steps = this.scenario?.steps ?? [], label = `Step ${this.place + 1} of ${steps.length}`;
-    this.stage.challenges.root.hidden = Boolean(this.scenario?.hidesChallenges);
+    this.stage.challenges.followStory();
     this.stage.controls.rule.classList.toggle("sg-untold", this.hidesRule);
     this.progress.hidden = steps.length < 2;
     if (this.progress.getAttribute("aria-label") === label) return;

@@ -25,8 +25,7 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
     protected internal override string Introduction =>
         $"The seat is for sale, and s1 leads. A server needs {Share(Cluster.VotesNeeded)} votes to lead or to sell.";
 
-    protected internal override IEnumerable<StageScenario> Scenarios =>
-        [SeatStory.Scenario with { HidesChallenges = true }];
+    protected internal override IEnumerable<StageScenario> Scenarios => [SeatStory.Scenario];
 
     protected internal override string VisibleMachines => string.Join(' ', Cluster.West.Concat(Cluster.East));
 

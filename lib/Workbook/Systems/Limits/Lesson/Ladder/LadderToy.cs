@@ -98,7 +98,7 @@ public sealed class LadderToy : Toy
                 + "contradicts real time."),
             Step("Let T2 see T1", "T1 0-1: w x 1, w y 1\nT2 2-3: r x 1, r y 1", "The history reaches the top.",
                 "Now the order agrees with real time. **Spanner’s commit wait pays for this last rung.** "
-                + "Play freely to write your own history.")),
+                + "In free play, write your own history.")),
     ];
 
     /// <inheritdoc/>
