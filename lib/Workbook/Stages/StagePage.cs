@@ -70,7 +70,7 @@ internal sealed class StagePage
     private string ForAtlas() => StageJson.Object(("challenges",
         from challenge in First.Challenges
         let rule = StageScript.Read(challenge.Solution).Without
-        where rule.Length > 0
+        where rule.Length > 0 && !_isSmall
         select StageJson.Object(
             ("rule", First.Stage.NameInAtlas(rule)), ("goal", _people.InText(challenge.Goal))))).Text;
 

@@ -47,8 +47,8 @@ export function stageQuery(name, stage) {
 
   // The atlas of failures links to a challenge by the cell of its stage.
   function revealChallenges() {
-    for (const { root, challenges } of namedStages.values())
-      if (root.closest(".cell")?.id === fragmentId(location.hash)) challenges.reveal();
+    for (const stage of namedStages.values())
+      if (stage.root.closest(".cell")?.id === fragmentId(location.hash)) stage.challenges.reveal();
   }
   addEventListener("hashchange", revealChallenges);
   revealChallenges();
