@@ -12,15 +12,20 @@ internal static partial class Cast
     /// <summary>The file's own IDs would tell a page that it has the whole cast.</summary>
     private const string Prefix = "wb-cast-";
 
+    /// <summary>Numbered clients take turns with so many faces. The others go by name.</summary>
+    private const int ClientFaces = 4;
+
     private static readonly (string Symbol, int Shirt)[] People =
-        [("person", 2), ("person-2", 1), ("person-3", 3), ("person-4", 0)];
+        [("person", 2), ("person-2", 1), ("person-3", 3), ("person-4", 0), ("person-5", 2), ("person-6", 3)];
 
     private static readonly (string Symbol, string Names)[] Roles =
     [
-        ("person", "alice ann anna ada grace client clients clerk customer user browser writer"),
+        ("person", "alice ada grace client clients clerk customer user browser writer"),
         ("person-2", "bob ben bo frank owner reader"),
-        ("person-3", "carol cy cleo erin eve mallory"),
+        ("person-3", "carol cy cleo erin"),
         ("person-4", "dave dan di charlie trent auditor attacker thief"),
+        ("person-5", "ann anna"),
+        ("person-6", "eve mallory"),
         ("disk", "database disk storage petal gaia"),
         ("cache", "cache memcache memcached mc"),
         ("server", "s server servers master primary backup standby coordinator controller worker workers replica "
@@ -38,14 +43,14 @@ internal static partial class Cast
     {
         var parts = Name().Match(name).Groups;
         var (word, digit) = (parts["word"].Value, parts["digit"].Value);
-        if (word is "c" or "u" or "client" && digit is [var last]) return Person(last - '1' + People.Length);
+        if (word is "c" or "u" or "client" && digit is [var last]) return Person(last - '1' + ClientFaces);
         return Array.Find(Roles, role => role.Names.Split(' ').Contains(word.ToLowerInvariant())).Symbol;
     }
 
     /// <summary>A node is a server, unless its name says otherwise.</summary>
     public static string ForNode(string name) => For(name) ?? "server";
 
-    public static string Person(int number) => People[number % People.Length].Symbol;
+    public static string Person(int number) => People[number % ClientFaces].Symbol;
 
     /// <summary>The hue of a person's shirt; null for any other symbol.</summary>
     public static int? Shirt(string? symbol) =>

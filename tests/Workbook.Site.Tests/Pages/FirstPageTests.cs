@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text.RegularExpressions;
-using Workbook.Cells;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 using Workbook.Site.Tests.Publishing;

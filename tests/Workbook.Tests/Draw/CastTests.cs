@@ -23,6 +23,8 @@ public sealed class CastTests
     [Theory]
     [InlineData("Alice", "person")]
     [InlineData("bob", "person-2")]
+    [InlineData("Eve", "person-6")]
+    [InlineData("c5", "person")]
     [InlineData("c2", "person-2")]
     [InlineData("client 0", "person-4")]
     [InlineData("disk1", "disk")]

@@ -11,8 +11,8 @@ public sealed record TimelineView(double End, params IReadOnlyList<TimeLane> Lan
 {
     /// <summary>
     /// The input that a drag or a new value sets. It gets all bars, lane by lane, as
-    /// <c>Ann write 1 4-30, Cy read 1 22-54</c>. A drag moves by whole units of time, and keeps the
-    /// bars of a lane apart.
+    /// <c>Alice write 1 4-30, Carol read 1 22-54</c>. A drag moves by whole units of time, and
+    /// keeps the bars of a lane apart.
     /// </summary>
     public string? Input { get; init; }
 

@@ -5,6 +5,8 @@ import { symbol, views } from "./pen.js";
 // A machine: its shape, which crashes it, the scissors that cut it off, its buttons and its state.
 const faces = { active: "-busy", leader: "-leader", candidate: "-candidate", down: "-crashed" };
 const people = ["person", "person-2", "person-3", "person-4"];
+// These people have their faces wherever they stand, as in Cast.cs.
+const namedPeople = new Map([["ann", "person-5"], ["eve", "person-6"], ["mallory", "person-6"], ["M", "person-6"]]);
 
 /** @type {TrackValues["look"]} */
 const crashedLook = ["crashed", "down", "gray", []];
@@ -38,6 +40,7 @@ views.machine = ({ name, words, size, isQuiet, twinFace, person, press = `crash 
     h("i", { class: isTentative ? "sg-tentative" : "", "data-hue": hue, ...literal }, text);
   const asked = open.length ? `${open.at(-1)}: waiting…` : answer;
   const style = `--size:${pen.isNarrow ? Math.round(0.8 * size) : size}px`;
+  person ??= namedPeople.get(name);
   const figure = face =>
     h("svg", { viewBox: "-52 -92 104 104", "aria-hidden": "true" }, outlineOf(shapes, place, face, person));
   if (twinFace) {

@@ -39,7 +39,7 @@ public sealed class LinearizabilityTests(SiteInBrowser site)
               channel.ask = async (...question) => { await released; return ask(...question); };
             }
             """);
-        var bar = toy.GetByRole(AriaRole.Slider, new() { Name = "Move Cy’s read" });
+        var bar = toy.GetByRole(AriaRole.Slider, new() { Name = "Move Carol’s read" });
         await bar.ScrollIntoViewIfNeededAsync();
         var before = (await bar.BoundingBoxAsync())!;
 
@@ -52,7 +52,7 @@ public sealed class LinearizabilityTests(SiteInBrowser site)
         await Assertions.Expect(toy.Locator(".sg-score")).ToHaveCSSAsync("opacity", "0.3");
         await Assertions.Expect(toy.Locator(".sg-findings").Last).ToHaveCSSAsync("opacity", "0");
         await open.Page.EvaluateAsync("releaseAnswers()");
-        await ShowsAsync(toy, ".sg-say", "Cy reads 1, Bo writes 2");
+        await ShowsAsync(toy, ".sg-say", "Carol reads 1, Bob writes 2");
         await Assertions.Expect(toy.Locator(".sg-score")).ToHaveCSSAsync("opacity", "1");
         Assert.Empty(open.Complaints);
     }
@@ -64,20 +64,20 @@ public sealed class LinearizabilityTests(SiteInBrowser site)
         var toy = open.Page.Locator(".sg-toy").First;
         ILocator Slider(string name) => toy.GetByRole(AriaRole.Slider, new() { Name = name });
 
-        await toy.GetByRole(AriaRole.Button, new() { Name = "Value of Di’s read" }).PressAsync("Enter");
+        await toy.GetByRole(AriaRole.Button, new() { Name = "Value of Dave’s read" }).PressAsync("Enter");
         await ShowsAsync(toy, ".sg-say", "nobody writes 3");
         await open.Page.Keyboard.PressAsync("Enter");
         await ShowsAsync(toy, ".sg-say", "x has already left 0");
         await open.Page.Keyboard.PressAsync("Enter");
         await ShowsAsync(toy, ".sg-score", "A legal order exists");
 
-        // Bo's write now ends before Di's read of 1 begins.
-        await Slider("End of Bo’s write").FocusAsync();
+        // Bob's write now ends before Dave's read of 1 begins.
+        await Slider("End of Bob’s write").FocusAsync();
         for (var press = 0; press < 13; press++) await open.Page.Keyboard.PressAsync("ArrowLeft");
         await ShowsAsync(toy, ".sg-say", "so 2 comes before 1");
-        await Assertions.Expect(Slider("End of Bo’s write")).ToBeFocusedAsync();
+        await Assertions.Expect(Slider("End of Bob’s write")).ToBeFocusedAsync();
 
-        await Slider("End of Ann’s write").FocusAsync();
+        await Slider("End of Alice’s write").FocusAsync();
         for (var press = 0; press < 5; press++) await open.Page.Keyboard.PressAsync("ArrowRight");
         await ShowsAsync(toy, ".sg-say", "You managed to let the later write take effect first");
         Assert.Empty(open.Complaints);

@@ -15,11 +15,11 @@ public sealed class LinearizabilityToyTests
         [
             "Four clients share x, which starts at 0. Wx1 Rx1 Wx2 Rx2",
             "That answer is right, too. Wx1 Wx2 Rx2 Rx2",
-            "Di gets an old value. Ann to Bo: 1 before 2, Bo to Di: 2 before 1",
+            "Dave gets an old value. Alice to Bob: 1 before 2, Bob to Dave: 2 before 1",
             "Now the same answer is right. Wx1 Rx1 Rx1 Wx2",
-            "Cy sees 2, and later Di sees 1. Ann to Cy: 1 before 2, Cy to Di: 2 before 1",
-            "Cy reads 2 before Bo writes it. Cy to Bo: read too early",
-            "Cy and Di disagree. Cy to Cy: 2 before 1, Di to Di: 1 before 2",
+            "Carol sees 2, and later Dave sees 1. Alice to Carol: 1 before 2, Carol to Dave: 2 before 1",
+            "Carol reads 2 before Bob writes it. Carol to Bob: read too early",
+            "Carol and Dave disagree. Carol to Carol: 2 before 1, Dave to Dave: 1 before 2",
             "This read only looks stale. Wx1 Wx2 Wx1 Rx1",
         ],
         from scenario in new LinearizabilityToy().Scenarios
@@ -35,18 +35,19 @@ public sealed class LinearizabilityToyTests
         new StagePage(new LinearizabilityToy()).Recordings, recording => Assert.Empty(recording.Run.Met));
 
     [Theory]
-    [InlineData("Ann write 1 50-50, Bo read 1 60-60", "**One server", "Ann writes 1, Bo reads 1.")]
-    [InlineData("Ann write 1 50-50, Bo read 0 50-50", "**One server", "Bars that touch count as overlapping.")]
-    [InlineData("Ann write 1 50-50, Bo read 0 51-51", "**No.**", "x has already left 0")]
-    [InlineData("Ann write 1 0-9, Bo read 3 0-20", "**No.**", "nobody writes 3")]
-    [InlineData("Ann write 1 0-9, Bo write 1 0-9, Cy read 1 20-30", "**One server", "Cy reads 1.")]
-    [InlineData("Ann write 1 0-9, Bo write 0 10-19, Cy read 0 20-30", "**One server", "Bo writes 0, Cy reads 0.")]
+    [InlineData("Alice write 1 50-50, Bob read 1 60-60", "**One server", "Alice writes 1, Bob reads 1.")]
+    [InlineData("Alice write 1 50-50, Bob read 0 50-50", "**One server", "Bars that touch count as overlapping.")]
+    [InlineData("Alice write 1 50-50, Bob read 0 51-51", "**No.**", "x has already left 0")]
+    [InlineData("Alice write 1 0-9, Bob read 3 0-20", "**No.**", "nobody writes 3")]
+    [InlineData("Alice write 1 0-9, Bob write 1 0-9, Carol read 1 20-30", "**One server", "Carol reads 1.")]
     [InlineData(
-        "Ann write 1 0-9, Bo write 2 10-19, Cy read 1 20-29, Di write 1 30-39",
-        "**No.**", "Di’s write of 1 is too late to help.")]
+        "Alice write 1 0-9, Bob write 0 10-19, Carol read 0 20-30", "**One server", "Bob writes 0, Carol reads 0.")]
     [InlineData(
-        "Ann write 1 0-9, Bo write 1 0-9, Cy write 2 10-19, Di read 1 20-29",
-        "**No.**", "No order explains Di’s read of 1")]
+        "Alice write 1 0-9, Bob write 2 10-19, Carol read 1 20-29, Dave write 1 30-39",
+        "**No.**", "Dave’s write of 1 is too late to help.")]
+    [InlineData(
+        "Alice write 1 0-9, Bob write 1 0-9, Carol write 2 10-19, Dave read 1 20-29",
+        "**No.**", "No order explains Dave’s read of 1")]
     public void An_odd_history_is_explained(string history, string verdict, string reason)
     {
         Assert.StartsWith(verdict, Show(history).Sentence);
@@ -56,13 +57,13 @@ public sealed class LinearizabilityToyTests
     [Theory]
     [InlineData("", "1 to 12 operations")]
     [InlineData("<img src=x>", "is not an operation like")]
-    [InlineData("Ann erase 1 4-30", "is not an operation like")]
-    [InlineData("Ann write 1 -4-30", "is not an operation like")]
-    [InlineData("Eve write 1 4-30", "The clients are Ann, Bo, Cy and Di.")]
-    [InlineData("Ann write 7 4-30", "The values are 0, 1, 2 and 3.")]
-    [InlineData("Ann write 1 4-99999999999", "A time is a whole number from 0 to 200.")]
-    [InlineData("Ann write 1 30-4", "can’t end before it begins")]
-    [InlineData("Ann write 1 4-30, Ann read 1 30-40", "must get an answer before the next request")]
+    [InlineData("Alice erase 1 4-30", "is not an operation like")]
+    [InlineData("Alice write 1 -4-30", "is not an operation like")]
+    [InlineData("Eve write 1 4-30", "The clients are Alice, Bob, Carol and Dave.")]
+    [InlineData("Alice write 7 4-30", "The values are 0, 1, 2 and 3.")]
+    [InlineData("Alice write 1 4-99999999999", "A time is a whole number from 0 to 200.")]
+    [InlineData("Alice write 1 30-4", "can’t end before it begins")]
+    [InlineData("Alice write 1 4-30, Alice read 1 30-40", "must get an answer before the next request")]
     public void A_damaged_history_gets_one_sentence(string history, string complaint) =>
         Assert.Contains(complaint, Assert.Throws<FormatException>(() => Show(history)).Message);
 

@@ -30,7 +30,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
 
     protected internal override string Title => "Is it safe to ask again?";
 
-    protected internal override string People => "c1 Ann, c2 Bo";
+    protected internal override string People => "c1 Alice, c2 Bob";
 
     protected internal override string FreePlayPrompt =>
         "Append letters to x and read it, while you crash servers and lose messages. Can you get a wrong answer?";

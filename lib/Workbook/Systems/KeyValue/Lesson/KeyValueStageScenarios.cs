@@ -18,7 +18,7 @@ internal static class KeyValueStageScenarios
             Script = $"seed 1; without {nameof(KeyValueRules.DuplicateTable)}",
         },
         new("x is now “AB”.",
-            "The append is committed, and s1 has executed it. The answer is on its way, so Ann’s bar is still open.")
+            "The append is committed, and s1 has executed it. The answer is on its way, so Alice’s bar is still open.")
         {
             Button = "Append B",
             Move = "c1 append",
@@ -26,17 +26,17 @@ internal static class KeyValueStageScenarios
             Until = 36.Milliseconds(),
         },
         new("One append happens twice.",
-            "Ann can’t tell a lost answer from a lost request, so she asks again. Raft has made no mistake: it "
+            "Alice can’t tell a lost answer from a lost request, so she asks again. Raft has made no mistake: it "
             + "faithfully logs both copies.")
         {
             Button = "Lose the answer",
             Move = "lose message 2 from s1 to c1",
             Script = Attack,
             Until = 720.Milliseconds(),
-            Guess = new("Ann will never get this answer. What will x be in the end?", ["A", "AB", "ABB"], "ABB"),
+            Guess = new("Alice will never get this answer. What will x be in the end?", ["A", "AB", "ABB"], "ABB"),
         },
         new("The same attack fails.",
-            "The rule: a **duplicate table** has each client’s last request number and answer. Ann tries s2, which "
+            "The rule: a **duplicate table** has each client’s last request number and answer. Alice tries s2, which "
             + "finds #2 there, and repeats the answer.")
         {
             Button = "Try it with a rule",
@@ -45,10 +45,10 @@ internal static class KeyValueStageScenarios
             Seconds = 7,
         },
         new("The store acts like one machine.",
-            "The log gives all requests one order, and the table lets each count once. So Bo’s get, which begins "
+            "The log gives all requests one order, and the table lets each count once. So Bob’s get, which begins "
             + "after the append has ended, finds exactly one B.")
         {
-            Button = "Let Bo get x",
+            Button = "Let Bob get x",
             Move = "c2 get x",
             Script = "710ms c2 get x",
             Until = 770.Milliseconds(),

@@ -11,8 +11,9 @@ namespace Workbook.KeyValue;
 public sealed class LinearizabilityToy : Toy
 {
     private const string InputName = "history";
-    private const string AllIsWell = "Ann write 1 8-64, Bo write 2 76-176, Cy read 1 44-108, Di read 2 128-192";
-    private const string BackInTime = "Ann write 1 4-60, Bo write 2 28-188, Cy read 2 72-128, Di read 1 140-196";
+    private const string AllIsWell = "Alice write 1 8-64, Bob write 2 76-176, Carol read 1 44-108, Dave read 2 128-192";
+    private const string BackInTime =
+        "Alice write 1 4-60, Bob write 2 28-188, Carol read 2 72-128, Dave read 1 140-196";
 
     private Linearizability _verdict = null!;
     private VerdictPicture _picture = null!;
@@ -46,43 +47,44 @@ public sealed class LinearizabilityToy : Toy
             Step("", AllIsWell, "Four clients share x, which starts at 0.",
                 "Each bar is a request, from call to answer. It takes effect at **one instant ◆** in between. "
                 + "The answers are right if the ◆ can be placed so that every read gets the latest write."),
-            Step("Let Cy read 2", AllIsWell.Replace("Cy read 1", "Cy read 2"), "That answer is right, too.",
-                "Cy’s read overlaps Bo’s write, so either may go first. Many servers may keep x, but **a single one "
-                + "could have given all these answers.** Such a history of requests is **linearizable**.") with
+            Step("Let Carol read 2", AllIsWell.Replace("Carol read 1", "Carol read 2"), "That answer is right, too.",
+                "Carol’s read overlaps Bob’s write, so either may go first. Many servers may keep x, but **a single "
+                + "one could have given all these answers.** Such a history of requests is **linearizable**.") with
             {
-                Guess = new("Suppose that Cy gets 2, although Bo’s write has not ended. Could one server do that?",
+                Guess = new("Suppose that Carol gets 2, although Bob’s write has not ended. Could one server do that?",
                     ["Yes", "No"], "Yes"),
             }),
         new("A stale read",
-            Step("", "Ann write 1 4-60, Bo write 2 72-128, Cy read 1 12-68, Di read 1 140-196",
-                "Di gets an old value.",
-                "Bo’s write of 2 ends before Di even asks, but Di reads 1. Perhaps Di’s server has missed the "
+            Step("", "Alice write 1 4-60, Bob write 2 72-128, Carol read 1 12-68, Dave read 1 140-196",
+                "Dave gets an old value.",
+                "Bob’s write of 2 ends before Dave even asks, but Dave reads 1. Perhaps Dave’s server has missed the "
                 + "write. **A single server would never do that.**"),
-            Step("Let Di ask sooner", "Ann write 1 4-60, Bo write 2 72-128, Cy read 1 12-68, Di read 1 100-196",
+            Step("Let Dave ask sooner",
+                "Alice write 1 4-60, Bob write 2 72-128, Carol read 1 12-68, Dave read 1 100-196",
                 "Now the same answer is right.",
-                "Di’s read overlaps Bo’s write, so it may take effect first. Its answer was just slow. "
-                + "Drag the start of Di’s read, and find where the verdict flips.")),
+                "Dave’s read overlaps Bob’s write, so it may take effect first. Its answer was just slow. "
+                + "Drag the start of Dave’s read, and find where the verdict flips.")),
         new("Back in time",
-            Step("", BackInTime, "Cy sees 2, and later Di sees 1.",
-                "Each read alone is fine, because Bo’s write is still under way. But **once anybody has seen the "
+            Step("", BackInTime, "Carol sees 2, and later Dave sees 1.",
+                "Each read alone is fine, because Bob’s write is still under way. But **once anybody has seen the "
                 + "new value, no later read may return the old one.**")),
         new("From the future",
-            Step("", "Ann write 1 4-60, Bo write 2 124-180, Cy read 2 48-104, Di read 2 140-196",
-                "Cy reads 2 before Bo writes it.",
-                "Cy’s read ends before Bo’s write begins. **Nobody can read a value before it is written.** "
+            Step("", "Alice write 1 4-60, Bob write 2 124-180, Carol read 2 48-104, Dave read 2 140-196",
+                "Carol reads 2 before Bob writes it.",
+                "Carol’s read ends before Bob’s write begins. **Nobody can read a value before it is written.** "
                 + "Drag either bar until they overlap.")),
         new("Two opinions",
             Step("",
-                "Ann write 1 4-150, Bo write 2 24-190, Cy read 2 30-86, Cy read 1 116-172, Di read 1 50-106, "
-                + "Di read 2 136-192",
-                "Cy and Di disagree.",
-                "The writes overlap, so either may go first. But Cy sees 2 and then 1, and Di sees 1 and then 2. "
+                "Alice write 1 4-150, Bob write 2 24-190, Carol read 2 30-86, Carol read 1 116-172, "
+                + "Dave read 1 50-106, Dave read 2 136-192",
+                "Carol and Dave disagree.",
+                "The writes overlap, so either may go first. But Carol sees 2 and then 1, and Dave sees 1 and then 2. "
                 + "**All clients must see the same order.** No dragging can repair this.")),
         new("The same value twice",
-            Step("", "Ann write 1 4-60, Bo write 2 72-128, Cy write 1 116-172, Di read 1 140-196",
+            Step("", "Alice write 1 4-60, Bob write 2 72-128, Carol write 1 116-172, Dave read 1 140-196",
                 "This read only looks stale.",
-                "Di reads 1 after Bo has written 2. That is fine, because **Cy writes 1 again.** "
-                + "Change what Cy writes, and Di’s answer becomes impossible.")),
+                "Dave reads 1 after Bob has written 2. That is fine, because **Carol writes 1 again.** "
+                + "Change what Carol writes, and Dave’s answer becomes impossible.")),
     ];
 
     /// <inheritdoc/>
@@ -93,29 +95,29 @@ public sealed class LinearizabilityToy : Toy
             Start = ScriptOf(AllIsWell),
             Hint = "A write need not take effect when it begins. How late can it be? (Writing 0 doesn’t count.)",
             Lesson = "A write may take effect at any instant until its answer. Until then, a client can’t count on it.",
-            Solution = ScriptOf("Ann write 1 8-120, Bo write 2 76-176, Cy read 0 84-140, Di read 2 128-192"),
+            Solution = ScriptOf("Alice write 1 8-120, Bob write 2 76-176, Carol read 0 84-140, Dave read 2 128-192"),
         },
         new("let the later write take effect first", LaterWriteLoses)
         {
             Start = ScriptOf(AllIsWell),
             Hint = "One write begins later and ends later. Yet a read after both must return the other’s value.",
             Lesson = "Writes that overlap may take effect in either order. Only a gap between two bars fixes theirs.",
-            Solution = ScriptOf("Ann write 1 8-100, Bo write 2 60-128, Cy read 2 44-108, Di read 1 140-196"),
+            Solution = ScriptOf("Alice write 1 8-100, Bob write 2 60-128, Carol read 2 44-108, Dave read 1 140-196"),
         },
         new("repair “Back in time” by moving writes", RepairsBackInTime)
         {
             Start = ScriptOf(BackInTime),
             Hint = "Leave the reads and all numbers alone. In which order must the writes take effect?",
-            Lesson = "Ann’s write now takes effect between the two reads. So 2 is the old value, and 1 the new one.",
+            Lesson = "Alice’s write now takes effect between the two reads. So 2 is the old value, and 1 the new one.",
             Solution = ScriptOf(BackInTime.Replace("4-60", "4-150")),
         },
         new("break it while both reads overlap both writes", BreaksDespiteOverlaps)
         {
-            Start = ScriptOf("Ann write 1 8-180, Bo write 2 20-192, Cy read 1 40-120, Di read 2 90-170"),
+            Start = ScriptOf("Alice write 1 8-180, Bob write 2 20-192, Carol read 1 40-120, Dave read 2 90-170"),
             Hint = "Read only values that x can have. Must the two reads overlap each other?",
             Lesson = "Each read alone is fine. But the first shows that x has left 0, and the second says that it "
                 + "hasn’t. Two replicas, one of them behind, can do that.",
-            Solution = ScriptOf("Ann write 1 8-180, Bo write 2 20-192, Cy read 1 40-96, Di read 0 114-170"),
+            Solution = ScriptOf("Alice write 1 8-180, Bob write 2 20-192, Carol read 1 40-96, Dave read 0 114-170"),
         },
     ];
 
@@ -129,7 +131,7 @@ public sealed class LinearizabilityToy : Toy
     protected override void Compute()
     {
         var text = Input(InputName, AllIsWell);
-        if (text == AllIsWell) _notes = [new("Ann", 64, "drag an end"), new("Bo", 134, "press to change")];
+        if (text == AllIsWell) _notes = [new("Alice", 64, "drag an end"), new("Bob", 134, "press to change")];
         _verdict = SharedX.Parse(text).IsLinearizable(SharedX.Register);
         _picture = new(_verdict);
     }
@@ -148,7 +150,7 @@ public sealed class LinearizabilityToy : Toy
         && Reads.Exists(read => later.Precedes(read) && read.Value == first.Value);
 
     private bool RepairsBackInTime() => IsLegal
-        && Writes is [{ Client: "Ann", Argument: "1" }, { Client: "Bo", Argument: "2" }]
+        && Writes is [{ Client: "Alice", Argument: "1" }, { Client: "Bob", Argument: "2" }]
         && Reads.SequenceEqual(SharedX.Parse(BackInTime).Operations.Where(operation => !operation.IsWrite));
 
     private bool BreaksDespiteOverlaps() => !IsLegal && (Reads.Count, Writes.Count) == (2, 2)

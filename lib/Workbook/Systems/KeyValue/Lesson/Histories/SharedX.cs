@@ -6,7 +6,7 @@ namespace Workbook.KeyValue;
 
 /// <summary>
 /// The histories of <see cref="LinearizabilityToy"/>: four clients read and write x, which starts
-/// at 0. As text, a history is <c>Ann write 1 4-30, Cy read 1 22-54</c>.
+/// at 0. As text, a history is <c>Alice write 1 4-30, Carol read 1 22-54</c>.
 /// </summary>
 internal static class SharedX
 {
@@ -14,7 +14,7 @@ internal static class SharedX
     public const int End = 200;
     private const int MaxOperations = 12;
 
-    public static IReadOnlyList<string> Clients { get; } = ["Ann", "Bo", "Cy", "Di"];
+    public static IReadOnlyList<string> Clients { get; } = ["Alice", "Bob", "Carol", "Dave"];
 
     public static IReadOnlyList<string> Values { get; } = [Initial, "1", "2", "3"];
 
@@ -51,7 +51,7 @@ internal static class SharedX
     private static Operation ParseOperation(string text)
     {
         if (text.Split(' ', '-') is not [var client, ("read" or "write") and var function, var value, var from, var to])
-            throw new FormatException($"“{Words.Cut(text, 30)}” is not an operation like “Ann write 1 4-30”.");
+            throw new FormatException($"“{Words.Cut(text, 30)}” is not an operation like “Alice write 1 4-30”.");
         if (!Clients.Contains(client)) throw new FormatException($"The clients are {Words.List(Clients)}.");
         if (!Values.Contains(value)) throw new FormatException($"The values are {Words.List(Values)}.");
         var operation = new Operation(client, function, ParseTime(from), ParseTime(to)) { Key = "x" };
