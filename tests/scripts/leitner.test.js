@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { daysUntilDue, dueQuestions, nextBox, studyDay } from "../../lib/Workbook.Site/Assets/script/leitner.js";
+import { daysUntilDue, dueQuestions, newQuestions, nextBox, studyDay } from "../../lib/Workbook.Site/Assets/script/leitner.js";
 
 test("right answers lengthen the wait, and a miss ends it", () => {
   let answer, day = 100;
@@ -17,13 +17,14 @@ test("before a question is due, only a miss counts", () => {
   assert.deepEqual(nextBox({ box: 3, day: 100 }, false, 106), { box: 0, day: 106 });
 });
 
-test("missed questions come first, new ones last, and a wrong clock hides none", () => {
+test("missed questions come first, new ones are never due, and a wrong clock hides none", () => {
   const questions = [
-    { id: "fold" }, { id: "main", isMain: true }, { id: "early", answer: { box: 2, day: 98 } },
+    { id: "fold", isMain: false }, { id: "main", isMain: true }, { id: "early", answer: { box: 2, day: 98 } },
     { id: "future", answer: { box: 3, day: 900 } }, { id: "due", answer: { box: 2, day: 97 } },
     { id: "just missed", answer: { box: 0, day: 100, at: 2 } }, { id: "missed", answer: { box: 0, day: 90, at: 1 } },
   ];
-  assert.deepEqual(dueQuestions(questions, 100).map(({ id }) => id), ["missed", "just missed", "due", "future", "main", "fold"]);
+  assert.deepEqual(dueQuestions(questions, 100).map(({ id }) => id), ["missed", "just missed", "due", "future"]);
+  assert.deepEqual(newQuestions(questions).map(({ id }) => id), ["main", "fold"]);
 });
 
 test("a night is one day, and the morning is the next", () => {

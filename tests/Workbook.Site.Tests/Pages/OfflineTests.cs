@@ -73,6 +73,7 @@ public sealed class OfflineTests(SiteInBrowser chromium, SiteForHost small) : IC
         await VisitAsync(page, host.Address("practice.html"));
         await CutAsync(host, page);
         await page.ReloadAsync();
+        await page.GetByText("Try new questions").ClickAsync();
 
         for (var question = 0; question < 10; question++)
         {

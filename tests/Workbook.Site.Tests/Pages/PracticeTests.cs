@@ -33,6 +33,22 @@ public sealed class PracticeTests(SiteInBrowser site)
         static Cell Ask(string id) => StudySample.Prediction(id, "Who?\n\n[s1|✗][s2|✓]");
     }
 
+    [Fact]
+    public void Other_words_keep_a_saved_answer_but_another_right_choice_does_not()
+    {
+        var version = ReadVersion("Who?\n\n[s1|✗][s2|✓]");
+
+        Assert.Equal(version, ReadVersion("Who leads?\n\n[The old leader.|✗][The new one.|✓]"));
+        Assert.NotEqual(version, ReadVersion("Who?\n\n[s1|✓][s2|✗]"));
+
+        static string ReadVersion(string source)
+        {
+            var (notebook, run) = Notebook("01-a", [(StudySample.Prediction("guess", source), null)]);
+            var page = LectureReader.Page(LectureReader.Card(notebook, run), notebook, run, []);
+            return Assert.IsType<PredictionBlock>(page.Practice[0].Asked).Version;
+        }
+    }
+
     [Fact, Slow]
     public async Task A_missed_question_returns_at_growing_intervals_until_it_is_known()
     {
@@ -104,6 +120,9 @@ public sealed class PracticeTests(SiteInBrowser site)
         await page.ReloadAsync();
 
         await Expect(page.Locator(".mastery li")).ToContainTextAsync(["1 right once", "1 not tried yet"]);
+        await Expect(page.Locator(".round")).ToContainTextAsync("Nothing is due today");
+        await page.GetByText("Try new questions").ClickAsync();
+        await Expect(page.Locator(".practice-card")).ToHaveAttributeAsync("data-of", "05-studying");
         await open.FollowAsync($".mastery a[href='{Study}']");
         await Expect(page.Locator("#cell-guess :checked, #cell-result:visible")).ToHaveCountAsync(0);
         Assert.Empty(open.Complaints);

@@ -7,6 +7,9 @@ import { recordsIn, storedRecord } from "./stored-record.js";
 // at }. A question is { id, version }, and a choice is a list of texts. Answers have a key of their
 // own, because a page of version 1.0 in another tab drops all progress that it doesn't know.
 export const answers = (function answerStore() {
+  // Up to release 1.1, every version was a hash of the question's words, and "Safe" was two answers.
+  const isHash = version => /^[\da-f]{8}$/.test(version);
+  const renameChoice = text => ["Slower", "Harmless"].includes(text) ? "Safe" : text;
   const store = storedRecord("workbook.answers.v1", clean);
 
   function clean(raw) {
@@ -15,7 +18,9 @@ export const answers = (function answerStore() {
       for (const [id, { version, choice, box, day, at }] of recordsIn(questions)) {
         const isValid = Array.isArray(choice) && [version, ...choice].every(text => typeof text === "string")
           && [box, day, at].every(Number.isSafeInteger) && box >= 0 && box <= lastBox;
-        if (isValid) putIfLater(state, currentLectureName(lecture), id, { version, choice, box, day, at });
+        if (!isValid) continue;
+        const answer = { version, choice: isHash(version) ? choice.map(renameChoice) : choice, box, day, at };
+        putIfLater(state, currentLectureName(lecture), id, answer);
       }
     return state;
   }
@@ -25,10 +30,12 @@ export const answers = (function answerStore() {
     if (!(all[id]?.at >= answer.at)) all[id] = answer;
   }
 
-  // An answer to an earlier version of a question does not count.
+  // An answer to an earlier version of a question does not count. One from release 1.1 does, if its
+  // question no longer has a hash to compare.
   function to(lecture, { id, version }, state = store.read()) {
     const answer = state.lectures[lecture]?.[id];
-    return answer?.version === version ? answer : undefined;
+    const isCarriedOver = isHash(answer?.version) && !isHash(version);
+    return answer?.version === version || isCarriedOver ? answer : undefined;
   }
 
   // In a lecture, the solution is one click away. So a second attempt there counts only on a later

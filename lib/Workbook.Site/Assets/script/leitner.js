@@ -21,10 +21,10 @@ export const standingOf = answer => !answer ? "new" : ["missed", "right"][answer
 
 export const shuffled = list => list.map(item => [Math.random(), item]).sort(([a], [b]) => a - b).map(([, item]) => item);
 
-// Today's questions, each { answer, isMain }: missed ones, then those that are due, then new ones
-// of the main paths, and then those of the folds. The longest wait goes first.
-export function dueQuestions(questions, today) {
-  const rank = ({ answer, isMain }) => answer ? answer.box : lastBox + (isMain ? 1 : 2);
-  return shuffled(questions.filter(({ answer }) => !answer || daysUntilDue(answer, today) === 0))
-    .sort((a, b) => rank(a) - rank(b) || (a.answer?.at ?? 0) - (b.answer?.at ?? 0));
-}
+// The answered questions that come back today. Missed ones go first, and then the longest wait.
+export const dueQuestions = (questions, today) => questions.filter(({ answer }) => answer && daysUntilDue(answer, today) === 0)
+  .sort((a, b) => a.answer.box - b.answer.box || a.answer.at - b.answer.at);
+
+// The questions without an answer: those of the main paths, and then those of the folds.
+export const newQuestions = questions => shuffled(questions.filter(({ answer }) => !answer))
+  .sort((a, b) => Number(b.isMain) - Number(a.isMain));

@@ -1,6 +1,6 @@
 import { answers } from "./answers.js";
 import { element } from "./element.js";
-import { daysUntilDue, studyDay } from "./leitner.js";
+import { daysUntilDue, shuffled, studyDay } from "./leitner.js";
 import { mastery } from "./mastery.js";
 
 export const inDays = days => days === 1 ? "tomorrow" : `in ${days} days`;
@@ -12,12 +12,13 @@ export function announceOutputs(place) {
 }
 
 // One question on the page Practice. `turn` is what a round keeps of it: { lecture, id, version,
-// choice, isChecked, counts }. `question` comes from practice-questions.js.
+// order, choice, isChecked, counts }. `question` comes from practice-questions.js.
 export class PracticeCard {
   constructor(turn, question, number, isExam = false) {
     this.isExam = isExam;
     this.turn = turn;
     this.question = question;
+    if (!question.keepsOrder) this.shuffleChoices();
     this.inputs = question.choices.map(({ value }) => Object.assign(element("input", {}),
       { type: question.isMultiple ? "checkbox" : "radio", name: "choice", value, checked: turn.choice.includes(value) }));
     this.labels = question.choices.map(({ words }, place) => element("label", { class: "choice" },
@@ -35,6 +36,13 @@ export class PracticeCard {
       input.onclick = event => { if (turn.isChecked) event.preventDefault(); };
       input.onchange = () => { turn.choice = this.inputs.filter(each => each.checked).map(each => each.value); };
     }
+  }
+
+  // The turn keeps the order, so a printed exam still fits the page after a reload.
+  shuffleChoices() {
+    const { turn, question: { choices } } = this;
+    turn.order ??= shuffled(choices.map(({ value }) => value));
+    choices.sort((a, b) => turn.order.indexOf(a.value) - turn.order.indexOf(b.value));
   }
 
   letter(place) { return place < 26 ? String.fromCharCode(65 + place) : String(place + 1); }

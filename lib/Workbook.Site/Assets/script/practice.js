@@ -1,7 +1,7 @@
 import { downloadNotices } from "./download-views.js";
 import { downloads } from "./downloads.js";
 import { element, siteFolder } from "./element.js";
-import { daysUntilDue, dueQuestions, shuffled, standingOf, studyDay } from "./leitner.js";
+import { daysUntilDue, dueQuestions, newQuestions, shuffled, standingOf, studyDay } from "./leitner.js";
 import { mastery } from "./mastery.js";
 import { offline } from "./offline.js";
 import { announceOutputs, inDays, PracticeCard } from "./practice-card.js";
@@ -13,7 +13,8 @@ import { loadQuestion } from "./practice-questions.js";
   const roundLength = 10, examLength = 20, key = "workbook.round.v1";
   const page = document.querySelector(".practice"), place = page.querySelector(".round"), examChoice = page.querySelector(".exam-choice");
   const lectures = () => mastery.lectures().filter(lecture => lecture.pack), begun = () => lectures().filter(lecture => lecture.isBegun);
-  const due = () => dueQuestions(begun().flatMap(lecture => lecture.questions), studyDay());
+  const begunQuestions = () => begun().flatMap(lecture => lecture.questions);
+  const due = () => dueQuestions(begunQuestions(), studyDay());
   const action = (text, onclick, kind = "") => Object.assign(element("button", { type: "button", class: kind }, text), { onclick });
   const actions = (...content) => element("p", { class: "actions" }, ...content);
   const heading = text => element("h2", { tabindex: "-1" }, text), sentence = text => element("p", {}, text);
@@ -129,13 +130,23 @@ import { loadQuestion } from "./practice-questions.js";
   function showEnd() {
     if (begun().length === 0) {
       return show(heading("Begin with a lecture"),
-        sentence("Once you have answered a question in a lecture, this page asks you about that lecture, ten questions at a time. It brings back the ones that you missed."),
+        sentence("This page brings back the questions that you have answered in the lectures, ten at a time. The ones that you missed come first."),
         actions(element("a", { class: "begin", href: [...mastery.links.values()][0].href }, "Begin the course")));
     }
-    const left = due().length, waits = () => begun().flatMap(lecture => lecture.questions).map(({ answer }) => daysUntilDue(answer, studyDay()));
+    const onward = due().length > 0 ? action("Another round", () => begin(nextRound()), "primary")
+      : element("a", { href: "index.html#map" }, "Choose your next lecture");
+    const untried = newQuestions(begunQuestions()).slice(0, roundLength);
+    const more = untried.length > 0 ? action("Try new questions from your lectures", () => begin(roundOf(untried, false))) : "";
     show(heading(cards.length > 0 ? score() : "Nothing is due today"), dots(cards.map(card => card.standing)),
-      sentence(left > 0 ? `${left} ${left === 1 ? "question is" : "questions are"} waiting.` : `The next question comes back ${inDays(Math.min(...waits()))}.`),
-      actions(left > 0 ? action("Another round", () => begin(nextRound()), "primary") : element("a", { href: "index.html#map" }, "Choose your next lecture")));
+      sentence(describeWait()), actions(onward, more));
+  }
+
+  function describeWait() {
+    const left = due().length;
+    if (left > 0) return `${left} ${left === 1 ? "question is" : "questions are"} waiting.`;
+    const waits = begunQuestions().filter(({ answer }) => answer).map(({ answer }) => daysUntilDue(answer, studyDay()));
+    if (waits.length > 0) return `The next question comes back ${inDays(Math.min(...waits))}.`;
+    return "A question comes back here once you have answered it below a lecture's opening.";
   }
 
   function showExam() {

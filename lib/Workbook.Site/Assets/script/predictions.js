@@ -129,8 +129,8 @@ import { progress } from "./progress-store.js";
 
   // A pick is forgotten when its question has changed.
   for (const box of boxes) {
-    const { cell, version } = box.dataset, old = answers.read().lectures[progress.page]?.[cell];
-    if (old && old.version !== version && keptOf(cell).pick !== null) keepFor(cell, { pick: null, shown: false });
+    const { cell } = box.dataset, old = answers.read().lectures[progress.page]?.[cell];
+    if (old && !answers.to(progress.page, questionOf(box)) && keptOf(cell).pick !== null) keepFor(cell, { pick: null, shown: false });
   }
 
   // Older pages kept a guess under its place on the page.

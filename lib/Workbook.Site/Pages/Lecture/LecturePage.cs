@@ -142,8 +142,8 @@ public sealed record PredictionBlock(string Id, string Cell, string Html, IReadO
     /// <summary>Whether something below is covered until it has been answered.</summary>
     public bool Covers { get; init; }
 
-    /// <summary>Changes with the question, its choices or its answer.</summary>
-    public string Version { get; init; } = "";
+    /// <summary>Changes with the right answer or the number of choices, but not with words.</summary>
+    public string Version => $"{Answer} of {Choices.Count}";
 
     /// <summary>The id of what it covers.</summary>
     public string CoverId { get; init; } = "";

@@ -24,8 +24,6 @@ internal sealed class Predictions(PageIds ids, MarkdownText markdown)
                 ? [.. choices.Select(choice => markdown.ToPhrase(choice.Reason, isSearched: false))]
                 : [],
             Order = [.. prediction.Choices.Select(choice => choice.Number)],
-            Version = TextHash.Of(string.Join(
-                '\n', choices.Select(choice => $"{choice.Html} {choice.IsRight}").Append(prediction.Question)))[..8],
             CoverId = ids.Take("after-" + cell.Id),
         };
     }
