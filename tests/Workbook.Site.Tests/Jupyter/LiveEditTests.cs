@@ -19,10 +19,14 @@ public sealed class LiveEditTests(SiteInBrowser site) : IDisposable
     {
         await using var open = await site.OpenServedAsync(new Uri("about:blank"));
         await using var notebook = await OpenNotebook.StartAsync();
-        var html = await notebook.ShowAsync("Workbook.Mutants.Proposals.For(\"Seats\")");
+        var html = await notebook.ShowAsync("Workbook.Mutants.Proposals.For(\"05-raft\", \"Seats\")");
         var file = _folder.Write("editor.html", $"<!doctype html><meta charset='utf-8'>{html}");
         await open.Page.GotoAsync(new Uri(file).AbsoluteUri);
         await open.Page.Context.GrantPermissionsAsync(["clipboard-read", "clipboard-write"]);
+
+        await open.Page.ClickAsync(".cl-current button[value=Safe]");
+        Assert.True(await open.Page.IsVisibleAsync(".cl-current .cl-answer"));
+        Assert.Equal(0, await open.Page.Locator("button:text-is('Run it')").CountAsync());
 
         await open.Page.ClickAsync(".cl-own > summary");
         await open.Page.GetByText("Edit these lines in a cell").First.ClickAsync();

@@ -35,6 +35,10 @@ internal sealed class BuildIt(string lecture)
     public IReadOnlyList<Proposal> Edits => ProposalFile.ReadEdits(
         lecture, File.ReadAllText(Path.Combine(Folder, $"../data/proposals/cells/{lecture}.md")), Protocol).Proposals;
 
+    /// <summary>The cell that shows "Change one line".</summary>
+    public string Questions =>
+        _cells.Single(cell => cell.Source.Contains("Proposals.For(", StringComparison.Ordinal)).Source;
+
     public string Check => _cells.Single(cell => cell.Id == CheckId).Source;
 
     /// <summary>The code from which "Write it yourself" starts.</summary>

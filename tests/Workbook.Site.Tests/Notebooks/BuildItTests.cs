@@ -41,6 +41,7 @@ public sealed partial class BuildItTests
         var built = new BuildIt(lecture);
 
         Assert.Equal(BuildIt.ProtocolId, Assert.Single(built.Cells).Id);
+        Assert.Contains($"\"{lecture}\"", built.Questions);
         Assert.InRange(built.Edits.Count, 4, 6);
         Assert.InRange(built.Edits.Count(edit => edit.Answer == Answer.Safe), 1, 3);
         Assert.InRange(built.Protocol.Split('\n').Count(line => line.Length > 0), 25, 75);

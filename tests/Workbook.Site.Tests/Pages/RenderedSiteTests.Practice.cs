@@ -15,9 +15,12 @@ public sealed partial class RenderedSiteTests
         var links = await open.Page.EvaluateAsync<string[]>("""
             async () => {
               const links = [];
+              let moved = 0;
               for (const turn of mastery.lectures().flatMap(lecture => lecture.questions)) {
                 const demand = (holds, what) => { if (!holds) console.error(`${turn.lecture}, ${turn.id}: ${what}`); };
-                const question = await loadQuestion(turn), card = new PracticeCard({ ...turn, choice: [] }, question, 1);
+                const question = await loadQuestion(turn), [first] = question.choices;
+                const card = new PracticeCard({ ...turn, choice: [] }, question, 1);
+                if (card.inputs[0].value !== first.value) moved++;
                 const those = isRight => question.choices.filter(each => each.isRight === isRight).map(each => each.value);
                 document.querySelector('.round').replaceChildren(card.root);
                 demand(!card.root.querySelector('.reason, .cl-answer, .oc-answer'), 'the answer shows');
@@ -30,6 +33,7 @@ public sealed partial class RenderedSiteTests
                 demand(document.documentElement.scrollWidth <= innerWidth, 'too wide');
                 links.push(question.href);
               }
+              if (moved === 0) console.error('the choices are never shuffled');
               return links;
             }
             """);
@@ -80,8 +84,7 @@ public sealed partial class RenderedSiteTests
             () => {
               const main = selector => document.querySelectorAll(`${selector}:not(details *)`);
               for (const box of main('.prediction')) box.querySelector(`[value="${box.dataset.answer}"]`).click();
-              for (const box of main('.cl-proposal'))
-                [...box.querySelectorAll('button')].find(button => button.textContent === box.dataset.answer).click();
+              for (const box of main('.cl-proposal')) box.querySelector(`[value="${box.dataset.answer}"]`).click();
               for (const part of [...main('[data-verdict=happens] input'), ...main('.oc-main')]) part.click();
               const { challenges } = document.querySelector('.wb-stage').stage;
               workbookPage.remember(challenges.keyOf(challenges.all[0]));

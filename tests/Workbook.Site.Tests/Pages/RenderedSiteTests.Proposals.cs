@@ -14,12 +14,20 @@ public sealed partial class RenderedSiteTests
     {
         await using var open = await OpenProposalsAsync(scripts: true);
         var proposal = open.Page.Locator(LongerLog);
-        await Expect(proposal.Locator("ins")).ToContainTextAsync("request.LastLogIndex > Log.LastIndex");
+        var current = open.Page.Locator(".cl-proposal:visible");
+        await Expect(current.Locator("del")).ToBeVisibleAsync();
+        await current.Locator("button[value=Stuck]").ClickAsync();
+        await current.Locator(".cl-primary").ClickAsync();
+        await Expect(open.Page.Locator(".cl-proposal > .cl-title").Nth(1)).ToBeFocusedAsync();
+
+        await open.Page.ClickAsync(".cl-steps [title='The longer log wins']");
+        await Expect(proposal.Locator("ins")).ToBeHiddenAsync();
         await Expect(proposal.Locator(".cl-answer")).ToBeHiddenAsync();
 
-        await proposal.GetByRole(AriaRole.Button, new() { Name = "Harmless" }).PressAsync("Enter");
+        await proposal.Locator("button[value=Safe]").PressAsync("Enter");
 
-        await Expect(proposal.Locator(".cl-said")).ToHaveTextAsync("✗ The answer is “unsafe”.");
+        await Expect(proposal.Locator(".cl-choices [data-hue=good]")).ToHaveAttributeAsync("value", "Unsafe");
+        await proposal.Locator(".cl-actions [aria-expanded]").ClickAsync();
         await proposal.Locator(".cl-run").ScrollIntoViewIfNeededAsync();
         await Expect(proposal.Locator(".cl-run svg[role=img]:visible").First).ToBeVisibleAsync();
         await Expect(open.Page.Locator(".cl-answer:visible")).ToHaveCountAsync(1);
@@ -27,8 +35,22 @@ public sealed partial class RenderedSiteTests
         await Expect(open.Page.Locator("script[src*='/compiler-'], script[src*='/mutation-']")).ToHaveCountAsync(0);
 
         await open.Page.EmulateMediaAsync(new() { Media = Media.Print });
-        await Expect(open.Page.Locator(".cl-answer:visible")).ToHaveCountAsync(4);
+        await Expect(open.Page.Locator(".cl-answer:not(:visible)")).ToHaveCountAsync(0);
         Assert.Empty(open.Complaints);
+    }
+
+    [Fact]
+    public async Task An_answer_from_release_1_1_still_counts_and_harmless_has_become_safe()
+    {
+        await using var open = await OpenProposalsAsync(scripts: true);
+
+        await open.Page.EvaluateAsync("""
+            answers.add({ lectures: { '05-raft': {
+              'The longer log wins': { version: '0a1b2c3d', choice: ['Harmless'], box: 0, day: 1, at: 1 } } } })
+            """);
+
+        await Expect(open.Page.Locator($"{LongerLog} [value=Safe]")).ToHaveAttributeAsync("aria-pressed", "true");
+        await Expect(open.Page.Locator(".bar .due-count")).ToHaveTextAsync("1 due");
     }
 
     [Fact]

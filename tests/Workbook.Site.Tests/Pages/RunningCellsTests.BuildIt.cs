@@ -101,8 +101,10 @@ public sealed partial class RunningCellsTests
 
         await page.ClickAsync(".write-it");
         await Expect(page.Locator(".workbench-task ul")).ToBeVisibleAsync();
-        Assert.True(await page.EvaluateAsync<bool>(
-            "workbookPage.runEdit('+= 10', '+= 5 + 5', document.createElement('div'))"));
+        var safe = page.Locator(".cl-proposal[data-answer=Safe]").First;
+        await safe.Locator("button:text-is('Run it')").DispatchEventAsync("click");
+        await safe.Locator(".wb-check[data-passed=true]")
+            .WaitForAsync(new() { State = WaitForSelectorState.Attached, Timeout = Appears.Timeout });
         await Expect(protocol.Code).ToHaveTextAsync(built.Skeleton);
         await Expect(done).ToHaveCountAsync(0);
 

@@ -67,6 +67,19 @@ public sealed class ProposalFileTests
         Assert.Contains("&amp;&amp; Term &lt; <span class=\"cl-number\">3</span>", CodeHtml.Of(file.Excerpts.Single()));
     }
 
+    [Theory]
+    [InlineData("- Save();", "- Save();")]
+    [InlineData("- Save();\n+ Save();\n+ Reply(true);", "+ Reply(true);")]
+    public void An_edit_of_a_cell_can_be_shown_without_that_cell(string diff, string difference)
+    {
+        var text = $"## Proposal: Another way\n\nAda says so.\n\n```diff\n{diff}\n```\n\n**Safe.** It is.";
+
+        var edit = ProposalFile.ReadEdits("01-toy", text).Proposals.Single();
+
+        Assert.Equal("Save();", edit.Excerpt.Text);
+        Assert.Equal(difference, Assert.Single(edit.Diff));
+    }
+
     private static ProposalFile Read(string diff, string from = "void Vote") => ProposalFile.Read("Toy", $$"""
         ## Lines: A vote
 

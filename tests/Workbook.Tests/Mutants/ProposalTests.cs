@@ -1,3 +1,5 @@
+using System.Net;
+using System.Text.RegularExpressions;
 using Workbook.Mutants;
 using Workbook.Tests.Conventions;
 
@@ -39,7 +41,7 @@ public sealed class ProposalTests
 
     [Theory, Slow]
     [MemberData(nameof(Files))]
-    public void A_lecture_shows_a_few_lines_and_three_to_five_proposals_of_which_some_do_harm(string system)
+    public void A_system_has_a_few_lines_and_three_to_five_proposals_of_which_some_do_harm(string system)
     {
         var file = Read(system);
 
@@ -48,25 +50,26 @@ public sealed class ProposalTests
         Assert.All(file.Excerpts, excerpt => Assert.StartsWith($"{system.Split('-')[0]}/", excerpt.File));
         Assert.InRange(file.Proposals.Count, 3, 5);
         Assert.All(file.Proposals, proposal => Assert.InRange(proposal.Excerpt.Note.Length, 1, MaxNoteLength));
-        Assert.Contains(file.Proposals, proposal => proposal.Answer < Answer.Slower);
+        Assert.Contains(file.Proposals, proposal => proposal.Answer != Answer.Safe);
         Assert.True(
-            NotebookFiles.CodeCells.Any(cell => cell.Code == $"Workbook.Mutants.Proposals.For(\"{system}\")"),
+            NotebookFiles.CodeCells.Any(cell =>
+                cell.Code.StartsWith("Workbook.Mutants.Proposals.For(", StringComparison.Ordinal)
+                && cell.Code.Contains($"\"{system}\"", StringComparison.Ordinal)),
             $"No lecture has a section “Change one line” for {system}: see {Folder}/README.md.");
     }
 
     [Fact]
-    public void A_reader_cannot_guess_how_many_proposals_are_safe_or_harmless()
+    public void One_list_asks_the_edits_of_a_cell_and_then_a_systems_proposals_but_not_its_tests()
     {
-        Assert.SkipWhen(Chosen is not null, "WORKBOOK_SYSTEM has chosen one system.");
-        var files = Written.Select(Read).ToList();
+        var edits = ProposalFile.ReadEdits("05-raft", Repository.Text($"{Folder}/cells/05-raft.md")).Proposals;
+        var system = Read("Raft").Proposals;
 
-        Assert.All([Answer.Slower, Answer.Harmless], least =>
-        {
-            var counts = files.CountBy(file => file.Proposals.Count(proposal => proposal.Answer >= least)).ToList();
-            Assert.Equal([0, 1, 2, 3], counts.Select(count => count.Key).Order());
-            Complaints.None(counts.Where(count => count.Value > 0.4 * files.Count).Select(count =>
-                $"{count.Value} of {files.Count} files have {count.Key} proposals that are {least} or better."));
-        });
+        var html = Proposals.For("05-raft", "Raft").ToMimeBundle().Html!;
+
+        Assert.Contains(system, proposal => !proposal.IsAsked);
+        Assert.Equal(
+            edits.Concat(system.Where(proposal => proposal.IsAsked)).Select(proposal => proposal.Title),
+            Regex.Matches(html, " data-question=\"(.*?)\"").Select(id => WebUtility.HtmlDecode(id.Groups[1].Value)));
     }
 
     [Theory, Slow]
@@ -95,6 +98,8 @@ public sealed class ProposalTests
                 return $"{name} has no verdict: run this test with WORKBOOK_ACCEPT=1 and WORKBOOK_SYSTEM={system}.";
             if (!Fits(proposal.Answer, verdict.Kind))
                 return $"{name} says {proposal.Answer}, but its verdict is {verdict.Kind}: {verdict.Reason}";
+            if ((verdict.Picture.Length > 0) != (proposal.IsAsked && verdict.Story.Length > 0))
+                return $"{name} needs a picture exactly if readers are asked it: record {system} again.";
             return isJudged && Judge(proposal, runs) is var now && !Fits(proposal.Answer, now.Kind)
                 ? $"{name} was {verdict.Kind}, and is now {now.Kind}: {now.Reason}"
                 : null;
@@ -112,9 +117,9 @@ public sealed class ProposalTests
         return verdict;
     }
 
-    /// <summary>Only some costs have a property, so a slower edit may break none.</summary>
+    /// <summary>A safe edit may cost more than a scenario allows.</summary>
     private static bool Fits(Answer answer, Judgment kind) =>
-        kind == KindOf(answer) || (answer, kind) is (Answer.Slower, Judgment.Slower);
+        kind == KindOf(answer) || (answer, kind) is (Answer.Safe, Judgment.Slower);
 
     private static Judgment KindOf(Answer answer) => answer switch
     {

@@ -6,6 +6,7 @@ import { element } from "./element.js";
 //   section, href   its place in the lecture
 //   asked           the nodes above the choices
 //   choices         each { value, words, reason, isRight }; `isRight` is undefined if either way is fine
+//   keepsOrder      true if all such questions have the same choices, so their order tells nothing
 //   isMultiple      true if the reader ticks all choices that apply
 //   explanation     the nodes that explain the answer, and `run`, those that show it
 export const loadQuestion = (function practiceQuestions() {
@@ -24,11 +25,10 @@ export const loadQuestion = (function practiceQuestions() {
     const styled = nodes => element("div", { class: "wb-change" }, ...nodes), right = box.dataset.answer;
     const choices = [...box.parentElement.querySelectorAll("[data-choice]")].map(({ dataset: { choice }, innerHTML }) => ({
       value: choice, words: Object.assign(element("span", {}), { innerHTML }),
-      isRight: choice === right || (box.dataset.accepts.includes(choice) && undefined),
+      isRight: choice === right,
     }));
-    box.querySelector(".cl-place").remove();
     return {
-      asked: [styled(box.querySelectorAll(":scope > :not(.cl-fold)")), line("ask", "What does this change do?")], choices,
+      asked: [styled(box.querySelectorAll(":scope > :not(.cl-fold)")), line("ask", "What does this change do?")], choices, keepsOrder: true,
       explanation: [styled(box.querySelectorAll(".cl-answer > .cl-text"))], run: [styled(box.querySelectorAll(".cl-answer > *"))],
     };
   }

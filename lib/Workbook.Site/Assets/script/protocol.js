@@ -8,6 +8,7 @@ import { liveChecks } from "./live-checks.js";
 import { ProtocolBand, switchKeyLine } from "./protocol-band.js";
 import { runner } from "./runner.js";
 import { cellRuns } from "./running.js";
+import { applyTextEdit } from "./text-edit.js";
 
 (function protocols() {
   // Decides which result stands beside a protocol: a recording while the code is ours, and otherwise
@@ -154,9 +155,9 @@ import { cellRuns } from "./running.js";
     const meter = downloadMeter(), status = element("p", { role: "status" }, "The check is testing this edit… ");
     place.replaceChildren(status);
     try {
-      const band = bands.find(({ cell }) => cellText.published(cell).includes(old));
+      const band = bands.find(({ cell }) => applyTextEdit(cellText.published(cell), old, replacement) !== null);
       if (!band) throw new Error("The protocol does not have the text to replace.");
-      const code = (await band.load()).sources.at(-2).replace(old, () => replacement);
+      const code = applyTextEdit((await band.load()).sources.at(-2), old, replacement);
       const html = await liveChecks.run(band.sourcesWith(code), progress => {
         meter.show(progress);
         if (progress.share === 1) meter.remove();

@@ -9,8 +9,16 @@ namespace Workbook.Mutants;
 /// </summary>
 internal static partial class CodeHtml
 {
-    public static string Of(Excerpt excerpt) => string.Concat(
-        excerpt.Text.Split('\n').Select((line, place) => Line("div", excerpt.FirstLine + place, Colored(line))));
+    public static string Of(Excerpt excerpt) => string.Concat(LinesOf(excerpt));
+
+    /// <summary>The whole excerpt, with the difference in its place.</summary>
+    public static string DiffInContext(Proposal proposal)
+    {
+        var (first, removed, _) = proposal.Difference;
+        var lines = LinesOf(proposal.Excerpt).ToArray();
+        var start = first - proposal.Excerpt.FirstLine;
+        return string.Concat(lines[..start]) + DiffOf(proposal) + string.Concat(lines[(start + removed.Length)..]);
+    }
 
     /// <summary>The old lines above the new ones. The part that differs is marked.</summary>
     public static string DiffOf(Proposal proposal)
@@ -35,6 +43,9 @@ internal static partial class CodeHtml
         static string[] Pieces(string[] lines) =>
             [.. Piece().Matches(string.Join('\n', lines)).Select(piece => piece.Value)];
     }
+
+    private static IEnumerable<string> LinesOf(Excerpt excerpt) =>
+        excerpt.Text.Split('\n').Select((line, place) => Line("div", excerpt.FirstLine + place, Colored(line)));
 
     private static string Line(string element, int number, string html) =>
         $"<{element} class=\"cl-line\" data-line=\"{number}\"><code>{html}</code></{element}>";

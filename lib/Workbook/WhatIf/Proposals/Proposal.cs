@@ -5,8 +5,6 @@ internal enum Answer
 {
     Unsafe,
     Stuck,
-    Slower,
-    Harmless,
     Safe,
 }
 
@@ -20,12 +18,16 @@ internal enum Answer
 internal sealed record Proposal(
     string Title, string Argument, Excerpt Excerpt, string Edited, Answer Answer, string Explanation)
 {
+    /// <summary>False if it only tests the system's scenarios, and no reader sees it.</summary>
+    public bool IsAsked { get; init; } = true;
+
     /// <summary>The lines that differ: where they begin, the old ones, and the new ones.</summary>
     public (int FirstLine, string[] Removed, string[] Added) Difference
     {
         get
         {
-            var (old, @new) = (Excerpt.Text.Split('\n'), Edited.Split('\n'));
+            var old = Excerpt.Text.Split('\n');
+            var @new = Edited.Length > 0 ? Edited.Split('\n') : [];
             var before = Shared(old, @new);
             var after = Shared(Enumerable.Reverse(old[before..]), Enumerable.Reverse(@new[before..]));
             return (Excerpt.FirstLine + before, old[before..^after], @new[before..^after]);

@@ -11,6 +11,7 @@ internal sealed partial record ProposalFile(
 {
     private const string LinesHeading = "Lines: ";
     private const string ProposalHeading = "Proposal: ";
+    private const string TestHeading = "Test: ";
 
     /// <param name="name">The file's name, without <c>.md</c>.</param>
     /// <param name="sourceOf">Gives the text of a system's file; null if there is none.</param>
@@ -18,16 +19,20 @@ internal sealed partial record ProposalFile(
     /// A section has the wrong form, or does not fit the source.
     /// </exception>
     public static ProposalFile Read(string name, string text, Func<string, string?> sourceOf) =>
-        ReadSections(name, text, sourceOf, []);
+        ReadSections(name, text, sourceOf, null);
 
-    /// <summary>Reads a file of the folder <c>cells</c>, whose edits change this cell.</summary>
+    /// <summary>Reads a file of the folder <c>cells</c>.</summary>
+    /// <param name="cell">
+    /// The code that its edits change. Without it, each edit's excerpt is just its old lines.
+    /// </param>
     /// <exception cref="FormatException">A section has the wrong form, or does not fit.</exception>
-    public static ProposalFile ReadEdits(string lecture, string text, string cell) =>
-        ReadSections($"cells/{lecture}", text, _ => null, [new("The protocol", lecture, 1, cell, 0)]);
+    public static ProposalFile ReadEdits(string lecture, string text, string? cell = null) =>
+        ReadSections($"cells/{lecture}", text, _ => null, old => new("The protocol", lecture, 1, cell ?? old, 0));
 
     private static ProposalFile ReadSections(
-        string name, string text, Func<string, string?> sourceOf, List<Excerpt> excerpts)
+        string name, string text, Func<string, string?> sourceOf, Func<string, Excerpt>? cellAround)
     {
+        List<Excerpt> excerpts = [];
         List<Proposal> proposals = [];
         foreach (var section in $"\n{text.ReplaceLineEndings("\n")}".Split("\n## ").Skip(1))
         {
@@ -38,9 +43,11 @@ internal sealed partial record ProposalFile(
                 if (heading.StartsWith(LinesHeading, StringComparison.Ordinal))
                     excerpts.Add(ReadExcerpt(heading[LinesHeading.Length..], body, sourceOf));
                 else if (heading.StartsWith(ProposalHeading, StringComparison.Ordinal))
-                    proposals.Add(ReadProposal(heading[ProposalHeading.Length..], body, excerpts));
+                    proposals.Add(ReadProposal(heading[ProposalHeading.Length..], body, LinesFor));
+                else if (heading.StartsWith(TestHeading, StringComparison.Ordinal))
+                    proposals.Add(ReadProposal(heading[TestHeading.Length..], body, LinesFor) with { IsAsked = false });
                 else
-                    throw new FormatException($"Begin the heading with “{LinesHeading}” or “{ProposalHeading}”.");
+                    throw new FormatException($"Begin with “{LinesHeading}”, “{ProposalHeading}” or “{TestHeading}”.");
             }
             catch (FormatException error)
             {
@@ -49,6 +56,8 @@ internal sealed partial record ProposalFile(
         }
 
         return new(name, excerpts, proposals);
+
+        List<Excerpt> LinesFor(string old) => cellAround is null ? excerpts : [cellAround(old)];
     }
 
     private static Excerpt ReadExcerpt(string title, string body, Func<string, string?> sourceOf)
@@ -59,18 +68,19 @@ internal sealed partial record ProposalFile(
         return Excerpt.Cut(title, file.Value, source, from.Value, to.Value) with { Note = note.Value.Trim() };
     }
 
-    private static Proposal ReadProposal(string title, string body, List<Excerpt> excerpts)
+    private static Proposal ReadProposal(string title, string body, Func<string, List<Excerpt>> linesFor)
     {
         if (ProposalForm().Match(body) is not { Success: true, Groups: var parts })
         {
             throw new FormatException("Write an argument, a diff with its “-” lines before its “+” lines, and an "
-                + "explanation that begins with **Unsafe.**, **Stuck.**, **Slower.** or **Harmless.**");
+                + "explanation that begins with **Unsafe.**, **Stuck.** or **Safe.**");
         }
 
         // The old text need not have the source's line breaks or indentation.
         var words = parts["old"].Captures
             .SelectMany(line => line.Value.Split(' ', StringSplitOptions.RemoveEmptyEntries)).ToList();
         var old = string.Join(@"\s+", words.Select(Regex.Escape));
+        var excerpts = linesFor(string.Join('\n', parts["old"].Captures.Select(line => line.Value)));
         var places = excerpts.SelectMany(lines => Regex.Matches(lines.Text, old), (lines, match) => (lines, match));
         if (places.ToList() is not [var (excerpt, found)])
             throw new FormatException($"“{string.Join(' ', words)}” must occur exactly once in the lines above it.");
@@ -95,6 +105,6 @@ internal sealed partial record ProposalFile(
     private static partial Regex ExcerptForm();
 
     [GeneratedRegex(@"\A(?<argument>[\s\S]+?)\n```diff\n(- ?(?<old>.*)\n)+(\+ ?(?<new>.*)\n)*```\s+"
-        + @"\*\*(?<answer>Unsafe|Stuck|Slower|Harmless|Safe)\.\*\*(?<explanation>[\s\S]+)\z")]
+        + @"\*\*(?<answer>Unsafe|Stuck|Safe)\.\*\*(?<explanation>[\s\S]+)\z")]
     private static partial Regex ProposalForm();
 }

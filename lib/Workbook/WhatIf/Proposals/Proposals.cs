@@ -4,52 +4,77 @@ using Workbook.Mutation;
 namespace Workbook.Mutants;
 
 /// <summary>
-/// "Change one line": the few lines of a system's source that are the heart of its protocol, and
-/// proposals to change them. The reader decides about each, and may also edit the lines.
+/// "Change one line": proposals to change a lecture's protocol, or a system's source. The reader
+/// decides about each, and may also edit the lines that are the heart of the system.
 /// </summary>
 /// <remarks>The texts and the recorded verdicts come from <c>data/proposals</c>.</remarks>
 [TypeFormatterSource]
 public sealed class Proposals : IDisplay
 {
-    private readonly ProposalFile _file;
-    private readonly List<RecordedVerdict> _verdicts;
+    private readonly List<ProposalFile> _systems = [];
 
-    private Proposals(ProposalFile file)
+    /// <summary>An edit of a cell has no recording, because the lecture's check runs it.</summary>
+    private readonly List<(Proposal Proposal, RecordedVerdict? Verdict)> _questions = [];
+
+    private Proposals(string[] names)
     {
-        var recorded = RecordedVerdict.Read(ProposalTexts.Read($"{file.Name}.json") ?? "[]");
-        _file = file;
-        _verdicts = [.. file.Proposals.Select(proposal => recorded.FirstOrDefault(verdict => verdict.IsFor(proposal))
-            ?? throw new InvalidOperationException(
-                $"“{proposal.Title}” has no verdict; record it as data/proposals/README.md says, and build again."))];
+        foreach (var name in names)
+        {
+            if (ProposalTexts.Read($"cells/{name}.md") is { } text) AddEdits(ProposalFile.ReadEdits(name, text));
+            else AddSystem(name);
+        }
     }
 
-    /// <summary>A system's lines and proposals. Nothing is compiled or run.</summary>
-    /// <param name="system">Its folder in <c>lib/Workbook/Systems</c>: <c>Raft</c>.</param>
-    /// <exception cref="ArgumentException">No system of that name has proposals.</exception>
-    public static Proposals For(string system) => new(FileOf(system) ?? throw new ArgumentException(
-        $"There are no proposals for “{system}”; name a folder of lib/Workbook/Systems, such as Raft."));
+    private IEnumerable<Excerpt> Excerpts => _systems.SelectMany(system => system.Excerpts);
+
+    /// <summary>The proposals of lectures and systems, in one list. Nothing is run.</summary>
+    /// <param name="names">
+    /// Each is a notebook, such as <c>05-raft</c>, or a folder in <c>lib/Workbook/Systems</c>, such
+    /// as <c>Raft</c>.
+    /// </param>
+    /// <exception cref="ArgumentException">A name has no proposals.</exception>
+    public static Proposals For(params string[] names) => new(names);
 
     /// <summary>The system with your own lines in place of an excerpt, ready to judge.</summary>
     /// <param name="excerpt">The excerpt's number, from 1.</param>
     /// <param name="lines">All its lines after your edit.</param>
     /// <exception cref="ArgumentException">There is no such excerpt, or no change.</exception>
     public Mutant Edit(int excerpt, string lines) =>
-        _file.Excerpts.ElementAtOrDefault(excerpt - 1)?.ReplacedBy(lines.ReplaceLineEndings("\n"))
-        ?? throw new ArgumentException($"There is no excerpt {excerpt}; count from 1 to {_file.Excerpts.Count}.");
+        Excerpts.ElementAtOrDefault(excerpt - 1)?.ReplacedBy(lines.ReplaceLineEndings("\n"))
+        ?? throw new ArgumentException($"There is no excerpt {excerpt}; count from 1 to {Excerpts.Count()}.");
 
     /// <inheritdoc/>
-    public MimeBundle ToMimeBundle() => new(ProposalsHtml.Of(_file, _verdicts), ToString());
+    public MimeBundle ToMimeBundle() => new(ProposalsHtml.Of(_questions, _systems), ToString());
 
     /// <summary>The proposals, then the lines, and then the answers.</summary>
     public override string ToString() => string.Join("\n\n", [
-        .. _file.Proposals.Select((proposal, place) =>
+        .. _questions.Select(question => question.Proposal).Select((proposal, place) =>
             $"{place + 1}. {proposal.Title}\n{proposal.Argument}\n{string.Join('\n', proposal.Diff)}"),
-        .. _file.Excerpts.Select(excerpt => $"{excerpt.Title} ({excerpt.Place})\n{excerpt.Text}"),
+        .. Excerpts.Select(excerpt => $"{excerpt.Title} ({excerpt.Place})\n{excerpt.Text}"),
         "The answers",
-        .. _file.Proposals.Select((proposal, place) =>
-            $"{place + 1}. {proposal.Answer}. {proposal.Explanation}\nThe simulator says: {_verdicts[place].Headline}."),
+        .. _questions.Select((question, place) =>
+            $"{place + 1}. {question.Proposal.Answer}. {question.Proposal.Explanation}"),
     ]);
 
     internal static ProposalFile? FileOf(string system) =>
         ProposalTexts.Read($"{system}.md") is { } text ? ProposalFile.Read(system, text, SystemSources.Read) : null;
+
+    private void AddEdits(ProposalFile file)
+    {
+        foreach (var edit in file.Proposals) _questions.Add((edit, null));
+    }
+
+    private void AddSystem(string name)
+    {
+        var file = FileOf(name) ?? throw new ArgumentException(
+            $"There are no proposals for “{name}”; name a lecture, such as 05-raft, or a system, such as Raft.");
+        var recorded = RecordedVerdict.Read(ProposalTexts.Read($"{name}.json") ?? "[]");
+        _systems.Add(file);
+        foreach (var proposal in file.Proposals.Where(proposal => proposal.IsAsked))
+        {
+            var verdict = recorded.FirstOrDefault(each => each.IsFor(proposal)) ?? throw new InvalidOperationException(
+                $"“{proposal.Title}” has no verdict; record it as data/proposals/README.md says, and build again.");
+            _questions.Add((proposal, verdict));
+        }
+    }
 }

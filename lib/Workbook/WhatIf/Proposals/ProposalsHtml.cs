@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text.RegularExpressions;
-using Workbook.Data;
 using Workbook.Draw;
 
 namespace Workbook.Mutants;
@@ -14,28 +13,25 @@ internal static partial class ProposalsHtml
     private const string Choices = """
         <li data-choice="Unsafe"><b>Unsafe:</b> something bad can happen, such as a wrong answer.</li>
         <li data-choice="Stuck"><b>Stuck:</b> the system can stop making progress.</li>
-        <li data-choice="Slower"><b>Slower:</b> it only costs time, messages or space.</li>
-        <li data-choice="Harmless"><b>Harmless:</b> it does none of that.</li>
+        <li data-choice="Safe"><b>Safe:</b> at worst, it costs time, messages or space.</li>
         """;
-
-    private const string Unmeasured = "\nThe scenarios limit only some costs, and this edit stays within those limits.";
 
     private const string RulesAreOn = "All `rules` are switched on.";
 
     private static readonly string Style = EmbeddedAssets.Engine.Style("kit.css", "wb-change")
         + ColorFallbacks.AddTo($"\n{CourseAssets.Files.Text("proposals.css").TrimEnd()}");
 
-    /// <param name="file">The lines and the proposals.</param>
-    /// <param name="verdicts">One for each proposal.</param>
-    public static string Of(ProposalFile file, IReadOnlyList<RecordedVerdict> verdicts) => $$"""
+    /// <param name="questions">The proposals. An edit of a lecture's cell has no verdict.</param>
+    /// <param name="systems">The files whose lines the reader may edit.</param>
+    public static string Of(
+        IEnumerable<(Proposal Proposal, RecordedVerdict? Verdict)> questions, List<ProposalFile> systems) => $$"""
         <style>{{Style}}</style>
         <div class="wb-change" role="group" aria-label="Change one line">
-        <p class="cl-text">What does each change do? Any number of them may be safe.</p>
+        <div class="cl-card">
         <ul class="cl-kinds">{{Choices}}</ul>
-        {{string.Concat(file.Proposals.Select((proposal, place) => Of(proposal, place + 1, verdicts[place])))}}
-        <details class="cl-own"><summary>Try a change of your own</summary>
-        {{string.Concat(file.Excerpts.Select((excerpt, place) => Of(excerpt, $"{file.Name} {place}")))}}
-        </details>
+        {{string.Concat(questions.Select(question => Of(question.Proposal, question.Verdict)))}}
+        </div>
+        {{OwnEdits(systems)}}
         </div>
         <script data-shared="">
         window.workbookProposals = (function () {
@@ -66,11 +62,14 @@ internal static partial class ProposalsHtml
             ? $"{excerpt.Note} {RulesAreOn}"
             : excerpt.Note);
 
-    /// <summary>Nearly every edit costs something, so neither safe answer is a mistake.</summary>
-    private static string Accepted(Answer answer) => answer >= Answer.Slower ? "Slower Harmless" : $"{answer}";
+    private static string OwnEdits(List<ProposalFile> systems) => systems.Count == 0 ? "" : $"""
+        <details class="cl-own"><summary>Try a change of your own in the library's code</summary>
+        {string.Concat(systems.SelectMany(ExcerptsOf))}
+        </details>
+        """;
 
-    private static uint VersionOf(Proposal proposal) =>
-        (uint)StableHash.Of($"{proposal.Answer} {string.Concat(proposal.Diff)}");
+    private static IEnumerable<string> ExcerptsOf(ProposalFile system) =>
+        system.Excerpts.Select((excerpt, place) => Of(excerpt, $"{system.Name} {place}"));
 
     private static string Sentence(string text) => $"""<p class="cl-text">{Encode(text)}</p>""";
 
@@ -82,25 +81,35 @@ internal static partial class ProposalsHtml
         </div>
         """;
 
-    private static string Of(Proposal proposal, int number, RecordedVerdict verdict) => $"""
-        <div class="cl-proposal" data-answer="{proposal.Answer}" data-accepts="{Accepted(proposal.Answer)}"
-          data-question="{Encode(proposal.Title)}" data-version="{VersionOf(proposal):x8}">
-        <p class="cl-title"><span class="cl-place">{number}. </span>{Inline(proposal.Title)}</p>
+    /// <summary>A saved answer holds as long as the title and the right answer stay.</summary>
+    private static string Of(Proposal proposal, RecordedVerdict? verdict) => $"""
+        <div class="cl-proposal" data-answer="{proposal.Answer}"
+          data-question="{Encode(proposal.Title)}" data-version="{proposal.Answer}">
+        <p class="cl-title">{Inline(proposal.Title)}</p>
         {Text(proposal.Argument)}
-        <div class="cl-code" translate="no">{CodeHtml.DiffOf(proposal)}</div>
-        <div class="cl-note">{NoteOf(proposal.Excerpt)}</div>
-        <details class="cl-around"><summary>The lines around it: {Inline(proposal.Excerpt.Title)}</summary>
-        <div class="cl-code" translate="no">{CodeHtml.Of(proposal.Excerpt)}</div></details>
+        {(verdict is null ? CellDiff(proposal) : LibraryDiff(proposal))}
         <details class="cl-fold"><summary>The answer</summary><div class="cl-answer">
         {Text(proposal.Explanation, $"<b>{proposal.Answer}.</b> ")}
-        {Box(verdict.Kind, $"The simulator says: {verdict.Headline}", ReasonOf(proposal, verdict))}
-        {Counterexample(verdict)}
+        {(verdict is null ? "" : Recording(verdict))}
         </div></details>
         </div>
         """;
 
-    private static string ReasonOf(Proposal proposal, RecordedVerdict verdict) =>
-        verdict.Reason + (proposal.Answer == Answer.Slower && verdict.Kind != Judgment.Slower ? Unmeasured : "");
+    private static string CellDiff(Proposal proposal) => $"""
+        <div class="cl-code cl-edit" translate="no" data-old="{Encode(proposal.Excerpt.Text)}"
+          data-replacement="{Encode(proposal.Edited)}">{CodeHtml.DiffInContext(proposal)}</div>
+        """;
+
+    private static string LibraryDiff(Proposal proposal) => $"""
+        <details class="cl-around"><summary>This change in the library's code</summary>
+        <div class="cl-note">{NoteOf(proposal.Excerpt)}</div>
+        <div class="cl-code" translate="no">{CodeHtml.DiffInContext(proposal)}</div></details>
+        """;
+
+    private static string Recording(RecordedVerdict verdict) => $"""
+        <div class="cl-recording">{Box(verdict.Kind, $"The simulator says: {verdict.Headline}", verdict.Reason)}
+        {Counterexample(verdict)}</div>
+        """;
 
     /// <summary>A site loads the picture with a script, so the words are there, too.</summary>
     private static string Counterexample(RecordedVerdict verdict) => verdict.Picture.Length == 0 ? "" : $"""

@@ -13,7 +13,8 @@ namespace Workbook.Mutants;
 /// <param name="Reason">The sentences below those.</param>
 /// <param name="Story">The lines of the counterexample as text; empty if there is none.</param>
 /// <param name="Picture">
-/// The counterexample as HTML. Style sheets are only named, so they are neither repeated nor stale.
+/// The counterexample as HTML, if readers are asked the proposal. Style sheets are only named, so
+/// they are neither repeated nor stale.
 /// </param>
 internal sealed partial record RecordedVerdict(
     string[] Diff, Judgment Kind, string Headline, string Reason, string[] Story, string Picture)
@@ -29,7 +30,8 @@ internal sealed partial record RecordedVerdict(
     public static RecordedVerdict Of(Proposal proposal, MutantVerdict verdict)
     {
         var run = verdict.Counterexample?.Story().ToMimeBundle();
-        var picture = Sheet().Replace(MimeBundle.WithStylesOnce(run?.Html ?? ""), sheet =>
+        var html = proposal.IsAsked ? run?.Html : null;
+        var picture = Sheet().Replace(MimeBundle.WithStylesOnce(html ?? ""), sheet =>
             EmbeddedAssets.Engine.SourceOf(sheet.Groups[1].Value) is var (name, cssClass)
                 ? $"<!--style {name} {cssClass}-->"
                 : sheet.Value);

@@ -1,0 +1,90 @@
+import { followChoice } from "../../Stages/Channel/channel.js";
+import { button, setText, tag } from "../../Stages/Player/markup.js";
+
+// One proposal. Its answer and its run stay hidden until the reader has decided.
+export class ProposalQuestion {
+  isDecided = false;
+
+  constructor(root, number, channel) {
+    this.root = root;
+    this.number = number;
+    this.channel = channel;
+    this.asked = { id: root.dataset.question, version: root.dataset.version };
+    this.title = root.querySelector(".cl-title");
+    this.title.tabIndex = -1;
+    this.step = tag("button", { type: "button" });
+    this.choices = [...root.parentElement.querySelectorAll("[data-choice]")].map(kind => this.makeChoice(kind));
+    this.said = tag("p", { class: "cl-text cl-said", role: "status" });
+    this.actions = tag("div", { class: "cl-actions" }, button("Try again", () => this.askAgain(), { class: "cl-again" }));
+
+    const answer = root.querySelector(".cl-answer");
+    const choices = tag("div", { class: "cl-choices", role: "group", "aria-label": "What does this change do?" }, ...this.choices);
+    root.querySelector(".cl-fold").replaceWith(choices, this.said, answer);
+    answer.append(this.actions);
+    const edit = root.querySelector(".cl-edit");
+    if (edit) this.offerRun(edit.dataset);
+    else this.offerRecording(answer.querySelector(".cl-recording"));
+    followChoice(channel, this.asked, choice => this.showChoice(choice?.[0]));
+  }
+
+  makeChoice(kind) {
+    const value = kind.dataset.choice;
+    const choice = button("", () => this.decide(value), { value });
+    choice.append(tag("span", {}, ...kind.cloneNode(true).childNodes), tag("span", { class: "cl-mark" }));
+    return choice;
+  }
+
+  // An output in an editor can't run cells, so it says how to do that.
+  offerRun({ old, replacement }) {
+    if (!this.channel.runEdit) {
+      const advice = "To see it run, make this change in the notebook's “Build it”, and run that cell and its check.";
+      return this.actions.before(tag("p", { class: "cl-text cl-note" }, advice));
+    }
+    const place = tag("div", { class: "cl-played" });
+    this.actions.prepend(button("Run it", () => this.channel.runEdit(old, replacement, place)));
+    this.actions.after(place);
+  }
+
+  offerRecording(recording) {
+    const toggle = button("See the run", () => {
+      recording.hidden = !recording.hidden;
+      toggle.setAttribute("aria-expanded", String(!recording.hidden));
+    }, { "aria-expanded": "false" });
+    recording.hidden = Boolean(recording.querySelector(".cl-run"));
+    if (!recording.hidden) return;
+    this.actions.prepend(toggle);
+    this.actions.after(recording);
+  }
+
+  decide(choice) {
+    if (this.isDecided) return;
+    this.channel.noteAnswer?.(this.asked, [choice], choice === this.root.dataset.answer);
+    this.showChoice(choice);
+  }
+
+  askAgain() {
+    this.showChoice(undefined);
+    this.choices[0].focus();
+  }
+
+  showChoice(chosen) {
+    const right = this.root.dataset.answer;
+    this.isDecided = this.choices.some(({ value }) => value === chosen);
+    this.root.classList.toggle("cl-decided", this.isDecided);
+    const hueOf = value => !this.isDecided ? "" : value === right ? "good" : value === chosen ? "bad" : "";
+    for (const choice of this.choices) {
+      choice.setAttribute("aria-disabled", String(this.isDecided));
+      choice.setAttribute("aria-pressed", String(choice.value === chosen));
+      choice.dataset.hue = hueOf(choice.value);
+      setText(choice.lastChild, { good: "✓ correct", bad: "✗ your guess" }[choice.dataset.hue] ?? "");
+    }
+
+    const hue = hueOf(chosen);
+    const verdict = { good: "You were right.", bad: "Not quite." }[hue] ?? "";
+    setText(this.said, verdict);
+    setText(this.step, { good: "✓", bad: "✗" }[hue] ?? String(this.number));
+    this.step.dataset.hue = hue;
+    this.step.title = this.asked.id;
+    this.step.setAttribute("aria-label", `${this.number}. ${this.asked.id}. ${verdict}`);
+  }
+}
