@@ -103,7 +103,7 @@ public sealed partial class RunningCellsTests
         await Expect(page.Locator(".workbench-task ul")).ToBeVisibleAsync();
         var safe = page.Locator(".cl-proposal[data-answer=Safe]").First;
         await safe.Locator("button:text-is('Run it')").DispatchEventAsync("click");
-        await safe.Locator(".wb-check[data-passed=true]")
+        await safe.Locator(PassedCheck)
             .WaitForAsync(new() { State = WaitForSelectorState.Attached, Timeout = Appears.Timeout });
         await Expect(protocol.Code).ToHaveTextAsync(built.Skeleton);
         await Expect(done).ToHaveCountAsync(0);
@@ -111,7 +111,7 @@ public sealed partial class RunningCellsTests
         await protocol.CallAsync(
             "(cell, code) => cellText.write(cell, code)", $"{built.Skeleton.Split('\n')[0]}\n{built.Protocol}");
         await page.ClickAsync(".workbench-run");
-        await Expect(page.Locator(PassedCheck)).ToBeVisibleAsync(Appears);
+        await Expect(page.Locator($".workbench {PassedCheck}")).ToBeVisibleAsync(Appears);
         await Expect(done).ToHaveCountAsync(1);
         Assert.Contains("My first attempt", await page.EvaluateAsync<string>("JSON.stringify(codeHistory.read())"));
         Assert.Empty(open.Complaints);

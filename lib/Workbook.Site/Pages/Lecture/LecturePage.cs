@@ -142,7 +142,7 @@ public sealed record PredictionBlock(string Id, string Cell, string Html, IReadO
     /// <summary>Whether something below is covered until it has been answered.</summary>
     public bool Covers { get; init; }
 
-    /// <summary>Changes with the right answer or the number of choices, but not with words.</summary>
+    /// <summary>Depends only on the right answer and the number of choices.</summary>
     public string Version => $"{Answer} of {Choices.Count}";
 
     /// <summary>The id of what it covers.</summary>
