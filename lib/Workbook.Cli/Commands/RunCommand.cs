@@ -21,7 +21,7 @@ internal static class RunCommand
 
     internal static Command Create()
     {
-        var file = new Argument<string>("file") { Description = "The notebook, an .ipynb file." };
+        var file = new Argument<string>("file") { Description = "The notebook, an .ipynb or .dib file." };
         var limits = new LimitOptions();
         var json = new Option<bool>("--json") { Description = "Print a report as JSON instead of text." };
         var ownMachine = new Option<bool>("--own-machine")

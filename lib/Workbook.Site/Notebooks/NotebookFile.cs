@@ -12,11 +12,20 @@ public static class NotebookFile
     public const long LargestFile = 64 << 20;
 
     /// <summary>Reads a notebook in any version of nbformat 4.</summary>
-    /// <param name="path">The <c>.ipynb</c> file; a relative path is taken from the working
-    /// directory.</param>
+    /// <param name="path">The <c>.ipynb</c> or <c>.dib</c> file; a relative path is taken from the
+    /// working directory.</param>
     /// <exception cref="NotebookException">The file is missing, too large, not UTF-8, not JSON, or
     /// not nbformat 4.</exception>
-    public static Notebook Read(string path) => Read(path, ReadBytes(path));
+    public static Notebook Read(string path) => Read(path, ReadConverted(path));
+
+    /// <summary>Whether a file's name is that of a notebook.</summary>
+    internal static bool IsOne(string path) =>
+        path.EndsWith(".ipynb", StringComparison.OrdinalIgnoreCase) || DibFile.IsOne(path);
+
+    /// <summary>A file's bytes. A <c>.dib</c> file is converted to nbformat.</summary>
+    internal static byte[] ReadConverted(string path) => DibFile.IsOne(path)
+        ? Encoding.UTF8.GetBytes(DibFile.ConvertToJson(path, Decode(path, ReadBytes(path))))
+        : ReadBytes(path);
 
     /// <summary>Reads a notebook whose bytes are known already.</summary>
     internal static Notebook Read(string path, byte[] bytes) =>

@@ -18,6 +18,8 @@ internal static class SavedOutputs
     internal static bool Remove(string path)
     {
         var text = NotebookFile.Decode(path, NotebookFile.ReadBytes(path, LargestFile));
+        // That format holds no outputs.
+        if (DibFile.IsOne(path)) return false;
         var saved = NotebookJson.Parse(path, text);
         var cells = NotebookJson.Cells(path, saved);
         try

@@ -37,7 +37,7 @@ internal static partial class CourseFolder
         {
             var pages = own.Where(file => IsMeantAsPage(file) && !IsPrivate(course, file));
             List<ListedPage> all = [];
-            foreach (var file in pages)
+            foreach (var file in pages.Where(file => !IsExported(file)))
             {
                 if (Clash(course, all, file) is { } clash) throw new SiteException(clash);
                 all.Add(new(course.NameOf(file), file, []));
@@ -105,9 +105,14 @@ internal static partial class CourseFolder
     }
 
     /// <summary>Whether a file is a notebook or Markdown.</summary>
-    public static bool IsPage(string file) => Path.GetExtension(file).ToLowerInvariant() is ".ipynb" or ".md";
+    public static bool IsPage(string file) =>
+        Path.GetExtension(file).ToLowerInvariant() is ".ipynb" or ".dib" or ".md";
 
-    private static bool IsNotebook(string file) => file.EndsWith(".ipynb", StringComparison.OrdinalIgnoreCase);
+    private static bool IsNotebook(string file) => NotebookFile.IsOne(file);
+
+    /// <summary>Authors export a <c>.dib</c> file, because GitHub can't show it.</summary>
+    private static bool IsExported(string file) =>
+        DibFile.IsOne(file) && File.Exists(Path.ChangeExtension(file, ".ipynb"));
 
     private static bool IsPrivate(Course course, string file) =>
         course.Label(file).Split('/').Any(name => name[0] is '_' or '.')
@@ -125,12 +130,13 @@ internal static partial class CourseFolder
     {
         var name when Directory.Exists(file) =>
             IsOfStudents(name) ? "it holds students' work" : "it is a link to a folder",
+        _ when !hasList && IsExported(file) => "the .ipynb file of the same name takes its place",
         _ when IsPage(file) && IsMeantAsPage(file) =>
             (hasList ? $"{CourseFile.Name} does not list it" : "it is a link, or hidden by a leading _ or dot")
             + (IsNotebook(file) ? "" : "; a link to it would still publish it"),
         "_quarto.yml" or "_toc.yml" or "myst.yml" => $"only {CourseFile.Name} describes a course",
-        var name when Path.GetExtension(name) is ".qmd" or ".rmd" or ".rst" or ".dib" or ".markdown" =>
-            "only .ipynb and .md files become pages",
+        var name when Path.GetExtension(name) is ".qmd" or ".rmd" or ".rst" or ".markdown" =>
+            "only .ipynb, .dib and .md files become pages",
         _ => null,
     };
 

@@ -19,7 +19,7 @@ namespace Workbook.Site.Publishing;
 internal sealed partial class NotebookText(string file, Course course)
 {
     private readonly Lazy<byte[]> _bytes = new(() => course.HasSolutions || SourcePlace.IsGuide(file)
-        ? NotebookFile.ReadBytes(file)
+        ? NotebookFile.ReadConverted(file)
         : WithoutSolutions(file));
 
     public string File => file;
@@ -81,7 +81,7 @@ internal sealed partial class NotebookText(string file, Course course)
 
     private static byte[] WithoutSolutions(string file)
     {
-        var root = NotebookJson.Parse(file, NotebookFile.Decode(file, NotebookFile.ReadBytes(file)));
+        var root = NotebookJson.Parse(file, NotebookFile.Decode(file, NotebookFile.ReadConverted(file)));
         foreach (var (at, cell) in NotebookJson.Cells(file, root).Index().Reverse())
         {
             // Saved outputs may show what a solution has computed.

@@ -203,6 +203,42 @@ public sealed class OwnCourseTests : IDisposable
         });
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("""
+        #!meta
+
+        {"kernelInfo":{"defaultKernelName":"csharp","items":[{"name":"csharp","aliases":["c#"]}]}}
+
+        """)]
+    public async Task A_dib_file_becomes_a_page_and_a_download_without_its_solutions(string settings)
+    {
+        Write("course.yml", "solutions: false");
+        Write("a.dib", settings + "#!markdown\r\n# Часы\n#!csharp\n#!time\n1\n#!fsharp\n2\n#!c#\n// Solution\nXyzzy");
+        Write("links.md", "[a](a.dib)");
+
+        Assert.Empty((await RenderAsync()).Failures);
+
+        var cells = NotebookFile.Read(Path.Combine(_course, "site", "a.ipynb")).Cells;
+        Assert.Equal(["# Часы", "#!time\n1", "2"], cells.Select(cell => cell.Source));
+        Assert.Equal([null, null, "fsharp"], cells.Select(cell => cell.Language));
+        Assert.Equal(CellKind.Markdown, cells[0].Kind);
+        Assert.Contains("""<a href="a.html">a</a>""", Page("links"));
+        Assert.Empty(FilesWith("Xyzzy"));
+    }
+
+    [Fact]
+    public async Task A_broken_dib_file_and_an_exported_one_are_named()
+    {
+        Write("broken.dib", "\n#!meta\n{\n#!csharp\n1");
+        Write("week-10/notes.dib", "1");
+
+        var result = await RenderAsync();
+
+        Assert.Contains("broken.dib, line 2", Assert.Single(result.Failures));
+        Assert.Contains("week-10/notes.dib", string.Concat(result.Warnings));
+    }
+
     private void Write(string path, string text) => _workbook.Write(Path.Combine(_course, path), text);
 
     private void WriteNotebook(string path, params Cell[] cells) => Write(

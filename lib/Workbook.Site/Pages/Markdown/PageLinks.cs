@@ -90,7 +90,7 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
         var (name, extension) = (Path.GetFileNameWithoutExtension(file), Path.GetExtension(file));
         if (course?.Pages.FirstOrDefault(page => IsMeant(page.File)) is { } listed)
             return lectures.Contains(listed.Name) ? listed.Name : LeftOut;
-        var isByName = extension is ".ipynb" or ".html" or ""
+        var isByName = extension is ".ipynb" or ".dib" or ".html" or ""
             && (!written.Contains('/') || file.Split('/') is ["notebooks" or Course.Own, _]);
         // An instructor's copy of a lecture takes the place of ours.
         if (course?.LeftOut.Any(other => IsMeant(other) && !lectures.Contains(course.NameOf(other))) == true)
