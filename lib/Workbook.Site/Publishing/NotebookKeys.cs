@@ -14,8 +14,8 @@ namespace Workbook.Site.Publishing;
 /// </summary>
 /// <remarks>
 /// Every string in a cell is checked. If it is the path of a file, or of a folder in the
-/// repository, that path counts as an input. Paths that a cell builds from pieces, and data that it
-/// downloads, are not detected.
+/// repository, that path counts as an input. An instructor's notebook also depends on all
+/// <see cref="DataFiles"/>. Data that a cell downloads is not detected.
 /// </remarks>
 internal sealed partial class NotebookKeys(Course course)
 {
@@ -30,7 +30,7 @@ internal sealed partial class NotebookKeys(Course course)
     private static readonly string ProgramCode =
         $"{CodeOf(typeof(NotebookKeys).Assembly.Location) ?? typeof(NotebookKeys).Module.ModuleVersionId}";
 
-    private readonly ConcurrentDictionary<string, string> _hashes = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Lazy<string>> _hashes = new(StringComparer.Ordinal);
 
     /// <summary>The text between two quotes.</summary>
     [GeneratedRegex("""(?<=")([^"\\\r\n]{1,300})(?=")""")]
@@ -46,8 +46,9 @@ internal sealed partial class NotebookKeys(Course course)
     public string Of(NotebookText notebook)
     {
         var folder = Path.GetDirectoryName(Path.GetFullPath(notebook.File))!;
+        var content = notebook.Read();
         var code = string.Join('\0',
-            from cell in notebook.Read().Cells
+            from cell in content.Cells
             where cell.Kind == CellKind.Code
             select $"{cell.Id} {cell.Language} {string.Join(' ', cell.Tags)}\n{cell.Source}");
         var parts = new List<string>
@@ -57,8 +58,15 @@ internal sealed partial class NotebookKeys(Course course)
             Environment.Version.ToString(),
             course.PublicPath(notebook.File),
             code,
-            _hashes.GetOrAdd("", _ => HashOfFolder(Path.Combine(course.Root, "data"), isNamed: false)),
         };
+        if (code.Length == 0) return TextHash.Of(string.Join('\n', parts));
+
+        var isLecture = folder == course.Lectures;
+        var data = Path.Combine(isLecture ? course.Home : course.Root, "data");
+        parts.Add(HashOnce($"unnamed {data}", () => HashOfFolder(data, isNamed: false)));
+        if (!isLecture) parts.Add(HashOnce("data files", () => HashFiles(DataFiles.Find(course))));
+        if (!isLecture && DataFiles.ReadsMarkdown(content))
+            parts.Add(HashOnce("Markdown files", () => HashFiles(DataFiles.FindMarkdown(course))));
         // An instructor's notebook names the library without its path.
         if (!course.IsWorkbook || code.Contains($"\"{LibraryFiles.Workbook}.dll", StringComparison.Ordinal))
             parts.Add(HashOf(LibraryFiles.In(course.Home)));
@@ -110,13 +118,31 @@ internal sealed partial class NotebookKeys(Course course)
     }
 
     private bool IsForPages(FileSystemInfo entry) => entry.Name == "README.md"
-        || OnlyForPages.Contains(Path.GetRelativePath(Path.Combine(course.Root, "data"), entry.FullName));
+        || OnlyForPages.Contains(Path.GetRelativePath(Path.Combine(course.Home, "data"), entry.FullName));
 
     private bool IsHere(string path) =>
         (path + Path.DirectorySeparatorChar)
             .StartsWith(course.Root + Path.DirectorySeparatorChar, StringComparison.Ordinal);
 
-    private string HashOf(string path) => _hashes.GetOrAdd(path, path =>
+    private string HashOnce(string name, Func<string> hash) => _hashes.GetOrAdd(name, new Lazy<string>(hash)).Value;
+
+    private string HashFiles(IEnumerable<string> files) => TextHash.Of(
+        string.Join('\n', files.Select(file => $"{Course.Relative(course.Root, file)} {HashIfReadable(file)}")));
+
+    /// <summary>Perhaps no cell needs the file, so it must not fail a notebook.</summary>
+    private string HashIfReadable(string file)
+    {
+        try
+        {
+            return HashOfFile(file);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return "unreadable";
+        }
+    }
+
+    private string HashOf(string path) => HashOnce(path, () =>
     {
         if (Directory.Exists(path)) return HashOfFolder(path, isNamed: true);
         if (!File.Exists(path)) return "missing";

@@ -16,12 +16,18 @@ internal sealed class ChangedNotebooks
     {
         // Any other file, such as course.yml or a deleted notebook, may change every page.
         IsAll = changes.IsFirst || changes.Files.Except(course.Pages.Select(page => page.File)).Count > 0;
-        foreach (var (name, file, _) in course.Pages.Where(page => IsAll || changes.Files.Contains(page.File)))
+        // A Markdown page may also be a notebook's data.
+        var hasNewMarkdown = !course.IsWorkbook && !changes.Files.All(NotebookFile.IsOne);
+        var data = Path.Combine(course.Root, "data") + Path.DirectorySeparatorChar;
+        IsAll |= hasNewMarkdown && changes.Files.Any(file => file.StartsWith(data, StringComparison.Ordinal));
+        foreach (var (name, file, _) in course.Pages)
         {
+            var isChanged = IsAll || changes.Files.Contains(file);
+            if (!isChanged && !(hasNewMarkdown && NotebookFile.IsOne(file))) continue;
             try
             {
-                new NotebookText(file, course).Read();
-                _toRender.Add(name);
+                var notebook = new NotebookText(file, course).Read();
+                if (isChanged || DataFiles.ReadsMarkdown(notebook)) _toRender.Add(name);
             }
             catch (NotebookException error)
             {

@@ -103,6 +103,7 @@ public sealed class SiteServer : IAsyncDisposable
         // A cell may write a picture that its notebook shows. That must not restart the render,
         // which copies the pictures last anyway.
         _files.Follow([]);
+        _files.PauseData();
         RenderResult? result = null;
         var notices = new List<string>();
         try
@@ -134,6 +135,12 @@ public sealed class SiteServer : IAsyncDisposable
 
         _linked = result?.LinkedFiles ?? _linked;
         _files.Follow(_linked);
+        if (_files.ResumeData() is { } unsettled)
+        {
+            notices.Add($"{unsettled} changes during every render, so pages may show older data; "
+                + "if a cell writes it, begin its name with a dot.");
+        }
+
         var paths = new PrivatePaths(_options.Render.Root);
         var notice = notices.Count == 0 ? null : paths.Hide(string.Join('\n', notices));
         _news.Publish(notice);

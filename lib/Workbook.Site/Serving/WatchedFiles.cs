@@ -5,7 +5,7 @@ using Workbook.Site.Publishing;
 namespace Workbook.Site.Serving;
 
 /// <summary>
-/// Looks for changes of a course's pages, their linked files, <c>data/</c> and built libraries.
+/// Looks for changes of a course's pages, their linked files, its data and built libraries.
 /// Changes that come close together count as one.
 /// </summary>
 /// <remarks>
@@ -14,9 +14,36 @@ namespace Workbook.Site.Serving;
 /// </remarks>
 internal sealed class WatchedFiles(Course course, TimeSpan quiet)
 {
+    /// <summary>
+    /// A cell creates its file in the first render, and writes the same bytes in the second. So the
+    /// third runs nothing, unless the bytes differ each time.
+    /// </summary>
+    private const int RendersToSettle = 3;
+
     private readonly Lock _lock = new();
     private HashSet<Stamp> _seen = [];
     private IReadOnlyList<string> _linked = [];
+    private HashSet<Stamp> _data = [];
+    private bool _isDataPaused;
+    private int _unsettledRenders;
+
+    /// <summary>Holds back changes of data, because a running cell may be their cause.</summary>
+    internal void PauseData()
+    {
+        lock (_lock) _isDataPaused = true;
+    }
+
+    /// <summary>Lets the changes since the pause count, unless each render brings more.</summary>
+    /// <returns>One of the files whose change is dropped; null if there is none.</returns>
+    internal string? ResumeData()
+    {
+        lock (_lock)
+        {
+            _isDataPaused = false;
+            _unsettledRenders = _data.SetEquals(StampData()) ? 0 : _unsettledRenders + 1;
+            return _unsettledRenders < RendersToSettle ? null : TakeDataChanges().FirstOrDefault();
+        }
+    }
 
     /// <summary>Sets the linked files, by full path. Their changes count from now on.</summary>
     internal void Follow(IReadOnlyList<string> linked)
@@ -50,7 +77,7 @@ internal sealed class WatchedFiles(Course course, TimeSpan quiet)
         var lib = Path.Combine(course.Root, "lib");
         var files = Below(course.Folder).Where(file => CourseFolder.IsPage(file) || Path.GetExtension(file) is ".csx")
             .Append(Path.Combine(course.Folder, CourseFile.Name))
-            .Concat(Below(Path.Combine(course.Root, "data")))
+            .Concat(course.IsWorkbook ? Below(Path.Combine(course.Root, "data")) : [])
             .Concat((course.IsWorkbook && Directory.Exists(lib) ? Directory.GetDirectories(lib) : [])
                 .SelectMany(project => Below(Path.Combine(project, "bin")))
                 .Where(file => Path.GetExtension(file) == ".dll"));
@@ -59,9 +86,19 @@ internal sealed class WatchedFiles(Course course, TimeSpan quiet)
             var changed = _seen;
             _seen = [.. Stamps(files, areLinked: false), .. Stamps(_linked, areLinked: true)];
             changed.SymmetricExceptWith(_seen);
-            return [.. changed.Select(stamp => stamp.File)];
+            return [.. changed.Select(stamp => stamp.File), .. _isDataPaused ? [] : TakeDataChanges()];
         }
     }
+
+    private List<string> TakeDataChanges()
+    {
+        var changed = _data;
+        _data = [.. StampData()];
+        changed.SymmetricExceptWith(_data);
+        return [.. changed.Select(stamp => stamp.File)];
+    }
+
+    private IEnumerable<Stamp> StampData() => Stamps(DataFiles.Find(course), areLinked: false);
 
     private static IEnumerable<string> Below(string folder) => CourseFolder.Files(folder).Select(file => file.FullName);
 

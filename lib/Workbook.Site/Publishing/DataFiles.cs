@@ -1,0 +1,54 @@
+using Workbook.Site.Notebooks;
+
+namespace Workbook.Site.Publishing;
+
+/// <summary>
+/// Finds the files that an instructor's cells may read. A cell can spell a path in any way, so
+/// every file counts that is no page, no setting and no part of a site.
+/// </summary>
+internal static class DataFiles
+{
+    /// <summary>None for the workbook itself, which keeps its data in <c>data/</c>.</summary>
+    public static IEnumerable<string> Find(Course course) => ListFiles(course)
+        .Where(file => !CourseFolder.IsPage(file) && file != Path.Combine(course.Folder, CourseFile.Name));
+
+    /// <summary>The Markdown files. They are data only if <see cref="ReadsMarkdown"/>.</summary>
+    public static IEnumerable<string> FindMarkdown(Course course) =>
+        ListFiles(course).Where(file => CourseFolder.IsPage(file) && !NotebookFile.IsOne(file));
+
+    /// <summary>Whether a cell has a string such as <c>"*.md"</c>.</summary>
+    public static bool ReadsMarkdown(Notebook notebook) => notebook.Cells.Any(cell =>
+        cell.Kind == CellKind.Code && cell.Source.Contains(".md\"", StringComparison.OrdinalIgnoreCase));
+
+    private static IEnumerable<string> ListFiles(Course course) => course.IsWorkbook
+        ? []
+        : ListFiles(course.Folder, []).Order(StringComparer.Ordinal);
+
+    private static IEnumerable<string> ListFiles(string folder, HashSet<string> visited)
+    {
+        // A link may lead back to a folder around it.
+        var prefix = Path.EndsInDirectorySeparator(folder) ? folder : folder + Path.DirectorySeparatorChar;
+        if (visited.Any(other => other.StartsWith(prefix, StringComparison.Ordinal))) return [];
+        visited.Add(prefix);
+        return CourseFolder.Files(folder)
+            .Where(entry => !IsBackup(entry.Name))
+            .Select(ResolveLink)
+            .SelectMany(entry => entry is DirectoryInfo ? ListFiles(entry.FullName, visited) : [entry.FullName]);
+    }
+
+    /// <summary>Editors write such files whenever the author saves any text.</summary>
+    private static bool IsBackup(string name) => name is [.., '~'] or ['#', .., '#'];
+
+    private static FileSystemInfo ResolveLink(FileSystemInfo entry)
+    {
+        try
+        {
+            return entry.ResolveLinkTarget(returnFinalTarget: true) ?? entry;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // The links form a circle, or the file has just vanished.
+            return entry;
+        }
+    }
+}

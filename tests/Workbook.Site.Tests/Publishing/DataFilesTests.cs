@@ -1,0 +1,123 @@
+using System.Threading.Channels;
+using Workbook.Site.Notebooks;
+using Workbook.Site.Publishing;
+using Workbook.Site.Serving;
+using Xunit;
+
+namespace Workbook.Site.Tests.Publishing;
+
+/// <summary>An instructor's notebook runs again when its data changes.</summary>
+public sealed class DataFilesTests : IDisposable
+{
+    private readonly SmallRepository _workbook = new();
+    private readonly string _folder = Directory.CreateTempSubdirectory("course-").FullName;
+    private readonly Channel<ServeNews> _news = Channel.CreateUnbounded<ServeNews>();
+
+    public DataFilesTests() => Write("count.dib", "Count(\"books/*.txt\")");
+
+    public void Dispose()
+    {
+        _workbook.Dispose();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    [Theory]
+    [InlineData("books/a.txt", true)]
+    [InlineData("_inputs/a.csv", true)]
+    [InlineData("grades/all.csv", true)]
+    [InlineData("data/pictures/a.png", true)]
+    [InlineData("notes.md", false)]
+    [InlineData("notes.md~", false)]
+    [InlineData("other.ipynb", false)]
+    [InlineData("course.yml", false)]
+    [InlineData(".output/log.txt", false)]
+    public void Only_data_changes_the_key(string path, bool isData)
+    {
+        Write(path, "one");
+        var before = GetKey();
+
+        Write(path, "two");
+
+        Assert.Equal(isData, before != GetKey());
+    }
+
+    [Fact]
+    public void Data_behind_a_link_counts_and_broken_links_do_no_harm()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Links need special rights.");
+        Write(".store/a.txt", "one");
+        Directory.CreateSymbolicLink(Path.Combine(_folder, "books"), ".store");
+        Directory.CreateSymbolicLink(Path.Combine(_folder, "up"), "..");
+        File.CreateSymbolicLink(Path.Combine(_folder, "circle"), "circle");
+        File.CreateSymbolicLink(Path.Combine(_folder, "lost"), "nowhere");
+        var before = GetKey();
+        Assert.Equal(before, GetKey());
+
+        Write(".store/a.txt", "two");
+
+        Assert.NotEqual(before, GetKey());
+    }
+
+    [Theory, Slow]
+    [InlineData("*.txt", "a.txt", 2)]
+    [InlineData("*.txt", "a.md", 1)]
+    [InlineData("*.md", "a.md", 2)]
+    public async Task The_server_runs_a_notebook_for_data_and_not_for_prose(string pattern, string file, int expected)
+    {
+        Write("count.dib", $"Count(\"{pattern}\")");
+        Write(file, "one");
+        var runs = 0;
+        await using var server = await ServeAsync(() => runs++);
+
+        File.Move(Write(".new", "another"), Path.Combine(_folder, file), overwrite: true);
+
+        Assert.Null((await ReadNewsAsync()).Notice);
+        Assert.Equal(expected, runs);
+    }
+
+    [Theory, Slow]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_cell_that_writes_a_file_does_not_run_forever(bool differsEachTime)
+    {
+        var runs = 0;
+        await using var server = await ServeAsync(() =>
+        {
+            runs++;
+            Write("log.txt", differsEachTime ? $"{runs}" : "same");
+        });
+
+        await ReadNewsAsync();
+        var third = await ReadNewsAsync();
+
+        Assert.Equal(differsEachTime ? 3 : 2, runs);
+        Assert.Equal(differsEachTime, third.Notice is not null);
+    }
+
+    private async Task<SiteServer> ServeAsync(Action runCell)
+    {
+        var render = new RenderOptions { Root = _folder, Home = _workbook.Root, Scripts = _workbook.Scripts };
+        var server = new SiteServer(
+            new() { Render = render, Port = 0, Quiet = TimeSpan.FromMilliseconds(50) },
+            (notebook, _, _, _) =>
+            {
+                if (notebook.Name == "count") runCell();
+                return Task.FromResult(new NotebookRun([], TimeSpan.Zero));
+            },
+            news => _news.Writer.TryWrite(news));
+        await server.StartAsync();
+        await ReadNewsAsync();
+        return server;
+    }
+
+    /// <summary>Only a server that is stuck takes so long.</summary>
+    private Task<ServeNews> ReadNewsAsync() => _news.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(2));
+
+    private string Write(string path, string text) => _workbook.Write(Path.Combine(_folder, path), text);
+
+    private string GetKey()
+    {
+        var course = new Course(_folder, _workbook.Root);
+        return new NotebookKeys(course).Of(new NotebookText(Path.Combine(_folder, "count.dib"), course));
+    }
+}
