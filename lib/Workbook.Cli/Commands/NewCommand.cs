@@ -82,6 +82,7 @@ internal static class NewCommand
     private const string Course = """
         title: My course
         description: Distributed systems that you can run and break.
+        # language: en
         # address: https://example.org/course/
         # solutions: false
 

@@ -5,7 +5,14 @@ namespace Workbook.Site.Notebooks;
 /// <param name="Description">A sentence or two, also for search engines.</param>
 /// <param name="Tagline">A small line above the first page's heading.</param>
 /// <param name="Headline">A heading for the first page, in place of title and description.</param>
-public sealed record CourseCover(string Title, string Description = "", string Tagline = "", string Headline = "");
+public sealed record CourseCover(string Title, string Description = "", string Tagline = "", string Headline = "")
+{
+    /// <summary>The language of the course's own pages, as a tag such as <c>pt-BR</c>.</summary>
+    public string Language { get; init; } = "en";
+
+    /// <summary>Whether the course is ours, and not an instructor's.</summary>
+    public bool IsWorkbook { get; init; } = true;
+}
 
 /// <summary>A page of a course.</summary>
 /// <param name="Name">Its address in the site, without <c>.html</c>.</param>
@@ -28,7 +35,7 @@ internal sealed record Course(string Root, string Home)
     /// <summary>The first step of the public paths of an instructor's files.</summary>
     public const string Own = "course";
 
-    public CourseCover Cover { get; init; } = new(Path.GetFileName(Root));
+    public CourseCover Cover { get; init; } = new(Path.GetFileName(Root)) { IsWorkbook = Root == Home };
 
     /// <summary>The site's public address; null if it is unknown.</summary>
     public string? Address { get; init; }
@@ -87,5 +94,26 @@ internal sealed record Course(string Root, string Home)
     public static string Relative(string folder, string file) =>
         Path.GetRelativePath(folder, file).Replace(Path.DirectorySeparatorChar, '/');
 
-    private bool IsLecture(string file) => Path.GetDirectoryName(file) == Lectures;
+    /// <summary>
+    /// Whether a page is ours, or an instructor's copy of one. Its name is not enough, because
+    /// other people's notes are called <c>01-mapreduce</c>, too.
+    /// </summary>
+    public bool IsFromWorkbook(string file)
+    {
+        if (IsWorkbook || IsLecture(file)) return true;
+        if (!NotebookFile.IsOne(file) || !File.Exists(Path.Combine(Lectures, Label(file)))) return false;
+        try
+        {
+            return NotebookFile.Read(file).Cells
+                .Any(cell => cell.Source.Contains($"{LibraryFiles.Workbook}.dll", StringComparison.Ordinal));
+        }
+        catch (NotebookException)
+        {
+            // Its page reports the reason.
+            return false;
+        }
+    }
+
+    /// <summary>Whether a file lies among the workbook's own lectures.</summary>
+    public bool IsLecture(string file) => Path.GetDirectoryName(file) == Lectures;
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Pages;
 
@@ -27,9 +28,10 @@ internal static class MissingPage
 
     /// <summary>The page's HTML.</summary>
     /// <param name="address">The site's address with a final slash; null if unknown.</param>
-    /// <param name="title">The site's title.</param>
-    public static string Of(string? address, string title)
+    /// <param name="cover">The course's cover.</param>
+    public static string Of(string? address, CourseCover cover)
     {
+        var title = cover.Title;
         var (page, site) = (CoursePage.Missing, WebUtility.HtmlEncode(address ?? ""));
         return $$"""
             <!DOCTYPE html>
@@ -61,7 +63,7 @@ internal static class MissingPage
             <p>{{page.Summary}} The link may be old, or it may have a typo.</p>
             <p><a href="{{site}}{{CoursePage.First.Href}}">Go to the first page of {{WebUtility.HtmlEncode(title)}}</a></p>
             </main>
-            {{LicenseText.Foot(site)}}
+            {{LicenseText.Foot(site, cover)}}
             {{(address is null ? FindSite : "")}}
             </body>
             </html>

@@ -37,7 +37,7 @@ public static class PageRenderer
     /// <param name="site">The information about the whole site.</param>
     internal static Task<string> RenderLicenseAsync(SiteMap site)
     {
-        var (html, headings) = GuideReader.ReadLicense();
+        var (html, headings) = GuideReader.ReadLicense(site.Cover);
         RenderFragment text = page => page.AddMarkupContent(0, $"<div class=\"prose license\">{html}</div>");
         return RenderAsync<CourseDocument>(new()
         {

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 using YamlDotNet.Core;
@@ -9,7 +10,7 @@ namespace Workbook.Site.Publishing;
 /// <summary>Reads <c>course.yml</c>. Each mistake gets one sentence with its line.</summary>
 /// <param name="course">The course's folders.</param>
 /// <param name="files">The files that can be pages: the author's, and then the workbook's.</param>
-internal sealed class CourseFile(Course course, IReadOnlyList<string> files)
+internal sealed partial class CourseFile(Course course, IReadOnlyList<string> files)
 {
     public const string Name = "course.yml";
 
@@ -23,13 +24,18 @@ internal sealed class CourseFile(Course course, IReadOnlyList<string> files)
     {
         if (Load() is not { } root) return course;
         var settings = Settings(
-            root, "title", "description", "address", "solutions", "pages", "parts", "tagline", "headline");
+            root, "title", "description", "language", "address", "solutions", "pages", "parts", "tagline", "headline");
         List<ListedPart> parts = settings("pages") is { } pages ? [new("", "", [.. List(pages).Select(Page)])] : [];
         return course with
         {
-            Cover = new(
-                Text(settings("title")) is { Length: > 0 } title ? title : course.Cover.Title,
-                Text(settings("description")), Text(settings("tagline")), Text(settings("headline"))),
+            Cover = course.Cover with
+            {
+                Title = Text(settings("title")) is { Length: > 0 } title ? title : course.Cover.Title,
+                Description = Text(settings("description")),
+                Tagline = Text(settings("tagline")),
+                Headline = Text(settings("headline")),
+                Language = settings("language") is { } language ? ReadLanguage(language) : course.Cover.Language,
+            },
             Address = settings("address") is { } address ? Address(address) : null,
             HasSolutions = settings("solutions") is not { } solutions || Truth(solutions),
             Parts = [.. parts, .. List(settings("parts")).Select(Part)],
@@ -163,6 +169,13 @@ internal sealed class CourseFile(Course course, IReadOnlyList<string> files)
         "false" or "no" => false,
         _ => throw Mistake(node, "write true or false here."),
     };
+
+    private static string ReadLanguage(YamlNode node) => LanguageTag().IsMatch(Text(node))
+        ? Text(node)
+        : throw Mistake(node, "write a language's code here, such as en, ru or zh-CN.");
+
+    [GeneratedRegex("^[A-Za-z]{2,3}(-[A-Za-z0-9]{1,8})*$")]
+    private static partial Regex LanguageTag();
 
     private static string? Address(YamlNode node) =>
         SiteAddress.Parse(Text(node), $"{Name}, line {node.Start.Line}: “address”").Url;

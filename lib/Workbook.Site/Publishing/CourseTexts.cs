@@ -16,7 +16,9 @@ internal sealed record CourseTexts(
     Course Course, CourseText First, CourseText Mistakes, CourseText Threads, Glossary? Glossary)
 {
     /// <summary>The first page's pictures, by their file names without extension.</summary>
-    public IReadOnlyDictionary<string, Thumbnail> Pictures { get; } = ReadPictures(Course.Home);
+    public IReadOnlyDictionary<string, Thumbnail> Pictures { get; } = ReadPictures(Course.Home)
+        .Where(picture => !IsInstructorsPage(Course, picture.Key))
+        .ToDictionary();
 
     /// <summary>Changes when a text or picture does, or the reason why it can't be read.</summary>
     public string Version =>
@@ -27,13 +29,18 @@ internal sealed record CourseTexts(
     /// <remarks>An instructor's course has neither our examples nor our ways in.</remarks>
     public IReadOnlyList<CourseLink> Links(string list, IEnumerable<LectureCard> lectures) =>
         !Course.IsWorkbook ? []
-        : CourseLink.Of(First, list, lectures, file => SiteLinks.Refusal(Course.Home, file) is null);
+        : CourseLink.Of(
+            First,
+            list,
+            lectures.Where(card => !IsInstructorsPage(Course, card.Name)),
+            file => SiteLinks.Refusal(Course.Home, file) is null);
 
     /// <summary>Reads the texts. A thread needs two of the course's lectures.</summary>
     public static CourseTexts Read(Course course)
     {
         var threads = Read(course.Home, "data/course/threads.md");
         var cards = course.Pages.Where(page => File.Exists(Path.Combine(course.Lectures, $"{page.Name}.ipynb")))
+            .Where(page => course.IsFromWorkbook(page.File))
             .Select(page => LectureReader.CardOfBroken(page.Name)).ToList();
         var returning = from thread in threads.Parts
                         let stops = thread.Items.Where(item => CourseMap.Named(item.Name, cards).Any()).ToList()
@@ -46,11 +53,20 @@ internal sealed record CourseTexts(
             Read(course.Home, "data/course/mistakes.md"),
             course.LeftOut.Count == 0 ? threads : threads with { Parts = [.. returning] },
             cards.Count > 0 && File.Exists(course.FullPath(Glossary.File))
-                ? Glossary.Of(Read(course.Home, Glossary.File))
+                ? ReadGlossary(course)
                 : null);
 
         // The text says "05", and an instructor's own notebook may begin with that, too.
         CourseItem Spelled(CourseItem stop) => stop with { Name = CourseMap.Named(stop.Name, cards).First().Name };
+    }
+
+    private static bool IsInstructorsPage(Course course, string name) =>
+        course.Pages.Any(page => page.Name == name && !course.IsFromWorkbook(page.File));
+
+    private static Glossary ReadGlossary(Course course)
+    {
+        var glossary = Glossary.Of(Read(course.Home, Glossary.File));
+        return course.IsWorkbook ? glossary : glossary.WithoutLectureSources();
     }
 
     private static CourseText Read(string root, string file)

@@ -21,7 +21,11 @@ internal sealed class PageLayout(Course course, Glossary? glossary)
     /// <summary>A notebook's page.</summary>
     public async Task<LaidOutPage> OfLectureAsync(SiteMap site, LectureCard card, Notebook notebook, NotebookRun run)
     {
-        var page = LectureReader.Page(card, notebook, run, Names(site), _links, _words.Value, Course);
+        // Our lectures are English in any course, and our glossary explains only their words.
+        if (Course.IsLecture(notebook.Path) && !Course.IsWorkbook)
+            site = site with { Cover = site.Cover with { Language = "en" } };
+        var words = Course.IsFromWorkbook(notebook.Path) ? _words.Value : null;
+        var page = LectureReader.Page(card, notebook, run, Names(site), _links, words, Course);
         var parts = new SharedParts();
         var pack = page.Practice.Count > 0 ? parts.KeepHtml(await PageRenderer.RenderQuestionsAsync(page)) : null;
         page = page with { Tasks = page.Tasks! with { Pack = pack } };

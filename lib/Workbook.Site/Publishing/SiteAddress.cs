@@ -60,7 +60,7 @@ public sealed partial record SiteAddress
     }
 
     /// <summary>Adds the files for hosts and search engines to a site that has its pages.</summary>
-    internal void WriteHostFiles(string site, string title)
+    internal void WriteHostFiles(string site, CourseCover cover)
     {
         if (Url is not null)
         {
@@ -74,7 +74,7 @@ public sealed partial record SiteAddress
         }
 
         // This page comes after the sitemap, which must not list it.
-        File.WriteAllText(Path.Combine(site, CoursePage.Missing.Href), MissingPage.Of(Url, title));
+        File.WriteAllText(Path.Combine(site, CoursePage.Missing.Href), MissingPage.Of(Url, cover));
         File.WriteAllText(Path.Combine(site, NoJekyll), "");
     }
 

@@ -73,7 +73,7 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
         HasFormula = pages.Any(page => page.Html.Contains(PinnedScript.MathJax.Meta, StringComparison.Ordinal));
         written = [.. written.Zip(pages, (lecture, page) => lecture.And(Links.Follow(lecture.File, page)))];
         SitePictures.Write(folder.Staging);
-        writer.Address.WriteHostFiles(folder.Staging, site.Cover.Title);
+        writer.Address.WriteHostFiles(folder.Staging, site.Cover);
         IsFlawless = written.All(lecture => lecture.Failures.Count == 0);
         return written;
     }

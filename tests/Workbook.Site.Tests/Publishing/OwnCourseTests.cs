@@ -86,6 +86,7 @@ public sealed class OwnCourseTests : IDisposable
 
     [Theory]
     [InlineData("title: A\ntitel: B", "line 2: .*“titel”.* is “title”")]
+    [InlineData("language: Russian", "line 1: .* code")]
     [InlineData("chapters: [a]", "line 1: .* is “pages”")]
     [InlineData("pages:\n  - syllabus\n  - raft", "line 3: .* is “05-raft”")]
     [InlineData("pages:\n  - week2/note.ipynb", "line 2: .* is “week-2/notes”")]
@@ -237,6 +238,35 @@ public sealed class OwnCourseTests : IDisposable
 
         Assert.Contains("broken.dib, line 2", Assert.Single(result.Failures));
         Assert.Contains("week-10/notes.dib", string.Concat(result.Warnings));
+    }
+
+    [Fact]
+    public async Task A_page_with_the_name_of_our_lecture_gets_nothing_of_ours()
+    {
+        _workbook.Write("data/course/first-page.md", "## Test yourself\n\n- [Xyzzy](../../notebooks/05-raft.ipynb): A");
+        _workbook.Write("data/course/pictures/05-raft.svg", "<svg><title>Xyzzy</title></svg>");
+        Write("05-raft.md", "# My notes\n\nA term.");
+        WriteNotebook("03-gfs.ipynb", Text("# More notes"));
+
+        await RenderAsync();
+
+        Assert.All(["Xyzzy", "A period.", "Epochs", "not MIT"], text => Assert.Empty(FilesWith(text)));
+    }
+
+    [Fact]
+    public async Task Our_language_and_our_glossary_stay_with_our_lectures()
+    {
+        _workbook.Write(Glossary.File, "## term\n\nA period.\n\n- from: Ongaro; lecture 77\n");
+        Write("plan.md", "# Plan\n\nThe spring term.");
+        Write("course.yml", "language: pt-BR\npages: [plan, 05-raft]");
+
+        await RenderAsync();
+
+        Assert.Equal(["index.html", "plan.html"], FilesWith("<html lang=\"pt-BR\"").Order());
+        Assert.Contains("A period.", Page("05-raft"));
+        Assert.DoesNotContain("A period.", Page("plan"));
+        Assert.Contains("Ongaro", Page("glossary"));
+        Assert.Empty(FilesWith("lecture 77"));
     }
 
     private void Write(string path, string text) => _workbook.Write(Path.Combine(_course, path), text);

@@ -65,6 +65,20 @@ public sealed partial record Glossary(IReadOnlyList<GlossaryTerm> Terms, string?
         Glossary Broken(string why) => new([], why, text.Version);
     }
 
+    /// <summary>Keeps only sources such as papers: another course has its own lecture 3.</summary>
+    internal Glossary WithoutLectureSources() => this with
+    {
+        Terms =
+        [
+            .. from term in Terms
+               let papers = term.From.Split("; ").Where(source => !LectureSource().IsMatch(source))
+               select term with { From = string.Join("; ", papers) },
+        ],
+    };
+
+    [GeneratedRegex(@"\b(lectures?|labs?|workbook)\b")]
+    private static partial Regex LectureSource();
+
     private static (GlossaryTerm? Term, string Wrong) Term(CoursePart part, PageIds ids)
     {
         if (part.Name.Length == 0) return (null, "a term has no name; write it after the ##.");

@@ -1,22 +1,37 @@
+using Workbook.Site.Notebooks;
+
 namespace Workbook.Site.Pages;
 
 /// <summary>The words that a site says about its license, and about its relation to MIT.</summary>
 internal static class LicenseText
 {
+    private const string FootNotice =
+        "<p>This site is not MIT's own. If you are enrolled in a course, you must follow that course's rules.</p>";
+
+    private const string WorkbookNotice = """
+        The workbook follows MIT's course 6.824. It is not MIT's own, and MIT has not endorsed it.
+        It contains solutions to the labs: if you are enrolled in a course, you must follow that course's rules.
+        """;
+
+    private const string CourseNotice = """
+        This site was made with the program `workbook`.
+        These licenses cover the parts that come with that program, and not the course's own pages.
+        """;
+
     /// <summary>The foot of every page, as HTML.</summary>
     /// <param name="site">The way to the site's folder, ready for an attribute.</param>
-    public static string Foot(string site) => $"""
+    /// <param name="cover">The course's cover.</param>
+    public static string Foot(string site, CourseCover cover) => $"""
         <footer class="site-foot">
-        <p>This site is not MIT's own. If you are enrolled in a course, you must follow that course's rules.</p>
+        {(cover.IsWorkbook ? FootNotice : "")}
         <p><a href="{site}{CoursePage.License.Href}">License</a>
         <a href="{site}{CoursePage.License.Href}#third-party-notices">Third-party notices</a></p>
         </footer>
         """;
 
     /// <summary>License and notices in Markdown. The notices' title gets level 2.</summary>
-    public static string Markdown => $"""
-        The workbook follows MIT's course 6.824. It is not MIT's own, and MIT has not endorsed it.
-        It contains solutions to the labs: if you are enrolled in a course, you must follow that course's rules.
+    public static string GetMarkdown(CourseCover cover) => $"""
+        {(cover.IsWorkbook ? WorkbookNotice : CourseNotice)}
 
         ## The workbook's license
 

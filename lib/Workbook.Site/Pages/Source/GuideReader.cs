@@ -38,8 +38,8 @@ internal static partial class GuideReader
     }
 
     /// <summary>The page of the license and the notices: its HTML and its headings.</summary>
-    public static (string Html, IReadOnlyList<Heading> Headings) ReadLicense() =>
-        Html(LicenseText.Markdown, new PageLinks(new HashSet<string>()), "", []);
+    public static (string Html, IReadOnlyList<Heading> Headings) ReadLicense(CourseCover cover) =>
+        Html(LicenseText.GetMarkdown(cover), new PageLinks(new HashSet<string>()), "", []);
 
     /// <summary>
     /// A guide keeps its links to sections, lectures, other sites and its linked files. A linked
