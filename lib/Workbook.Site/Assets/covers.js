@@ -24,8 +24,13 @@
     showAll(on) { all = on; paintAll(); },
   };
 
+  // All sites of a host share one storage, so an instructor's course adds its folder to each key.
+  // Our own course adds nothing, because its readers already have work under the bare keys.
+  const folder = document.querySelector("meta[name=workbook-course]")?.getAttribute("content");
+  root.dataset.keySuffix = folder ? ` ${new URL(folder, location.href).pathname}` : "";
+
   try {
-    const kept = JSON.parse(localStorage.getItem("workbook.progress.v1")) ?? {};
+    const kept = JSON.parse(localStorage.getItem(`workbook.progress.v1${root.dataset.keySuffix}`)) ?? {};
     const lecture = document.querySelector("meta[name=workbook-lecture]")?.content;
     const predictions = Object.entries(kept.lectures?.[lecture]?.predictions ?? {});
     for (const [cell, prediction] of predictions) {

@@ -1,5 +1,5 @@
 import { currentLectureName } from "./renamed-lectures.js";
-import { saveInBrowser } from "./shared-storage.js";
+import { courseKey, saveInBrowser } from "./shared-storage.js";
 
 // What the browser keeps about a cell besides its code, by lecture and cell:
 //
@@ -10,7 +10,7 @@ import { saveInBrowser } from "./shared-storage.js";
 //
 // The page hears "workbook:history" after each change.
 export const codeHistory = (function codeHistory() {
-  const key = "workbook.history.v1";
+  const key = courseKey("workbook.history.v1");
   // The budget counts characters. The smallest storage, Safari's, holds about 2.5 million.
   const mostVersions = 20, safeVersions = 3, budget = 800_000;
   const entries = value => typeof value === "object" && value !== null ? Object.entries(value) : [];

@@ -1,6 +1,6 @@
 import { codeHistory } from "./code-history.js";
 import { currentLectureName } from "./renamed-lectures.js";
-import { saveInBrowser } from "./shared-storage.js";
+import { courseKey, saveInBrowser } from "./shared-storage.js";
 
 // Typed code is stored after this many milliseconds, or as soon as the reader turns to something else.
 export const saveDelay = 1000;
@@ -12,7 +12,7 @@ export function beforeLeaving(store) {
 
 // The code that the reader has changed, by lecture and cell. The page hears "workbook:code" when a file or another tab changes it.
 export const savedCode = (function codeStore() {
-  const key = "workbook.cells.v1";
+  const key = courseKey("workbook.cells.v1");
   const entries = value => typeof value === "object" && value !== null ? Object.entries(value) : [];
   const cellsOf = code => entries(code).flatMap(([page, cells]) => entries(cells).map(([cell, text]) => [currentLectureName(page), cell, text]));
   const tell = () => dispatchEvent(new Event("workbook:code"));

@@ -6,11 +6,12 @@ import { mastery } from "./mastery.js";
 import { offline } from "./offline.js";
 import { announceOutputs, inDays, PracticeCard } from "./practice-card.js";
 import { loadQuestion } from "./practice-questions.js";
+import { courseKey } from "./shared-storage.js";
 
 // The page Practice (PracticeDocument.razor). A round asks one question at a time. An exam shows
 // all at once, and its answers come at the end.
 (async function practice() {
-  const roundLength = 10, examLength = 20, key = "workbook.round.v1";
+  const roundLength = 10, examLength = 20, key = courseKey("workbook.round.v1");
   const page = document.querySelector(".practice"), place = page.querySelector(".round"), examChoice = page.querySelector(".exam-choice");
   const lectures = () => mastery.lectures().filter(lecture => lecture.pack), begun = () => lectures().filter(lecture => lecture.isBegun);
   const begunQuestions = () => begun().flatMap(lecture => lecture.questions);

@@ -1,6 +1,7 @@
 import { answers, questionOf } from "./answers.js";
 import { fragmentId, writeText } from "./element.js";
 import { progress } from "./progress-store.js";
+import { courseKey } from "./shared-storage.js";
 
 (function predictions() {
   // The reader picks or writes a guess, and the result is uncovered. One click or key uncovers it
@@ -137,7 +138,7 @@ import { progress } from "./progress-store.js";
   function takeOver(boxes) {
     try {
       boxes.forEach((box, index) => {
-        const old = `workbook.answer.${location.pathname.split("/").pop()}.${index}`;
+        const old = courseKey(`workbook.answer.${location.pathname.split("/").pop()}.${index}`);
         const text = localStorage.getItem(old);
         if (text === null) return;
         if (text.trim()) progress.update(state => {

@@ -1,11 +1,15 @@
 import { element, siteFolder } from "./element.js";
 
+// The key under which this course keeps a part of the reader's work. ../covers.js sets the suffix.
+export const courseKey = name => name + (document.documentElement.dataset.keySuffix ?? "");
+
 // Writes to localStorage. Firefox gives each file its own, so a page from a file also exchanges its
 // changes with one file that all pages open in a hidden frame (../storage.js). Each item, such as
 // one cell's code or one prediction, has the time of its last change, and the later change wins.
 // Addresses carry nothing, so a link can't plant anything.
 export const saveInBrowser = (function sharedStorage() {
-  const words = ["workbook.theme", "workbook.keys"], records = ["workbook.progress.v1", "workbook.answers.v1", "workbook.cells.v1", "workbook.history.v1"];
+  const words = ["workbook.theme", "workbook.keys"];
+  const records = ["workbook.progress.v1", "workbook.answers.v1", "workbook.cells.v1", "workbook.history.v1"].map(courseKey);
   const ownKey = "workbook.this-page.v1", framesKey = "workbook.all-pages.v1", timeout = 10_000;
   const warning = "This browser does not share your progress and code between the site's files, so “Save to a file” may miss other pages. Run “workbook serve”, and open the address that it prints.";
   let frame = null, waiting = 0, notices = [];
@@ -48,7 +52,7 @@ export const saveInBrowser = (function sharedStorage() {
     for (const item of new Set([...now.keys(), ...Object.keys(changes).filter(item => JSON.parse(item)[0] === key)])) {
       if (JSON.stringify(now.get(item)) === JSON.stringify(changes[item]?.value)) continue;
       // An answer may be made from an old pick, and then must not beat a newer one of another page.
-      const at = (key === "workbook.answers.v1" ? now.get(item)?.at : null) ?? Date.now();
+      const at = (key === courseKey("workbook.answers.v1") ? now.get(item)?.at : null) ?? Date.now();
       // The clock may have been set back.
       changes[item] = { at: Math.max(at, (changes[item]?.at ?? 0) + 1), value: now.get(item) };
     }

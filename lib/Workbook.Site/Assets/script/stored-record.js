@@ -1,4 +1,4 @@
-import { saveInBrowser } from "./shared-storage.js";
+import { courseKey, saveInBrowser } from "./shared-storage.js";
 
 export const isRecord = value => typeof value === "object" && value !== null && !Array.isArray(value);
 
@@ -7,7 +7,8 @@ export const recordsIn = value => Object.entries(isRecord(value) ? value : {}).f
 
 // A part of the reader's progress, under one key of the browser's storage. `clean` keeps the valid
 // part of any value. The page hears "workbook:progress" after each change, also of another tab.
-export function storedRecord(key, clean) {
+export function storedRecord(name, clean) {
+  const key = courseKey(name);
   // A full or forbidden storage has refused these changes. They are applied to whatever it holds by
   // now, so they never undo another tab's work. A change must therefore be safe to repeat.
   let unstored = [];
