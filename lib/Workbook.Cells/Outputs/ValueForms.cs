@@ -43,6 +43,12 @@ internal static class ValueForms
     {
         // A formatter would wait for the task's result, and background work may never end.
         if (value is Task { IsCompleted: false }) value = "The task is still running. Await it to get its result.";
+        if (value?.GetType().FullName is "XPlot.GoogleCharts.GoogleChart" or "XPlot.D3.ForceLayoutChart"
+            && !DrawsItself(value, HtmlFormatter.MimeType))
+        {
+            value = "This chart can't be drawn. It needs scripts from another site; use XPlot.Plotly or Plotly.NET.";
+        }
+
         if (mimeTypes.Count == 0) mimeTypes = Formatter.GetPreferredMimeTypesFor(value?.GetType());
         var forms = new Dictionary<string, string>();
         var notices = "";

@@ -59,11 +59,16 @@ function drawer() {
     return begun.get(figure);
   }
 
+  function describeError({ message }) {
+    const isMapMissing = /^Mapbox error|fetching topojson/.test(message);
+    return isMapMissing ? "Its map comes from another site, and could not be loaded." : message.split("\n")[0];
+  }
+
   function explain(figure, error) {
     const plot = figure.querySelector("div.plot");
     drawn.delete(figure);
     window.Plotly?.purge(plot);
-    plot.replaceChildren(element("p", { class: "unplotted" }, `This chart can't be drawn. ${error.message.split("\n")[0]} (${plot.getAttribute("aria-label")})`));
+    plot.replaceChildren(element("p", { class: "unplotted" }, `This chart can't be drawn. ${describeError(error)} (${plot.getAttribute("aria-label")})`));
     plot.setAttribute("role", "group");
     plot.removeAttribute("style");
     plot.classList.add("explained");

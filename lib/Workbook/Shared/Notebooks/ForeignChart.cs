@@ -85,6 +85,7 @@ internal static class ForeignChart
         var script = (string)type.GetMethod("GetInlineJS")!.Invoke(value, null)!;
         var (data, layout) = (Variable(script, "data"), Variable(script, "layout") as JsonObject ?? []);
         if (type.GetProperty("Height")!.GetValue(value) is int height and not XPlotHeight) layout["height"] = height;
+        if (data is JsonArray traces) LegacyPolarChart.UpgradeChart(traces, layout);
         var chart = new JsonObject { ["data"] = data, ["layout"] = layout };
         WrapTitles(layout);
         return chart;
