@@ -37,7 +37,7 @@ internal static partial class CourseFolder
         {
             var pages = own.Where(file => IsMeantAsPage(file) && !IsPrivate(course, file));
             List<ListedPage> all = [];
-            foreach (var file in pages.Where(file => !IsExported(file)))
+            foreach (var file in pages)
             {
                 if (Clash(course, all, file) is { } clash) throw new SiteException(clash);
                 all.Add(new(course.NameOf(file), file, []));
@@ -110,10 +110,6 @@ internal static partial class CourseFolder
 
     private static bool IsNotebook(string file) => NotebookFile.IsOne(file);
 
-    /// <summary>Authors export a <c>.dib</c> file, because GitHub can't show it.</summary>
-    private static bool IsExported(string file) =>
-        DibFile.IsOne(file) && File.Exists(Path.ChangeExtension(file, ".ipynb"));
-
     private static bool IsPrivate(Course course, string file) =>
         course.Label(file).Split('/').Any(name => name[0] is '_' or '.')
         || (!course.IsWorkbook && new FileInfo(file).LinkTarget is not null);
@@ -130,7 +126,6 @@ internal static partial class CourseFolder
     {
         var name when Directory.Exists(file) =>
             IsOfStudents(name) ? "it holds students' work" : "it is a link to a folder",
-        _ when !hasList && IsExported(file) => "the .ipynb file of the same name takes its place",
         _ when IsPage(file) && IsMeantAsPage(file) =>
             (hasList ? $"{CourseFile.Name} does not list it" : "it is a link, or hidden by a leading _ or dot")
             + (IsNotebook(file) ? "" : "; a link to it would still publish it"),

@@ -229,15 +229,13 @@ public sealed class OwnCourseTests : IDisposable
     }
 
     [Fact]
-    public async Task A_broken_dib_file_and_an_exported_one_are_named()
+    public async Task A_broken_dib_file_is_named_with_its_line()
     {
         Write("broken.dib", "\n#!meta\n{\n#!csharp\n1");
-        Write("week-10/notes.dib", "1");
 
         var result = await RenderAsync();
 
         Assert.Contains("broken.dib, line 2", Assert.Single(result.Failures));
-        Assert.Contains("week-10/notes.dib", string.Concat(result.Warnings));
     }
 
     [Fact]

@@ -8,7 +8,9 @@ internal static class LegacyPolarChart
     /// <summary>Rewrites such a chart in today's form. Any other chart stays as it is.</summary>
     public static void UpgradeChart(JsonArray data, JsonObject layout)
     {
-        var traces = data.OfType<JsonObject>().Where(trace => trace.ContainsKey("r") && trace.ContainsKey("t")).ToList();
+        var traces = data.OfType<JsonObject>()
+            .Where(trace => trace.ContainsKey("r") && trace.ContainsKey("t"))
+            .ToList();
         if (traces.Count == 0) return;
         traces.ForEach(UpgradeTrace);
 
