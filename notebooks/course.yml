@@ -65,3 +65,7 @@ parts:
       - { page: lab-3-key-value, needs: [07-linearizability, lab-2-raft] }
       - { page: lab-4-sharded-key-value, needs: [lab-3-key-value] }
       - { page: lab-commit, needs: [11-transactions] }
+  - title: Guides
+    description: How to study, teach and build with the workbook
+    # These files are in ../data/guides.
+    pages: [studying, teaching, own-protocol, commands, architecture]

@@ -34,7 +34,7 @@ internal static class RenderCommand
 
     private static readonly Option<bool> Strict = new("--strict")
     {
-        Description = "Fail on every warning, such as a failed download. Use this before you publish.",
+        Description = "Fail on every warning, such as a dead link. Use this before you publish.",
     };
 
     private static readonly Option<string?> Url = new("--url")
@@ -64,7 +64,7 @@ internal static class RenderCommand
         });
         var command = new Command(
             "render", "Run all notebooks and publish the course site. "
-            + "Exit code: 0 nothing failed, 1 a cell or a link failed, or --strict met a warning, "
+            + "Exit code: 0 nothing failed, 1 a cell or a page failed, or --strict met a warning, "
             + "2 the render could not start or write the site, 130 interrupted.")
         {
             CourseArgument.Folder, Output, Url, Only, NoCache, Strict, Jobs,
@@ -93,6 +93,8 @@ internal static class RenderCommand
             var renderer = new SiteRenderer(options);
             var result = await RenderScreen.ShowAsync(
                 progress => renderer.RenderAsync(progress, cancellationToken));
+            foreach (var line in result.PublishedFiles.Select(file => $"Also published: {file}").Concat(result.Notes))
+                Console.WriteLine(RenderScreen.Harmless(line));
             foreach (var line in result.Warnings.Select(warning => $"Warning: {warning}").Concat(result.Failures))
                 await Console.Error.WriteLineAsync(RenderScreen.Harmless(line));
             Console.WriteLine(result.KeptOldSite ? OldSiteKept : Path.Combine(result.Site, "index.html"));

@@ -35,6 +35,9 @@ internal sealed record Course(string Root, string Home)
     /// <summary>The first step of the public paths of an instructor's files.</summary>
     public const string Own = "course";
 
+    /// <summary>The names of the pages that the site makes itself.</summary>
+    public IReadOnlyList<string> TakenNames { get; init; } = [];
+
     public CourseCover Cover { get; init; } = new(Path.GetFileName(Root)) { IsWorkbook = Root == Home };
 
     /// <summary>The site's public address; null if it is unknown.</summary>
@@ -50,6 +53,12 @@ internal sealed record Course(string Root, string Home)
     /// <summary>One sentence for each of the author's files that is skipped.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
+    /// <summary>The same for files that are rarely meant as pages, such as a license.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
+
+    /// <summary>Each folder's README or index. Both keys and values are public paths.</summary>
+    public IReadOnlyDictionary<string, string> FolderPages { get; init; } = new Dictionary<string, string>();
+
     /// <summary>The pages in reading order.</summary>
     public IEnumerable<ListedPage> Pages => Parts.SelectMany(part => part.Pages);
 
@@ -62,33 +71,43 @@ internal sealed record Course(string Root, string Home)
     /// <summary>The folder of the workbook's own lectures.</summary>
     public string Lectures => Path.Combine(Home, "notebooks");
 
+    /// <summary>The folder of the guides, which can be pages of the workbook's course.</summary>
+    public string Guides => Path.Combine(Home, "data", "guides");
+
     /// <summary>Changes with every setting that a page can show.</summary>
     public string Version => TextHash.Of($"{Cover} {HasSolutions} {string.Join('\n', LeftOut)}" + string.Concat(
         from part in Parts
         from page in part.Pages
-        select $"\n{part.Title}\n{part.Description}\n{page.File}\n{string.Join(' ', page.Needs)}"));
+        select $"\n{part.Title}\n{part.Description}\n{page.File}\n{string.Join(' ', page.Needs)}")
+        + string.Concat(FolderPages.Values));
 
     /// <summary>A page's file as its author knows it: <c>week-2/gossip.ipynb</c>.</summary>
-    public string Label(string file) => Relative(IsLecture(file) ? Lectures : Folder, file);
+    public string Label(string file) => Relative(IsLecture(file) ? Lectures : IsGuide(file) ? Guides : Folder, file);
 
     /// <summary>
-    /// A page's address: <c>week-2-gossip</c>. Other tools make the first page from
-    /// <c>index.md</c>, but ours is the map of the course.
+    /// A page's address: <c>week-2-gossip</c>. The site makes some pages itself, so an instructor's
+    /// <c>index.md</c> becomes <c>index-page</c>.
     /// </summary>
     public string NameOf(string file) => Path.ChangeExtension(Label(file), null).Replace('/', '-') switch
     {
-        "index" or "Index" when !IsWorkbook => "index-page",
+        var name when !IsWorkbook && TakenNames.Contains(name.ToLowerInvariant()) => $"{name.ToLowerInvariant()}-page",
         var name => name,
     };
 
     /// <summary>The public path of a page's file.</summary>
-    public string PublicPath(string file) => $"{(IsWorkbook || IsLecture(file) ? "notebooks" : Own)}/{Label(file)}";
+    public string PublicPath(string file) =>
+        IsGuide(file) ? Relative(Home, file) : $"{(IsWorkbook || IsLecture(file) ? "notebooks" : Own)}/{Label(file)}";
 
     /// <summary>The folder in which a public path begins, and the rest of that path.</summary>
     public (string Folder, string File) Locate(string path) =>
         !IsWorkbook && path.Split('/', 2) is [Own, var own] ? (Root, own) : (Home, path);
 
     public string FullPath(string path) => Path.Join([Locate(path).Folder, .. Locate(path).File.Split('/')]);
+
+    public bool IsGuide(string file) => Path.GetDirectoryName(file) == Guides;
+
+    public static bool IsReadme(string file) =>
+        Path.GetFileName(file).Equals("README.md", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>A relative path with slashes on every system.</summary>
     public static string Relative(string folder, string file) =>

@@ -98,8 +98,11 @@ public static class NotebookFile
         }
         catch (DecoderFallbackException error)
         {
-            throw new NotebookException(
-                $"{path} is not UTF-8: byte {error.Index + start} can't be read; save it as UTF-8.", error);
+            var position = Math.Clamp(error.Index + start, 0, bytes.Length);
+            var place = path.EndsWith(".md", StringComparison.OrdinalIgnoreCase)
+                ? $"line {bytes.AsSpan(0, position).Count((byte)'\n') + 1}"
+                : $"byte {position}";
+            throw new NotebookException($"{path} is not UTF-8: {place} can't be read; save it as UTF-8.", error);
         }
     }
 }

@@ -95,6 +95,8 @@ internal sealed partial class CourseFile(Course course, IReadOnlyList<string> fi
     {
         var settings = node is YamlMappingNode ? Settings(node, "page", "needs") : key => key == "page" ? node : null;
         var file = FileOf(settings("page") ?? throw Mistake(node, "the page has no name; add “page:” and its file."));
+        if (CourseFolder.IsPrivate(course, file))
+            throw Mistake(node, $"{course.Label(file)} is hidden or a symbolic link, so it is never published.");
         if (CourseFolder.Clash(course, _pages, file) is { } clash) throw Mistake(node, clash);
         if (CoursePage.Reserved.TryGetValue(course.NameOf(file), out var place))
             throw Mistake(node, $"{course.Label(file)} would take the place of {place}; rename the file.");
@@ -118,6 +120,8 @@ internal sealed partial class CourseFile(Course course, IReadOnlyList<string> fi
             throw Mistake(node, $"“{name}” is not a path inside the course's folder; copy the file there.");
         return files.FirstOrDefault(file => course.Label(file) == name)
             ?? files.FirstOrDefault(file => Bare(course.Label(file)) == name)
+            ?? files.Where(CourseFolder.IsFolderPage)
+                .FirstOrDefault(file => course.Label(file) == $"{name.TrimEnd('/')}/{Path.GetFileName(file)}")
             ?? throw Mistake(node, $"there is no lecture, notebook or Markdown file “{name}”; the nearest name is "
                 + $"“{Nearest(Bare(name), files.Select(course.Label).Select(Bare))}”.");
 

@@ -33,6 +33,7 @@ internal sealed record CourseTexts(
             First,
             list,
             lectures.Where(card => !IsInstructorsPage(Course, card.Name)),
+            Course,
             file => SiteLinks.Refusal(Course.Home, file) is null);
 
     /// <summary>Reads the texts. A thread needs two of the course's lectures.</summary>

@@ -50,12 +50,13 @@ internal sealed partial class NotebookText(string file, Course course)
     private Cell WithoutFrontMatter(Cell cell)
     {
         if (cell.Kind == CellKind.Code || FrontMatter().Match(cell.Source) is not { Success: true } matter) return cell;
-        var rest = cell.Source[matter.Length..];
+        // Blank lines take the settings' place, so that warnings name the right lines.
+        var rest = new string('\n', matter.ValueSpan.Count('\n')) + cell.Source[matter.Length..];
         if (matter.Groups["draft"].Success)
             throw new NotebookException($"{Label} is a draft; remove “draft: true”, or leave the page out.");
         var title = Scalar(matter.Groups["title"].Value).ReplaceLineEndings(" ").Trim();
         var needsHeading = title.Length > 0 && !rest.TrimStart().StartsWith($"# {title}", StringComparison.Ordinal);
-        return cell with { Kind = CellKind.Markdown, Source = needsHeading ? $"# {title}\n{rest}" : rest };
+        return cell with { Kind = CellKind.Markdown, Source = needsHeading ? $"# {title}{rest}" : rest };
     }
 
     private static string Scalar(string yaml)

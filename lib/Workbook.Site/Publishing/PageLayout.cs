@@ -24,7 +24,8 @@ internal sealed class PageLayout(Course course, Glossary? glossary)
         // Our lectures are English in any course, and our glossary explains only their words.
         if (Course.IsLecture(notebook.Path) && !Course.IsWorkbook)
             site = site with { Cover = site.Cover with { Language = "en" } };
-        var words = Course.IsFromWorkbook(notebook.Path) ? _words.Value : null;
+        // In a guide, words such as "term" and "commit" have their everyday meanings.
+        var words = Course.IsFromWorkbook(notebook.Path) && !Course.IsGuide(notebook.Path) ? _words.Value : null;
         var page = LectureReader.Page(card, notebook, run, Names(site), _links, words, Course);
         var parts = new SharedParts();
         var pack = page.Practice.Count > 0 ? parts.KeepHtml(await PageRenderer.RenderQuestionsAsync(page)) : null;

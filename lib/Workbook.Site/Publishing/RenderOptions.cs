@@ -126,9 +126,15 @@ public sealed record RenderResult(string Site, IReadOnlyList<NotebookResult> Not
     public string? WhyNoRunner { get; init; }
 
     /// <summary>
-    /// One sentence for each skipped file, page with foreign markup, and failed download.
+    /// One sentence for each skipped file, dead link, page with odd markup, and failed download.
     /// </summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>One sentence for each skipped file that deserves no warning.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
+
+    /// <summary>An instructor's files that the site holds besides its pages.</summary>
+    public IReadOnlyList<string> PublishedFiles { get; init; } = [];
 
     /// <inheritdoc cref="RenderOptions.IsStrict"/>
     public bool IsStrict { get; init; }

@@ -38,8 +38,12 @@ internal sealed record RenderedLecture(
     /// <summary>One sentence per missing dataset, and one if a package was missing.</summary>
     public IReadOnlyList<string> RunWarnings { get; init; } = [];
 
-    /// <summary>The warnings about its text and its run.</summary>
-    public IReadOnlyList<string> Warnings => Card.Warning is { } markup ? [markup, .. RunWarnings] : RunWarnings;
+    /// <summary>One sentence per dead link.</summary>
+    public IReadOnlyList<string> DeadLinks { get; init; } = [];
+
+    /// <summary>The warnings about its text, its run and its links.</summary>
+    public IReadOnlyList<string> Warnings =>
+        [.. RunWarnings.Prepend(Card.Warning).OfType<string>(), .. DeadLinks];
 
     /// <summary>The same lecture with more failures.</summary>
     public RenderedLecture And(IEnumerable<string> failures) => this with { Failures = [.. Failures, .. failures] };

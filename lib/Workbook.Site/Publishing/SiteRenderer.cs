@@ -2,6 +2,7 @@ using System.Globalization;
 using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 using Workbook.Site.Running;
+using Workbook.Site.Sources;
 
 namespace Workbook.Site.Publishing;
 
@@ -37,6 +38,11 @@ public sealed class SiteRenderer
         _program = new BrowserProgram(_course.Home, Path.Combine(shared, "browser"), options.RetriesFailures);
     }
 
+    /// <summary>A course of Markdown alone needs no browser program.</summary>
+    private bool HasNotebook => _course.Pages.Any(page => !SourcePlace.IsGuide(page.File));
+
+    private bool RunsCells => HasNotebook && _program.Exists;
+
     /// <summary>Renders. An old site stays on disk until the new one is whole.</summary>
     /// <param name="progress">Receives each notebook's progress, on any thread.</param>
     /// <param name="cancellationToken">Ends the render and keeps the old site.</param>
@@ -62,9 +68,9 @@ public sealed class SiteRenderer
                 ?? Task.Run(() => FindProgramAsync(stop.Token), CancellationToken.None);
             var lectures = await course.RunAsync(_options, _times, early, progress, cancellationToken);
             if (stamp.LinkedFilesIfCurrent(lectures, pages.Texts) is { } linked)
-                return Result(folder, lectures, asked, lacks: []) with { LinkedFiles = linked };
+                return AddPublished(Result(folder, lectures, asked, lacks: []) with { LinkedFiles = linked });
 
-            if (!program.IsCompleted && _program.Exists) progress?.Report(WaitingForProgram(asked.Length));
+            if (!program.IsCompleted && RunsCells) progress?.Report(WaitingForProgram(asked.Length));
             var scripts = new SiteScripts(await miniSearch, await program);
             var writer = new SiteWriter(folder, pages, scripts);
             lectures = await writer.WriteAsync(lectures, cancellationToken);
@@ -88,7 +94,7 @@ public sealed class SiteRenderer
             if (result.Failed == 0 && lacks.Count == 0 && writer.IsFlawless)
                 stamp.Keep(lectures, pages.Texts, result.LinkedFiles);
             _cache.DeleteUnused();
-            return result;
+            return AddPublished(result);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -115,7 +121,7 @@ public sealed class SiteRenderer
         };
         if (first is null) return (pages, null);
         var lectures = course.Preview();
-        return (pages, new EarlySite(pages with { Folder = folder.Path }, _scripts, lectures, _program.Exists)
+        return (pages, new EarlySite(pages with { Folder = folder.Path }, _scripts, lectures, RunsCells)
         {
             Reader = _options.Reader,
         });
@@ -129,6 +135,7 @@ public sealed class SiteRenderer
 
     private async Task<PublishedProgram> FindProgramAsync(CancellationToken cancellationToken)
     {
+        if (!HasNotebook) return new PublishedProgram(null, null);
         var program = await _program.FindAsync(cancellationToken);
         if (program.Problem is { } problem)
             return program with { Problem = new PrivatePaths(_options.Root).Hide(problem) };
@@ -155,11 +162,15 @@ public sealed class SiteRenderer
                 $"There is no notebook {name}; choose from {string.Join(", ", notebooks.Select(_course.NameOf))}.")),
     ];
 
+    private RenderResult AddPublished(RenderResult result) =>
+        result with { PublishedFiles = [.. SiteLinks.ListPublished(_course, result.Site)] };
+
     private RenderResult Result(
         SiteFolder folder, IReadOnlyList<RenderedLecture> lectures, string[] asked, IReadOnlyList<string> lacks) =>
         new(folder.Path, [.. from lecture in lectures where asked.Contains(lecture.File) select lecture.Result])
         {
             Warnings = [.. _course.Warnings, .. lectures.SelectMany(lecture => lecture.Warnings), .. lacks],
+            Notes = _course.Notes,
             IsStrict = _options.IsStrict,
         };
 }

@@ -30,7 +30,7 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
     /// <summary>Writes all pages and what they need.</summary>
     /// <param name="lectures">The lectures, in reading order.</param>
     /// <param name="cancellationToken">Ends the writing.</param>
-    /// <returns>The lectures, with new failures for bad layouts and broken links.</returns>
+    /// <returns>The lectures, with failures for bad layouts, and with their dead links.</returns>
     public async Task<IReadOnlyList<RenderedLecture>> WriteAsync(
         IReadOnlyList<RenderedLecture> lectures, CancellationToken cancellationToken)
     {
@@ -71,10 +71,11 @@ internal sealed class SiteWriter(SiteFolder folder, PageWriter writer, SiteScrip
             writer.Texts.Glossary?.Terms ?? [],
             scripts.MiniSearch is null ? null : PinnedScript.MiniSearch);
         HasFormula = pages.Any(page => page.Html.Contains(PinnedScript.MathJax.Meta, StringComparison.Ordinal));
-        written = [.. written.Zip(pages, (lecture, page) => lecture.And(Links.Follow(lecture.File, page)))];
+        written =
+            [.. written.Zip(pages, (lecture, page) => lecture with { DeadLinks = Links.Follow(lecture.File, page) })];
         SitePictures.Write(folder.Staging);
         writer.Address.WriteHostFiles(folder.Staging, site.Cover);
-        IsFlawless = written.All(lecture => lecture.Failures.Count == 0);
+        IsFlawless = written.All(lecture => lecture is { Failures: [], DeadLinks: [] });
         return written;
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
+using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 using Workbook.Site.Sources;
 
@@ -9,7 +10,7 @@ namespace Workbook.Site.Publishing;
 /// <param name="name">The page's address, relative to the site's folder.</param>
 /// <param name="content">All that the page depends on; null when it may not be kept.</param>
 /// <param name="layOut">Lays the page out.</param>
-/// <exception cref="Notebooks.SiteException">The page can't be laid out.</exception>
+/// <exception cref="SiteException">The page can't be laid out.</exception>
 internal delegate Task<LaidOutPage> WritePage(string name, string? content, Func<Task<LaidOutPage>> layOut);
 
 /// <summary>
@@ -73,10 +74,18 @@ internal sealed partial class SourcePages(PageLayout layout)
                 $"source {path} {site.AssetVersion} {string.Join('\n', cards.Select(card => card.Name + " " + card.Title))}\n{code}";
             var map = SourcePlace.IsGuide(path) ? bare with { Lectures = site.Lectures } : bare;
             var linked = LinkedFiles(path).ToDictionary(file => file, Text);
-            pages[place] = await write(
-                PageOf(path),
-                content + string.Concat(linked) + string.Concat(map.Lectures.Select(card => $"\0{card.Name}")),
-                () => layout.OfSourceAsync(map, path, code, cards, linked));
+            try
+            {
+                pages[place] = await write(
+                    PageOf(path),
+                    content + string.Concat(linked) + string.Concat(map.Lectures.Select(card => $"\0{card.Name}")),
+                    () => layout.OfSourceAsync(map, path, code, cards, linked));
+            }
+            catch (SiteException error) when (error.InnerException is ArgumentException && SourcePlace.IsGuide(path))
+            {
+                // Markdig refuses a text that is nested too deeply. Links to it get a warning.
+                pages[place] = new LaidOutPage("", [], []);
+            }
         });
         return [.. pages.SelectMany(page => page.Search)];
     }
@@ -91,13 +100,14 @@ internal sealed partial class SourcePages(PageLayout layout)
 
     private IEnumerable<string> LinkedFiles(string path) => SourcePlace.IsGuide(path)
         ? GuideReader.LinkedFiles(path, Text(path)).Where(file => SiteLinks.Refusal(layout.Course, file) is null)
+            .Except(layout.Course.Pages.Select(page => layout.Course.PublicPath(page.File)))
         : [];
 
     private string Text(string path) => File.ReadAllText(layout.Course.FullPath(path));
 
-    /// <summary>A page may hold any link; only C#, Solidity and guides are shown.</summary>
+    /// <summary>A page may hold any link; only code and guides are shown.</summary>
     private bool IsSource(string path) =>
-        (Path.GetExtension(path) is ".cs" or ".sol" || SourcePlace.IsGuide(path))
+        (Path.GetExtension(path) is ".cs" or ".js" or ".razor" or ".sol" || SourcePlace.IsGuide(path))
         && !Path.IsPathRooted(path)
         && SiteLinks.Refusal(layout.Course, path) is null;
 }

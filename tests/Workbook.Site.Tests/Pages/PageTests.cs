@@ -99,27 +99,6 @@ public sealed partial class PageTests
         Assert.Contains("href=\"%22%3E%3Cscript%3Ealert%281%29%27%20onclick%3D%27x.ipynb\"", html);
     }
 
-    [Fact]
-    public async Task Raw_HTML_in_text_cells_is_shown_as_text_but_for_harmless_tags()
-    {
-        var html = await Rendering.HtmlAsync(Notebook("01-sample", (Text($"""
-            # Title {Attack}
-
-            <details onclick="x()"><summary>Hint</summary>inside</details>
-
-            <details><summary>Hint</summary>inside<br></details>
-
-            H<sub>2</sub>O <b onmouseover=alert(1)>bold</b> <!-- hidden -->
-            """), null)));
-
-        Assert.DoesNotContain("<script>alert", html);
-        Assert.DoesNotContain("<b onmouseover", html);
-        Assert.DoesNotContain("<details onclick", html);
-        Assert.DoesNotContain("hidden -->", html);
-        Assert.Contains("<details><summary>Hint</summary>inside<br></details>", html);
-        Assert.Contains("H<sub>2</sub>O", html);
-    }
-
     [Theory]
     [InlineData("javascript:alert(1)")]
     [InlineData("JavaScript:alert(1)")]

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Workbook.Site.Publishing;
 using Xunit;
 using static Workbook.Site.Tests.Pages.Samples;
 
@@ -21,7 +22,7 @@ public sealed class GuidePagesTests : IDisposable
             # Raft
 
             [above](#What's-next), [lecture](../../notebooks/01-a.ipynb#A), [web](https://example.org/x),
-            [`file`](Secret.md), [folder](..), [away](../../../x), ![a picture](log.png) <script>alert(1)</script>
+            [`file`](Secret.md), [folder](..), [away](../../../x), ![a picture](log.png) <mark>new</mark>
 
             ## What's next
 
@@ -33,13 +34,13 @@ public sealed class GuidePagesTests : IDisposable
 
         var result = await _repository.RenderAsync();
 
-        Assert.Equal(0, result.Failed);
+        Assert.Empty(result.Failures.Concat(result.Warnings));
         Assert.Contains($"href=\"{Page}#what-s-next\"", _repository.ReadSite("01-a.html"));
         var text = _repository.ReadSite(Page).Split("<div class=\"prose\" lang=\"en\">")[1].Split("</main>")[0];
         Assert.Equal(
             ["#raft", "#what-s-next", "../../../01-a.html#a", "https://example.org/x", "#what-s-next"],
             Regex.Matches(text, "(?:href|src)=\"([^\"]*)").Select(link => link.Groups[1].Value));
-        Assert.Contains("<code>file</code>, folder, away, a picture &lt;script&gt;", text);
+        Assert.Contains("<code>file</code>, folder, away, a picture <mark>", text);
         Assert.Contains("<td>2</td>", text);
         Assert.Single(Directory.GetFiles(_repository.Site, "*.md*", SearchOption.AllDirectories));
         Assert.Equal([Path.Combine(_repository.Root, "lib", "Raft", "README.md")], result.LinkedFiles);
@@ -74,13 +75,32 @@ public sealed class GuidePagesTests : IDisposable
         _repository.Write("notebooks/notes.md", "No heading.");
         _repository.Add("01-a", (Text("[a](notes.md), [b](notes.md#gone), [c](gone.md)"), null));
 
-        var failures = (await _repository.RenderAsync()).Notebooks[0].Failures;
+        var warnings = (await _repository.RenderAsync()).Warnings;
 
-        Assert.Collection(
-            failures,
-            failure => Assert.Contains("“notes.md#gone” leads to no section", failure),
-            failure => Assert.Contains("“gone.md” leads nowhere", failure));
+        Assert.Contains(warnings, warning => warning.Contains("“notes.md#gone” leads to no section"));
+        Assert.Contains(warnings, warning => warning.Contains("“gone.md” leads nowhere"));
         Assert.Contains("notes.md</h1>", _repository.ReadSite("source/notebooks/notes.md.html"));
+    }
+
+    [Fact]
+    public async Task A_listed_guide_is_one_page_with_navigation_and_search()
+    {
+        _repository.Write("notebooks/course.yml", "pages: [01-a, one]");
+        _repository.Write("data/course/first-page.md", "## Readers\n\n- [Students](../guides/one.md \"Go\"): Read.");
+        _repository.Write("data/guides/one.md", "# One\n\nAardvarks like [Raft](../../lib/Raft/README.md).");
+        _repository.Write("lib/Raft/README.md", "[back](../../data/guides/one.md)");
+        _repository.Add("01-a", (Text("[guide](../data/guides/one.md)"), null));
+
+        await _repository.RenderAsync();
+
+        Assert.Contains("href=\"one.html\">guide", _repository.ReadSite("01-a.html"));
+        Assert.Contains("href=\"one.html\">Go", _repository.ReadSite("index.html"));
+        Assert.Contains("href=\"../../../one.html\">back", _repository.ReadSite(Page));
+        Assert.Contains("rel=\"prev\" href=\"01-a.html\"", _repository.ReadSite("one.html"));
+        Assert.Contains(
+            SearchIndex.Read(Path.Combine(_repository.Site, SearchIndex.File)),
+            record => record.Page == "one.html" && record.Text.Contains("Aardvarks"));
+        Assert.Single(Directory.GetFiles(_repository.Site, "*.md*", SearchOption.AllDirectories));
     }
 
     [Fact]

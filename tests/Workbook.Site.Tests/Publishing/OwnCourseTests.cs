@@ -78,7 +78,8 @@ public sealed class OwnCourseTests : IDisposable
         Assert.Empty(result.Failures);
         Assert.Contains("<title>Hello all", Page("index-page"));
         Assert.Equal(
-            ["index-page", "syllabus", "week-2-notes", "week-10-notes"], result.Notebooks.Select(page => page.Name));
+            ["index-page", "README", "syllabus", "week-2-notes", "week-10-notes"],
+            result.Notebooks.Select(page => page.Name));
         Assert.Equal(
             [".key.ipynb", "submissions", "talk.qmd", "_drafts/exam.ipynb"],
             result.Warnings.Select(warning => warning.Split(' ')[0]));
@@ -97,7 +98,7 @@ public sealed class OwnCourseTests : IDisposable
     [InlineData(
         "pages:\n- { page: 03-gfs, needs: [05-raft] }\n- { page: 05-raft, needs: [03-gfs] }",
         "line 3: “05-raft” would build on itself; remove “03-gfs”")]
-    [InlineData("pages: [rules.md]", "line 1: .* atlas")]
+    [InlineData("pages: [_exam.md]", "line 1: .* never published")]
     [InlineData("pages: [../secret.md]", "line 1: .* inside the course")]
     [InlineData("title: A\npages:", "line 2: a list")]
     [InlineData("parts:\n  - title: A", "line 2: this part has no pages")]
@@ -114,7 +115,7 @@ public sealed class OwnCourseTests : IDisposable
     public async Task A_mistake_in_the_file_gets_its_line_before_anything_is_written(string yaml, string sentence)
     {
         Write("Week-2-notes.md", "# Twin");
-        Write("rules.md", "# Rules");
+        Write("_exam.md", "# Exam");
         Write("course.yml", yaml);
 
         var error = await Assert.ThrowsAsync<SiteException>(() => RenderAsync());
@@ -146,31 +147,85 @@ public sealed class OwnCourseTests : IDisposable
         await Assert.ThrowsAsync<SiteException>(() => RenderAsync());
         File.Move(Path.Combine(_course, "course.yaml"), Path.Combine(_course, "course.yml"));
         WriteNotebook("mixed.ipynb", Code("a", "// BEGIN SOLUTION\nXyzzy"));
-        WriteNotebook("_build/old.ipynb", Text("Xyzzy"));
-        Write("links.md", "[a](_build/old.ipynb)");
+        WriteNotebook("node_modules/old.ipynb", Text("Xyzzy"));
+        Write("links.md", "[a](node_modules/old.ipynb)");
         Write("exam.md", "---\ndraft: true\n---\nXyzzy");
 
-        Assert.Equal(3, (await RenderAsync()).Failed);
+        Assert.Equal(2, (await RenderAsync()).Failed);
         Assert.Empty(FilesWith("Xyzzy"));
     }
 
     [Fact]
-    public async Task An_empty_Markdown_file_is_not_called_a_notebook()
+    public async Task An_odd_file_is_named_and_the_other_pages_are_made()
     {
         Write("later.md", "");
+        Write("LICENSE.md", "Free.");
+        Write("glossary.md", "# Our words");
+        Write("week-2/notes.md", "# Twin");
+        File.WriteAllBytes(Path.Combine(_course, "latin.md"), [.. "# A\n\nCaf"u8, 0xe9, .. "s"u8]);
 
-        Assert.Contains("later.md is empty; write a # heading", Assert.Single((await RenderAsync()).Failures));
+        var result = await RenderAsync();
+
+        Assert.Matches("latin.md .* line 3", Assert.Single(result.Failures));
+        Assert.Equal(["later.md", "week-2/notes.md"], result.Warnings.Select(warning => warning.Split(' ')[0]));
+        Assert.StartsWith("LICENSE.md", Assert.Single(result.Notes));
+        Assert.Contains("<title>Our words", Page("glossary-page"));
+    }
+
+    [Theory]
+    [InlineData("", "week-2-README.html", "week-2/a.png")]
+    [InlineData("pages: [README, week-2/]", "week-2-README.html", "week-2/a.png")]
+    [InlineData("pages: [README]", "source/course/week-2/README.md.html#top", "week-2/README.md")]
+    public async Task A_link_to_a_folder_publishes_only_its_README(string yaml, string href, string published)
+    {
+        Write("course.yml", yaml);
+        Write("README.md", "[two](week-2/), [ten](week-10).");
+        Write("week-2/README.md", "[up](..) <img srcset='a.png 2x'>");
+        Write("week-2/exam.txt", "Xyzzy");
+
+        var result = await RenderAsync();
+
+        Assert.Empty(result.Failures);
+        Assert.Contains($"<a href=\"{href}\">two</a>, ten.", Page("README"));
+        Assert.Single(FilesWith("README.html\">up"));
+        Assert.Equal([published], result.PublishedFiles);
+        Assert.Empty(FilesWith("Xyzzy"));
+    }
+
+    [Fact]
+    public async Task A_link_publishes_no_private_file()
+    {
+        string[] files = ["Grades/a.csv", "a/submissions/README.md", "_old/README.md", "_key.txt", ".env"];
+        foreach (var file in files) Write(file, "Xyzzy");
+        Write("README.md", string.Concat(
+            from path in files.Concat(["_old", "a/submissions"])
+            select $"[a]({path}) <video poster={path}></video>\n"));
+
+        Assert.Equal(["week-2/a.png"], (await RenderAsync()).PublishedFiles);
+        Assert.Empty(FilesWith("Xyzzy"));
+    }
+
+    [Fact]
+    public async Task A_dead_link_is_a_warning_with_its_line_in_every_render()
+    {
+        Write("syllabus.md", "---\ntitle: New\n---\n\n[Notes](../README.md)");
+        await RenderAsync();
+
+        var result = await RenderAsync();
+
+        Assert.StartsWith("syllabus.md, line 5: the link “…/README.md” leaves", Assert.Single(result.Warnings));
+        Assert.Equal(0, result.Failed);
+        Assert.Equal(1, (result with { IsStrict = true }).Failed);
     }
 
     [Fact]
     public async Task A_failed_render_keeps_the_old_site()
     {
         await RenderAsync();
-        Write("syllabus.md", "# New\n\n[Notes](../README.md)");
+        Write("syllabus.md", "# New");
+        Write("week-2/notes.ipynb", "{");
 
-        var result = await RenderAsync();
-
-        Assert.StartsWith("syllabus.md: the link “…/README.md” leaves", Assert.Single(result.Failures));
+        Assert.Single((await RenderAsync()).Failures);
         Assert.Contains("Our plan", Page("syllabus"));
     }
 
@@ -182,7 +237,7 @@ public sealed class OwnCourseTests : IDisposable
     [InlineData("1. TOC\n{:toc}", "{:toc}")]
     [InlineData("As in [@ongaro].", "[@ongaro]")]
     [InlineData("{{< include a.md >}}", "{{< include a.md >}}")]
-    [InlineData("<iframe src=\"x\"></iframe>", "<iframe>")]
+    [InlineData("<iframe src=\"x\"></iframe>", null)]
     [InlineData("`{{a}}`, ${{a}}$, {s1, s2}, a@sec-x.org, <kbd>C</kbd>\n\n```\n::: x\n```\n<!-- <div> -->", null)]
     public void Only_foreign_markup_gets_a_warning(string markdown, string? quoted) => Assert.Equal(
         quoted, ForeignMarkup.Warning(new("a.ipynb", [Text(markdown)]), "a")?.Split('“', '”')[1]);
@@ -193,7 +248,7 @@ public sealed class OwnCourseTests : IDisposable
         var course = CourseFolder.Read(new() { Root = Clone.Root });
 
         Assert.Empty(course.Warnings);
-        Assert.All(course.Pages.Select(page => NotebookFile.Read(page.File)), notebook =>
+        Assert.All(course.Pages.Select(page => new NotebookText(page.File, course).Read()), notebook =>
         {
             Assert.Null(ForeignMarkup.Warning(notebook, notebook.Name));
             var cells = notebook.CellsToRun();

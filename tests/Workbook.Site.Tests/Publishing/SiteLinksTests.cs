@@ -63,14 +63,15 @@ public sealed class SiteLinksTests : IDisposable
 
         var result = await _repository.RenderAsync();
 
-        Assert.Equal(links.Length + 2, result.Failed);
+        Assert.Equal(2, result.Failed);
+        Assert.Equal(links.Length, result.Warnings.Count(warning => warning.Contains("the link")));
         Assert.False(Directory.Exists(Path.Combine(_repository.Site, "files")));
         Assert.Contains("/etc/passwd ", _repository.ReadSite("01-a.html"));
         Assert.Contains("<p>notebooks/02-b.ipynb, cell 1 has no source; give it", _repository.ReadSite("02-b.html"));
         var texts = Directory.GetFiles(_repository.Site, "*", SearchOption.AllDirectories)
             .Where(file => Path.GetExtension(file) != ".ipynb")
             .Select(File.ReadAllText)
-            .Concat(result.Notebooks.SelectMany(notebook => notebook.Failures));
+            .Concat([.. result.Failures, .. result.Warnings]);
         Assert.All(texts, text => Assert.DoesNotMatch($"{theirs}|{ours}", text));
     }
 
@@ -99,5 +100,5 @@ public sealed class SiteLinksTests : IDisposable
     private static string Links(string[] targets) => string.Join(' ', targets.Select((to, at) => $"[{at}](<{to}>)"));
 
     private async Task<IEnumerable<string>> BrokenAsync() =>
-        (await _repository.RenderAsync()).Notebooks[0].Failures.Select(failure => failure.Split('“', '”')[1]);
+        (await _repository.RenderAsync()).Warnings.Select(warning => warning.Split('“', '”')[1]);
 }

@@ -33,8 +33,8 @@ public sealed class SiteStampTests : IDisposable
         Assert.True(File.Exists(page));
 
         File.Delete(notes);
-        Assert.Equal(1, (await _repository.RenderAsync()).Failed);
-        Assert.Equal(1, (await _repository.RenderAsync()).Failed);
+        Assert.Single((await _repository.RenderAsync()).Warnings);
+        Assert.Single((await _repository.RenderAsync()).Warnings);
     }
 
     [Fact, Slow]

@@ -38,17 +38,15 @@ public sealed class SpoiledPagesTests : IDisposable
     }
 
     [Fact]
-    public async Task A_guide_that_cannot_be_laid_out_is_named_and_the_old_site_stays()
+    public async Task A_guide_that_cannot_be_laid_out_is_named_and_the_site_is_made()
     {
-        _repository.Write("lib/README.md", "The old text.");
         _repository.Add("01-links", (Text("# Links\n\n[guide](../lib/README.md)"), null));
-        await _repository.RenderAsync();
         _repository.Write("lib/README.md", $"{Repeat(">", 200)} x");
 
-        var error = await Assert.ThrowsAsync<SiteException>(() => _repository.RenderAsync());
+        var result = await _repository.RenderAsync();
 
-        Assert.StartsWith("source/lib/README.md.html can't be laid out: ", error.Message);
-        Assert.Contains("The old text.", _repository.ReadSite("source/lib/README.md.html"));
+        Assert.Contains(result.Warnings, warning => warning.Contains("lib/README.md"));
+        Assert.Contains(">Links <", _repository.ReadSite("01-links.html"));
     }
 
     [Theory]

@@ -1,3 +1,4 @@
+using Workbook.Site.Notebooks;
 using Workbook.Site.Sources;
 
 namespace Workbook.Site.Pages;
@@ -18,9 +19,10 @@ public sealed record CourseLink(string Name, string Text, string Href)
     /// <param name="text">The first page's text.</param>
     /// <param name="list">The list's heading.</param>
     /// <param name="lectures">The lectures of the site.</param>
+    /// <param name="course">The course.</param>
     /// <param name="canPublish">Whether a file of the repository can get a page.</param>
     internal static IReadOnlyList<CourseLink> Of(
-        CourseText text, string list, IEnumerable<LectureCard> lectures, Func<string, bool> canPublish)
+        CourseText text, string list, IEnumerable<LectureCard> lectures, Course course, Func<string, bool> canPublish)
     {
         var names = lectures.Select(lecture => lecture.Name).ToHashSet(StringComparer.Ordinal);
         return
@@ -35,8 +37,9 @@ public sealed record CourseLink(string Name, string Text, string Href)
 
         string Resolve(string address)
         {
-            var links = new PageLinks(names) { Folder = "data/course" };
+            var links = new PageLinks(names, course.IsWorkbook ? course : null) { Folder = "data/course" };
             var href = links.Rewrite(address);
+            if (href == PageLinks.LeftOut) return "";
             return links.All is [{ File: { } file }] && !(SourcePlace.IsGuide(file) && canPublish(file)) ? "" : href;
         }
     }

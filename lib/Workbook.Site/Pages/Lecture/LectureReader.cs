@@ -20,11 +20,14 @@ public static partial class LectureReader
         var (title, summary) = MarkdownText.Opening(Visible(notebook).Where(cell => cell.Kind == CellKind.Markdown)
             .Select(cell => cell.Source));
         var card = new LectureCard(
-            notebook.Name, title ?? notebook.Name, summary ?? "",
+            notebook.Name, title ?? ChooseTitle(notebook), summary ?? "",
             notebook.Cells.Count(cell => cell.Kind == CellKind.Code), 0, false);
         var asks = Visible(notebook).Any(cell => Prediction.IsOne(cell) && Prediction.Of(cell).Answer is not null);
         return WithRun(card with { HasQuestion = asks, Minutes = Minutes(notebook) }, run);
     }
+
+    private static string ChooseTitle(Notebook notebook) =>
+        Course.IsReadme(notebook.Path) ? Path.GetFileName(Path.GetDirectoryName(notebook.Path))! : notebook.Name;
 
     /// <summary>Adds the results of a run to a card that was made before it.</summary>
     internal static LectureCard WithRun(LectureCard card, NotebookRun run) => card with
@@ -162,7 +165,7 @@ public static partial class LectureReader
             Symbols = symbols.Json,
             Search = search.ToArray(),
             Mentions = markdown.Mentions,
-            Links = links.All,
+            Links = [.. links.All.Select(link => link with { Place = TextPlace.FindLink(notebook, link.Written) })],
             HasFormula = markdown.HasFormula,
             Practice = PracticeCell.In(shown),
             Tasks = LectureTasks.Of(card.Name, shown),

@@ -52,6 +52,7 @@ internal sealed partial class Formulas : IMarkdownExtension
         """
         \A(?: \$ (?!\s) (?<tex>(?:\\.|[^\\$`])+) (?<!\s) \$ (?!\d)
             | \$ [ ] (?=\w[ ]\$|[^$]*[\\^_=]) (?<tex>[^$`\n]+) [ ] \$ (?![ ]?\d)
+            | \$` (?<tex>[^`]+) `\$
             | \\\\\( (?<tex>.+?) \\\\\) )
         """,
         RegexOptions.Singleline | RegexOptions.IgnorePatternWhitespace)]

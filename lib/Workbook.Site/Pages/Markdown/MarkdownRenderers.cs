@@ -22,12 +22,18 @@ internal sealed class LinkedHeading : HtmlObjectRenderer<HeadingBlock>
     }
 }
 
-/// <summary>Fenced code: C# in colors, anything else unchanged.</summary>
+/// <summary>Fenced code: C# in colors, math as a formula, anything else unchanged.</summary>
 internal sealed class HighlightedCode(CodeHighlighter highlighter) : HtmlObjectRenderer<CodeBlock>
 {
     protected override void Write(HtmlRenderer renderer, CodeBlock block)
     {
         var text = block.Lines.ToString();
+        if (block is FencedCodeBlock { Info: "math" })
+        {
+            renderer.WriteLine($"<p>{new Formula(text, isDisplayed: true).Html}</p>");
+            return;
+        }
+
         var isCSharp = (block as FencedCodeBlock)?.Info?.ToLowerInvariant() is "csharp" or "cs" or "c#";
         var html = isCSharp ? highlighter.ToHtml(text) : WebUtility.HtmlEncode(text);
         renderer.EnsureLine();
@@ -48,7 +54,7 @@ internal sealed class LinkedCode(CodeHighlighter highlighter) : HtmlObjectRender
         for (var around = code.Parent; around is not null; around = around.Parent) isInLink |= around is LinkInline;
         if (!isInLink && highlighter.Find(code.Content) is { Href: { } href } mark)
             html = $"<a href=\"{WebUtility.HtmlEncode(href)}\" data-s=\"{mark.Index}\">{html}</a>";
-        renderer.Write($"<code>{html}</code>");
+        renderer.Write(renderer.EnableHtmlForInline ? $"<code>{html}</code>" : WebUtility.HtmlEncode(code.Content));
     }
 }
 

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text.RegularExpressions;
-using Markdig;
 using Markdig.Extensions.Footnotes;
 using Markdig.Extensions.Tables;
 using Markdig.Extensions.TaskLists;
@@ -15,17 +14,12 @@ namespace Workbook.Site.Pages;
 
 /// <summary>
 /// Turns the Markdown of one page into HTML, cell by cell. Ids are unique in the page, headings get
-/// a permanent link, and fenced C# is highlighted. Raw HTML is shown as text, except for the few
-/// tags of <see cref="HarmlessHtml"/>.
+/// a permanent link, and fenced C# is highlighted.
 /// </summary>
 internal sealed partial class MarkdownText
 {
     /// <summary>Characters of a heading and a first paragraph that other pages repeat.</summary>
     private const int LongestHeading = 120, LongestSummary = 500;
-
-    internal static readonly MarkdownPipeline Pipeline = new MarkdownPipelineBuilder()
-        .UsePipeTables().UseTaskLists().UseFootnotes().UseEmphasisExtras().UseAlertBlocks().UseAutoLinks()
-        .Use<Formulas>().Build();
 
     private readonly PageIds _ids;
     private readonly CodeHighlighter _highlighter;
@@ -66,8 +60,9 @@ internal sealed partial class MarkdownText
     public string ToHtml(string markdown, bool isOutput = false, bool linksTerms = true)
     {
         using var writer = new StringWriter();
-        Renderer(writer).Render(Parse(markdown, isOutput, linksTerms));
-        return PageLinks.Unlink(writer.ToString());
+        var html = new AuthorHtml(markdown, _links);
+        Renderer(writer, html).Render(Parse(markdown, isOutput, linksTerms));
+        return PageLinks.Unlink(writer + html.MissingEnds);
     }
 
     /// <summary>
@@ -78,15 +73,13 @@ internal sealed partial class MarkdownText
     {
         var sections = new List<(int?, string)>();
         using var writer = new StringWriter();
-        var renderer = Renderer(writer);
+        var html = new AuthorHtml(markdown, _links);
+        var renderer = Renderer(writer, html);
         int? level = null;
-        var folds = 0;
         foreach (var block in Parse(markdown, isOutput: false))
         {
-            // A cut inside a fold would end the fold.
-            if (block is HtmlBlock html && html.Lines.ToString() is var tags)
-                folds += tags.AsSpan().Count("<details>") - tags.AsSpan().Count("</details>");
-            if (block is HeadingBlock heading && folds <= 0)
+            // A cut inside an element, such as a fold, would end it.
+            if (block is HeadingBlock heading && html.MissingEnds.Length == 0)
             {
                 End();
                 level = heading.Level;
@@ -95,6 +88,7 @@ internal sealed partial class MarkdownText
             renderer.Render(block);
         }
 
+        writer.Write(html.MissingEnds);
         End();
         return sections;
 
@@ -109,10 +103,11 @@ internal sealed partial class MarkdownText
     public string ToPhrase(string markdown, bool isSearched)
     {
         using var writer = new StringWriter();
-        var renderer = Renderer(writer);
+        var html = new AuthorHtml(markdown, _links);
+        var renderer = Renderer(writer, html);
         renderer.ImplicitParagraph = true;
         renderer.Render(Parse(ListNumber().Replace(markdown, @"$0\"), isOutput: !isSearched, linksTerms: false));
-        return PageLinks.Unlink(writer.ToString()).Trim();
+        return PageLinks.Unlink(writer + html.MissingEnds).Trim();
     }
 
     /// <summary>The number of a choice like "10.", which would begin a list.</summary>
@@ -121,24 +116,29 @@ internal sealed partial class MarkdownText
 
     private MarkdownDocument Parse(string markdown, bool isOutput, bool linksTerms = true)
     {
-        var document = Markdown.Parse(markdown, Pipeline);
-        HasFormula |= document.Descendants<Formula>().Any();
-        foreach (var heading in document.Descendants<HeadingBlock>()) Register(heading, isOutput);
+        var document = GitHubMarkdown.Parse(markdown);
+        HasFormula |= document.Descendants().Any(part => part is Formula or FencedCodeBlock { Info: "math" });
+        foreach (var block in document.Descendants<LeafBlock>())
+        {
+            if (block is HeadingBlock heading) Register(heading, isOutput);
+            else if (!isOutput && FindTitle(block) is { } title) _headings.Add(new Heading(1, "top", title));
+        }
+
         if (!isOutput && _search is not null) Gather(document, _search);
         if (!isOutput) _glossary.Go(document, linksTerms);
         return document;
     }
 
-    private HtmlRenderer Renderer(StringWriter writer)
+    private HtmlRenderer Renderer(StringWriter writer, AuthorHtml html)
     {
         // Markdig asks for every address that it writes, whatever kind of link or picture that is.
         var renderer = new HtmlRenderer(writer) { LinkRewriter = _links.Rewrite };
-        Pipeline.Setup(renderer);
+        GitHubMarkdown.Pipeline.Setup(renderer);
         renderer.ObjectRenderers.ReplaceOrAdd<HeadingRenderer>(new LinkedHeading());
         renderer.ObjectRenderers.ReplaceOrAdd<CodeBlockRenderer>(new HighlightedCode(_highlighter));
         renderer.ObjectRenderers.ReplaceOrAdd<CodeInlineRenderer>(new LinkedCode(_highlighter));
-        renderer.ObjectRenderers.ReplaceOrAdd<HtmlBlockRenderer>(new HarmlessHtml.Block(_links));
-        renderer.ObjectRenderers.ReplaceOrAdd<HtmlInlineRenderer>(new HarmlessHtml.Inline(_links));
+        renderer.ObjectRenderers.ReplaceOrAdd<HtmlBlockRenderer>(new AuthorHtml.Block(html));
+        renderer.ObjectRenderers.ReplaceOrAdd<HtmlInlineRenderer>(new AuthorHtml.Inline(html));
         renderer.ObjectRenderers.ReplaceOrAdd<HtmlTableRenderer>(new ScrollingTable());
         renderer.ObjectRenderers.ReplaceOrAdd<HtmlTaskListRenderer>(new NamedTask());
         renderer.ObjectRenderers.Add(new GlossaryLinks.Renderer());
@@ -158,17 +158,21 @@ internal sealed partial class MarkdownText
         string? title = null, summary = null;
         foreach (var cell in cells)
         {
-            var document = Markdown.Parse(cell, Pipeline);
-            title ??= document.Descendants<HeadingBlock>()
-                .Where(heading => heading.Level == 1)
-                .Select(HeadingText)
-                .FirstOrDefault();
+            var document = GitHubMarkdown.Parse(cell);
+            title ??= document.Descendants<LeafBlock>().Select(FindTitle).FirstOrDefault(text => text?.Length > 0);
             summary ??= document.OfType<ParagraphBlock>().Where(IsProse).Select(PlainText).FirstOrDefault();
             if (title is not null && summary is not null) break;
         }
 
         return (title, summary is null ? null : Beginning(summary, LongestSummary));
     }
+
+    private static string? FindTitle(LeafBlock block) => block switch
+    {
+        HeadingBlock { Level: 1 } heading => HeadingText(heading),
+        HtmlBlock html when AuthorHtml.FindTitle(html) is { } title => Beginning(title, LongestHeading),
+        _ => null,
+    };
 
     private static bool IsProse(ParagraphBlock paragraph) => paragraph.Inline!.Any(inline =>
         inline is not (EmphasisInline { DelimiterCount: 1 } or LinkInline { IsImage: true })
@@ -197,6 +201,7 @@ internal sealed partial class MarkdownText
         foreach (var block in document.Descendants<LeafBlock>())
         {
             if (block is HeadingBlock heading) search.Begin(HeadingText(heading), heading.GetAttributes().Id ?? "");
+            else if (block is HtmlBlock html) search.Add(AuthorHtml.StripTags(html.Lines.ToString()));
             else search.Add(block is CodeBlock code ? code.Lines.ToString() : PlainText(block));
         }
     }
@@ -212,7 +217,6 @@ internal sealed partial class MarkdownText
         Formula formula => formula.Tex,
         HtmlEntityInline entity => entity.Transcoded.ToString(),
         AutolinkInline link => link.Url,
-        HtmlInline html => HarmlessHtml.IsKept(html.Tag) ? "" : html.Tag,
         LineBreakInline => " ",
         _ => "",
     };

@@ -9,7 +9,11 @@ namespace Workbook.Site.Pages;
 /// <param name="Href">The address in the page.</param>
 /// <param name="File">The linked file's public path; null for a page.</param>
 /// <param name="Problem">The end of a sentence, when the address alone shows a mistake.</param>
-public sealed record PageLink(string Written, string Href, string? File = null, string? Problem = null);
+public sealed record PageLink(string Written, string Href, string? File = null, string? Problem = null)
+{
+    /// <summary>Its line in the author's file; null when that is unknown.</summary>
+    public string? Place { get; init; }
+}
 
 /// <summary>
 /// Turns the addresses in a notebook into addresses in the site. It never looks at the disk, so a
@@ -23,7 +27,7 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
     public const string Files = "files/";
 
     /// <summary>Stands for the address of a notebook that the course leaves out.</summary>
-    private const string LeftOut = "about:left-out";
+    public const string LeftOut = "about:left-out";
 
     private const string Outside = "leaves the repository; copy the file into it and use a relative path";
 
@@ -45,17 +49,22 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
         var scheme = Scheme().Match(string.Concat(url.Where(character => character > ' '))).Value.ToLowerInvariant();
         return scheme switch
         {
-            "http:" or "https:" or "mailto:" or "tel:" or "ftp:" or "//" or "data:image/" => url,
             "attachment:" => Attachments?.GetValueOrDefault(Uri.UnescapeDataString(url.Split(':', 2)[1]))
                 ?? Keep(new(url, "", Problem: "names no picture in its cell; paste the picture again")),
             "file:" or [_, ':'] => Keep(Refused(url)),
             "" => Keep(Local(url)),
-            _ => "",
+            "javascript:" or "vbscript:" or "data:" =>
+                Keep(new(scheme, "", Problem: "could run a script; link to a file instead")),
+            _ => url,
         };
     }
 
     /// <summary>Turns the links to notebooks that were left out into plain text.</summary>
-    public static string Unlink(string html) => LinkToLeftOut().Replace(html, "${words}");
+    public static string Unlink(string html) => Unlink(html, LeftOut);
+
+    /// <summary>Turns the links to one address into plain text.</summary>
+    public static string Unlink(string html, string href) =>
+        Link().Replace(html, link => link.Groups["href"].Value == href ? link.Groups["words"].Value : link.Value);
 
     private string Keep(PageLink link)
     {
@@ -72,11 +81,13 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
         if (path.Length == 0) return new(url, section);
         if (Steps(path) is not { } steps) return Refused(url);
         var file = string.Join('/', steps);
+        file = course?.FolderPages.GetValueOrDefault(file) ?? file;
+        var query = parts[0].Split('?', 2) is [_, var parameters] ? "?" + parameters : "";
         if (PageOf(file, path) is { } name)
-            return new(url, name == LeftOut ? name : $"{Uri.EscapeDataString(name)}.html{section}");
+            return new(url, name == LeftOut ? name : $"{Uri.EscapeDataString(name)}.html{query}{section}");
         if (SourcePlace.IsGuide(file))
             return new(url, SourcePlace.PageOf(file) + (place.Length == 0 ? "#top" : section), file);
-        return (steps, Path.GetExtension(file)) is (["lib", ..], ".cs") or (_, ".sol")
+        return (steps, Path.GetExtension(file)) is (["lib", ..], ".cs" or ".js" or ".razor") or (_, ".sol")
             ? new(url, SourcePlace.PageOf(file) + (place.Length == 0 ? "#L1" : place), file)
             : new(url, Files + string.Join('/', steps.Select(Uri.EscapeDataString)) + place, file);
     }
@@ -99,11 +110,11 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
         if (lectures.Contains(name) || (extension == ".html" && CoursePage.Reserved.ContainsKey(name))) return name;
         return course?.LeftOut.Any(other => course.NameOf(other) == name) == true ? LeftOut : null;
 
-        // A link may name the file, its page, the file without extension, or an index's folder.
+        // A link may name the file, its page, or the file without extension.
         bool IsMeant(string page)
         {
             var bare = Path.ChangeExtension(course!.PublicPath(page), null);
-            return bare == $"{file}/index" || ((string[])[Path.GetExtension(page), ".html", ""])
+            return ((string[])[Path.GetExtension(page), ".html", ""])
                 .Any(ending => file.Equals(bare + ending, StringComparison.OrdinalIgnoreCase));
         }
     }
@@ -128,9 +139,9 @@ internal sealed partial class PageLinks(IReadOnlySet<string> lectures, Course? c
         return isOwn && steps is not [Course.Own or "lib" or "data", ..] ? null : steps;
     }
 
-    [GeneratedRegex($"""<a [^>]*?href="{LeftOut}"[^>]*>(?<words>.*?)</a>""", RegexOptions.Singleline)]
-    private static partial Regex LinkToLeftOut();
+    [GeneratedRegex("""<a [^>]*?href="(?<href>[^"]*)"[^>]*>(?<words>.*?)</a>""", RegexOptions.Singleline)]
+    private static partial Regex Link();
 
-    [GeneratedRegex("^(?://|data:image/|[^:/?#]*:)", RegexOptions.IgnoreCase)]
+    [GeneratedRegex("^(?://|data:(?:image|audio|video)/|[a-z][a-z0-9+.-]*:)", RegexOptions.IgnoreCase)]
     private static partial Regex Scheme();
 }

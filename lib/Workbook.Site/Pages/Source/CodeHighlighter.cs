@@ -54,6 +54,7 @@ internal sealed class CodeHighlighter
     /// <summary>The HTML of each cell, in order.</summary>
     public IReadOnlyList<string> ToHtml(IReadOnlyList<string> cells)
     {
+        if (cells.Count == 0) return [];
         var roots = cells.Select(cell => CSharpSyntaxTree.ParseText(cell, Script).GetCompilationUnitRoot()).ToList();
         var openings = roots.SelectMany(root => root.GetReferenceDirectives())
             .Where(reference => !reference.File.ValueText.StartsWith("nuget:", StringComparison.Ordinal))

@@ -1,0 +1,50 @@
+using Markdig;
+using Markdig.Extensions.AutoLinks;
+using Markdig.Extensions.EmphasisExtras;
+using Markdig.Extensions.Tables;
+using Markdig.Syntax;
+using Markdig.Syntax.Inlines;
+
+namespace Workbook.Site.Pages;
+
+/// <summary>Parses GitHub's Markdown, with Jupyter's formulas.</summary>
+internal static class GitHubMarkdown
+{
+    public static readonly MarkdownPipeline Pipeline = BuildPipeline(new() { UseGfmRules = true });
+
+    /// <summary>In Jupyter, the bars of <c>$|x|$</c> don't end a table's cell.</summary>
+    private static readonly MarkdownPipeline FormulasFirst = BuildPipeline(new());
+
+    /// <exception cref="ArgumentException">The text is nested too deeply.</exception>
+    public static MarkdownDocument Parse(string markdown)
+    {
+        var document = Markdown.Parse(markdown, HasBarInTableFormula(markdown) ? FormulasFirst : Pipeline);
+        foreach (var html in document.Descendants<HtmlInline>().ToList())
+        {
+            if (AuthorHtml.FindFalseTags(html.Tag, markdown).Any())
+                html.ReplaceBy(new FalseTag(html.Tag) { Line = html.Line });
+        }
+
+        return document;
+    }
+
+    private static bool HasBarInTableFormula(string markdown) => markdown.Contains('$') && markdown.Contains('|')
+        && Markdown.Parse(markdown, FormulasFirst).Descendants<Table>()
+            .SelectMany(table => table.Descendants<Formula>())
+            .Any(formula => formula.Tex.Contains('|'));
+
+    private static MarkdownPipeline BuildPipeline(PipeTableOptions tables) => new MarkdownPipelineBuilder()
+        .UsePipeTables(tables)
+        .UseTaskLists()
+        .UseFootnotes()
+        .UseEmphasisExtras(EmphasisExtraOptions.Strikethrough)
+        .UseAlertBlocks()
+        .UseAutoLinks(new AutoLinkOptions { AllowDomainWithoutPeriod = true, ValidPreviousCharacters = "*_~(:：，（" })
+        .UseEmojiAndSmiley(enableSmileys: false)
+        .UsePreciseSourceLocation()
+        .Use<Formulas>()
+        .Build();
+}
+
+/// <summary>Words that only look like a tag. GitHub and Jupyter hide them, and we don't.</summary>
+internal sealed class FalseTag(string text) : LiteralInline(text);

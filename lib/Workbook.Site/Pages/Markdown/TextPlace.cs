@@ -1,0 +1,34 @@
+using System.Text.RegularExpressions;
+using Workbook.Site.Notebooks;
+using Workbook.Site.Sources;
+
+namespace Workbook.Site.Pages;
+
+/// <summary>Names a line for its author: <c>line 7</c>, or <c>text cell 2, line 7</c>.</summary>
+internal static class TextPlace
+{
+    /// <summary>Describes a cell's line, given from 0. Text and code count apart.</summary>
+    public static string Describe(Notebook notebook, Cell cell, int line)
+    {
+        if (SourcePlace.IsGuide(notebook.Path)) return $"line {line + 1}";
+        var above = notebook.Cells.TakeWhile(other => other != cell).Count(other => other.Kind == cell.Kind);
+        return $"{(cell.Kind == CellKind.Code ? "cell" : "text cell")} {above + 1}, line {line + 1}";
+    }
+
+    /// <summary>The first place that links to an address; null if no text spells it so.</summary>
+    public static string? FindLink(Notebook notebook, string address)
+    {
+        // The start of a private path has been cut off.
+        var start = address.StartsWith('…') ? "" : """(?<=[(<"'=]|\]: *)""";
+        var link = new Regex(start + Regex.Escape(address.TrimStart('…')) + """(?![^\s)>"'])""");
+        var places = from cell in notebook.Cells
+                     where cell.Kind == CellKind.Markdown
+                     let found = link.Match(cell.Source)
+                     where found.Success
+                     select Describe(notebook, cell, CountLines(cell.Source, found.Index));
+        return places.FirstOrDefault();
+    }
+
+    /// <summary>The number of lines that end before a position.</summary>
+    public static int CountLines(string text, int position) => text.AsSpan(0, position).Count('\n');
+}

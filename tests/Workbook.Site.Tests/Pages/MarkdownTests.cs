@@ -1,0 +1,58 @@
+using System.Net;
+using Workbook.Cells;
+using Workbook.Site.Pages;
+using Xunit;
+using static Workbook.Site.Tests.Pages.Samples;
+
+namespace Workbook.Site.Tests.Pages;
+
+/// <summary>Text looks as it does on GitHub, and nothing vanishes without a warning.</summary>
+public sealed class MarkdownTests
+{
+    private readonly MarkdownText _text = new(
+        new PageIds(), new CodeHighlighter(AppContext.BaseDirectory), new PageLinks(new HashSet<string> { "raft" }));
+
+    [Theory]
+    [InlineData("2^32 values, and 2^256")]
+    [InlineData("150~300 ms, and 50~100 ms")]
+    [InlineData("term==current and vote==null, i++j++k :)")]
+    [InlineData("List<T>, Task<object>, <your name> and <script>")]
+    public void Signs_stay_as_typed(string text) =>
+        Assert.Equal($"<p>{WebUtility.HtmlEncode(text)}</p>\n", _text.ToHtml(text));
+
+    [Theory]
+    [InlineData("<div class='alert' onclick=\"go(a > b)\">A &amp; B</div>")]
+    [InlineData("<table><tr><th colspan=2>Week<td>1</table>")]
+    [InlineData("<script>if (a <b> c) show('<img src=x>')</script>")]
+    [InlineData("<iframe src=\"raft.html?stage=election&amp;step=2\"></iframe>")]
+    public void An_authors_HTML_stays_as_typed(string html) => Assert.Equal(html, _text.ToHtml(html).Trim());
+
+    [Theory]
+    [InlineData("~~old~~ :tada:", "<del>old</del> 🎉")]
+    [InlineData("a <!-- secret --> b", "a  b")]
+    [InlineData("<div><div>a</div>", "a</div>\n</div>")]
+    [InlineData("a</div></main>b", "<p>ab</p>")]
+    [InlineData("<iframe title='a'/>", "></iframe>")]
+    [InlineData("Text\n| a |\n| - |\n| `b \\| c` |", "<td><code>b | c</code></td>")]
+    [InlineData("[chat](tg://join)", "href=\"tg://join\"")]
+    public void Markup_becomes_balanced_HTML(string text, string html) => Assert.Contains(html, _text.ToHtml(text));
+
+    [Fact]
+    public void A_heading_does_not_end_the_element_around_it() =>
+        Assert.Equal(2, _text.ToSections("<div align=center>\n\n# A\n\n</div>\n\n## B").Count);
+
+    [Fact]
+    public void A_title_can_be_HTML() => Assert.Equal("A", MarkdownText.Opening(["<h1 align=center>A</h1>"]).Title);
+
+    [Theory]
+    [InlineData("A\nB\nList<T>")]
+    [InlineData("<div>\nB\nMap<K, V></div>")]
+    [InlineData("A\nB\n{{ name }}")]
+    [InlineData("A\n\n<!-- B")]
+    [InlineData("| a |\n| - |\n| `b | c` |")]
+    public void A_warning_names_its_line(string text)
+    {
+        Assert.Contains("(line 3)", ForeignMarkup.Warning(new("a.md", [Text(text)]), "a"));
+        Assert.Contains("(text cell 2, line 3)", ForeignMarkup.Warning(new("a.ipynb", [Text("A"), Text(text)]), "a"));
+    }
+}
