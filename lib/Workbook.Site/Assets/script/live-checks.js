@@ -26,9 +26,15 @@ export const liveChecks = (function liveChecks() {
     return runs.get(key).html;
   }
 
-  async function findName(sources, place, tell) {
-    const { content } = Object.assign(document.createElement("template"), { innerHTML: await run(sources, tell) });
+  // A stage knows the schedule of its run. So it needs the check's script, but not its search.
+  const skipSearch = sources =>
+    [...sources.slice(0, -1), sources.at(-1).replace(/^(Explore\.(?:Runs|Histories))\([\d_]+,/m, "$1(1,")];
+
+  // Tries each version of the cells, until one shows the stage.
+  async function findName(versions, place, tell) {
+    const { content } = Object.assign(document.createElement("template"), { innerHTML: await run(versions[0], tell) });
     const data = content.querySelectorAll(".wb-check .wb-stage > script")[place];
+    if (!data && versions.length > 1) return findName(versions.slice(1), place, tell);
     if (!data) throw new Error(content.querySelector(".failure pre")?.textContent ?? "The check has no run to play.");
     return JSON.parse(data.textContent).type;
   }
@@ -39,24 +45,26 @@ export const liveChecks = (function liveChecks() {
     const sources = origin?.sources ?? cellRuns.sourcesOf(stage)?.slice(0, cellText.number(stage.closest(".cell")) + 1);
     if (!sources) return null;
     const place = [...output.parentElement.querySelectorAll(".wb-check .wb-stage")].indexOf(stage);
+    const schedule = stage.closest(".wb-check").getAttribute("data-schedule");
+    const versions = [skipSearch(sources), sources];
     // The name holds as long as `runs` is this map.
     let name = null, validFor = origin ? null : runs;
 
     async function ask(topic, question, tell) {
       if (validFor !== runs) {
-        name = await findName(sources, place, tell);
+        name = `${await findName(runs.has(JSON.stringify(sources)) ? [sources] : versions, place, tell)} ${schedule}`;
         validFor = runs;
       }
       return window.workbookPage.ask(topic, question.replace(/.*/, own => name ?? own), tell).catch(error => {
         // .NET keeps only its latest checks, so the next attempt runs this one again.
         validFor = null;
-        runs.delete(JSON.stringify(sources));
+        for (const version of versions) runs.delete(JSON.stringify(version));
         throw error;
       });
     }
     if (!origin) return { ask };
     const linkWithCode = (_, hash) => sharedCode.writeLink({ ...origin.link, hash });
-    return { ask, linkWithCode, starting: "The page is compiling this code and repeating its check. Then your move follows…" };
+    return { ask, linkWithCode, starting: "The page is compiling this code. Then your move follows…" };
   }
 
   // Puts outputs at the start of a place. `sources` have made them, and `link` shares that code.

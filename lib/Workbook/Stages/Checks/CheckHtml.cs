@@ -12,7 +12,7 @@ internal static class CheckHtml
     private static readonly string Style = EmbeddedAssets.Engine.Style("kit.css", "wb-verdict")
         + ColorFallbacks.AddTo("\n" + CourseAssets.Files.Text("check-verdict.css").TrimEnd());
 
-    public static string Write(Exploration check, string stage, ScenarioRun? shown)
+    public static string Write(Exploration check, string stage, ScenarioRun? shown, string schedule)
     {
         var (kind, headline, detail) = Summarize(check);
         var report = check.ToMimeBundle().Html;
@@ -23,7 +23,8 @@ internal static class CheckHtml
             ? ""
             : $"<details><summary>{(stage == "" ? "Report" : "Diagram and report")}</summary>{report}</details>";
         return $"""
-            <div class="wb-check" data-passed="{(check.Verdict == Verdict.Yes ? "true" : "false")}">
+            <div class="wb-check" data-passed="{(check.Verdict == Verdict.Yes ? "true" : "false")}"
+              data-schedule="{WebUtility.HtmlEncode(schedule)}">
             <div class="wb-verdict" data-kind="{kind}"><b>{Words.Capital(kind)}</b>
             <span><strong>{WebUtility.HtmlEncode(headline)}</strong> {WebUtility.HtmlEncode(detail)}</span></div>
             <style>{Style}</style>

@@ -27,6 +27,13 @@ public sealed class CheckStage : IDisplay
         if (_schedule is not null) _first = Record(_script);
     }
 
+    private CheckStage(Exploration check, Schedule schedule)
+    {
+        _check = check;
+        _schedule = schedule;
+        _script = StageScript.Read($"seed {schedule.Seed}");
+    }
+
     /// <summary>Tests the stage with a few random clicks. Each sees the run of the last.</summary>
     /// <param name="seed">It decides the clicks.</param>
     /// <returns>
@@ -41,16 +48,19 @@ public sealed class CheckStage : IDisplay
         var stage = _first is { Machines.Count: > 0 }
             ? StageHtml.Of(Title, _first.ListSentences(), WriteJson(_first), """{"challenges":[]}""", [], false).Html
             : "";
-        return new(CheckHtml.Write(_check, stage, _first?.Result), ToString());
+        return new(CheckHtml.Write(_check, stage, _first?.Result, $"{_schedule}"), ToString());
     }
 
     /// <summary>The exploration's own text.</summary>
     public override string ToString() => _check.ToString();
 
+    /// <summary>Answers for a run that a longer exploration of this script has chosen.</summary>
+    internal CheckStage WithSchedule(Schedule schedule) => new(_check, schedule);
+
     /// <exception cref="FormatException">The script does not fit the check.</exception>
     internal CheckRecording Record(StageScript script)
     {
-        var isAsFound = script.Moves.Count == 0 && script.Seed == _schedule!.Seed;
+        var isAsFound = script.Moves.Count == 0 && script.Seed == _check.Counterexample?.Run.Seed;
         return new(Prepare(script, until: null), script, isAsFound ? _check.Counterexample : null);
     }
 

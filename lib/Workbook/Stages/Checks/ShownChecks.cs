@@ -1,4 +1,5 @@
 using System.Reflection;
+using Workbook.Sim;
 
 namespace Workbook.Stages;
 
@@ -27,10 +28,12 @@ internal sealed class ShownChecks
     }
 
     /// <summary>Null for the name of another kind of stage.</summary>
+    /// <param name="name">A space and a schedule may follow it, to choose the run.</param>
     /// <exception cref="FormatException">The check is not known here.</exception>
     public CheckStage? Find(string name)
     {
         if (!name.StartsWith(Prefix, StringComparison.Ordinal)) return null;
+        if (name.Split(' ', 2) is [var bare, var schedule]) return Find(bare)?.WithSchedule(Schedule.Parse(schedule));
         using var held = _gate.EnterScope();
         if (!_checks.Remove(name, out var check))
             throw new FormatException("This check is not loaded: run its cell again.");

@@ -51,6 +51,18 @@ public sealed class CheckStageTests
     }
 
     [Fact]
+    public void One_run_and_a_schedule_answer_like_the_whole_check()
+    {
+        var whole = Check(Losses);
+        var schedule = Playback.ChooseSchedule(whole)!;
+        var name = ShownChecks.Shared.Add(Check(Losses, runs: 1).Play(), GetType().Assembly);
+
+        var answer = new LiveStages().Segment($"{name} {schedule}\n0\nseed {schedule.Seed}; 1ms crash s1");
+
+        Assert.Equal(Record(whole, "1ms crash s1").ToSegment().Text, answer);
+    }
+
+    [Fact]
     public void Only_the_newest_checks_are_kept()
     {
         var shown = new ShownChecks();
@@ -81,7 +93,7 @@ public sealed class CheckStageTests
     private static CheckRecording Record(Exploration check, string moves) =>
         check.Play().Record(StageScript.Read($"seed {Playback.ChooseSchedule(check)!.Seed}; {moves}"));
 
-    private static Exploration Check(Swarm faults) => Explore.Runs(3, run =>
+    private static Exploration Check(Swarm faults, int runs = 3) => Explore.Runs(runs, run =>
     {
         run.Add("s1", () => new Keeper());
         run.Add("Alice", () => new Asker());
