@@ -71,7 +71,11 @@ public sealed class CheckStage : IDisplay
     {
         List<PlannedFault> moves = [.. script.Moves.Select(move => move.Fault)];
         if (script.Without != "" || script.Inputs.Count > 0 || moves.Exists(move => move is PlannedOperation))
-            throw new FormatException("A check takes only a seed and faults, such as “12ms crash s1”.");
+        {
+            throw new FormatException("A check takes only a seed and faults, such as “12ms crash s1”. "
+                + "A machine's name must be one word.");
+        }
+
         var schedule = script.Seed == _schedule!.Seed ? _schedule : Schedule.FromSeed(script.Seed);
         return new(_check, schedule with { Until = until }, moves);
     }
