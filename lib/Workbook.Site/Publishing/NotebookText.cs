@@ -40,11 +40,27 @@ internal sealed partial class NotebookText(string file, Course course)
     /// notebook.</exception>
     public Notebook Read()
     {
-        var cells = IsMarkdown
-            ? [new Cell("text", CellKind.Markdown, NotebookFile.Decode(file, Bytes).ReplaceLineEndings("\n"), [])]
-            : NotebookFile.Read(file, Bytes).Cells;
+        var cells = ReadCells();
         return new(file, [.. cells.Take(1).Select(WithoutFrontMatter), .. cells.Skip(1)]);
     }
+
+    /// <summary>Whether its front matter says <c>draft: true</c>.</summary>
+    public bool IsDraft()
+    {
+        try
+        {
+            return ReadCells() is [{ Kind: not CellKind.Code } first, ..]
+                && FrontMatter().Match(first.Source).Groups["draft"].Success;
+        }
+        catch (NotebookException)
+        {
+            return false;
+        }
+    }
+
+    private IReadOnlyList<Cell> ReadCells() => IsMarkdown
+        ? [new Cell("text", CellKind.Markdown, NotebookFile.Decode(file, Bytes).ReplaceLineEndings("\n"), [])]
+        : NotebookFile.Read(file, Bytes).Cells;
 
     /// <summary>Other tools begin a page with settings in YAML. Only their title is used.</summary>
     private Cell WithoutFrontMatter(Cell cell)

@@ -322,6 +322,20 @@ public sealed class OwnCourseTests : IDisposable
         Assert.Empty(FilesWith("lecture 77"));
     }
 
+    [Fact]
+    public async Task A_draft_is_published_neither_as_a_download_nor_by_a_link()
+    {
+        const string draft = "---\ndraft: true\n---\nXyzzy";
+        Write("course.yml", "pages: [README, quiz]");
+        Write("README.md", "[a](exam.md)");
+        Write("exam.md", draft);
+        WriteNotebook("quiz.ipynb", Text(draft));
+
+        await RenderAsync();
+
+        Assert.Empty(FilesWith("Xyzzy"));
+    }
+
     private void Write(string path, string text) => _workbook.Write(Path.Combine(_course, path), text);
 
     private void WriteNotebook(string path, params Cell[] cells) => Write(
