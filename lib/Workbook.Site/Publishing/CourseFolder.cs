@@ -126,7 +126,9 @@ internal static partial class CourseFolder
 
     private static bool IsNotebook(string file) => NotebookFile.IsOne(file);
 
-    private static bool IsOfStudents(string folder) => folder.ToLowerInvariant() is "submissions" or "grades";
+    /// <summary>Windows ignores dots and spaces at the end of a name.</summary>
+    private static bool IsOfStudents(string folder) =>
+        folder.TrimEnd('.', ' ').ToLowerInvariant() is "submissions" or "grades";
 
     private static bool IsMisnamed(string file) =>
         file != CourseFile.Name && file.ToLowerInvariant() is "course.yml" or "course.yaml" or "course.yml.txt";

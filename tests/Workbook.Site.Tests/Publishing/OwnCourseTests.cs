@@ -198,7 +198,7 @@ public sealed class OwnCourseTests : IDisposable
         string[] files = ["Grades/a.csv", "a/submissions/README.md", "_old/README.md", "_key.txt", ".env"];
         foreach (var file in files) Write(file, "Xyzzy");
         Write("README.md", string.Concat(
-            from path in files.Concat(["_old", "a/submissions"])
+            from path in files.Concat(["_old", "a/submissions", "Grades./a.csv", "%47rades%2Fa.csv"])
             select $"[a]({path}) <video poster={path}></video>\n"));
 
         Assert.Equal(["week-2/a.png"], (await RenderAsync()).PublishedFiles);
@@ -334,6 +334,17 @@ public sealed class OwnCourseTests : IDisposable
         await RenderAsync();
 
         Assert.Empty(FilesWith("Xyzzy"));
+    }
+
+    [Fact]
+    public async Task A_data_folder_that_is_a_symbolic_link_is_not_published()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Symbolic links need a privilege.");
+        Write("grades/all.csv", "Xyzzy");
+        Directory.CreateSymbolicLink(Path.Combine(_course, "data"), "grades");
+        WriteNotebook("mean.ipynb", Code("a", "File.ReadAllText(\"data/all.csv\")"));
+
+        Assert.Equal(["week-2/a.png"], (await RenderAsync()).PublishedFiles);
     }
 
     private void Write(string path, string text) => _workbook.Write(Path.Combine(_course, path), text);
