@@ -117,7 +117,10 @@ internal sealed class LectureSource(RenderOptions options, Course course, Conten
             or UnauthorizedAccessException)
         {
             var card = LectureReader.CardOfBroken(text.Name);
-            return new RenderedLecture(file, card, null, null, [paths.Hide(error.Message)], false, TimeSpan.Zero);
+            return new RenderedLecture(file, card, null, null, [paths.Hide(error.Message)], false, TimeSpan.Zero)
+            {
+                IsUnreadable = error is NotebookException,
+            };
         }
     }
 

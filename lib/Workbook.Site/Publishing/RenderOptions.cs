@@ -12,7 +12,10 @@ public sealed record RenderOptions
     /// <summary>The workbook's repository, or a copy of it; null if that is the root.</summary>
     public string? Home { get; init; }
 
-    /// <summary>Whether a render with failures leaves an existing site as it is.</summary>
+    /// <summary>
+    /// Whether a render with failures leaves an existing site as it is. An instructor's unreadable
+    /// page counts only in a strict render.
+    /// </summary>
     public bool KeepsOldSiteOnFailure { get; init; }
 
     /// <summary>Whether warnings count as failures, as they should before publishing.</summary>

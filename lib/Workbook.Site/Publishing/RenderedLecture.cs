@@ -29,6 +29,9 @@ internal sealed record RenderedLecture(
     /// </summary>
     public bool KeepsPage { get; init; }
 
+    /// <summary>Whether its only failure is that its file can't be read.</summary>
+    public bool IsUnreadable { get; init; }
+
     /// <summary>The values that its cells showed for the pages of the whole course.</summary>
     public IReadOnlyList<CourseFact> Facts { get; init; } = [];
 

@@ -86,7 +86,7 @@ public sealed class SiteRenderer
                 LinkedFiles = writer.Links.Files,
             };
             cancellationToken.ThrowIfCancellationRequested();
-            if (result.Failed > 0 && _options.KeepsOldSiteOnFailure && folder.IsPublished)
+            if (result.Failed > CountToleratedFailures(lectures) && _options.KeepsOldSiteOnFailure && folder.IsPublished)
                 return result with { KeptOldSite = true };
             _facts.Keep(folder.Staging, lectures);
             folder.Publish();
@@ -107,6 +107,10 @@ public sealed class SiteRenderer
             await ((Task)program).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
+
+    /// <summary>An instructor's unreadable page does not hold back the other pages.</summary>
+    private int CountToleratedFailures(IReadOnlyList<RenderedLecture> lectures) =>
+        _course.IsWorkbook || _options.IsStrict ? 0 : lectures.Count(lecture => lecture.IsUnreadable);
 
     /// <summary>Reads the course's texts, and begins an early site if a reader waits.</summary>
     private (PageWriter Pages, EarlySite? Early) Prepare(SiteFolder folder, CourseRun course)

@@ -218,15 +218,17 @@ public sealed class OwnCourseTests : IDisposable
         Assert.Equal(1, (result with { IsStrict = true }).Failed);
     }
 
-    [Fact]
-    public async Task A_failed_render_keeps_the_old_site()
+    [Theory]
+    [InlineData(true, "<title>Our plan")]
+    [InlineData(false, "<title>New")]
+    public async Task An_unreadable_page_keeps_the_old_site_only_in_a_strict_render(bool isStrict, string title)
     {
         await RenderAsync();
         Write("syllabus.md", "# New");
         Write("week-2/notes.ipynb", "{");
 
-        Assert.Single((await RenderAsync()).Failures);
-        Assert.Contains("Our plan", Page("syllabus"));
+        Assert.Single((await RenderAsync(isStrict, [])).Failures);
+        Assert.Contains(title, Page("syllabus"));
     }
 
     [Theory]
@@ -359,13 +361,16 @@ public sealed class OwnCourseTests : IDisposable
         where File.ReadAllText(file).Contains(text, StringComparison.Ordinal)
         select Path.GetFileName(file);
 
-    private Task<RenderResult> RenderAsync(params string[] only) => new SiteRenderer(
+    private Task<RenderResult> RenderAsync(params string[] only) => RenderAsync(isStrict: false, only);
+
+    private Task<RenderResult> RenderAsync(bool isStrict, string[] only) => new SiteRenderer(
         new()
         {
             Root = _course,
             Home = _workbook.Root,
             Scripts = _workbook.Scripts,
             Only = only,
+            IsStrict = isStrict,
             KeepsOldSiteOnFailure = true,
         },
         (_, _, _, _) => Task.FromResult(new NotebookRun([], TimeSpan.Zero))).RenderAsync();
