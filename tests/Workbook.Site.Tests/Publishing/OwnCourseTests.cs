@@ -349,6 +349,22 @@ public sealed class OwnCourseTests : IDisposable
         Assert.Equal(["week-2/a.png"], (await RenderAsync()).PublishedFiles);
     }
 
+    [Fact]
+    public async Task A_linked_text_outside_the_list_keeps_its_public_pictures()
+    {
+        Write("course.yml", "pages: [README]");
+        Write("README.md", "[more](more.md)");
+        Write("more.md", "![a](week-2/a.png) ![b](_key.png) [c](exam.txt)");
+        Write("_key.png", "Xyzzy");
+        Write("exam.txt", "Xyzzy");
+
+        var result = await RenderAsync();
+
+        Assert.Contains("src=\"../../files/course/week-2/a.png?v=", Page("source/course/more.md"));
+        Assert.Equal(["more.md", "week-2/a.png"], result.PublishedFiles);
+        Assert.Contains(result.Warnings, warning => warning.Contains("_key.png"));
+    }
+
     private void Write(string path, string text) => _workbook.Write(Path.Combine(_course, path), text);
 
     private void WriteNotebook(string path, params Cell[] cells) => Write(

@@ -43,16 +43,24 @@ internal static partial class GuideReader
 
     /// <summary>
     /// A guide keeps its links to sections, lectures, other sites and its linked files. A linked
-    /// drawing goes into the page, to take its colors. Other links and pictures become plain text.
+    /// drawing goes into the page, to take its colors. An instructor's pictures stay. Other links
+    /// and pictures become plain text.
     /// </summary>
     private static (string Html, IReadOnlyList<Heading> Headings) Html(
         string text, PageLinks links, string up, Dictionary<string, string> linked)
     {
         var markdown = new MarkdownText(new PageIds(), new CodeHighlighter(AppContext.BaseDirectory), links);
-        var html = LocalPicture().Replace(markdown.ToHtml(text), picture =>
-            linked.FirstOrDefault(file => PageLinks.Files + file.Key == picture.Groups["file"].Value).Value
-            ?? picture.Groups["description"].Value);
+        var html = LocalPicture().Replace(markdown.ToHtml(text), ShowPicture);
         return (LocalLink().Replace(html, Aim), markdown.Headings);
+
+        string ShowPicture(Match picture)
+        {
+            var address = picture.Groups["file"];
+            if (address.Value.StartsWith($"{PageLinks.Files}{Course.Own}/", StringComparison.Ordinal))
+                return picture.Value.Insert(address.Index - picture.Index, up);
+            return linked.FirstOrDefault(file => PageLinks.Files + file.Key == address.Value).Value
+                ?? picture.Groups["description"].Value;
+        }
 
         string Aim(Match link)
         {
