@@ -148,6 +148,9 @@ public sealed record RenderResult(string Site, IReadOnlyList<NotebookResult> Not
     /// <summary>Full paths of the files that pages link to, even missing ones.</summary>
     public IReadOnlyList<string> LinkedFiles { get; init; } = [];
 
+    /// <summary>The number of the workbook's guides among <see cref="Notebooks"/>.</summary>
+    internal int Guides { get; init; }
+
     private IEnumerable<string> SiteFailures => WhyNoRunner is null ? [] :
     [
         $"The pages have no live stages or cells, because .NET for the browser could not be built ({WhyNoRunner}); "
@@ -163,6 +166,6 @@ public sealed record RenderResult(string Site, IReadOnlyList<NotebookResult> Not
 
     /// <summary>The last line of a render: <c>2 notebooks, 61 cells, 0 failed</c>.</summary>
     public string Summary =>
-        $"{Plural.Of(Notebooks.Count, "notebook")}, {Plural.Of(Notebooks.Sum(notebook => notebook.Cells), "cell")}, "
-        + $"{Failed} failed";
+        $"{Plural.Of(Notebooks.Count - Guides, "notebook")}, "
+        + $"{Plural.Of(Notebooks.Sum(notebook => notebook.Cells), "cell")}, {Failed} failed";
 }

@@ -86,7 +86,8 @@ public sealed class SiteRenderer
                 LinkedFiles = writer.Links.Files,
             };
             cancellationToken.ThrowIfCancellationRequested();
-            if (result.Failed > CountToleratedFailures(lectures) && _options.KeepsOldSiteOnFailure && folder.IsPublished)
+            var hasFailed = result.Failed > CountToleratedFailures(lectures);
+            if (hasFailed && _options.KeepsOldSiteOnFailure && folder.IsPublished)
                 return result with { KeptOldSite = true };
             _facts.Keep(folder.Staging, lectures);
             folder.Publish();
@@ -175,6 +176,7 @@ public sealed class SiteRenderer
         {
             Warnings = [.. _course.Warnings, .. lectures.SelectMany(lecture => lecture.Warnings), .. lacks],
             Notes = _course.Notes,
+            Guides = asked.Count(_course.IsGuide),
             IsStrict = _options.IsStrict,
         };
 }

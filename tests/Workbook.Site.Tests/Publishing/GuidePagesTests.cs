@@ -91,8 +91,9 @@ public sealed class GuidePagesTests : IDisposable
         _repository.Write("lib/Raft/README.md", "[back](../../data/guides/one.md)");
         _repository.Add("01-a", (Text("[guide](../data/guides/one.md)"), null));
 
-        await _repository.RenderAsync();
+        var result = await _repository.RenderAsync();
 
+        Assert.StartsWith("1 notebook,", result.Summary);
         Assert.Contains("href=\"one.html\">guide", _repository.ReadSite("01-a.html"));
         Assert.Contains("href=\"one.html\">Go", _repository.ReadSite("index.html"));
         Assert.Contains("href=\"../../../one.html\">back", _repository.ReadSite(Page));
