@@ -59,7 +59,7 @@ export class ProtocolBand {
 
   showTab(isRun) {
     this.root.classList.toggle("shows-run", isRun);
-    this.tabs.forEach((tab, place) => { tab.ariaPressed = String(isRun === (place === 1)); });
+    this.tabs.forEach((tab, place) => { tab.setAttribute("aria-pressed", String(isRun === (place === 1))); });
     dispatchEvent(new CustomEvent("workbook:output", { detail: [] }));
   }
 

@@ -95,7 +95,7 @@ import { cellRuns } from "./running.js";
     homes.get(cell).replaceWith(cell);
   }
 
-  function press(tabs, place) { [...tabs.children].forEach((tab, each) => { tab.ariaPressed = each === place; }); }
+  function press(tabs, place) { [...tabs.children].forEach((tab, each) => { tab.setAttribute("aria-pressed", String(each === place)); }); }
 
   function tint(lines) {
     cellProblems.show(code, lines);
