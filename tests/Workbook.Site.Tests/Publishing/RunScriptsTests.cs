@@ -74,6 +74,20 @@ public sealed class RunScriptsTests : IDisposable
         Assert.True(published.Contains(name, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task A_library_in_a_private_folder_is_not_published()
+    {
+        Write("submissions/Answers.dll", "a student's code");
+        Write("tools/Helpers.dll", "the course's code");
+        Write("site/a.ipynb", """#r \"../submissions/Answers.dll\" #r \"../tools/Helpers.dll\" """);
+        Write("program/program-1.js", "the program");
+
+        await WriteAsync("site");
+
+        Assert.Contains("the course's code", Unpacked("library"));
+        Assert.DoesNotContain("a student's code", Unpacked("library"));
+    }
+
     /// <summary>The bytes of one of the site's packs, one per character.</summary>
     private string Unpacked(string pack)
     {
