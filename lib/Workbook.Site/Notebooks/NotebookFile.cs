@@ -67,7 +67,7 @@ public static class NotebookFile
             // A pipe or a device has no length either, and reading it might never end.
             if (file.Length == 0)
             {
-                var content = path.EndsWith(".md", StringComparison.OrdinalIgnoreCase) ? "a # heading" : "a notebook";
+                var content = IsMarkdown(path) ? "a # heading" : "a notebook";
                 throw new NotebookException($"{path} is empty; write {content} there, or delete it.");
             }
 
@@ -87,6 +87,8 @@ public static class NotebookFile
         }
     }
 
+    internal static bool IsMarkdown(string path) => Path.GetExtension(path).ToLowerInvariant() is ".md" or ".markdown";
+
     internal static string Decode(string path, byte[] bytes)
     {
         if (bytes is [0xff, 0xfe, ..] or [0xfe, 0xff, ..])
@@ -99,7 +101,7 @@ public static class NotebookFile
         catch (DecoderFallbackException error)
         {
             var position = Math.Clamp(error.Index + start, 0, bytes.Length);
-            var place = path.EndsWith(".md", StringComparison.OrdinalIgnoreCase)
+            var place = IsMarkdown(path)
                 ? $"line {bytes.AsSpan(0, position).Count((byte)'\n') + 1}"
                 : $"byte {position}";
             throw new NotebookException($"{path} is not UTF-8: {place} can't be read; save it as UTF-8.", error);

@@ -121,8 +121,7 @@ internal static partial class CourseFolder
     }
 
     /// <summary>Whether a file is a notebook or Markdown.</summary>
-    public static bool IsPage(string file) =>
-        Path.GetExtension(file).ToLowerInvariant() is ".ipynb" or ".dib" or ".md";
+    public static bool IsPage(string file) => IsNotebook(file) || NotebookFile.IsMarkdown(file);
 
     private static bool IsNotebook(string file) => NotebookFile.IsOne(file);
 
@@ -159,7 +158,7 @@ internal static partial class CourseFolder
         var name when Directory.Exists(file) =>
             IsOfStudents(name) ? "it holds students' work" : "it is a link to a folder",
         "_quarto.yml" or "_toc.yml" or "myst.yml" => $"only {CourseFile.Name} describes a course",
-        var name when Path.GetExtension(name) is ".qmd" or ".rmd" or ".rst" or ".markdown" =>
+        var name when Path.GetExtension(name) is ".qmd" or ".rmd" or ".rst" or ".mdx" or ".adoc" =>
             "only .ipynb, .dib and .md files become pages",
         _ => null,
     };

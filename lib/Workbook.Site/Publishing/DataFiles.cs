@@ -18,7 +18,7 @@ internal static class DataFiles
 
     /// <summary>Whether a cell has a string such as <c>"*.md"</c>.</summary>
     public static bool ReadsMarkdown(Notebook notebook) => notebook.Cells.Any(cell =>
-        cell.Kind == CellKind.Code && cell.Source.Contains(".md\"", StringComparison.OrdinalIgnoreCase));
+        cell.Kind == CellKind.Code && cell.Source.Split('"').SkipLast(1).Any(NotebookFile.IsMarkdown));
 
     private static IEnumerable<string> ListFiles(Course course) => course.IsWorkbook
         ? []

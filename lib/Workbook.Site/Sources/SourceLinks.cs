@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.CodeAnalysis;
+using Workbook.Site.Notebooks;
 
 namespace Workbook.Site.Sources;
 
@@ -107,7 +108,7 @@ internal sealed record SourcePlace(string Path, int Line)
     public string Href => $"{PageOf(Path)}#L{Line}";
 
     /// <summary>Whether a file is Markdown, whose page shows its text and not its lines.</summary>
-    public static bool IsGuide(string path) => path.EndsWith(".md", StringComparison.OrdinalIgnoreCase);
+    public static bool IsGuide(string path) => NotebookFile.IsMarkdown(path);
 
     /// <summary>The address of a file's page, relative to the site's folder.</summary>
     public static string PageOf(string path) =>

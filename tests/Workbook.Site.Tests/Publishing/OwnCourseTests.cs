@@ -156,6 +156,20 @@ public sealed class OwnCourseTests : IDisposable
     }
 
     [Fact]
+    public async Task Markdown_with_the_long_extension_is_a_page_and_MDX_is_named_as_skipped()
+    {
+        Write("README.md", "[a](about.markdown)");
+        Write("about.markdown", "# About us");
+        Write("talk.mdx", "# Talk");
+
+        var result = await RenderAsync();
+
+        Assert.Contains("<title>About us", Page("about"));
+        Assert.Contains("""<a href="about.html">a</a>""", Page("README"));
+        Assert.StartsWith("talk.mdx", Assert.Single(result.Warnings));
+    }
+
+    [Fact]
     public async Task An_odd_file_is_named_and_the_other_pages_are_made()
     {
         Write("later.md", "");
