@@ -15,11 +15,18 @@ internal static class DibFile
         var withoutIds = CanonicalNotebook.Root(
             from element in Parse(path, text).Elements
             let kind = element.KernelName == "markdown" ? CellKind.Markdown : CellKind.Code
-            let cell = new Cell("", kind, element.Contents, []) { Language = element.KernelName }
+            let tags = ReadTags(element.Contents)
+            let cell = new Cell("", kind, element.Contents, tags) { Language = element.KernelName }
             select CanonicalNotebook.Cell(cell, original: null));
         return CanonicalNotebook.Write(
             NotebookJson.Cells(path, withoutIds).Select(cell => CanonicalNotebook.Cell(cell, original: null)));
     }
+
+    /// <summary>The format has no tags, so a comment marks a cell that fails on purpose.</summary>
+    private static string[] ReadTags(string source) =>
+        source.Split('\n', StringSplitOptions.TrimEntries).Any(line => line == $"// {CellTag.RaisesException}")
+            ? [CellTag.RaisesException]
+            : [];
 
     private static InteractiveDocument Parse(string path, string text)
     {

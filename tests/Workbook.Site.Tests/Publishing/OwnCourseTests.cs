@@ -300,6 +300,18 @@ public sealed class OwnCourseTests : IDisposable
     }
 
     [Fact]
+    public void A_comment_marks_a_dib_cell_that_fails_on_purpose()
+    {
+        Write("a.dib", "#!csharp\r\n\r\n// raises-exception\r\nint x = true;\r\n#!csharp\r\nint y = true;");
+
+        var cells = NotebookFile.Read(Path.Combine(_course, "a.dib")).Cells;
+
+        Assert.Equal(2, cells.Count);
+        Assert.Equal(CellTag.RaisesException, Assert.Single(cells[0].Tags));
+        Assert.Empty(cells[1].Tags);
+    }
+
+    [Fact]
     public async Task A_broken_dib_file_is_named_with_its_line()
     {
         Write("broken.dib", "\n#!meta\n{\n#!csharp\n1");
