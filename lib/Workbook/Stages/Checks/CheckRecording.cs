@@ -18,8 +18,9 @@ internal sealed class CheckRecording
 
     /// <param name="playback">A run that has not been played.</param>
     /// <param name="script">Its seed and moves.</param>
-    /// <param name="found">The counterexample, if this run repeats it.</param>
-    public CheckRecording(Playback playback, StageScript script, ScenarioRun? found)
+    /// <param name="isChosen">Whether the check chose this very run for its stage.</param>
+    /// <param name="found">The counterexample, if this run is known to repeat it.</param>
+    public CheckRecording(Playback playback, StageScript script, bool isChosen, ScenarioRun? found)
     {
         Playback = playback;
         Script = script;
@@ -30,6 +31,8 @@ internal sealed class CheckRecording
         playback.Called += FollowCall;
         Result = playback.Play();
         _machines.Finish();
+        // A check chooses a failing run only as its counterexample.
+        if (isChosen && Result.Violation is not null) found ??= Result;
         Ending = CheckEnding.Of(playback, Result, found, hasMoves: script.Moves.Count > 0);
         if (Ending.IsFinal) _messages.LabelLast();
         _lines = _narration.ListLines(found is not null, _messages.FloodBegins);

@@ -16,6 +16,7 @@ public sealed class CheckStage : IDisplay
 
     private readonly Exploration _check;
     private readonly Schedule? _schedule;
+    private readonly ScenarioRun? _counterexample;
     private readonly StageScript _script;
     private readonly CheckRecording? _first;
 
@@ -23,6 +24,7 @@ public sealed class CheckStage : IDisplay
     {
         _check = check;
         _schedule = Playback.ChooseSchedule(check);
+        _counterexample = check.Counterexample;
         _script = StageScript.Read($"seed {_schedule?.Seed ?? 0}; {moves}");
         if (_schedule is not null) _first = Record(_script);
     }
@@ -31,6 +33,9 @@ public sealed class CheckStage : IDisplay
     {
         _check = check;
         _schedule = schedule;
+        // This exploration may have found another counterexample than the longer one.
+        if (check.Counterexample is { } own && $"{Playback.ChooseSchedule(check)}" == $"{schedule}")
+            _counterexample = own;
         _script = StageScript.Read($"seed {schedule.Seed}");
     }
 
@@ -60,8 +65,8 @@ public sealed class CheckStage : IDisplay
     /// <exception cref="FormatException">The script does not fit the check.</exception>
     internal CheckRecording Record(StageScript script)
     {
-        var isAsFound = script.Moves.Count == 0 && script.Seed == _check.Counterexample?.Run.Seed;
-        return new(Prepare(script, until: null), script, isAsFound ? _check.Counterexample : null);
+        var isChosen = script.Moves.Count == 0 && script.Seed == _schedule!.Seed;
+        return new(Prepare(script, until: null), script, isChosen, isChosen ? _counterexample : null);
     }
 
     internal Replay Replay(StageScript script, TimeSpan until) => Prepare(script, until).Play().Replay();

@@ -63,6 +63,21 @@ public sealed class CheckStageTests
     }
 
     [Fact]
+    public void Only_the_run_of_a_given_schedule_ends_as_stuck()
+    {
+        var check = Explore.Runs(1, run =>
+        {
+            run.Add("s1", () => new Keeper());
+            run.WaitFor("a text arrives", () => false, 10.Milliseconds());
+        });
+
+        var stage = check.Play().WithSchedule(Schedule.FromSeed(1));
+
+        Assert.Equal(EndingKind.Stuck, stage.Record(StageScript.Read("seed 1")).Ending.Kind);
+        Assert.Equal(EndingKind.Waiting, stage.Record(StageScript.Read("seed 0")).Ending.Kind);
+    }
+
+    [Fact]
     public void Only_the_newest_checks_are_kept()
     {
         var shown = new ShownChecks();
