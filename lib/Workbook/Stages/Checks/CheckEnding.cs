@@ -40,7 +40,7 @@ internal sealed partial record CheckEnding(EndingKind Kind, string Headline, str
 
     public static CheckEnding Of(Playback playback, ScenarioRun result, ScenarioRun? found, bool hasMoves)
     {
-        var excess = playback.ExcessMoves is [var move, ..] ? CheckNarration.DescribeExcess(move) : null;
+        var excess = playback.ExcessMoves is { Count: > 0 } moves ? CheckNarration.DescribeExcess(moves) : null;
         var harm = Words.Cut(DescribeHarm(result), LongestText);
         if (found is { Broken.IsLiveness: true })
             return new(EndingKind.Stuck, "The run is stuck.", Join(DescribeMissing(found), DescribeWaits(playback)));

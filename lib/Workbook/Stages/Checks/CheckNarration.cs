@@ -22,17 +22,19 @@ internal sealed class CheckNarration(Playback playback, StageScript script)
 
     private Simulation Run => playback.Run;
 
-    public static string DescribeExcess(PlannedFault move)
+    /// <summary>Names all of these moves, because any of them may have done the harm.</summary>
+    public static string DescribeExcess(IEnumerable<PlannedFault> moves)
     {
-        var fault = move switch
+        var faults = moves.Select(move => move switch
         {
-            CrashFault crash => $"This crash of {crash.Node}",
-            RestartFault restart => $"A restart of {restart.Node}",
-            LinkFault => "This cut",
-            LostMessageFault => "This lost message",
-            _ => "This delay",
-        };
-        return $"{fault} goes beyond the faults that the protocol is built for.";
+            CrashFault crash => $"this crash of {crash.Node}",
+            RestartFault restart => $"a restart of {restart.Node}",
+            LinkFault => "this cut",
+            LostMessageFault => "this lost message",
+            _ => "this delay",
+        }).Distinct().ToList();
+        var verb = faults.Count == 1 ? "goes" : "go";
+        return $"{Words.Capital(Words.List(faults))} {verb} beyond the faults that the protocol is built for.";
     }
 
     public void AddAnswer(Operation call) => _answers.Add((Run.Now.SinceStart, call.Function switch
@@ -58,7 +60,7 @@ internal sealed class CheckNarration(Playback playback, StageScript script)
         [
             .. _moves.Select(move => (move.Key.At, move.Value)),
             .. DescribeEvents().Take(MaxLines),
-            .. playback.ExcessMoves.Select(move => (move.At, DescribeExcess(move))),
+            .. playback.ExcessMoves.Select(move => (move.At, DescribeExcess([move]))),
             .. _answers.Take(MaxLines),
         ];
         if (flood is { } since) sentences.Add((since, "There are too many messages to draw them all."));

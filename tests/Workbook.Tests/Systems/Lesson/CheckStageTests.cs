@@ -32,6 +32,15 @@ public sealed class CheckStageTests
     }
 
     [Fact]
+    public void An_ending_names_every_move_that_the_swarm_does_not_allow()
+    {
+        var ending = Record(Check(Losses), "40ms crash Alice; 50ms crash s1; 51ms restart s1").Ending;
+
+        Assert.Contains("Alice", ending.Text);
+        Assert.Contains("s1", ending.Text);
+    }
+
+    [Fact]
     public void Endless_retries_become_dots_and_are_cut_off()
     {
         var waiting = Record(Check(Losses), "0.1ms crash s1");
