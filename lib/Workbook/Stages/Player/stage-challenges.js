@@ -40,6 +40,12 @@ export class Challenges {
     if (this.areHeldBack !== this.wereHeldBack) this.draw();
   }
 
+  // The story hides this list, and with it the button that was pressed.
+  returnToStory() {
+    this.stage.publish();
+    this.stage.controls.say.focus({ preventScroll: true });
+  }
+
   reveal() {
     this.skipsStory = true;
     this.showList("challenges");
@@ -178,7 +184,7 @@ export class Challenges {
     ];
     patch(this.root, h("div", {},
       h("div", { class: "sg-tabs" }, tabs,
-        guide.all.length === 1 && h("button", { type: "button", class: "sg-again", onclick: () => stage.publish() },
+        guide.all.length === 1 && h("button", { type: "button", class: "sg-again", onclick: () => this.returnToStory() },
           stage.isSmall ? "Back to the run in the text" : "Tell the story again")),
       list === "challenges" && h("div", { class: "sg-challenges" }, challenges.map(challenge =>
         item(`${challenge.goal}?`, challenge === current, () => this.choose(challenge), this.isDone(challenge)))),
