@@ -18,7 +18,9 @@ export class ProposalQuestion {
     this.actions = tag("div", { class: "cl-actions" }, button("Try again", () => this.askAgain(), { class: "cl-again" }));
 
     const answer = root.querySelector(".cl-answer");
-    const choices = tag("div", { class: "cl-choices", role: "group", "aria-label": "What does this change do?" }, ...this.choices);
+    const question = "What does this change do?";
+    const choices = tag("div", { class: "cl-choices", role: "group", "aria-label": question },
+      tag("strong", { "aria-hidden": "true" }, question), ...this.choices);
     root.querySelector(".cl-fold").replaceWith(choices, this.said, answer);
     answer.append(this.actions);
     const edit = root.querySelector(".cl-edit");
