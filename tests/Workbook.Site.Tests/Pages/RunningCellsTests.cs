@@ -125,15 +125,15 @@ public sealed partial class RunningCellsTests(SiteInBrowser chromium)
     public async Task Editing_a_cell_includes_its_hidden_using_lines()
     {
         await using var open = await chromium.OpenFileAsync(
-            Path.Combine(Folder, "extra-certificate-transparency.html"), "", 1280, 900, ColorScheme.Light, true);
-        var cell = await CellOnPage.FindAsync(open.Page, "using System.Security.Cryptography;");
+            Path.Combine(Folder, "examples.html"), "", 1280, 900, ColorScheme.Light, true);
+        var cell = await CellOnPage.FindAsync(open.Page, "using Plotly.NET.CSharp;");
         await open.Page.EvaluateAsync($"location.hash = 'cell-{cell.Id}'");
         await Assertions.Expect(cell.Code).ToBeVisibleAsync();
-        Assert.DoesNotContain("using System", await cell.Code.InnerTextAsync());
+        Assert.DoesNotContain("using Plotly", await cell.Code.InnerTextAsync());
 
         await cell.WriteAsync("40 + 2");
         Assert.Equal("40 + 2", await cell.Code.TextContentAsync());
         await cell.Button("Restore").ClickAsync();
-        Assert.StartsWith("using System", await cell.Code.InnerTextAsync());
+        Assert.StartsWith("using Plotly", await cell.Code.InnerTextAsync());
     }
 }
