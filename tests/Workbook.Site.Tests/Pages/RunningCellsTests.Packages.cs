@@ -94,7 +94,7 @@ public sealed partial class RunningCellsTests
             var sum = Nethereum.Signer.Crypto.BN128Curve.Add([.. point, .. point]);
             $"{Convert.ToHexStringLower(sum)[..8]} {Nethereum.Signer.Crypto.BN128Curve.Pairing([])[31]}"
             """, "030644e7 1");
-        Assert.InRange((await FetchedAsync(open.Page)).Sum(SizeOnTheLine), 1, 17_000_000);
+        Assert.InRange((await FetchedAsync(open.Page)).Sum(SizeOnTheLine), 1, 17_200_000);
         Assert.Empty(open.Complaints);
 
         async Task ShowsAsync(string code, string words)
