@@ -1,4 +1,3 @@
-using Workbook.Site.Notebooks;
 using Workbook.Site.Pages;
 using Xunit;
 using static Workbook.Site.Tests.Pages.Samples;
