@@ -86,7 +86,7 @@ public sealed class GuidePagesTests : IDisposable
     public async Task A_listed_guide_is_one_page_with_navigation_and_search()
     {
         _repository.Write("notebooks/course.yml", "pages: [01-a, one]");
-        _repository.Write("data/course/first-page.md", "## Readers\n\n- [Students](../guides/one.md \"Go\"): Read.");
+        _repository.Write("data/course/first-page.md", "## Readers\n\n- [Students](../guides/one.md): Read.");
         _repository.Write("data/guides/one.md", "# One\n\nAardvarks like [Raft](../../lib/Raft/README.md).");
         _repository.Write("lib/Raft/README.md", "[back](../../data/guides/one.md)");
         _repository.Add("01-a", (Text("[guide](../data/guides/one.md)"), null));
@@ -95,7 +95,7 @@ public sealed class GuidePagesTests : IDisposable
 
         Assert.StartsWith("1 notebook,", result.Summary);
         Assert.Contains("href=\"one.html\">guide", _repository.ReadSite("01-a.html"));
-        Assert.Contains("href=\"one.html\">Go", _repository.ReadSite("index.html"));
+        Assert.Matches("href=\"one.html\"[^>]*>Students", _repository.ReadSite("index.html"));
         Assert.Contains("href=\"../../../one.html\">back", _repository.ReadSite(Page));
         Assert.Contains("rel=\"prev\" href=\"01-a.html\"", _repository.ReadSite("one.html"));
         Assert.Contains(
