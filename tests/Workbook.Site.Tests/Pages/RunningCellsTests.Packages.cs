@@ -112,22 +112,18 @@ public sealed partial class RunningCellsTests
     [Fact]
     public async Task A_cell_after_a_chart_fetches_the_charts_only_if_it_needs_that_cell()
     {
-        await using var open = await OpenAsync("12-frangipani.html");
-        var cell = await CellOnPage.FindAsync(open.Page, "FrangipaniExercises.CheckReplay(");
+        // The charts above this cell stay as published, because the editor checks any changed cell.
+        await using var open = await OpenAsync("examples.html");
+        var cell = await CellOnPage.OpenAsync(open.Page, "checker");
 
-        // This comes first, or a slow machine's editor would check the old text behind the chart.
         await cell.WriteAsync("40 + 2");
-        await open.Page.EvaluateAsync(
-            "code => cellText.write(document.getElementById('cell-stage'), code)",
-            "using Plotly.NET.CSharp;\nvar bars = new[] { 3, 1 };\nChart.Column<int, string, string>(bars)");
-
         await cell.Run.ClickAsync();
         await Expect(cell.Output).ToHaveTextAsync("42", Timeout);
         Assert.DoesNotContain("charts", PacksOf(await FetchedAsync(open.Page)));
 
-        await cell.WriteAsync("bars.Sum()");
+        await cell.WriteAsync("cutOff.Length");
         await cell.Run.ClickAsync();
-        await Expect(cell.Output).ToHaveTextAsync("4", Timeout);
+        await Expect(cell.Output).ToHaveTextAsync("2", Timeout);
         Assert.Contains("charts", PacksOf(await FetchedAsync(open.Page)));
         Assert.Empty(open.Complaints);
     }
