@@ -73,15 +73,19 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
     /// <summary>Runs for the given amount of virtual time.</summary>
     /// <exception cref="SimulationException">A process threw, or a property did not
     /// hold.</exception>
-    public virtual TSelf RunFor(TimeSpan length) => Chain(BootedRun.RunFor(length));
+    public virtual TSelf RunFor(TimeSpan length) => ReturnSelf(BootedRun.RunFor(length));
 
     /// <summary>Runs until the condition holds. It is checked after every event.</summary>
     /// <param name="condition">For example, <c>() => raft.Leader is not null</c>.</param>
     /// <param name="atMost">The limit in virtual time; 10 s by default in most systems.</param>
     /// <exception cref="TimeoutException">The condition did not hold in time.</exception>
-    public TSelf RunUntil(Func<bool> condition, TimeSpan? atMost = null) =>
-        BootedRun.RunUntil(condition, atMost ?? LivenessTimeout) ? Self : throw new TimeoutException(
-            $"The condition is still false after {Words.Time(atMost ?? LivenessTimeout)}: end a fault, or raise atMost.");
+    public TSelf RunUntil(Func<bool> condition, TimeSpan? atMost = null)
+    {
+        var timeout = atMost ?? LivenessTimeout;
+        if (BootedRun.RunUntil(condition, timeout)) return Self;
+        throw new TimeoutException(
+            $"The condition is still false after {Words.Time(timeout)}: end a fault, or raise atMost.");
+    }
 
     /// <summary>Makes pictures of this run start here; earlier events are not drawn.</summary>
     /// <param name="nodes">The nodes that pictures show; all by default.</param>
@@ -110,61 +114,62 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
     }
 
     /// <inheritdoc cref="Simulation.Crash"/>
-    public TSelf Crash(NodeId node) => Chain(BootedRun.Crash(node));
+    public TSelf Crash(NodeId node) => ReturnSelf(BootedRun.Crash(node));
 
     /// <inheritdoc cref="Simulation.Restart"/>
-    public TSelf Restart(NodeId node) => Chain(BootedRun.Restart(node));
+    public TSelf Restart(NodeId node) => ReturnSelf(BootedRun.Restart(node));
 
     /// <inheritdoc cref="Simulation.Pause"/>
-    public TSelf Pause(NodeId node) => Chain(BootedRun.Pause(node));
+    public TSelf Pause(NodeId node) => ReturnSelf(BootedRun.Pause(node));
 
     /// <inheritdoc cref="Simulation.Resume"/>
-    public TSelf Resume(NodeId node) => Chain(BootedRun.Resume(node));
+    public TSelf Resume(NodeId node) => ReturnSelf(BootedRun.Resume(node));
 
     /// <inheritdoc cref="Simulation.Partition"/>
-    public TSelf Partition(params IEnumerable<NodeId> nodes) => Chain(BootedRun.Partition(nodes));
+    public TSelf Partition(params IEnumerable<NodeId> nodes) => ReturnSelf(BootedRun.Partition(nodes));
 
     /// <inheritdoc cref="Simulation.Isolate"/>
-    public TSelf Isolate(NodeId node) => Chain(BootedRun.Isolate(node));
+    public TSelf Isolate(NodeId node) => ReturnSelf(BootedRun.Isolate(node));
 
     /// <inheritdoc cref="Simulation.Cut"/>
-    public TSelf Cut(NodeId node, params IEnumerable<NodeId> others) => Chain(BootedRun.Cut(node, others));
+    public TSelf Cut(NodeId node, params IEnumerable<NodeId> others) => ReturnSelf(BootedRun.Cut(node, others));
 
     /// <inheritdoc cref="Simulation.CutOneWay"/>
-    public TSelf CutOneWay(NodeId from, NodeId to) => Chain(BootedRun.CutOneWay(from, to));
+    public TSelf CutOneWay(NodeId from, NodeId to) => ReturnSelf(BootedRun.CutOneWay(from, to));
 
     /// <inheritdoc cref="Simulation.Heal()"/>
-    public TSelf Heal() => Chain(BootedRun.Heal());
+    public TSelf Heal() => ReturnSelf(BootedRun.Heal());
 
     /// <inheritdoc cref="Simulation.Heal(NodeId, NodeId)"/>
-    public TSelf Heal(NodeId node, NodeId other) => Chain(BootedRun.Heal(node, other));
+    public TSelf Heal(NodeId node, NodeId other) => ReturnSelf(BootedRun.Heal(node, other));
 
     /// <inheritdoc cref="Simulation.HealOneWay"/>
-    public TSelf HealOneWay(NodeId from, NodeId to) => Chain(BootedRun.HealOneWay(from, to));
+    public TSelf HealOneWay(NodeId from, NodeId to) => ReturnSelf(BootedRun.HealOneWay(from, to));
 
     /// <inheritdoc cref="Simulation.Slow"/>
-    public TSelf Slow(NodeId node, NodeId other, TimeSpan by) => Chain(BootedRun.Slow(node, other, by));
+    public TSelf Slow(NodeId node, NodeId other, TimeSpan by) => ReturnSelf(BootedRun.Slow(node, other, by));
 
     /// <inheritdoc cref="Simulation.SlowOneWay"/>
-    public TSelf SlowOneWay(NodeId from, NodeId to, TimeSpan by) => Chain(BootedRun.SlowOneWay(from, to, by));
+    public TSelf SlowOneWay(NodeId from, NodeId to, TimeSpan by) => ReturnSelf(BootedRun.SlowOneWay(from, to, by));
 
     /// <inheritdoc cref="Simulation.SetLoss"/>
-    public TSelf SetLoss(double share) => Chain(BootedRun.SetLoss(share));
+    public TSelf SetLoss(double share) => ReturnSelf(BootedRun.SetLoss(share));
 
     /// <inheritdoc cref="Simulation.SetClockOffset"/>
-    public virtual TSelf SetClockOffset(NodeId node, TimeSpan ahead) => Chain(BootedRun.SetClockOffset(node, ahead));
+    public virtual TSelf SetClockOffset(NodeId node, TimeSpan ahead) =>
+        ReturnSelf(BootedRun.SetClockOffset(node, ahead));
 
     /// <inheritdoc cref="Simulation.SetClockDrift"/>
     public virtual TSelf SetClockDrift(NodeId node, double secondsPerSecond) =>
-        Chain(BootedRun.SetClockDrift(node, secondsPerSecond));
+        ReturnSelf(BootedRun.SetClockDrift(node, secondsPerSecond));
 
     /// <summary>Returns the cluster where a verb of the simulation returns the run.</summary>
-    private TSelf Chain(Simulation _) => Self;
+    private TSelf ReturnSelf(Simulation _) => Self;
 
     /// <inheritdoc cref="Simulation.Invoke"/>
-    public TSelf Invoke<T>(NodeId node, Action<T> what) where T : Process
+    public TSelf Invoke<T>(NodeId node, Action<T> action) where T : Process
     {
-        Run.Invoke(node, what);
+        Run.Invoke(node, action);
         return Self;
     }
 
@@ -183,25 +188,33 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
 
     /// <summary>The names c1, c2… for a number of clients.</summary>
     /// <exception cref="ArgumentException">The number is not between 1 and 1,000.</exception>
-    private protected static NodeId[] ClientNames(int count) => count is >= 1 and <= 1000
-        ? [.. Enumerable.Range(1, count).Select(number => (NodeId)$"c{number}")]
-        : throw new ArgumentException("Give at least 1 client, and at most 1,000.");
+    private protected static NodeId[] ClientNames(int count)
+    {
+        if (count is < 1 or > 1000) throw new ArgumentException("Give at least 1 client, and at most 1,000.");
+        return [.. Enumerable.Range(1, count).Select(number => (NodeId)$"c{number}")];
+    }
 
     /// <summary>
     /// Refuses a key or a value that would end a server, or would come back changed from a disk.
     /// </summary>
     /// <exception cref="ArgumentException">The text is null, or has half a character.</exception>
-    private protected static string CheckText(string? text) =>
-        text is null ? throw new ArgumentException("A key or a value can't be null: give a text.")
-        : Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text)) == text ? text
-        : throw new ArgumentException("A key or a value has half of a character, such as an emoji: give all of it.");
+    private protected static string CheckText(string? text)
+    {
+        if (text is null) throw new ArgumentException("A key or a value can't be null: give a text.");
+
+        var afterRoundTrip = Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text));
+        if (afterRoundTrip != text)
+            throw new ArgumentException("A key or a value has half of a character, such as an emoji: give all of it.");
+        return text;
+    }
 
     /// <summary>Starts a script on a node, and runs until the script ends.</summary>
     /// <returns>False if the script has not ended after that much virtual time.</returns>
     /// <remarks>The script's exception is rethrown here, and the run can go on.</remarks>
     protected bool TryRunScript<T>(NodeId node, Func<T, Task> script, TimeSpan atMost) where T : ScriptedProcess<T>
     {
-        var (isOver, thrown) = (false, (ExceptionDispatchInfo?)null);
+        var isOver = false;
+        ExceptionDispatchInfo? failure = null;
         Invoke<T>(node, process => process.Do(async self =>
         {
             try
@@ -210,22 +223,26 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
             }
             catch (Exception exception) when (exception is not (SimulationException or LifeIsOverException))
             {
-                thrown = ExceptionDispatchInfo.Capture(exception);
+                failure = ExceptionDispatchInfo.Capture(exception);
             }
 
             isOver = true;
         }));
         var hasEnded = Run.RunUntil(() => isOver, atMost);
-        thrown?.Throw();
+        failure?.Throw();
         return hasEnded;
     }
 
     /// <summary>Starts a script on a node that is up, and runs until the script ends.</summary>
     /// <exception cref="TimeoutException">The script did not end in time.</exception>
-    protected TSelf RunScript<T>(NodeId node, Func<T, Task> script) where T : ScriptedProcess<T> =>
-        TryRunScript(Run.Process<T>(node).Self, script, LivenessTimeout) ? Self : throw new TimeoutException(
+    protected TSelf RunScript<T>(NodeId node, Func<T, Task> script) where T : ScriptedProcess<T>
+    {
+        var process = Run.Process<T>(node);
+        if (TryRunScript(process.Self, script, LivenessTimeout)) return Self;
+        throw new TimeoutException(
             $"The script of {node} has not ended in {Words.Time(LivenessTimeout)}: is a server down or cut off? "
             + "Start a longer script with Do, and then call RunFor.");
+    }
 
     /// <summary>
     /// Starts the end of a scenario: waits for the planned faults, heals the network, and restarts
@@ -235,7 +252,7 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
     /// <returns>False if the run is cut off first.</returns>
     protected internal bool EndFaults(params IEnumerable<NodeId> nodes)
     {
-        if (!OutlastFaults()) return false;
+        if (!WaitOutFaults()) return false;
         Run.Network.Options = new NetworkOptions { InOrder = Run.Network.Options.InOrder };
         foreach (var node in nodes) Restart(node);
         return true;
@@ -257,19 +274,20 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
     /// </summary>
     public virtual TSelf Quiesce()
     {
-        if (!OutlastFaults()) return Self;
+        if (!WaitOutFaults()) return Self;
         Run.Network.Options =
             Run.Network.Options with { Loss = 0, Duplication = 0, Reordering = 0, ReplyReordering = 0 };
         foreach (var node in Run.Nodes) Restart(node.Id);
         AwaitAnswers(Property.Answered, Run.Unanswered, LivenessTimeout);
-        foreach (var look in Run.Operations.Where(operation => operation.IsRead)) Run.Ask(look);
+
+        foreach (var read in Run.Operations.Where(operation => operation.IsRead)) Run.Ask(read);
         AwaitAnswers(Property.Answered, Run.Unanswered, LivenessTimeout);
         return Self;
     }
 
     /// <summary>Waits for the planned faults, heals all cuts, and resumes paused nodes.</summary>
     /// <returns>False if the run is cut off first.</returns>
-    private bool OutlastFaults()
+    private bool WaitOutFaults()
     {
         if (Run.FaultsEnd > Run.Now) RunFor(Run.FaultsEnd - Run.Now);
         if (Run.IsTruncated) return false;
@@ -279,22 +297,24 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
     }
 
     /// <summary>Waits until nothing is missing. Every answer restarts the timeout.</summary>
-    private protected void AwaitAnswers(Property property, Func<string?> missing, TimeSpan timeout) =>
-        AwaitProgress(property, missing, () => Run.Requests.Count(request => request.IsOpen), timeout);
+    private protected void AwaitAnswers(Property property, Func<string?> describeMissing, TimeSpan timeout) =>
+        AwaitProgress(property, describeMissing, () => Run.Requests.Count(request => request.IsOpen), timeout);
 
     /// <summary>
     /// Waits until nothing is missing. A long backlog may take its time, as long as it shrinks.
     /// </summary>
     private protected void AwaitProgress(
-        Property property, Func<string?> missing, Func<int> backlog, TimeSpan timeout)
+        Property property, Func<string?> describeMissing, Func<int> countBacklog, TimeSpan timeout)
     {
-        int before;
+        int previousBacklog;
         do
         {
-            before = backlog();
-            Run.Eventually(property, () => backlog() < before ? null : missing(), timeout).RunToDeadlines();
+            previousBacklog = countBacklog();
+            Run.Eventually(property, () => HasProgressed() ? null : describeMissing(), timeout).RunToDeadlines();
         }
-        while (backlog() < before && missing() is not null);
+        while (HasProgressed() && describeMissing() is not null);
+
+        bool HasProgressed() => countBacklog() < previousBacklog;
     }
 
     /// <summary>The longest wait for an answer after the faults end; 10 s by default.</summary>
@@ -320,20 +340,25 @@ public abstract class Cluster<TSelf> : ICluster, IDisplay where TSelf : Cluster<
     /// <exception cref="InvalidOperationException">
     /// The cluster has no <see cref="Recorder"/>.
     /// </exception>
-    public Replay Replay() => Recorder?.ToReplay(Run.View.Title)
-        ?? throw new InvalidOperationException((Run.Schedule.Trace ?? TraceLimit.Unlimited) == TraceLimit.Unlimited
+    public Replay Replay()
+    {
+        if (Recorder is not null) return Recorder.ToReplay(Run.View.Title);
+
+        var keepsWholeTrace = Run.Schedule.Trace is null || Run.Schedule.Trace == TraceLimit.Unlimited;
+        throw new InvalidOperationException(keepsWholeTrace
             ? $"{GetType().Name} has no replay, because its constructor sets no Recorder. Draw it with SpaceTime()."
             : "This cluster does not keep its whole run; begin it without a trace limit.");
+    }
 
     /// <summary>
     /// Runs a script, and then waits for the <em>eventually</em> properties. A broken property or
     /// an exception in a process is returned as a violation, not thrown.
     /// </summary>
-    public ScenarioRun Play(Action<TSelf> story) => Concluded(ScenarioRun.Play(Run, _ => story(Self)));
+    public ScenarioRun Play(Action<TSelf> story) => CompleteResult(ScenarioRun.Play(Run, _ => story(Self)));
 
-    ScenarioRun ICluster.Verdict() => Concluded(new ScenarioRun(null, Run));
+    ScenarioRun ICluster.Verdict() => CompleteResult(new ScenarioRun(null, Run));
 
-    private ScenarioRun Concluded(ScenarioRun played) => WithFinalChecks(played) with
+    private ScenarioRun CompleteResult(ScenarioRun result) => WithFinalChecks(result) with
     {
         Recorded = Recorder is { } recorder ? recorder.ToReplay : null,
         Frames = _frames,

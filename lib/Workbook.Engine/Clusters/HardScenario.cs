@@ -30,46 +30,49 @@ public static class HardScenario
         var run = cluster.Run.Plan(swarm.Draw(cluster.Run));
         var isAnswered = false;
         run.SometimesInTheEnd("a request is answered before the faults end", () => isAnswered);
-        if (run.FaultsEnd > run.Now)
-            run.At(run.FaultsEnd.SinceStart, () => isAnswered = run.Requests.Any(asked => asked.Answer is not null));
+        if (run.FaultsEnd > run.Now) run.At(run.FaultsEnd.SinceStart, CheckForAnswers);
         return End(cluster);
+
+        void CheckForAnswers() => isAnswered = run.Requests.Any(request => request.Answer is not null);
     }
 
     /// <summary>
     /// Waits for the planned faults, heals them all, and judges the run. A missing answer is
     /// excused only if the cluster's state shows that it is dead.
     /// </summary>
-    internal static ScenarioRun End(ICluster cluster) => Decided(Recovered(cluster));
+    internal static ScenarioRun End(ICluster cluster) => RequireVerdict(RunRecovery(cluster));
 
     /// <summary>A run without a verdict must not count as a correct one.</summary>
-    private static ScenarioRun Decided(ScenarioRun played) =>
-        played.Violation is not null || !played.SometimesReached.Contains(ScenarioRun.CheckerGaveUp)
-            ? played
-            : played.WithViolation(
-                new("the checker gives a verdict", "The checker gave up, so nobody knows if the history is right.")
-                {
-                    IsInconclusive = true,
-                });
-
-    private static ScenarioRun Recovered(ICluster cluster)
+    private static ScenarioRun RequireVerdict(ScenarioRun result)
     {
-        string? diedOf = null;
-        var played = cluster.RunToCompletion(run =>
+        var hasCheckerGivenUp = result.SometimesReached.Contains(ScenarioRun.CheckerGaveUp);
+        if (result.Violation is not null || !hasCheckerGivenUp) return result;
+        return MarkInconclusive(
+            result, "the checker gives a verdict", "The checker gave up, so nobody knows if the history is right.");
+    }
+
+    private static ScenarioRun MarkInconclusive(ScenarioRun result, Property property, string message) =>
+        result.WithViolation(new Violation(property, message) { IsInconclusive = true });
+
+    private static ScenarioRun RunRecovery(ICluster cluster)
+    {
+        string? causeOfDeath = null;
+        var result = cluster.RunToCompletion(run =>
         {
             if (run.FaultsEnd > run.Now) run.RunFor(run.FaultsEnd - run.Now);
-            diedOf = cluster.UnrecoverableReason;
+            causeOfDeath = cluster.UnrecoverableReason;
         });
+
         if (cluster.UnrecoverableReason is null)
         {
-            return diedOf is null || played.Violation is not null ? played : played.WithViolation(
-                new("a dead system stays dead", $"The cluster said “{diedOf}”, and then it recovered.")
-                {
-                    IsInconclusive = true,
-                });
+            if (causeOfDeath is null || result.Violation is not null) return result;
+            return MarkInconclusive(
+                result, "a dead system stays dead", $"The cluster said “{causeOfDeath}”, and then it recovered.");
         }
 
-        if (played.Broken is { } broken && (broken.IsLiveness || broken.Property == Property.Answered))
-            played = cluster.Verdict();
-        return played with { SometimesReached = [.. played.SometimesReached, Unrecoverable] };
+        // A dead system need not answer, so only its safety is judged.
+        if (result.Broken is { } violation && (violation.IsLiveness || violation.Property == Property.Answered))
+            result = cluster.Verdict();
+        return result with { SometimesReached = [.. result.SometimesReached, Unrecoverable] };
     }
 }

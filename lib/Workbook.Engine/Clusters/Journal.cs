@@ -23,17 +23,28 @@ public sealed class Journal<T>(IDisk disk, string file = "journal") where T : cl
     public IReadOnlyList<T> Read()
     {
         var lines = Encoding.UTF8.GetString(disk.Read(file) ?? []).Split('\n');
-        return [.. lines[..^1].Select(line => RecordText.Parse<T>(line[(line.LastIndexOf(Separator) + 1)..]))];
+        var completeLines = lines[..^1];
+        return [.. completeLines.Select(ParseLine)];
     }
 
     /// <summary>Appends records. After a flush they survive a crash.</summary>
     /// <param name="flush">Whether they have to be on the disk before this returns.</param>
     public void Append(IEnumerable<T> records, bool flush = true)
     {
-        disk.Append(file, Lines(records));
+        disk.Append(file, EncodeLines(records));
         if (flush) disk.Flush();
     }
 
-    private static byte[] Lines(IEnumerable<T> records) => Encoding.UTF8.GetBytes(
-        string.Concat(records.Select(record => $"{Separator}{RecordText.OfKind(typeof(T), record)}\n")));
+    /// <summary>Any text before the last separator is left from torn records.</summary>
+    private static T ParseLine(string line)
+    {
+        var recordStart = line.LastIndexOf(Separator) + 1;
+        return RecordText.Parse<T>(line[recordStart..]);
+    }
+
+    private static byte[] EncodeLines(IEnumerable<T> records)
+    {
+        var lines = records.Select(record => $"{Separator}{RecordText.FormatAs(typeof(T), record)}\n");
+        return Encoding.UTF8.GetBytes(string.Concat(lines));
+    }
 }

@@ -21,72 +21,78 @@ public static class RecordText
 {
     private static readonly JsonSerializerOptions Options = new()
     {
-        Converters = { new StoredShape.NodeNames(), new JsonStringEnumConverter(), new Records() },
+        Converters = { new StoredShape.NodeNames(), new JsonStringEnumConverter(), new RecordConverterFactory() },
         TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { StoredValues.Guard } },
         IncludeFields = true,
         NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
-    private static readonly ConcurrentDictionary<Type, bool> AreRecords = [];
+    private static readonly ConcurrentDictionary<Type, bool> IsRecordByType = [];
     private static readonly ConcurrentDictionary<Type, Shape> Shapes = [];
     private static readonly ConcurrentDictionary<Type, JsonTypeInfo> CheckedTypes = [];
-    private static readonly ConcurrentDictionary<(Type Place, string Name, AssemblyLoadContext? Mutant), Type> Named =
-        [];
-    private static readonly ConcurrentDictionary<(Assembly, Assembly), ILookup<string, Type>> Types = [];
+    private static readonly ConcurrentDictionary<TypeQuery, Type> ResolvedTypes = [];
+    private static readonly ConcurrentDictionary<(Assembly, Assembly), ILookup<string, Type>> TypesByAssembly = [];
 
     /// <summary>For each name in a notebook, the declaration that was written last.</summary>
-    private static readonly ConcurrentDictionary<(AssemblyLoadContext? Notebook, string Name), Type> Written = [];
+    private static readonly ConcurrentDictionary<(AssemblyLoadContext? Notebook, string Name), Type>
+        LastWrittenTypes = [];
 
     /// <summary>JSON's writer asks for 4 KB at a time, which is too much for each line.</summary>
     [ThreadStatic]
-    private static ArrayBufferWriter<byte>? s_spare;
+    private static ArrayBufferWriter<byte>? s_spareBuffer;
 
     // Running a cell again defines its records again, and their names must then mean the new types.
-    static RecordText() => AppDomain.CurrentDomain.AssemblyLoad += (_, _) => Named.Clear();
+    static RecordText() => AppDomain.CurrentDomain.AssemblyLoad += (_, _) => ResolvedTypes.Clear();
 
     /// <summary>Writes a record as one line of text.</summary>
     /// <param name="record">A record; a list or dictionary of them will do as well.</param>
     /// <exception cref="ArgumentException">Some member would not come back as it was.</exception>
-    public static string Of(object record) => Of(record, record.GetType(), ShortName(record.GetType()));
+    public static string Of(object record) => FormatLine(record, record.GetType(), ShortNameOf(record.GetType()));
 
     /// <summary>
     /// Writes a record that will be read as this type, which may be its base. Two protocols may
     /// both have a <c>Promise</c>, so the name of a derived record has its namespace.
     /// </summary>
-    internal static string OfKind(Type place, object record)
+    internal static string FormatAs(Type declaredType, object record)
     {
         var type = record.GetType();
-        if (type == place) return Of(record);
-        if (IsRecord(place)) return Of(record, place, FullName(type));
-        if (Options.GetTypeInfo(place).ElementType is not null) return Of(record, place, place.Name);
+        if (type == declaredType) return Of(record);
+        if (IsRecord(declaredType)) return FormatLine(record, declaredType, FullNameOf(type));
+        if (Options.GetTypeInfo(declaredType).ElementType is not null)
+            return FormatLine(record, declaredType, declaredType.Name);
         throw new ArgumentException(
-            $"A {type.Name} would not come back from a log of {place.Name}: derive it from an abstract record.");
+            $"A {type.Name} would not come back from a log of {declaredType.Name}: derive it from an abstract record.");
     }
 
     /// <summary>Leaves out the class around a cell's types, such as Submission#3.</summary>
-    private static string ShortName(Type type) =>
-        type.DeclaringType is { } outer && !outer.Name.Contains('#') ? $"{ShortName(outer)}.{type.Name}" : type.Name;
+    private static string ShortNameOf(Type type)
+    {
+        if (type.DeclaringType is not { } outer || outer.Name.Contains('#')) return type.Name;
+        return $"{ShortNameOf(outer)}.{type.Name}";
+    }
 
     /// <summary>Without a namespace it begins with a dot, so it is never a short name.</summary>
-    private static string FullName(Type type) => type.IsGenericType
+    private static string FullNameOf(Type type) => type.IsGenericType
         ? throw new ArgumentException($"{type.Name} would not come back from the log: give it no type parameters.")
-        : $"{type.Namespace}.{ShortName(type)}";
+        : $"{type.Namespace}.{ShortNameOf(type)}";
 
-    private static string Of(object record, Type place, string name)
+    private static string FormatLine(object record, Type declaredType, string name)
     {
         // A getter may write a record, too, so the buffer is taken away while it is in use.
-        (var line, s_spare) = (s_spare ?? new ArrayBufferWriter<byte>(), null);
-        using (var json = new Utf8JsonWriter(
-            line, new JsonWriterOptions { Encoder = Options.Encoder, SkipValidation = true }))
+        var line = s_spareBuffer ?? new ArrayBufferWriter<byte>();
+        s_spareBuffer = null;
+
+        var writerOptions = new JsonWriterOptions { Encoder = Options.Encoder, SkipValidation = true };
+        using (var json = new Utf8JsonWriter(line, writerOptions))
         {
-            if (IsRecord(place)) Write(json, record, name);
-            else WriteValue(json, record, Checked(place));
+            if (IsRecord(declaredType)) Write(json, record, name);
+            else WriteValue(json, record, GetCheckedTypeInfo(declaredType));
         }
 
         var text = Encoding.UTF8.GetString(line.WrittenSpan);
         line.ResetWrittenCount();
-        s_spare = line;
+        s_spareBuffer = line;
         return text;
     }
 
@@ -102,7 +108,7 @@ public static class RecordText
             var record = IsRecord(typeof(T))
                 ? Read(ref json, typeof(T), isNamed: true)
                 : JsonSerializer.Deserialize<T>(ref json, Options);
-            if (record is T found && !json.Read()) return found;
+            if (record is T result && !json.Read()) return result;
         }
         catch (JsonException)
         {
@@ -115,11 +121,12 @@ public static class RecordText
 
     private static void Write(Utf8JsonWriter json, object record, string? name)
     {
-        var shape = Shapes.GetOrAdd(record.GetType(), static type => new Shape(type));
-        if (name is not null && shape.InNotebook is { } key && Written.GetValueOrDefault(key) != record.GetType())
+        var type = record.GetType();
+        var shape = GetShape(type);
+        if (name is not null && shape.NotebookKey is { } key && LastWrittenTypes.GetValueOrDefault(key) != type)
         {
-            Written[key] = record.GetType();
-            Named.Clear();
+            LastWrittenTypes[key] = type;
+            ResolvedTypes.Clear();
         }
 
         json.WriteStartArray();
@@ -134,180 +141,240 @@ public static class RecordText
         {
             JsonSerializer.Serialize(json, value, type);
         }
-        catch (LostValueException lost)
+        catch (LostValueException exception)
         {
-            throw lost.ToRefusal(member ?? StoredShape.NameOf(type.Type));
+            throw exception.ToRefusal(member ?? StoredShape.NameOf(type.Type));
         }
     }
 
-    private static object Read(ref Utf8JsonReader json, Type place, bool isNamed)
+    private static object Read(ref Utf8JsonReader json, Type declaredType, bool isNamed)
     {
         if (json.TokenType != JsonTokenType.StartArray) throw new JsonException();
-        if (isNamed && (!json.Read() || json.TokenType != JsonTokenType.String)) throw new JsonException();
-        var type = isNamed
-            ? Named.GetOrAdd(
-                (place, json.GetString()!, AssemblyLoadContext.CurrentContextualReflectionContext),
-                static wanted => Find(wanted.Place, wanted.Name, wanted.Mutant))
-            : place;
-        var shape = Shapes.GetOrAdd(type, static type => new Shape(type));
-        if (type != place && shape.InNotebook is { } key && Written.GetValueOrDefault(key, type) != type)
+
+        var type = isNamed ? ReadType(ref json, declaredType) : declaredType;
+        var shape = GetShape(type);
+        var isDerived = type != declaredType;
+        if (isDerived && shape.NotebookKey is { } key && LastWrittenTypes.GetValueOrDefault(key, type) != type)
             throw new FormatException(
                 $"{key.Name} was declared again, so it may mean two types: run the cells that use it again, too.");
         return shape.Read(ref json);
     }
 
+    /// <summary>Reads a record's name, and finds the type that it stands for.</summary>
+    private static Type ReadType(ref Utf8JsonReader json, Type declaredType)
+    {
+        if (!json.Read() || json.TokenType != JsonTokenType.String) throw new JsonException();
+        var mutant = AssemblyLoadContext.CurrentContextualReflectionContext;
+        var query = new TypeQuery(declaredType, json.GetString()!, mutant);
+        return ResolvedTypes.GetOrAdd(query, FindType);
+    }
+
+    private static Shape GetShape(Type type) => Shapes.GetOrAdd(type, static type => new Shape(type));
+
     /// <summary>
     /// Finds the newest matching record type of that name. A later cell may define it, so it may be
     /// in another assembly than its base. A mutant's records count only while that mutant runs.
     /// </summary>
-    private static Type Find(Type place, string name, AssemblyLoadContext? mutant)
+    private static Type FindType(TypeQuery query)
     {
-        if (!place.IsAbstract && ShortName(place) == name) return place;
+        var name = query.Name;
+        if (!query.DeclaredType.IsAbstract && ShortNameOf(query.DeclaredType) == name) return query.DeclaredType;
+
+        var candidates = ListCandidates(query);
+        if (candidates.Find(type => FullNameOf(type) == name) is { } exactMatch) return exactMatch;
+
+        candidates.RemoveAll(type => ShortNameOf(type) != name);
+        var bestMatch = candidates.FirstOrDefault() ?? throw new JsonException();
+        var otherMatch = candidates.Find(type => type.Namespace != bestMatch.Namespace
+            && CodePlace.IsMutant(type.Assembly) == CodePlace.IsMutant(bestMatch.Assembly));
+        if (otherMatch is null) return bestMatch;
+
+        throw new FormatException($"{name} may mean {DescribeType(bestMatch)} or {DescribeType(otherMatch)}: "
+            + "parse it as one of these, or rename one.");
+    }
+
+    private static List<Type> ListCandidates(TypeQuery query)
+    {
+        var baseType = query.DeclaredType;
+        var simpleName = query.Name.Split('.')[^1];
+        List<Type> types = [];
+        foreach (var assembly in ListAssemblies(query.Mutant))
+        {
+            var typesByName = TypesByAssembly.GetOrAdd((assembly, baseType.Assembly), IndexTypesByName);
+
+            // A cell's record may derive from a base whose assembly the cell never mentions.
+            var writtenTypes = LastWrittenTypes.Values.Where(type => type.Assembly == assembly);
+            types.AddRange(typesByName[simpleName].Union(writtenTypes));
+        }
+
+        return types.FindAll(type => !type.IsAbstract && !type.IsGenericType && baseType.IsAssignableFrom(type));
+    }
+
+    /// <summary>The assemblies to search: the mutant's, then the cells', then all others.</summary>
+    private static IEnumerable<Assembly> ListAssemblies(AssemblyLoadContext? mutant)
+    {
         Assembly[] newestFirst = [.. AppDomain.CurrentDomain.GetAssemblies().Reverse()];
+
         // The cells of earlier notebooks in this process have another load context.
         var notebook = newestFirst.Where(IsCell).Select(AssemblyLoadContext.GetLoadContext).FirstOrDefault();
-        var dot = name.LastIndexOf('.');
-        var found = newestFirst
+        return newestFirst
             .Where(assembly => !IsCell(assembly) || AssemblyLoadContext.GetLoadContext(assembly) == notebook)
             .Where(assembly => !CodePlace.IsMutant(assembly) || AssemblyLoadContext.GetLoadContext(assembly) == mutant)
             .OrderByDescending(CodePlace.IsMutant)
-            .ThenByDescending(IsCell)
-            .SelectMany(assembly => Types.GetOrAdd((assembly, place.Assembly), TypesByName)[name[(dot + 1)..]]
-                // A cell's record may derive from a base whose assembly the cell never mentions.
-                .Union(Written.Values.Where(type => type.Assembly == assembly)))
-            .Where(type => !type.IsAbstract && !type.IsGenericType && place.IsAssignableFrom(type))
-            .ToList();
-        if (found.Find(type => FullName(type) == name) is { } exact) return exact;
-        found.RemoveAll(type => ShortName(type) != name);
-        var first = found.FirstOrDefault() ?? throw new JsonException();
-        var rival = found.Find(type => type.Namespace != first.Namespace
-            && CodePlace.IsMutant(type.Assembly) == CodePlace.IsMutant(first.Assembly));
-        return rival is null ? first : throw new FormatException(
-            $"{name} may mean {Said(first)} or {Said(rival)}: parse it as one of these, or rename one.");
-
-        static string Said(Type type) => type.Namespace is null ? $"your own {ShortName(type)}" : FullName(type);
-
-        static bool IsCell(Assembly assembly) => !assembly.IsDynamic && assembly.FullName!.StartsWith('ℛ');
+            .ThenByDescending(IsCell);
     }
 
-    /// <summary>The types of an assembly, if any of them can derive from a type at home.</summary>
-    private static ILookup<string, Type> TypesByName((Assembly Searched, Assembly Home) pair)
+    private static string DescribeType(Type type) =>
+        type.Namespace is null ? $"your own {ShortNameOf(type)}" : FullNameOf(type);
+
+    /// <summary>Roslyn begins the name of each script's assembly with this letter.</summary>
+    private static bool IsCell(Assembly assembly) => !assembly.IsDynamic && assembly.FullName!.StartsWith('ℛ');
+
+    /// <summary>The types of an assembly; none if it can't see the base type's assembly.</summary>
+    private static ILookup<string, Type> IndexTypesByName((Assembly, Assembly) assemblies)
     {
-        var (searched, home) = (pair.Searched, pair.Home.GetName().Name);
-        var isNear = searched == pair.Home || searched.GetReferencedAssemblies().Any(used => used.Name == home);
+        var (assembly, baseAssembly) = assemblies;
+        var baseName = baseAssembly.GetName().Name;
+        var canSeeBase = assembly == baseAssembly
+            || assembly.GetReferencedAssemblies().Any(reference => reference.Name == baseName);
+
         // A kernel may be built with one copy of the engine, and load another for its cells.
-        var isKernel = searched == Assembly.GetEntryAssembly()
-            && AssemblyLoadContext.GetLoadContext(searched) != AssemblyLoadContext.GetLoadContext(pair.Home);
-        return (isNear && !isKernel ? searched.GetTypes() : []).ToLookup(type => type.Name);
+        var isKernel = assembly == Assembly.GetEntryAssembly()
+            && AssemblyLoadContext.GetLoadContext(assembly) != AssemblyLoadContext.GetLoadContext(baseAssembly);
+        var types = canSeeBase && !isKernel ? assembly.GetTypes() : [];
+        return types.ToLookup(type => type.Name);
     }
 
-    private static JsonTypeInfo Checked(Type type, string? member = null) =>
+    private static JsonTypeInfo GetCheckedTypeInfo(Type type, string? member = null) =>
         CheckedTypes.GetOrAdd(type, static (type, member) => StoredShape.Check(type, Options, member), member);
 
-    private static bool IsRecord(Type type) => AreRecords.GetOrAdd(type, static type =>
-        type.GetMethod(
-            "PrintMembers",
-            BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic,
-            [typeof(StringBuilder)]) is not null);
+    private static bool IsRecord(Type type) => IsRecordByType.GetOrAdd(type, HasPrintMembers);
+
+    /// <summary>The compiler gives this method to every record.</summary>
+    private static bool HasPrintMembers(Type type)
+    {
+        const BindingFlags InstanceMembers = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+        return type.GetMethod("PrintMembers", InstanceMembers, [typeof(StringBuilder)]) is not null;
+    }
+
+    /// <summary>A name to resolve, with the load context of the running mutant, if any.</summary>
+    private readonly record struct TypeQuery(Type DeclaredType, string Name, AssemblyLoadContext? Mutant);
+
+    /// <summary>A parameter of a record's constructor, with the getter of its property.</summary>
+    private sealed record Member(
+        string Name, MethodInvoker Getter, JsonTypeInfo TypeInfo, bool IsOptional, object? DefaultValue)
+    {
+        public bool CanOmit(object? value) => IsOptional && Equals(value, DefaultValue);
+    }
 
     /// <summary>Writes and reads the members of one record type.</summary>
     private sealed class Shape
     {
         private readonly ConstructorInvoker _constructor;
-        private readonly (MethodInvoker Get, JsonTypeInfo Type, bool IsOptional, object? Default)[] _members;
-        private readonly string[] _names;
+        private readonly Member[] _members;
 
         public Shape(Type type)
         {
             var constructor = type.GetConstructors().MaxBy(candidate => candidate.GetParameters().Length)
                 ?? throw new ArgumentException($"{type.Name} has no public constructor.");
             var parameters = constructor.GetParameters();
+            var properties = parameters.Select(parameter => type.GetProperty(parameter.Name!)).OfType<PropertyInfo>();
             StoredShape.CheckFields(
-                type,
-                [.. parameters.Select(parameter => type.GetProperty(parameter.Name!)).OfType<PropertyInfo>()],
-                "a log keeps only a record's arguments. Let the constructor take it");
+                type, [.. properties], "a log keeps only a record's arguments. Let the constructor take it");
+
             _constructor = ConstructorInvoker.Create(constructor);
-            _names = Array.ConvertAll(parameters, parameter => $"{StoredShape.NameOf(type)}.{parameter.Name}");
-            _members = [.. parameters.Zip(_names, (parameter, name) =>
-                (Getter(type, parameter.Name!), Checked(parameter.ParameterType, name), parameter.HasDefaultValue,
-                    parameter.HasDefaultValue ? parameter.DefaultValue : null))];
-            if (type.FullName!.Contains('#') && !type.IsGenericType)
-                InNotebook = (AssemblyLoadContext.GetLoadContext(type.Assembly), ShortName(type));
+            _members = Array.ConvertAll(parameters, parameter => CreateMember(type, parameter));
+
+            var isDeclaredInCell = type.FullName!.Contains('#');
+            if (isDeclaredInCell && !type.IsGenericType)
+                NotebookKey = (AssemblyLoadContext.GetLoadContext(type.Assembly), ShortNameOf(type));
         }
 
         /// <summary>The record's notebook and name; null if no cell declares it.</summary>
-        public (AssemblyLoadContext? Notebook, string Name)? InNotebook { get; }
+        public (AssemblyLoadContext? Notebook, string Name)? NotebookKey { get; }
 
         /// <summary>Leaves out trailing members that have their default values.</summary>
         public void WriteMembers(Utf8JsonWriter json, object record)
         {
-            var values = Array.ConvertAll(_members, member => member.Get.Invoke(record));
+            var values = Array.ConvertAll(_members, member => member.Getter.Invoke(record));
             var count = values.Length;
-            while (count > 0
-                && _members[count - 1].IsOptional
-                && Equals(values[count - 1], _members[count - 1].Default))
-            {
-                count--;
-            }
+            while (count > 0 && _members[count - 1].CanOmit(values[count - 1])) count--;
 
             for (var index = 0; index < count; index++)
             {
                 // Most members are strings or numbers, and writing them directly is faster.
                 if (values[index] is string text) json.WriteStringValue(text);
                 else if (values[index] is long number) json.WriteNumberValue(number);
-                else WriteValue(json, values[index], _members[index].Type, _names[index]);
+                else WriteValue(json, values[index], _members[index].TypeInfo, _members[index].Name);
             }
         }
 
         public object Read(ref Utf8JsonReader json)
         {
-            var values = Array.ConvertAll(_members, member => member.Default);
+            var values = Array.ConvertAll(_members, member => member.DefaultValue);
             var count = 0;
-            for (; json.Read() && json.TokenType != JsonTokenType.EndArray; count++)
+            while (json.Read() && json.TokenType != JsonTokenType.EndArray)
             {
                 if (count == values.Length) throw new JsonException();
-                var type = _members[count].Type;
-                values[count] = type.Type == typeof(string) && json.TokenType == JsonTokenType.String ? json.GetString()
-                    : type.Type == typeof(long)
-                        && json.TokenType == JsonTokenType.Number
-                        && json.TryGetInt64(out var number) ? number
-                    : JsonSerializer.Deserialize(ref json, type);
+                values[count] = ReadValue(ref json, _members[count].TypeInfo);
+                count++;
             }
 
             if (count < values.Length && !_members[count].IsOptional) throw new JsonException();
             return _constructor.Invoke(values.AsSpan());
         }
 
-        private static MethodInvoker Getter(Type type, string name) =>
-            MethodInvoker.Create(type.GetProperty(name)?.GetMethod
-                ?? throw new ArgumentException(
-                    $"{type.Name}'s constructor takes {name}, and there is no property of that name to write down."));
+        private static object? ReadValue(ref Utf8JsonReader json, JsonTypeInfo typeInfo)
+        {
+            if (typeInfo.Type == typeof(string) && json.TokenType == JsonTokenType.String) return json.GetString();
+
+            var isLong = typeInfo.Type == typeof(long) && json.TokenType == JsonTokenType.Number;
+            if (isLong && json.TryGetInt64(out var number)) return number;
+            return JsonSerializer.Deserialize(ref json, typeInfo);
+        }
+
+        private static Member CreateMember(Type type, ParameterInfo parameter)
+        {
+            var name = parameter.Name!;
+            var getter = type.GetProperty(name)?.GetMethod ?? throw new ArgumentException(
+                $"{type.Name}'s constructor takes {name}, and there is no property of that name to write down.");
+            var qualifiedName = $"{StoredShape.NameOf(type)}.{name}";
+            return new Member(
+                qualifiedName,
+                MethodInvoker.Create(getter),
+                GetCheckedTypeInfo(parameter.ParameterType, qualifiedName),
+                IsOptional: parameter.HasDefaultValue,
+                DefaultValue: parameter.HasDefaultValue ? parameter.DefaultValue : null);
+        }
     }
 
     /// <summary>Records within records.</summary>
-    private sealed class Records : JsonConverterFactory
+    private sealed class RecordConverterFactory : JsonConverterFactory
     {
         public override bool CanConvert(Type type) => IsRecord(type);
 
         public override JsonConverter CreateConverter(Type type, JsonSerializerOptions options) => new Converter(type);
 
-        private sealed class Converter(Type place) : JsonConverter<object>
+        private sealed class Converter(Type declaredType) : JsonConverter<object>
         {
-            public override bool CanConvert(Type type) => type == place;
+            public override bool CanConvert(Type type) => type == declaredType;
 
             public override object Read(ref Utf8JsonReader json, Type type, JsonSerializerOptions options) =>
-                RecordText.Read(ref json, place, place.IsAbstract);
+                RecordText.Read(ref json, declaredType, isNamed: declaredType.IsAbstract);
 
             public override void Write(Utf8JsonWriter json, object record, JsonSerializerOptions options)
             {
-                if (!place.IsAbstract && record.GetType() != place)
-                    throw new LostValueException(
-                        $"its {record.GetType().Name} would be read as a plain {place.Name}. Make that type abstract");
-
                 var type = record.GetType();
-                var name = !place.IsAbstract ? null
-                    : place == typeof(Message) || type.IsGenericType ? FullName(type) : ShortName(type);
-                RecordText.Write(json, record, name);
+                if (!declaredType.IsAbstract && type != declaredType)
+                    throw new LostValueException(
+                        $"its {type.Name} would be read as a plain {declaredType.Name}. Make that type abstract");
+                RecordText.Write(json, record, ChooseName(type));
+            }
+
+            private string? ChooseName(Type type)
+            {
+                if (!declaredType.IsAbstract) return null;
+                return declaredType == typeof(Message) || type.IsGenericType ? FullNameOf(type) : ShortNameOf(type);
             }
         }
     }

@@ -11,8 +11,8 @@ namespace Workbook.Clusters;
 /// </summary>
 /// <example><code>
 /// var recorder = new ReplayRecorder(run, process => process is RaftServer server
-///         ? [("role", ReplayView.Text($"{server.Role}", (int)server.Role)), ("currentTerm",
-/// server.CurrentTerm)]
+///         ? [("role", ReplayView.Text($"{server.Role}", (int)server.Role)),
+///            ("currentTerm", server.CurrentTerm)]
 ///         : [])
 ///     .Landmark("election", "role", "Candidate");
 /// run.RunFor(2.Seconds());
@@ -45,9 +45,9 @@ public sealed class ReplayRecorder
     /// <summary>
     /// Names the steps that a condition picks, so that a reader can jump from one to the next.
     /// </summary>
-    public ReplayRecorder Landmark(string name, Func<ReplayStep, bool> picks)
+    public ReplayRecorder Landmark(string name, Func<ReplayStep, bool> isLandmark)
     {
-        _builder.AddLandmark(name, picks);
+        _builder.AddLandmark(name, isLandmark);
         return this;
     }
 
@@ -57,10 +57,15 @@ public sealed class ReplayRecorder
     /// </summary>
     /// <param name="name">The landmark's name.</param>
     /// <param name="value">Its new value as text; any change by default.</param>
-    public ReplayRecorder Landmark(string name, string field, string? value = null) => Landmark(name, step =>
-        step.Restarted.Count == 0
-        && step.Changes.Any(
-            change => change.Field == field && change.View is { } view && (value is null || view.ToString() == value)));
+    public ReplayRecorder Landmark(string name, string field, string? value = null)
+    {
+        return Landmark(name, step => step.Restarted.Count == 0 && HasMatchingChange(step));
+
+        bool HasMatchingChange(ReplayStep step) =>
+            step.Changes.Any(change => change.Field == field && IsWantedValue(change.View));
+
+        bool IsWantedValue(ReplayView? view) => view is not null && (value is null || view.ToString() == value);
+    }
 
     /// <summary>The run as far as it has come, to step through.</summary>
     /// <param name="title">The title above the replay.</param>

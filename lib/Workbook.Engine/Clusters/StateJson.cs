@@ -20,25 +20,25 @@ public static class StateJson
         TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { StoredValues.Guard } },
     };
 
-    private static readonly ConcurrentDictionary<Type, bool> Accepted = [];
+    private static readonly ConcurrentDictionary<Type, bool> CheckedTypes = [];
 
     /// <summary>Writes the public fields and properties of the declared type, in UTF-8.</summary>
     /// <exception cref="ArgumentException">Some member would not come back as it was.</exception>
     public static byte[] Serialize<T>(T state)
     {
-        if (!Accepted.ContainsKey(typeof(T)))
+        if (!CheckedTypes.ContainsKey(typeof(T)))
         {
             StoredShape.Check(typeof(T), Options);
-            Accepted[typeof(T)] = true;
+            CheckedTypes[typeof(T)] = true;
         }
 
         try
         {
             return JsonSerializer.SerializeToUtf8Bytes(state, Options);
         }
-        catch (LostValueException lost)
+        catch (LostValueException exception)
         {
-            throw lost.ToRefusal(StoredShape.NameOf(typeof(T)));
+            throw exception.ToRefusal(StoredShape.NameOf(typeof(T)));
         }
     }
 

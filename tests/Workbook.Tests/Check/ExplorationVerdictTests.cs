@@ -79,7 +79,7 @@ public sealed class ExplorationVerdictTests
         calls.Invoke("c2", "get", "x").Return("");
         var played = Scenario(1, run => Pinged(run).RunFor(1.Seconds())).JudgeLinearizable(calls.ToHistory());
 
-        Assert.Equal(StoreJudge.Violation(calls.ToHistory())!.ToString(), played.Violation);
+        Assert.Equal(StoreJudge.FindViolation(calls.ToHistory())!.ToString(), played.Violation);
     }
 
     [Fact]
@@ -92,7 +92,7 @@ public sealed class ExplorationVerdictTests
         Assert.Contains(
             "No model has a function frobnicate",
             Assert.Throws<ArgumentException>(() => played.JudgeLinearizable(calls.ToHistory())).Message);
-        Assert.Throws<ArgumentException>(() => StoreJudge.Violation(calls.ToHistory()));
+        Assert.Throws<ArgumentException>(() => StoreJudge.FindViolation(calls.ToHistory()));
     }
 
     [Fact]

@@ -22,7 +22,7 @@ public sealed class CellRecordTests
         foreach (var record in (object[])[Declare("Namesake", typeof(Message)), new Namesake(1)])
         {
             AssertRefused(RecordText.Of(record), "your own Namesake or Workbook.Tests.Clusters.Namesake");
-            Assert.Equal(record, RecordText.Parse<Message>(RecordText.OfKind(typeof(Message), record)));
+            Assert.Equal(record, RecordText.Parse<Message>(RecordText.FormatAs(typeof(Message), record)));
         }
     }
 

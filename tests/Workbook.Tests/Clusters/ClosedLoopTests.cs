@@ -20,7 +20,7 @@ public sealed class ClosedLoopTests
         var alone = Alone(chain);
 
         Assert.Equal(80.Milliseconds(), alone["write"].Median);
-        Assert.Equal((0.625, 0.2875), (alone.Busy("s1"), alone.Busy("s2")));
+        Assert.Equal((0.625, 0.2875), (alone.UtilizationOf("s1"), alone.UtilizationOf("s2")));
     }
 
     /// <summary>
@@ -55,7 +55,7 @@ public sealed class ClosedLoopTests
             new Route("write").Ask(first, answers: 2).ToAll(["d", "e"], 50.Milliseconds()).Wait(45.Milliseconds()));
 
         Assert.Equal(100.Milliseconds(), report["write"].Median);
-        Assert.Equal(0.2, report.Busy("c"), 0.01);
+        Assert.Equal(0.2, report.UtilizationOf("c"), 0.01);
     }
 
     [Fact]
@@ -65,7 +65,7 @@ public sealed class ClosedLoopTests
 
         Assert.Equal(200, report.Rate, 0.5);
         Assert.Equal(100.Milliseconds(), report["read"].Median);
-        Assert.Equal(1, report.Busy("s1"), 0.001);
+        Assert.Equal(1, report.UtilizationOf("s1"), 0.001);
     }
 
     /// <summary>
@@ -91,7 +91,7 @@ public sealed class ClosedLoopTests
         var report = loop.Run(2000.Seconds());
 
         Assert.InRange(report.Rate * Service / (1 - (1 / all)), 0.98, 1.02);
-        Assert.InRange(report.Busy("s1") / (1 - (1 / all)), 0.98, 1.02);
+        Assert.InRange(report.UtilizationOf("s1") / (1 - (1 / all)), 0.98, 1.02);
     }
 
     [Fact]
@@ -114,7 +114,7 @@ public sealed class ClosedLoopTests
         var run = new ClosedLoop(1, client => client.Now < 2.Seconds() ? Read : slow).Run(4.Seconds());
 
         Assert.Equal(50, run.Between(2.Seconds(), 4.Seconds()).Rate);
-        Assert.Equal(5 / 7.0, run.Between(0.Seconds(), 1.Seconds()).Busy("s1"), 0.01);
+        Assert.Equal(5 / 7.0, run.Between(0.Seconds(), 1.Seconds()).UtilizationOf("s1"), 0.01);
     }
 
     [Fact]
@@ -128,7 +128,7 @@ public sealed class ClosedLoopTests
             "0 to 3",
             Assert.Throws<ArgumentOutOfRangeException>(() => Read.ToAll(Three, 1.Seconds(), answers: 4)).Message);
         Assert.Contains("“read”", Assert.Throws<ArgumentException>(() => run["write"]).Message);
-        Assert.Contains("s1", Assert.Throws<ArgumentException>(() => run.Busy("s9")).Message);
+        Assert.Contains("s1", Assert.Throws<ArgumentException>(() => run.UtilizationOf("s9")).Message);
         Assert.Throws<ArgumentException>(() => run.Between(1.Seconds(), 2.Hours()));
         Assert.Throws<ArgumentOutOfRangeException>(() => Read.To("s1", -1.Seconds()));
         Assert.Throws<ArgumentOutOfRangeException>(() => new ClosedLoop(0, _ => Read));

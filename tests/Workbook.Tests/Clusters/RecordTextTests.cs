@@ -184,7 +184,7 @@ public sealed class RecordTextTests
         Refused(new Counter(), "Counter._count");
         Refused(new Cart(), "Cart.Items would not come back");
         Refused(new Box<IComparable>(1), "Declare a concrete type");
-        Assert.Throws<ArgumentException>(() => RecordText.OfKind(typeof(object), new Dot()));
+        Assert.Throws<ArgumentException>(() => RecordText.FormatAs(typeof(object), new Dot()));
         Refused(new Box<object>(1), "of type Object");
         Refused(new Box<Stack<int>>(new()), "a stack");
         Refused(new Envelope(new Box<int>(1)), "no type parameters");

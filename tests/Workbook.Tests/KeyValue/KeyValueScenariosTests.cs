@@ -55,7 +55,7 @@ public sealed class KeyValueScenariosTests
         recorder.Invoke("c2", "get", "x").Return("c1.1,c2.1,c1.1,");
         Assert.Equal(
             "c1's append takes effect twice: c1 appended “c1.1” to x once, and c2 got “c1.1,c2.1,c1.1”.",
-            $"{StoreJudge.Violation(recorder.ToHistory())}");
+            $"{StoreJudge.FindViolation(recorder.ToHistory())}");
     }
 
     private static void NothingBreaks(Exploration explored)

@@ -103,7 +103,7 @@ public sealed class StoredShapeTests
 
     [Fact]
     public void A_journal_of_lists_checks_the_items_against_its_own_type() => Assert.Throws<ArgumentException>(
-        () => RecordText.OfKind(typeof(IReadOnlyList<Op>), new List<PutOp> { new() }));
+        () => RecordText.FormatAs(typeof(IReadOnlyList<Op>), new List<PutOp> { new() }));
 
     private static void AssertKept<T>(T value) => Assert.All(RoundTrips<T>(), trip =>
         Assert.Equivalent(value, trip(new(value)).Value, strict: true));

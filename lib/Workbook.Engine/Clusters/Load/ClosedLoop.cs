@@ -13,12 +13,12 @@ namespace Workbook.Clusters;
 /// new ClosedLoop(25, client => client.Random.Chance(0.1) ? write : read).Run(300.Seconds())
 /// </code></example>
 /// <param name="clients">The number of clients; 1 or more.</param>
-/// <param name="next">
+/// <param name="nextRequest">
 /// Gives a client's next request. It may depend on the client, the time and chance.
 /// </param>
-public sealed class ClosedLoop(int clients, Func<LoadClient, Route> next)
+public sealed class ClosedLoop(int clients, Func<LoadClient, Route> nextRequest)
 {
-    private readonly int _clients = clients >= 1
+    private readonly int _clientCount = clients >= 1
         ? clients
         : throw new ArgumentOutOfRangeException(nameof(clients), clients, "Give at least one client.");
 
@@ -36,9 +36,9 @@ public sealed class ClosedLoop(int clients, Func<LoadClient, Route> next)
     {
         if (length <= TimeSpan.Zero)
             throw new ArgumentOutOfRangeException(nameof(length), length, "Measure for longer than no time.");
-        var run = new LoadRun(this, next, new Rng(seed));
-        run.Run(_clients, Instant.Start + length);
-        return new LoadReport(run.Answered, [.. run.Servers], TimeSpan.Zero, length);
+        var run = new LoadRun(this, nextRequest, new Rng(seed));
+        run.Run(_clientCount, Instant.Start + length);
+        return new LoadReport(run.AnsweredRequests, [.. run.Servers], TimeSpan.Zero, length);
     }
 }
 
@@ -47,7 +47,11 @@ public sealed class ClosedLoop(int clients, Func<LoadClient, Route> next)
 /// </summary>
 public sealed class LoadClient
 {
-    internal LoadClient(int number, Rng random) => (Number, Random) = (number, random);
+    internal LoadClient(int number, Rng random)
+    {
+        Number = number;
+        Random = random;
+    }
 
     /// <summary>The client's number, from 1.</summary>
     public int Number { get; }

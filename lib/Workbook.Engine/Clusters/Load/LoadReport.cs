@@ -16,79 +16,106 @@ public sealed record RequestStatistics(string Kind, double Rate, TimeSpan Median
 [TypeFormatterSource]
 public sealed class LoadReport : IDisplay
 {
-    private readonly List<AnsweredRequest> _answered;
+    private readonly List<AnsweredRequest> _requests;
     private readonly IReadOnlyList<LoadServer> _servers;
-    private readonly TimeSpan _from;
+    private readonly TimeSpan _start;
 
     internal LoadReport(
-        List<AnsweredRequest> answered, IReadOnlyList<LoadServer> servers, TimeSpan from, TimeSpan length) =>
-        (_answered, _servers, _from, Length) = (answered, servers, from, length);
+        List<AnsweredRequest> requests, IReadOnlyList<LoadServer> servers, TimeSpan from, TimeSpan length)
+    {
+        _requests = requests;
+        _servers = servers;
+        _start = from;
+        Length = length;
+    }
 
     /// <summary>The duration of the measurement.</summary>
     public TimeSpan Length { get; }
 
     /// <summary>The number of answered requests.</summary>
-    public int Count => _answered.Count;
+    public int Count => _requests.Count;
 
     /// <summary>Requests per second.</summary>
     public double Rate => Count / Length.TotalSeconds;
 
     /// <summary>The kinds of requests, by name.</summary>
-    public IReadOnlyList<RequestStatistics> Kinds => [.. ByKind().Select(Measured)];
+    public IReadOnlyList<RequestStatistics> Kinds => [.. GroupByKind().Select(ComputeStatistics)];
 
     /// <summary>The servers that were asked, by name.</summary>
     public IReadOnlyList<NodeId> Servers => [.. _servers.Select(server => server.Id)];
 
     /// <summary>The requests of one kind.</summary>
     /// <exception cref="ArgumentException">None of that kind was answered.</exception>
-    public RequestStatistics this[string kind] =>
-        ByKind().Where(group => group.Key == kind).Select(Measured).SingleOrDefault()
-            ?? throw new ArgumentException(
-                $"No “{kind}” was answered; there are {Words.List(Kinds.Select(load => $"“{load.Kind}”"))}.",
-                nameof(kind));
+    public RequestStatistics this[string kind]
+    {
+        get
+        {
+            var requests = GroupByKind().SingleOrDefault(group => group.Key == kind);
+            if (requests is not null) return ComputeStatistics(requests);
+
+            var knownKinds = Words.List(Kinds.Select(statistics => $"“{statistics.Kind}”"));
+            throw new ArgumentException($"No “{kind}” was answered; there are {knownKinds}.", nameof(kind));
+        }
+    }
 
     /// <summary>The share of the time in which a server was busy, 0 to 1.</summary>
     /// <exception cref="ArgumentException">Nobody asked that server.</exception>
-    public double Busy(NodeId server) => _servers.FirstOrDefault(asked => asked.Id == server) is { } known
-        ? known.BusyShare(_from, Length)
-        : throw new ArgumentException(
-            $"Nobody asked “{server}”; the servers are {Words.List(Servers.Select(id => id.Name))}.", nameof(server));
+    public double UtilizationOf(NodeId server)
+    {
+        var match = _servers.FirstOrDefault(candidate => candidate.Id == server);
+        if (match is not null) return match.MeasureUtilization(_start, Length);
+
+        var knownServers = Words.List(Servers.Select(id => id.Name));
+        throw new ArgumentException($"Nobody asked “{server}”; the servers are {knownServers}.", nameof(server));
+    }
 
     /// <summary>The report for a part of the run.</summary>
     /// <param name="from">The start of the part, counted from the start of the run.</param>
     /// <param name="to">The end of the part, also counted from the start of the run.</param>
     /// <exception cref="ArgumentException">The part is empty or was not measured.</exception>
-    public LoadReport Between(TimeSpan from, TimeSpan to) => from >= _from && to > from && to <= _from + Length
-        ? new(
-            [.. _answered.Where(request => request.Answered.SinceStart > from && request.Answered.SinceStart <= to)],
-            _servers,
-            from,
-            to - from)
-        : throw new ArgumentException(
-            $"Measured was from {Words.Time(_from)} to {Words.Time(_from + Length)}; {Words.Time(from)} to {Words.Time(to)} is no part of it.");
+    public LoadReport Between(TimeSpan from, TimeSpan to)
+    {
+        var end = _start + Length;
+        if (from < _start || to <= from || to > end)
+        {
+            throw new ArgumentException($"Measured was from {Words.Time(_start)} to {Words.Time(end)}; "
+                + $"{Words.Time(from)} to {Words.Time(to)} is no part of it.");
+        }
+
+        var requests = _requests.FindAll(
+            request => request.AnsweredAt.SinceStart > from && request.AnsweredAt.SinceStart <= to);
+        return new LoadReport(requests, _servers, from, to - from);
+    }
 
     /// <inheritdoc/>
-    public MimeBundle ToMimeBundle() => MimeBundle.Below(
-        Table.Of(
-            "Answered", Kinds, ("", kind => kind.Kind), ("a second", kind => kind.Rate),
-            ("median", kind => kind.Median), ("99 % within", kind => kind.P99)),
-        Table.Of(
+    public MimeBundle ToMimeBundle()
+    {
+        var requestTable = Table.Of(
+            "Answered",
+            Kinds,
+            ("", statistics => statistics.Kind),
+            ("a second", statistics => statistics.Rate),
+            ("median", statistics => statistics.Median),
+            ("99 % within", statistics => statistics.P99));
+        var serverTable = Table.Of(
             "Servers",
             _servers,
             ("", server => server.Id),
-            ("busy, %", server => Math.Round(100 * server.BusyShare(_from, Length)))));
+            ("busy, %", server => Math.Round(100 * server.MeasureUtilization(_start, Length))));
+        return MimeBundle.Below(requestTable, serverTable);
+    }
 
     /// <summary>The tables as text.</summary>
     public override string ToString() => ToMimeBundle().Plain;
 
-    private IEnumerable<IGrouping<string, AnsweredRequest>> ByKind() =>
-        _answered.GroupBy(request => request.Kind).OrderBy(kind => kind.Key, StringComparer.Ordinal);
+    private IEnumerable<IGrouping<string, AnsweredRequest>> GroupByKind() =>
+        _requests.GroupBy(request => request.Kind).OrderBy(kind => kind.Key, StringComparer.Ordinal);
 
-    private RequestStatistics Measured(IGrouping<string, AnsweredRequest> kind)
+    private RequestStatistics ComputeStatistics(IGrouping<string, AnsweredRequest> requests)
     {
-        var times = kind.Select(request => request.Answered - request.Sent).Order().ToList();
-        return new(kind.Key, times.Count / Length.TotalSeconds, Within(0.5), Within(0.99));
+        var latencies = requests.Select(request => request.AnsweredAt - request.SentAt).Order().ToList();
+        return new(requests.Key, latencies.Count / Length.TotalSeconds, QuantileAt(0.5), QuantileAt(0.99));
 
-        TimeSpan Within(double share) => times[(int)Math.Ceiling(share * times.Count) - 1];
+        TimeSpan QuantileAt(double share) => latencies[(int)Math.Ceiling(share * latencies.Count) - 1];
     }
 }

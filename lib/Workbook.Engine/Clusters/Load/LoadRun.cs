@@ -4,7 +4,7 @@ using Workbook.Sim;
 namespace Workbook.Clusters;
 
 /// <summary>A request that was answered.</summary>
-internal readonly record struct AnsweredRequest(string Kind, Instant Sent, Instant Answered);
+internal readonly record struct AnsweredRequest(string Kind, Instant SentAt, Instant AnsweredAt);
 
 /// <summary>
 /// A server as a queue, with the stretches of time in which it was busy without a pause.
@@ -12,72 +12,94 @@ internal readonly record struct AnsweredRequest(string Kind, Instant Sent, Insta
 internal sealed class LoadServer(NodeId id)
 {
     private readonly ServiceQueue _queue = new();
-    private readonly List<(Instant Begin, Instant End)> _busy = [];
+    private readonly List<(Instant Begin, Instant End)> _busyPeriods = [];
 
     public NodeId Id => id;
 
-    /// <summary>When a job that comes now will be done.</summary>
+    /// <summary>Queues a job, and returns the time at which it will be done.</summary>
     public Instant Serve(Instant now, TimeSpan cost)
     {
         var end = _queue.Serve(now, cost);
-        if (_busy.Count > 0 && _busy[^1].End == end - cost) _busy[^1] = (_busy[^1].Begin, end);
-        else _busy.Add((end - cost, end));
+        var begin = end - cost;
+        var continuesLastPeriod = _busyPeriods.Count > 0 && _busyPeriods[^1].End == begin;
+        if (continuesLastPeriod) _busyPeriods[^1] = (_busyPeriods[^1].Begin, end);
+        else _busyPeriods.Add((begin, end));
         return end;
     }
 
     /// <summary>The share of a stretch of time in which it was busy.</summary>
-    public double BusyShare(TimeSpan from, TimeSpan length)
+    public double MeasureUtilization(TimeSpan from, TimeSpan length)
     {
-        var (begin, end) = (Instant.Start + from, Instant.Start + from + length);
-        return _busy.Sum(
-            busy => Math.Max(0, Math.Min(busy.End.Ticks, end.Ticks) - Math.Max(busy.Begin.Ticks, begin.Ticks)))
-            / (double)length.Ticks;
+        var begin = Instant.Start + from;
+        var end = Instant.Start + from + length;
+        var busyTicks = 0L;
+        foreach (var period in _busyPeriods)
+        {
+            var overlapBegin = Math.Max(period.Begin.Ticks, begin.Ticks);
+            var overlapEnd = Math.Min(period.End.Ticks, end.Ticks);
+            busyTicks += Math.Max(0, overlapEnd - overlapBegin);
+        }
+
+        return busyTicks / (double)length.Ticks;
     }
 }
 
 /// <summary>
-/// One run of a <see cref="ClosedLoop"/>: its servers, and what is still to happen.
+/// One run of a <see cref="ClosedLoop"/>, as a discrete-event simulation of a closed queueing
+/// network. Each request is an event that plans itself again for the next stop on its route. A
+/// server needs no events, because it can tell when a job will end as soon as the job arrives.
 /// </summary>
-internal sealed class LoadRun(ClosedLoop loop, Func<LoadClient, Route> next, Rng random)
+internal sealed class LoadRun(ClosedLoop loop, Func<LoadClient, Route> nextRequest, Rng random)
 {
-    private readonly (Delay Travel, Delay Think) _delays = (loop.Latency, loop.ThinkTime);
+    private readonly Delay _latency = loop.Latency;
+    private readonly Delay _thinkTime = loop.ThinkTime;
     private readonly EventQueue _events = new();
     private readonly Dictionary<NodeId, LoadServer> _servers = [];
-    private readonly Rng _network = random.Fork("network");
+    private readonly Rng _networkRandom = random.Fork("network");
     private Instant _now;
 
     /// <summary>The servers that were asked, by name.</summary>
     public IEnumerable<LoadServer> Servers =>
         _servers.Values.OrderBy(server => server.Id.Name, Comparer<string>.Create(Words.CompareNaturally));
 
-    public List<AnsweredRequest> Answered { get; } = [];
+    public List<AnsweredRequest> AnsweredRequests { get; } = [];
 
     public void Run(int clients, Instant end)
     {
         for (var number = 1; number <= clients; number++)
-            new Client(this, next, new LoadClient(number, random.Fork(number))).Think();
-        while (_events.Peek() is { } first && first.Due <= end)
+        {
+            var client = new LoadClient(number, random.Fork(number));
+            new Client(this, nextRequest, client).ScheduleNextRequest();
+        }
+
+        while (_events.Peek() is { } nextEvent && nextEvent.Due <= end)
         {
             _events.TakeFirst();
-            _now = first.Due;
-            first.Happen();
+            _now = nextEvent.Due;
+            nextEvent.Happen();
         }
     }
 
-    private LoadServer Server(NodeId id) =>
-        _servers.TryGetValue(id, out var known) ? known : _servers[id] = new LoadServer(id);
+    private LoadServer GetOrAddServer(NodeId id)
+    {
+        if (_servers.TryGetValue(id, out var server)) return server;
+        server = new LoadServer(id);
+        _servers[id] = server;
+        return server;
+    }
 
     /// <summary>
     /// Counts the answers that are still needed. Later answers take the count below 0, and are
     /// ignored.
     /// </summary>
-    private sealed class Missing(Traveler asker, int answers)
+    private sealed class AnswerCountdown(RouteFollower asker, int answers)
     {
-        private int _answers = answers;
+        private int _missingAnswers = answers;
 
-        public void Answer(Instant now)
+        public void CountAnswer(Instant now)
         {
-            if (--_answers == 0) asker.Continue(now);
+            _missingAnswers--;
+            if (_missingAnswers == 0) asker.ContinueRoute(now);
         }
     }
 
@@ -85,32 +107,36 @@ internal sealed class LoadRun(ClosedLoop loop, Func<LoadClient, Route> next, Rng
     /// A request or a question that follows a route and returns to its start. Each of its events is
     /// an arrival.
     /// </summary>
-    private abstract class Traveler(LoadRun run, LoadServer? home) : SimEvent
+    private abstract class RouteFollower(LoadRun run, LoadServer? origin) : SimEvent
     {
         private Route.Step[] _steps = [];
-        private int _next;
-        private LoadServer? _place;
+        private int _stepIndex;
+
+        /// <summary>The server that it is at, or on its way to; null for the client.</summary>
+        private LoadServer? _currentServer;
 
         protected LoadRun Run => run;
 
         public void Follow(Route route, Instant now)
         {
-            (_steps, _next, _place) = (route.Steps, 0, home);
-            Continue(now);
+            _steps = route.Steps;
+            _stepIndex = 0;
+            _currentServer = origin;
+            ContinueRoute(now);
         }
 
-        public void Continue(Instant now)
+        public void ContinueRoute(Instant now)
         {
-            while (_next < _steps.Length)
+            while (_stepIndex < _steps.Length)
             {
-                var step = _steps[_next];
+                var step = _steps[_stepIndex];
                 if (step.Server is { } server)
                 {
-                    Go(run.Server(server), now);
+                    TravelTo(run.GetOrAddServer(server), now);
                     return;
                 }
 
-                if (step.Turn is { } turn)
+                if (step.ChooseSteps is { } chooseSteps)
                 {
                     // Earlier events of other requests must happen before this decision.
                     if (now > run._now)
@@ -119,81 +145,94 @@ internal sealed class LoadRun(ClosedLoop loop, Func<LoadClient, Route> next, Rng
                         return;
                     }
 
-                    _steps = [.. turn(now.SinceStart)?.Steps ?? [], .. _steps.AsSpan(_next + 1)];
-                    _next = 0;
+                    var insertedSteps = chooseSteps(now.SinceStart)?.Steps ?? [];
+                    _steps = [.. insertedSteps, .. _steps.AsSpan(_stepIndex + 1)];
+                    _stepIndex = 0;
                     continue;
                 }
 
-                _next++;
+                _stepIndex++;
                 now += step.Length;
-                if (step.Questions is { } questions && Asks(questions, step.Answers, now)) return;
+                if (step.Questions is { } questions)
+                {
+                    SendQuestions(questions, step.Answers, now);
+                    if (step.Answers > 0) return;
+                }
             }
 
-            Go(home, now);
+            TravelTo(origin, now);
         }
 
         public override void Happen()
         {
-            if (_next == _steps.Length) Return();
-            else if (_steps[_next].Turn is not null) Continue(run._now);
-            else Continue(_place!.Serve(run._now, _steps[_next++].Length));
+            if (_stepIndex == _steps.Length) OnRouteCompleted();
+            else if (_steps[_stepIndex].ChooseSteps is not null) ContinueRoute(run._now);
+            else QueueAtServer();
         }
 
-        protected abstract void Return();
+        protected abstract void OnRouteCompleted();
 
-        private void Go(LoadServer? to, Instant now)
+        private void QueueAtServer()
         {
-            run._events.Add(to == _place ? now : now + run._delays.Travel.Draw(run._network), this);
-            _place = to;
+            var servedAt = _currentServer!.Serve(run._now, _steps[_stepIndex].Length);
+            _stepIndex++;
+            ContinueRoute(servedAt);
         }
 
-        /// <summary>Sends the questions; true when answers must be waited for.</summary>
-        private bool Asks(IReadOnlyList<Route> questions, int answers, Instant now)
+        private void TravelTo(LoadServer? destination, Instant now)
         {
-            var missing = new Missing(this, answers);
-            foreach (var question in questions) new Question(run, _place, missing).Follow(question, now);
-            return answers > 0;
+            var arrival = destination == _currentServer ? now : now + run._latency.Draw(run._networkRandom);
+            run._events.Add(arrival, this);
+            _currentServer = destination;
+        }
+
+        private void SendQuestions(IReadOnlyList<Route> questions, int answers, Instant now)
+        {
+            var countdown = new AnswerCountdown(this, answers);
+            foreach (var question in questions) new Question(run, _currentServer, countdown).Follow(question, now);
         }
     }
 
-    private sealed class Question(LoadRun run, LoadServer? asker, Missing missing) : Traveler(run, asker)
+    private sealed class Question(LoadRun run, LoadServer? asker, AnswerCountdown countdown) : RouteFollower(run, asker)
     {
-        protected override void Return() => missing.Answer(Run._now);
+        protected override void OnRouteCompleted() => countdown.CountAnswer(Run._now);
     }
 
-    private sealed class Client(LoadRun run, Func<LoadClient, Route> next, LoadClient client) : Traveler(run, null)
+    private sealed class Client(LoadRun run, Func<LoadClient, Route> nextRequest, LoadClient client)
+        : RouteFollower(run, origin: null)
     {
         private Route? _request;
-        private Instant _sent;
+        private Instant _sentAt;
 
         public override void Happen()
         {
-            if (_request is null) Send();
+            if (_request is null) SendRequest();
             else base.Happen();
         }
 
-        public void Think()
+        public void ScheduleNextRequest()
         {
             _request = null;
-            var pause = Run._delays.Think.Draw(client.Random);
+            var pause = Run._thinkTime.Draw(client.Random);
             if (pause > TimeSpan.Zero) Run._events.Add(Run._now + pause, this);
-            else Send();
+            else SendRequest();
         }
 
-        protected override void Return()
+        protected override void OnRouteCompleted()
         {
-            if (Run._now == _sent)
+            if (Run._now == _sentAt)
                 throw new InvalidOperationException(
                     $"A request of kind “{_request!.Kind}” takes no time: let it go to a server, or wait.");
-            Run.Answered.Add(new AnsweredRequest(_request!.Kind, _sent, Run._now));
-            Think();
+            Run.AnsweredRequests.Add(new AnsweredRequest(_request!.Kind, _sentAt, Run._now));
+            ScheduleNextRequest();
         }
 
-        private void Send()
+        private void SendRequest()
         {
             client.Now = Run._now.SinceStart;
-            (_request, _sent) = (next(client), Run._now);
-            Follow(_request, _sent);
+            _request = nextRequest(client);
+            _sentAt = Run._now;
+            Follow(_request, _sentAt);
         }
     }
 }

@@ -8,9 +8,10 @@ namespace Workbook.Clusters;
 /// <see cref="ClosedLoop.Latency"/>, including the answer to the client.
 /// </summary>
 /// <example><code>
-/// new Route("update").To("s1", 50.Milliseconds()).To("s2", 20.Milliseconds())               // a
-/// chain: the second answers new Route("update").To("s1", 50.Milliseconds()).ToAll(["s2", "s3"],
-/// 20.Milliseconds())    // a primary that waits for its backups, and answers
+/// // A chain, whose second server answers.
+/// new Route("update").To("s1", 50.Milliseconds()).To("s2", 20.Milliseconds())
+/// // A primary that waits for its backups, and then answers.
+/// new Route("update").To("s1", 50.Milliseconds()).ToAll(["s2", "s3"], 20.Milliseconds())
 /// </code></example>
 /// <param name="kind">The kind of request, by which rates and latencies are told apart.</param>
 public sealed class Route(string kind)
@@ -22,13 +23,13 @@ public sealed class Route(string kind)
     /// The routes that are followed in parallel; null for other steps.
     /// </param>
     /// <param name="Answers">The number of answers to wait for.</param>
-    /// <param name="Turn">Decides where to go next; null for other steps.</param>
+    /// <param name="ChooseSteps">Decides where to go next; null for other steps.</param>
     internal readonly record struct Step(
         TimeSpan Length,
         NodeId? Server = null,
         IReadOnlyList<Route>? Questions = null,
         int Answers = 0,
-        Func<TimeSpan, Route?>? Turn = null);
+        Func<TimeSpan, Route?>? ChooseSteps = null);
 
     /// <summary>The kind of request.</summary>
     public string Kind => kind;
@@ -43,12 +44,12 @@ public sealed class Route(string kind)
     /// The server's name. Any queue can be a server: a processor, a disk, a network card.
     /// </param>
     /// <param name="cost">The service time; 0 or more.</param>
-    public Route To(NodeId server, TimeSpan cost) => With(new Step(NotNegative(cost), server));
+    public Route To(NodeId server, TimeSpan cost) => WithStep(new Step(RequireNonNegative(cost), server));
 
     /// <summary>
     /// Waits in place. Use it for a slow message, a pause, or a client's timeout.
     /// </summary>
-    public Route Wait(TimeSpan length) => With(new Step(NotNegative(length)));
+    public Route Wait(TimeSpan length) => WithStep(new Step(RequireNonNegative(length)));
 
     /// <summary>
     /// Asks several servers at the same time, from where it is, and goes on there when enough have
@@ -67,11 +68,13 @@ public sealed class Route(string kind)
     /// <summary>Like <see cref="ToAll"/>, with a separate route for each question.</summary>
     /// <exception cref="ArgumentOutOfRangeException">There are fewer questions than
     /// answers.</exception>
-    public Route Ask(IReadOnlyList<Route> questions, int? answers = null) =>
-        answers is null || (answers >= 0 && answers <= questions.Count)
-            ? With(new Step(TimeSpan.Zero, Questions: questions, Answers: answers ?? questions.Count))
-            : throw new ArgumentOutOfRangeException(
+    public Route Ask(IReadOnlyList<Route> questions, int? answers = null)
+    {
+        if (answers < 0 || answers > questions.Count)
+            throw new ArgumentOutOfRangeException(
                 nameof(answers), answers, $"Wait for 0 to {questions.Count} answers: that many are asked.");
+        return WithStep(new Step(TimeSpan.Zero, Questions: questions, Answers: answers ?? questions.Count));
+    }
 
     /// <summary>
     /// Decides the next steps when the request gets here. Use it for a cache that hits or misses,
@@ -80,11 +83,11 @@ public sealed class Route(string kind)
     /// <param name="next">
     /// Gets the time since the start of the run, and returns the steps to insert; null for none.
     /// </param>
-    public Route Then(Func<TimeSpan, Route?> next) => With(new Step(TimeSpan.Zero, Turn: next));
+    public Route Then(Func<TimeSpan, Route?> next) => WithStep(new Step(TimeSpan.Zero, ChooseSteps: next));
 
-    private Route With(Step step) => new(Kind) { Steps = [.. Steps, step] };
+    private Route WithStep(Step step) => new(Kind) { Steps = [.. Steps, step] };
 
-    private static TimeSpan NotNegative(TimeSpan length) => length >= TimeSpan.Zero
+    private static TimeSpan RequireNonNegative(TimeSpan length) => length >= TimeSpan.Zero
         ? length
         : throw new ArgumentOutOfRangeException(
             nameof(length), length, "Nothing takes less than no time; give 0 or more.");

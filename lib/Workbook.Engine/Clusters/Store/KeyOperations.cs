@@ -9,53 +9,64 @@ namespace Workbook.Clusters;
 /// </summary>
 internal sealed class KeyOperations(Simulation run, string key)
 {
-    private bool _exists;
+    private const double NewValueChance = 0.8;
+    private const double ExpectLastSeenChance = 0.8;
+
+    private bool _keyExists;
     private bool _mayBeEmpty;
 
-    public IEnumerable<ClientOperation> Of(NodeId client) =>
+    public IEnumerable<ClientOperation> ListOperations(NodeId client) =>
     [
-        Write(client, $"put {key}", asked => asked.Put(key, DrawValue(asked, "same,"))),
-        Write(client, $"append to {key}", asked => asked.Append(key, DrawValue(asked, "more,"))),
-        Write(client, $"cas {key}", CompareAndSet),
+        CreateWrite(client, $"put {key}", Put),
+        CreateWrite(client, $"append to {key}", Append),
+        CreateWrite(client, $"cas {key}", CompareAndSet),
         new(client, $"get {key}", process => Get((StoreClient)process)) { IsRead = true },
     ];
 
-    private string DrawValue(StoreClient client, string repeated)
+    private string DrawValue(StoreClient client, string repeatedValue)
     {
-        var value = client.ScriptRandom.Chance(0.8) ? client.NewValue() : client.ScriptRandom.Pick(["", repeated]);
-        _mayBeEmpty |= value == "";
+        var random = client.ScriptRandom;
+        var value = random.Chance(NewValueChance) ? client.NewValue() : random.Pick(["", repeatedValue]);
+        if (value == "") _mayBeEmpty = true;
         return value;
     }
 
+    private Task<KeyValueReply> Put(StoreClient client) => client.Put(key, DrawValue(client, repeatedValue: "same,"));
+
+    private Task<KeyValueReply> Append(StoreClient client) =>
+        client.Append(key, DrawValue(client, repeatedValue: "more,"));
+
     private Task<KeyValueReply> CompareAndSet(StoreClient client)
     {
-        var expected = client.ScriptRandom.Chance(0.8) ? client.Seen.GetValueOrDefault(key, "") : "";
-        return client.CompareAndSet(key, expected, DrawValue(client, "same,"));
+        var expected = client.ScriptRandom.Chance(ExpectLastSeenChance) ? client.Seen.GetValueOrDefault(key, "") : "";
+        return client.CompareAndSet(key, expected, DrawValue(client, repeatedValue: "same,"));
     }
 
-    private ClientOperation Write(NodeId client, string name, Func<StoreClient, Task<KeyValueReply>> write) =>
+    private ClientOperation CreateWrite(NodeId client, string name, Func<StoreClient, Task<KeyValueReply>> write) =>
         new(client, name, async process =>
         {
             var reply = await write((StoreClient)process);
-            _exists |= reply is { Err: Err.Ok, Value: not "false" };
-            if (reply.Err is not (Err.Ok or Err.Maybe)) Report($"{client} writes {key}, and gets {reply.Err}.");
+            var isFailedCompare = reply.Value == "false";
+            if (reply.Err == Err.Ok && !isFailedCompare) _keyExists = true;
+            if (reply.Err is not (Err.Ok or Err.Maybe))
+                ReportViolation($"{client} writes {key}, and gets {reply.Err}.");
             return StoreWords.Of(reply);
         });
 
     private async Task<string> Get(StoreClient client)
     {
-        var existed = _exists;
+        var keyExistedBefore = _keyExists;
         var reply = await client.Get(key);
         var isPossible = reply switch
         {
-            { Err: Err.NoKey } => !existed,
+            { Err: Err.NoKey } => !keyExistedBefore,
             { Err: Err.Ok, Value: "" } => _mayBeEmpty,
             { Err: Err.Ok } => reply.Value is not null,
             _ => reply.Err == Err.Maybe,
         };
-        if (!isPossible) Report($"{client.Self} reads {key}, and gets {reply.Err} with “{reply.Value}”.");
+        if (!isPossible) ReportViolation($"{client.Self} reads {key}, and gets {reply.Err} with “{reply.Value}”.");
         return StoreWords.Of(reply);
     }
 
-    private void Report(string sentence) => run.Break(new(Property.Linearizability, sentence));
+    private void ReportViolation(string sentence) => run.Break(new(Property.Linearizability, sentence));
 }

@@ -39,21 +39,24 @@ public enum Err
 /// keeps its number.</param>
 public abstract record KeyValueRequest(string ClientId, long Sequence, string Key) : Message
 {
+    /// <summary>The size of a request without its key and values.</summary>
+    private protected const int HeaderBytes = 24;
+
     /// <summary>
     /// Applies the request to the key's old value, or to null. Returns the new value and the reply.
     /// </summary>
-    public abstract (string? Value, KeyValueReply Reply) On(string? old);
+    public abstract (string? Value, KeyValueReply Reply) On(string? oldValue);
 }
 
 /// <summary>Reads the key's value.</summary>
 public sealed record Get(string ClientId, long Sequence, string Key) : KeyValueRequest(ClientId, Sequence, Key)
 {
     /// <inheritdoc/>
-    public override (string? Value, KeyValueReply Reply) On(string? old) =>
-        (old, old is null ? new(Err.NoKey) : new(Err.Ok, old));
+    public override (string? Value, KeyValueReply Reply) On(string? oldValue) =>
+        (oldValue, oldValue is null ? new(Err.NoKey) : new(Err.Ok, oldValue));
 
     /// <inheritdoc/>
-    public override long WireBytes() => 24 + Key.Length;
+    public override long WireBytes() => HeaderBytes + Key.Length;
 }
 
 /// <summary>Replaces the key's value.</summary>
@@ -61,10 +64,10 @@ public sealed record Put(string ClientId, long Sequence, string Key, string Valu
     : KeyValueRequest(ClientId, Sequence, Key)
 {
     /// <inheritdoc/>
-    public override (string? Value, KeyValueReply Reply) On(string? old) => (Value, new(Err.Ok));
+    public override (string? Value, KeyValueReply Reply) On(string? oldValue) => (Value, new(Err.Ok));
 
     /// <inheritdoc/>
-    public override long WireBytes() => 24 + Key.Length + Value.Length;
+    public override long WireBytes() => HeaderBytes + Key.Length + Value.Length;
 }
 
 /// <summary>
@@ -74,10 +77,10 @@ public sealed record Append(string ClientId, long Sequence, string Key, string V
     : KeyValueRequest(ClientId, Sequence, Key)
 {
     /// <inheritdoc/>
-    public override (string? Value, KeyValueReply Reply) On(string? old) => (old + Value, new(Err.Ok));
+    public override (string? Value, KeyValueReply Reply) On(string? oldValue) => (oldValue + Value, new(Err.Ok));
 
     /// <inheritdoc/>
-    public override long WireBytes() => 24 + Key.Length + Value.Length;
+    public override long WireBytes() => HeaderBytes + Key.Length + Value.Length;
 }
 
 /// <summary>
@@ -88,11 +91,15 @@ public sealed record CompareAndSet(string ClientId, long Sequence, string Key, s
     : KeyValueRequest(ClientId, Sequence, Key)
 {
     /// <inheritdoc/>
-    public override (string? Value, KeyValueReply Reply) On(string? old) =>
-        Expected == (old ?? "") ? (Value, new(Err.Ok, "true")) : (old, new(Err.Ok, "false"));
+    public override (string? Value, KeyValueReply Reply) On(string? oldValue)
+    {
+        var isMatch = Expected == (oldValue ?? "");
+        if (isMatch) return (Value, new(Err.Ok, "true"));
+        return (oldValue, new(Err.Ok, "false"));
+    }
 
     /// <inheritdoc/>
-    public override long WireBytes() => 24 + Key.Length + Expected.Length + Value.Length;
+    public override long WireBytes() => HeaderBytes + Key.Length + Expected.Length + Value.Length;
 }
 
 /// <summary>The reply to any key/value request.</summary>
@@ -105,8 +112,10 @@ public sealed record CompareAndSet(string ClientId, long Sequence, string Key, s
 /// </param>
 public sealed record KeyValueReply(Err Err, string? Value = null, NodeId? Leader = null) : Message
 {
+    private const int HeaderBytes = 8;
+
     /// <inheritdoc/>
-    public override long WireBytes() => 8 + (Value?.Length ?? 0);
+    public override long WireBytes() => HeaderBytes + (Value?.Length ?? 0);
 }
 
 /// <summary>
@@ -148,5 +157,5 @@ public static class StoreWords
     };
 
     /// <summary>The end of a value, without the comma that ends each value of a workload.</summary>
-    public static string Short(string value, int most = 12) => Words.Tail(value.TrimEnd(','), most);
+    public static string Short(string value, int maxLength = 12) => Words.Tail(value.TrimEnd(','), maxLength);
 }

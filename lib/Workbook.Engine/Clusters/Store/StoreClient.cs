@@ -34,14 +34,14 @@ public sealed record StoreClientOptions
 public abstract class StoreClient(StoreClientOptions? options = null) : ScriptedProcess<StoreClient>
 {
     private readonly StoreClientOptions _options = options ?? new StoreClientOptions();
-    private readonly Dictionary<string, string> _seen = [];
+    private readonly Dictionary<string, string> _lastSeenByKey = [];
     private HistoryRecorder? _history;
     private Func<StoreClient, Task>? _script;
-    private Task _last = Task.CompletedTask;
+    private Task _lastRequest = Task.CompletedTask;
     private RetriedCall _attempts = new();
     private long _sequence;
-    private int _values;
-    private Instant _since;
+    private int _valueCount;
+    private Instant _requestStart;
 
     /// <summary>
     /// Its name in the servers' duplicate tables. It changes with each boot, because a crash loses
@@ -53,7 +53,11 @@ public abstract class StoreClient(StoreClientOptions? options = null) : Scripted
     public int RequestCount { get; private set; }
 
     /// <summary>A value that no client has written before: <c>c2.14,</c></summary>
-    public string NewValue() => $"{UniqueName}.{++_values},";
+    public string NewValue()
+    {
+        _valueCount++;
+        return $"{UniqueName}.{_valueCount},";
+    }
 
     /// <summary>The number of requests answered.</summary>
     public int Answered { get; private set; }
@@ -65,27 +69,27 @@ public abstract class StoreClient(StoreClientOptions? options = null) : Scripted
     public bool IsWaiting { get; private set; }
 
     /// <summary>The last value that it read or wrote for each key.</summary>
-    public IReadOnlyDictionary<string, string> Seen => _seen;
+    public IReadOnlyDictionary<string, string> Seen => _lastSeenByKey;
 
     /// <summary>
     /// Reads a key: <see cref="Err.Ok"/> with the value, or <see cref="Err.NoKey"/>.
     /// </summary>
-    public Task<KeyValueReply> Get(string key) => Ask(number => new Get(ClientId, number, key), "get");
+    public Task<KeyValueReply> Get(string key) => QueueRequest(sequence => new Get(ClientId, sequence, key), "get");
 
     /// <summary>Puts a value under a key.</summary>
     public Task<KeyValueReply> Put(string key, string value) =>
-        Ask(number => new Put(ClientId, number, key, value), "put", value);
+        QueueRequest(sequence => new Put(ClientId, sequence, key, value), "put", value);
 
     /// <summary>Appends to a key's value.</summary>
     public Task<KeyValueReply> Append(string key, string value) =>
-        Ask(number => new Append(ClientId, number, key, value), "append", value);
+        QueueRequest(sequence => new Append(ClientId, sequence, key, value), "append", value);
 
     /// <summary>
     /// Sets a key's value if it currently holds the expected value. The reply's value is
     /// <c>true</c> or <c>false</c>.
     /// </summary>
     public Task<KeyValueReply> CompareAndSet(string key, string expected, string value) =>
-        Ask(number => new CompareAndSet(ClientId, number, key, expected, value), "cas", value, expected);
+        QueueRequest(sequence => new CompareAndSet(ClientId, sequence, key, expected, value), "cas", value, expected);
 
     /// <summary>
     /// Makes one attempt, by asking the server that this client thinks should answer. Returns null
@@ -110,14 +114,16 @@ public abstract class StoreClient(StoreClientOptions? options = null) : Scripted
     protected TimeSpan LimitToDeadline(TimeSpan length)
     {
         if (_options.RequestTimeout is not { } timeout) return length;
-        var left = _since + timeout - Now;
-        return left < TimeSpan.Zero ? TimeSpan.Zero : left < length ? left : length;
+        var timeLeft = _requestStart + timeout - Now;
+        if (timeLeft < TimeSpan.Zero) return TimeSpan.Zero;
+        return timeLeft < length ? timeLeft : length;
     }
 
     /// <summary>Sets the recorder of its history, and the script that it runs at boot.</summary>
-    internal StoreClient With(HistoryRecorder history, Func<StoreClient, Task>? script)
+    internal StoreClient WithHistory(HistoryRecorder history, Func<StoreClient, Task>? script)
     {
-        (_history, _script) = (history, script);
+        _history = history;
+        _script = script;
         return this;
     }
 
@@ -132,18 +138,22 @@ public abstract class StoreClient(StoreClientOptions? options = null) : Scripted
     /// Makes a request once the client's earlier ones are answered. With several open, servers
     /// could not tell a late copy of one from the next.
     /// </summary>
-    private async Task<KeyValueReply> Ask(
-        Func<long, KeyValueRequest> request, string function, string? argument = null, string? expected = null)
+    private async Task<KeyValueReply> QueueRequest(
+        Func<long, KeyValueRequest> createRequest, string function, string? argument = null, string? expected = null)
     {
-        var (before, isOver) = (_last, new TaskCompletionSource());
-        _last = isOver.Task;
-        await before;
-        var reply = await Ask(request(++_sequence), function, argument, expected);
-        isOver.SetResult();
+        var previousRequest = _lastRequest;
+        var completion = new TaskCompletionSource();
+        _lastRequest = completion.Task;
+        await previousRequest;
+
+        _sequence++;
+        var reply = await AskAndRecord(createRequest(_sequence), function, argument, expected);
+        completion.SetResult();
         return reply;
     }
 
-    private async Task<KeyValueReply> Ask(KeyValueRequest request, string function, string? argument, string? expected)
+    private async Task<KeyValueReply> AskAndRecord(
+        KeyValueRequest request, string function, string? argument, string? expected)
     {
         IsWaiting = true;
         RequestCount++;
@@ -157,30 +167,36 @@ public abstract class StoreClient(StoreClientOptions? options = null) : Scripted
         }
 
         Answered++;
-        See(request, reply);
+        RememberValue(request, reply);
         call?.Return(reply.Value);
         return reply;
     }
 
     private async Task<KeyValueReply> AskUntilAnswered(KeyValueRequest request)
     {
-        _since = Now;
+        _requestStart = Now;
         _attempts = new RetriedCall(answer => answer is KeyValueReply { Err: not (Err.WrongLeader or Err.WrongGroup) });
         while (true)
         {
             Attempts++;
-            if (await Attempt(request, LimitToDeadline(_options.RetryAfter)) is { } reply) return reply;
-            if (_options.RequestTimeout is { } timeout && Now - _since >= timeout) return new KeyValueReply(Err.Maybe);
+            var reply = await Attempt(request, LimitToDeadline(_options.RetryAfter));
+            if (reply is not null) return reply;
+            if (_options.RequestTimeout is { } timeout && Now - _requestStart >= timeout)
+                return new KeyValueReply(Err.Maybe);
 
-            // Without the rule each attempt is a request of its own.
-            if (!_options.SameSequenceOnRetry) request = request with { Sequence = ++_sequence };
+            if (!_options.SameSequenceOnRetry)
+            {
+                // Without the rule each attempt is a request of its own.
+                _sequence++;
+                request = request with { Sequence = _sequence };
+            }
         }
     }
 
-    private void See(KeyValueRequest request, KeyValueReply reply)
+    private void RememberValue(KeyValueRequest request, KeyValueReply reply)
     {
-        if (request is Get) _seen[request.Key] = reply.Value ?? "";
-        if (request is Put put) _seen[request.Key] = put.Value;
-        if (request is CompareAndSet set && reply.Value == "true") _seen[request.Key] = set.Value;
+        if (request is Get) _lastSeenByKey[request.Key] = reply.Value ?? "";
+        if (request is Put put) _lastSeenByKey[request.Key] = put.Value;
+        if (request is CompareAndSet set && reply.Value == "true") _lastSeenByKey[request.Key] = set.Value;
     }
 }

@@ -49,7 +49,8 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     /// </summary>
     /// <returns>The value; null where there is nothing under the key.</returns>
     /// <exception cref="TimeoutException">There was no answer in 10 s of virtual time.</exception>
-    public string? Get(string key, NodeId? client = null) => Await(client, [key], asked => asked.Get(key)).Value;
+    public string? Get(string key, NodeId? client = null) =>
+        RunRequest(client, [key], caller => caller.Get(key)).Value;
 
     /// <summary>
     /// Has a client (c1 by default) set a key's value, and runs until the reply arrives.
@@ -57,7 +58,7 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     /// <exception cref="TimeoutException">There was no answer in 10 s of virtual time.</exception>
     public TSelf Put(string key, string value, NodeId? client = null)
     {
-        Await(client, [key, value], asked => asked.Put(key, value));
+        RunRequest(client, [key, value], caller => caller.Put(key, value));
         return (TSelf)this;
     }
 
@@ -67,7 +68,7 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     /// <exception cref="TimeoutException">There was no answer in 10 s of virtual time.</exception>
     public TSelf Append(string key, string value, NodeId? client = null)
     {
-        Await(client, [key, value], asked => asked.Append(key, value));
+        RunRequest(client, [key, value], caller => caller.Append(key, value));
         return (TSelf)this;
     }
 
@@ -77,8 +78,11 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     /// </summary>
     /// <returns>Whether the key held the expected value.</returns>
     /// <exception cref="TimeoutException">There was no answer in 10 s of virtual time.</exception>
-    public bool CompareAndSet(string key, string expected, string value, NodeId? client = null) =>
-        Await(client, [key, expected, value], asked => asked.CompareAndSet(key, expected, value)).Value == "true";
+    public bool CompareAndSet(string key, string expected, string value, NodeId? client = null)
+    {
+        var reply = RunRequest(client, [key, expected, value], caller => caller.CompareAndSet(key, expected, value));
+        return reply.Value == "true";
+    }
 
     /// <summary>A client that waits for an answer, in one sentence; null when none does.</summary>
     public string? Unanswered()
@@ -99,7 +103,8 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     /// <param name="faults">The faults to inject.</param>
     public ScenarioRun Play(StoreWorkload workload, IEnumerable<PlannedFault> faults)
     {
-        Run.Plan(faults.Concat(workload.Draw(Run.Seed, _clients)).OrderBy(planned => planned.At));
+        var requests = workload.Draw(Run.Seed, _clients);
+        Run.Plan(faults.Concat(requests).OrderBy(step => step.At));
         return Play(_ => Quiesce(workload.Keys));
     }
 
@@ -110,10 +115,11 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     /// <param name="within">The time allowed for answering open requests; 2 s by default.</param>
     public TSelf Quiesce(IReadOnlyList<string> keys, TimeSpan? within = null)
     {
-        var time = within ?? 2.Seconds();
+        var timeout = within ?? 2.Seconds();
         if (!EndFaults(Servers)) return (TSelf)this;
-        Run.Eventually(Property.Answered, Unanswered, time).RunToDeadlines();
+        Run.Eventually(Property.Answered, Unanswered, timeout).RunToDeadlines();
         if (Unanswered() is not null) return (TSelf)this;
+
         foreach (var client in _clients)
         {
             Do(client, async reader =>
@@ -122,7 +128,7 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
             });
         }
 
-        Run.Eventually(Property.Answered, Unanswered, time).RunToDeadlines();
+        Run.Eventually(Property.Answered, Unanswered, timeout).RunToDeadlines();
         return (TSelf)this;
     }
 
@@ -132,48 +138,49 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     /// </summary>
     public TSelf ExpectFaultCoverage()
     {
-        Run.SometimesInTheEnd("two operations on a key at the same time", () => StoreJudge.AreConcurrent(History));
+        Run.SometimesInTheEnd(
+            "two operations on a key at the same time", () => StoreJudge.HasConcurrentOperations(History));
         Run.SometimesInTheEnd(
             "an outcome that the client does not know",
             () => History.Operations.Any(operation => operation.Outcome == Outcome.Unknown));
-        Run.SometimesInTheEnd(
-            "a request sent again",
-            () => _clients.Any(
-                name => Run[name].Process is StoreClient client && client.Attempts > client.RequestCount));
+        Run.SometimesInTheEnd("a request sent again", () => _clients.Any(HasRetried));
         return (TSelf)this;
+
+        bool HasRetried(NodeId name) =>
+            Run[name].Process is StoreClient client && client.Attempts > client.RequestCount;
     }
 
     /// <summary>Boots clients c1, c2…; a system does so when its servers are up.</summary>
     /// <param name="count">The number of clients, from 1 to 1,000.</param>
-    /// <param name="client">Builds a new client at every boot.</param>
+    /// <param name="createClient">Builds a new client at every boot.</param>
     /// <param name="script">The script that each client runs at boot; none by default.</param>
-    protected void AddClients(int count, Func<StoreClient> client, Func<StoreClient, Task>? script = null)
+    protected void AddClients(int count, Func<StoreClient> createClient, Func<StoreClient, Task>? script = null)
     {
-        foreach (var name in ClientNames(count)) AddClient(name, client, script);
+        foreach (var name in ClientNames(count)) AddClient(name, createClient, script);
     }
 
     /// <summary>Boots one client, for a system whose clients differ or have other names.</summary>
     /// <param name="name">The client's name.</param>
-    /// <param name="client">Builds a new client at every boot.</param>
+    /// <param name="createClient">Builds a new client at every boot.</param>
     /// <param name="script">The script that it runs at boot; none by default.</param>
-    protected void AddClient(NodeId name, Func<StoreClient> client, Func<StoreClient, Task>? script = null)
+    protected void AddClient(NodeId name, Func<StoreClient> createClient, Func<StoreClient, Task>? script = null)
     {
         _clients.Add(name);
-        Run.Add(name, () => client().With(_recorder, script));
+        Run.Add(name, () => createClient().WithHistory(_recorder, script));
         Run.Operations = [.. Run.Operations, .. Operations(name)];
     }
 
     /// <summary>The operations that each client can be asked to do.</summary>
     protected virtual IEnumerable<ClientOperation> Operations(NodeId client) =>
     [
-        Operation(client, "put x", asked => asked.Put("x", asked.NewValue())),
-        Operation(client, "append to x", asked => asked.Append("x", asked.NewValue())),
-        Operation(client, "get x", asked => asked.Get("x")) with { IsRead = true },
+        Operation(client, "put x", caller => caller.Put("x", caller.NewValue())),
+        Operation(client, "append to x", caller => caller.Append("x", caller.NewValue())),
+        Operation(client, "get x", caller => caller.Get("x")) with { IsRead = true },
     ];
 
     /// <summary>Every kind of request on one key, for each client.</summary>
     internal IEnumerable<ClientOperation> RequestsOn(string key) =>
-        _clients.SelectMany(new KeyOperations(Run, key).Of);
+        _clients.SelectMany(new KeyOperations(Run, key).ListOperations);
 
     /// <summary>
     /// Demands that a client can write a new key and read it. Giving up does not count.
@@ -188,8 +195,9 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
             while ((await client.Get(key)).Value is null) await client.CompareAndSet(key, "", "1");
             isDone = true;
         });
-        Run.Eventually(Property.Answered, () => isDone ? null : $"{_clients[0]} can't write a new key", LivenessTimeout)
-            .RunToDeadlines();
+        Run.Eventually(Property.Answered, DescribeMissingWrite, LivenessTimeout).RunToDeadlines();
+
+        string? DescribeMissingWrite() => isDone ? null : $"{_clients[0]} can't write a new key";
     }
 
     /// <summary>A request of a client, whose answer is shown as pictures show it.</summary>
@@ -203,25 +211,28 @@ public abstract class StoreCluster<TSelf>(Simulation run) : Cluster<TSelf>(run) 
     protected override ScenarioRun WithFinalChecks(ScenarioRun played)
     {
         var history = History;
-        var (seen, gaveUp) = StoreJudge.Judge(history);
+        var (violation, gaveUp) = StoreJudge.Judge(history);
         if (gaveUp) played = played.Undecided();
-        if (seen is null) return played with { History = history };
-        return played.WithViolation(seen) with
+        if (violation is null) return played with { History = history };
+        return played.WithViolation(violation) with
         {
             History = history,
-            SeenBy = () => StoreJudge.SeenBy(history, seen.Property.Name),
+            SeenBy = () => StoreJudge.SeenBy(history, violation.Property.Name),
         };
     }
 
-    private KeyValueReply Await(NodeId? client, string[] texts, Func<StoreClient, Task<KeyValueReply>> request)
+    private KeyValueReply RunRequest(
+        NodeId? client, string[] textsToCheck, Func<StoreClient, Task<KeyValueReply>> request)
     {
-        foreach (var text in texts) CheckText(text);
+        foreach (var text in textsToCheck) CheckText(text);
+
         KeyValueReply? reply = null;
         var name = client ?? _clients[0];
-        Do(name, async asked => reply = await request(asked));
+        Do(name, async caller => reply = await request(caller));
         if (Run.RunUntil(() => reply is not null, LongestWait)) return reply!;
-        throw new TimeoutException(
-            $"{name} had no answer in {LongestWait.TotalSeconds:0} s: is there a server that can answer, and that it can reach? Its request is still open."
-                + $" {OnSlowNetwork}".TrimEnd());
+
+        var message = $"{name} had no answer in {LongestWait.TotalSeconds:0} s: is there a server that can answer, "
+            + $"and that it can reach? Its request is still open. {OnSlowNetwork}";
+        throw new TimeoutException(message.TrimEnd());
     }
 }

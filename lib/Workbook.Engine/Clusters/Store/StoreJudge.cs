@@ -6,8 +6,13 @@ namespace Workbook.Clusters;
 /// <summary>Finds violations of a key/value store, from its clients' history alone.</summary>
 public static class StoreJudge
 {
-    /// <summary>The properties that it speaks of.</summary>
-    internal const string Linearizable = "Linearizability", Once = "Exactly once";
+    // The names of the properties that it checks.
+    internal const string Linearizable = "Linearizability";
+    internal const string Once = "Exactly once";
+
+    // The limits of a value that a violation quotes, in characters.
+    private const int MaxQuoteLength = 80;
+    private const int MaxQuotedDistance = 40;
 
     internal static readonly Property ExactlyOnce =
         new(Once, "A request takes effect once, however often it is sent.", "An append takes effect twice");
@@ -17,16 +22,18 @@ public static class StoreJudge
     /// linearizability checker explains all others.
     /// </summary>
     /// <exception cref="ArgumentException">The calls are not a key/value store's.</exception>
-    public static Violation? Violation(History history) => Model.KeyValue.Refusal(history) is { } refusal
-        ? throw new ArgumentException(refusal)
-        : Judge(history).Violation;
+    public static Violation? FindViolation(History history)
+    {
+        if (Model.KeyValue.Refusal(history) is { } refusal) throw new ArgumentException(refusal);
+        return Judge(history).Violation;
+    }
 
     /// <summary>
     /// The violation, and whether the checker reached its limits without a verdict.
     /// </summary>
     internal static (Violation? Violation, bool GaveUp) Judge(History history)
     {
-        if (Duplicate(history) is { } twice) return (twice, false);
+        if (FindDuplicateAppend(history) is { } duplicate) return (duplicate, GaveUp: false);
         var verdict = Verdict(history);
         return (verdict.ToViolation(), verdict.GaveUp);
     }
@@ -37,19 +44,22 @@ public static class StoreJudge
     /// </summary>
     internal static TimeSpan? SeenBy(History history, string property)
     {
-        long[] ends = [.. history.Operations.Select(operation => operation.Returned)
+        long[] returnTimes = [.. history.Operations.Select(operation => operation.Returned)
             .Where(time => time != Operation.Never)
             .Order()];
-        var (holds, broken) = (-1, ends.Length - 1);
-        if (broken < 0 || !IsBroken(history)) return null;
-        while (broken - holds > 1)
+        if (returnTimes.Length == 0 || !IsBroken(history)) return null;
+
+        // A binary search over the prefixes, by their indexes.
+        var lastCorrect = -1;
+        var firstBroken = returnTimes.Length - 1;
+        while (firstBroken - lastCorrect > 1)
         {
-            var middle = (holds + broken) / 2;
-            if (IsBroken(history.Until(ends[middle]))) broken = middle;
-            else holds = middle;
+            var middle = (lastCorrect + firstBroken) / 2;
+            if (IsBroken(history.Until(returnTimes[middle]))) firstBroken = middle;
+            else lastCorrect = middle;
         }
 
-        return TimeSpan.FromTicks(ends[broken]);
+        return TimeSpan.FromTicks(returnTimes[firstBroken]);
 
         bool IsBroken(History part) => Judge(part).Violation?.Property.Name == property;
     }
@@ -64,21 +74,22 @@ public static class StoreJudge
     /// Finds a get that saw the same append twice. No two appends may have the same value, and no
     /// value may be part of another, as in <see cref="StoreWorkload"/>.
     /// </summary>
-    private static Violation? Duplicate(History history)
+    private static Violation? FindDuplicateAppend(History history)
     {
-        var pieces = history.Operations.Where(operation => operation is { Function: "append", Argument.Length: > 0 })
-            .GroupBy(operation => operation.Key ?? "").ToDictionary(key => key.Key, key => new Pieces(key));
+        var appendsByKey = history.Operations
+            .Where(operation => operation is { Function: "append", Argument.Length: > 0 })
+            .GroupBy(append => append.Key ?? "")
+            .ToDictionary(group => group.Key, group => new UniqueAppends(group));
         foreach (var get in history.Operations)
         {
-            if (get is not { Function: "get", Outcome: Outcome.Ok, Result: { } value }
-                || !pieces.TryGetValue(get.Key ?? "", out var known))
-            {
-                continue;
-            }
+            if (get is not { Function: "get", Outcome: Outcome.Ok, Result: { } value }) continue;
+            if (!appendsByKey.TryGetValue(get.Key ?? "", out var appends)) continue;
+            if (appends.FindRepeatIn(value) is not { } append) continue;
 
-            if (known.Twice(value) is not { } append) continue;
-            var sentence = $"{append.Client} appended “{StoreWords.Short(append.Argument!, 80)}” to {append.Key} once, "
-                + $"and {get.Client} got “{StoreWords.Short(Shortened(value, append.Argument!), 80)}”.";
+            var appendedText = StoreWords.Short(append.Argument!, MaxQuoteLength);
+            var readText = StoreWords.Short(QuoteDuplicate(value, append.Argument!), MaxQuoteLength);
+            var sentence = $"{append.Client} appended “{appendedText}” to {append.Key} once, "
+                + $"and {get.Client} got “{readText}”.";
             return new(ExactlyOnce, sentence)
             {
                 Headline = $"{append.Client}'s append takes effect twice",
@@ -90,15 +101,15 @@ public static class StoreJudge
     }
 
     /// <summary>Whether two operations on one key were open at the same time.</summary>
-    internal static bool AreConcurrent(History history)
+    internal static bool HasConcurrentOperations(History history)
     {
-        foreach (var key in history.Operations.GroupBy(operation => operation.Key))
+        foreach (var operationsOnKey in history.Operations.GroupBy(operation => operation.Key))
         {
-            var end = long.MinValue;
-            foreach (var operation in key.OrderBy(operation => operation.Invoked))
+            var latestReturn = long.MinValue;
+            foreach (var operation in operationsOnKey.OrderBy(operation => operation.Invoked))
             {
-                if (operation.Invoked < end) return true;
-                if (operation.Returned != Operation.Never) end = Math.Max(end, operation.Returned);
+                if (operation.Invoked < latestReturn) return true;
+                if (operation.Returned != Operation.Never) latestReturn = Math.Max(latestReturn, operation.Returned);
             }
         }
 
@@ -108,50 +119,58 @@ public static class StoreJudge
     /// <summary>
     /// The part of a long value from the first to the second occurrence of a piece.
     /// </summary>
-    private static string Shortened(string value, string part)
+    private static string QuoteDuplicate(string value, string part)
     {
         var first = value.IndexOf(part, StringComparison.Ordinal);
         var second = value.IndexOf(part, first + 1, StringComparison.Ordinal);
         var end = second + part.Length;
-        return $"{(first > 0 ? "…" : "")}{(second - first > 40 ? part + "…" + part : value[first..end])}{(end < value.Length ? "…" : "")}";
+
+        var prefix = first > 0 ? "…" : "";
+        var excerpt = second - first > MaxQuotedDistance ? $"{part}…{part}" : value[first..end];
+        var suffix = end < value.Length ? "…" : "";
+        return prefix + excerpt + suffix;
     }
 
     /// <summary>
     /// The pieces that were appended to one key exactly once. A value is scanned piece by piece,
     /// which is faster than searching it for every append.
     /// </summary>
-    private sealed class Pieces
+    private sealed class UniqueAppends
     {
-        private readonly Dictionary<string, Operation> _appends = new(StringComparer.Ordinal);
+        private readonly Dictionary<string, Operation> _appendsByValue = new(StringComparer.Ordinal);
         private readonly int[] _lengths;
 
-        public Pieces(IEnumerable<Operation> appends)
+        public UniqueAppends(IEnumerable<Operation> appends)
         {
-            var once = appends.GroupBy(append => append.Argument!).Where(same => same.Count() == 1);
-            foreach (var append in once) _appends[append.Key] = append.Single();
-            _lengths = [.. _appends.Keys.Select(value => value.Length).Distinct().Order()];
+            foreach (var group in appends.GroupBy(append => append.Argument!))
+            {
+                if (group.Count() == 1) _appendsByValue[group.Key] = group.Single();
+            }
+
+            _lengths = [.. _appendsByValue.Keys.Select(value => value.Length).Distinct().Order()];
         }
 
         /// <summary>The append that occurs twice in the value; null when none does.</summary>
-        public Operation? Twice(string value)
+        public Operation? FindRepeatIn(string value)
         {
-            var seen = new HashSet<Operation>(ReferenceEqualityComparer.Instance);
-            for (var at = 0; at < value.Length;)
+            var seenAppends = new HashSet<Operation>(ReferenceEqualityComparer.Instance);
+            var offset = 0;
+            while (offset < value.Length)
             {
-                var piece = PieceAt(value, at);
-                if (piece is not null && !seen.Add(piece)) return piece;
-                at += piece?.Argument!.Length ?? 1;
+                var append = AppendAt(value, offset);
+                if (append is not null && !seenAppends.Add(append)) return append;
+                offset += append?.Argument!.Length ?? 1;
             }
 
             return null;
         }
 
-        private Operation? PieceAt(string value, int at)
+        private Operation? AppendAt(string value, int offset)
         {
-            var lookup = _appends.GetAlternateLookup<ReadOnlySpan<char>>();
+            var lookup = _appendsByValue.GetAlternateLookup<ReadOnlySpan<char>>();
             foreach (var length in _lengths)
             {
-                if (at + length <= value.Length && lookup.TryGetValue(value.AsSpan(at, length), out var append))
+                if (offset + length <= value.Length && lookup.TryGetValue(value.AsSpan(offset, length), out var append))
                     return append;
             }
 

@@ -44,15 +44,24 @@ public sealed record StoreWorkload
             {
                 time += new TimeSpan((long)random.NextExponential(Every.Ticks));
                 if (time >= Until) break;
-                plan.Add(new PlannedRequest(time, client, number, Function(random.NextDouble()), random.Pick(Keys)));
+
+                var function = DrawFunction(random);
+                var key = random.Pick(Keys);
+                plan.Add(new PlannedRequest(time, client, number, function, key));
             }
         }
 
         return [.. plan.OrderBy(request => request.At)];
     }
 
-    private string Function(double draw) =>
-        draw < Gets ? "get" : draw < Gets + Appends ? "append" : draw < Gets + Appends + Puts ? "put" : "cas";
+    private string DrawFunction(Rng random)
+    {
+        var sample = random.NextDouble();
+        if (sample < Gets) return "get";
+        if (sample < Gets + Appends) return "append";
+        if (sample < Gets + Appends + Puts) return "put";
+        return "cas";
+    }
 }
 
 /// <summary>
@@ -74,14 +83,14 @@ public sealed record PlannedRequest(TimeSpan At, NodeId Client, int Number, stri
 
     internal override void Apply(Simulation run)
     {
-        if (run[Client].Process is StoreClient { IsWaiting: false } client) client.Do(Ask);
+        if (run[Client].Process is StoreClient { IsWaiting: false } client) client.Do(SendRequest);
     }
 
     /// <summary><c>1.204s c2 append x</c></summary>
     public override string ToString() =>
         string.Create(CultureInfo.InvariantCulture, $"{At.TotalSeconds:0.###}s {Client} {Function} {Key}");
 
-    private Task Ask(StoreClient client) => Function switch
+    private Task SendRequest(StoreClient client) => Function switch
     {
         "get" => client.Get(Key),
         "append" => client.Append(Key, Value),

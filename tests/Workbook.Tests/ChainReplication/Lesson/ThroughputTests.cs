@@ -65,11 +65,11 @@ public sealed class ThroughputTests
     {
         var (queries, level, updates) = (Run(0.05), Run(0.143), Run(0.3));
 
-        Assert.InRange(queries.Busy("s1"), 0, 0.6);
-        Assert.InRange(queries.Busy("s3"), 0.99, 1);
-        Assert.All(new NodeId[] { "s1", "s3" }, server => Assert.InRange(level.Busy(server), 0.95, 1));
-        Assert.InRange(updates.Busy("s1"), 0.99, 1);
-        Assert.InRange(updates.Busy("s3"), 0, 0.75);
+        Assert.InRange(queries.UtilizationOf("s1"), 0, 0.6);
+        Assert.InRange(queries.UtilizationOf("s3"), 0.99, 1);
+        Assert.All(new NodeId[] { "s1", "s3" }, server => Assert.InRange(level.UtilizationOf(server), 0.95, 1));
+        Assert.InRange(updates.UtilizationOf("s1"), 0.99, 1);
+        Assert.InRange(updates.UtilizationOf("s3"), 0, 0.75);
 
         static LoadReport Run(double updates) => Throughput.Measure(Scheme.Chain, replicas: 3, updates);
     }
