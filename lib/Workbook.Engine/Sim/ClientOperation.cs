@@ -24,9 +24,13 @@ public sealed record ClientOperation(NodeId Client, string Name, Func<Process, T
 /// <summary>An operation that a client was asked for, and its answer once there is one.</summary>
 public sealed class ClientRequest
 {
-    private readonly SimulatedHost? _life;
+    private readonly SimulatedHost? _host;
 
-    internal ClientRequest(ClientOperation operation, SimulatedHost? life) => (Operation, _life) = (operation, life);
+    internal ClientRequest(ClientOperation operation, SimulatedHost? host)
+    {
+        Operation = operation;
+        _host = host;
+    }
 
     /// <summary>The requested operation.</summary>
     public ClientOperation Operation { get; }
@@ -35,10 +39,14 @@ public sealed class ClientRequest
     public string? Answer { get; internal set; }
 
     /// <summary>Whether the client is still waiting. False after the client has crashed.</summary>
-    public bool IsOpen => Answer is null && _life is { IsOver: false };
+    public bool IsOpen => Answer is null && _host is { IsOver: false };
 
     /// <summary><c>c1 put x: done</c></summary>
-    public override string ToString() => $"{Operation}: {Answer ?? (IsOpen ? "no answer yet" : "its client crashed")}";
+    public override string ToString()
+    {
+        if (Answer is not null) return $"{Operation}: {Answer}";
+        return IsOpen ? $"{Operation}: no answer yet" : $"{Operation}: its client crashed";
+    }
 }
 
 /// <summary>Asks a client to run an operation. Nothing happens if its machine is down.</summary>

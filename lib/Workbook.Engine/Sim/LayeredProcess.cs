@@ -31,6 +31,9 @@ public abstract class LayeredProcess : Process
     /// <inheritdoc/>
     protected sealed override void Receive(Message message, Sender from) => LayerFor(message).Deliver(message, from);
 
-    internal sealed override Process Handling(Message message) =>
-        LayerFor(message).Handling(message) is var layer && !CodePlace.IsLibrarys(layer.GetType()) ? layer : this;
+    internal sealed override Process Handling(Message message)
+    {
+        var layer = LayerFor(message).Handling(message);
+        return CodePlace.IsLibrarys(layer.GetType()) ? this : layer;
+    }
 }

@@ -7,9 +7,11 @@ public sealed class Node
 {
     private readonly Simulation _simulation;
     private readonly Func<Process> _program;
-    private List<SimEvent>? _held;
-    private int _boots;
-    private long _lastCall;
+
+    /// <summary>The events that came due during the pause; null unless it is paused.</summary>
+    private List<SimEvent>? _heldEvents;
+    private int _bootCount;
+    private long _lastCallNumber;
 
     internal Node(Simulation simulation, NodeId id, Func<Process> program)
     {
@@ -35,7 +37,7 @@ public sealed class Node
     public bool IsUp => Host is not null;
 
     /// <summary>Whether its process is paused (<see cref="Simulation.Pause"/>).</summary>
-    public bool IsPaused => _held is not null;
+    public bool IsPaused => _heldEvents is not null;
 
     /// <summary>
     /// The reason why its process halted; null if it did not halt, or has restarted since.
@@ -73,11 +75,11 @@ public sealed class Node
 
     internal ServiceQueue Processor { get; } = new();
 
-    internal ServiceQueue DiskArm { get; } = new();
+    internal ServiceQueue DiskQueue { get; } = new();
 
-    internal ServiceQueue CardOut { get; } = new();
+    internal ServiceQueue NicSendQueue { get; } = new();
 
-    internal ServiceQueue CardIn { get; } = new();
+    internal ServiceQueue NicReceiveQueue { get; } = new();
 
     internal Simulation Simulation => _simulation;
 
@@ -85,14 +87,16 @@ public sealed class Node
     /// The next call number. Numbers continue across restarts, so that a new process can't mistake
     /// a late reply to the old one for its own.
     /// </summary>
-    internal long NextCall() => ++_lastCall;
+    internal long TakeCallNumber() => ++_lastCallNumber;
 
     internal void Boot()
     {
-        var life = new SimulatedHost(this, Random.Fork(++_boots), _boots);
-        (Host, HaltEvent) = (life, null);
-        life.Enter(() => life.Boot(_program()));
-        Program = life.Process?.GetType();
+        _bootCount++;
+        var host = new SimulatedHost(this, Random.Fork(_bootCount), incarnation: _bootCount);
+        Host = host;
+        HaltEvent = null;
+        host.Enter(() => host.Boot(_program()));
+        Program = host.Process?.GetType();
     }
 
     internal void Crash()
@@ -102,32 +106,36 @@ public sealed class Node
         Resume();
         _simulation.Crashed?.Invoke(Id);
         Processor.Clear();
-        DiskArm.Clear();
-        CardOut.Clear();
-        CardIn.Clear();
+        DiskQueue.Clear();
+        NicSendQueue.Clear();
+        NicReceiveQueue.Clear();
         Disk.Crash();
     }
 
-    internal void Pause() => _held = [];
+    internal void Pause() => _heldEvents = [];
 
     /// <summary>Keeps an event that came due during the pause.</summary>
-    internal void Hold(SimEvent simEvent) => _held!.Add(simEvent);
+    internal void Hold(SimEvent simEvent) => _heldEvents!.Add(simEvent);
 
     /// <summary>
     /// Ends a pause, if there is one. The held events happen now, in their order.
     /// </summary>
     internal void Resume()
     {
-        if (_held is { Count: > 0 }) _simulation.PlanFirst(this, _held);
-        _held = null;
+        if (_heldEvents is { Count: > 0 }) _simulation.PlanFirst(this, _heldEvents);
+        _heldEvents = null;
     }
 
-    internal void Halt(NodeHalted why)
+    internal void Halt(NodeHalted reason)
     {
         Crash();
-        HaltEvent = why;
-        _simulation.Fault(Id, why);
+        HaltEvent = reason;
+        _simulation.Fault(Id, reason);
     }
 
-    public override string ToString() => IsPaused ? $"{Id} (paused)" : IsUp ? $"{Id}" : $"{Id} (down)";
+    public override string ToString()
+    {
+        if (IsPaused) return $"{Id} (paused)";
+        return IsUp ? $"{Id}" : $"{Id} (down)";
+    }
 }

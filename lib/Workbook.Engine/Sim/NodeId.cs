@@ -8,12 +8,15 @@ public readonly record struct NodeId(string Name)
 {
     public bool Equals(NodeId other) => Name == other.Name;
 
-    // Unlike a string's own hash, this is the same in every process, so hash order is
+    // Unlike a string's own hash, FNV-1a is the same in every process, so hash order is
     // deterministic.
     public override int GetHashCode()
     {
-        var hash = 0x811C9DC5u;
-        foreach (var letter in Name ?? "") hash = (hash ^ letter) * 0x01000193;
+        const uint FnvOffsetBasis = 0x811C9DC5;
+        const uint FnvPrime = 0x01000193;
+
+        var hash = FnvOffsetBasis;
+        foreach (var letter in Name ?? "") hash = (hash ^ letter) * FnvPrime;
         return (int)hash;
     }
 

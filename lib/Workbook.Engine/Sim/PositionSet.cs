@@ -10,30 +10,32 @@ namespace Workbook.Sim;
 public sealed class PositionSet
 {
     private const string None = "none";
+    private const int MaxRangeLength = 1_000_000;
 
-    private readonly HashSet<int> _places;
+    private readonly HashSet<int> _positions;
 
-    /// <summary>The places given, from 1.</summary>
-    public PositionSet(IEnumerable<int> places) => _places = [.. places];
+    /// <summary>Creates a set of these positions, from 1.</summary>
+    public PositionSet(IEnumerable<int> positions) => _positions = [.. positions];
 
-    /// <summary>The number of places.</summary>
-    public int Count => _places.Count;
+    /// <summary>The number of positions.</summary>
+    public int Count => _positions.Count;
 
-    /// <summary>Whether this place is one of them.</summary>
-    public bool Contains(int place) => _places.Contains(place);
+    /// <summary>Whether the set holds this position.</summary>
+    public bool Contains(int position) => _positions.Contains(position);
 
     /// <summary><c>1-3,5</c>, or <c>none</c>.</summary>
     public override string ToString()
     {
-        int[] places = [.. _places.Order()];
+        int[] positions = [.. _positions.Order()];
         var text = new StringBuilder();
-        for (var first = 0; first < places.Length;)
+        var first = 0;
+        while (first < positions.Length)
         {
             var last = first;
-            while (last + 1 < places.Length && places[last + 1] == places[last] + 1) last++;
+            while (last + 1 < positions.Length && positions[last + 1] == positions[last] + 1) last++;
             if (text.Length > 0) text.Append(',');
-            text.Append(CultureInfo.InvariantCulture, $"{places[first]}");
-            if (last > first) text.Append(CultureInfo.InvariantCulture, $"-{places[last]}");
+            text.Append(CultureInfo.InvariantCulture, $"{positions[first]}");
+            if (last > first) text.Append(CultureInfo.InvariantCulture, $"-{positions[last]}");
             first = last + 1;
         }
 
@@ -44,24 +46,20 @@ public sealed class PositionSet
     internal static PositionSet? Read(string word)
     {
         if (word == None) return new PositionSet([]);
-        var places = new List<int>();
+        var positions = new List<int>();
         foreach (var range in word.Split(','))
         {
             var ends = range.Split('-');
-            if (ends.Length > 2
-                || !Number(ends[0], out var first)
-                || !Number(ends[^1], out var last)
-                || last - first > 1_000_000)
-            {
-                return null;
-            }
+            if (ends.Length > 2) return null;
+            if (!TryParseNumber(ends[0], out var first) || !TryParseNumber(ends[^1], out var last)) return null;
+            if (last - first > MaxRangeLength) return null;
 
-            for (var place = first; place <= last; place++) places.Add(place);
+            for (var position = first; position <= last; position++) positions.Add(position);
         }
 
-        return new PositionSet(places);
+        return new PositionSet(positions);
 
-        static bool Number(string text, out int number) =>
+        static bool TryParseNumber(string text, out int number) =>
             int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);
     }
 }
@@ -76,22 +74,22 @@ public sealed class MessageSet
 
     private MessageSet(IEnumerable<KeyValuePair<(string, string), PositionSet>> links)
     {
-        foreach (var (link, places) in links) _links.Add(link, places);
+        foreach (var (link, positions) in links) _links.Add(link, positions);
     }
 
     /// <summary>The messages given; places are counted from 1.</summary>
     public MessageSet(IEnumerable<(NodeId From, NodeId To, int Place)> messages)
-        : this(messages.GroupBy(message => (message.From.Name, message.To.Name), message => message.Place)
-            .Select(link => KeyValuePair.Create(link.Key, new PositionSet(link))))
     {
+        foreach (var link in messages.GroupBy(message => (message.From.Name, message.To.Name)))
+            _links.Add(link.Key, new PositionSet(link.Select(message => message.Place)));
     }
 
     /// <summary>The number of messages.</summary>
-    public int Count => _links.Values.Sum(places => places.Count);
+    public int Count => _links.Values.Sum(positions => positions.Count);
 
     /// <summary>Whether the set holds the message with that number on the link, from 1.</summary>
-    public bool Contains(NodeId from, NodeId to, int place) =>
-        _links.TryGetValue((from.Name, to.Name), out var places) && places.Contains(place);
+    public bool Contains(NodeId from, NodeId to, int position) =>
+        _links.TryGetValue((from.Name, to.Name), out var positions) && positions.Contains(position);
 
     /// <summary><c>s1>s2=1-3,5 s2>s1=1</c>, or <c>none</c>.</summary>
     public override string ToString() =>
@@ -104,20 +102,25 @@ public sealed class MessageSet
     {
         var links = new Dictionary<(string, string), PositionSet>();
         if (words.TryPeek(out var first) && first == "none") words.Dequeue();
-        while (words.TryPeek(out var word) && ReadLink(word) is { } link)
+        while (words.TryPeek(out var word) && ReadLink(word) is { } entry)
         {
-            links[link.Link] = link.Places;
+            links[entry.Link] = entry.Positions;
             words.Dequeue();
         }
 
         return new MessageSet(links);
     }
 
-    private static ((string, string) Link, PositionSet Places)? ReadLink(string word)
+    private static ((string, string) Link, PositionSet Positions)? ReadLink(string word)
     {
-        var (arrow, equals) = (word.IndexOf('>'), word.LastIndexOf('='));
-        return arrow > 0 && equals > arrow + 1 && PositionSet.Read(word[(equals + 1)..]) is { } places
-            ? ((word[..arrow], word[(arrow + 1)..equals]), places)
-            : null;
+        var arrow = word.IndexOf('>');
+        var equalsSign = word.LastIndexOf('=');
+        if (arrow <= 0 || equalsSign <= arrow + 1) return null;
+
+        var from = word[..arrow];
+        var to = word[(arrow + 1)..equalsSign];
+        var positions = PositionSet.Read(word[(equalsSign + 1)..]);
+        if (positions is null) return null;
+        return ((from, to), positions);
     }
 }

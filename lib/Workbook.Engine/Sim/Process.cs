@@ -89,8 +89,8 @@ public abstract class Process
         where TReply : Message
     {
         var reply = await Host.Call(to, request, timeout, attempts);
-        if (reply is not (null or TReply) && Host is SimulatedHost host)
-            host.Node.Simulation.Discarding?.Invoke(new(Self, to, request, reply, typeof(TReply)));
+        if (reply is not null && reply is not TReply && Host is SimulatedHost host)
+            host.Node.Simulation.Discarding?.Invoke(new WrongReply(Self, to, request, reply, typeof(TReply)));
         return reply as TReply;
     }
 
@@ -99,8 +99,11 @@ public abstract class Process
     /// is lost, the call never returns.
     /// </summary>
     /// <exception cref="InvalidOperationException">The reply has another type.</exception>
-    protected async Task<TReply> Call<TReply>(NodeId to, Message request) where TReply : Message =>
-        CastReply<TReply>(to, request, (await Host.Call(to, request, TimeSpan.MaxValue))!);
+    protected async Task<TReply> Call<TReply>(NodeId to, Message request) where TReply : Message
+    {
+        var reply = await Host.Call(to, request, TimeSpan.MaxValue);
+        return CastReply<TReply>(to, request, reply!);
+    }
 
     /// <summary>
     /// Sends a request to several nodes, and waits until a quorum of them has replied. Each node
@@ -119,14 +122,15 @@ public abstract class Process
         var nodes = to.Distinct().ToList();
         if (quorum < 1 || quorum > nodes.Count)
             throw new ArgumentException($"A quorum of {quorum} is impossible: choose from 1 to {nodes.Count}.");
+
         var replies = new List<TReply>();
-        var complete = new TaskCompletionSource<IReadOnlyList<TReply>>();
+        var completion = new TaskCompletionSource<IReadOnlyList<TReply>>();
         foreach (var node in nodes) Spawn(() => CollectReply(node));
-        return complete.Task;
+        return completion.Task;
 
         async Task CollectReply(NodeId node)
         {
-            var attempts = new RetriedCall { Quorum = complete.Task };
+            var attempts = new RetriedCall { Quorum = completion.Task };
             Message? reply = null;
             while (reply is null)
             {
@@ -135,7 +139,7 @@ public abstract class Process
             }
 
             replies.Add(CastReply<TReply>(node, request, reply));
-            if (replies.Count == quorum) complete.SetResult([.. replies]);
+            if (replies.Count == quorum) completion.SetResult([.. replies]);
         }
     }
 
@@ -150,7 +154,8 @@ public abstract class Process
         var attempts = new RetriedCall(answer => answer is TReply);
         while (true)
         {
-            if (await Call<TReply>(to, request, every, attempts) is { } reply) return reply;
+            var reply = await Call<TReply>(to, request, every, attempts);
+            if (reply is not null) return reply;
         }
     }
 
@@ -204,7 +209,7 @@ public abstract class Process
     /// </summary>
     protected void Note([InterpolatedStringHandlerArgument("")] ref NoteText text)
     {
-        if (text.IsRead) Host.Note(TraceKind.Note, text.TakeText());
+        if (text.IsTraced) Host.Note(TraceKind.Note, text.TakeText());
     }
 
     /// <summary>Adds a remark to the trace that code can recognize by its type.</summary>
@@ -227,7 +232,7 @@ public abstract class Process
     /// </summary>
     protected void RecordEvent([InterpolatedStringHandlerArgument("")] ref NoteText state)
     {
-        if (state.IsRead) Host.Note(TraceKind.State, state.TakeText());
+        if (state.IsTraced) Host.Note(TraceKind.State, state.TakeText());
     }
 
     /// <summary>

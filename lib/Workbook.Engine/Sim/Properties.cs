@@ -5,134 +5,178 @@ namespace Workbook.Sim;
 /// </summary>
 internal sealed class Properties(Simulation run)
 {
-    private const string Unnamed = "what is watched";
+    private const string DefaultName = "what is watched";
 
-    private readonly List<(Property Property, Func<bool> Holds)> _always = [];
-    private readonly List<(string Name, Func<bool> Holds)> _unmet = [];
-    private readonly List<(string Name, Func<Violation?> Look)> _looks = [];
-    private readonly List<(string Name, Func<bool> Holds)> _inTheEnd = [];
+    private readonly List<(Property Property, Func<bool> Holds)> _invariants = [];
+    private readonly List<(string Name, Func<bool> Holds)> _unreachedSometimes = [];
+
+    /// <summary>Invariants that describe their own violations.</summary>
+    private readonly List<(string Name, Func<Violation?> FindViolation)> _monitors = [];
+    private readonly List<(string Name, Func<bool> Holds)> _sometimesAtEnd = [];
     private readonly List<Goal> _goals = [];
-    private readonly List<string> _sometimes = [];
-    private readonly List<string> _met = [];
+    private readonly List<string> _sometimesNames = [];
+    private readonly List<string> _reachedNames = [];
+
+    /// <summary>The number of invariants that existed at the last check.</summary>
+    private int _checkedInvariantCount;
 
     /// <summary>A property that must become true before a deadline.</summary>
-    private sealed record Goal(Property Property, Func<string?> Missing, Instant Since, TimeSpan Within)
+    private sealed record Goal(Property Property, Func<string?> DescribeMissing, Instant Since, TimeSpan Within)
     {
         public string Name => Property.Name;
 
-        public Instant Start(Simulation run) => run.FaultsEnd > Since ? run.FaultsEnd : Since;
+        public Instant StartIn(Simulation run) => run.FaultsEnd > Since ? run.FaultsEnd : Since;
 
-        public Instant Deadline(Simulation run) => (run.LastMove > Start(run) ? run.LastMove : Start(run)) + Within;
+        public Instant DeadlineIn(Simulation run)
+        {
+            var start = StartIn(run);
+            if (run.LastMove > start) start = run.LastMove;
+            return start + Within;
+        }
     }
-    private int _checked;
 
-    public bool HasUnchecked => _always.Count + _looks.Count > _checked;
+    private int InvariantCount => _invariants.Count + _monitors.Count;
 
-    public bool Any => _always.Count + _looks.Count + _unmet.Count + _goals.Count > 0;
+    public bool HasUncheckedInvariants => InvariantCount > _checkedInvariantCount;
+
+    public bool HasAnythingToCheck => InvariantCount + _unreachedSometimes.Count + _goals.Count > 0;
 
     public bool HasGoals => _goals.Count > 0;
 
-    public IReadOnlyList<(Property Property, Func<bool> Holds)> Always => _always;
+    public IReadOnlyList<(Property Property, Func<bool> Holds)> Invariants => _invariants;
 
-    public IEnumerable<string> InvariantNames => _always.Select(invariant => invariant.Property.Name)
-        .Concat(_looks.Select(look => look.Name).Where(name => name != Unnamed));
+    public IEnumerable<string> InvariantNames => _invariants.Select(invariant => invariant.Property.Name)
+        .Concat(_monitors.Select(monitor => monitor.Name).Where(name => name != DefaultName));
 
-    public IReadOnlyList<string> Wanted => _sometimes;
+    public IReadOnlyList<string> SometimesNames => _sometimesNames;
 
-    public IReadOnlyList<string> Met =>
-        _inTheEnd.Count == 0
-            ? _met
-            : [.. _met, .. _inTheEnd.Where(property => property.Holds()).Select(property => property.Name)];
+    public IReadOnlyList<string> ReachedNames
+    {
+        get
+        {
+            if (_sometimesAtEnd.Count == 0) return _reachedNames;
+            var reachedAtEnd = _sometimesAtEnd.Where(property => property.Holds()).Select(property => property.Name);
+            return [.. _reachedNames, .. reachedAtEnd];
+        }
+    }
 
     /// <summary>
     /// The latest deadline of any open goal; the start of the run when none is left.
     /// </summary>
-    public Instant LastDeadline => _goals.Count == 0 ? Instant.Start : _goals.Max(goal => goal.Deadline(run));
+    public Instant LastDeadline => _goals.Count == 0 ? Instant.Start : _goals.Max(goal => goal.DeadlineIn(run));
 
-    public void AddAlways(Property property, Func<bool> holds) => _always.Add((property, holds));
+    public void AddAlways(Property property, Func<bool> holds) => _invariants.Add((property, holds));
 
-    public void AddAlways(Func<Violation?> look, string name = Unnamed) => _looks.Add((name, look));
+    public void AddAlways(Func<Violation?> check, string name = DefaultName) => _monitors.Add((name, check));
 
     public void ForgetAlways()
     {
-        _always.Clear();
-        _looks.Clear();
+        _invariants.Clear();
+        _monitors.Clear();
     }
 
     public void AddSometimes(string name, Func<bool> holds)
     {
-        _sometimes.Add(name);
-        _unmet.Add((name, holds));
+        _sometimesNames.Add(name);
+        _unreachedSometimes.Add((name, holds));
     }
 
-    public void AddInTheEnd(string name, Func<bool> holds)
+    public void AddSometimesInTheEnd(string name, Func<bool> holds)
     {
-        _sometimes.Add(name);
-        _inTheEnd.Add((name, holds));
+        _sometimesNames.Add(name);
+        _sometimesAtEnd.Add((name, holds));
     }
 
     public void AddEventually(Property property, Func<bool> holds, TimeSpan within) =>
         AddEventually(property, () => holds() ? null : "", within);
 
-    public void AddEventually(Property property, Func<string?> missing, TimeSpan within) =>
-        _goals.Add(new Goal(property, missing, run.Now, SimulatedHost.Ahead(run.Deadline(within))));
+    public void AddEventually(Property property, Func<string?> missing, TimeSpan within)
+    {
+        var timeout = SimulatedHost.Ahead(run.Deadline(within));
+        _goals.Add(new Goal(property, missing, run.Now, timeout));
+    }
 
     public void Check()
     {
-        if (_always.Count + _looks.Count + _goals.Count > 0) run.Checks++;
-        _checked = _always.Count + _looks.Count;
+        if (InvariantCount + _goals.Count > 0) run.Checks++;
+        _checkedInvariantCount = InvariantCount;
 
+        CheckInvariants();
+        CheckSometimesProperties();
+        RemoveReachedGoals();
+    }
+
+    private void CheckInvariants()
+    {
         // If a process threw in this event, the run reports that exception and not a broken
         // property.
-        foreach (var (property, holds) in _always)
+        foreach (var (property, holds) in _invariants)
         {
-            if (!Holds(property.Name, holds)) run.Break(new(property, $"The property broke at {run.Now}."));
+            if (!EvaluateCondition(property.Name, holds))
+                run.Break(new(property, $"The property broke at {run.Now}."));
         }
 
-        foreach (var (name, look) in _looks)
+        foreach (var (name, check) in _monitors)
         {
-            if (Checked(name, look) is { } violation) run.Break(violation);
+            if (RunCheck(name, check) is { } violation) run.Break(violation);
         }
+    }
 
-        for (var index = 0; index < _unmet.Count; index++)
+    private void CheckSometimesProperties()
+    {
+        for (var index = 0; index < _unreachedSometimes.Count; index++)
         {
-            if (!Holds(_unmet[index].Name, _unmet[index].Holds)) continue;
-            _met.Add(_unmet[index].Name);
-            _unmet.RemoveAt(index--);
-        }
+            var (name, holds) = _unreachedSometimes[index];
+            if (!EvaluateCondition(name, holds)) continue;
 
+            _reachedNames.Add(name);
+            _unreachedSometimes.RemoveAt(index);
+            index--;
+        }
+    }
+
+    private void RemoveReachedGoals()
+    {
         for (var index = 0; index < _goals.Count; index++)
         {
-            if (_goals[index].Start(run) <= run.Now && Checked(_goals[index].Name, _goals[index].Missing) is null)
-                _goals.RemoveAt(index--);
+            var goal = _goals[index];
+            if (goal.StartIn(run) > run.Now) continue;
+            if (RunCheck(goal.Name, goal.DescribeMissing) is not null) continue;
+
+            _goals.RemoveAt(index);
+            index--;
         }
     }
 
     /// <summary>
     /// Fails the run if a goal's deadline is before the given time and the goal is not met.
     /// </summary>
-    public void Expire(Instant time)
+    public void CheckDeadlines(Instant time)
     {
         for (var index = 0; index < _goals.Count; index++)
         {
             var goal = _goals[index];
-            if (goal.Deadline(run) >= time) continue;
-            _goals.RemoveAt(index--);
-            if (Checked(goal.Name, goal.Missing) is not { } missing) continue;
-            run.Break(MissDeadline(goal.Property, goal.Within, missing), goal.Deadline(run));
+            if (goal.DeadlineIn(run) >= time) continue;
+            _goals.RemoveAt(index);
+            index--;
+
+            if (RunCheck(goal.Name, goal.DescribeMissing) is not { } missing) continue;
+            run.Break(CreateTimeoutViolation(goal.Property, goal.Within, missing), goal.DeadlineIn(run));
         }
     }
 
     /// <summary>The violation of a liveness property after a wait of that length.</summary>
-    public static Violation MissDeadline(Property property, TimeSpan within, string missing = "")
+    public static Violation CreateTimeoutViolation(Property property, TimeSpan within, string missing = "")
     {
-        var (amount, unit) = within.TotalHours >= 2 ? (within.TotalHours, "hours") : (within.TotalSeconds, "s");
-        var waited = FormattableString.Invariant($"The run waited {amount:0.###} {unit} for a change.");
-        var sentence = missing.Length == 0 ? waited : $"{Simulation.Sentence(missing)} {waited}";
+        var duration = within.TotalHours >= 2
+            ? FormattableString.Invariant($"{within.TotalHours:0.###} hours")
+            : FormattableString.Invariant($"{within.TotalSeconds:0.###} s");
+        var waitSentence = $"The run waited {duration} for a change.";
+        var sentence = missing.Length == 0 ? waitSentence : $"{Simulation.Sentence(missing)} {waitSentence}";
         return new(property, sentence) { IsLiveness = true };
     }
 
-    private bool Holds(string name, Func<bool> holds)
+    private bool EvaluateCondition(string name, Func<bool> holds)
     {
         try
         {
@@ -140,25 +184,25 @@ internal sealed class Properties(Simulation run)
         }
         catch (Exception exception) when (exception is not SimulationException)
         {
-            CannotCheck(name, exception);
+            ReportFailedCheck(name, exception);
             return true;
         }
     }
 
-    private T? Checked<T>(string name, Func<T?> look) where T : class
+    private T? RunCheck<T>(string name, Func<T?> check) where T : class
     {
         try
         {
-            return look();
+            return check();
         }
         catch (Exception exception) when (exception is not SimulationException)
         {
-            CannotCheck(name, exception);
+            ReportFailedCheck(name, exception);
             return null;
         }
     }
 
-    private void CannotCheck(string name, Exception exception)
+    private void ReportFailedCheck(string name, Exception exception)
     {
         var sentence = $"{exception.GetType().Name}{CodePlace.Locate(exception)}: {exception.Message}";
         run.Break(new(name, Simulation.Sentence(sentence))

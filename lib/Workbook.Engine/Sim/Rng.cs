@@ -12,15 +12,23 @@ namespace Workbook.Sim;
 /// </remarks>
 public sealed class Rng
 {
-    private ulong _a, _b, _c, _d;
+    /// <summary>The increment of SplitMix64: 2^64 divided by the golden ratio.</summary>
+    private const ulong GoldenGamma = 0x9E3779B97F4A7C15;
+    private const ulong FnvPrime = 0x100000001B3;
+
+    // The 256 bits of state: s[0] to s[3] in the reference code.
+    private ulong _s0;
+    private ulong _s1;
+    private ulong _s2;
+    private ulong _s3;
 
     public Rng(ulong seed)
     {
         Seed = seed;
-        _a = SplitMix(ref seed);
-        _b = SplitMix(ref seed);
-        _c = SplitMix(ref seed);
-        _d = SplitMix(ref seed);
+        _s0 = SplitMix(ref seed);
+        _s1 = SplitMix(ref seed);
+        _s2 = SplitMix(ref seed);
+        _s3 = SplitMix(ref seed);
     }
 
     /// <summary>The seed that this stream was made from.</summary>
@@ -33,7 +41,7 @@ public sealed class Rng
     {
         var state = Seed;
         var hash = SplitMix(ref state);
-        foreach (var letter in name) hash = (hash ^ letter) * 0x100000001B3;
+        foreach (var letter in name) hash = (hash ^ letter) * FnvPrime;
         return new Rng(SplitMix(ref hash));
     }
 
@@ -43,21 +51,21 @@ public sealed class Rng
     /// </summary>
     public Rng Fork(long number)
     {
-        var mixed = Seed + 0x9E3779B97F4A7C15 * (ulong)(number + 1);
+        var mixed = Seed + GoldenGamma * (ulong)(number + 1);
         return new Rng(SplitMix(ref mixed));
     }
 
     /// <summary>64 random bits.</summary>
     public ulong NextUInt64()
     {
-        var result = BitOperations.RotateLeft(_b * 5, 7) * 9;
-        var shifted = _b << 17;
-        _c ^= _a;
-        _d ^= _b;
-        _b ^= _c;
-        _a ^= _d;
-        _c ^= shifted;
-        _d = BitOperations.RotateLeft(_d, 45);
+        var result = BitOperations.RotateLeft(_s1 * 5, 7) * 9;
+        var shifted = _s1 << 17;
+        _s2 ^= _s0;
+        _s3 ^= _s1;
+        _s1 ^= _s2;
+        _s0 ^= _s3;
+        _s2 ^= shifted;
+        _s3 = BitOperations.RotateLeft(_s3, 45);
         return result;
     }
 
@@ -69,7 +77,9 @@ public sealed class Rng
             throw new ArgumentOutOfRangeException(
                 nameof(maxExclusive), maxExclusive, "Ask for at least one number to choose from.");
 
-        return (int)(((NextUInt64() >> 32) * (ulong)maxExclusive) >> 32);
+        // 32 random bits, read as a fraction of 2^32, scale the bound without a division.
+        var fraction = NextUInt64() >> 32;
+        return (int)((fraction * (ulong)maxExclusive) >> 32);
     }
 
     /// <summary>
@@ -79,7 +89,12 @@ public sealed class Rng
     public int Next(int minInclusive, int maxExclusive) => minInclusive + Next(maxExclusive - minInclusive);
 
     /// <summary>A number from 0 up to, not including, 1.</summary>
-    public double NextDouble() => (NextUInt64() >> 11) * (1.0 / (1UL << 53));
+    public double NextDouble()
+    {
+        const int SignificandBits = 53;
+        const double Step = 1.0 / (1UL << SignificandBits);
+        return (NextUInt64() >> (64 - SignificandBits)) * Step;
+    }
 
     /// <summary>True with the probability given (0 to 1).</summary>
     public bool Chance(double probability) => probability > 0 && NextDouble() < probability;
@@ -93,8 +108,12 @@ public sealed class Rng
     public double NextLogUniform(double min, double max) => min * Math.Pow(max / min, NextDouble());
 
     /// <summary>A draw from the normal distribution (Box and Muller's method).</summary>
-    public double NextNormal(double mean, double deviation) =>
-        mean + deviation * Math.Sqrt(-2 * Math.Log(1 - NextDouble())) * Math.Cos(2 * Math.PI * NextDouble());
+    public double NextNormal(double mean, double deviation)
+    {
+        var radius = Math.Sqrt(-2 * Math.Log(1 - NextDouble()));
+        var angle = 2 * Math.PI * NextDouble();
+        return mean + deviation * radius * Math.Cos(angle);
+    }
 
     /// <summary>
     /// A length of time from <paramref name="min"/> up to, not including, <paramref name="max"/>.
@@ -116,7 +135,8 @@ public sealed class Rng
 
     private static ulong SplitMix(ref ulong state)
     {
-        var mixed = state += 0x9E3779B97F4A7C15;
+        state += GoldenGamma;
+        var mixed = state;
         mixed = (mixed ^ (mixed >> 30)) * 0xBF58476D1CE4E5B9;
         mixed = (mixed ^ (mixed >> 27)) * 0x94D049BB133111EB;
         return mixed ^ (mixed >> 31);

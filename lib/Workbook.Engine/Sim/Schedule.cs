@@ -93,11 +93,10 @@ public sealed record Schedule
         int[] numbers = [.. choices];
         if (Array.Exists(numbers, number => number < 0))
             throw new ArgumentException("Choices are counted from 0; there is none below it.");
-        return new(seed)
-        {
-            Choice = new ChoiceRule(
-                numbers[..(Array.FindLastIndex(numbers, number => number != 0) + 1)], bounds ?? new Bounds()),
-        };
+
+        // Zeros at the end are implied.
+        var length = Array.FindLastIndex(numbers, number => number != 0) + 1;
+        return new(seed) { Choice = new ChoiceRule(numbers[..length], bounds ?? new Bounds()) };
     }
 
     /// <summary>
@@ -164,4 +163,4 @@ internal sealed record PriorityRule(int Depth, long Steps, TimeSpan Slack)
 }
 
 /// <summary>See <see cref="Schedule.Choices"/>.</summary>
-internal sealed record ChoiceRule(IReadOnlyList<int> Made, Bounds Bounds);
+internal sealed record ChoiceRule(IReadOnlyList<int> Choices, Bounds Bounds);

@@ -10,144 +10,201 @@ namespace Workbook.Sim;
 internal static class ScheduleText
 {
     private const string Forever = "forever";
+    private const int MaxDeadlineFactor = 1_000;
 
     public static string Write(Schedule schedule)
     {
         var choice = schedule.Choice;
         var words = new List<string>();
-        if (choice is null || schedule.Seed != 0) words.Add(Said($"seed {schedule.Seed}"));
+        if (choice is null || schedule.Seed != 0) words.Add(Format($"seed {schedule.Seed}"));
         if (schedule.Priority is { } priority)
         {
-            words.Add(Said($"priorities depth {priority.Depth} steps {priority.Steps}"));
-            if (priority.Slack != PriorityRule.DefaultSlack) words.Add($"slack {Length(priority.Slack)}");
+            words.Add(Format($"priorities depth {priority.Depth} steps {priority.Steps}"));
+            if (priority.Slack != PriorityRule.DefaultSlack) words.Add($"slack {FormatDuration(priority.Slack)}");
         }
 
         if (choice?.Bounds is { } bounds)
         {
-            if (bounds.Losses > 0) words.Add(Said($"losses {bounds.Losses}"));
-            if (bounds.Crashes > 0) words.Add(Said($"crashes {bounds.Crashes}"));
+            if (bounds.Losses > 0) words.Add(Format($"losses {bounds.Losses}"));
+            if (bounds.Crashes > 0) words.Add(Format($"crashes {bounds.Crashes}"));
             if (bounds.Crashes > 0 && bounds.Crashing.Count > 0) words.Add($"of {string.Join(',', bounds.Crashing)}");
-            if (bounds.Slack > TimeSpan.Zero) words.Add($"slack {Length(bounds.Slack)}");
+            if (bounds.Slack > TimeSpan.Zero) words.Add($"slack {FormatDuration(bounds.Slack)}");
         }
 
         if (schedule.Faults is { } faults) words.Add($"faults {faults}");
         if (schedule.Operations is { } operations) words.Add($"operations {operations}");
-        if (schedule.Until is { } until) words.Add($"until {Length(until)}");
-        if (schedule.DeadlineFactor > 1) words.Add(Said($"deadlines times {schedule.DeadlineFactor}"));
+        if (schedule.Until is { } until) words.Add($"until {FormatDuration(until)}");
+        if (schedule.DeadlineFactor > 1) words.Add(Format($"deadlines times {schedule.DeadlineFactor}"));
         if (schedule.Messages is { } messages) words.Add($"messages {messages}");
         if (choice is null) return string.Join(' ', words);
-        var made = choice.Made.Count == 0 ? "0" : string.Join(' ', choice.Made.Select(number => Said($"{number}")));
-        return words.Count == 0 ? made : $"{string.Join(' ', words)}: {made}";
+
+        var numbers = choice.Choices.Select(number => Format($"{number}"));
+        var choicesText = choice.Choices.Count == 0 ? "0" : string.Join(' ', numbers);
+        return words.Count == 0 ? choicesText : $"{string.Join(' ', words)}: {choicesText}";
     }
 
     public static Schedule Read(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
         var colon = text.LastIndexOf(':');
-        var hasChoices = colon >= 0 || char.IsAsciiDigit(text.TrimStart().FirstOrDefault());
-        var words = new Words(text, colon >= 0 ? text[..colon] : hasChoices ? "" : text);
-        if (!hasChoices && words.Peek() is null) throw words.Wrong("is empty");
+        var startsWithDigit = char.IsAsciiDigit(text.TrimStart().FirstOrDefault());
+        var hasChoices = colon >= 0 || startsWithDigit;
+
+        var settingsText = text;
+        if (colon >= 0) settingsText = text[..colon];
+        else if (startsWithDigit) settingsText = "";
+
+        var words = new WordReader(text, settingsText);
+        if (!hasChoices && words.Peek() is null) throw words.CreateError("is empty");
         var (schedule, bounds) = ReadSettings(words);
         if (!hasChoices) return schedule;
-        if (schedule.Priority is not null) throw words.Wrong("has both priorities and choices");
+        if (schedule.Priority is not null) throw words.CreateError("has both priorities and choices");
+
         var choices = text[(colon + 1)..].Split(' ', StringSplitOptions.RemoveEmptyEntries)
-            .Select(words.Number)
+            .Select(words.ParseNumber)
             .ToList();
-        return schedule with { Choice = Schedule.Choices(choices.Select(Small), bounds).Choice };
+        return schedule with { Choice = Schedule.Choices(choices.Select(ClampToInt), bounds).Choice };
     }
 
-    private static (Schedule, Bounds) ReadSettings(Words words)
+    private static (Schedule, Bounds) ReadSettings(WordReader words)
     {
-        var (schedule, bounds) = (Schedule.FromSeed(0), new Bounds());
-        while (words.Next() is { } word)
+        var schedule = Schedule.FromSeed(0);
+        var bounds = new Bounds();
+        while (words.ReadWord() is { } word)
         {
-            (schedule, bounds) = word switch
+            switch (word)
             {
-                "seed" => (schedule with { Seed = words.Number() }, bounds),
-                "priorities" => (schedule with { Priority = ReadPriorities(words) }, bounds),
-                "losses" => (schedule, bounds with { Losses = Small(words.Number()) }),
-                "crashes" => (schedule, bounds with { Crashes = Small(words.Number()) }),
-                "of" => (schedule,
-                    bounds with { Crashing = [.. (words.Next() ?? "").Split(',').Select(name => new NodeId(name))] }),
-                "slack" => (schedule, bounds with { Slack = words.Length() }),
-                "faults" => (schedule with { Faults = words.Places() }, bounds),
-                "operations" => (schedule with { Operations = words.Places() }, bounds),
-                "until" => (schedule with { Until = words.Length() }, bounds),
-                "deadlines" => (schedule with { DeadlineFactor = ReadFactor(words) }, bounds),
-                "messages" => (schedule with { Messages = words.Messages() }, bounds),
-                _ => throw words.Wrong($"has the word “{word}” where none such belongs"),
-            };
+                case "seed":
+                    schedule = schedule with { Seed = words.ReadNumber() };
+                    break;
+                case "priorities":
+                    schedule = schedule with { Priority = ReadPriorities(words) };
+                    break;
+                case "losses":
+                    bounds = bounds with { Losses = ClampToInt(words.ReadNumber()) };
+                    break;
+                case "crashes":
+                    bounds = bounds with { Crashes = ClampToInt(words.ReadNumber()) };
+                    break;
+                case "of":
+                    bounds = bounds with { Crashing = words.ReadNodes() };
+                    break;
+                case "slack":
+                    bounds = bounds with { Slack = words.ReadDuration() };
+                    break;
+                case "faults":
+                    schedule = schedule with { Faults = words.ReadPositions() };
+                    break;
+                case "operations":
+                    schedule = schedule with { Operations = words.ReadPositions() };
+                    break;
+                case "until":
+                    schedule = schedule with { Until = words.ReadDuration() };
+                    break;
+                case "deadlines":
+                    schedule = schedule with { DeadlineFactor = ReadFactor(words) };
+                    break;
+                case "messages":
+                    schedule = schedule with { Messages = words.ReadMessages() };
+                    break;
+                default:
+                    throw words.CreateError($"has the word “{word}” where none such belongs");
+            }
         }
 
         return (schedule, bounds);
     }
 
-    private static int ReadFactor(Words words) => words.NumberAfter("times") is >= 1 and <= 1_000 and var factor
-        ? (int)factor
-        : throw words.Wrong("needs a factor from 1 to 1000 for its deadlines");
-
-    private static PriorityRule ReadPriorities(Words words)
+    private static int ReadFactor(WordReader words)
     {
-        var (depth, steps) = (Small(words.NumberAfter("depth")), Small(words.NumberAfter("steps")));
+        var factor = words.ReadNumberAfter("times");
+        if (factor is < 1 or > MaxDeadlineFactor)
+            throw words.CreateError($"needs a factor from 1 to {MaxDeadlineFactor} for its deadlines");
+        return (int)factor;
+    }
+
+    private static PriorityRule ReadPriorities(WordReader words)
+    {
+        var depth = ClampToInt(words.ReadNumberAfter("depth"));
+        var steps = ClampToInt(words.ReadNumberAfter("steps"));
         var slack = PriorityRule.DefaultSlack;
         if (words.Peek() == "slack")
         {
-            words.Next();
-            slack = words.Length();
+            words.ReadWord();
+            slack = words.ReadDuration();
         }
 
-        return Schedule.Priorities(0, Math.Max(1, depth), Math.Max(1, steps), slack).Priority!;
+        return Schedule.Priorities(seed: 0, Math.Max(1, depth), Math.Max(1, steps), slack).Priority!;
     }
 
-    private static string Said(FormattableString text) => FormattableString.Invariant(text);
+    private static string Format(FormattableString text) => FormattableString.Invariant(text);
 
-    private static int Small(ulong number) => (int)Math.Min(number, int.MaxValue);
+    private static int ClampToInt(ulong number) => (int)Math.Min(number, int.MaxValue);
 
-    private static string Length(TimeSpan length) =>
-        length == TimeSpan.MaxValue ? Forever : Said($"{length.Ticks / (decimal)TimeSpan.TicksPerSecond:0.#######}s");
+    private static string FormatDuration(TimeSpan length)
+    {
+        if (length == TimeSpan.MaxValue) return Forever;
+        var seconds = length.Ticks / (decimal)TimeSpan.TicksPerSecond;
+        return Format($"{seconds:0.#######}s");
+    }
 
     /// <summary>The words of a text, one after the other.</summary>
-    private sealed class Words(string text, string part)
+    private sealed class WordReader(string text, string settingsText)
     {
         // The longest duration in seconds, just below the limit of TimeSpan.
-        private const decimal Longest = 900_000_000_000m;
+        private const decimal MaxSeconds = 900_000_000_000m;
 
-        private readonly Queue<string> _words = new(part.Split(' ', StringSplitOptions.RemoveEmptyEntries));
+        private readonly Queue<string> _words = new(settingsText.Split(' ', StringSplitOptions.RemoveEmptyEntries));
 
         public string? Peek() => _words.TryPeek(out var word) ? word : null;
 
-        public string? Next() => _words.TryDequeue(out var word) ? word : null;
+        public string? ReadWord() => _words.TryDequeue(out var word) ? word : null;
 
-        public ulong Number() => Number(Next() ?? "");
+        public ulong ReadNumber() => ParseNumber(ReadWord() ?? "");
 
-        public ulong Number(string word) =>
-            ulong.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-                ? number
-                : throw Wrong(word.Length == 0
-                    ? "ends where a number should be"
-                    : $"has “{word}” where a number should be");
-
-        public ulong NumberAfter(string label) => Next() == label ? Number() : throw Wrong($"lacks the word {label}");
-
-        public TimeSpan Length()
+        public ulong ParseNumber(string word)
         {
-            var word = Next() ?? "";
-            if (word == Forever) return TimeSpan.MaxValue;
-            return word.EndsWith('s') && decimal.TryParse(
-                word[..^1], NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds)
-                && seconds < Longest
-                ? new TimeSpan((long)(seconds * TimeSpan.TicksPerSecond))
-                : throw Wrong($"has “{word}” where a length of time such as 2.5s should be");
+            if (word.Length == 0) throw CreateError("ends where a number should be");
+            if (ulong.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var number)) return number;
+            throw CreateError($"has “{word}” where a number should be");
         }
 
-        public PositionSet Places() =>
-            Peek() is { } word && Sim.PositionSet.Read(word) is { } places && Next() is not null
-                ? places
-                : throw Wrong($"has “{Peek()}” where places such as 1-3,5 should be");
+        public ulong ReadNumberAfter(string label)
+        {
+            var word = ReadWord();
+            if (word != label) throw CreateError($"lacks the word {label}");
+            return ReadNumber();
+        }
 
-        public MessageSet Messages() => MessageSet.Read(_words);
+        public IReadOnlyList<NodeId> ReadNodes()
+        {
+            var names = ReadWord() ?? "";
+            return [.. names.Split(',').Select(name => new NodeId(name))];
+        }
 
-        public FormatException Wrong(string what) => new(
-            $"The schedule “{text}” {what}. It should read like: seed 4127, or: seed 17 priorities depth 3 steps 600, or: 0 0 2 1.");
+        public TimeSpan ReadDuration()
+        {
+            var word = ReadWord() ?? "";
+            if (word == Forever) return TimeSpan.MaxValue;
+
+            var digits = word.EndsWith('s') ? word[..^1] : "";
+            var isNumber = decimal.TryParse(
+                digits, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds);
+            if (!isNumber || seconds >= MaxSeconds)
+                throw CreateError($"has “{word}” where a length of time such as 2.5s should be");
+            return new TimeSpan((long)(seconds * TimeSpan.TicksPerSecond));
+        }
+
+        public PositionSet ReadPositions()
+        {
+            var word = ReadWord() ?? "";
+            return PositionSet.Read(word) ?? throw CreateError($"has “{word}” where places such as 1-3,5 should be");
+        }
+
+        public MessageSet ReadMessages() => MessageSet.Read(_words);
+
+        public FormatException CreateError(string problem) => new(
+            $"The schedule “{text}” {problem}. "
+            + "It should read like: seed 4127, or: seed 17 priorities depth 3 steps 600, or: 0 0 2 1.");
     }
 }

@@ -4,7 +4,7 @@ namespace Workbook.Sim;
 
 /// <summary>
 /// The host of one process, from boot to crash. Everything that the process waits for belongs to
-/// its life, and ends with it.
+/// this host, and ends with it.
 /// </summary>
 /// <remarks>
 /// It is the synchronization context of the process's <c>async</c> code. A continuation runs at
@@ -14,14 +14,14 @@ namespace Workbook.Sim;
 internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : RunContext(node.Simulation), IHost
 {
     private readonly OpenCalls<PendingCall> _calls = new();
-    private int _waitingOrders;
+    private int _postponedCount;
 
     public Process? Process { get; private set; }
 
     public Node Node => node;
 
     /// <summary>Whether the process is not one of the library's own.</summary>
-    public bool IsReaders => !CodePlace.IsLibrarys(Process?.GetType());
+    public bool RunsUserCode => !CodePlace.IsLibrarys(Process?.GetType());
 
     public NodeId Self => node.Id;
 
@@ -31,13 +31,13 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
 
     public Rng Random => random;
 
-    public bool IsRead => !IsAstray && Alive().Simulation.IsRecording;
+    public bool IsRead => !HasEscaped && RequireLiveNode().Simulation.IsRecording;
 
-    public IDisk Disk => Alive().Disk;
+    public IDisk Disk => RequireLiveNode().Disk;
 
     protected override NodeId Owner => node.Id;
 
-    private bool IsAstray => Simulation.IsAstray(node.Id);
+    private bool HasEscaped => Simulation.HasEscaped(node.Id);
 
     public void Boot(Process process)
     {
@@ -56,14 +56,14 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
     {
         if (IsOver) return;
         Simulation.LastRan = node;
-        using var visit = Begin();
+        using var scope = Begin();
         try
         {
             code();
         }
         catch (Exception exception) when (exception is not SimulationException)
         {
-            Failed(exception);
+            ReportException(exception);
         }
     }
 
@@ -71,40 +71,47 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
     /// Runs code that the script hands to this process. The code waits while the process is paused,
     /// and never overtakes earlier code that waits.
     /// </summary>
-    public void Order(Action code)
+    public void RunOrPostpone(Action code)
     {
-        if (node.IsPaused || _waitingOrders > 0) Postpone(code);
+        if (node.IsPaused || _postponedCount > 0) Postpone(code);
         else Enter(code);
     }
 
     public void Deliver(Delivery delivery)
     {
         Simulation.LastRan = node;
-        using var visit = Begin();
+        using var scope = Begin();
         try
         {
-            if (delivery.Kind == DeliveryKind.Reply) Complete(delivery);
+            if (delivery.Kind == DeliveryKind.Reply) CompleteCall(delivery);
             else Process!.Deliver(delivery.Message, new Sender(this, delivery.From.Id, delivery.Call));
         }
         catch (Exception exception) when (exception is not SimulationException)
         {
-            Failed(exception);
+            ReportException(exception);
         }
     }
 
-    public void Send(NodeId to, Message message) => Send(to, message, DeliveryKind.Message, 0);
+    public void Send(NodeId to, Message message) => Send(to, message, DeliveryKind.Message, call: 0);
 
-    public void Reply(NodeId to, long call, Message reply) =>
-        Send(to, reply, call == 0 ? DeliveryKind.Message : DeliveryKind.Reply, call, isAnswer: true);
+    public void Reply(NodeId to, long call, Message reply)
+    {
+        var kind = call == 0 ? DeliveryKind.Message : DeliveryKind.Reply;
+        Send(to, reply, kind, call, isAnswer: true);
+    }
 
     public Task<Message?> Call(NodeId to, Message request, TimeSpan timeout, RetriedCall? attempts = null)
     {
-        if (IsAstray) return new TaskCompletionSource<Message?>().Task;
-        if (attempts?.TakeLate() is { } late) return Task.FromResult<Message?>(late);
-        var call = new PendingCall(this, attempts is { Number: > 0 } ? attempts.Number : node.NextCall(), to, attempts);
+        // Code that has left the run gets a task that never completes.
+        if (HasEscaped) return new TaskCompletionSource<Message?>().Task;
+        if (attempts?.TakeLate() is { } lateReply) return Task.FromResult<Message?>(lateReply);
+
+        var number = attempts is { Number: > 0 } ? attempts.Number : node.TakeCallNumber();
+        var call = new PendingCall(this, number, to, attempts);
         if (attempts is not null) attempts.Number = call.Number;
         _calls.Add(call.Number, call);
-        if (timeout < TimeSpan.MaxValue) Simulation.Plan(AfterOwn(timeout), call);
+
+        if (timeout < TimeSpan.MaxValue) Simulation.Plan(ToDueTime(timeout), call);
         Send(to, request, DeliveryKind.Request, call.Number);
         Simulation.Calling?.Invoke(this, call, request);
         return call.Task;
@@ -113,48 +120,53 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
     public TimerHandle After(TimeSpan delay, Action action, string? name)
     {
         var timer = new AlarmEvent(this, action, name);
-        if (IsAstray) return timer.Handle;
-        Alive();
-        Simulation.Plan(AfterOwn(delay), timer);
+        if (HasEscaped) return timer.Handle;
+        RequireLiveNode();
+        Simulation.Plan(ToDueTime(delay), timer);
         return timer.Handle;
     }
 
     public void Replan(AlarmEvent timer, TimeSpan delay)
     {
-        if (IsAstray) return;
-        Alive();
-        Simulation.Replan(AfterOwn(delay), timer);
+        if (HasEscaped) return;
+        RequireLiveNode();
+        Simulation.Replan(ToDueTime(delay), timer);
     }
 
-    public Task Sleep(TimeSpan length) => WakeAt(AfterOwn(length), isSleep: true);
+    public Task Sleep(TimeSpan length) => WakeAt(ToDueTime(length), isSleep: true);
 
-    public Task Work(TimeSpan cpuTime) => WakeAt(Alive().Processor.Serve(Simulation.Now, Ahead(cpuTime)));
+    public Task Work(TimeSpan cpuTime)
+    {
+        var doneAt = RequireLiveNode().Processor.Serve(Simulation.Now, Ahead(cpuTime));
+        return WakeAt(doneAt);
+    }
 
     public Task Transfer(long bytes)
     {
-        var length = ServiceQueue.Length(bytes, Alive().DiskBytesPerSecond);
-        return WakeAt(node.DiskArm.Serve(Simulation.Now, length + node.DiskDelay));
+        var length = ServiceQueue.ComputeServiceTime(bytes, RequireLiveNode().DiskBytesPerSecond);
+        var doneAt = node.DiskQueue.Serve(Simulation.Now, length + node.DiskDelay);
+        return WakeAt(doneAt);
     }
 
     public void Spawn(Func<Task> code)
     {
-        if (IsAstray) return;
-        Alive();
-        if (Current == this) Enter(() => Observe(code));
-        else Order(() => Observe(code));
+        if (HasEscaped) return;
+        RequireLiveNode();
+        if (Current == this) Enter(() => StartTask(code));
+        else RunOrPostpone(() => StartTask(code));
     }
 
     [DoesNotReturn]
     public void Halt(NodeHalted why)
     {
-        if (!IsAstray) Alive().Halt(why);
+        if (!HasEscaped) RequireLiveNode().Halt(why);
         throw new LifeIsOverException();
     }
 
     public void Note(TraceKind kind, string text, TraceEvent? happened = null)
     {
-        if (IsAstray) return;
-        Alive();
+        if (HasEscaped) return;
+        RequireLiveNode();
         Simulation.Record(kind, node.Id, text, happened);
     }
 
@@ -170,24 +182,26 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
     public void GiveUp(PendingCall call)
     {
         _calls.GiveUp(call.Number, call);
-        Enter(() => call.Complete(null));
+        Enter(() => call.Complete(reply: null));
     }
 
     private void Postpone(Action code)
     {
-        _waitingOrders++;
+        _postponedCount++;
         Resume(() =>
         {
-            _waitingOrders--;
+            _postponedCount--;
             code();
         });
     }
 
-    private async void Observe(Func<Task> code) => await code();
+    /// <summary>An <c>async void</c> method posts its exception to this context.</summary>
+    private async void StartTask(Func<Task> code) => await code();
 
-    private void Complete(Delivery delivery)
+    private void CompleteCall(Delivery delivery)
     {
-        if (_calls.CompletedBy(delivery.From.Id, delivery.Call, delivery.Message) is not { } call) return;
+        var call = _calls.CompletedBy(delivery.From.Id, delivery.Call, delivery.Message);
+        if (call is null) return;
         Simulation.Cancel(call);
         call.Complete(delivery.Message);
     }
@@ -195,20 +209,21 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
     private void Send(NodeId to, Message message, DeliveryKind kind, long call, bool isAnswer = false)
     {
         ArgumentNullException.ThrowIfNull(message);
-        if (IsAstray) return;
-        Simulation.Network.Send(new Delivery(Alive().Links[to], message, kind, call) { IsAnswer = isAnswer });
+        if (HasEscaped) return;
+        var link = RequireLiveNode().Links[to];
+        Simulation.Network.Send(new Delivery(link, message, kind, call) { IsAnswer = isAnswer });
     }
 
     private Task WakeAt(Instant time, bool isSleep = false)
     {
         var wake = new WakeUp(this, isSleep);
-        if (IsAstray) return wake.Task;
-        Alive();
+        if (HasEscaped) return wake.Task;
+        RequireLiveNode();
         Simulation.Plan(time, wake);
         return wake.Task;
     }
 
-    private void Failed(Exception exception)
+    private void ReportException(Exception exception)
     {
         // After a crash, running code stops at its next call to the host. That is not a failure.
         if (IsOver && exception is LifeIsOverException) return;
@@ -218,9 +233,10 @@ internal sealed class SimulatedHost(Node node, Rng random, long incarnation) : R
     /// <summary>
     /// The point in true time at which that much time has passed on the node's own clock.
     /// </summary>
-    private Instant AfterOwn(TimeSpan length) => Simulation.Now + node.Clock.TrueLength(Ahead(length));
+    private Instant ToDueTime(TimeSpan length) =>
+        Simulation.Now + node.Clock.ToTrueLength(Ahead(length));
 
-    private Node Alive() => IsOver ? throw new LifeIsOverException() : node;
+    private Node RequireLiveNode() => IsOver ? throw new LifeIsOverException() : node;
 
     internal static TimeSpan Ahead(TimeSpan length) => length >= TimeSpan.Zero
         ? length

@@ -17,18 +17,22 @@ public sealed partial class Simulation
     /// <summary>Starts a client's operation, and does not wait for the answer.</summary>
     /// <param name="operation">A name from <see cref="Operations"/>.</param>
     /// <exception cref="ArgumentException">The client has no such operation.</exception>
-    public ClientRequest Ask(NodeId client, string operation) =>
-        Ask(Operations.FirstOrDefault(known => known.Client == client && known.Name == operation)
-            ?? throw new ArgumentException(
-                $"{client} can't “{operation}”; there is {string.Join(", ", Operations.Select(known => $"“{known}”"))}."));
+    public ClientRequest Ask(NodeId client, string operation)
+    {
+        var match = Operations.FirstOrDefault(candidate => candidate.Client == client && candidate.Name == operation);
+        if (match is not null) return Ask(match);
+
+        var knownOperations = string.Join(", ", Operations.Select(candidate => $"“{candidate}”"));
+        throw new ArgumentException($"{client} can't “{operation}”; there is {knownOperations}.");
+    }
 
     /// <inheritdoc cref="Ask(NodeId, string)"/>
     public ClientRequest Ask(ClientOperation operation)
     {
-        var life = this[operation.Client].Host;
-        var request = new ClientRequest(operation, life);
+        var host = this[operation.Client].Host;
+        var request = new ClientRequest(operation, host);
         _requests.Add(request);
-        life?.Spawn(async () => request.Answer = await operation.Do(life.Process!));
+        host?.Spawn(async () => request.Answer = await operation.Do(host.Process!));
         ThrowIfFailed();
         return request;
     }
@@ -45,7 +49,8 @@ public sealed partial class Simulation
     {
         var sender = this[from].Host
             ?? throw new InvalidOperationException($"{from} is down and can't send anything; restart it first.");
-        var (receiver, timeout) = (this[to].Id, SimulatedHost.Ahead(atMost ?? 1.Seconds()));
+        var receiver = this[to].Id;
+        var timeout = SimulatedHost.Ahead(atMost ?? 1.Seconds());
         Message? reply = null;
         sender.Spawn(async () => reply = await sender.Call(receiver, message, timeout));
         ThrowIfFailed();
@@ -54,8 +59,9 @@ public sealed partial class Simulation
     }
 
     /// <summary>Describes the first unanswered request; null if there is none.</summary>
-    public string? Unanswered() =>
-        _requests.Find(request => request.IsOpen) is { } open
-            ? $"{open.Operation.Client} has no answer to “{open.Operation.Name}”"
-            : null;
+    public string? Unanswered()
+    {
+        var operation = _requests.Find(request => request.IsOpen)?.Operation;
+        return operation is null ? null : $"{operation.Client} has no answer to “{operation.Name}”";
+    }
 }

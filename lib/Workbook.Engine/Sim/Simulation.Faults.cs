@@ -37,7 +37,8 @@ public sealed partial class Simulation
     /// </summary>
     public Simulation Pause(NodeId node)
     {
-        if (this[node] is not { IsUp: true, IsPaused: false } machine) return this;
+        var machine = this[node];
+        if (!machine.IsUp || machine.IsPaused) return this;
         machine.Pause();
         Fault(node, new NodePaused());
         return this;
@@ -46,7 +47,8 @@ public sealed partial class Simulation
     /// <summary>Lets a paused process go on. Does nothing if the node is not paused.</summary>
     public Simulation Resume(NodeId node)
     {
-        if (this[node] is not { IsPaused: true } machine) return this;
+        var machine = this[node];
+        if (!machine.IsPaused) return this;
         machine.Resume();
         Fault(node, new NodeResumed());
         return this;
@@ -79,8 +81,8 @@ public sealed partial class Simulation
     /// <exception cref="ArgumentException">No other node is given.</exception>
     public Simulation Cut(NodeId node, params IEnumerable<NodeId> others)
     {
-        foreach (var other in OtherEnds(node, others.Select(end => this[end].Id)))
-            CutOneWay(node, other).CutOneWay(other, node);
+        var existingNodes = others.Select(other => this[other].Id);
+        foreach (var other in OtherEnds(node, existingNodes)) CutOneWay(node, other).CutOneWay(other, node);
         return this;
     }
 
@@ -125,7 +127,7 @@ public sealed partial class Simulation
     {
         if (share is not (>= 0 and <= 1)) throw new ArgumentException("Give a share from 0 to 1: 0.1 loses 10 %.");
         Network.Options = Network.Options with { Loss = share };
-        FaultOfShare(share, "are lost");
+        RecordFaultRate(share, "are lost");
         return this;
     }
 
@@ -137,7 +139,7 @@ public sealed partial class Simulation
     {
         var jump = ahead - this[node].Clock.Offset;
         this[node].Clock.SetOffset(ahead);
-        Fault(node, $"the clock jumps {ClockFault.Ahead(jump)}");
+        Fault(node, $"the clock jumps {ClockFault.DescribeJump(jump)}");
         return this;
     }
 
@@ -145,12 +147,16 @@ public sealed partial class Simulation
     public Simulation SetClockDrift(NodeId node, double secondsPerSecond)
     {
         this[node].Clock.SetDrift(secondsPerSecond);
-        Fault(node, $"the clock runs {ClockFault.Rate(secondsPerSecond)}");
+        Fault(node, $"the clock runs {ClockFault.DescribeDrift(secondsPerSecond)}");
         return this;
     }
 
     /// <summary>The far ends of a node's links. The list may include the node itself.</summary>
-    internal static NodeId[] OtherEnds(NodeId node, IEnumerable<NodeId> others) =>
-        others.Where(other => other != node).ToArray() is [_, ..] ends ? ends : throw new ArgumentException(
+    internal static NodeId[] OtherEnds(NodeId node, IEnumerable<NodeId> others)
+    {
+        var ends = others.Where(other => other != node).ToArray();
+        if (ends.Length > 0) return ends;
+        throw new ArgumentException(
             $"A link has two ends: name another node, or call Isolate to cut all links of {node}.");
+    }
 }

@@ -6,19 +6,19 @@ public sealed partial class Simulation
     private readonly List<Func<Violation?>> _finalChecks = [];
 
     /// <summary>The <em>sometimes</em> properties, in the order they were stated.</summary>
-    public IReadOnlyList<string> SometimesProperties => _properties.Wanted;
+    public IReadOnlyList<string> SometimesProperties => _properties.SometimesNames;
 
     /// <summary>
     /// The <em>sometimes</em> properties that came true, in the order in which they did.
     /// </summary>
-    public IReadOnlyList<string> SometimesReached => _properties.Met;
+    public IReadOnlyList<string> SometimesReached => _properties.ReachedNames;
 
     /// <summary>The number of times that a property which can break was checked.</summary>
     internal long Checks { get; set; }
 
     /// <summary>The properties that <see cref="Always(Property, Func{bool})"/> watches.</summary>
     internal IReadOnlyList<(string Name, Func<bool> Holds)> Watched =>
-        [.. _properties.Always.Select(watched => (watched.Property.Name, watched.Holds))];
+        [.. _properties.Invariants.Select(invariant => (invariant.Property.Name, invariant.Holds))];
 
     internal IEnumerable<string> InvariantNames => _properties.InvariantNames;
 
@@ -45,7 +45,7 @@ public sealed partial class Simulation
     /// <summary>Checks once more if a property was added after the last event.</summary>
     internal SimulationException? CheckLateProperties()
     {
-        if (_properties.HasUnchecked && Schedule.Until is null) _properties.Check();
+        if (_properties.HasUncheckedInvariants && Schedule.Until is null) _properties.Check();
         return Failure;
     }
 
@@ -53,9 +53,9 @@ public sealed partial class Simulation
     /// Calls the function after every event. It returns a violation to end the run, or null while
     /// all is well.
     /// </summary>
-    public Simulation Always(Func<Violation?> look)
+    public Simulation Always(Func<Violation?> findViolation)
     {
-        _properties.AddAlways(look);
+        _properties.AddAlways(findViolation);
         return this;
     }
 
@@ -75,7 +75,7 @@ public sealed partial class Simulation
     /// </summary>
     public Simulation SometimesInTheEnd(string name, Func<bool> holds)
     {
-        _properties.AddInTheEnd(name, holds);
+        _properties.AddSometimesInTheEnd(name, holds);
         return this;
     }
 
@@ -125,12 +125,14 @@ public sealed partial class Simulation
     /// <summary>
     /// Ends the run without a verdict, unless a script has reached the situation that it is about.
     /// </summary>
-    internal Simulation Require(bool isReached, string otherwise) => isReached || IsTruncated
-        ? this
-        : Judge(new Violation("the run follows its script", otherwise) { IsInconclusive = true });
+    internal Simulation Require(bool isReached, string otherwise)
+    {
+        if (isReached || IsTruncated) return this;
+        return Judge(new Violation("the run follows its script", otherwise) { IsInconclusive = true });
+    }
 
     /// <summary>The time that a script allows for something that must happen.</summary>
-    internal TimeSpan Deadline(TimeSpan usual) => TimeSpan.FromTicks(usual.Ticks * Schedule.DeadlineFactor);
+    internal TimeSpan Deadline(TimeSpan timeout) => TimeSpan.FromTicks(timeout.Ticks * Schedule.DeadlineFactor);
 
     /// <summary>Adds a check for damage, which runs before a missed deadline is reported.</summary>
     internal void AddFinalCheck(Func<Violation?> check) => _finalChecks.Add(check);
@@ -142,7 +144,7 @@ public sealed partial class Simulation
     {
         if (Failure is not null) return;
         if (violation.Kind == PropertyKind.Liveness) violation = FindDamage() ?? violation;
-        Failure = new SimulationException(Seed, deadline ?? Now, default, violation.ToString(), null)
+        Failure = new SimulationException(Seed, deadline ?? Now, node: default, violation.ToString(), inner: null)
         {
             Run = this,
             Violation = violation,
@@ -150,7 +152,7 @@ public sealed partial class Simulation
     }
 
     private Violation? FindDamage() => _finalChecks.Select(check => check())
-        .FirstOrDefault(found => found is { Kind: PropertyKind.Safety, IsInconclusive: false });
+        .FirstOrDefault(violation => violation is { Kind: PropertyKind.Safety, IsInconclusive: false });
 
     internal static string Sentence(string text) => text.EndsWith('?') ? text : $"{text.TrimEnd('.')}.";
 

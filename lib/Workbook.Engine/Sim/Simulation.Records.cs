@@ -15,10 +15,10 @@ public sealed partial class Simulation
     /// <summary>Plans a node's events for now, ahead of its other events that are due.</summary>
     internal void PlanFirst(Node node, List<SimEvent> events)
     {
-        List<SimEvent> due = [];
-        _queue.Collect(Now, due);
+        List<SimEvent> dueEvents = [];
+        _queue.CollectDueEvents(Now, dueEvents);
         foreach (var simEvent in events) Plan(Now, simEvent);
-        foreach (var simEvent in due.Where(simEvent => simEvent.Node == node)) Replan(Now, simEvent);
+        foreach (var simEvent in dueEvents.Where(simEvent => simEvent.Node == node)) Replan(Now, simEvent);
     }
 
     internal void Replan(Instant time, SimEvent simEvent) => _queue.Replan(time, simEvent);
@@ -26,7 +26,7 @@ public sealed partial class Simulation
     internal void Cancel(SimEvent simEvent) => _queue.Cancel(simEvent);
 
     /// <summary>Scales the remaining time of the node's timers by the factor.</summary>
-    internal void Stretch(Node node, double factor) => _queue.Stretch(node, Now, factor);
+    internal void ScaleTimers(Node node, double factor) => _queue.ScaleTimers(node, Now, factor);
 
     /// <summary>Whether anybody reads what is recorded.</summary>
     internal bool IsRecording => Trace.IsOn || _watches.Count > 0;
@@ -38,10 +38,11 @@ public sealed partial class Simulation
     internal Triggers? Triggers { get; set; }
 
     /// <summary>Lists a planned fault in a form that says what it did.</summary>
-    internal void Replace(PlannedFault planned, PlannedFault done) => _faults[_faults.IndexOf(planned)] = done;
+    internal void ReplaceFault(PlannedFault original, PlannedFault replacement) =>
+        _faults[_faults.IndexOf(original)] = replacement;
 
     /// <summary>Called before a node sends a message or, with null, flushes its disk.</summary>
-    internal Action<Node, Delivery?>? Acting { get; set; }
+    internal Action<Node, Delivery?>? BeforeAction { get; set; }
 
     /// <summary>Called before a process starts.</summary>
     internal Action<Process>? Booting { get; set; }
@@ -52,7 +53,7 @@ public sealed partial class Simulation
     /// <summary>Called when a call returns null because its reply has another type.</summary>
     internal Action<WrongReply>? Discarding { get; set; }
 
-    /// <summary>The swarms that have drawn a short plan for this run.</summary>
+    /// <summary>The swarms that have drawn a plan for this run.</summary>
     internal List<Swarm> Swarms { get; } = [];
 
     /// <summary>Moves <see cref="FaultsEnd"/> to this time, if that is later.</summary>
@@ -64,7 +65,8 @@ public sealed partial class Simulation
     internal void Plan(PlannedFault fault)
     {
         FaultsPlanned++;
-        if (_schedule.Faults?.Contains(FaultsPlanned) == false) return;
+        if (_schedule.Faults is { } faultsToKeep && !faultsToKeep.Contains(FaultsPlanned)) return;
+
         _faults.Add(fault);
         ExtendFaults(fault.Ends);
         At(fault.At, () =>
@@ -76,42 +78,57 @@ public sealed partial class Simulation
 
     internal void Fault(NodeId node, FaultEvent fault) => Record(TraceKind.Fault, node, fault);
 
-    internal void Fault(NodeId node, string what, bool isRepair = false) => Fault(node, new OtherFault(what, isRepair));
+    internal void Fault(NodeId node, string description, bool isRepair = false) =>
+        Fault(node, new OtherFault(description, isRepair));
 
     /// <summary>Records the share of all messages, from 0 to 1, that now have this fate.</summary>
-    internal void FaultOfShare(double share, string fate) =>
-        Fault(default, FormattableString.Invariant($"{share * 100:0.#} % of all messages {fate}"), share == 0);
-
-    internal void Record(TraceKind kind, NodeId node, TraceEvent happened)
+    internal void RecordFaultRate(double share, string fate)
     {
-        if (IsRecording) Record(kind, node, happened.Text, happened);
+        var text = FormattableString.Invariant($"{share * 100:0.#} % of all messages {fate}");
+        Fault(node: default, text, isRepair: share == 0);
     }
 
-    internal void Record(TraceKind kind, NodeId node, string text, TraceEvent? happened = null)
+    internal void Record(TraceKind kind, NodeId node, TraceEvent traceEvent)
     {
-        if (!IsRecording) return;
-        Watch(Trace.Add(new(Trace.Total, Now, kind, node, default, 0, null, text) { Event = happened }));
+        if (IsRecording) Record(kind, node, traceEvent.Text, traceEvent);
     }
 
-    internal void Record(TraceKind kind, Delivery delivery, string? text = null, TraceEvent? happened = null)
+    internal void Record(TraceKind kind, NodeId node, string text, TraceEvent? traceEvent = null)
     {
         if (!IsRecording) return;
-        var (node, peer) =
-            kind == TraceKind.Sent ? (delivery.From.Id, delivery.To.Id) : (delivery.To.Id, delivery.From.Id);
-        Watch(Trace.Add(
-            new(Trace.Total, Now, kind, node, peer, delivery.MessageId, delivery.Message, text) { Event = happened }));
+        var record = new TraceRecord(Trace.Total, Now, kind, node, Peer: default, MessageId: 0, Message: null, text)
+        {
+            Event = traceEvent,
+        };
+        Trace.Add(record);
+        FireWatches(record);
+    }
+
+    internal void Record(TraceKind kind, Delivery delivery, string? text = null, TraceEvent? traceEvent = null)
+    {
+        if (!IsRecording) return;
+        var isAtSender = kind == TraceKind.Sent;
+        var node = isAtSender ? delivery.From.Id : delivery.To.Id;
+        var peer = isAtSender ? delivery.To.Id : delivery.From.Id;
+        var record = new TraceRecord(Trace.Total, Now, kind, node, peer, delivery.MessageId, delivery.Message, text)
+        {
+            Event = traceEvent,
+        };
+        Trace.Add(record);
+        FireWatches(record);
     }
 
     internal void Fail(NodeId node, Exception exception) =>
         Failure ??= new SimulationException(Seed, Now, node, exception.Message, exception) { Run = this };
 
-    private void Watch(in TraceRecord record)
+    private void FireWatches(in TraceRecord record)
     {
         for (var index = 0; index < _watches.Count; index++)
         {
             if (!_watches[index].Condition(record)) continue;
             var action = _watches[index].Action;
-            _watches.RemoveAt(index--);
+            _watches.RemoveAt(index);
+            index--;
             action();
         }
     }

@@ -5,7 +5,7 @@ namespace Workbook.Sim;
 // A run has one thread at a time. It may change between two calls, as in a notebook.
 public sealed partial class Simulation
 {
-    private volatile EscapedNode? _astray;
+    private volatile EscapedNode? _escapedNode;
 
     /// <summary>The thread that runs this simulation now; 0 if none does.</summary>
     internal int OwnThread { get; set; }
@@ -14,31 +14,40 @@ public sealed partial class Simulation
     internal BlindSpot? BlindSpot { get; set; }
 
     /// <summary>Makes the run the calling thread's, until the result is disposed.</summary>
-    internal ThreadClaim Claim() => new(OwnThread == 0 ? this : null);
+    internal ThreadClaim ClaimThread()
+    {
+        // A nested claim has no run, and so releases nothing.
+        var isNested = OwnThread != 0;
+        return new ThreadClaim(isNested ? null : this);
+    }
 
     /// <summary>
     /// Whether the caller is code that has left the run. It must then do nothing, and not throw
     /// either: an exception on a timer's thread would end the whole program.
     /// </summary>
-    internal bool IsAstray(NodeId node)
+    internal bool HasEscaped(NodeId node)
     {
         if (OwnThread == Environment.CurrentManagedThreadId) return false;
         if (OwnThread == 0) return Failure?.InnerException is EscapeException;
-        _astray ??= new(node);
+        _escapedNode ??= new(node);
         return true;
     }
 
     /// <summary>Refuses an async lambda. It would go on outside the run, unwatched.</summary>
-    internal static T NotAsync<T>(T step) where T : Delegate =>
-        CodePlace.IsLibrarys(step.Target?.GetType())
-        || !step.Method.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false)
-            ? step
-            : throw new ArgumentException(
-                "A run's script cannot be async: let time pass with RunFor, and await in a process (Spawn, Invoke).");
+    internal static T NotAsync<T>(T step) where T : Delegate
+    {
+        if (CodePlace.IsLibrarys(step.Target?.GetType())) return step;
+
+        var isAsync = step.Method.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false);
+        if (!isAsync) return step;
+        throw new ArgumentException(
+            "A run's script cannot be async: let time pass with RunFor, and await in a process (Spawn, Invoke).");
+    }
 
     internal void ThrowIfFailed()
     {
-        if (_astray is { } astray) Fail(astray.Node, new EscapeException(EscapeException.Thread));
+        if (_escapedNode is { } escape)
+            Fail(escape.Node, new EscapeException(EscapeException.Thread));
         if (Failure is not null) throw Failure;
     }
 

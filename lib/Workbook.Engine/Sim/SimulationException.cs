@@ -4,7 +4,7 @@ namespace Workbook.Sim;
 /// A run that ended because a process threw or a property did not hold. The same seed repeats it.
 /// </summary>
 public sealed class SimulationException(ulong seed, Instant time, NodeId node, string what, Exception? inner)
-    : Exception($"Seed {seed}, at {time}{(node.Name is null ? "" : $", on {node}")}: {what}", inner)
+    : Exception($"Seed {seed}, at {time}{DescribeNode(node)}: {what}", inner)
 {
     /// <summary>The run's seed.</summary>
     public ulong Seed { get; } = seed;
@@ -29,6 +29,8 @@ public sealed class SimulationException(ulong seed, Instant time, NodeId node, s
 
     /// <summary>The run, for inspection; null if the exception did not come from a run.</summary>
     public Simulation? Run { get; internal init; }
+
+    private static string DescribeNode(NodeId node) => node.Name is null ? "" : $", on {node}";
 }
 
 /// <summary>
@@ -38,12 +40,16 @@ public sealed class SimulationException(ulong seed, Instant time, NodeId node, s
 public sealed class AssertionException : Exception
 {
     internal AssertionException(string assertion, string method, string path, int line)
-        : base($"The assertion “{OneLine(assertion)}” is false in {method}, {Place(path, line)}.")
+        : base($"The assertion “{JoinLines(assertion)}” is false in {method}, {FormatLocation(path, line)}.")
     {
     }
 
-    private static string OneLine(string text) => string.Join(' ', text.Split('\n', StringSplitOptions.TrimEntries));
+    private static string JoinLines(string text) => string.Join(' ', text.Split('\n', StringSplitOptions.TrimEntries));
 
     // The path is the compiler's, so it may have another system's separators. A cell has no file.
-    private static string Place(string path, int line) => $"{path.Split('/', '\\')[^1]} line {line}".TrimStart();
+    private static string FormatLocation(string path, int line)
+    {
+        var fileName = path.Split('/', '\\')[^1];
+        return $"{fileName} line {line}".TrimStart();
+    }
 }

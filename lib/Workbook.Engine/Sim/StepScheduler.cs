@@ -30,7 +30,7 @@ public abstract class AtomicStep
 /// </param>
 public sealed class StepScheduler(Simulation run, string escapeMessage)
 {
-    private readonly Dictionary<NodeId, Lane> _lanes = [];
+    private readonly Dictionary<NodeId, Lane> _laneByThread = [];
     private ThreadContext? _context;
 
     /// <summary>Whether a trace or a watcher reads the notes. If not, skip costly ones.</summary>
@@ -49,9 +49,17 @@ public sealed class StepScheduler(Simulation run, string escapeMessage)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThan(jitter, TimeSpan.Zero);
-        if (!_lanes.TryGetValue(thread, out var lane)) _lanes[thread] = lane = new();
+
+        if (!_laneByThread.TryGetValue(thread, out var lane))
+        {
+            lane = new Lane();
+            _laneByThread[thread] = lane;
+        }
+
+        var due = run.Now + delay;
+        if (run.Chosen is null) due += jitter;
         step.Event ??= new StepEvent(step, lane);
-        run.Replan(run.Now + delay + (run.Chosen is null ? jitter : TimeSpan.Zero), step.Event);
+        run.Replan(due, step.Event);
     }
 
     /// <summary>Withdraws a step if it is scheduled. It may be scheduled again later.</summary>
@@ -64,7 +72,11 @@ public sealed class StepScheduler(Simulation run, string escapeMessage)
     /// Runs a thread's code now, and any <c>async</c> code that it resumes. The run fails if that
     /// code uses a real timer or another real thread.
     /// </summary>
-    public void Run(NodeId thread, Action code) => (_context ??= new(run, escapeMessage)).Run(thread, code);
+    public void Run(NodeId thread, Action code)
+    {
+        _context ??= new(run, escapeMessage);
+        _context.Run(thread, code);
+    }
 
     /// <summary>Adds an event to the trace, under the thread's name.</summary>
     public void Note(NodeId thread, TraceEvent note) => run.Record(TraceKind.Note, thread, note);
@@ -80,30 +92,38 @@ public sealed class StepScheduler(Simulation run, string escapeMessage)
 
         public override void Happen() => step.Execute();
 
-        public override bool CanChangePlacesWith(SimEvent other) =>
-            other is StepEvent rival && rival.Due == Due && rival.Lane != lane && step.CommutesWith(rival.Step);
+        public override bool CommutesWith(SimEvent other)
+        {
+            if (other is not StepEvent otherEvent) return false;
+            return otherEvent.Due == Due && otherEvent.Lane != lane && step.CommutesWith(otherEvent.Step);
+        }
     }
 
     private sealed class ThreadContext(Simulation run, string escapeMessage) : RunContext(run)
     {
-        private readonly Queue<Action> _posted = new();
-        private NodeId _running;
+        private readonly Queue<Action> _continuations = new();
+        private NodeId _currentThread;
 
-        protected override NodeId Owner => _running;
+        protected override NodeId Owner => _currentThread;
 
         public void Run(NodeId thread, Action code)
         {
-            (var outer, _running) = (_running, thread);
-            for (var next = code; next is not null; _posted.TryDequeue(out next))
-            {
-                using var visit = Begin();
-                next();
-            }
+            var outerThread = _currentThread;
+            _currentThread = thread;
 
-            _running = outer;
+            RunInContext(code);
+            while (_continuations.TryDequeue(out var continuation)) RunInContext(continuation);
+
+            _currentThread = outerThread;
         }
 
-        protected override void Resume(Action code) => _posted.Enqueue(code);
+        private void RunInContext(Action code)
+        {
+            using var scope = Begin();
+            code();
+        }
+
+        protected override void Resume(Action code) => _continuations.Enqueue(code);
 
         protected override void Fail(EscapeException escape) =>
             Simulation.Fail(Owner, new EscapeException(escapeMessage, escape.Stack, escape.Code));

@@ -13,10 +13,10 @@ namespace Workbook.Sim;
 /// </summary>
 internal static class StoredShape
 {
-    private const BindingFlags Declared =
+    private const BindingFlags DeclaredMembers =
         BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
-    private const string PlainTypes = "Declare a record, string, List, HashSet or Dictionary";
+    private const string PlainTypesAdvice = "Declare a record, string, List, HashSet or Dictionary";
 
     /// <summary>Checks a type and all that it holds, and returns its form in JSON.</summary>
     /// <param name="member">The member that has this type, for the refusal.</param>
@@ -24,20 +24,21 @@ internal static class StoredShape
     internal static JsonTypeInfo Check(Type type, JsonSerializerOptions options, string? member = null)
     {
         options.MakeReadOnly();
-        Check(type, options, member ?? NameOf(type), []);
+        Check(type, options, member ?? NameOf(type), seen: []);
         return options.GetTypeInfo(type);
     }
 
     /// <summary>Refuses a type with a field, inherited or not, that is not restored.</summary>
     /// <param name="restored">The members that are both written and read.</param>
-    /// <param name="why">The reason why other fields are lost, and what to change.</param>
-    internal static void CheckFields(Type type, IReadOnlyList<MemberInfo> restored, string why)
+    /// <param name="reason">The reason why other fields are lost, and what to change.</param>
+    internal static void CheckFields(Type type, IReadOnlyList<MemberInfo> restored, string reason)
     {
-        if (FindLostField(Ancestry(type), restored) is { } lost) throw Refusal($"{NameOf(type)}.{lost}", why);
+        if (FindLostField(ListAncestors(type), restored) is { } lostField)
+            throw CreateError($"{NameOf(type)}.{lostField}", reason);
     }
 
-    internal static ArgumentException Refusal(string member, string why) =>
-        new($"{member} would not come back as it was: {why}.");
+    internal static ArgumentException CreateError(string member, string reason) =>
+        new($"{member} would not come back as it was: {reason}.");
 
     internal static string NameOf(Type type) => type.Name.Split('`')[0];
 
@@ -50,7 +51,8 @@ internal static class StoredShape
         type = Nullable.GetUnderlyingType(type) ?? type;
         if (!seen.Add(type)) return;
         if (type == typeof(object) || type.IsVariableBoundArray || type.IsAssignableTo(typeof(Delegate)))
-            throw Unreadable(member, type);
+            throw CreateTypeError(member, type);
+
         var shape = options.GetTypeInfo(type);
         if (shape.Kind == JsonTypeInfoKind.Object) CheckObject(shape, member);
         else if (shape.Kind != JsonTypeInfoKind.None) CheckCollection(shape, member);
@@ -61,7 +63,7 @@ internal static class StoredShape
         foreach (var derived in shape.PolymorphismOptions?.DerivedTypes ?? [])
         {
             if (derived.TypeDiscriminator is null && derived.DerivedType != type)
-                throw Refusal(member, $"{derived.DerivedType.Name} has no name. Give it one in [JsonDerivedType]");
+                throw CreateError(member, $"{derived.DerivedType.Name} has no name. Give it one in [JsonDerivedType]");
             Check(derived.DerivedType, options, member, seen);
         }
     }
@@ -70,37 +72,46 @@ internal static class StoredShape
     {
         var type = shape.Type;
         if (type.IsAbstract && shape.PolymorphismOptions is not null) return;
-        if (type.IsAbstract) throw Refusal(member, $"{NameOf(type)} is abstract. Declare a concrete type");
-        MemberInfo[] restored =
-            [.. shape.Properties.Where(IsRestored).Select(property => property.AttributeProvider).OfType<MemberInfo>()];
-        if (IsBuiltIn(type) && FindLostField(Ancestry(type), restored) is not null) throw Unreadable(member, type);
+        if (type.IsAbstract) throw CreateError(member, $"{NameOf(type)} is abstract. Declare a concrete type");
+
+        var restored = shape.Properties
+            .Where(IsRestored)
+            .Select(property => property.AttributeProvider)
+            .OfType<MemberInfo>()
+            .ToArray();
+        if (IsBuiltIn(type) && FindLostField(ListAncestors(type), restored) is not null)
+            throw CreateTypeError(member, type);
         CheckFields(type, restored, "it is not public, or cannot be set. Make it a public property with a setter");
 
-        var parameters = (shape.ConstructorAttributeProvider as ConstructorInfo)?.GetParameters().Length;
-        var arguments = shape.Properties.Count(property => property.AssociatedParameter is not null);
-        if (shape.CreateObject is null && arguments != parameters)
-            throw Refusal(member, $"JSON can't create a {NameOf(type)}. Add a public constructor without parameters");
+        var parameterCount = (shape.ConstructorAttributeProvider as ConstructorInfo)?.GetParameters().Length;
+        var argumentCount = shape.Properties.Count(property => property.AssociatedParameter is not null);
+        if (shape.CreateObject is null && argumentCount != parameterCount)
+            throw CreateError(
+                member, $"JSON can't create a {NameOf(type)}. Add a public constructor without parameters");
     }
 
     private static void CheckCollection(JsonTypeInfo shape, string member)
     {
         var type = shape.Type;
-        if (FindLostField(Ancestry(type).Where(part => !IsBuiltIn(part)), []) is { } lost)
-            throw Refusal($"{NameOf(type)}.{lost}", "a collection stores only its items. Put both into a record");
-        if (Ancestry(type).Any(part => part.Name.EndsWith("Stack`1", StringComparison.Ordinal)))
-            throw Refusal(member, "JSON turns a stack upside down. Declare a List");
+        var userTypes = ListAncestors(type).Where(ancestor => !IsBuiltIn(ancestor));
+        if (FindLostField(userTypes, restored: []) is { } lostField)
+            throw CreateError(
+                $"{NameOf(type)}.{lostField}", "a collection stores only its items. Put both into a record");
+        if (ListAncestors(type).Any(ancestor => ancestor.Name.EndsWith("Stack`1", StringComparison.Ordinal)))
+            throw CreateError(member, "JSON turns a stack upside down. Declare a List");
         if (shape.KeyType is { } key && !CanBeKey(shape.Options.GetTypeInfo(key)))
-            throw Refusal(member, $"JSON has no keys of type {NameOf(key)}. Use strings, or a list of records");
+            throw CreateError(member, $"JSON has no keys of type {NameOf(key)}. Use strings, or a list of records");
 
         // The hidden type behind a query or [1, 2] is read as a list.
         if (type.IsArray || (IsBuiltIn(type) && !type.IsPublic)) return;
         try
         {
-            JsonSerializer.Deserialize(shape.KeyType is null ? "[]"u8 : "{}"u8, shape);
+            var emptyCollection = shape.KeyType is null ? "[]"u8 : "{}"u8;
+            JsonSerializer.Deserialize(emptyCollection, shape);
         }
         catch (NotSupportedException)
         {
-            throw Unreadable(member, type);
+            throw CreateTypeError(member, type);
         }
     }
 
@@ -111,37 +122,40 @@ internal static class StoredShape
         return key.Type.IsEnum || key.Type == typeof(NodeId) || IsBuiltIn(key.Type);
     }
 
-    private static ArgumentException Unreadable(string member, Type type) =>
-        Refusal(member, $"JSON can't restore a value of type {NameOf(type)}. {PlainTypes}");
+    private static ArgumentException CreateTypeError(string member, Type type) =>
+        CreateError(member, $"JSON can't restore a value of type {NameOf(type)}. {PlainTypesAdvice}");
 
     private static bool IsRestored(JsonPropertyInfo property) =>
         property.Get is not null && (property.Set is not null || property.AssociatedParameter is not null);
 
     private static string? FindLostField(IEnumerable<Type> types, IReadOnlyList<MemberInfo> restored) => types
-        .SelectMany(type => type.GetFields(Declared))
-        .Where(field => !restored.Any(member => Restores(member, field)) && !IsIgnored(field))
-        .Select(SourceName)
+        .SelectMany(type => type.GetFields(DeclaredMembers))
+        .Where(field => !restored.Any(member => IsBackedBy(member, field)) && !IsIgnored(field))
+        .Select(SourceNameOf)
         .FirstOrDefault();
 
-    private static bool Restores(MemberInfo member, FieldInfo field)
+    private static bool IsBackedBy(MemberInfo member, FieldInfo field)
     {
         // JSON passes the property Term to the parameter term, which a class may capture.
         var isParameter = field.Name.EndsWith(">P", StringComparison.Ordinal);
         var comparison = isParameter ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal;
-        if (!member.Name.Equals(SourceName(field), comparison)) return false;
+        if (!member.Name.Equals(SourceNameOf(field), comparison)) return false;
 
         // An override replaces the base's property, but a new one of the same name only hides it.
-        return field.DeclaringType == member.DeclaringType
-            || field.DeclaringType == (member as PropertyInfo)?.GetMethod?.GetBaseDefinition().DeclaringType;
+        if (field.DeclaringType == member.DeclaringType) return true;
+        var baseGetter = (member as PropertyInfo)?.GetMethod?.GetBaseDefinition();
+        return field.DeclaringType == baseGetter?.DeclaringType;
     }
 
-    private static bool IsIgnored(FieldInfo field) => field.DeclaringType!.GetMember(SourceName(field), Declared)
+    private static bool IsIgnored(FieldInfo field) => field.DeclaringType!
+        .GetMember(SourceNameOf(field), DeclaredMembers)
         .Any(member => member.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition == JsonIgnoreCondition.Always);
 
     /// <summary>The field of a property or a captured parameter X begins with &lt;X>.</summary>
-    private static string SourceName(FieldInfo field) => field.Name.TrimStart('<').Split('>')[0];
+    private static string SourceNameOf(FieldInfo field) => field.Name.TrimStart('<').Split('>')[0];
 
-    private static IEnumerable<Type> Ancestry(Type? type) => type is null ? [] : [type, .. Ancestry(type.BaseType)];
+    private static IEnumerable<Type> ListAncestors(Type? type) =>
+        type is null ? [] : [type, .. ListAncestors(type.BaseType)];
 
     /// <summary>A node's name is a text, also where it is the key of a dictionary.</summary>
     internal sealed class NodeNames : JsonConverter<NodeId>

@@ -16,8 +16,10 @@ internal static class StoredValues
     internal static void Guard(JsonTypeInfo shape)
     {
         if (shape.Kind == JsonTypeInfoKind.None || shape.Type.IsValueType || shape.Type.IsArray) return;
-        if (shape.Kind != JsonTypeInfoKind.Object) shape.OnSerializing += new CollectionCheck(shape.Type).Check;
-        else if (!shape.Type.IsSealed) shape.OnSerializing += value => RefuseSubclass(value.GetType(), shape.Type);
+        if (shape.Kind != JsonTypeInfoKind.Object)
+            shape.OnSerializing += new CollectionCheck(shape.Type).Check;
+        else if (!shape.Type.IsSealed)
+            shape.OnSerializing += value => RefuseSubclass(value.GetType(), shape.Type);
     }
 
     private static void RefuseSubclass(Type actual, Type declared)
@@ -31,9 +33,9 @@ internal static class StoredValues
     /// <summary>Checks the collections in members of one declared type.</summary>
     private sealed class CollectionCheck(Type declared)
     {
-        private const BindingFlags Hidden = BindingFlags.Instance | BindingFlags.NonPublic;
+        private const BindingFlags NonPublic = BindingFlags.Instance | BindingFlags.NonPublic;
 
-        private readonly ConcurrentDictionary<Type, Action<object>?> _checks = [];
+        private readonly ConcurrentDictionary<Type, Action<object>?> _checkByType = [];
 
         /// <summary>Such a member comes back in its order, and nobody can add to it.</summary>
         private bool IsReadOnly => declared.Name.StartsWith("IReadOnly", StringComparison.Ordinal)
@@ -42,49 +44,62 @@ internal static class StoredValues
         public void Check(object collection)
         {
             var type = collection.GetType();
-            if (!_checks.TryGetValue(type, out var check)) check = _checks[type] = MakeCheck(type);
+            if (!_checkByType.TryGetValue(type, out var check))
+            {
+                check = MakeCheck(type);
+                _checkByType[type] = check;
+            }
+
             check?.Invoke(collection);
         }
 
         private Action<object>? MakeCheck(Type actual)
         {
-            if (actual != declared && !StoredShape.IsBuiltIn(actual)) throw OtherType(actual);
-            if ((actual.GetProperty("Comparer") ?? actual.GetProperty("KeyComparer")) is { } comparer)
-                return MakeComparerCheck(actual, comparer);
+            if (actual != declared && !StoredShape.IsBuiltIn(actual)) throw CreateTypeError(actual);
+
+            var comparerProperty = actual.GetProperty("Comparer") ?? actual.GetProperty("KeyComparer");
+            if (comparerProperty is not null) return MakeComparerCheck(actual, comparerProperty);
 
             // A read-only wrapper uses the comparer of the collection inside.
-            var inner = actual.GetProperty("Dictionary", Hidden) ?? actual.GetProperty("Set", Hidden);
-            return inner is null ? null : wrapper => Check(inner.GetValue(wrapper)!);
+            var innerProperty = actual.GetProperty("Dictionary", NonPublic)
+                ?? actual.GetProperty("Set", NonPublic);
+            if (innerProperty is null) return null;
+            return wrapper => Check(innerProperty.GetValue(wrapper)!);
         }
 
         private Action<object>? MakeComparerCheck(Type actual, PropertyInfo property)
         {
-            if (property.PropertyType.GenericTypeArguments is not [var key]) return null;
+            if (property.PropertyType.GenericTypeArguments is not [var keyType]) return null;
             var isSorted = property.PropertyType.GetGenericTypeDefinition() == typeof(IComparer<>);
-            if (isSorted && declared.IsInterface && !IsReadOnly) throw OtherType(actual);
-            var usual = (isSorted ? typeof(Comparer<>) : typeof(EqualityComparer<>))
-                .MakeGenericType(key).GetProperty(nameof(Comparer.Default))!.GetValue(null);
+            if (isSorted && declared.IsInterface && !IsReadOnly) throw CreateTypeError(actual);
+
+            var comparerType = isSorted ? typeof(Comparer<>) : typeof(EqualityComparer<>);
+            var defaultProperty = comparerType.MakeGenericType(keyType).GetProperty(nameof(Comparer.Default))!;
+            var defaultComparer = defaultProperty.GetValue(null);
+
             // In a program without cultures (InvariantGlobalization), the default order is ordinal.
-            var allowsOrdinal = !isSorted || IsReadOnly || Comparer<string>.Default.Compare("B", "a") < 0;
+            var isDefaultOrdinal = Comparer<string>.Default.Compare("B", "a") < 0;
+            var allowsOrdinal = !isSorted || IsReadOnly || isDefaultOrdinal;
             var getter = MethodInvoker.Create(property.GetMethod!);
             return collection =>
             {
                 var comparer = getter.Invoke(collection);
-                if (Equals(comparer, usual) || (allowsOrdinal && StringComparer.Ordinal.Equals(comparer))) return;
+                if (Equals(comparer, defaultComparer)) return;
+                if (allowsOrdinal && StringComparer.Ordinal.Equals(comparer)) return;
                 throw new LostValueException("its comparer is not stored. "
                     + "Store a plain list or dictionary, and build the collection from that");
             };
         }
 
-        private LostValueException OtherType(Type actual) => new(
+        private LostValueException CreateTypeError(Type actual) => new(
             $"its {StoredShape.NameOf(actual)} would be read as a plain {StoredShape.NameOf(declared)}. "
                 + "Store a plain list or dictionary, and keep anything else beside it");
     }
 }
 
 /// <summary>A value breaks the rule. JSON adds the path to it, such as <c>$.Log</c>.</summary>
-internal sealed class LostValueException(string why) : JsonException(why)
+internal sealed class LostValueException(string reason) : JsonException(reason)
 {
     /// <param name="root">The name of the type or member at which the path begins.</param>
-    public ArgumentException ToRefusal(string root) => StoredShape.Refusal(root + Path?.TrimStart('$'), Message);
+    public ArgumentException ToRefusal(string root) => StoredShape.CreateError(root + Path?.TrimStart('$'), Message);
 }

@@ -100,7 +100,7 @@ public sealed class ClusterVerbTests
         Assert.Throws<ArgumentException>(() => cluster.Cut(a));
 
         cluster.Slow(a, b, 2.Seconds()).SlowOneWay(a, c, 1.Seconds());
-        Assert.Equal([2, 2, 1, 0], links.Select(link => cluster.Run[link.From].Links[link.To].Slowness.Seconds));
+        Assert.Equal([2, 2, 1, 0], links.Select(link => cluster.Run[link.From].Links[link.To].ExtraDelay.Seconds));
         Assert.Equal(0.5, cluster.SetLoss(0.5).Run.Network.Options.Loss);
         Assert.Throws<ArgumentException>(() => cluster.SetLoss(10));
 

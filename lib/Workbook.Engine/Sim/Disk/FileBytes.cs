@@ -7,49 +7,58 @@ namespace Workbook.Sim;
 /// </summary>
 internal readonly record struct FileBytes
 {
-    private readonly Store _store;
+    private readonly SharedBuffer _buffer;
 
-    private FileBytes(Store store, int length) => (_store, Length) = (store, length);
+    private FileBytes(SharedBuffer buffer, int length)
+    {
+        _buffer = buffer;
+        Length = length;
+    }
 
     public int Length { get; }
 
-    public ReadOnlySpan<byte> Span => _store.Bytes.AsSpan(0, Length);
+    public ReadOnlySpan<byte> Span => _buffer.Bytes.AsSpan(0, Length);
 
-    private sealed class Store(byte[] bytes)
+    private sealed class SharedBuffer(byte[] bytes)
     {
         public byte[] Bytes { get; set; } = bytes;
 
         /// <summary>The number of bytes that some version uses. They must not change.</summary>
-        public int Used { get; set; } = bytes.Length;
+        public int UsedLength { get; set; } = bytes.Length;
     }
 
-    public static FileBytes Of(ReadOnlySpan<byte> bytes) => new(new Store(bytes.ToArray()), bytes.Length);
+    public static FileBytes Of(ReadOnlySpan<byte> bytes) => new(new SharedBuffer(bytes.ToArray()), bytes.Length);
 
     /// <summary>
     /// Appends bytes: in place if no other version has appended to this buffer, and otherwise to a
     /// copy.
     /// </summary>
-    public FileBytes With(ReadOnlySpan<byte> more)
+    public FileBytes WithAppended(ReadOnlySpan<byte> newBytes)
     {
-        var length = Length + more.Length;
-        var store = _store.Used == Length ? _store : new Store(Span.ToArray());
-        if (length > store.Bytes.Length)
+        var length = Length + newBytes.Length;
+        var buffer = _buffer.UsedLength == Length ? _buffer : new SharedBuffer(Span.ToArray());
+        if (length > buffer.Bytes.Length)
         {
-            var bigger = new byte[Math.Max(length, Math.Min(store.Bytes.Length * 2L, Array.MaxLength))];
-            store.Bytes.AsSpan(0, Length).CopyTo(bigger);
-            store.Bytes = bigger;
+            var doubledLength = Math.Min(buffer.Bytes.Length * 2L, Array.MaxLength);
+            var largerArray = new byte[Math.Max(length, doubledLength)];
+            buffer.Bytes.AsSpan(0, Length).CopyTo(largerArray);
+            buffer.Bytes = largerArray;
         }
 
-        more.CopyTo(store.Bytes.AsSpan(Length));
-        store.Used = length;
-        return new FileBytes(store, length);
+        newBytes.CopyTo(buffer.Bytes.AsSpan(Length));
+        buffer.UsedLength = length;
+        return new FileBytes(buffer, length);
     }
 
     /// <summary>Only the first bytes.</summary>
-    public FileBytes First(int length) => new(_store, length);
+    public FileBytes TakePrefix(int length) => new(_buffer, length);
 
     /// <summary>Flips one bit in place, in all versions that share these bytes.</summary>
-    public void Flip(long bit) => _store.Bytes[bit / 8] ^= (byte)(1 << (int)(bit % 8));
+    public void FlipBit(long bit)
+    {
+        var mask = (byte)(1 << (int)(bit % 8));
+        _buffer.Bytes[bit / 8] ^= mask;
+    }
 
-    public bool SharesBytesWith(FileBytes other) => ReferenceEquals(_store, other._store);
+    public bool SharesBytesWith(FileBytes other) => ReferenceEquals(_buffer, other._buffer);
 }

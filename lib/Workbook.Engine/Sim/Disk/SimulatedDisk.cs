@@ -17,6 +17,10 @@ public enum CrashLoss
 /// A disk in memory with the faults of real disks. An append costs only its own bytes, and a flush
 /// only the writes since the last flush.
 /// </summary>
+/// <remarks>
+/// Each change takes effect at once, and enters an undo log, which a flush empties. A crash undoes
+/// the newest changes in that log, and may leave a part of the oldest lost one: a torn write.
+/// </remarks>
 public sealed class SimulatedDisk : IDisk
 {
     private readonly Node _node;
@@ -26,7 +30,11 @@ public sealed class SimulatedDisk : IDisk
     // The changes that a crash may undo, oldest first.
     private readonly List<Change> _unflushed = [];
 
-    internal SimulatedDisk(Node node, Rng random) => (_node, _random) = (node, random);
+    internal SimulatedDisk(Node node, Rng random)
+    {
+        _node = node;
+        _random = random;
+    }
 
     /// <summary>One write, append, rename or deletion, with the data to undo it.</summary>
     /// <param name="File">The file that it changed.</param>
@@ -65,37 +73,39 @@ public sealed class SimulatedDisk : IDisk
 
     public void Write(string file, ReadOnlySpan<byte> bytes)
     {
-        var before = Find(file);
-        Guard(file, bytes.Length - (before?.Length ?? 0));
+        var before = FindFile(file);
+        CheckWritable(file, bytes.Length - (before?.Length ?? 0));
         Apply(new Change(file, before, FileBytes.Of(bytes)));
     }
 
     public void Append(string file, ReadOnlySpan<byte> bytes)
     {
-        Guard(file, bytes.Length);
-        var before = Find(file);
-        Apply(new Change(file, before, before?.With(bytes) ?? FileBytes.Of(bytes), before?.Length ?? 0));
+        CheckWritable(file, bytes.Length);
+        var before = FindFile(file);
+        var after = before?.WithAppended(bytes) ?? FileBytes.Of(bytes);
+        Apply(new Change(file, before, after, Start: before?.Length ?? 0));
     }
 
     public void Rename(string file, string newName)
     {
-        Guard(newName, 0);
-        var bytes = Find(file) ?? throw new FileNotFoundException($"{_node.Id} has no file {file} to rename.");
-        if (file != newName) Apply(new Change(file, bytes, null, RenamedTo: newName, Replaced: Find(newName)));
+        CheckWritable(newName, extraBytes: 0);
+        var bytes = FindFile(file) ?? throw new FileNotFoundException($"{_node.Id} has no file {file} to rename.");
+        if (file != newName)
+            Apply(new Change(file, Before: bytes, After: null, RenamedTo: newName, Replaced: FindFile(newName)));
     }
 
     public void Delete(string file)
     {
-        Guard(file, 0);
-        if (Find(file) is { } bytes) Apply(new Change(file, bytes, null));
+        CheckWritable(file, extraBytes: 0);
+        if (FindFile(file) is { } bytes) Apply(new Change(file, Before: bytes, After: null));
     }
 
     public IReadOnlyList<string> Files() => [.. _files.Keys.Order(StringComparer.Ordinal)];
 
     public void Flush()
     {
-        Guard("", 0);
-        if (_unflushed.Count > 0) _node.Simulation.Acting?.Invoke(_node, null);
+        CheckWritable(file: "", extraBytes: 0);
+        if (_unflushed.Count > 0) _node.Simulation.BeforeAction?.Invoke(_node, null);
         _unflushed.Clear();
     }
 
@@ -104,44 +114,50 @@ public sealed class SimulatedDisk : IDisk
     /// <exception cref="ArgumentException">There is no such file or bit.</exception>
     public void FlipBit(string file, long bit)
     {
-        if (Find(file) is not { } bytes || bit < 0 || bit >= bytes.Length * 8L)
+        if (FindFile(file) is not { } bytes || bit < 0 || bit >= bytes.Length * 8L)
             throw new ArgumentException(
                 $"{_node.Id} has no bit {bit} in a file {file}; it has {string.Join(", ", Files())}.");
 
         _node.Simulation.Fault(_node.Id, new BitFlipped(file, bit));
-        List<FileBytes> flipped = [];
-        Flip(bytes);
+        List<FileBytes> flippedVersions = [];
+        FlipOnceIn(bytes);
 
         // The bit also flips in older contents that a crash could bring back under this name.
         foreach (var change in _unflushed)
         {
-            if (change.File == file) Flip(change.Before);
-            if (change.RenamedTo == file) Flip(change.Replaced);
+            if (change.File == file) FlipOnceIn(change.Before);
+            if (change.RenamedTo == file) FlipOnceIn(change.Replaced);
         }
 
-        void Flip(FileBytes? some)
+        void FlipOnceIn(FileBytes? version)
         {
-            if (some is not { } lot || bit >= lot.Length * 8L || flipped.Exists(lot.SharesBytesWith)) return;
-            flipped.Add(lot);
-            lot.Flip(bit);
+            if (version is not { } contents || bit >= contents.Length * 8L) return;
+            if (flippedVersions.Exists(contents.SharesBytesWith)) return;
+            flippedVersions.Add(contents);
+            contents.FlipBit(bit);
         }
     }
 
     internal void Crash()
     {
-        var survivors = CrashLoss == CrashLoss.Some && _unflushed.Count > 0 ? _random.Next(_unflushed.Count + 1) : 0;
-        for (var index = _unflushed.Count - 1; index >= survivors; index--) TakeBack(_unflushed[index]);
-        if (CrashLoss == CrashLoss.Some && survivors < _unflushed.Count) Tear(_unflushed[survivors]);
+        var maySurvive = CrashLoss == CrashLoss.Some && _unflushed.Count > 0;
+        var survivors = maySurvive ? _random.Next(_unflushed.Count + 1) : 0;
+        for (var index = _unflushed.Count - 1; index >= survivors; index--) Undo(_unflushed[index]);
+        if (maySurvive && survivors < _unflushed.Count) MaybeTearWrite(_unflushed[survivors]);
         _unflushed.Clear();
     }
 
     /// <summary>
     /// Half of the time, a part of the bytes of the first lost change reached the platter.
     /// </summary>
-    private void Tear(in Change change)
+    private void MaybeTearWrite(in Change change)
     {
-        if (change.After is not { } after || after.Length == change.Start || !_random.Chance(0.5)) return;
-        SetFile(change.File, after.First(change.Start + _random.Next(after.Length - change.Start)));
+        if (change.After is not { } after) return;
+        var writtenBytes = after.Length - change.Start;
+        if (writtenBytes == 0 || !_random.Chance(0.5)) return;
+
+        var survivingBytes = _random.Next(writtenBytes);
+        SetFile(change.File, after.TakePrefix(change.Start + survivingBytes));
     }
 
     private void Apply(in Change change)
@@ -151,26 +167,28 @@ public sealed class SimulatedDisk : IDisk
         if (change.RenamedTo is { } newName) SetFile(newName, change.Before);
     }
 
-    private void TakeBack(in Change change)
+    private void Undo(in Change change)
     {
         if (change.RenamedTo is { } newName) SetFile(newName, change.Replaced);
         SetFile(change.File, change.Before);
     }
 
-    private FileBytes? Find(string file) => _files.TryGetValue(file, out var bytes) ? bytes : null;
+    private FileBytes? FindFile(string file) => _files.TryGetValue(file, out var bytes) ? bytes : null;
 
     private void SetFile(string file, FileBytes? bytes)
     {
-        Used += (bytes?.Length ?? 0) - (Find(file)?.Length ?? 0);
-        if (bytes is { } some) _files[file] = some;
+        var oldLength = FindFile(file)?.Length ?? 0;
+        var newLength = bytes?.Length ?? 0;
+        Used += newLength - oldLength;
+        if (bytes is { } newContents) _files[file] = newContents;
         else _files.Remove(file);
     }
 
-    private void Guard(string file, long more)
+    private void CheckWritable(string file, long extraBytes)
     {
         if (IsFailing) throw new IOException($"The disk of {_node.Id} is failing.");
-        if (Capacity is { } capacity && more > 0 && Used + more > capacity)
-            throw new IOException(
-                $"The disk of {_node.Id} is full: {file} needs {more} bytes more and {capacity - Used} are free.");
+        if (Capacity is { } capacity && extraBytes > 0 && Used + extraBytes > capacity)
+            throw new IOException($"The disk of {_node.Id} is full: "
+                + $"{file} needs {extraBytes} bytes more and {capacity - Used} are free.");
     }
 }

@@ -13,85 +13,92 @@ namespace Workbook.Sim;
 /// </remarks>
 internal sealed class BlindSpot
 {
-    private static readonly ConditionalWeakTable<Exception, Thrower> Thrown = [];
+    private static readonly ConditionalWeakTable<Exception, Thrower> ThrowerByException = [];
 
     [ThreadStatic]
-    private static Simulation? s_scripted;
+    private static Simulation? s_watchedRun;
 
-    private volatile string? _sentence;
+    private volatile string? _warning;
 
     /// <summary>Whether this thread plays a reader's script.</summary>
-    public static bool IsWatching => s_scripted is not null;
+    public static bool IsWatching => s_watchedRun is not null;
 
     /// <summary>Begins to listen for exceptions. A browser can't wait for its collector.</summary>
-    public static void Listen()
+    public static void ListenForExceptions()
     {
         if (OperatingSystem.IsBrowser()) return;
-        AppDomain.CurrentDomain.FirstChanceException += (_, thrown) => OnThrown(thrown.Exception);
-        TaskScheduler.UnobservedTaskException += (_, lost) => OnLost(lost.Exception);
+        AppDomain.CurrentDomain.FirstChanceException += (_, args) => OnThrown(args.Exception);
+        TaskScheduler.UnobservedTaskException += (_, args) => OnUnobserved(args.Exception);
     }
 
     /// <summary>Plays a reader's script, and watches the code outside the processes.</summary>
     public static void Watch(Simulation run, Action<Simulation> script)
     {
         RuntimeWatch.Start();
-        var outer = s_scripted;
-        s_scripted = run;
+        var outerRun = s_watchedRun;
+        s_watchedRun = run;
         try
         {
             script(run);
         }
         finally
         {
-            s_scripted = outer;
+            s_watchedRun = outerRun;
         }
     }
 
     /// <summary>Code outside all processes has left this thread or its clock.</summary>
-    /// <param name="what">A constant of <see cref="EscapeException"/>.</param>
-    public static void OnEscape(string what)
+    /// <param name="mistake">A constant of <see cref="EscapeException"/>.</param>
+    public static void OnEscape(string mistake)
     {
-        if (s_scripted is not { BlindSpot: null or { _sentence: null } } run) return;
+        if (s_watchedRun is not { } run) return;
+        if (run.BlindSpot?._warning is not null) return;
+
         // A checker may use all cores.
-        if (!CodePlace.IsReadersCall(new StackTrace())) return;
-        (run.BlindSpot ??= new())._sentence = $"{new EscapeException(what, new StackTrace(true)).Message}.";
+        if (!CodePlace.IsCalledByUser(new StackTrace())) return;
+
+        var escape = new EscapeException(mistake, new StackTrace(fNeedFileInfo: true));
+        GetOrCreate(run)._warning = $"{escape.Message}.";
     }
 
     /// <summary>A process has made a mistake that counts even if it catches the error.</summary>
     public static void OnMistake(Node node, string mistake)
     {
-        var spot = node.Simulation.BlindSpot ??= new();
-        spot._sentence ??= $"{node.Id}: {mistake} A catch or a task that nobody awaits has hidden this error.";
+        var spot = GetOrCreate(node.Simulation);
+        spot._warning ??= $"{node.Id}: {mistake} A catch or a task that nobody awaits has hidden this error.";
     }
 
-    /// <summary>The first sentence about runs that nobody holds any more; null if none.</summary>
+    /// <summary>The first warning, or null. The runs must be unreachable by now.</summary>
     public static string? FirstOf(IReadOnlyList<BlindSpot> spots)
     {
         if (spots.Count > 0 && !OperatingSystem.IsBrowser())
         {
+            // A task reports its unobserved exception when it is finalized.
             GC.Collect();
             GC.WaitForPendingFinalizers();
         }
 
-        return spots.Select(spot => spot._sentence).OfType<string>().FirstOrDefault();
+        return spots.Select(spot => spot._warning).OfType<string>().FirstOrDefault();
     }
+
+    private static BlindSpot GetOrCreate(Simulation run) => run.BlindSpot ??= new();
 
     private static void OnThrown(Exception exception)
     {
         if (exception is LifeIsOverException or SimulationException or OutOfMemoryException) return;
-        if (SynchronizationContext.Current is not SimulatedHost { IsReaders: true, Node: var node }) return;
-        var spot = node.Simulation.BlindSpot ??= new();
+        if (SynchronizationContext.Current is not SimulatedHost { RunsUserCode: true, Node: var node }) return;
+        var spot = GetOrCreate(node.Simulation);
         if (exception is AssertionException) OnMistake(node, exception.Message);
-        else Thrown.AddOrUpdate(exception, new(spot, node.Id));
+        else ThrowerByException.AddOrUpdate(exception, new(spot, node.Id));
     }
 
-    private static void OnLost(AggregateException lost)
+    private static void OnUnobserved(AggregateException aggregate)
     {
-        foreach (var exception in lost.Flatten().InnerExceptions)
+        foreach (var exception in aggregate.Flatten().InnerExceptions)
         {
-            if (!Thrown.TryGetValue(exception, out var thrower)) continue;
+            if (!ThrowerByException.TryGetValue(exception, out var thrower)) continue;
             var place = CodePlace.Of(new StackTrace(exception, fNeedFileInfo: true)) ?? "its code";
-            thrower.Spot._sentence ??= $"{thrower.Node} threw {exception.GetType().Name} in {place}, "
+            thrower.Spot._warning ??= $"{thrower.Node} threw {exception.GetType().Name} in {place}, "
                 + "in a task that nobody awaits. Await that task, or start it with Spawn.";
         }
     }

@@ -34,9 +34,11 @@ internal static class CodePlace
         foreach (var frame in stack.GetFrames())
         {
             if (frame.GetMethod() is not { } method || !IsReaders(method)) continue;
-            return frame.GetFileName() is { } file && frame.GetFileLineNumber() is > 0 and var number
-                ? $"{Written(method)} ({Path.GetFileName(file)}, line {number})"
-                : Written(method);
+
+            var name = Written(method);
+            var file = frame.GetFileName();
+            var line = frame.GetFileLineNumber();
+            return file is not null && line > 0 ? $"{name} ({Path.GetFileName(file)}, line {line})" : name;
         }
 
         return null;
@@ -47,20 +49,28 @@ internal static class CodePlace
     /// browser's stack traces have no lines, so the page notes the line in the exception
     /// (<c>Workbook.Browser/CellLine.cs</c>).
     /// </summary>
-    public static string Locate(Exception thrown)
+    public static string Locate(Exception exception)
     {
-        var line = thrown.Data["Workbook.Place"] as string;
-        var method = Of(new StackTrace(thrown, fNeedFileInfo: line is null));
-        return (method is null ? "" : $" in {method}") + (line is null ? "" : $" ({line})");
+        var line = exception.Data["Workbook.Place"] as string;
+        var method = Of(new StackTrace(exception, fNeedFileInfo: line is null));
+        var methodText = method is null ? "" : $" in {method}";
+        var lineText = line is null ? "" : $" ({line})";
+        return methodText + lineText;
     }
 
     /// <summary>Whether the reader's code made the innermost call into .NET.</summary>
-    public static bool IsReadersCall(StackTrace stack) =>
-        Methods(stack).SkipWhile(method => !IsDotNets(method)).SkipWhile(IsDotNets).FirstOrDefault() is { } caller
-        && IsReaders(caller);
+    public static bool IsCalledByUser(StackTrace stack)
+    {
+        // The innermost frames are our listener's. Then come those of .NET, and then its caller.
+        var caller = ListMethods(stack)
+            .SkipWhile(method => !IsDotNets(method))
+            .SkipWhile(IsDotNets)
+            .FirstOrDefault();
+        return caller is not null && IsReaders(caller);
+    }
 
     /// <summary>The methods on a stack, from the innermost.</summary>
-    public static IEnumerable<MethodBase> Methods(StackTrace stack) =>
+    public static IEnumerable<MethodBase> ListMethods(StackTrace stack) =>
         stack.GetFrames().Select(frame => frame.GetMethod()).OfType<MethodBase>();
 
     public static bool IsDotNets(MethodBase method) => IsDotNets(method.Module.Assembly);
@@ -88,15 +98,23 @@ internal static class CodePlace
     public static string Written(MethodBase method)
     {
         var type = method.DeclaringType;
-        for (var name = method.Name; ; name = type.Name, type = type.DeclaringType)
+        var name = method.Name;
+        while (true)
         {
             // A cell's own statements are in a method that the reader never wrote.
             if (name.Contains("<<Initialize>>", StringComparison.Ordinal)) return "the script";
-            if (name.StartsWith('<') && name.IndexOf('>', StringComparison.Ordinal) is > 1 and var end)
-                return name[..end].TrimStart('<');
-            if (type is null || !(name == "MoveNext" || name.StartsWith('<')))
-                return method.Name == ".ctor" ? "its constructor" : method.Name;
+
+            var closingBracket = name.IndexOf('>', StringComparison.Ordinal);
+            if (name.StartsWith('<') && closingBracket > 1) return name[..closingBracket].TrimStart('<');
+
+            var isGenerated = name == "MoveNext" || name.StartsWith('<');
+            if (type is null || !isGenerated) break;
+
+            name = type.Name;
+            type = type.DeclaringType;
         }
+
+        return method.Name == ".ctor" ? "its constructor" : method.Name;
     }
 
     private static Owner OwnerOf(Assembly assembly) =>
@@ -105,11 +123,13 @@ internal static class CodePlace
     private static Owner FindOwner(Assembly assembly)
     {
         if (assembly == typeof(CodePlace).Assembly) return Owner.Library;
-        if (DotNetKeys.Contains(assembly.FullName!.Split("PublicKeyToken=")[^1])) return Owner.DotNet;
+
+        var keyToken = assembly.FullName!.Split("PublicKeyToken=")[^1];
+        if (DotNetKeys.Contains(keyToken)) return Owner.DotNet;
         try
         {
-            if (assembly.GetCustomAttribute<CourseCodeAttribute>() is not { } mark) return Owner.Reader;
-            return mark.IsMutant ? Owner.Mutant : Owner.Library;
+            if (assembly.GetCustomAttribute<CourseCodeAttribute>() is not { } attribute) return Owner.Reader;
+            return attribute.IsMutant ? Owner.Mutant : Owner.Library;
         }
         catch (Exception error) when (error is IOException or TypeLoadException)
         {

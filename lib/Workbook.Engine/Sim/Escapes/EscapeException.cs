@@ -4,11 +4,11 @@ using System.Reflection;
 namespace Workbook.Sim;
 
 /// <summary>Code in a run has left the run's clock or its thread.</summary>
-/// <param name="what">The deed, and the advice: one of the constants.</param>
+/// <param name="mistake">The mistake and the advice, as one of the constants.</param>
 /// <param name="stack">The calls that led to it, if they are known.</param>
 /// <param name="code">The code that was to run on another thread, if it is known.</param>
-internal sealed class EscapeException(string what, StackTrace? stack = null, MethodBase? code = null)
-    : Exception($"{Subject(stack, code)} {what}")
+internal sealed class EscapeException(string mistake, StackTrace? stack = null, MethodBase? code = null)
+    : Exception($"{DescribeCaller(stack, code)} {mistake}")
 {
     public const string Timer = $"waits for real time. {Advice}";
 
@@ -31,22 +31,27 @@ internal sealed class EscapeException(string what, StackTrace? stack = null, Met
     public MethodBase? Code { get; } = code;
 
     /// <summary><c>Task.Delay in Start (Server.cs, line 12)</c>.</summary>
-    private static string Subject(StackTrace? stack, MethodBase? code)
+    private static string DescribeCaller(StackTrace? stack, MethodBase? code)
     {
         if (stack is null || CodePlace.Of(stack) is not { } place)
             return code is null ? "its code" : $"a task in {CodePlace.Written(code)}";
-        var called = CodePlace.Methods(stack)
+
+        var apiMethod = CodePlace.ListMethods(stack)
             .TakeWhile(method => !CodePlace.IsReaders(method))
-            .LastOrDefault(IsKnown);
-        var type = called?.DeclaringType!.Name.Split('`')[0];
-        var name = called?.Name.Replace("get_", "", StringComparison.Ordinal);
-        return $"{(called is null ? "the code" : called.IsConstructor ? $"new {type}" : $"{type}.{name}")} in {place}";
+            .LastOrDefault(IsPublicApi);
+        if (apiMethod is null) return $"the code in {place}";
+
+        var typeName = apiMethod.DeclaringType!.Name.Split('`')[0];
+        if (apiMethod.IsConstructor) return $"new {typeName} in {place}";
+
+        var memberName = apiMethod.Name.Replace("get_", "", StringComparison.Ordinal);
+        return $"{typeName}.{memberName} in {place}";
     }
 
     /// <summary>
     /// Whether a public method of .NET has that name. The stack may show only a private overload.
     /// </summary>
-    private static bool IsKnown(MethodBase method) =>
+    private static bool IsPublicApi(MethodBase method) =>
         method.DeclaringType is { IsPublic: true, Namespace: not "System.Diagnostics.Tracing" } type
         && CodePlace.IsDotNets(method)
         && type.GetMember(method.Name).Length > 0;

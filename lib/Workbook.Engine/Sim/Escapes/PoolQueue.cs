@@ -11,75 +11,88 @@ namespace Workbook.Sim;
 /// .NET has no public way to catch the code after <c>ConfigureAwait(false)</c>. But it puts that
 /// code into the calling thread's own queue, if the thread has one. So this class lends the thread
 /// a queue, through private members of .NET 10. If a later .NET lacks them, nothing is diverted,
-/// and the run ends with a sentence.
+/// and the run ends with an error.
 /// </remarks>
 internal sealed class PoolQueue
 {
-    private const BindingFlags Any =
+    private const BindingFlags AnyMember =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static;
 
-    private static readonly Type? Locals = Runtime("System.Threading.ThreadPoolWorkQueueThreadLocals");
-    private static readonly FieldInfo? OfThisThread = Locals?.GetField("threadLocals", Any);
-    private static readonly FieldInfo? OwnQueue = Locals?.GetField("workStealingQueue", Any);
-    private static readonly MethodInfo? Pop = OwnQueue?.FieldType.GetMethod("LocalPop", Any);
-    private static readonly Type? AsyncMethod = Runtime("System.Runtime.CompilerServices.IAsyncStateMachineBox");
-    private static readonly MethodInfo? MoveNext = AsyncMethod?.GetMethod("MoveNext");
-    private static readonly MethodInfo? Execute = typeof(Task).GetMethod("ExecuteEntry", Any);
-    private static readonly object? Pool = Runtime("System.Threading.ThreadPool")?.GetField("s_workQueue", Any)
-        ?.GetValue(null);
+    private static readonly Type? LocalsType = FindRuntimeType("System.Threading.ThreadPoolWorkQueueThreadLocals");
+    private static readonly FieldInfo? LocalsField = LocalsType?.GetField("threadLocals", AnyMember);
+    private static readonly FieldInfo? QueueField = LocalsType?.GetField("workStealingQueue", AnyMember);
+    private static readonly MethodInfo? PopMethod = QueueField?.FieldType.GetMethod("LocalPop", AnyMember);
+    private static readonly Type? StateMachineType =
+        FindRuntimeType("System.Runtime.CompilerServices.IAsyncStateMachineBox");
+    private static readonly MethodInfo? MoveNextMethod = StateMachineType?.GetMethod("MoveNext");
+    private static readonly MethodInfo? ExecuteMethod = typeof(Task).GetMethod("ExecuteEntry", AnyMember);
+    private static readonly object? GlobalQueue =
+        FindRuntimeType("System.Threading.ThreadPool")?.GetField("s_workQueue", AnyMember)?.GetValue(null);
 
     [ThreadStatic]
-    private static StrongBox<object?>? s_original;
+    private static StrongBox<object?>? s_originalLocals;
 
     private readonly object? _locals;
     private readonly object? _queue;
 
     public PoolQueue()
     {
-        if (OfThisThread is null || Pop is null || MoveNext is null || Execute is null) return;
+        if (LocalsField is null || PopMethod is null || MoveNextMethod is null || ExecuteMethod is null) return;
+
         // The constructor and the finalizer would show the queue to the pool's threads.
-        _locals = RuntimeHelpers.GetUninitializedObject(Locals!);
+        _locals = RuntimeHelpers.GetUninitializedObject(LocalsType!);
         GC.SuppressFinalize(_locals);
-        OwnQueue!.SetValue(_locals, _queue = Activator.CreateInstance(OwnQueue.FieldType, nonPublic: true));
-        Locals!.GetField("workQueue", Any)?.SetValue(_locals, Pool);
-        if (Locals.GetField("assignedGlobalWorkItemQueue", Any) is { } shared)
-            shared.SetValue(_locals, Activator.CreateInstance(shared.FieldType, nonPublic: true));
+        _queue = Activator.CreateInstance(QueueField!.FieldType, nonPublic: true);
+        QueueField.SetValue(_locals, _queue);
+        LocalsType!.GetField("workQueue", AnyMember)?.SetValue(_locals, GlobalQueue);
+        if (LocalsType.GetField("assignedGlobalWorkItemQueue", AnyMember) is { } sharedField)
+            sharedField.SetValue(_locals, Activator.CreateInstance(sharedField.FieldType, nonPublic: true));
     }
 
     /// <summary>Without this, the pool notices a listener only when it next wakes up.</summary>
-    public static void AnnounceWork() => Pool?.GetType().GetMethod("RefreshLoggingEnabled", Any)?.Invoke(Pool, null);
+    public static void EnablePoolEvents() =>
+        GlobalQueue?.GetType().GetMethod("RefreshLoggingEnabled", AnyMember)?.Invoke(GlobalQueue, null);
 
     /// <summary>Gives the thread its own queue back, if it has lent one.</summary>
     public static void EndDiversion()
     {
-        if (s_original is null) return;
-        OfThisThread!.SetValue(null, s_original.Value);
-        s_original = null;
+        if (s_originalLocals is null) return;
+        LocalsField!.SetValue(null, s_originalLocals.Value);
+        s_originalLocals = null;
     }
 
     /// <summary>Whether the work is the code after an await, or after ContinueWith.</summary>
-    public static bool IsContinuation(object work) => AsyncMethod!.IsInstanceOfType(work)
-        || work.GetType().Name is "AwaitTaskContinuation" or "CompletionActionInvoker"
-        || (work is Task && work.GetType().Name.StartsWith("Continuation", StringComparison.Ordinal));
+    public static bool IsContinuation(object work)
+    {
+        if (StateMachineType!.IsInstanceOfType(work)) return true;
+
+        var typeName = work.GetType().Name;
+        if (typeName is "AwaitTaskContinuation" or "CompletionActionInvoker") return true;
+        return work is Task && typeName.StartsWith("Continuation", StringComparison.Ordinal);
+    }
 
     /// <summary>Runs a continuation on this thread.</summary>
     public static void Run(object work)
     {
-        if (AsyncMethod!.IsInstanceOfType(work)) MoveNext!.Invoke(work, null);
+        if (StateMachineType!.IsInstanceOfType(work)) MoveNextMethod!.Invoke(work, null);
         else if (work is IThreadPoolWorkItem item) item.Execute();
-        else Execute!.Invoke(work, null);
+        else ExecuteMethod!.Invoke(work, null);
     }
 
     /// <summary>The code that a task would run; null for other work.</summary>
-    public static MethodInfo? MethodOf(object work) =>
-        work is Task ? (typeof(Task).GetField("m_action", Any)?.GetValue(work) as Delegate)?.Method : null;
+    public static MethodInfo? MethodOf(object work)
+    {
+        if (work is not Task) return null;
+        var action = typeof(Task).GetField("m_action", AnyMember)?.GetValue(work) as Delegate;
+        return action?.Method;
+    }
 
     /// <summary>Lends this queue to the thread, until <see cref="EndDiversion"/>.</summary>
-    public void Divert()
+    public void BeginDiversion()
     {
         if (_locals is null) return;
-        s_original ??= new(OfThisThread!.GetValue(null));
-        OfThisThread!.SetValue(null, _locals);
+        s_originalLocals ??= new(LocalsField!.GetValue(null));
+        LocalsField!.SetValue(null, _locals);
     }
 
     /// <summary>Ends the diversion, and returns the work in the order of its arrival.</summary>
@@ -87,10 +100,12 @@ internal sealed class PoolQueue
     {
         EndDiversion();
         var work = new List<object>();
-        while (_queue is not null && Pop!.Invoke(_queue, null) is { } item) work.Add(item);
+        if (_queue is null) return work;
+
+        while (PopMethod!.Invoke(_queue, null) is { } item) work.Add(item);
         work.Reverse();
         return work;
     }
 
-    private static Type? Runtime(string name) => typeof(object).Assembly.GetType(name);
+    private static Type? FindRuntimeType(string name) => typeof(object).Assembly.GetType(name);
 }

@@ -4,7 +4,7 @@ namespace Workbook.Sim;
 
 /// <summary>
 /// The synchronization context of <c>async</c> code in a run. It keeps that code on the run's
-/// thread and in virtual time, or ends the run with a sentence.
+/// thread and in virtual time, or ends the run with an error.
 /// </summary>
 /// <remarks>
 /// An ordinary <c>await</c> comes back through <see cref="SynchronizationContext.Post"/>. After
@@ -14,15 +14,15 @@ namespace Workbook.Sim;
 internal abstract class RunContext : SynchronizationContext
 {
     // A stack trace takes as long as a hundred events, so only the first few are taken.
-    private const int TracedHandOvers = 4;
+    private const int MaxTracedHandOvers = 4;
 
     // Code that yields forever must reach the event queue, which notices endless loops.
     private const int MaxRoundsInPlace = 1_000;
 
     private PoolQueue? _pool;
-    private int _handOvers;
-    private int _traced;
-    private StackTrace? _lastHandOver;
+    private int _pendingHandOvers;
+    private int _totalHandOvers;
+    private StackTrace? _lastHandOverStack;
 
     protected RunContext(Simulation run)
     {
@@ -40,19 +40,22 @@ internal abstract class RunContext : SynchronizationContext
     public bool IsOver { get; protected set; }
 
     /// <summary>The code has started a real timer, or uses the real network.</summary>
-    public void Escape(string what) => Fail(new(what, new StackTrace(true)));
+    public void ReportEscape(string mistake) => Fail(new(mistake, new StackTrace(fNeedFileInfo: true)));
 
     /// <summary>The code is about to hand work to the thread pool.</summary>
-    public void HandOver()
+    public void InterceptHandOver()
     {
-        _handOvers++;
-        _lastHandOver = _traced++ < TracedHandOvers ? new StackTrace(true) : null;
-        (_pool ??= new()).Divert();
+        _pendingHandOvers++;
+        _lastHandOverStack = _totalHandOvers < MaxTracedHandOvers ? new StackTrace(fNeedFileInfo: true) : null;
+        _totalHandOvers++;
+
+        _pool ??= new();
+        _pool.BeginDiversion();
     }
 
     public sealed override void Post(SendOrPostCallback code, object? state)
     {
-        if (!Simulation.IsAstray(Owner)) Resume(() => code(state));
+        if (!Simulation.HasEscaped(Owner)) Resume(() => code(state));
     }
 
     public sealed override void Send(SendOrPostCallback code, object? state) =>
@@ -65,11 +68,13 @@ internal abstract class RunContext : SynchronizationContext
     public sealed override int Wait(nint[] waitHandles, bool waitAll, int millisecondsTimeout)
     {
         var stack = new StackTrace();
-        var isForTask = CodePlace.Methods(stack).TakeWhile(method => !CodePlace.IsReaders(method))
+        var isForTask = CodePlace.ListMethods(stack)
+            .TakeWhile(method => !CodePlace.IsReaders(method))
             .Any(method => method.DeclaringType?.Name is nameof(ManualResetEventSlim) or nameof(SemaphoreSlim));
-        if (!isForTask || !CodePlace.IsReadersCall(stack) || RuntimeWatch.IsPrinting)
+        if (!isForTask || !CodePlace.IsCalledByUser(stack) || RuntimeWatch.IsPrinting)
             return base.Wait(waitHandles, waitAll, millisecondsTimeout);
-        var escape = new EscapeException(EscapeException.Blocking, new StackTrace(true));
+
+        var escape = new EscapeException(EscapeException.Blocking, new StackTrace(fNeedFileInfo: true));
         Fail(escape);
         throw escape;
     }
@@ -81,27 +86,33 @@ internal abstract class RunContext : SynchronizationContext
     protected virtual void Fail(EscapeException escape) => Simulation.Fail(Owner, escape);
 
     /// <summary>Makes this the current context, until the result is disposed.</summary>
-    protected Visit Begin() => new(this);
+    protected Scope Begin() => new(this);
 
-    private void TakeBack()
+    /// <summary>
+    /// Runs the continuations that were meant for the thread pool. Any other work is an escape, and
+    /// so is work that went past our queue into the pool's shared one.
+    /// </summary>
+    private void RunDivertedWork()
     {
-        for (var round = 0; _handOvers > 0; round++)
+        for (var round = 0; _pendingHandOvers > 0; round++)
         {
-            var (count, work) = (_handOvers, _pool!.TakeAll());
-            var foreign = work.Find(item => !PoolQueue.IsContinuation(item));
-            _handOvers = 0;
-            if (foreign is not null || work.Count < count)
+            var count = _pendingHandOvers;
+            var work = _pool!.TakeAll();
+            var foreignWork = work.Find(item => !PoolQueue.IsContinuation(item));
+            _pendingHandOvers = 0;
+            if (foreignWork is not null || work.Count < count)
             {
                 // The stack is that of the last hand-over.
-                var stack = count == 1 ? _lastHandOver : null;
-                Fail(foreign is null
+                var stack = count == 1 ? _lastHandOverStack : null;
+                Fail(foreignWork is null
                     ? new(EscapeException.SharedPool, stack)
-                    : new(EscapeException.Pool, stack, PoolQueue.MethodOf(foreign)));
+                    : new(EscapeException.Pool, stack, PoolQueue.MethodOf(foreignWork)));
                 return;
             }
 
-            foreach (var item in work.TakeWhile(_ => !IsOver))
+            foreach (var item in work)
             {
+                if (IsOver) break;
                 if (round < MaxRoundsInPlace) PoolQueue.Run(item);
                 else Resume(() => PoolQueue.Run(item));
             }
@@ -109,24 +120,24 @@ internal abstract class RunContext : SynchronizationContext
     }
 
     /// <summary>The time during which a context is the current one.</summary>
-    protected readonly ref struct Visit
+    protected readonly ref struct Scope
     {
         private readonly RunContext _context;
-        private readonly SynchronizationContext? _outer = Current;
+        private readonly SynchronizationContext? _outerContext = Current;
         private readonly Simulation.ThreadClaim _claim;
 
-        public Visit(RunContext context)
+        public Scope(RunContext context)
         {
             _context = context;
-            _claim = context.Simulation.Claim();
-            if (_outer != context) SetSynchronizationContext(context);
+            _claim = context.Simulation.ClaimThread();
+            if (_outerContext != context) SetSynchronizationContext(context);
         }
 
         public void Dispose()
         {
-            if (_outer == _context) return;
-            if (_context._handOvers > 0) _context.TakeBack();
-            SetSynchronizationContext(_outer);
+            if (_outerContext == _context) return;
+            if (_context._pendingHandOvers > 0) _context.RunDivertedWork();
+            SetSynchronizationContext(_outerContext);
             _claim.Dispose();
         }
     }

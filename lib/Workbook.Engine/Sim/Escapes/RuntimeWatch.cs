@@ -9,31 +9,31 @@ namespace Workbook.Sim;
 /// </summary>
 internal sealed class RuntimeWatch : EventListener
 {
-    private const string Threading = "System.Diagnostics.Eventing.FrameworkEventSource";
-    private const string Sockets = "System.Net.Sockets";
+    private const string ThreadingSource = "System.Diagnostics.Eventing.FrameworkEventSource";
+    private const string SocketsSource = "System.Net.Sockets";
     private const EventKeywords ThreadTransfer = (EventKeywords)0x10;
 
-    private static readonly Lazy<RuntimeWatch> Watch = new(() =>
+    private static readonly Lazy<RuntimeWatch> Instance = new(() =>
     {
         var watch = new RuntimeWatch();
-        PoolQueue.AnnounceWork();
-        BlindSpot.Listen();
+        PoolQueue.EnablePoolEvents();
+        BlindSpot.ListenForExceptions();
         return watch;
     });
 
     /// <summary>Begins to listen, once for the whole program.</summary>
-    public static void Start() => _ = Watch.Value;
+    public static void Start() => _ = Instance.Value;
 
     protected override void OnEventSourceCreated(EventSource source)
     {
-        if (source.Name == Threading) EnableEvents(source, EventLevel.Verbose, ThreadTransfer);
-        if (source.Name == Sockets) EnableEvents(source, EventLevel.Informational);
+        if (source.Name == ThreadingSource) EnableEvents(source, EventLevel.Verbose, ThreadTransfer);
+        if (source.Name == SocketsSource) EnableEvents(source, EventLevel.Informational);
     }
 
     protected override void OnEventWritten(EventWrittenEventArgs eventData)
     {
         PoolQueue.EndDiversion();
-        var what = eventData.EventName switch
+        var mistake = eventData.EventName switch
         {
             "ThreadPoolEnqueueWork" => EscapeException.Pool,
             "ThreadTransferSend" => EscapeException.Timer,
@@ -41,10 +41,12 @@ internal sealed class RuntimeWatch : EventListener
             _ => null,
         };
         var context = SynchronizationContext.Current as RunContext;
-        if (what is null || (context is null && !BlindSpot.IsWatching) || IsPrinting) return;
-        if (context is null) BlindSpot.OnEscape(what);
-        else if (what == EscapeException.Pool) context.HandOver();
-        else context.Escape(what);
+        if (mistake is null) return;
+        if (context is null && !BlindSpot.IsWatching) return;
+        if (IsPrinting) return;
+        if (context is null) BlindSpot.OnEscape(mistake);
+        else if (mistake == EscapeException.Pool) context.InterceptHandOver();
+        else context.ReportEscape(mistake);
     }
 
     /// <summary>A notebook's console may use timers and threads of its own.</summary>

@@ -15,31 +15,37 @@ internal abstract record ActionTrigger(TimeSpan At, TimeSpan Wait, int Skip) : P
 
     internal override void Apply(Simulation run)
     {
-        var skipped = 0;
-        run.Acting += Watch;
+        var skippedActions = 0;
+        run.BeforeAction += OnAction;
 
-        void Watch(Node actor, Delivery? sending)
+        void OnAction(Node actor, Delivery? delivery)
         {
             if (run.Now.SinceStart > Ends)
             {
-                run.Acting -= Watch;
+                run.BeforeAction -= OnAction;
+                return;
             }
-            else if (Fits(actor, sending) && skipped++ == Skip)
+
+            if (!CanHit(actor, delivery)) return;
+            if (skippedActions < Skip)
             {
-                run.Acting -= Watch;
-                Fire(run, sending);
+                skippedActions++;
+                return;
             }
+
+            run.BeforeAction -= OnAction;
+            Fire(run, delivery);
         }
     }
 
     /// <summary>Whether the fault can hit this action. Null stands for a flush.</summary>
-    private protected abstract bool Fits(Node actor, Delivery? sending);
+    private protected abstract bool CanHit(Node actor, Delivery? delivery);
 
-    private protected abstract void Fire(Simulation run, Delivery? sending);
+    private protected abstract void Fire(Simulation run, Delivery? delivery);
 
     private protected void Inject(Simulation run, PlannedFault fault)
     {
-        run.Replace(this, fault);
+        run.ReplaceFault(this, fault);
         run.ExtendFaults(fault.Ends);
         fault.Apply(run);
     }
@@ -50,16 +56,16 @@ internal abstract record ActionTrigger(TimeSpan At, TimeSpan Wait, int Skip) : P
 internal sealed record CrashTrigger(TimeSpan At, TimeSpan Wait, int Skip, OutageFault Outage, bool NeedsSend)
     : ActionTrigger(At, Wait, Skip)
 {
-    private protected override bool Fits(Node actor, Delivery? sending)
+    private protected override bool CanHit(Node actor, Delivery? delivery)
     {
         if (actor.Id != Outage.Node || SynchronizationContext.Current != actor.Host) return false;
         if (NeedsSend && actor.EventOfLastSend != actor.Simulation.Events) return false;
-        return Outage.Swarm.MayCrash(actor);
+        return Outage.Swarm.CanCrash(actor);
     }
 
-    private protected override void Fire(Simulation run, Delivery? sending)
+    private protected override void Fire(Simulation run, Delivery? delivery)
     {
-        var action = sending is null ? "write to its disk" : $"send {sending.Message.GetType().Name}";
+        var action = delivery is null ? "write to its disk" : $"send {delivery.Message.GetType().Name}";
         run.Record(TraceKind.Note, Outage.Node, $"is about to {action}");
         Inject(run, Outage with { At = run.Now.SinceStart });
         throw new LifeIsOverException();
@@ -74,33 +80,40 @@ internal sealed record MessageTrigger(
     /// <summary>Whether a cut also stops the messages in the other direction.</summary>
     public bool IsTwoWay { get; init; }
 
-    private protected override bool Fits(Node actor, Delivery? sending)
+    private protected override bool CanHit(Node actor, Delivery? delivery)
     {
-        if (sending is not { From.Id: var from, To.Id: var to } || from == to) return false;
+        if (delivery is null) return false;
+        var from = delivery.From.Id;
+        var to = delivery.To.Id;
+        if (from == to) return false;
         if (from != Node && to != Node) return false;
+
         var network = actor.Simulation.Network;
         if (Kind == FaultKinds.Duplicates && network.Options.InOrder) return false;
-        if (Kind is not (FaultKinds.Losses or FaultKinds.Cuts) && Swarm.Synchronous.Contains(to)) return false;
+
+        var deliversLate = Kind is not (FaultKinds.Losses or FaultKinds.Cuts);
+        if (deliversLate && Swarm.Synchronous.Contains(to)) return false;
         return Swarm.Covers(from, to) && network.Connects(from, to);
     }
 
-    private protected override void Fire(Simulation run, Delivery? sending)
+    private protected override void Fire(Simulation run, Delivery? delivery)
     {
         var now = run.Now.SinceStart;
-        var from = sending!.From.Id;
-        var to = sending.To.Id;
-        Inject(run, Kind switch
+        var from = delivery!.From.Id;
+        var to = delivery.To.Id;
+        PlannedFault fault = Kind switch
         {
-            FaultKinds.Losses => new LostMessageFault(now, from, to, sending.Link.Sent + 1),
+            FaultKinds.Losses => new LostMessageFault(now, from, to, delivery.Link.Sent + 1),
             FaultKinds.Cuts when IsTwoWay => new TwoWayCutFault(now, Length, from, to),
             FaultKinds.Cuts => new OneWayCutFault(now, Length, from, to),
-            FaultKinds.Holds => new SlowLinkFault(now, Length, from, to, Length),
-            _ => new LateDeliveryFault(now, Length, sending, IsCopy: Kind == FaultKinds.Duplicates),
-        });
+            FaultKinds.Holds => new SlowLinkFault(now, Length, from, to, By: Length),
+            _ => new LateDeliveryFault(now, Length, delivery, IsCopy: Kind == FaultKinds.Duplicates),
+        };
+        Inject(run, fault);
 
         // Delays add up, and they are over only when the last late message has arrived.
         var lastLateSend = Kind == FaultKinds.Holds ? now + Length : now;
-        run.ExtendFaults(lastLateSend + sending.Link.Slowness + sending.ExtraDelay);
+        run.ExtendFaults(lastLateSend + delivery.Link.ExtraDelay + delivery.ExtraDelay);
     }
 }
 
@@ -114,7 +127,7 @@ internal sealed record OutageFault(TimeSpan At, TimeSpan Length, NodeId Node, Sw
 
     internal override void Apply(Simulation run)
     {
-        if (!Swarm.MayCrash(run[Node])) return;
+        if (!Swarm.CanCrash(run[Node])) return;
         run.Crash(Node);
         if (Swarm.Restarts) run.At(run.Now.SinceStart + Length, () => run.Restart(Node));
     }

@@ -69,8 +69,14 @@ public sealed record LinkSlowed(NodeId To, TimeSpan By) : FaultEvent
 /// <summary>The network fell into groups. The nodes that no group lists form one more.</summary>
 public sealed record NetworkPartitioned(string Name, IReadOnlyList<IReadOnlyList<NodeId>> Groups) : FaultEvent
 {
-    public override string Text =>
-        $"partition “{Name}”: {string.Join(" | ", Groups.Select(group => string.Join(" ", group)))} | the rest";
+    public override string Text
+    {
+        get
+        {
+            var groups = Groups.Select(group => string.Join(" ", group));
+            return $"partition “{Name}”: {string.Join(" | ", groups)} | the rest";
+        }
+    }
 }
 
 /// <summary>The partition of that name ended. With no name, all cuts and partitions did.</summary>

@@ -6,6 +6,11 @@ namespace Workbook.Sim;
 /// </summary>
 public sealed record FaultProfile
 {
+    private const int MaxFreeBytesOfFullDisk = 200;
+
+    /// <summary>Draws the details of a fault; null if no such fault is possible.</summary>
+    private delegate PlannedFault? FaultFactory(Rng random, TimeSpan at, TimeSpan length);
+
     /// <summary>The virtual time by which all temporary faults end; 10 s by default.</summary>
     public TimeSpan Until { get; init; } = 10.Seconds();
 
@@ -89,42 +94,57 @@ public sealed record FaultProfile
         ];
         if (gaps.Min() <= TimeSpan.Zero)
             throw new ArgumentException("The time between faults must be more than zero; use null for never.");
+
         var plan = new List<PlannedFault>();
         var random = new Rng(seed).Fork("faults");
         foreach (var node in nodes) DrawCrashes(random.Fork(node.Name), node, plan);
         DrawPartitions(random.Fork("partitions"), nodes, plan);
-        Draw(random.Fork("cuts"), CutEvery, CutFor, plan, (draw, at, length) => OnLink(
-            draw, nodes, (from, to) => new OneWayCutFault(at, length, from, to)));
-        Draw(random.Fork("losses"), LossEvery, LossFor, plan, (draw, at, length) => new LossFault(
-            at, length, LossShare * draw.NextDouble()));
-        Draw(random.Fork("slow links"), SlowLinkEvery, SlowLinkFor, plan, (draw, at, length) =>
-            OnLink(draw, nodes, (from, to) => new SlowLinkFault(at, length, from, to, Exponential(draw, SlowLinkBy))));
+        DrawSeries(random.Fork("cuts"), CutEvery, CutFor, plan, DrawCut);
+        DrawSeries(random.Fork("losses"), LossEvery, LossFor, plan, DrawLoss);
+        DrawSeries(random.Fork("slow links"), SlowLinkEvery, SlowLinkFor, plan, DrawSlowLink);
         foreach (var node in nodes) DrawClock(random.Fork("clocks").Fork(node.Name), node, plan);
         foreach (var node in nodes) DrawDisk(random.Fork("disks").Fork(node.Name), node, plan);
         foreach (var node in nodes) DrawPauses(random.Fork("pauses").Fork(node.Name), node, plan);
         return [.. plan.OrderBy(fault => fault.At)];
+
+        PlannedFault DrawLoss(Rng stream, TimeSpan at, TimeSpan length) =>
+            new LossFault(at, length, LossShare * stream.NextDouble());
+
+        PlannedFault? DrawCut(Rng stream, TimeSpan at, TimeSpan length)
+        {
+            if (nodes.Count < 2) return null;
+            var (from, to) = DrawLink(stream, nodes);
+            return new OneWayCutFault(at, length, from, to);
+        }
+
+        PlannedFault? DrawSlowLink(Rng stream, TimeSpan at, TimeSpan length)
+        {
+            if (nodes.Count < 2) return null;
+            var (from, to) = DrawLink(stream, nodes);
+            return new SlowLinkFault(at, length, from, to, DrawTime(stream, SlowLinkBy));
+        }
     }
 
     private void DrawCrashes(Rng random, NodeId node, List<PlannedFault> plan)
     {
-        if (CrashEvery is not { } every) return;
+        if (CrashEvery is not { } meanGap) return;
         var time = TimeSpan.Zero;
         while (true)
         {
-            time += Exponential(random, every);
+            time += DrawTime(random, meanGap);
             if (time >= Until) return;
             plan.Add(new CrashFault(time, node) { Loss = CrashLoss });
-            if (RestartAfter is not { } after) return;
-            time += Exponential(random, after);
+            if (RestartAfter is not { } downtime) return;
+            time += DrawTime(random, downtime);
             plan.Add(new RestartFault(time < Until ? time : Until, node));
         }
     }
 
     private void DrawPauses(Rng random, NodeId node, List<PlannedFault> plan)
     {
-        for (var time = Next(random, PauseEvery); time < Until; time += Next(random, PauseEvery))
+        for (var time = DrawGap(random, PauseEvery); time < Until; time += DrawGap(random, PauseEvery))
         {
-            var length = Within(time, Exponential(random, PauseFor));
+            var length = DrawLength(random, time, PauseFor);
             plan.Add(new PauseFault(time, length, node));
             time += length;
         }
@@ -132,13 +152,11 @@ public sealed record FaultProfile
 
     private void DrawPartitions(Rng random, IReadOnlyList<NodeId> nodes, List<PlannedFault> plan)
     {
-        if (PartitionEvery is not { } every || nodes.Count < 2) return;
-        var time = Exponential(random, every);
-        for (; time < Until; time += Exponential(random, every))
+        if (PartitionEvery is not { } meanGap || nodes.Count < 2) return;
+        for (var time = DrawTime(random, meanGap); time < Until; time += DrawTime(random, meanGap))
         {
             NodeId[] side = [.. nodes.Where(_ => random.Chance(0.5))];
-            var length = Exponential(random, PartitionFor);
-            if (time + length > Until) length = Until - time;
+            var length = DrawLength(random, time, PartitionFor);
             if (side.Length > 0 && side.Length < nodes.Count) plan.Add(new PartitionFault(time, length, side));
         }
     }
@@ -146,12 +164,12 @@ public sealed record FaultProfile
     /// <summary>A clock has one fault at a time, so that their errors don't add up.</summary>
     private void DrawClock(Rng random, NodeId node, List<PlannedFault> plan)
     {
-        if (ClockEvery is not { } every) return;
-        for (var time = Exponential(random, every); time < Until; time += Exponential(random, every))
+        if (ClockEvery is not { } meanGap) return;
+        for (var time = DrawTime(random, meanGap); time < Until; time += DrawTime(random, meanGap))
         {
-            var length = Within(time, Exponential(random, ClockFor));
-            plan.Add(
-                new ClockFault(time, length, node, Drift: Math.Round(ClockDrift * (2 * random.NextDouble() - 1), 6)));
+            var length = DrawLength(random, time, ClockFor);
+            var drift = ClockDrift * (2 * random.NextDouble() - 1);
+            plan.Add(new ClockFault(time, length, node, Drift: Math.Round(drift, digits: 6)));
             time += length;
         }
     }
@@ -161,48 +179,53 @@ public sealed record FaultProfile
     /// </summary>
     private void DrawDisk(Rng random, NodeId node, List<PlannedFault> plan)
     {
-        var failures = random.Fork("failures");
-        for (var time = Next(failures, DiskEvery); time < Until; time += Next(failures, DiskEvery))
+        var failureRandom = random.Fork("failures");
+        for (var time = DrawGap(failureRandom, DiskEvery); time < Until; time += DrawGap(failureRandom, DiskEvery))
         {
-            var length = Within(time, Exponential(failures, DiskFor));
-            plan.Add(failures.Chance(0.5)
+            var length = DrawLength(failureRandom, time, DiskFor);
+            plan.Add(failureRandom.Chance(0.5)
                 ? new FailingDiskFault(time, length, node)
-                : new FullDiskFault(time, length, node, failures.Next(200)));
+                : new FullDiskFault(time, length, node, failureRandom.Next(MaxFreeBytesOfFullDisk)));
             time += length;
-            if (RestartAfter is { } after)
-                plan.Add(new RestartFault(Within(time, Exponential(failures, after)) + time, node));
+            if (RestartAfter is { } downtime)
+                plan.Add(new RestartFault(time + DrawLength(failureRandom, time, downtime), node));
         }
 
-        Draw(random.Fork("bits"), BitFlipEvery, TimeSpan.Zero, plan, (draw, at, _) => new BitFlipFault(
-            at, node, Math.Round(draw.NextDouble(), 6)));
-    }
-
-    private TimeSpan Next(Rng random, TimeSpan? mean) => mean is { } every ? Exponential(random, every) : Until;
-
-    private void Draw(
-        Rng random,
-        TimeSpan? mean,
-        TimeSpan lasting,
-        List<PlannedFault> plan,
-        Func<Rng, TimeSpan, TimeSpan, PlannedFault?> fault)
-    {
-        if (mean is not { } every) return;
-        for (var time = Exponential(random, every); time < Until; time += Exponential(random, every))
+        DrawSeries(random.Fork("bits"), BitFlipEvery, TimeSpan.Zero, plan, (stream, at, _) =>
         {
-            if (fault(random, time, Within(time, Exponential(random, lasting))) is { } drawn) plan.Add(drawn);
+            var position = Math.Round(stream.NextDouble(), digits: 6);
+            return new BitFlipFault(at, node, position);
+        });
+    }
+
+    /// <summary>The time until the next fault. Without a mean, it lasts to the end.</summary>
+    private TimeSpan DrawGap(Rng random, TimeSpan? mean) => mean is null ? Until : DrawTime(random, mean.Value);
+
+    /// <summary>Draws faults of one kind as a Poisson process. They may overlap.</summary>
+    private void DrawSeries(
+        Rng random, TimeSpan? meanGap, TimeSpan meanLength, List<PlannedFault> plan, FaultFactory drawFault)
+    {
+        for (var time = DrawGap(random, meanGap); time < Until; time += DrawGap(random, meanGap))
+        {
+            var length = DrawLength(random, time, meanLength);
+            var fault = drawFault(random, time, length);
+            if (fault is not null) plan.Add(fault);
         }
     }
 
-    private static PlannedFault? OnLink(
-        Rng random, IReadOnlyList<NodeId> nodes, Func<NodeId, NodeId, PlannedFault> fault)
+    private static (NodeId From, NodeId To) DrawLink(Rng random, IReadOnlyList<NodeId> nodes)
     {
-        if (nodes.Count < 2) return null;
         var from = random.Next(nodes.Count);
         var to = (from + random.Next(1, nodes.Count)) % nodes.Count;
-        return fault(nodes[from], nodes[to]);
+        return (nodes[from], nodes[to]);
     }
 
-    private TimeSpan Within(TimeSpan start, TimeSpan length) => start + length > Until ? Until - start : length;
+    /// <summary>Draws the length of a fault that must end by <see cref="Until"/>.</summary>
+    private TimeSpan DrawLength(Rng random, TimeSpan start, TimeSpan mean)
+    {
+        var length = DrawTime(random, mean);
+        return start + length > Until ? Until - start : length;
+    }
 
-    private static TimeSpan Exponential(Rng random, TimeSpan mean) => new((long)random.NextExponential(mean.Ticks));
+    private static TimeSpan DrawTime(Rng random, TimeSpan mean) => new((long)random.NextExponential(mean.Ticks));
 }

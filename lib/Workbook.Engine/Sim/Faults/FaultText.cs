@@ -15,39 +15,52 @@ internal static class FaultText
     public static string Words(PlannedFault fault) => fault.ToString().Split(' ', 2)[1];
 
     /// <summary>The fault with its exact time, as <see cref="Read"/> takes it.</summary>
-    public static string Write(PlannedFault fault) =>
-        FormattableString.Invariant($"{fault.At.Ticks / (decimal)TimeSpan.TicksPerMillisecond}ms {Words(fault)}");
+    public static string Write(PlannedFault fault)
+    {
+        var milliseconds = fault.At.Ticks / (decimal)TimeSpan.TicksPerMillisecond;
+        return FormattableString.Invariant($"{milliseconds}ms {Words(fault)}");
+    }
 
     /// <exception cref="FormatException">The text does not describe a fault.</exception>
     public static PlannedFault Read(string text)
     {
         var words = text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        var at = words is [[.. var time, 'm', 's'], ..]
-            && decimal.TryParse(
-                time, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var milliseconds)
-            && milliseconds < MaxMilliseconds
-                ? new TimeSpan((long)(milliseconds * TimeSpan.TicksPerMillisecond))
-                : throw Unreadable();
+        if (words.Length == 0) throw CreateError();
+
+        var at = ParseTime(words[0]) ?? throw CreateError();
         return words[1..] switch
         {
             ["crash", var node] => new CrashFault(at, node),
             ["restart", var node] => new RestartFault(at, node),
-            ["isolate" or "reconnect", var node] => new LinkFault(at, node, null, words[1] == "isolate"),
-            ["cut" or "heal", var node, var other] => new LinkFault(at, node, new(other), words[1] == "cut"),
+            ["isolate", var node] => new LinkFault(at, node, Other: null, IsCut: true),
+            ["reconnect", var node] => new LinkFault(at, node, Other: null, IsCut: false),
+            ["cut", var node, var other] => new LinkFault(at, node, new NodeId(other), IsCut: true),
+            ["heal", var node, var other] => new LinkFault(at, node, new NodeId(other), IsCut: false),
             ["lose", "message", var number, "from", var from, "to", var to] =>
-                new LostMessageFault(at, from, to, Number(number)),
+                new LostMessageFault(at, from, to, ParseNumber(number)),
             ["hold" or "release", "message", var number, "from", var from, "to", var to] =>
-                new HeldMessageFault(at, from, to, Number(number), words[1] == "hold"),
+                new HeldMessageFault(at, from, to, ParseNumber(number), IsHeld: words[1] == "hold"),
             [var client, _, ..] => new PlannedOperation(at, client, string.Join(' ', words[2..])),
-            _ => throw Unreadable(),
+            _ => throw CreateError(),
         };
 
-        int Number(string word) =>
+        int ParseNumber(string word) =>
             int.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
                 ? number
-                : throw Unreadable();
+                : throw CreateError();
 
-        FormatException Unreadable() =>
+        FormatException CreateError() =>
             new($"“{text}” is not a move: write a time and what happens, such as “12ms crash s1” or “3ms c1 put x”.");
+    }
+
+    /// <summary>Parses a time such as <c>12.5ms</c>; null for any other word.</summary>
+    private static TimeSpan? ParseTime(string word)
+    {
+        if (!word.EndsWith("ms", StringComparison.Ordinal)) return null;
+
+        var isNumber = decimal.TryParse(
+            word[..^2], NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var milliseconds);
+        if (!isNumber || milliseconds >= MaxMilliseconds) return null;
+        return new TimeSpan((long)(milliseconds * TimeSpan.TicksPerMillisecond));
     }
 }

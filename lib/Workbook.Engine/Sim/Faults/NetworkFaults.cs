@@ -11,7 +11,7 @@ public sealed record PartitionFault(TimeSpan At, TimeSpan Length, IReadOnlyList<
 
     private protected override void End(Simulation run) => run.Network.Heal(Name);
 
-    public override string ToString() => While($"partition {string.Join(" ", Side)} | the rest");
+    public override string ToString() => FormatWithLength($"partition {string.Join(" ", Side)} | the rest");
 }
 
 /// <summary>
@@ -24,7 +24,7 @@ public sealed record OneWayCutFault(TimeSpan At, TimeSpan Length, NodeId From, N
 
     private protected override void End(Simulation run) => run.HealOneWay(From, To);
 
-    public override string ToString() => While($"cut {From} → {To}");
+    public override string ToString() => FormatWithLength($"cut {From} → {To}");
 }
 
 /// <summary>One link is cut in both directions.</summary>
@@ -35,7 +35,7 @@ internal sealed record TwoWayCutFault(TimeSpan At, TimeSpan Length, NodeId Node,
 
     private protected override void End(Simulation run) => run.Heal(Node, Other);
 
-    public override string ToString() => While($"cut {Node} {Other}");
+    public override string ToString() => FormatWithLength($"cut {Node} {Other}");
 }
 
 /// <summary>A message that is about to be sent is late, or a late copy follows it.</summary>
@@ -45,12 +45,12 @@ internal sealed record LateDeliveryFault(TimeSpan At, TimeSpan By, Delivery Deli
 
     internal override void Apply(Simulation run)
     {
-        if (IsCopy) run.At(Ends, () => Repeat(run));
+        if (IsCopy) run.At(Ends, () => DeliverCopy(run));
         else Delivery.ExtraDelay += By;
     }
 
     /// <summary>A message has no number if its sender crashed just before sending it.</summary>
-    private void Repeat(Simulation run)
+    private void DeliverCopy(Simulation run)
     {
         if (Delivery.Number > 0) new OldMessagesFault(Ends, [Delivery]).Apply(run);
     }
@@ -58,7 +58,8 @@ internal sealed record LateDeliveryFault(TimeSpan At, TimeSpan By, Delivery Deli
     public override string ToString()
     {
         var message = $"{Delivery.Message.GetType().Name} from {Delivery.From.Id} to {Delivery.To.Id}";
-        return Line($"delay {(IsCopy ? "a copy of " : "")}{message} by {By.TotalMilliseconds:0.###}ms");
+        var subject = IsCopy ? $"a copy of {message}" : message;
+        return Line($"delay {subject} by {By.TotalMilliseconds:0.###}ms");
     }
 }
 
@@ -72,23 +73,23 @@ public sealed record LossFault(TimeSpan At, TimeSpan Length, double Share) : Las
 
     private protected override void End(Simulation run) => run.Network.EndLoss(Share);
 
-    public override string ToString() => While($"lose {Share * 100:0.#} % of all messages");
+    public override string ToString() => FormatWithLength($"lose {Share * 100:0.#} % of all messages");
 }
 
 /// <summary>A share of all messages, from 0 to 1, arrives twice. Afterwards none does.</summary>
 public sealed record DuplicationFault(TimeSpan At, TimeSpan Length, double Share) : LastingFault(At, Length)
 {
-    private protected override void Begin(Simulation run) => Set(run, Share);
+    private protected override void Begin(Simulation run) => SetShare(run, Share);
 
-    private protected override void End(Simulation run) => Set(run, 0);
+    private protected override void End(Simulation run) => SetShare(run, 0);
 
-    private static void Set(Simulation run, double share)
+    private static void SetShare(Simulation run, double share)
     {
         run.Network.Options = run.Network.Options with { Duplication = share };
-        run.FaultOfShare(share, "arrive twice");
+        run.RecordFaultRate(share, "arrive twice");
     }
 
-    public override string ToString() => While($"duplicate {Share * 100:0.#} % of all messages");
+    public override string ToString() => FormatWithLength($"duplicate {Share * 100:0.#} % of all messages");
 }
 
 /// <summary>
@@ -98,19 +99,19 @@ public sealed record DuplicationFault(TimeSpan At, TimeSpan Length, double Share
 public sealed record StragglerFault(TimeSpan At, TimeSpan Length, double Share, TimeSpan MaxDelay)
     : LastingFault(At, Length)
 {
-    private protected override void Begin(Simulation run) => Set(run, Share);
+    private protected override void Begin(Simulation run) => SetShare(run, Share);
 
-    private protected override void End(Simulation run) => Set(run, 0);
+    private protected override void End(Simulation run) => SetShare(run, 0);
 
-    private void Set(Simulation run, double share)
+    private void SetShare(Simulation run, double share)
     {
         run.Network.Options =
             run.Network.Options with { Reordering = share, ReorderDelay = Delay.Uniform(TimeSpan.Zero, MaxDelay) };
-        run.FaultOfShare(share, "are late");
+        run.RecordFaultRate(share, "are late");
     }
 
     public override string ToString() =>
-        While($"delay {Share * 100:0.#} % of all messages by up to {MaxDelay.TotalMilliseconds:0.###}ms");
+        FormatWithLength($"delay {Share * 100:0.#} % of all messages by up to {MaxDelay.TotalMilliseconds:0.###}ms");
 }
 
 /// <summary>One link is slow, one way: each message takes that much longer.</summary>
@@ -121,7 +122,7 @@ public sealed record SlowLinkFault(TimeSpan At, TimeSpan Length, NodeId From, No
 
     private protected override void End(Simulation run) => run.SlowOneWay(From, To, -By);
 
-    public override string ToString() => While($"slow {From} → {To} by {By.TotalMilliseconds:0.###}ms");
+    public override string ToString() => FormatWithLength($"slow {From} → {To} by {By.TotalMilliseconds:0.###}ms");
 }
 
 /// <summary>The messages of one type to some nodes take that much longer.</summary>
@@ -132,17 +133,17 @@ internal sealed record LateMessagesFault(TimeSpan At, TimeSpan Length, Type Type
 
     private protected override void Begin(Simulation run)
     {
-        run.Network.Late.Add(this);
-        run.Fault(default, FormattableString.Invariant($"{Messages} is {By.TotalMilliseconds:0.###}ms late"));
+        run.Network.DelayFaults.Add(this);
+        run.Fault(node: default, FormattableString.Invariant($"{Messages} is {By.TotalMilliseconds:0.###}ms late"));
     }
 
     private protected override void End(Simulation run)
     {
-        run.Network.Late.Remove(this);
-        run.Fault(default, $"{Messages} is on time again", isRepair: true);
+        run.Network.DelayFaults.Remove(this);
+        run.Fault(node: default, $"{Messages} is on time again", isRepair: true);
     }
 
-    public override string ToString() => While($"delay {Messages} by {By.TotalMilliseconds:0.###}ms");
+    public override string ToString() => FormatWithLength($"delay {Messages} by {By.TotalMilliseconds:0.###}ms");
 }
 
 /// <summary>Copies of some earlier messages to one node arrive.</summary>
@@ -162,11 +163,11 @@ internal sealed record OldMessagesFault(TimeSpan At, Delivery[] Messages) : Plan
 /// <summary>The whole network is slow: each message takes that many times as long.</summary>
 public sealed record SlowNetworkFault(TimeSpan At, TimeSpan Length, double Factor) : LastingFault(At, Length)
 {
-    private protected override void Begin(Simulation run) => run.Network.Stretch(Factor);
+    private protected override void Begin(Simulation run) => run.Network.ScaleDelays(Factor);
 
-    private protected override void End(Simulation run) => run.Network.Stretch(1 / Factor);
+    private protected override void End(Simulation run) => run.Network.ScaleDelays(1 / Factor);
 
-    public override string ToString() => While($"messages take {Factor:0.###} times as long");
+    public override string ToString() => FormatWithLength($"messages take {Factor:0.###} times as long");
 }
 
 /// <summary>One message is lost, whether it is under way or still to be sent.</summary>
@@ -201,7 +202,11 @@ public sealed record HeldMessageFault(TimeSpan At, NodeId From, NodeId To, int N
         else run.Network.Unpark(From, To, Number);
     }
 
-    public override string ToString() => Line($"{(IsHeld ? "hold" : "release")} message {Number} from {From} to {To}");
+    public override string ToString()
+    {
+        var verb = IsHeld ? "hold" : "release";
+        return Line($"{verb} message {Number} from {From} to {To}");
+    }
 }
 
 /// <summary>A link is cut or healed, in both directions, and stays that way.</summary>
@@ -213,14 +218,17 @@ public sealed record LinkFault(TimeSpan At, NodeId Node, NodeId? Other, bool IsC
 {
     internal override void Apply(Simulation run)
     {
-        foreach (var end in Other is { } other ? [other] : run.Nodes.Select(node => node.Id).Except([Node]))
+        var peers = Other is { } other ? [other] : run.Nodes.Select(node => node.Id).Except([Node]);
+        foreach (var peer in peers)
         {
-            if (IsCut) run.CutOneWay(Node, end).CutOneWay(end, Node);
-            else run.Heal(Node, end);
+            if (IsCut) run.CutOneWay(Node, peer).CutOneWay(peer, Node);
+            else run.Heal(Node, peer);
         }
     }
 
-    public override string ToString() => Other is null
-        ? Line($"{(IsCut ? "isolate" : "reconnect")} {Node}")
-        : Line($"{(IsCut ? "cut" : "heal")} {Node} {Other}");
+    public override string ToString()
+    {
+        if (Other is null) return IsCut ? Line($"isolate {Node}") : Line($"reconnect {Node}");
+        return IsCut ? Line($"cut {Node} {Other}") : Line($"heal {Node} {Other}");
+    }
 }

@@ -17,8 +17,9 @@ public abstract record PlannedFault(TimeSpan At)
     internal abstract void Apply(Simulation run);
 
     /// <summary>Formats the fault in the invariant culture: <c>1.25s crash s1</c>.</summary>
-    private protected string Line(FormattableString what) =>
-        string.Create(CultureInfo.InvariantCulture, $"{At.TotalSeconds:0.###}s ") + FormattableString.Invariant(what);
+    private protected string Line(FormattableString description) =>
+        string.Create(CultureInfo.InvariantCulture, $"{At.TotalSeconds:0.###}s ")
+        + FormattableString.Invariant(description);
 }
 
 /// <summary>A node crashes.</summary>
@@ -30,14 +31,14 @@ public sealed record CrashFault(TimeSpan At, NodeId Node) : PlannedFault(At)
     internal override void Apply(Simulation run)
     {
         var disk = run[Node].Disk;
-        var usual = disk.CrashLoss;
-        disk.CrashLoss = Loss ?? usual;
+        var usualLoss = disk.CrashLoss;
+        disk.CrashLoss = Loss ?? usualLoss;
         run.Crash(Node);
-        disk.CrashLoss = usual;
+        disk.CrashLoss = usualLoss;
     }
 
     public override string ToString() =>
-        Line($"crash {Node}{(Loss == CrashLoss.All ? ", unflushed writes lost" : "")}");
+        Loss == CrashLoss.All ? Line($"crash {Node}, unflushed writes lost") : Line($"crash {Node}");
 }
 
 /// <summary>A node that is down boots again.</summary>
@@ -64,8 +65,8 @@ public abstract record LastingFault(TimeSpan At, TimeSpan Length) : PlannedFault
 
     private protected abstract void End(Simulation run);
 
-    private protected string While(FormattableString what) =>
-        Line(what) + string.Create(CultureInfo.InvariantCulture, $" for {Length.TotalSeconds:0.###}s");
+    private protected string FormatWithLength(FormattableString description) =>
+        Line(description) + string.Create(CultureInfo.InvariantCulture, $" for {Length.TotalSeconds:0.###}s");
 }
 
 /// <summary>A node's process stands still for a while (<see cref="Simulation.Pause"/>).</summary>
@@ -75,7 +76,7 @@ public sealed record PauseFault(TimeSpan At, TimeSpan Length, NodeId Node) : Las
 
     private protected override void End(Simulation run) => run.Resume(Node);
 
-    public override string ToString() => While($"pause {Node}");
+    public override string ToString() => FormatWithLength($"pause {Node}");
 }
 
 /// <summary>
@@ -84,18 +85,18 @@ public sealed record PauseFault(TimeSpan At, TimeSpan Length, NodeId Node) : Las
 /// </summary>
 public sealed record SlowDiskFault(TimeSpan At, TimeSpan Length, NodeId Node, TimeSpan By) : LastingFault(At, Length)
 {
-    private protected override void Begin(Simulation run) => Slow(run, By);
+    private protected override void Begin(Simulation run) => AddDelay(run, By);
 
-    private protected override void End(Simulation run) => Slow(run, -By);
+    private protected override void End(Simulation run) => AddDelay(run, -By);
 
-    private void Slow(Simulation run, TimeSpan by)
+    private void AddDelay(Simulation run, TimeSpan by)
     {
         run[Node].DiskDelay += by;
         run.Fault(Node, FormattableString.Invariant(
             $"each disk transfer takes {run[Node].DiskDelay.TotalMilliseconds:0.###}ms longer"));
     }
 
-    public override string ToString() => While($"slow disk of {Node} by {By.TotalMilliseconds:0.###}ms");
+    public override string ToString() => FormatWithLength($"slow disk of {Node} by {By.TotalMilliseconds:0.###}ms");
 }
 
 /// <summary>A disk refuses every write and flush.</summary>
@@ -113,7 +114,7 @@ public sealed record FailingDiskFault(TimeSpan At, TimeSpan Length, NodeId Node)
         run.Fault(Node, "the disk works again", isRepair: true);
     }
 
-    public override string ToString() => While($"disk of {Node} fails");
+    public override string ToString() => FormatWithLength($"disk of {Node} fails");
 }
 
 /// <summary>
@@ -134,7 +135,7 @@ public sealed record FullDiskFault(TimeSpan At, TimeSpan Length, NodeId Node, lo
         run.Fault(Node, "the disk has room again", isRepair: true);
     }
 
-    public override string ToString() => While($"disk of {Node} has room for {Room} bytes more");
+    public override string ToString() => FormatWithLength($"disk of {Node} has room for {Room} bytes more");
 }
 
 /// <summary>One bit flips on a disk. Nothing happens if the disk is empty.</summary>
@@ -179,33 +180,45 @@ public sealed record BitFlipFault(TimeSpan At, NodeId Node, double Where) : Plan
 public sealed record ClockFault(TimeSpan At, TimeSpan Length, NodeId Node, TimeSpan Jump = default, double Drift = 0)
     : LastingFault(At, Length)
 {
-    private protected override void Begin(Simulation run) => Turn(run, Jump, Drift, What);
+    private protected override void Begin(Simulation run) => AdjustClock(run, Jump, Drift, Description);
 
-    private protected override void End(Simulation run) =>
-        Turn(run, -(Jump + Drift * Length), -Drift, "the clock is set right");
-
-    private string What => (Jump != default, Drift != 0) switch
+    private protected override void End(Simulation run)
     {
-        (true, false) => $"the clock jumps {Ahead(Jump)}",
-        (true, true) => $"the clock jumps {Ahead(Jump)} and runs {Rate(Drift)}",
-        _ => $"the clock runs {Rate(Drift)}",
-    };
+        var totalError = Jump + Drift * Length;
+        AdjustClock(run, -totalError, -Drift, "the clock is set right");
+    }
 
-    internal static string Ahead(TimeSpan jump) => FormattableString.Invariant(
-        $"{jump.Duration().TotalMilliseconds:0.###}ms {(jump < default(TimeSpan) ? "back" : "ahead")}");
+    private string Description
+    {
+        get
+        {
+            if (Jump == TimeSpan.Zero) return $"the clock runs {DescribeDrift(Drift)}";
+            if (Drift == 0) return $"the clock jumps {DescribeJump(Jump)}";
+            return $"the clock jumps {DescribeJump(Jump)} and runs {DescribeDrift(Drift)}";
+        }
+    }
 
-    internal static string Rate(double drift) =>
-        FormattableString.Invariant($"{Math.Abs(drift) * 100:0.###} % {(drift < 0 ? "slow" : "fast")}");
+    internal static string DescribeJump(TimeSpan jump)
+    {
+        var direction = jump < TimeSpan.Zero ? "back" : "ahead";
+        return FormattableString.Invariant($"{jump.Duration().TotalMilliseconds:0.###}ms {direction}");
+    }
 
-    private void Turn(Simulation run, TimeSpan jump, double drift, string what)
+    internal static string DescribeDrift(double drift)
+    {
+        var pace = drift < 0 ? "slow" : "fast";
+        return FormattableString.Invariant($"{Math.Abs(drift) * 100:0.###} % {pace}");
+    }
+
+    private void AdjustClock(Simulation run, TimeSpan jump, double drift, string description)
     {
         var clock = run[Node].Clock;
         clock.SetOffset(clock.Offset + jump);
-        clock.SetDrift(Math.Round(clock.Drift + drift, 12));
-        run.Fault(Node, what);
+        clock.SetDrift(Math.Round(clock.Drift + drift, digits: 12));
+        run.Fault(Node, description);
     }
 
-    public override string ToString() => While($"{Node}: {What}");
+    public override string ToString() => FormatWithLength($"{Node}: {Description}");
 }
 
 /// <summary>
@@ -218,7 +231,7 @@ public sealed record DriftFault(TimeSpan At, NodeId Node, double Drift) : Planne
 {
     internal override void Apply(Simulation run) => run.SetClockDrift(Node, Drift);
 
-    public override string ToString() => Line($"{Node}: the clock runs {ClockFault.Rate(Drift)}");
+    public override string ToString() => Line($"{Node}: the clock runs {ClockFault.DescribeDrift(Drift)}");
 }
 
 /// <summary>Puts planned faults into a run.</summary>
@@ -239,12 +252,15 @@ public static class FaultPlan
     /// <exception cref="ArgumentException">Some kind of fault needs more nodes.</exception>
     public static Simulation Plan(this Simulation run, FaultProfile faults, params IReadOnlyList<NodeId> nodes)
     {
-        var onLinks = faults.PartitionEvery ?? faults.CutEvery ?? faults.SlowLinkEvery;
-        var onNodes = faults.CrashEvery ?? faults.PauseEvery ?? faults.ClockEvery
-            ?? faults.DiskEvery ?? faults.BitFlipEvery;
-        if (onLinks is not null && nodes.Count < 2)
+        TimeSpan?[] linkFaultGaps = [faults.PartitionEvery, faults.CutEvery, faults.SlowLinkEvery];
+        TimeSpan?[] nodeFaultGaps =
+            [faults.CrashEvery, faults.PauseEvery, faults.ClockEvery, faults.DiskEvery, faults.BitFlipEvery];
+        var hasLinkFaults = linkFaultGaps.Any(gap => gap is not null);
+        var hasNodeFaults = nodeFaultGaps.Any(gap => gap is not null);
+
+        if (hasLinkFaults && nodes.Count < 2)
             throw new ArgumentException("Name at least two nodes in Plan: faults hit only the links between them.");
-        if (onNodes is not null && nodes.Count == 0)
+        if (hasNodeFaults && nodes.Count == 0)
             throw new ArgumentException("Name the nodes that faults may hit: run.Plan(faults, \"s1\", \"s2\").");
         return run.Plan(faults.Draw(run.Seed, nodes));
     }

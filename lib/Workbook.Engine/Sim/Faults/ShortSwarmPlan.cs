@@ -12,7 +12,7 @@ internal sealed class ShortSwarmPlan(Swarm swarm, Simulation run, TimeSpan durin
     // A run may have several swarms, which must not draw the same numbers.
     private readonly Rng _random = run.Random.Fork("short swarm").Fork(run.Swarms.Count);
     private readonly TimeSpan _start = run.Now.SinceStart;
-    private readonly TimeSpan _longest = swarm.LongestFault ?? TimeoutsInLongestFault * swarm.Timeout;
+    private readonly TimeSpan _maxLength = swarm.LongestFault ?? TimeoutsInLongestFault * swarm.Timeout;
 
     public IReadOnlyList<PlannedFault> Draw()
     {
@@ -21,41 +21,44 @@ internal sealed class ShortSwarmPlan(Swarm swarm, Simulation run, TimeSpan durin
         var kinds = DrawKinds();
         var count = kinds.Count == 0 ? 0 : _random.Next(swarm.MaxFaults + 1);
         var shareOfLongFaults = _random.Chance(0.25) ? 0.5 : 0;
-        TimeSpan? recovery = null;
+        TimeSpan? recoveryTime = null;
         for (var number = 0; number < count; number++)
         {
             var kind = _random.Pick(kinds);
-            var at = DrawStart(recovery);
+            var at = DrawStart(recoveryTime);
             var isLong = _random.Chance(shareOfLongFaults);
-            var length = isLong ? _random.Next(_longest / 2, _longest) : DrawUsualLength();
+            var length = isLong ? _random.Next(_maxLength / 2, _maxLength) : DrawUsualLength();
             plan.Add(DrawFault(kind, at, length));
-            if (!isLong) recovery = at + length;
+            if (!isLong) recoveryTime = at + length;
         }
 
-        if (swarm.ClockDrift != 0 && _random.Chance(0.5)) plan.AddRange(ListNodes(swarm.Among).Select(DrawDrift));
+        var hasDrift = swarm.ClockDrift != 0 && _random.Chance(0.5);
+        if (hasDrift) plan.AddRange(ListNodes(swarm.Among).Select(DrawDrift));
         return [.. plan.OrderBy(fault => fault.At)];
     }
 
     private List<FaultKinds> DrawKinds()
     {
-        var allowed = Enum.GetValues<FaultKinds>()
+        var allowedKinds = Enum.GetValues<FaultKinds>()
             .Where(kind => kind != FaultKinds.All && swarm.Kinds.HasFlag(kind) && ListVictims(kind).Count > 0)
             .ToList();
-        var some = allowed.FindAll(_ => _random.Chance(0.5));
-        return some.Count > 0 ? some : allowed;
+        var chosenKinds = allowedKinds.FindAll(_ => _random.Chance(0.5));
+        return chosenKinds.Count > 0 ? chosenKinds : allowedKinds;
     }
 
-    private TimeSpan DrawStart(TimeSpan? recovery)
+    /// <summary>Some faults begin as the previous one ends, and some at the very start.</summary>
+    private TimeSpan DrawStart(TimeSpan? recoveryTime)
     {
-        if (recovery is { } time && _random.Chance(0.2)) return time + _random.Next(TimeSpan.Zero, swarm.Request);
+        if (recoveryTime is { } time && _random.Chance(0.2))
+            return time + _random.Next(TimeSpan.Zero, swarm.Request);
         return _random.Chance(0.15) ? _start : _start + _random.Next(TimeSpan.Zero, during);
     }
 
     private TimeSpan DrawUsualLength()
     {
-        var least = _random.Chance(0.4) ? swarm.Timeout : swarm.Request;
-        var ticks = _random.NextLogUniform(least.Ticks / 2.0, 4.0 * swarm.Timeout.Ticks);
-        return new(Math.Min((long)ticks, _longest.Ticks));
+        var scale = _random.Chance(0.4) ? swarm.Timeout : swarm.Request;
+        var ticks = _random.NextLogUniform(scale.Ticks / 2.0, 4.0 * swarm.Timeout.Ticks);
+        return new(Math.Min((long)ticks, _maxLength.Ticks));
     }
 
     private PlannedFault DrawFault(FaultKinds kind, TimeSpan at, TimeSpan length)
@@ -79,7 +82,9 @@ internal sealed class ShortSwarmPlan(Swarm swarm, Simulation run, TimeSpan durin
     private CrashTrigger DrawCrashInHandler(OutageFault outage, int skip)
     {
         if (_random.Chance(0.4)) return new(outage.At, during, skip, outage, NeedsSend: false);
-        return new(_random.Chance(0.5) ? _start : outage.At, during, skip / 2, outage, NeedsSend: true);
+
+        var at = _random.Chance(0.5) ? _start : outage.At;
+        return new(at, during, skip / 2, outage, NeedsSend: true);
     }
 
     private List<NodeId> DrawSide(NodeId node, List<NodeId> nodes)
@@ -99,6 +104,9 @@ internal sealed class ShortSwarmPlan(Swarm swarm, Simulation run, TimeSpan durin
     };
 
     /// <exception cref="ArgumentException">The run has no node of some name.</exception>
-    private List<NodeId> ListNodes(IReadOnlyList<NodeId>? names) =>
-        [.. (names?.Select(name => run[name]) ?? run.Nodes).Select(node => node.Id)];
+    private List<NodeId> ListNodes(IReadOnlyList<NodeId>? names)
+    {
+        if (names is null) return [.. run.Nodes.Select(node => node.Id)];
+        return [.. names.Select(name => run[name].Id)];
+    }
 }

@@ -125,20 +125,26 @@ public sealed record Swarm(TimeSpan Request, TimeSpan Timeout)
         if (During <= TimeSpan.Zero || LongestFault <= TimeSpan.Zero || MaxFaults < 1)
             throw new ArgumentException("Give During, LongestFault and MaxFaults values above 0.");
         if (During is { } during) return new ShortSwarmPlan(this, run, during).Draw();
-        if (this is not { MaxFaults: DefaultMaxFaults, LongestFault: null, Restarts: true, MaxDown: null, Among: null })
+
+        var hasShortPlanSettings = MaxFaults != DefaultMaxFaults || LongestFault is not null || !Restarts
+            || MaxDown is not null || Among is not null;
+        if (hasShortPlanSettings)
             throw new ArgumentException("Set During: MaxFaults, LongestFault, Restarts, MaxDown and Among need it.");
         run.Swarms.Add(this);
         return new SwarmPlan(this, run).Draw();
     }
 
+    internal bool AllowsCrashOf(NodeId node) => Crashing is null || Crashing.Contains(node);
+
     /// <summary>Whether this node may crash now.</summary>
-    internal bool MayCrash(Node node)
+    internal bool CanCrash(Node node)
     {
-        var candidates = node.Simulation.Nodes.Where(other => Crashing?.Contains(other.Id) != false).ToList();
-        var down = candidates.Count(other => !other.IsUp);
-        return node.IsUp && candidates.Contains(node) && down < (MaxDown ?? int.MaxValue);
+        var candidates = node.Simulation.Nodes.Where(other => AllowsCrashOf(other.Id)).ToList();
+        var downCount = candidates.Count(other => !other.IsUp);
+        return node.IsUp && candidates.Contains(node) && downCount < (MaxDown ?? int.MaxValue);
     }
 
     /// <summary>Whether the link between two nodes may be faulty.</summary>
-    internal bool Covers(NodeId from, NodeId to) => Among is null || (Among.Contains(from) && Among.Contains(to));
+    internal bool Covers(NodeId from, NodeId to) =>
+        Among is null || (Among.Contains(from) && Among.Contains(to));
 }

@@ -1,6 +1,11 @@
 namespace Workbook.Sim;
 
 /// <summary>One seed's plan of a <see cref="Swarm"/>, drawn step by step.</summary>
+/// <remarks>
+/// The plan first draws its mix: the kinds of operations and faults, their weights, and the pace.
+/// Then it walks through time, and adds an operation or a fault at each step. Most numbers are
+/// log-uniform, so that each order of magnitude is equally likely.
+/// </remarks>
 internal sealed class SwarmPlan(Swarm swarm, Simulation run)
 {
     /// <summary>A fault lasts for at most this many timeouts.</summary>
@@ -15,185 +20,287 @@ internal sealed class SwarmPlan(Swarm swarm, Simulation run)
     private readonly List<RestartFault> _restarts = [];
     private TimeSpan _now = run.Now.SinceStart;
     private TimeSpan _slowUntil;
-    private NodeId? _victim;
+    private NodeId? _lastVictim;
+
+    private enum PeerSet
+    {
+        OneNode,
+        SameProgram,
+        RandomHalf,
+    }
+
+    private enum Direction
+    {
+        Outgoing,
+        Incoming,
+        Both,
+    }
 
     private bool HasTriggers => run.Seed % 2 == 1;
 
     public IReadOnlyList<PlannedFault> Draw()
     {
-        var (begins, operations, faults) = (_now, SomeOperations(), SomeFaults());
-        var steps = HasTriggers ? (int)Between(120, 300) : (int)Between(20, 400) * (_random.Chance(0.05) ? 5 : 1);
-
-        // Triggers need a system that is well enough to do something, and time for it to recover.
-        var share = faults.Count == 0 ? 0 : HasTriggers ? Between(0.005, 0.1) : Between(0.04, 0.5);
-        var longestGap = Between(swarm.Request + swarm.Timeout / (HasTriggers ? 3 : 10), 3 * swarm.Timeout);
+        var start = _now;
+        var operations = DrawOperationMix();
+        var faults = DrawFaultMix();
+        var steps = DrawStepCount();
+        var faultShare = faults.Count == 0 ? 0 : DrawFaultShare();
+        var longestGap = DrawLongestGap();
         var until = HasTriggers ? _now + TimeoutsWithTriggers * swarm.Timeout : TimeSpan.MaxValue;
+
         for (var step = 0; step < steps && _now < until; step++)
         {
-            _now += Between(swarm.Request / 20, longestGap);
-            if (_random.Chance(share)) _random.Pick(faults)();
-            else if (operations.Count > 0) Ask(_random.Pick(operations));
+            _now += DrawBetween(swarm.Request / 20, longestGap);
+            if (_random.Chance(faultShare))
+            {
+                var addFault = _random.Pick(faults);
+                addFault();
+            }
+            else if (operations.Count > 0)
+            {
+                AddOperation(_random.Pick(operations));
+            }
         }
 
-        Throughout(begins, _now - begins);
-        if (HasTriggers) SetTriggers(begins);
-        return [.. _plan.OrderBy(planned => planned.At)];
+        AddBackgroundFaults(start, _now - start);
+        if (HasTriggers) AddTriggers(start);
+        return [.. _plan.OrderBy(fault => fault.At)];
     }
 
-    /// <summary>The run's operations. Each kind is in the list up to three times, or not.</summary>
-    private List<ClientOperation> SomeOperations()
+    private int DrawStepCount()
     {
-        List<ClientOperation> some =
-            [.. run.Operations.GroupBy(operation => operation.Name).SelectMany(kind => Some(kind, 0.8))];
-        return some.Count > 0 ? some : [.. run.Operations];
+        if (HasTriggers) return (int)DrawBetween(120, 300);
+
+        var steps = (int)DrawBetween(20, 400);
+        var isLongPlan = _random.Chance(0.05);
+        return isLongPlan ? 5 * steps : steps;
     }
 
-    private List<Action> SomeFaults()
+    /// <summary>Triggers need a system that is well enough to do something.</summary>
+    private double DrawFaultShare() => HasTriggers ? DrawBetween(0.005, 0.1) : DrawBetween(0.04, 0.5);
+
+    /// <summary>Triggers need time for the system to recover.</summary>
+    private TimeSpan DrawLongestGap()
+    {
+        var recoveryTime = HasTriggers ? swarm.Timeout / 3 : swarm.Timeout / 10;
+        return DrawBetween(swarm.Request + recoveryTime, 3 * swarm.Timeout);
+    }
+
+    /// <summary>The run's operations. Each kind is in the list from 0 to 3 times.</summary>
+    private List<ClientOperation> DrawOperationMix()
+    {
+        List<ClientOperation> mix = [];
+        foreach (var kind in run.Operations.GroupBy(operation => operation.Name))
+        {
+            var weight = DrawWeight(chanceOfUse: 0.8);
+            for (var copy = 0; copy < weight; copy++) mix.AddRange(kind);
+        }
+
+        return mix.Count > 0 ? mix : [.. run.Operations];
+    }
+
+    private List<Action> DrawFaultMix()
     {
         var maxDown = _random.Pick([1, 1, 2, _nodes.Length]);
-        (FaultKinds Kind, Action Draw)[] all =
+        (FaultKinds Kind, Action AddFault)[] choices =
         [
-            (FaultKinds.Crashes, () => Crash(maxDown)),
-            (FaultKinds.Partitions, Partition),
-            (FaultKinds.Cuts, Cut),
-            (FaultKinds.Holds, Hold),
-            (FaultKinds.Losses, () => _plan.Add(new LossFault(_now, Length(), Between(0.05, 0.8)))),
-            (FaultKinds.SlowNetwork, SlowDown),
-            (FaultKinds.SlowDisks, () => _plan.Add(new SlowDiskFault(_now, Length(), Victim(_nodes), Length()))),
+            (FaultKinds.Crashes, () => AddCrash(maxDown)),
+            (FaultKinds.Partitions, AddPartition),
+            (FaultKinds.Cuts, AddCut),
+            (FaultKinds.Holds, AddHold),
+            (FaultKinds.Losses, AddLoss),
+            (FaultKinds.SlowNetwork, AddSlowdown),
+            (FaultKinds.SlowDisks, AddSlowDisk),
         ];
-        return [.. all.Where(fault => swarm.Kinds.HasFlag(fault.Kind)).SelectMany(fault => Some([fault.Draw], 0.5))];
+        return DrawMix(choices, chanceOfUse: 0.5);
     }
+
+    private List<HarmKind> DrawHarmMix()
+    {
+        const FaultKinds cuts = FaultKinds.Cuts | FaultKinds.Partitions;
+        (FaultKinds RequiredKinds, HarmKind Harm)[] choices =
+        [
+            (FaultKinds.Crashes, HarmKind.Crash),
+            (cuts, HarmKind.Cut),
+            (FaultKinds.Pauses, HarmKind.Pause),
+            (FaultKinds.Holds, HarmKind.Delay),
+            (FaultKinds.Holds | cuts, HarmKind.Hold),
+            (FaultKinds.Crashes, HarmKind.Reboot),
+            (FaultKinds.Duplicates | FaultKinds.Stragglers, HarmKind.Repeat),
+        ];
+        return DrawMix(choices, chanceOfUse: 0.7);
+    }
+
+    /// <summary>Lists each option that the swarm allows from 0 to 3 times.</summary>
+    private List<T> DrawMix<T>((FaultKinds, T)[] options, double chanceOfUse)
+    {
+        List<T> mix = [];
+        foreach (var (requiredKinds, option) in options)
+        {
+            if (!swarm.Kinds.HasFlag(requiredKinds)) continue;
+            var weight = DrawWeight(chanceOfUse);
+            mix.AddRange(Enumerable.Repeat(option, weight));
+        }
+
+        return mix;
+    }
+
+    private int DrawWeight(double chanceOfUse) => _random.Chance(chanceOfUse) ? _random.Next(1, 4) : 0;
 
     /// <summary>
     /// Sets triggers in groups. The first of a group soon fires, and the others wait for something
     /// rare, which is often the recovery from the first. Some wait for the same kinds throughout
     /// the run, so that one leader after another fails at the same point.
     /// </summary>
-    private void SetTriggers(TimeSpan from)
+    private void AddTriggers(TimeSpan from)
     {
-        const FaultKinds cuts = FaultKinds.Cuts | FaultKinds.Partitions;
-        (FaultKinds Needs, Strike Strike)[] all =
-        [
-            (FaultKinds.Crashes, Strike.Crash), (cuts, Strike.Cut), (FaultKinds.Pauses, Strike.Pause),
-            (FaultKinds.Holds, Strike.Delay), (FaultKinds.Holds | cuts, Strike.Hold),
-            (FaultKinds.Crashes, Strike.Reboot), (FaultKinds.Duplicates | FaultKinds.Stragglers, Strike.Repeat),
-        ];
-        List<Strike> strikes =
-            [.. all.Where(kind => swarm.Kinds.HasFlag(kind.Needs)).SelectMany(kind => Some([kind.Strike], 0.7))];
-        var (favorite, gap) = (_random.NextUInt64(), Between(1.5 * swarm.Timeout, 6 * swarm.Timeout));
+        var harms = DrawHarmMix();
+        var favoriteSalt = _random.NextUInt64();
+        var gap = DrawBetween(1.5 * swarm.Timeout, 6 * swarm.Timeout);
         var largestGroup = _random.Pick([2, 4, 7]);
-        for (var at = from; at < _now && strikes.Count > 0; at += _random.Next(gap / 2, gap))
+        if (harms.Count == 0) return;
+
+        for (var at = from; at < _now; at += _random.Next(gap / 2, gap))
         {
-            Set(at, _random.NextUInt64(), Between(0.02, 0.5));
-            for (var more = _random.Next(largestGroup); more > 0; more--)
-                Set(at, _random.Chance(0.3) ? favorite : _random.NextUInt64(), Between(0.005, 0.05));
+            AddTrigger(at, salt: _random.NextUInt64(), chance: DrawBetween(0.02, 0.5));
+            var followUpCount = _random.Next(largestGroup);
+            for (var followUp = 0; followUp < followUpCount; followUp++)
+            {
+                var salt = _random.Chance(0.3) ? favoriteSalt : _random.NextUInt64();
+                AddTrigger(at, salt, chance: DrawBetween(0.005, 0.05));
+            }
         }
 
-        void Set(TimeSpan at, ulong choice, double chance)
+        void AddTrigger(TimeSpan at, ulong salt, double chance)
         {
-            var length = _random.Chance(0.3) ? Length() : Between(swarm.Timeout / 3, 3 * swarm.Timeout);
-            var strike = _random.Pick(strikes);
+            var length = _random.Chance(0.3) ? DrawLength() : DrawBetween(swarm.Timeout / 3, 3 * swarm.Timeout);
+            var harm = _random.Pick(harms);
 
             // A harm that takes no time can come several times in a row.
-            for (var times = strike is Strike.Reboot or Strike.Repeat ? _random.Next(1, 5) : 1; times > 0; times--)
-                _plan.Add(new TriggeredFault(at, length, strike, choice, chance, _random.NextUInt64(), swarm));
+            var isInstant = harm is HarmKind.Reboot or HarmKind.Repeat;
+            var copies = isInstant ? _random.Next(1, 5) : 1;
+            for (var copy = 0; copy < copies; copy++)
+                _plan.Add(new TriggeredFault(at, length, harm, salt, chance, Seed: _random.NextUInt64(), swarm));
         }
     }
 
-    private IEnumerable<T> Some<T>(IEnumerable<T> items, double chance) =>
-        Enumerable.Repeat(items, _random.Chance(chance) ? _random.Next(1, 4) : 0).SelectMany(copy => copy);
+    private void AddLoss() => _plan.Add(new LossFault(_now, DrawLength(), Share: DrawBetween(0.05, 0.8)));
 
-    private void Ask(ClientOperation operation) =>
+    private void AddSlowDisk() =>
+        _plan.Add(new SlowDiskFault(_now, DrawLength(), DrawVictim(_nodes), By: DrawLength()));
+
+    private void AddOperation(ClientOperation operation) =>
         _plan.Add(new PlannedOperation(_now, operation.Client, operation.Name));
 
-    private void Crash(int maxDown)
+    private void AddCrash(int maxDown)
     {
         _restarts.RemoveAll(restart => restart.At < _now);
-        NodeId[] up = [.. (swarm.Crashing ?? _nodes).Except(_restarts.Select(restart => restart.Node))];
-        if (up.Length == 0 || _restarts.Count >= maxDown) return;
-        var node = Victim(up);
-        _plan.Add(new CrashFault(_now, node) { Loss = _random.Chance(0.5) ? CrashLoss.All : null });
-        _restarts.Add(new RestartFault(_now + Length(), node));
-        _plan.Add(_restarts[^1]);
+        var downNodes = _restarts.Select(restart => restart.Node);
+        NodeId[] upNodes = [.. (swarm.Crashing ?? _nodes).Except(downNodes)];
+        if (upNodes.Length == 0 || _restarts.Count >= maxDown) return;
+
+        var node = DrawVictim(upNodes);
+        CrashLoss? loss = _random.Chance(0.5) ? CrashLoss.All : null;
+        _plan.Add(new CrashFault(_now, node) { Loss = loss });
+
+        var newRestart = new RestartFault(_now + DrawLength(), node);
+        _restarts.Add(newRestart);
+        _plan.Add(newRestart);
     }
 
-    private void Partition()
+    private void AddPartition()
     {
-        var (node, share) = (Victim(_nodes), _random.Pick([0, 0.4]));
-        _plan.Add(new PartitionFault(_now, Length(), [.. _nodes.Where(end => end == node || _random.Chance(share))]));
+        var node = DrawVictim(_nodes);
+        var share = _random.Pick([0, 0.4]);
+        var length = DrawLength();
+        var side = _nodes.Where(other => other == node || _random.Chance(share));
+        _plan.Add(new PartitionFault(_now, length, [.. side]));
     }
 
-    private void Cut()
+    private void AddCut()
     {
-        var length = Length();
-        _plan.AddRange(Links().Select(link => new OneWayCutFault(_now, length, link.From, link.To)));
+        var length = DrawLength();
+        foreach (var (from, to) in DrawLinks()) _plan.Add(new OneWayCutFault(_now, length, from, to));
     }
 
-    private void Hold()
+    private void AddHold()
     {
-        var (during, delay) = (Between(swarm.Request, swarm.Timeout), Length());
-        _plan.AddRange(Links().Where(link => !swarm.Synchronous.Contains(link.To))
-            .Select(link => new SlowLinkFault(_now, during, link.From, link.To, delay)));
+        var duration = DrawBetween(swarm.Request, swarm.Timeout);
+        var delay = DrawLength();
+        foreach (var (from, to) in DrawLinks())
+        {
+            if (!swarm.Synchronous.Contains(to)) _plan.Add(new SlowLinkFault(_now, duration, from, to, delay));
+        }
     }
 
     /// <summary>Slow times don't overlap, or their factors would multiply.</summary>
-    private void SlowDown()
+    private void AddSlowdown()
     {
         if (_now <= _slowUntil) return;
-        _plan.Add(new SlowNetworkFault(_now, Length(), Between(2, 50)));
+        _plan.Add(new SlowNetworkFault(_now, DrawLength(), Factor: DrawBetween(2, 50)));
         _slowUntil = _plan[^1].Ends;
     }
 
     /// <summary>Draws the faults that last from the first step to the last.</summary>
-    private void Throughout(TimeSpan at, TimeSpan length)
+    private void AddBackgroundFaults(TimeSpan at, TimeSpan length)
     {
-        if (IsOn(FaultKinds.Duplicates)) _plan.Add(new DuplicationFault(at, length, Between(0.01, 0.5)));
-        if (IsOn(FaultKinds.Stragglers)) _plan.Add(new StragglerFault(at, length, Between(0.005, 0.4), Length()));
-        if (swarm.ClockDrift == 0 || _random.Chance(0.5)) return;
-        _plan.AddRange(_nodes.Select(node => new DriftFault(at, node, swarm.ClockDrift * _random.Pick([-1, 1]))));
+        if (DrawWhetherOn(FaultKinds.Duplicates))
+            _plan.Add(new DuplicationFault(at, length, Share: DrawBetween(0.01, 0.5)));
+        if (DrawWhetherOn(FaultKinds.Stragglers))
+            _plan.Add(new StragglerFault(at, length, Share: DrawBetween(0.005, 0.4), MaxDelay: DrawLength()));
 
-        bool IsOn(FaultKinds kind) => swarm.Kinds.HasFlag(kind) && _random.Chance(0.4);
+        if (swarm.ClockDrift == 0 || _random.Chance(0.5)) return;
+        foreach (var node in _nodes)
+        {
+            var sign = _random.Pick([-1, 1]);
+            _plan.Add(new DriftFault(at, node, swarm.ClockDrift * sign));
+        }
+
+        bool DrawWhetherOn(FaultKinds kind) => swarm.Kinds.HasFlag(kind) && _random.Chance(0.4);
     }
 
     /// <summary>
     /// Some links of one machine, in one direction or both: a single link, those to the machines
     /// of one kind, or about half of all. A leader may so lose its group and keep its clients.
     /// </summary>
-    private List<(NodeId From, NodeId To)> Links()
+    private List<(NodeId From, NodeId To)> DrawLinks()
     {
-        var node = Victim(_nodes);
+        var node = DrawVictim(_nodes);
         var other = _random.Pick(_nodes);
-        var ends = _random.Next(3) switch
+        var peerSet = _random.Pick([PeerSet.OneNode, PeerSet.SameProgram, PeerSet.RandomHalf]);
+        var direction = _random.Pick([Direction.Both, Direction.Both, Direction.Outgoing, Direction.Incoming]);
+        var peers = peerSet switch
         {
-            0 => [other],
-            1 => _nodes.Where(end => run[end].Process?.GetType() == run[other].Process?.GetType()),
+            PeerSet.OneNode => [other],
+            PeerSet.SameProgram => _nodes.Where(peer => run[peer].Process?.GetType() == run[other].Process?.GetType()),
             _ => _nodes.Where(_ => _random.Chance(0.5)),
         };
-        var (isOut, isIn) = _random.Pick([(true, true), (true, true), (true, false), (false, true)]);
+
         List<(NodeId, NodeId)> links = [];
-        foreach (var end in ends.Where(end => end != node))
+        foreach (var peer in peers.Where(peer => peer != node))
         {
-            if (isOut) links.Add((node, end));
-            if (isIn) links.Add((end, node));
+            if (direction is Direction.Outgoing or Direction.Both) links.Add((node, peer));
+            if (direction is Direction.Incoming or Direction.Both) links.Add((peer, node));
         }
 
         return links;
     }
 
     /// <summary>Bad luck often stays with one machine, which is still recovering.</summary>
-    private NodeId Victim(NodeId[] nodes)
+    private NodeId DrawVictim(NodeId[] nodes)
     {
-        _victim = _victim is { } last && nodes.Contains(last) && _random.Chance(0.3) ? last : _random.Pick(nodes);
-        return _victim.Value;
+        if (_lastVictim is { } lastVictim && nodes.Contains(lastVictim) && _random.Chance(0.3)) return lastVictim;
+        _lastVictim = _random.Pick(nodes);
+        return _lastVictim.Value;
     }
 
     /// <summary>Half of all faults last about as long as the timeout.</summary>
-    private TimeSpan Length() => _random.Chance(0.5)
-        ? Between(swarm.Timeout / 2, 3 * swarm.Timeout)
-        : Between(swarm.Request / 2, MaxTimeouts * swarm.Timeout);
+    private TimeSpan DrawLength() => _random.Chance(0.5)
+        ? DrawBetween(swarm.Timeout / 2, 3 * swarm.Timeout)
+        : DrawBetween(swarm.Request / 2, MaxTimeouts * swarm.Timeout);
 
-    private TimeSpan Between(TimeSpan least, TimeSpan most) =>
-        new((long)Between(Math.Max(1, least.Ticks), most.Ticks));
+    private TimeSpan DrawBetween(TimeSpan min, TimeSpan max) =>
+        new((long)DrawBetween(Math.Max(1, min.Ticks), max.Ticks));
 
-    private double Between(double least, double most) => _random.NextLogUniform(least, most);
+    private double DrawBetween(double min, double max) => _random.NextLogUniform(min, max);
 }

@@ -7,19 +7,20 @@ public abstract record Delay
     public abstract TimeSpan Draw(Rng random);
 
     /// <summary>The same delay for every message; 0 or more.</summary>
-    public static Delay Constant(TimeSpan length) => new ConstantDelay(Checked(length));
+    public static Delay Constant(TimeSpan length) => new ConstantDelay(RequireNonNegative(length));
 
     /// <summary>A uniformly distributed delay between two bounds.</summary>
     /// <exception cref="ArgumentException">A bound is negative, or they are swapped.</exception>
     public static Delay Uniform(TimeSpan min, TimeSpan max) => max >= min
-        ? new UniformDelay(Checked(min), max)
+        ? new UniformDelay(RequireNonNegative(min), max)
         : throw new ArgumentException(
             $"The longest delay ({max}) is shorter than the shortest ({min}); exchange them.");
 
     /// <summary>
     /// <paramref name="min"/> plus an exponentially distributed wait with the given mean.
     /// </summary>
-    public static Delay Exponential(TimeSpan min, TimeSpan mean) => new ExponentialDelay(Checked(min), Checked(mean));
+    public static Delay Exponential(TimeSpan min, TimeSpan mean) =>
+        new ExponentialDelay(RequireNonNegative(min), RequireNonNegative(mean));
 
     /// <summary>
     /// At least <paramref name="min"/>, with a Pareto tail: the chance of more than k times the
@@ -27,11 +28,11 @@ public abstract record Delay
     /// rare. The shape must be above 0. No delay exceeds one hour.
     /// </summary>
     public static Delay LongTail(TimeSpan min, double shape) => shape > 0
-        ? new LongTailDelay(Checked(min), shape)
+        ? new LongTailDelay(RequireNonNegative(min), shape)
         : throw new ArgumentOutOfRangeException(
             nameof(shape), shape, "The tail's shape must be above 0; 1.5 is heavy, 3 is light.");
 
-    private static TimeSpan Checked(TimeSpan length) => length >= TimeSpan.Zero
+    private static TimeSpan RequireNonNegative(TimeSpan length) => length >= TimeSpan.Zero
         ? length
         : throw new ArgumentOutOfRangeException(
             nameof(length), length, "A message cannot arrive before it was sent; give a delay of 0 or more.");
@@ -53,12 +54,12 @@ public abstract record Delay
 
     private sealed record LongTailDelay(TimeSpan Min, double Shape) : Delay
     {
-        private static readonly TimeSpan Longest = 1.Hours();
+        private static readonly TimeSpan MaxDelay = 1.Hours();
 
         public override TimeSpan Draw(Rng random)
         {
             var ticks = Min.Ticks * Math.Pow(1 - random.NextDouble(), -1 / Shape);
-            return ticks < Longest.Ticks ? new TimeSpan((long)ticks) : Longest;
+            return ticks < MaxDelay.Ticks ? new TimeSpan((long)ticks) : MaxDelay;
         }
     }
 }

@@ -6,20 +6,20 @@ namespace Workbook.Sim;
 /// </summary>
 internal sealed class Link(Node from, Node to, Rng random)
 {
-    private Rng? _fate;
+    private Rng? _faultRandom;
 
     public Node From => from;
 
     public Node To => to;
 
     /// <summary>Draws the delays, one for each message.</summary>
-    public Rng Delays => random;
+    public Rng DelayRandom => random;
 
     /// <summary>
     /// Draws whether a message is lost, duplicated or held up. It is a separate stream, so these
     /// draws do not change other messages' delays.
     /// </summary>
-    public Rng Fate => _fate ??= random.Fork("fate");
+    public Rng FaultRandom => _faultRandom ??= random.Fork("fate");
 
     public Lane Lane { get; } = new();
 
@@ -30,7 +30,7 @@ internal sealed class Link(Node from, Node to, Rng random)
     public HashSet<int>? Lost { get; set; }
 
     /// <summary>Messages that were stopped on their way, with the time they still need.</summary>
-    public List<(Delivery Delivery, TimeSpan Left)>? Parked { get; set; }
+    public List<(Delivery Delivery, TimeSpan TimeLeft)>? Parked { get; set; }
 
     public bool IsCut { get; set; }
 
@@ -38,7 +38,7 @@ internal sealed class Link(Node from, Node to, Rng random)
     public Delay? Delay { get; set; }
 
     /// <summary>The extra delay of each message.</summary>
-    public TimeSpan Slowness { get; set; }
+    public TimeSpan ExtraDelay { get; set; }
 
     /// <summary>The arrival time of the latest message, on a link that keeps order.</summary>
     public Instant LastArrival { get; set; }
@@ -50,10 +50,12 @@ internal sealed class Link(Node from, Node to, Rng random)
 /// <summary>The links from one node, found by their other end's name.</summary>
 internal sealed class Links(Node from)
 {
-    private const int Slots = 8;
+    private const int CacheSize = 8;
 
-    private readonly Dictionary<NodeId, Link> _all = [];
-    private readonly Link?[] _recent = new Link?[Slots];
+    private readonly Dictionary<NodeId, Link> _linkByReceiver = [];
+
+    /// <summary>A direct-mapped cache, indexed by the last character of the name.</summary>
+    private readonly Link?[] _cache = new Link?[CacheSize];
 
     /// <summary>
     /// The link to a node. The lookup is fastest when the name is the same string object as last
@@ -63,31 +65,39 @@ internal sealed class Links(Node from)
     {
         get
         {
-            var slot = string.IsNullOrEmpty(to.Name) ? 0 : to.Name[^1] % Slots;
-            if (_recent[slot] is { } recent && ReferenceEquals(recent.To.Id.Name, to.Name)) return recent;
-            if (!_all.TryGetValue(to, out var link)) _all[to] = link = Open(to);
-            return _recent[slot] = link;
+            var slot = string.IsNullOrEmpty(to.Name) ? 0 : to.Name[^1] % CacheSize;
+            if (_cache[slot] is { } cachedLink && ReferenceEquals(cachedLink.To.Id.Name, to.Name)) return cachedLink;
+
+            if (!_linkByReceiver.TryGetValue(to, out var link))
+            {
+                link = CreateLink(to);
+                _linkByReceiver[to] = link;
+            }
+
+            _cache[slot] = link;
+            return link;
         }
     }
 
-    private Link Open(NodeId to)
+    private Link CreateLink(NodeId to)
     {
-        var simulation = from.Simulation;
-        return new Link(from, Receiver(to), simulation.Network.Random.Fork(from.Id.Name).Fork(to.Name));
+        var receiver = FindReceiver(to);
+        var random = from.Simulation.Network.Random.Fork(from.Id.Name).Fork(to.Name);
+        return new Link(from, receiver, random);
     }
 
-    private Node Receiver(NodeId to)
+    private Node FindReceiver(NodeId to)
     {
         try
         {
             return from.Simulation[to];
         }
-        catch (ArgumentException unknown) when (SynchronizationContext.Current is SimulatedHost { IsReaders: true })
+        catch (ArgumentException error) when (SynchronizationContext.Current is SimulatedHost { RunsUserCode: true })
         {
             var isFirstBoot = from.Program is null;
             var mistake = isFirstBoot
-                ? $"{unknown.Message} Add runs Start at once, so await Sleep(TimeSpan.Zero) before the first message."
-                : unknown.Message;
+                ? $"{error.Message} Add runs Start at once, so await Sleep(TimeSpan.Zero) before the first message."
+                : error.Message;
             BlindSpot.OnMistake(from, mistake);
             throw new ArgumentException(mistake);
         }

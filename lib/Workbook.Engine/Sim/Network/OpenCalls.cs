@@ -23,15 +23,15 @@ internal sealed record WrongReply(NodeId Caller, NodeId Callee, Message Request,
 /// <summary>The requests of one process that have no reply yet, by their numbers.</summary>
 internal sealed class OpenCalls<TCall> where TCall : class, IOpenCall
 {
-    private readonly Dictionary<long, TCall> _calls = [];
+    private readonly Dictionary<long, TCall> _callByNumber = [];
 
     /// <summary>A new attempt replaces the earlier ones, and accepts their replies.</summary>
-    public void Add(long number, TCall call) => _calls[number] = call;
+    public void Add(long number, TCall call) => _callByNumber[number] = call;
 
     /// <summary>Handles a timeout. A request that may be sent again stays open.</summary>
     public void GiveUp(long number, TCall call)
     {
-        if (call.Attempts is null) _calls.Remove(number);
+        if (call.Attempts is null) _callByNumber.Remove(number);
     }
 
     /// <summary>
@@ -40,11 +40,18 @@ internal sealed class OpenCalls<TCall> where TCall : class, IOpenCall
     /// </summary>
     public TCall? CompletedBy(NodeId from, long number, Message reply)
     {
-        if (!_calls.TryGetValue(number, out var call)) return null;
-        var settles = call.Attempts?.Settles(reply) != false;
-        if (settles) _calls.Remove(number);
-        if (!call.IsOver) return settles || from == call.To ? call : null;
-        if (settles) call.Attempts!.Keep(reply);
-        return null;
+        if (!_callByNumber.TryGetValue(number, out var call)) return null;
+
+        var isFinal = call.Attempts is null || call.Attempts.IsFinalReply(reply);
+        if (isFinal) _callByNumber.Remove(number);
+
+        if (call.IsOver)
+        {
+            if (isFinal) call.Attempts!.KeepLateReply(reply);
+            return null;
+        }
+
+        var isFromLastCallee = from == call.To;
+        return isFinal || isFromLastCallee ? call : null;
     }
 }

@@ -10,7 +10,7 @@ namespace Workbook.Sim;
 /// </param>
 public sealed class RetriedCall(Func<Message, bool>? settles = null)
 {
-    private Message? _late;
+    private Message? _lateReply;
 
     /// <summary>The number that all attempts share; 0 before the first.</summary>
     internal long Number { get; set; }
@@ -18,16 +18,16 @@ public sealed class RetriedCall(Func<Message, bool>? settles = null)
     /// <summary>The quorum that the reply is for. Nobody waits once it is complete.</summary>
     internal Task? Quorum { get; init; }
 
-    internal bool Settles(Message answer) => settles?.Invoke(answer) != false;
+    internal bool IsFinalReply(Message answer) => settles is null || settles(answer);
 
     /// <summary>Keeps an answer that comes while nobody waits, between two attempts.</summary>
-    internal void Keep(Message answer) => _late = answer;
+    internal void KeepLateReply(Message answer) => _lateReply = answer;
 
     /// <summary>The answer that came between two attempts; null when none did.</summary>
     internal Message? TakeLate()
     {
-        var late = _late;
-        _late = null;
-        return late;
+        var reply = _lateReply;
+        _lateReply = null;
+        return reply;
     }
 }

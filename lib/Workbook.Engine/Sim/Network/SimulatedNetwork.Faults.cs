@@ -6,7 +6,7 @@ public sealed partial class SimulatedNetwork
     /// <summary>
     /// Sets the delay of one link, in one direction. Null restores the network's delay.
     /// </summary>
-    public void SetDelay(NodeId from, NodeId to, Delay? delay) => Link(from, to).Delay = delay;
+    public void SetDelay(NodeId from, NodeId to, Delay? delay) => GetLink(from, to).Delay = delay;
 
     /// <summary>
     /// Adds a delay to every message on one link, in one direction, on top of any delay added
@@ -14,15 +14,16 @@ public sealed partial class SimulatedNetwork
     /// </summary>
     internal void SlowOneWay(NodeId from, NodeId to, TimeSpan by)
     {
-        var link = Link(from, to);
-        link.Slowness = link.Slowness + by > TimeSpan.Zero ? link.Slowness + by : TimeSpan.Zero;
-        _simulation.Fault(from, new LinkSlowed(to, link.Slowness));
+        var link = GetLink(from, to);
+        link.ExtraDelay += by;
+        if (link.ExtraDelay < TimeSpan.Zero) link.ExtraDelay = TimeSpan.Zero;
+        _simulation.Fault(from, new LinkSlowed(to, link.ExtraDelay));
     }
 
     /// <summary>Cuts one link in one direction: nothing sent from now on gets through.</summary>
     internal void CutOneWay(NodeId from, NodeId to)
     {
-        var link = Link(from, to);
+        var link = GetLink(from, to);
         if (link.IsCut) return;
         link.IsCut = true;
         _cuts.Add(link);
@@ -32,7 +33,7 @@ public sealed partial class SimulatedNetwork
     /// <summary>Heals one link, one way.</summary>
     internal void HealOneWay(NodeId from, NodeId to)
     {
-        var link = Link(from, to);
+        var link = GetLink(from, to);
         link.IsCut = false;
         if (_cuts.Remove(link)) _simulation.Fault(from, new LinkHealed(to));
     }
@@ -44,20 +45,20 @@ public sealed partial class SimulatedNetwork
     /// </summary>
     public void Partition(string name, params NodeId[][] groups)
     {
-        var group = new Dictionary<NodeId, int>();
+        var groupOfNode = new Dictionary<NodeId, int>();
         for (var index = 0; index < groups.Length; index++)
         {
-            foreach (var node in groups[index]) group[Known(node)] = index;
+            foreach (var node in groups[index]) groupOfNode[RequireNode(node)] = index;
         }
 
-        _partitions[name] = group;
-        _simulation.Fault(default, new NetworkPartitioned(name, [.. groups.Select(side => side.ToArray())]));
+        _partitions[name] = groupOfNode;
+        _simulation.Fault(node: default, new NetworkPartitioned(name, [.. groups.Select(side => side.ToArray())]));
     }
 
     /// <summary>Ends the partition of that name, if there is one.</summary>
     public void Heal(string name)
     {
-        if (_partitions.Remove(name)) _simulation.Fault(default, new NetworkHealed(name));
+        if (_partitions.Remove(name)) _simulation.Fault(node: default, new NetworkHealed(name));
     }
 
     /// <summary>Ends all cuts and partitions.</summary>
@@ -67,21 +68,22 @@ public sealed partial class SimulatedNetwork
         foreach (var link in _cuts) link.IsCut = false;
         _cuts.Clear();
         _partitions.Clear();
-        _simulation.Fault(default, new NetworkHealed(null));
+        _simulation.Fault(node: default, new NetworkHealed(Name: null));
     }
 
     /// <summary>
     /// Loses one message, given by its number on the link, from 1. It may be in flight or not yet
     /// sent. A message that has arrived is not affected.
     /// </summary>
-    internal void Lose(NodeId from, NodeId to, int place)
+    internal void Lose(NodeId from, NodeId to, int number)
     {
-        var link = Link(from, to);
-        if (place > link.Sent)
+        var link = GetLink(from, to);
+        if (number > link.Sent)
         {
-            (link.Lost ??= []).Add(place);
+            link.Lost ??= [];
+            link.Lost.Add(number);
         }
-        else if (Traveling(link, place) is { } delivery)
+        else if (FindInFlight(link, number) is { } delivery)
         {
             _simulation.Cancel(delivery);
             Drop(delivery, Lost);
@@ -89,14 +91,17 @@ public sealed partial class SimulatedNetwork
     }
 
     /// <summary>Stops a traveling message, and those that must not overtake it.</summary>
-    internal void Park(NodeId from, NodeId to, int place)
+    internal void Park(NodeId from, NodeId to, int number)
     {
-        var link = Link(from, to);
-        if (Traveling(link, place) is null) return;
+        var link = GetLink(from, to);
+        if (FindInFlight(link, number) is null) return;
         foreach (var delivery in _simulation.UnderWay().Where(delivery => delivery.Link == link))
         {
-            if (delivery.Number < place || (delivery.Number > place && !Options.InOrder)) continue;
-            (link.Parked ??= []).Add((delivery, delivery.Due - _simulation.Now));
+            var mustWaitBehind = Options.InOrder && delivery.Number > number;
+            if (delivery.Number != number && !mustWaitBehind) continue;
+
+            link.Parked ??= [];
+            link.Parked.Add((delivery, delivery.Due - _simulation.Now));
             _simulation.Cancel(delivery);
         }
 
@@ -104,15 +109,17 @@ public sealed partial class SimulatedNetwork
     }
 
     /// <summary>Releases a stopped message; on a link that keeps order, all of them.</summary>
-    internal void Unpark(NodeId from, NodeId to, int place)
+    internal void Unpark(NodeId from, NodeId to, int number)
     {
-        var link = Link(from, to);
-        if (link.Parked?.Exists(parked => parked.Delivery.Number == place) != true) return;
+        var link = GetLink(from, to);
+        if (link.Parked is null || !link.Parked.Exists(parked => parked.Delivery.Number == number)) return;
+
         foreach (var parked in link.Parked.OrderBy(parked => parked.Delivery.Number).ToList())
         {
-            if (parked.Delivery.Number != place && !Options.InOrder) continue;
+            if (parked.Delivery.Number != number && !Options.InOrder) continue;
             link.Parked.Remove(parked);
-            _simulation.Replan(InTurn(link, _simulation.Now + parked.Left), parked.Delivery);
+            var arrival = KeepInOrder(link, _simulation.Now + parked.TimeLeft);
+            _simulation.Replan(arrival, parked.Delivery);
         }
 
         _simulation.Fault(from, $"a message to {to} is released", isRepair: true);
@@ -120,32 +127,35 @@ public sealed partial class SimulatedNetwork
 
     /// <summary>The messages that may still arrive: they are traveling, or held back.</summary>
     internal IEnumerable<Delivery> Coming() => _simulation.UnderWay()
-        .Concat(_held.Select(held => held.Delivery))
-        .Concat(from sender in _simulation.Nodes
-                from receiver in _simulation.Nodes
-                from parked in sender.Links[receiver.Id].Parked ?? []
-                select parked.Delivery);
+        .Concat(_heldMessages.Select(held => held.Delivery))
+        .Concat(ListParked());
 
-    private Delivery? Traveling(Link link, int place) =>
-        _simulation.UnderWay().Find(delivery => delivery.Link == link && delivery.Number == place);
+    private IEnumerable<Delivery> ListParked() =>
+        from sender in _simulation.Nodes
+        from receiver in _simulation.Nodes
+        from parked in sender.Links[receiver.Id].Parked ?? []
+        select parked.Delivery;
+
+    private Delivery? FindInFlight(Link link, int number) =>
+        _simulation.UnderWay().Find(delivery => delivery.Link == link && delivery.Number == number);
 
     /// <summary>Multiplies the delays of all future messages by the factor.</summary>
-    internal void Stretch(double factor)
+    internal void ScaleDelays(double factor)
     {
-        _stretch *= factor;
-        var text = FormattableString.Invariant($"messages take {_stretch:0.###} times as long");
-        _simulation.Fault(default, text, isRepair: factor < 1);
+        _delayFactor *= factor;
+        var text = FormattableString.Invariant($"messages take {_delayFactor:0.###} times as long");
+        _simulation.Fault(node: default, text, isRepair: factor < 1);
     }
 
     internal void BeginLoss(double share)
     {
-        _bursts.Add(share);
-        _simulation.FaultOfShare(Loss, "are lost");
+        _burstLossRates.Add(share);
+        _simulation.RecordFaultRate(LossRate, "are lost");
     }
 
     internal void EndLoss(double share)
     {
-        _bursts.Remove(share);
-        _simulation.FaultOfShare(Loss, "are lost");
+        _burstLossRates.Remove(share);
+        _simulation.RecordFaultRate(LossRate, "are lost");
     }
 }

@@ -29,16 +29,20 @@ public sealed partial class SimulatedNetwork
 
     private readonly Simulation _simulation;
     private readonly List<Link> _cuts = [];
-    private readonly Dictionary<string, Dictionary<NodeId, int>> _partitions = [];
-    private readonly List<HeldMessage> _held = [];
-    private readonly List<double> _bursts = [];
-    private readonly MessageSet? _only;
-    private double _stretch = 1;
-    private Func<HeldMessage, bool>? _hold;
 
-    internal SimulatedNetwork(Simulation simulation, NetworkOptions options, MessageSet? only)
+    /// <summary>For each partition's name, the group of every node that it lists.</summary>
+    private readonly Dictionary<string, Dictionary<NodeId, int>> _partitions = [];
+    private readonly List<HeldMessage> _heldMessages = [];
+    private readonly List<double> _burstLossRates = [];
+
+    /// <summary>The messages that shrinking lets through; null for all.</summary>
+    private readonly MessageSet? _allowedMessages;
+    private double _delayFactor = 1;
+    private Func<HeldMessage, bool>? _shouldHold;
+
+    internal SimulatedNetwork(Simulation simulation, NetworkOptions options, MessageSet? allowedMessages)
     {
-        _only = only;
+        _allowedMessages = allowedMessages;
         _simulation = simulation;
         Random = simulation.Random.Fork("network");
         Options = options;
@@ -50,7 +54,7 @@ public sealed partial class SimulatedNetwork
     public NetworkOptions Options { get; set; }
 
     /// <summary>The messages held back, oldest first.</summary>
-    public IReadOnlyList<HeldMessage> Held => _held;
+    public IReadOnlyList<HeldMessage> Held => _heldMessages;
 
     /// <summary>The number of messages sent.</summary>
     public long Sent { get; private set; }
@@ -73,22 +77,23 @@ public sealed partial class SimulatedNetwork
     internal Rng Random { get; }
 
     /// <summary>The faults that now delay one type of message.</summary>
-    internal List<LateMessagesFault> Late { get; } = [];
+    internal List<LateMessagesFault> DelayFaults { get; } = [];
 
     /// <summary>Whether a message sent now from one node could reach the other.</summary>
-    public bool Connects(NodeId from, NodeId to) => !Link(from, to).IsCut && !IsDivided(from, to);
+    public bool Connects(NodeId from, NodeId to) => !GetLink(from, to).IsCut && !IsPartitioned(from, to);
 
     /// <summary>
     /// From now on holds back the messages that the condition picks, until they are released; null
     /// holds none.
     /// </summary>
-    public void Hold(Func<HeldMessage, bool>? condition) => _hold = condition;
+    public void Hold(Func<HeldMessage, bool>? condition) => _shouldHold = condition;
 
     /// <summary>Lets one held message go; it is delivered after the usual delay.</summary>
     /// <exception cref="ArgumentException">The message is not in <see cref="Held"/>.</exception>
     public void Release(HeldMessage message)
     {
-        if (!_held.Remove(message)) throw new ArgumentException($"{message} is not held; look in Network.Held.");
+        if (!_heldMessages.Remove(message))
+            throw new ArgumentException($"{message} is not held; look in Network.Held.");
         Dispatch(message.Delivery);
         message.Delivery.Lateness += _simulation.Now - message.Since;
     }
@@ -96,8 +101,8 @@ public sealed partial class SimulatedNetwork
     /// <summary>Lets all held messages go, oldest first, and holds no more.</summary>
     public void ReleaseAll()
     {
-        _hold = null;
-        foreach (var message in _held.ToArray()) Release(message);
+        _shouldHold = null;
+        foreach (var message in _heldMessages.ToArray()) Release(message);
     }
 
     /// <summary>Delivers one more copy of a message that was sent earlier.</summary>
@@ -105,41 +110,45 @@ public sealed partial class SimulatedNetwork
 
     internal void Send(Delivery delivery)
     {
-        _simulation.Acting?.Invoke(delivery.From, delivery);
+        _simulation.BeforeAction?.Invoke(delivery.From, delivery);
         delivery.From.EventOfLastSend = _simulation.Events;
         Sent++;
-        var place = ++delivery.Link.Sent;
-        (delivery.MessageId, delivery.Number) = (Sent, place);
+        delivery.Link.Sent++;
+        var number = delivery.Link.Sent;
+        delivery.MessageId = Sent;
+        delivery.Number = number;
         Sending?.Invoke(delivery);
         _simulation.Record(TraceKind.Sent, delivery);
+
         if (delivery.From == delivery.To)
         {
             _simulation.Plan(_simulation.Now, delivery);
             return;
         }
 
-        if (_only is not null && !_only.Contains(delivery.From.Id, delivery.To.Id, place))
+        if (_allowedMessages is not null && !_allowedMessages.Contains(delivery.From.Id, delivery.To.Id, number))
         {
             Drop(delivery, LeftOut.Text, LeftOut);
             return;
         }
 
-        if (delivery.Link.Lost?.Remove(place) == true)
+        var isPlannedLoss = delivery.Link.Lost?.Remove(number) ?? false;
+        if (isPlannedLoss)
         {
             Drop(delivery, Lost);
             return;
         }
 
-        if (_hold is not null)
+        if (_shouldHold is not null)
         {
             var held = new HeldMessage(delivery.From.Id, delivery.To.Id, delivery.Message)
             {
                 Delivery = delivery,
                 Since = _simulation.Now,
             };
-            if (_hold(held))
+            if (_shouldHold(held))
             {
-                _held.Add(held);
+                _heldMessages.Add(held);
                 return;
             }
         }
@@ -147,9 +156,9 @@ public sealed partial class SimulatedNetwork
         Dispatch(delivery);
     }
 
-    internal void Drop(Delivery delivery, string why, TraceEvent? happened = null)
+    internal void Drop(Delivery delivery, string reason, TraceEvent? traceEvent = null)
     {
-        _simulation.Record(TraceKind.Dropped, delivery, why, happened);
+        _simulation.Record(TraceKind.Dropped, delivery, reason, traceEvent);
         Dropped?.Invoke(delivery.Message);
     }
 
@@ -159,14 +168,14 @@ public sealed partial class SimulatedNetwork
 
         // A lost message draws a delay too, so that a loss does not change the delays of other
         // messages.
-        var delay = DrawDelay(link, link.Delays);
-        if (link.IsCut || (_partitions.Count > 0 && IsDivided(delivery.From.Id, delivery.To.Id)))
+        var delay = DrawDelay(link, link.DelayRandom);
+        if (link.IsCut || (_partitions.Count > 0 && IsPartitioned(delivery.From.Id, delivery.To.Id)))
         {
             Drop(delivery, CutOff);
             return;
         }
 
-        if (_simulation.Chosen?.Loses() ?? (Loss > 0 && link.Fate.Chance(Loss)))
+        if (DecideLoss(link))
         {
             Drop(delivery, Lost);
             return;
@@ -178,72 +187,92 @@ public sealed partial class SimulatedNetwork
             return;
         }
 
-        if (link.Parked is [_, ..] && Options.InOrder)
+        if (link.Parked is { Count: > 0 } && Options.InOrder)
         {
             link.Parked.Add((delivery, delay));
             return;
         }
 
-        _simulation.Plan(Arrival(delivery, delay), delivery);
-        if (Options.Duplication <= 0 || !link.Fate.Chance(Options.Duplication)) return;
-        _simulation.Plan(Arrival(delivery, DrawDelay(link, link.Fate)), delivery.Again());
+        _simulation.Plan(ComputeArrival(delivery, delay), delivery);
+
+        var isDuplicated = Options.Duplication > 0 && link.FaultRandom.Chance(Options.Duplication);
+        if (!isDuplicated) return;
+        var delayOfCopy = DrawDelay(link, link.FaultRandom);
+        _simulation.Plan(ComputeArrival(delivery, delayOfCopy), delivery.Again());
     }
 
-    private double Loss => _bursts.Count == 0 ? Options.Loss : Math.Max(Options.Loss, _bursts.Max());
+    private bool DecideLoss(Link link)
+    {
+        if (_simulation.Chosen is { } order) return order.DecideLoss();
+        return LossRate > 0 && link.FaultRandom.Chance(LossRate);
+    }
+
+    private double LossRate =>
+        _burstLossRates.Count == 0 ? Options.Loss : Math.Max(Options.Loss, _burstLossRates.Max());
 
     private TimeSpan DrawDelay(Link link, Rng random) =>
-        (link.Delay ?? Options.Delay).Draw(random) * _stretch + link.Slowness;
+        (link.Delay ?? Options.Delay).Draw(random) * _delayFactor + link.ExtraDelay;
 
-    private Instant Arrival(Delivery delivery, TimeSpan delay)
+    /// <summary>
+    /// A message first queues for its sender's network card, and then for the wire. Then it travels
+    /// for its delay, plus any time that faults add.
+    /// </summary>
+    private Instant ComputeArrival(Delivery delivery, TimeSpan delay)
     {
         var link = delivery.Link;
-        var depart = _simulation.Now;
-        if (Options.NicBytesPerSecond is { } card)
+        var departure = _simulation.Now;
+        if (Options.NicBytesPerSecond is { } cardRate)
         {
-            delivery.CardTime = ServiceQueue.Length(delivery.Message.WireBytes(), card);
-            depart = delivery.From.CardOut.Serve(depart, delivery.CardTime);
+            delivery.NicTime = ServiceQueue.ComputeServiceTime(delivery.Message.WireBytes(), cardRate);
+            departure = delivery.From.NicSendQueue.Serve(departure, delivery.NicTime);
         }
 
         if (Options.LinkBytesPerSecond is { } rate)
-            depart = link.Wire.Serve(depart, ServiceQueue.Length(delivery.Message.WireBytes(), rate));
-
-        var arrival = depart + delay + delivery.ExtraDelay;
-        foreach (var late in Late)
         {
-            if (late.Type == delivery.Message.GetType() && late.To.Contains(link.To.Id)) arrival += late.By;
+            var wireTime = ServiceQueue.ComputeServiceTime(delivery.Message.WireBytes(), rate);
+            departure = link.Wire.Serve(departure, wireTime);
         }
 
-        if (IsHeldUp(delivery)) arrival += Options.ReorderDelay.Draw(link.Fate);
-        delivery.Lateness = arrival - (depart + delay) + link.Slowness;
-        return InTurn(link, arrival);
+        var arrival = departure + delay + delivery.ExtraDelay;
+        foreach (var fault in DelayFaults)
+        {
+            if (fault.Type == delivery.Message.GetType() && fault.To.Contains(link.To.Id)) arrival += fault.By;
+        }
+
+        if (DecideReordering(delivery)) arrival += Options.ReorderDelay.Draw(link.FaultRandom);
+        delivery.Lateness = arrival - (departure + delay) + link.ExtraDelay;
+        return KeepInOrder(link, arrival);
     }
 
     /// <summary>Postpones an arrival if the message must not overtake earlier ones.</summary>
-    private Instant InTurn(Link link, Instant arrival)
+    private Instant KeepInOrder(Link link, Instant arrival)
     {
         if (!Options.InOrder) return arrival;
-        if (link.LastArrival > arrival) arrival = link.LastArrival;
-        return link.LastArrival = arrival;
+        if (arrival > link.LastArrival) link.LastArrival = arrival;
+        return link.LastArrival;
     }
 
-    private bool IsHeldUp(Delivery delivery)
+    private bool DecideReordering(Delivery delivery)
     {
-        var fate = delivery.Link.Fate;
-        return (Options.Reordering > 0 && fate.Chance(Options.Reordering))
-            || (delivery.IsAnswer && Options.ReplyReordering > 0 && fate.Chance(Options.ReplyReordering));
+        var random = delivery.Link.FaultRandom;
+        if (Options.Reordering > 0 && random.Chance(Options.Reordering)) return true;
+        return delivery.IsAnswer && Options.ReplyReordering > 0 && random.Chance(Options.ReplyReordering);
     }
 
-    private bool IsDivided(NodeId from, NodeId to)
+    private bool IsPartitioned(NodeId from, NodeId to)
     {
-        foreach (var groups in _partitions.Values)
+        const int UnlistedGroup = -1;
+        foreach (var groupOfNode in _partitions.Values)
         {
-            if (groups.GetValueOrDefault(from, -1) != groups.GetValueOrDefault(to, -1)) return true;
+            var senderGroup = groupOfNode.GetValueOrDefault(from, UnlistedGroup);
+            var receiverGroup = groupOfNode.GetValueOrDefault(to, UnlistedGroup);
+            if (senderGroup != receiverGroup) return true;
         }
 
         return false;
     }
 
-    private Link Link(NodeId from, NodeId to) => _simulation[from].Links[to];
+    private Link GetLink(NodeId from, NodeId to) => _simulation[from].Links[to];
 
-    private NodeId Known(NodeId node) => _simulation[node].Id;
+    private NodeId RequireNode(NodeId node) => _simulation[node].Id;
 }

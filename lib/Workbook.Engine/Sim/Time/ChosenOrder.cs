@@ -8,18 +8,24 @@ internal readonly record struct Decision(int Chosen, IReadOnlyList<int> Others);
 /// <summary>
 /// Implements <see cref="Schedule.Choices"/>: it makes and records every decision of the run.
 /// </summary>
+/// <remarks>
+/// This is one run of a stateless model checker. It follows the schedule's choices, and after their
+/// end it takes the first option. It also notes the other options, from which the search builds its
+/// next schedules. A sleep set (Godefroid 1996) rules out the options that would only swap
+/// independent events of a run that the search has already made.
+/// </remarks>
 internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
 {
     private readonly Bounds _bounds = rule.Bounds;
-    private readonly List<Decision> _made = [];
-    private readonly Dictionary<NodeId, CrashOrRestart> _crashes = [];
-    private readonly HashSet<Node> _timed = [];
-    private readonly HashSet<Link> _inOrder = [];
-    private List<SimEvent> _asleep = [];
-    private int _crashed;
-    private int _lost;
+    private readonly List<Decision> _decisions = [];
+    private readonly Dictionary<NodeId, CrashOrRestart> _crashEventByNode = [];
+    private readonly HashSet<Node> _nodesWithTimer = [];
+    private readonly HashSet<Link> _linksWithMessage = [];
+    private List<SimEvent> _sleepSet = [];
+    private int _crashCount;
+    private int _lossCount;
 
-    public IReadOnlyList<Decision> Made => _made;
+    public IReadOnlyList<Decision> Made => _decisions;
 
     /// <summary>Set when the run was longer than its bound.</summary>
     public bool IsCut { get; private set; }
@@ -30,38 +36,46 @@ internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
     /// </summary>
     public bool IsRedundant { get; private set; }
 
-    public override SimEvent? Take(EventQueue queue, Instant end)
+    public override SimEvent? TakeNextEvent(EventQueue queue, Instant end)
     {
         if (IsCut || IsRedundant) return null;
-        var ready = Ready(queue, end, _bounds.Slack);
-        if (ready.Count == 0) return null;
+        var readyEvents = ListReadyEvents(queue, end, _bounds.Slack);
+        if (readyEvents.Count == 0) return null;
         if (run.Events >= _bounds.Steps)
         {
             IsCut = true;
             return null;
         }
 
-        LeaveFirstOfEach(ready);
-        AddCrashes(ready);
-        if (Choose(ready) is not { } next) return null;
-        if (next is not CrashOrRestart crash) queue.Remove(next);
-        else if (crash.Node.IsUp) _crashed++;
+        RemoveOvertakers(readyEvents);
+        AddCrashes(readyEvents);
+        var next = ChooseEvent(readyEvents);
+        if (next is null) return null;
+
+        // Crashes and restarts are never in the queue.
+        if (next is not CrashOrRestart) queue.Remove(next);
+        if (next is CrashOrRestart { Node.IsUp: true }) _crashCount++;
         return next;
     }
 
     /// <summary>Whether a message that is sent now gets lost.</summary>
-    public bool Loses()
+    public bool DecideLoss()
     {
-        if (_lost >= _bounds.Losses || Decide(2) == 0) return false;
-        _lost++;
-        return true;
+        if (_lossCount >= _bounds.Losses) return false;
+
+        var isLost = Decide(options: 2) == 1;
+        if (isLost) _lossCount++;
+        return isLost;
     }
 
     /// <summary>Picks one of the options. An exploration tries them all.</summary>
     public int Decide(int options)
     {
-        var chosen = options > 1 ? Told(options) ?? 0 : 0;
-        if (options > 1) _made.Add(new Decision(chosen, [.. Enumerable.Range(chosen + 1, options - chosen - 1)]));
+        if (options <= 1) return 0;
+
+        var chosen = GetScheduledChoice(options) ?? 0;
+        var laterOptions = Enumerable.Range(chosen + 1, options - chosen - 1);
+        _decisions.Add(new Decision(chosen, [.. laterOptions]));
         return chosen;
     }
 
@@ -69,52 +83,66 @@ internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
     /// Only a node's first timer may fire. On a link that keeps order, only the first message may
     /// arrive.
     /// </summary>
-    private void LeaveFirstOfEach(List<SimEvent> ready)
+    private void RemoveOvertakers(List<SimEvent> readyEvents)
     {
-        _timed.Clear();
-        _inOrder.Clear();
+        _nodesWithTimer.Clear();
+        _linksWithMessage.Clear();
         var keepsOrder = run.Network.Options.InOrder;
-        ready.RemoveAll(simEvent => simEvent switch
-        {
-            { TimedBy: { } node } => !_timed.Add(node),
-            Delivery delivery => keepsOrder && !_inOrder.Add(delivery.Link),
-            _ => false,
-        });
-    }
+        readyEvents.RemoveAll(simEvent => !TryClaimTurn(simEvent));
 
-    private void AddCrashes(List<SimEvent> ready)
-    {
-        if (_bounds.Crashes == 0 || ready[0] is Continuation) return;
-        foreach (var node in run.Nodes)
+        bool TryClaimTurn(SimEvent simEvent)
         {
-            if (_bounds.Crashing.Count > 0 && !_bounds.Crashing.Contains(node.Id)) continue;
-            if (!_crashes.TryGetValue(node.Id, out var step)) _crashes[node.Id] = step = new CrashOrRestart(node);
-
-            // If the script crashed a node, only the script restarts it.
-            if (node.IsUp ? _crashed < _bounds.Crashes : step.HasCrashed) ready.Add(step);
+            if (simEvent.TimedBy is { } node) return _nodesWithTimer.Add(node);
+            if (keepsOrder && simEvent is Delivery delivery) return _linksWithMessage.Add(delivery.Link);
+            return true;
         }
     }
 
-    private SimEvent? Choose(List<SimEvent> ready)
+    private void AddCrashes(List<SimEvent> readyEvents)
     {
-        List<int> awake = [.. Enumerable.Range(0, ready.Count).Where(index => !_asleep.Contains(ready[index]))];
-        var chosen = (ready.Count > 1 ? Told(ready.Count) : null) ?? awake.FirstOrDefault(-1);
-        IsRedundant = chosen < 0;
+        if (_bounds.Crashes == 0 || readyEvents[0] is Continuation) return;
+        foreach (var node in run.Nodes)
+        {
+            if (_bounds.Crashing.Count > 0 && !_bounds.Crashing.Contains(node.Id)) continue;
+            if (!_crashEventByNode.TryGetValue(node.Id, out var step))
+            {
+                step = new CrashOrRestart(node);
+                _crashEventByNode[node.Id] = step;
+            }
+
+            // If the script crashed a node, only the script restarts it.
+            var canCrash = node.IsUp && _crashCount < _bounds.Crashes;
+            var canRestart = !node.IsUp && step.HasCrashed;
+            if (canCrash || canRestart) readyEvents.Add(step);
+        }
+    }
+
+    private SimEvent? ChooseEvent(List<SimEvent> readyEvents)
+    {
+        var options = Enumerable.Range(0, readyEvents.Count);
+        List<int> awakeOptions = [.. options.Where(index => !_sleepSet.Contains(readyEvents[index]))];
+        var isDecision = readyEvents.Count > 1;
+        var scheduledChoice = isDecision ? GetScheduledChoice(readyEvents.Count) : null;
+        IsRedundant = scheduledChoice is null && awakeOptions.Count == 0;
         if (IsRedundant) return null;
-        if (ready.Count > 1) _made.Add(new Decision(chosen, [.. awake.Where(index => index > chosen)]));
-        FallAsleep(ready, [.. awake.Where(index => index < chosen)], ready[chosen]);
-        return ready[chosen];
+
+        var chosen = scheduledChoice ?? awakeOptions[0];
+        if (isDecision) _decisions.Add(new Decision(chosen, [.. awakeOptions.Where(index => index > chosen)]));
+
+        int[] triedOptions = [.. awakeOptions.Where(index => index < chosen)];
+        UpdateSleepSet(readyEvents, triedOptions, readyEvents[chosen]);
+        return readyEvents[chosen];
     }
 
     /// <summary>
     /// Updates the sleep set. An event that was already tried here, or was already asleep, need not
     /// be tried again until an event happens that it depends on.
     /// </summary>
-    private void FallAsleep(List<SimEvent> ready, int[] tried, SimEvent next)
+    private void UpdateSleepSet(List<SimEvent> readyEvents, int[] triedOptions, SimEvent next)
     {
         if (_bounds.Independent.Count == 0 && !_bounds.SkipEquivalent) return;
-        _asleep = [.. _asleep.Concat(tried.Select(index => ready[index]))
-            .Where(simEvent => AreIndependent(simEvent, next))];
+        var candidates = _sleepSet.Concat(triedOptions.Select(index => readyEvents[index]));
+        _sleepSet = [.. candidates.Where(simEvent => AreIndependent(simEvent, next))];
     }
 
     /// <summary>
@@ -122,18 +150,27 @@ internal sealed class ChosenOrder(Simulation run, ChoiceRule rule) : EventOrder
     /// nothing but messages, and the script has no watches. Two steps of threads are independent if
     /// they share no data. Any other event lets time pass, or may touch anything.
     /// </summary>
-    private bool AreIndependent(SimEvent first, SimEvent second) => !run.HasWatches && (first is Delivery here
-        && second is Delivery there
-        ? here.To != there.To && (_bounds.Independent.Contains(here.To.Id) || _bounds.Independent.Contains(there.To.Id))
-        : _bounds.SkipEquivalent && first.CanChangePlacesWith(second));
+    private bool AreIndependent(SimEvent first, SimEvent second)
+    {
+        if (run.HasWatches) return false;
+        if (first is Delivery { To: var firstNode } && second is Delivery { To: var secondNode })
+        {
+            if (firstNode == secondNode) return false;
+            return _bounds.Independent.Contains(firstNode.Id) || _bounds.Independent.Contains(secondNode.Id);
+        }
+
+        return _bounds.SkipEquivalent && first.CommutesWith(second);
+    }
 
     /// <summary>The choice that the schedule makes here; null beyond its end.</summary>
-    private int? Told(int options)
+    private int? GetScheduledChoice(int options)
     {
-        if (_made.Count >= rule.Made.Count) return null;
-        var told = rule.Made[_made.Count];
-        return told < options ? told : throw new InvalidOperationException(
-            $"Choice {_made.Count + 1} of the schedule is {told}, but only 0 to {options - 1} are possible there; it was made for another run.");
+        if (_decisions.Count >= rule.Choices.Count) return null;
+        var choice = rule.Choices[_decisions.Count];
+        if (choice < options) return choice;
+        throw new InvalidOperationException(
+            $"Choice {_decisions.Count + 1} of the schedule is {choice}, "
+            + $"but only 0 to {options - 1} are possible there; it was made for another run.");
     }
 }
 

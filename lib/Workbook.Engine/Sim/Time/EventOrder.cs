@@ -3,27 +3,29 @@ namespace Workbook.Sim;
 /// <summary>Picks the next event in runs where time alone does not decide.</summary>
 internal abstract class EventOrder
 {
-    private readonly List<SimEvent> _ready = [];
+    private readonly List<SimEvent> _readyEvents = [];
 
     /// <summary>
     /// Removes and returns the next event that is due by the end; null when there is none.
     /// </summary>
-    public abstract SimEvent? Take(EventQueue queue, Instant end);
+    public abstract SimEvent? TakeNextEvent(EventQueue queue, Instant end);
 
     /// <summary>
     /// The events that may happen next, ordered by time: those due within the slack of the first. A
     /// continuation belongs to the step before it, so it is returned alone.
     /// </summary>
-    protected List<SimEvent> Ready(EventQueue queue, Instant end, TimeSpan slack)
+    protected List<SimEvent> ListReadyEvents(EventQueue queue, Instant end, TimeSpan slack)
     {
-        _ready.Clear();
-        if (queue.Peek() is not { } first || first.Due > end) return _ready;
+        _readyEvents.Clear();
+        if (queue.Peek() is not { } first || first.Due > end) return _readyEvents;
         var latest = first.Due + slack;
-        queue.Collect(latest < end ? latest : end, _ready);
-        if (_ready.Find(simEvent => simEvent is Continuation) is not { } inside) return _ready;
-        _ready.Clear();
-        _ready.Add(inside);
-        return _ready;
+        queue.CollectDueEvents(latest < end ? latest : end, _readyEvents);
+
+        var continuation = _readyEvents.Find(simEvent => simEvent is Continuation);
+        if (continuation is null) return _readyEvents;
+        _readyEvents.Clear();
+        _readyEvents.Add(continuation);
+        return _readyEvents;
     }
 }
 
@@ -36,44 +38,55 @@ internal sealed class Lane
     public ulong Priority { get; set; }
 }
 
-/// <summary>See <see cref="Schedule.Priorities"/>.</summary>
+/// <summary>
+/// Probabilistic concurrency testing (Burckhardt and others, ASPLOS 2010), with lanes in the place
+/// of threads. Each lane draws a priority, and the highest lane with a ready event goes next. At a
+/// few random steps, the change points, that lane drops below all drawn priorities. See
+/// <see cref="Schedule.Priorities"/>.
+/// </summary>
 internal sealed class PriorityOrder : EventOrder
 {
     // Drawn priorities are higher than any priority that a lane can drop to.
-    private const ulong Drawn = 1UL << 63;
+    private const ulong MinDrawnPriority = 1UL << 63;
 
     private readonly TimeSpan _slack;
     private readonly Rng _random;
-    private readonly Lane _script = new();
-    private readonly Dictionary<long, ulong> _falls = [];
+    private readonly Lane _scriptLane = new();
+    private readonly Dictionary<long, ulong> _priorityByChangePoint = [];
     private long _step;
 
     public PriorityOrder(PriorityRule rule, Rng random)
     {
-        (_slack, _random) = (rule.Slack, random);
-        for (var fall = 1; fall < rule.Depth; fall++) _falls[(long)(random.NextDouble() * rule.Steps)] = (ulong)fall;
+        _slack = rule.Slack;
+        _random = random;
+        for (var priority = 1; priority < rule.Depth; priority++)
+        {
+            var changePoint = (long)(random.NextDouble() * rule.Steps);
+            _priorityByChangePoint[changePoint] = (ulong)priority;
+        }
     }
 
-    public override SimEvent? Take(EventQueue queue, Instant end)
+    public override SimEvent? TakeNextEvent(EventQueue queue, Instant end)
     {
-        var ready = Ready(queue, end, _slack);
-        if (ready.Count == 0) return null;
-        var next = Highest(ready);
-        if (_falls.TryGetValue(_step++, out var fallen) && ready.Count > 1)
+        var readyEvents = ListReadyEvents(queue, end, _slack);
+        if (readyEvents.Count == 0) return null;
+        var next = FindHighestPriority(readyEvents);
+        if (_priorityByChangePoint.TryGetValue(_step, out var lowPriority) && readyEvents.Count > 1)
         {
-            LaneOf(next).Priority = fallen;
-            next = Highest(ready);
+            LaneOf(next).Priority = lowPriority;
+            next = FindHighestPriority(readyEvents);
         }
 
+        _step++;
         queue.Remove(next);
         return next;
     }
 
     /// <summary>The first event of the lane with the highest priority.</summary>
-    private SimEvent Highest(List<SimEvent> ready)
+    private SimEvent FindHighestPriority(List<SimEvent> readyEvents)
     {
-        var best = ready[0];
-        foreach (var simEvent in ready)
+        var best = readyEvents[0];
+        foreach (var simEvent in readyEvents)
         {
             if (PriorityOf(simEvent) > PriorityOf(best)) best = simEvent;
         }
@@ -84,9 +97,9 @@ internal sealed class PriorityOrder : EventOrder
     private ulong PriorityOf(SimEvent simEvent)
     {
         var lane = LaneOf(simEvent);
-        if (lane.Priority == 0) lane.Priority = Drawn | _random.NextUInt64();
+        if (lane.Priority == 0) lane.Priority = MinDrawnPriority | _random.NextUInt64();
         return lane.Priority;
     }
 
-    private Lane LaneOf(SimEvent simEvent) => simEvent.Lane ?? _script;
+    private Lane LaneOf(SimEvent simEvent) => simEvent.Lane ?? _scriptLane;
 }

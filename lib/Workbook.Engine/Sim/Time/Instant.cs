@@ -21,10 +21,11 @@ public readonly record struct Instant(long Ticks) : IComparable<Instant>
     /// Adds a duration. An overflow gives the latest possible instant, so that
     /// <see cref="TimeSpan.MaxValue"/> means forever.
     /// </summary>
-    public static Instant operator +(Instant instant, TimeSpan length) =>
-        length.Ticks > long.MaxValue - Math.Max(0, instant.Ticks)
-            ? new(long.MaxValue)
-            : new(instant.Ticks + length.Ticks);
+    public static Instant operator +(Instant instant, TimeSpan length)
+    {
+        var ticksUntilOverflow = long.MaxValue - Math.Max(0, instant.Ticks);
+        return length.Ticks > ticksUntilOverflow ? new(long.MaxValue) : new(instant.Ticks + length.Ticks);
+    }
 
     public static Instant operator -(Instant instant, TimeSpan length) => new(instant.Ticks - length.Ticks);
 

@@ -14,7 +14,8 @@ internal sealed class ServiceQueue
     public Instant Serve(Instant now, TimeSpan length)
     {
         var begin = _freeAt > now ? _freeAt : now;
-        return _freeAt = begin + length;
+        _freeAt = begin + length;
+        return _freeAt;
     }
 
     /// <summary>Drops all jobs, after a crash.</summary>
@@ -23,7 +24,7 @@ internal sealed class ServiceQueue
     /// <summary>
     /// The time that an amount takes at a rate per second; zero if the rate is null.
     /// </summary>
-    public static TimeSpan Length(long amount, double? perSecond) =>
+    public static TimeSpan ComputeServiceTime(long amount, double? perSecond) =>
         perSecond is { } rate
             ? new TimeSpan((long)Math.Ceiling(amount / rate * TimeSpan.TicksPerSecond))
             : TimeSpan.Zero;

@@ -11,7 +11,7 @@ internal enum DeliveryKind
 /// <summary>A message that arrives.</summary>
 internal sealed class Delivery(Link link, Message message, DeliveryKind kind, long call) : SimEvent
 {
-    private bool _isThroughCard;
+    private bool _hasPassedNic;
 
     public Link Link => link;
 
@@ -23,11 +23,12 @@ internal sealed class Delivery(Link link, Message message, DeliveryKind kind, lo
 
     public override Lane Lane => link.Lane;
 
-    /// <summary>A liar may replace the message while it is being sent.</summary>
+    /// <summary>A Byzantine node may replace the message while it is being sent.</summary>
     public Message Message { get; set; } = message;
 
     public DeliveryKind Kind => kind;
 
+    /// <summary>The number of the call that it belongs to; 0 for a plain message.</summary>
     public long Call => call;
 
     public long MessageId { get; set; }
@@ -42,7 +43,7 @@ internal sealed class Delivery(Link link, Message message, DeliveryKind kind, lo
     public ulong Fingerprint { get; set; }
 
     /// <summary>The time that the receiver's network card spends on it.</summary>
-    public TimeSpan CardTime { get; set; }
+    public TimeSpan NicTime { get; set; }
 
     /// <summary>The time that a fault adds to its delay.</summary>
     public TimeSpan ExtraDelay { get; set; }
@@ -54,22 +55,24 @@ internal sealed class Delivery(Link link, Message message, DeliveryKind kind, lo
     {
         MessageId = MessageId,
         Number = Number,
-        CardTime = CardTime,
+        NicTime = NicTime,
         IsAnswer = IsAnswer,
         Fingerprint = Fingerprint
     };
 
     public override void Happen()
     {
-        var (to, simulation) = (link.To, link.To.Simulation);
-        if (CardTime > TimeSpan.Zero && !_isThroughCard)
+        var to = link.To;
+        var simulation = link.To.Simulation;
+        if (NicTime > TimeSpan.Zero && !_hasPassedNic)
         {
-            _isThroughCard = true;
-            simulation.Plan(to.CardIn.Serve(simulation.Now, CardTime), this);
+            _hasPassedNic = true;
+            var receivedAt = to.NicReceiveQueue.Serve(simulation.Now, NicTime);
+            simulation.Plan(receivedAt, this);
             return;
         }
 
-        if (to.Host is not { } life)
+        if (to.Host is not { } host)
         {
             simulation.Network.Drop(this, $"{to.Id} is down");
             return;
@@ -78,15 +81,15 @@ internal sealed class Delivery(Link link, Message message, DeliveryKind kind, lo
         simulation.Network.Delivered++;
         simulation.Network.Arriving?.Invoke(this);
         simulation.Record(TraceKind.Delivered, this);
-        if (!life.IsOver) life.Deliver(this);
+        if (!host.IsOver) host.Deliver(this);
     }
 }
 
 /// <summary>A request that waits for its reply. The event is its timeout.</summary>
-internal sealed class PendingCall(SimulatedHost life, long number, NodeId to, RetriedCall? attempts)
+internal sealed class PendingCall(SimulatedHost host, long number, NodeId to, RetriedCall? attempts)
     : SimEvent, IOpenCall
 {
-    public override Node TimedBy => life.Node;
+    public override Node TimedBy => host.Node;
 
     private readonly TaskCompletionSource<Message?> _reply = new();
 
@@ -99,80 +102,82 @@ internal sealed class PendingCall(SimulatedHost life, long number, NodeId to, Re
     /// <summary>Whether the caller has stopped waiting.</summary>
     public bool IsOver => _reply.Task.IsCompleted;
 
-    public override Node? Node => life.Node;
+    public override Node? Node => host.Node;
 
     public Task<Message?> Task => _reply.Task;
 
     public void Complete(Message? reply) => _reply.SetResult(reply);
 
-    public override void Happen() => life.GiveUp(this);
+    public override void Happen() => host.GiveUp(this);
 }
 
 /// <summary>
 /// The end of a sleep, which follows the node's clock, or of work, which takes true time.
 /// </summary>
-internal sealed class WakeUp(SimulatedHost life, bool isSleep) : SimEvent
+internal sealed class WakeUp(SimulatedHost host, bool isSleep) : SimEvent
 {
-    private readonly TaskCompletionSource _awake = new();
+    private readonly TaskCompletionSource _completion = new();
 
-    public override Node? TimedBy => isSleep ? life.Node : null;
+    public override Node? TimedBy => isSleep ? host.Node : null;
 
-    public override Lane Lane => life.Node.Lane;
+    public override Lane Lane => host.Node.Lane;
 
-    public Task Task => _awake.Task;
+    public Task Task => _completion.Task;
 
-    public override Node? Node => life.Node;
+    public override Node? Node => host.Node;
 
-    public override void Happen() => life.Enter(_awake.SetResult);
+    public override void Happen() => host.Enter(_completion.SetResult);
 }
 
 /// <summary>Resumes <c>async</c> code at the same point in virtual time.</summary>
-internal sealed class Continuation(SimulatedHost life, Action code) : SimEvent
+internal sealed class Continuation(SimulatedHost host, Action code) : SimEvent
 {
-    public override Node? Node => life.Node;
+    public override Node? Node => host.Node;
 
-    public override void Happen() => life.Enter(code);
+    public override void Happen() => host.Enter(code);
 }
 
 /// <summary>A process's timer.</summary>
 internal sealed class AlarmEvent : SimEvent
 {
-    private readonly SimulatedHost _life;
+    private readonly SimulatedHost _host;
     private readonly Action _action;
     private readonly string? _name;
 
-    public AlarmEvent(SimulatedHost life, Action action, string? name)
+    public AlarmEvent(SimulatedHost host, Action action, string? name)
     {
-        (_life, _action, _name) = (life, action, name);
+        _host = host;
+        _action = action;
+        _name = name;
         Handle = new AlarmHandle(this);
     }
 
     public TimerHandle Handle { get; }
 
-    public override Node TimedBy => _life.Node;
+    public override Node TimedBy => _host.Node;
 
     /// <summary>The timer's action, and its name if it has one.</summary>
     public (Action Action, string? Name) Timer => (_action, _name);
 
-    public override Node? Node => _life.Node;
+    public override Node? Node => _host.Node;
 
     public override void Happen()
     {
-        if (_life.IsOver) return;
-        if (_name is not null) _life.Node.Simulation.Record(TraceKind.Timer, _life.Node.Id, _name);
-        _life.Enter(_action);
+        if (_host.IsOver) return;
+        if (_name is not null) _host.Node.Simulation.Record(TraceKind.Timer, _host.Node.Id, _name);
+        _host.Enter(_action);
     }
 
     private sealed class AlarmHandle(AlarmEvent timer) : TimerHandle
     {
-        public override bool IsPending => timer.IsPlanned && !timer._life.IsOver;
+        public override bool IsPending => timer.IsPlanned && !timer._host.IsOver;
 
         public override void Cancel()
         {
-            if (IsPending) timer._life.Node.Simulation.Cancel(timer);
+            if (IsPending) timer._host.Node.Simulation.Cancel(timer);
         }
 
-        public override void Restart(TimeSpan delay) => timer._life.Replan(timer, delay);
+        public override void Restart(TimeSpan delay) => timer._host.Replan(timer, delay);
     }
 }
 

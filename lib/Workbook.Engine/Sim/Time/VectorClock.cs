@@ -24,9 +24,10 @@ public enum CausalOrder
 /// A counter for each node: the number of its events that are known to have happened (Fidge 1988;
 /// Mattern 1988). A clock never changes, so a message can carry it.
 /// </summary>
-[JsonConverter(typeof(AsText))]
+[JsonConverter(typeof(TextConverter))]
 public sealed class VectorClock : IEquatable<VectorClock>
 {
+    // The entries are sorted by name in ordinal order, and no count is 0.
     private readonly (NodeId Node, long Count)[] _entries;
 
     private VectorClock((NodeId Node, long Count)[] entries) => _entries = entries;
@@ -52,18 +53,23 @@ public sealed class VectorClock : IEquatable<VectorClock>
     /// <exception cref="FormatException">The text is no clock.</exception>
     public static VectorClock Parse(string text)
     {
-        const StringSplitOptions Tidy = StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries;
-        var (clock, named) = (Empty, new HashSet<string>());
-        foreach (var entry in text.Trim().TrimStart('[').TrimEnd(']').Split(',', Tidy))
+        const StringSplitOptions SplitOptions =
+            StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries;
+        var clock = Empty;
+        var seenNodes = new HashSet<string>();
+        var withoutBrackets = text.Trim().TrimStart('[').TrimEnd(']');
+        foreach (var entry in withoutBrackets.Split(',', SplitOptions))
         {
-            if (entry.Split(':', Tidy) is not [var node, var number] || !named.Add(node)
-                || !long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var count))
-            {
-                throw new FormatException($"Write a clock like [A:2, B:1], with each node once, not “{text}”.");
-            }
+            if (entry.Split(':', SplitOptions) is not [var node, var number]) throw CreateError();
+            if (!seenNodes.Add(node)) throw CreateError();
+            if (!long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var count))
+                throw CreateError();
             clock = clock.With(node, count);
         }
+
         return clock;
+
+        FormatException CreateError() => new($"Write a clock like [A:2, B:1], with each node once, not “{text}”.");
     }
 
     /// <summary>This clock, with another counter for one node.</summary>
@@ -71,10 +77,12 @@ public sealed class VectorClock : IEquatable<VectorClock>
     public VectorClock With(NodeId node, long count)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(count);
-        var place = 0;
-        while (place < _entries.Length && string.CompareOrdinal(_entries[place].Node.Name, node.Name) < 0) place++;
-        var before = _entries.AsSpan(0, place);
-        var after = _entries.AsSpan(place < _entries.Length && _entries[place].Node == node ? place + 1 : place);
+        var index = 0;
+        while (index < _entries.Length && string.CompareOrdinal(_entries[index].Node.Name, node.Name) < 0) index++;
+
+        var hasEntry = index < _entries.Length && _entries[index].Node == node;
+        var before = _entries.AsSpan(0, index);
+        var after = _entries.AsSpan(hasEntry ? index + 1 : index);
         return new(count == 0 ? [.. before, .. after] : [.. before, (node, count), .. after]);
     }
 
@@ -112,12 +120,24 @@ public sealed class VectorClock : IEquatable<VectorClock>
     public override bool Equals(object? obj) => Equals(obj as VectorClock);
 
     /// <inheritdoc/>
-    public override int GetHashCode() =>
-        _entries.Aggregate(0, (hash, entry) => (hash * 31 + entry.Node.GetHashCode()) * 31 + entry.Count.GetHashCode());
+    public override int GetHashCode()
+    {
+        var hash = 0;
+        foreach (var (node, count) in _entries)
+        {
+            hash = hash * 31 + node.GetHashCode();
+            hash = hash * 31 + count.GetHashCode();
+        }
+
+        return hash;
+    }
 
     /// <summary><c>[A:2, B:1]</c>.</summary>
-    public override string ToString() =>
-        $"[{string.Join(", ", _entries.Select(entry => $"{entry.Node}:{entry.Count}"))}]";
+    public override string ToString()
+    {
+        var counters = _entries.Select(entry => $"{entry.Node}:{entry.Count}");
+        return $"[{string.Join(", ", counters)}]";
+    }
 
     private bool IsAheadOf(VectorClock other)
     {
@@ -127,7 +147,7 @@ public sealed class VectorClock : IEquatable<VectorClock>
     }
 
     /// <summary>On a disk and on a wire, a clock is its text.</summary>
-    private sealed class AsText : JsonConverter<VectorClock>
+    private sealed class TextConverter : JsonConverter<VectorClock>
     {
         public override VectorClock Read(ref Utf8JsonReader reader, Type type, JsonSerializerOptions options)
         {

@@ -14,14 +14,15 @@ public ref struct NoteText
     private DefaultInterpolatedStringHandler _text;
 
     /// <summary>Called by the compiler.</summary>
-    public NoteText(int literalLength, int formattedCount, Process process, out bool isRead)
+    public NoteText(int literalLength, int formattedCount, Process process, out bool isTraced)
     {
-        IsRead = isRead = process.IsTraced;
-        if (isRead)
+        isTraced = process.IsTraced;
+        IsTraced = isTraced;
+        if (isTraced)
             _text = new DefaultInterpolatedStringHandler(literalLength, formattedCount, CultureInfo.InvariantCulture);
     }
 
-    internal bool IsRead { get; }
+    internal bool IsTraced { get; }
 
     public void AppendLiteral(string value) => _text.AppendLiteral(value);
 

@@ -10,10 +10,10 @@ namespace Workbook.Sim;
 internal sealed class PrintedLines
 {
     private const int MaxLines = 2000;
-    private const int LongestLine = 500;
+    private const int MaxLineLength = 500;
 
-    /// <summary>The console's writers that lead through a junction already.</summary>
-    private static readonly ConditionalWeakTable<TextWriter, Junction> Installed = [];
+    /// <summary>The console's writers that capture the nodes' lines already.</summary>
+    private static readonly ConditionalWeakTable<TextWriter, CapturingWriter> InstalledWriters = [];
 
     /// <summary>A watchdog may read these while a runaway node still prints.</summary>
     private readonly List<PrintedLine> _lines = [];
@@ -28,23 +28,28 @@ internal sealed class PrintedLines
         run.Printed = new();
 
         // A notebook gives each cell a new console.
-        Install(Console.Out, Console.SetOut);
-        Install(Console.Error, Console.SetError);
+        InstallWriter(Console.Out, Console.SetOut);
+        InstallWriter(Console.Error, Console.SetError);
 
-        static void Install(TextWriter console, Action<TextWriter> set)
+        static void InstallWriter(TextWriter console, Action<TextWriter> setConsole)
         {
-            if (Installed.TryGetValue(console, out _)) return;
-            var junction = new Junction(console);
-            var writer = TextWriter.Synchronized(junction);
-            Installed.Add(writer, junction);
-            set(writer);
+            if (InstalledWriters.TryGetValue(console, out _)) return;
+            var capturingWriter = new CapturingWriter(console);
+            var writer = TextWriter.Synchronized(capturingWriter);
+            InstalledWriters.Add(writer, capturingWriter);
+            setConsole(writer);
         }
     }
 
     /// <summary>The newest lines, at most so many, oldest first.</summary>
     public IReadOnlyList<PrintedLine> Last(long count = MaxLines)
     {
-        lock (_lines) return _lines[^(int)Math.Min(Math.Min(count, MaxLines), _lines.Count)..];
+        lock (_lines)
+        {
+            var availableCount = Math.Min(_lines.Count, MaxLines);
+            var resultCount = (int)Math.Min(count, availableCount);
+            return _lines[^resultCount..];
+        }
     }
 
     private void Add(Node node, ReadOnlySpan<char> text)
@@ -54,25 +59,39 @@ internal sealed class PrintedLines
         {
             while (text.Length > 0)
             {
-                if (!_isLineOpen || (_lines[^1].Time, _lines[^1].Node) != (now, node.Id)) Begin(new(now, node.Id, ""));
-                var end = text.IndexOf('\n');
-                var piece = (end < 0 ? text : text[..end]).TrimEnd('\r');
-                var room = Math.Min(piece.Length, LongestLine - _lines[^1].Text.Length);
-                _lines[^1] = _lines[^1] with { Text = string.Concat(_lines[^1].Text, piece[..room]) };
-                _isLineOpen = end < 0;
-                text = end < 0 ? [] : text[(end + 1)..];
+                var continuesLastLine = _isLineOpen && _lines[^1].Time == now && _lines[^1].Node == node.Id;
+                if (!continuesLastLine) BeginLine(new(now, node.Id, ""));
+
+                var newline = text.IndexOf('\n');
+                _isLineOpen = newline < 0;
+                if (_isLineOpen)
+                {
+                    AppendToLastLine(text);
+                    return;
+                }
+
+                AppendToLastLine(text[..newline]);
+                text = text[(newline + 1)..];
             }
         }
     }
 
-    private void Begin(PrintedLine line)
+    private void AppendToLastLine(ReadOnlySpan<char> text)
+    {
+        var line = _lines[^1];
+        var piece = text.TrimEnd('\r');
+        var fittingLength = Math.Min(piece.Length, MaxLineLength - line.Text.Length);
+        _lines[^1] = line with { Text = string.Concat(line.Text, piece[..fittingLength]) };
+    }
+
+    private void BeginLine(PrintedLine line)
     {
         if (_lines.Count == 2 * MaxLines) _lines.RemoveRange(0, MaxLines);
         _lines.Add(line);
         Total++;
     }
 
-    private sealed class Junction(TextWriter console) : TextWriter
+    private sealed class CapturingWriter(TextWriter console) : TextWriter
     {
         public override Encoding Encoding => console.Encoding;
 
@@ -90,8 +109,8 @@ internal sealed class PrintedLines
 
         public override void Write(ReadOnlySpan<char> buffer)
         {
-            if (SynchronizationContext.Current is SimulatedHost { Node: { Simulation.Printed: { } lines } node })
-                lines.Add(node, buffer);
+            if (SynchronizationContext.Current is SimulatedHost host && host.Simulation.Printed is { } lines)
+                lines.Add(host.Node, buffer);
             else
                 console.Write(buffer);
         }

@@ -10,14 +10,14 @@ namespace Workbook.Sim;
 /// <summary>Writes messages as a person would on a blackboard, for traces and diagrams.</summary>
 internal static class Readable
 {
-    private const int LongestText = 40;
+    private const int MaxStringLength = 40;
     private const int MaxItems = 8;
     private const int MaxDepth = 8;
     private const int MaxValues = 1000;
-    private const int LongestOwnText = 1000;
+    private const int MaxCustomTextLength = 1000;
 
-    private static readonly ConcurrentDictionary<Type, PropertyInfo[]> Properties = new();
-    private static readonly ConcurrentDictionary<Type, bool> Silent = new();
+    private static readonly ConcurrentDictionary<Type, PropertyInfo[]> PropertiesByType = new();
+    private static readonly ConcurrentDictionary<Type, bool> HasGeneratedToStringByType = new();
 
     // A nested message comes back here through its ToString, so this can't be a parameter.
     [ThreadStatic]
@@ -25,14 +25,14 @@ internal static class Readable
 
     // A cycle with many branches is too large long before it is too deep.
     [ThreadStatic]
-    private static int _values;
+    private static int _valueCount;
 
     /// <summary>
     /// <c>Append(key x, value 3)</c>; the name alone where there is nothing to add.
     /// </summary>
     public static string Of(Message message)
     {
-        if (_depth == 0) _values = 0;
+        if (_depth == 0) _valueCount = 0;
         var text = new StringBuilder();
         AppendRecord(text, message);
         return text.ToString();
@@ -41,14 +41,14 @@ internal static class Readable
     private static void AppendRecord(StringBuilder text, object record)
     {
         var type = record.GetType();
-        var properties = Properties.GetOrAdd(type, ReadProperties);
+        var properties = PropertiesByType.GetOrAdd(type, ReadProperties);
         text.Append(type.Name);
-        if (properties.Length == 0 || _depth == MaxDepth || _values > MaxValues) return;
+        if (properties.Length == 0 || _depth == MaxDepth || _valueCount > MaxValues) return;
         text.Append('(');
         for (var index = 0; index < properties.Length; index++)
         {
             if (index > 0) text.Append(", ");
-            text.Append(Spoken(properties[index].Name)).Append(' ');
+            text.Append(ToCamelCase(properties[index].Name)).Append(' ');
             AppendProperty(text, properties[index], record);
         }
 
@@ -77,7 +77,7 @@ internal static class Readable
     /// Whether the type has the compiler's own <c>ToString</c>. That prints a list as the name of
     /// its type, so we print such records ourselves.
     /// </summary>
-    private static bool IsSilent(Type type) =>
+    private static bool HasGeneratedToString(Type type) =>
         type.GetMethod(nameof(ToString), [])!.IsDefined(typeof(CompilerGeneratedAttribute));
 
     private static PropertyInfo[] ReadProperties(Type type) =>
@@ -86,18 +86,18 @@ internal static class Readable
             .OrderBy(property => property.MetadataToken)];
 
     /// <summary>Turns <c>PrevLogIndex</c> into <c>prevLogIndex</c>.</summary>
-    private static string Spoken(string name) => char.ToLowerInvariant(name[0]) + name[1..];
+    private static string ToCamelCase(string name) => char.ToLowerInvariant(name[0]) + name[1..];
 
     private static void AppendValue(StringBuilder text, object? value, int nesting = 0)
     {
-        _values++;
+        _valueCount++;
         switch (value)
         {
             case null:
                 text.Append("none");
                 break;
             case string words:
-                text.Append(words.Length > LongestText ? words[..LongestText] + "…" : words);
+                text.Append(Truncate(words, MaxStringLength));
                 break;
             case byte[] bytes:
                 text.Append(CultureInfo.InvariantCulture, $"{bytes.Length} bytes");
@@ -111,10 +111,10 @@ internal static class Readable
             case IDictionary entries:
                 AppendItems(text, ListEntries(entries), nesting);
                 break;
-            case DictionaryEntry(var key, var held):
+            case DictionaryEntry(var key, var entryValue):
                 AppendValue(text, key, nesting);
                 text.Append(": ");
-                AppendValue(text, held, nesting);
+                AppendValue(text, entryValue, nesting);
                 break;
             case IEnumerable items:
                 AppendItems(text, items, nesting);
@@ -122,18 +122,20 @@ internal static class Readable
             case IFormattable number:
                 text.Append(number.ToString(null, CultureInfo.InvariantCulture));
                 break;
-            case var record when Silent.GetOrAdd(record.GetType(), IsSilent):
+            case var record when HasGeneratedToStringByType.GetOrAdd(record.GetType(), HasGeneratedToString):
                 AppendRecord(text, record);
                 break;
             case Message message:
                 AppendRecord(text, message);
                 break;
             default:
-                var own = value.ToString();
-                text.Append(own?.Length > LongestOwnText ? own[..LongestOwnText] + "…" : own);
+                text.Append(Truncate(value.ToString(), MaxCustomTextLength));
                 break;
         }
     }
+
+    private static string? Truncate(string? text, int maxLength) =>
+        text?.Length > maxLength ? text[..maxLength] + "…" : text;
 
     private static IEnumerable<DictionaryEntry> ListEntries(IDictionary entries)
     {
@@ -147,13 +149,14 @@ internal static class Readable
         var count = 0;
         foreach (var item in items)
         {
-            if (count == MaxItems || nesting == MaxDepth || _values > MaxValues)
+            if (count == MaxItems || nesting == MaxDepth || _valueCount > MaxValues)
             {
                 text.Append(" …");
                 break;
             }
 
-            if (count++ > 0) text.Append(' ');
+            if (count > 0) text.Append(' ');
+            count++;
             AppendValue(text, item, nesting + 1);
         }
 

@@ -100,8 +100,10 @@ public sealed class Trace
     // One large array would be copied as it grows and is rarely garbage collected, so we use
     // blocks.
     private readonly List<TraceRecord[]> _blocks = [];
-    private ulong _shape = HashPrime;
-    private long _shaped;
+
+    // The hash covers the run's oldest records, including all that have been overwritten.
+    private ulong _runningHash = HashPrime;
+    private long _hashedCount;
 
     internal Trace(TraceLimit limit) => _limit = limit;
 
@@ -119,7 +121,8 @@ public sealed class Trace
     /// records.</param>
     public IEnumerable<TraceRecord> Since(long index)
     {
-        for (index = Math.Max(index, Total - Retained); index < Total; index++) yield return Slot(index);
+        var firstIndex = Math.Max(index, Total - Retained);
+        for (var next = firstIndex; next < Total; next++) yield return SlotAt(next);
     }
 
     /// <summary>The retained records, as readable lines of text.</summary>
@@ -134,9 +137,9 @@ public sealed class Trace
     {
         get
         {
-            while (_shaped < Total) _shape = Mix(_shape, ShapeOf(Slot(_shaped++)));
-            var hash = _shape;
-            foreach (var line in Lines) hash = Mix(hash, StableText(line));
+            while (_hashedCount < Total) HashNextRecord();
+            var hash = _runningHash;
+            foreach (var line in Lines) hash = MixHashes(hash, HashText(line));
             return hash.ToString("x16", null);
         }
     }
@@ -147,14 +150,14 @@ public sealed class Trace
     /// </summary>
     public static (TraceRecord? Left, TraceRecord? Right)? FirstDifference(Trace left, Trace right)
     {
-        using var ours = left.Records.GetEnumerator();
-        using var theirs = right.Records.GetEnumerator();
+        using var leftRecords = left.Records.GetEnumerator();
+        using var rightRecords = right.Records.GetEnumerator();
         while (true)
         {
-            var (more, moreToo) = (ours.MoveNext(), theirs.MoveNext());
-            if (!more && !moreToo) return null;
-            if (!more || !moreToo || ours.Current.ToString() != theirs.Current.ToString())
-                return (more ? ours.Current : null, moreToo ? theirs.Current : null);
+            TraceRecord? leftRecord = leftRecords.MoveNext() ? leftRecords.Current : null;
+            TraceRecord? rightRecord = rightRecords.MoveNext() ? rightRecords.Current : null;
+            if (leftRecord is null && rightRecord is null) return null;
+            if (leftRecord?.ToString() != rightRecord?.ToString()) return (leftRecord, rightRecord);
         }
     }
 
@@ -162,60 +165,74 @@ public sealed class Trace
     public bool IsOn => _limit.MaxRecords > 0;
 
     /// <summary>Adds the record whose index is <see cref="Total"/>.</summary>
-    internal TraceRecord Add(in TraceRecord record)
+    internal void Add(in TraceRecord record)
     {
-        if (!IsOn) return record;
+        if (!IsOn) return;
         if (Total < _limit.MaxRecords && Total % BlockLength == 0)
             _blocks.Add(new TraceRecord[Math.Min(BlockLength, _limit.MaxRecords - Total)]);
 
         // A record enters the fingerprint only when the fingerprint is read or the record is
         // overwritten.
-        ref var slot = ref Slot(Total);
-        if (Total >= _limit.MaxRecords && _shaped <= Total - _limit.MaxRecords)
-            _shape = Mix(_shape, ShapeOf(Slot(_shaped++)));
-        slot = record;
+        var overwrittenIndex = Total - _limit.MaxRecords;
+        if (overwrittenIndex >= _hashedCount) HashNextRecord();
+
+        SlotAt(Total) = record;
         Total++;
-        return record;
     }
 
-    private ref TraceRecord Slot(long index)
+    private void HashNextRecord()
     {
-        var place = index % _limit.MaxRecords;
-        return ref _blocks[(int)(place / BlockLength)][place % BlockLength];
+        _runningHash = MixHashes(_runningHash, HashRecord(SlotAt(_hashedCount)));
+        _hashedCount++;
     }
 
-    private ulong ShapeOf(in TraceRecord record)
+    /// <summary>The blocks together form a ring buffer.</summary>
+    private ref TraceRecord SlotAt(long index)
     {
-        var hash = Mix((ulong)record.Time.Ticks, (ulong)record.Kind);
-        hash = Mix(hash, HashOf(record.Node));
-        if (record.Peer.Name is not null) hash = Mix(hash, HashOf(record.Peer));
-        if (record.Message is not null) hash = Mix(hash, HashOf(record.Message.GetType()));
-        return record.Text is null ? hash : Mix(hash, StableText(record.Text));
+        var position = index % _limit.MaxRecords;
+        return ref _blocks[(int)(position / BlockLength)][position % BlockLength];
+    }
+
+    private ulong HashRecord(in TraceRecord record)
+    {
+        var hash = MixHashes((ulong)record.Time.Ticks, (ulong)record.Kind);
+        hash = MixHashes(hash, HashOf(record.Node));
+        if (record.Peer.Name is not null) hash = MixHashes(hash, HashOf(record.Peer));
+        if (record.Message is not null) hash = MixHashes(hash, HashOf(record.Message.GetType()));
+        return record.Text is null ? hash : MixHashes(hash, HashText(record.Text));
     }
 
     private ulong HashOf(NodeId node)
     {
         if (node.Name is null) return 0;
-        if (!_nodeHashes.TryGetValue(node, out var hash)) _nodeHashes[node] = hash = StableText(node.Name);
+        if (_nodeHashes.TryGetValue(node, out var hash)) return hash;
+        hash = HashText(node.Name);
+        _nodeHashes[node] = hash;
         return hash;
     }
 
     private ulong HashOf(Type type)
     {
-        if (!_typeHashes.TryGetValue(type, out var hash)) _typeHashes[type] = hash = StableText(type.Name);
+        if (_typeHashes.TryGetValue(type, out var hash)) return hash;
+        hash = HashText(type.Name);
+        _typeHashes[type] = hash;
         return hash;
     }
 
-    private static ulong Mix(ulong hash, ulong value)
+    private static ulong MixHashes(ulong hash, ulong value)
     {
         hash = (hash ^ value) * HashPrime;
         return hash ^ (hash >> 29);
     }
 
-    private static ulong StableText(string text)
+    /// <summary>The FNV-1a hash, which is the same in every process.</summary>
+    private static ulong HashText(string text)
     {
-        var hash = 0xCBF29CE484222325UL;
-        foreach (var letter in text) hash = (hash ^ letter) * 0x100000001B3;
+        const ulong FnvOffsetBasis = 0xCBF29CE484222325;
+        const ulong FnvPrime = 0x100000001B3;
+
+        var hash = FnvOffsetBasis;
+        foreach (var letter in text) hash = (hash ^ letter) * FnvPrime;
         return hash;
     }
 }

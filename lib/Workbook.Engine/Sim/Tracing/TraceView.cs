@@ -51,8 +51,9 @@ public sealed record TraceView
     /// </summary>
     internal (int? Hue, string Meaning) ColorOf(Message message)
     {
-        var place = Colors.ToList().FindIndex(color => color.Matches(message));
-        return place < 0 ? ((int?)ColorBy(message), "") : (place + 1, Colors[place].Meaning);
+        var index = Colors.ToList().FindIndex(color => color.Matches(message));
+        if (index >= 0) return (Hue: index + 1, Colors[index].Meaning);
+        return (Hue: (int?)ColorBy(message), Meaning: "");
     }
 
     /// <summary>
