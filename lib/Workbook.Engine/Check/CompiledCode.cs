@@ -9,35 +9,45 @@ namespace Workbook.Check;
 /// <summary>Reads a reader's compiled methods, to find the methods and fields they use.</summary>
 internal static class CompiledCode
 {
-    private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic
+    /// <summary>The first byte of every opcode that has two bytes.</summary>
+    private const byte TwoBytePrefix = 0xFE;
+
+    private const BindingFlags DeclaredMembers = BindingFlags.Public | BindingFlags.NonPublic
         | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
-    private static readonly Dictionary<short, OperandType> Operands = typeof(OpCodes).GetFields()
-        .Select(field => (OpCode)field.GetValue(null)!).ToDictionary(code => code.Value, code => code.OperandType);
+    private static readonly Dictionary<short, OperandType> OperandTypeByOpCode = typeof(OpCodes).GetFields()
+        .Select(field => (OpCode)field.GetValue(null)!)
+        .ToDictionary(opCode => opCode.Value, opCode => opCode.OperandType);
 
     /// <summary>
     /// Finds each use of a method or a field in a class or a method, and in the reader's other code
-    /// that it can reach. The nearest uses come first.
+    /// that it can reach. The search is breadth first, so the nearest uses come first.
     /// </summary>
     public static IEnumerable<(MethodBase User, MemberInfo Used)> FindUses(MemberInfo start)
     {
-        var open = new Queue<MethodBase>(start is Type type ? ListMethods(type) : [(MethodBase)start]);
-        var seen = new HashSet<(Module, int)>();
-        while (open.TryDequeue(out var method))
+        var pending = new Queue<MethodBase>(start is Type type ? ListMethods(type) : [(MethodBase)start]);
+        var visited = new HashSet<(Module, int Token)>();
+        while (pending.TryDequeue(out var method))
         {
-            if (!CodePlace.IsReaders(method) || !seen.Add((method.Module, method.MetadataToken))) continue;
-            foreach (var used in ReadOperands(method))
+            if (!CodePlace.IsReaders(method)) continue;
+            var isNew = visited.Add((method.Module, method.MetadataToken));
+            if (!isNew) continue;
+
+            foreach (var member in ReadOperands(method))
             {
-                yield return (method, used);
-                if (used is not MethodBase called || !CodePlace.IsReaders(called) || !IsNear(called, method)) continue;
+                yield return (method, member);
+                if (member is not MethodBase callee) continue;
+                if (!CodePlace.IsReaders(callee) || !IsInSearchScope(callee, method)) continue;
+
                 // Any method of a new object may be called, through an interface.
-                var isObject = called.IsConstructor && !IsGenerated(called.DeclaringType!);
-                foreach (var next in isObject ? ListMethods(called.DeclaringType) : [called]) open.Enqueue(next);
+                var createsObject = callee.IsConstructor && !IsGenerated(callee.DeclaringType!);
+                var reachableMethods = createsObject ? ListMethods(callee.DeclaringType) : [callee];
+                foreach (var next in reachableMethods) pending.Enqueue(next);
             }
 
             // The body of an async method or an iterator lives in a class of its own.
-            foreach (var next in ListMethods(method.GetCustomAttribute<StateMachineAttribute>()?.StateMachineType))
-                open.Enqueue(next);
+            var stateMachine = method.GetCustomAttribute<StateMachineAttribute>()?.StateMachineType;
+            foreach (var next in ListMethods(stateMachine)) pending.Enqueue(next);
         }
     }
 
@@ -52,44 +62,55 @@ internal static class CompiledCode
     /// The search stays in one assembly, or in a notebook's cells. A package has many threads that
     /// its caller never starts.
     /// </summary>
-    private static bool IsNear(MethodBase called, MethodBase caller) =>
-        called.Module.Assembly == caller.Module.Assembly || IsInCell(called.DeclaringType);
+    private static bool IsInSearchScope(MethodBase callee, MethodBase caller) =>
+        callee.Module.Assembly == caller.Module.Assembly || IsInCell(callee.DeclaringType);
 
-    private static IEnumerable<MethodBase> ListMethods(Type? type) => type is null || type == typeof(object)
-        ? []
-        : [.. type.GetMethods(Declared), .. type.GetConstructors(Declared), .. ListMethods(type.BaseType)];
+    private static IEnumerable<MethodBase> ListMethods(Type? type)
+    {
+        if (type is null || type == typeof(object)) return [];
+        var inheritedMethods = ListMethods(type.BaseType);
+        return [.. type.GetMethods(DeclaredMembers), .. type.GetConstructors(DeclaredMembers), .. inheritedMethods];
+    }
 
     /// <summary>The methods and fields that a method's instructions name.</summary>
     private static IEnumerable<MemberInfo> ReadOperands(MethodBase method)
     {
         var code = method.GetMethodBody()?.GetILAsByteArray() ?? [];
-        for (var at = 0; at < code.Length;)
+        var offset = 0;
+        while (offset < code.Length)
         {
-            var first = code[at++];
-            var operand = Operands[first == 0xFE ? (short)((first << 8) | code[at++]) : first];
-            var isMember = operand is OperandType.InlineMethod or OperandType.InlineField;
-            if (isMember && Resolve(method, Number(at)) is { } used) yield return used;
-            at += operand switch
-            {
-                OperandType.InlineNone => 0,
-                OperandType.ShortInlineBrTarget or OperandType.ShortInlineI or OperandType.ShortInlineVar => 1,
-                OperandType.InlineVar => 2,
-                OperandType.InlineI8 or OperandType.InlineR => 8,
-                OperandType.InlineSwitch => 4 + 4 * Number(at),
-                _ => 4,
-            };
-        }
+            var hasTwoBytes = code[offset] == TwoBytePrefix;
+            var opCode = hasTwoBytes ? BinaryPrimitives.ReadInt16BigEndian(code.AsSpan(offset)) : code[offset];
+            offset += hasTwoBytes ? 2 : 1;
 
-        int Number(int at) => BinaryPrimitives.ReadInt32LittleEndian(code.AsSpan(at));
+            var operandType = OperandTypeByOpCode[opCode];
+            var isMember = operandType is OperandType.InlineMethod or OperandType.InlineField;
+            if (isMember && ResolveMember(method, ReadInt32(code, offset)) is { } member) yield return member;
+            offset += CountOperandBytes(operandType, code, offset);
+        }
     }
 
+    private static int CountOperandBytes(OperandType type, byte[] code, int offset) => type switch
+    {
+        OperandType.InlineNone => 0,
+        OperandType.ShortInlineBrTarget or OperandType.ShortInlineI or OperandType.ShortInlineVar => 1,
+        OperandType.InlineVar => 2,
+        OperandType.InlineI8 or OperandType.InlineR => 8,
+        // A switch has the number of its targets, and then the targets.
+        OperandType.InlineSwitch => 4 + 4 * ReadInt32(code, offset),
+        _ => 4,
+    };
+
+    private static int ReadInt32(byte[] code, int offset) =>
+        BinaryPrimitives.ReadInt32LittleEndian(code.AsSpan(offset));
+
     /// <summary>Null if the member can't be loaded, as in a trimmed program.</summary>
-    private static MemberInfo? Resolve(MethodBase caller, int token)
+    private static MemberInfo? ResolveMember(MethodBase caller, int token)
     {
         try
         {
-            var own = caller.IsGenericMethod ? caller.GetGenericArguments() : null;
-            return caller.Module.ResolveMember(token, caller.DeclaringType?.GetGenericArguments(), own);
+            var methodTypeArguments = caller.IsGenericMethod ? caller.GetGenericArguments() : null;
+            return caller.Module.ResolveMember(token, caller.DeclaringType?.GetGenericArguments(), methodTypeArguments);
         }
         catch (Exception error) when (error is ArgumentException or BadImageFormatException
             or MissingMemberException or TypeLoadException or IOException)

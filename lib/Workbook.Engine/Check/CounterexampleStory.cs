@@ -9,154 +9,241 @@ namespace Workbook.Check;
 /// </summary>
 internal sealed class CounterexampleStory(ScenarioRun scenario, ScenarioRun? withRule)
 {
-    private const int FewestFrames = 4, MaxFrames = 6;
+    private const int MinFrames = 4;
+    private const int MaxFrames = 6;
+    private const int MaxFaultFrames = 2;
+    private const int MaxRemarkFrames = 2;
+    private const int MaxCauseFrames = 3;
 
     /// <summary>A frame shows at most this many pale events before its own.</summary>
-    private const int Context = 3;
+    private const int MaxContextEvents = 3;
 
     private readonly Simulation _run = scenario.Run;
     private readonly TraceWords _words = new(scenario.Run);
     private readonly List<TraceRecord> _records = [.. scenario.Run.Trace.Records];
-    private readonly TraceRecord? _fatal = scenario.Violation is null ? null : Highlight.Fatal(scenario);
-    private readonly List<Highlight> _explained = Highlight.Explained(scenario.Run, scenario.Broken);
+    private readonly TraceRecord? _fatalEvent = scenario.Violation is null ? null : Highlight.FindFatalEvent(scenario);
+    private readonly List<Highlight> _highlights = Highlight.ListCaptioned(scenario.Run, scenario.Broken);
 
     /// <summary>
     /// Whether the captions alone tell the story, so that other events would distract.
     /// </summary>
-    private bool IsExplained => _explained.Count >= FewestFrames - 1;
+    private bool HasEnoughCaptions => _highlights.Count >= MinFrames - 1;
 
-    public Story Tell()
+    public Story CreateStory()
     {
-        var smallPrint = scenario.Broken?.Property.Subtitle ?? "";
-        if (_records.Count == 0)
-            return new(scenario.Headline, []) { Subtitle = $"{scenario.Harm} {smallPrint}".Trim() };
-        var end = _fatal ?? (IsExplained ? _explained[^1].Record : _records.LastOrDefault(IsDrawn, _records[^1]));
-        var divergence = withRule is null ? null : Divergence.Find(_run, withRule.Run, record =>
-            record.Index <= end.Index
-            && (!IsExplained || _explained.Exists(highlight => AreOne(highlight.Record, record))));
-        var last = end.Kind == TraceKind.Note && Caption(end) is not null ? end
-            : Highlight.Culprit(_run, _fatal).FirstOrDefault()?.Record ?? end;
-        var events = Choose(last, end, divergence);
-        var diverges = divergence is null ? -1 : events.FindIndex(other => AreOne(divergence.Record, other));
-        var state = _run.View.Lifelines.Count > 0 ? scenario.Recorded?.Invoke(scenario.Headline) : null;
-        var frames = events.Select((record, index) =>
-        {
-            var isLast = index == events.Count - 1;
-            var sentence = $"{Sentence(record)} {(isLast ? scenario.Harm : "")}".Trim();
-            var picture = Picture(events, index);
-            return new StoryFrame(sentence, state is null ? picture : picture.Showing(state, _run.View.Lifelines))
-            {
-                Subject = record,
-                IsWhereRuleActs = _run.View.RuleActsAt is { } place && AreOne(place, record),
-                Otherwise = index == diverges
-                    ? divergence!.Otherwise
-                    : isLast && divergence is null && withRule is { Violation: null }
-                        ? "With the rule, the same scenario breaks nothing."
-                    : "",
-            };
-        });
-        return new(scenario.Headline, [.. frames]) { Subtitle = smallPrint };
+        var subtitle = scenario.Broken?.Property.Subtitle ?? "";
+        if (_records.Count == 0) return new(scenario.Headline, []) { Subtitle = $"{scenario.Harm} {subtitle}".Trim() };
+
+        var end = FindEnd();
+        var divergence = FindDivergence(end);
+        var subjects = ChooseSubjects(end, divergence);
+        return new(scenario.Headline, [.. CreateFrames(subjects, divergence)]) { Subtitle = subtitle };
     }
 
-    private List<TraceRecord> Choose(TraceRecord last, TraceRecord end, Divergence? divergence)
+    /// <summary>The last event that belongs to the story.</summary>
+    private TraceRecord FindEnd()
     {
-        var past = _records.Where(record => record.Index < last.Index && IsDrawn(record)).Reverse().ToList();
-        List<TraceRecord> chosen =
-            divergence is null || AreOne(divergence.Record, last) ? [last] : [divergence.Record, last];
-        Add(_explained.Select(highlight => highlight.Record).Where(record => record.Index <= end.Index), MaxFrames);
-        var wanted = IsExplained ? FewestFrames : MaxFrames;
-        Add(past.Where(record => record.Kind == TraceKind.Fault && !TraceWords.IsRepair(record))
-            .DistinctBy(record => record.Time).Take(2), wanted);
-        if (divergence is not null) Add(Causes(divergence.Record).Take(1), wanted);
-        Add(past.Where(record => record.Kind is TraceKind.State or TraceKind.Note).Take(2), wanted);
-        Add(Causes(last).Take(3), wanted);
-        Add(past, FewestFrames);
-        return [.. chosen.OrderBy(record => record.Index)];
+        if (_fatalEvent is { } fatalEvent) return fatalEvent;
+        if (HasEnoughCaptions) return _highlights[^1].Record;
+        return _records.LastOrDefault(IsDrawn, defaultValue: _records[^1]);
+    }
 
-        void Add(IEnumerable<TraceRecord> records, int most)
+    private Divergence? FindDivergence(TraceRecord end)
+    {
+        if (withRule is null) return null;
+        return Divergence.Find(_run, withRule.Run, CanGetFrame);
+
+        bool CanGetFrame(TraceRecord record) =>
+            record.Index <= end.Index && (!HasEnoughCaptions || FindCaption(record) is not null);
+    }
+
+    /// <summary>Chooses the event of each frame. Important events get their frames first.</summary>
+    private List<TraceRecord> ChooseSubjects(TraceRecord end, Divergence? divergence)
+    {
+        var lastSubject = ChooseLastSubject(end);
+        List<TraceRecord> subjects = [];
+        if (divergence is not null && !IsSameEvent(divergence.Record, lastSubject)) subjects.Add(divergence.Record);
+        subjects.Add(lastSubject);
+
+        var captionedEvents = _highlights.Select(highlight => highlight.Record);
+        AddSubjects(captionedEvents.Where(record => record.Index <= end.Index), MaxFrames);
+
+        var latestFirst = _records.FindAll(record => record.Index < lastSubject.Index && IsDrawn(record));
+        latestFirst.Reverse();
+        var faults = latestFirst
+            .Where(record => record.Kind == TraceKind.Fault && !TraceWords.IsRepair(record))
+            .DistinctBy(record => record.Time);
+        var remarks = latestFirst.Where(record => record.Kind is TraceKind.State or TraceKind.Note);
+
+        var targetCount = HasEnoughCaptions ? MinFrames : MaxFrames;
+        AddSubjects(faults.Take(MaxFaultFrames), targetCount);
+        if (divergence is not null) AddSubjects(ListCauses(divergence.Record).Take(1), targetCount);
+        AddSubjects(remarks.Take(MaxRemarkFrames), targetCount);
+        AddSubjects(ListCauses(lastSubject).Take(MaxCauseFrames), targetCount);
+        AddSubjects(latestFirst, MinFrames);
+        return [.. subjects.OrderBy(record => record.Index)];
+
+        void AddSubjects(IEnumerable<TraceRecord> candidates, int maxSubjects)
         {
-            foreach (var record in records.TakeWhile(_ => chosen.Count < most))
+            foreach (var candidate in candidates)
             {
-                // Both ends of one message get a frame only when each has its own caption.
-                var isTold = chosen.Exists(other => AreOne(record, other) && Caption(record) == Caption(other));
-                if (!isTold) chosen.Add(record);
+                if (subjects.Count >= maxSubjects) return;
+                if (!subjects.Exists(subject => CanShareFrame(candidate, subject))) subjects.Add(candidate);
             }
         }
     }
 
-    /// <summary>The chain of messages that led to an event, the latest first.</summary>
-    private IEnumerable<TraceRecord> Causes(TraceRecord effect)
+    private TraceRecord ChooseLastSubject(TraceRecord end)
     {
-        while (Highlight.Trigger(_run, Start(effect)) is { Kind: TraceKind.Delivered } cause
-            && cause.Index < effect.Index)
+        if (end.Kind == TraceKind.Note && FindCaption(end) is not null) return end;
+        var culprit = Highlight.ListCulprits(_run, _fatalEvent).FirstOrDefault();
+        return culprit?.Record ?? end;
+    }
+
+    /// <summary>Both ends of one message get a frame only when each has its own caption.</summary>
+    private bool CanShareFrame(TraceRecord left, TraceRecord right) =>
+        IsSameEvent(left, right) && FindCaption(left) == FindCaption(right);
+
+    /// <summary>The chain of messages that led to an event, the latest first.</summary>
+    private IEnumerable<TraceRecord> ListCauses(TraceRecord effect)
+    {
+        while (true)
         {
+            var trigger = Highlight.Trigger(_run, FindFirstRecord(effect));
+            if (trigger is not { Kind: TraceKind.Delivered } cause || cause.Index >= effect.Index) yield break;
             if (IsDrawn(cause)) yield return cause;
             effect = cause;
         }
     }
 
-    private string? Caption(TraceRecord record) =>
-        (_explained.Find(highlight => highlight.Record == record)
-            ?? _explained.Find(highlight => AreOne(highlight.Record, record)))
-            ?.Sentence;
+    private IEnumerable<StoryFrame> CreateFrames(List<TraceRecord> subjects, Divergence? divergence)
+    {
+        var (otherwiseIndex, otherwise) = DescribeRuleEffect(subjects, divergence);
+        var lifelines = _run.View.Lifelines;
+        var replay = lifelines.Count > 0 ? scenario.Recorded?.Invoke(scenario.Headline) : null;
+        foreach (var (index, subject) in subjects.Index())
+        {
+            var caption = DescribeEvent(subject);
+            if (index == subjects.Count - 1) caption += $" {scenario.Harm}";
 
-    private string Sentence(TraceRecord record) =>
-        Caption(record) ?? (_words.Clause(record) is { } clause ? $"{Capitalized(clause)}." : "");
+            var picture = DrawFrame(subjects, index);
+            if (replay is not null) picture = picture.Showing(replay, lifelines);
+            yield return new StoryFrame(caption.Trim(), picture)
+            {
+                Subject = subject,
+                IsWhereRuleActs = _run.View.RuleActsAt is { } ruleEvent && IsSameEvent(ruleEvent, subject),
+                Otherwise = index == otherwiseIndex ? otherwise : "",
+            };
+        }
+    }
+
+    /// <summary>Says what happens with the rule on, and picks the frame that shows this.</summary>
+    private (int FrameIndex, string Sentence) DescribeRuleEffect(List<TraceRecord> subjects, Divergence? divergence)
+    {
+        if (divergence is not null)
+        {
+            var frameIndex = subjects.FindIndex(subject => IsSameEvent(divergence.Record, subject));
+            return (frameIndex, divergence.Otherwise);
+        }
+
+        var sentence = withRule is { Violation: null } ? "With the rule, the same scenario breaks nothing." : "";
+        return (subjects.Count - 1, sentence);
+    }
+
+    private string? FindCaption(TraceRecord record)
+    {
+        var match = _highlights.Find(highlight => highlight.Record == record);
+        match ??= _highlights.Find(highlight => IsSameEvent(highlight.Record, record));
+        return match?.Sentence;
+    }
+
+    private string DescribeEvent(TraceRecord record)
+    {
+        if (FindCaption(record) is { } caption) return caption;
+        return _words.ClauseOf(record) is { } clause ? $"{CapitalizeClause(clause)}." : "";
+    }
 
     /// <summary>The name of a machine keeps its small letter.</summary>
-    private static string Capitalized(string clause) => clause.Split(' ')[0] is "the" or "a" or "an" or "on" or "nobody"
-        ? Words.Capital(clause)
-        : clause;
+    private static string CapitalizeClause(string clause)
+    {
+        var firstWord = clause.Split(' ')[0];
+        return firstWord is "the" or "a" or "an" or "on" or "nobody" ? Words.Capital(clause) : clause;
+    }
 
     /// <summary>All frames have the same lanes, so that the eye finds each machine again.</summary>
-    private SpaceTimeDiagram Picture(List<TraceRecord> events, int index)
+    private SpaceTimeDiagram DrawFrame(List<TraceRecord> subjects, int index)
     {
-        var (subject, after) = (events[index], index == 0 ? -1 : events[index - 1].Index);
-        var culprit = Culprit();
-        var cast = events.Concat(culprit).SelectMany(Machines).Distinct().ToList();
-        var before = _records.Where(record => record.Index > after && record.Index < subject.Index && IsDrawn(record))
-            .Where(record => record.Kind != TraceKind.Sent && Machines(record).All(cast.Contains))
-            .TakeLast(Context);
-        var ring = index == events.Count - 1 ? _fatal : null;
-        var untold = culprit.Where(arrival => arrival.Index > after && arrival.Index < subject.Index
-            && !events.Exists(other => AreOne(arrival, other)));
-        List<TraceRecord> shown =
-            [.. before, .. untold, subject, ring is { Message: null } remark ? remark : subject];
-        var excerpt = _records.FindAll(record => shown.Exists(other => AreOne(record, other)));
-        var accent = ring is null ? Accent.Strong : Accent.Culprit;
-        var causes = culprit
-            .Select(cause => new Highlight(cause, "", subject.Message is null ? accent : Accent.Strong));
-        var drawing = new TraceDrawing(_run, [.. causes, new(subject, "", accent)])
+        var subject = subjects[index];
+        var culprits = ListCulprits();
+        var lanes = subjects.Concat(culprits).SelectMany(ListMachines).Distinct().ToList();
+        var ringedEvent = index == subjects.Count - 1 ? _fatalEvent : null;
+
+        List<TraceRecord> events = [.. ChooseContext(subjects, index, culprits, lanes), subject];
+        if (ringedEvent is { Message: null } remark) events.Add(remark);
+        var excerpt = _records.FindAll(record => ContainsEvent(events, record));
+
+        var subjectAccent = ringedEvent is null ? Accent.Strong : Accent.Culprit;
+        var culpritAccent = subject.Message is null ? subjectAccent : Accent.Strong;
+        var highlights = culprits.ConvertAll(culprit => new Highlight(culprit, Sentence: "", culpritAccent));
+        highlights.Add(new Highlight(subject, Sentence: "", subjectAccent));
+        var drawing = new TraceDrawing(_run, highlights)
         {
-            Background = Accent.Pale,
-            Cast = cast,
+            DefaultAccent = Accent.Pale,
+            FixedLanes = lanes,
             Excerpt = excerpt,
-            Ringed = ring,
+            RingedEvent = ringedEvent,
         };
-        var times = excerpt.Append(ring ?? subject).Select(record => record.Time.SinceStart).ToList();
-        var frame = drawing.Diagram($"Step {index + 1}") with { IsFrame = true };
+
+        var times = excerpt.Append(ringedEvent ?? subject).Select(record => record.Time.SinceStart).ToList();
+        var frame = drawing.DrawDiagram($"Step {index + 1}") with { IsFrame = true };
         return frame.Between(times.Min(), times.Max() + TimeSpan.FromTicks(1));
+    }
+
+    /// <summary>Chooses the events that a frame shows before its subject.</summary>
+    private IEnumerable<TraceRecord> ChooseContext(
+        List<TraceRecord> subjects, int index, List<TraceRecord> culprits, List<string> lanes)
+    {
+        var previousRecordIndex = index == 0 ? -1 : subjects[index - 1].Index;
+        var recentEvents = _records
+            .Where(record => IsSincePreviousFrame(record) && IsDrawn(record))
+            .Where(record => record.Kind != TraceKind.Sent && ListMachines(record).All(lanes.Contains))
+            .TakeLast(MaxContextEvents);
+        var culpritsWithoutFrame = culprits.Where(culprit => !ContainsEvent(subjects, culprit));
+        return recentEvents.Concat(culpritsWithoutFrame.Where(IsSincePreviousFrame));
+
+        bool IsSincePreviousFrame(TraceRecord record) =>
+            record.Index > previousRecordIndex && record.Index < subjects[index].Index;
     }
 
     /// <summary>
     /// The message whose arrival triggered the fatal event, if any. It is thick even in a frame
     /// whose caption belongs to another event.
     /// </summary>
-    private List<TraceRecord> Culprit() =>
-        [.. Highlight.Culprit(_run, _fatal).Select(culprit => culprit.Record)
-            .Where(record => record.Time == _fatal?.Time)];
+    private List<TraceRecord> ListCulprits()
+    {
+        var arrivals = Highlight.ListCulprits(_run, _fatalEvent).Select(culprit => culprit.Record);
+        return [.. arrivals.Where(arrival => arrival.Time == _fatalEvent?.Time)];
+    }
 
-    private TraceRecord Start(TraceRecord record) => _records.Find(other => AreOne(record, other));
+    /// <summary>For a message, this is its send. Any other event has only one record.</summary>
+    private TraceRecord FindFirstRecord(TraceRecord record) => _records.Find(other => IsSameEvent(record, other));
 
-    private bool IsDrawn(TraceRecord record) => record.Time.SinceStart >= _run.View.Begins
-        && !TracePictures.IsTakenAway(record)
-        && (_run.View.Nodes.Count == 0 || Machines(record).All(_run.View.Nodes.Contains))
-        && (record.Message is { } message ? _run.View.Shows(message) : _words.Clause(record) is not null);
+    private bool IsDrawn(TraceRecord record)
+    {
+        var view = _run.View;
+        if (record.Time.SinceStart < view.Begins || TracePictures.IsLeftOut(record)) return false;
+        if (view.Nodes.Count > 0 && !ListMachines(record).All(view.Nodes.Contains)) return false;
+        if (record.Message is { } message) return view.Shows(message);
+        return _words.ClauseOf(record) is not null;
+    }
 
-    /// <summary>Whether two records are the same event, or ends of the same message.</summary>
-    private static bool AreOne(TraceRecord left, TraceRecord right) =>
+    private static bool ContainsEvent(List<TraceRecord> events, TraceRecord record) =>
+        events.Exists(other => IsSameEvent(record, other));
+
+    /// <summary>The two ends of a message count as the same event.</summary>
+    private static bool IsSameEvent(TraceRecord left, TraceRecord right) =>
         left.Index == right.Index || (left.Message is not null && left.MessageId == right.MessageId);
 
-    private static IEnumerable<string> Machines(TraceRecord record) =>
+    private static IEnumerable<string> ListMachines(TraceRecord record) =>
         new[] { record.Node.Name, record.Peer.Name }.OfType<string>();
 }

@@ -3,13 +3,13 @@ using Workbook.Sim;
 
 namespace Workbook.Check;
 
-/// <summary>The place where a run without a rule parts from the same run with it.</summary>
+/// <summary>The place where a run without a rule first differs from the run with it.</summary>
 /// <param name="Record">The event of the run without the rule.</param>
 /// <param name="Otherwise">A sentence that says what happens there with the rule.</param>
 internal sealed record Divergence(TraceRecord Record, string Otherwise)
 {
     /// <summary>A shorter wait is a side effect, such as a message of another size.</summary>
-    private static readonly TimeSpan Noticeable = TimeSpan.FromMilliseconds(0.5);
+    private static readonly TimeSpan MinNoticeableDelay = TimeSpan.FromMilliseconds(0.5);
 
     private sealed record Step(TraceRecord Record, string Clause)
     {
@@ -21,59 +21,84 @@ internal sealed record Divergence(TraceRecord Record, string Otherwise)
     /// differently. Where the rule only makes a machine wait, this is the first action that comes
     /// too early.
     /// </summary>
-    /// <param name="without">The run without the rule.</param>
-    /// <param name="with">The run with it.</param>
-    /// <param name="matters">Picks the events at which a story may show the divergence.</param>
+    /// <param name="withoutRule">The run without the rule.</param>
+    /// <param name="withRule">The run with it.</param>
+    /// <param name="canShow">Picks the events at which a story may show the divergence.</param>
     /// <returns>Null when the traces show no such difference.</returns>
-    public static Divergence? Find(Simulation without, Simulation with, Func<TraceRecord, bool> matters)
+    public static Divergence? Find(Simulation withoutRule, Simulation withRule, Func<TraceRecord, bool> canShow)
     {
-        var (ours, theirs) = (Steps(without), Steps(with));
-        return First(Action) ?? First(Wait);
+        var stepsWithoutRule = GroupStepsByNode(withoutRule);
+        var stepsWithRule = GroupStepsByNode(withRule);
+        return FindEarliest(CompareActions) ?? FindEarliest(CompareTimes);
 
-        Divergence? First(Func<List<Step>, List<Step>, Divergence?> compare) => ours
-            .Select(node => compare([.. node], [.. theirs[node.Key]]))
+        Divergence? FindEarliest(Func<List<Step>, List<Step>, Divergence?> compare) => stepsWithoutRule
+            .Select(nodeSteps => compare([.. nodeSteps], [.. stepsWithRule[nodeSteps.Key]]))
             .OfType<Divergence>()
-            .Where(divergence => matters(divergence.Record))
+            .Where(divergence => canShow(divergence.Record))
             .MinBy(divergence => divergence.Record.Index);
     }
 
-    private static Divergence? Action(List<Step> ours, List<Step> theirs)
+    /// <summary>Describes the first of one machine's steps that differs between the runs.</summary>
+    private static Divergence? CompareActions(List<Step> withoutRule, List<Step> withRule)
     {
-        var same = ours.Zip(theirs).TakeWhile(pair => pair.First.Clause == pair.Second.Clause).Count();
-        return (ours.ElementAtOrDefault(same), theirs.ElementAtOrDefault(same)) switch
+        var commonCount = CountCommonSteps(withoutRule, withRule);
+        var step = withoutRule.ElementAtOrDefault(commonCount);
+        var stepWithRule = withRule.ElementAtOrDefault(commonCount);
+        var actionWithRule = stepWithRule is { IsAction: true } ? stepWithRule : null;
+
+        if (step is not { IsAction: true })
         {
-            // A remark that only one run makes describes the mistake itself.
-            ({ Record.Kind: TraceKind.Note } our, var their)
-                when their is not { IsAction: true } || their.Clause == ours.ElementAtOrDefault(same + 1)?.Clause =>
-                new(our.Record, "The rule prevents this."),
-            ({ IsAction: true } our, { IsAction: true } their) => new(our.Record, $"With the rule, {their.Clause}."),
-            ({ Record.Kind: TraceKind.Sent } our, _) => new(
-                our.Record,
-                $"With the rule, {our.Record.Node} does not send this message"
-                    + (theirs.Skip(same).Any(step => step.Clause == our.Clause) ? " yet." : ".")),
-            ({ IsAction: true } our, _) => new(our.Record, $"With the rule, {our.Record.Node} stays as it was."),
-            (_, { IsAction: true } their) when same > 0 && their.Record.Time == theirs[same - 1].Record.Time =>
-                new(ours[same - 1].Record, $"With the rule, one more step follows: {their.Clause}."),
-            _ => null,
-        };
+            if (actionWithRule is null || commonCount == 0) return null;
+            var lastCommon = commonCount - 1;
+            var followsAtOnce = actionWithRule.Record.Time == withRule[lastCommon].Record.Time;
+            if (!followsAtOnce) return null;
+            var sentence = $"With the rule, one more step follows: {actionWithRule.Clause}.";
+            return new(withoutRule[lastCommon].Record, sentence);
+        }
+
+        // A remark that only one run makes describes the mistake itself.
+        var record = step.Record;
+        var nextStep = withoutRule.ElementAtOrDefault(commonCount + 1);
+        var isExtraStep = actionWithRule is null || actionWithRule.Clause == nextStep?.Clause;
+        if (record.Kind == TraceKind.Note && isExtraStep) return new(record, "The rule prevents this.");
+        if (actionWithRule is not null) return new(record, $"With the rule, {actionWithRule.Clause}.");
+        if (record.Kind != TraceKind.Sent) return new(record, $"With the rule, {record.Node} stays as it was.");
+
+        var isSentLater = withRule.Skip(commonCount).Any(laterStep => laterStep.Clause == step.Clause);
+        var ending = isSentLater ? " yet." : ".";
+        return new(record, $"With the rule, {record.Node} does not send this message{ending}");
     }
 
-    private static Divergence? Wait(List<Step> ours, List<Step> theirs) => ours.Zip(theirs)
-        .TakeWhile(pair => pair.First.Clause == pair.Second.Clause)
-        .Where(pair => pair.First.IsAction && pair.Second.Record.Time - pair.First.Record.Time >= Noticeable)
-        .Select(pair => new Divergence(pair.First.Record,
-            $"With the rule, this happens {Words.Time(pair.Second.Record.Time - pair.First.Record.Time)} later."))
-        .FirstOrDefault();
+    /// <summary>Describes the first of one machine's actions that the rule delays.</summary>
+    private static Divergence? CompareTimes(List<Step> withoutRule, List<Step> withRule)
+    {
+        var commonCount = CountCommonSteps(withoutRule, withRule);
+        for (var index = 0; index < commonCount; index++)
+        {
+            var step = withoutRule[index];
+            var delay = withRule[index].Record.Time - step.Record.Time;
+            if (step.IsAction && delay >= MinNoticeableDelay)
+                return new(step.Record, $"With the rule, this happens {Words.Time(delay)} later.");
+        }
 
-    private static ILookup<NodeId, Step> Steps(Simulation run)
+        return null;
+    }
+
+    private static int CountCommonSteps(List<Step> left, List<Step> right) =>
+        left.Zip(right).TakeWhile(pair => pair.First.Clause == pair.Second.Clause).Count();
+
+    private static ILookup<NodeId, Step> GroupStepsByNode(Simulation run)
     {
         var words = new TraceWords(run);
-        return (from record in run.Trace.Records
-                where record is { Node.Name: not null, Kind: not TraceKind.Dropped }
-                where record.Time.SinceStart >= run.View.Begins
-                where record.Message is null || run.View.Shows(record.Message)
-                let clause = words.Clause(record)
-                where clause is not null
-                select new Step(record, clause)).ToLookup(step => step.Record.Node);
+        List<Step> steps = [];
+        foreach (var record in run.Trace.Records)
+        {
+            if (record.Node.Name is null || record.Kind == TraceKind.Dropped) continue;
+            if (record.Time.SinceStart < run.View.Begins) continue;
+            if (record.Message is { } message && !run.View.Shows(message)) continue;
+            if (words.ClauseOf(record) is { } clause) steps.Add(new Step(record, clause));
+        }
+
+        return steps.ToLookup(step => step.Record.Node);
     }
 }

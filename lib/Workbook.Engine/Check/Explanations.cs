@@ -6,39 +6,43 @@ namespace Workbook.Check;
 internal static class Explanations
 {
     /// <summary>A story needs one more frame for the place where the rule would act.</summary>
-    private const int Most = 5;
+    private const int MaxCaptions = 5;
 
     /// <summary>
     /// Gives a violation its explanation, in the view's words. The latest event gets the ring.
     /// </summary>
-    /// <param name="played">The run. Nothing changes if it broke no property.</param>
-    /// <param name="find">Picks events from the trace, the most important first. It runs only when
-    /// somebody draws the run.</param>
-    public static ScenarioRun ShownBy(this ScenarioRun played, Func<List<TraceRecord>, IEnumerable<TraceRecord>> find)
+    /// <param name="scenario">The run. Nothing changes if it broke no property.</param>
+    /// <param name="pickEvents">Picks events from the trace, the most important first. It runs
+    /// only when somebody draws the run.</param>
+    public static ScenarioRun ShownBy(
+        this ScenarioRun scenario, Func<List<TraceRecord>, IEnumerable<TraceRecord>> pickEvents)
     {
-        if (played is not { Broken: { } broken, Run: var run }) return played;
-        var explains = Captions(run, find);
-        run.View = run.View with { IsFatal = record => explains(record) is not null };
-        return played with { Broken = broken with { Explains = explains } };
+        if (scenario.Broken is not { } violation) return scenario;
+
+        var run = scenario.Run;
+        var captionOf = Captions(run, pickEvents);
+        run.View = run.View with { IsFatal = record => captionOf(record) is not null };
+        return scenario with { Broken = violation with { Explains = captionOf } };
     }
 
     /// <summary>The view's sentence for each picked event, and null for all others.</summary>
     public static Func<TraceRecord, string?> Captions(
-        Simulation run, Func<List<TraceRecord>, IEnumerable<TraceRecord>> find)
+        Simulation run, Func<List<TraceRecord>, IEnumerable<TraceRecord>> pickEvents)
     {
         var captions = new Lazy<Dictionary<long, string>>(() =>
         {
             var words = new TraceWords(run);
             var events = run.Trace.Records
-                .Where(record => record.Kind != TraceKind.Sent && !TracePictures.IsTakenAway(record));
-            return find([.. events]).DistinctBy(words.Clause).Take(Most)
-                .ToDictionary(record => record.Index, record => $"{words.Clause(record)}.");
+                .Where(record => record.Kind != TraceKind.Sent && !TracePictures.IsLeftOut(record));
+            var pickedEvents = pickEvents([.. events]).DistinctBy(words.ClauseOf).Take(MaxCaptions);
+            return pickedEvents.ToDictionary(record => record.Index, record => $"{words.ClauseOf(record)}.");
         });
         return record => captions.Value.GetValueOrDefault(record.Index);
     }
 
     /// <summary>The arrivals of the messages that match.</summary>
-    public static IEnumerable<TraceRecord> Arrivals(this IEnumerable<TraceRecord> trace, Func<Message, bool> matches) =>
+    public static IEnumerable<TraceRecord> Arrivals(
+        this IEnumerable<TraceRecord> trace, Func<Message, bool> matches) =>
         trace.Where(record => record.Kind == TraceKind.Delivered && matches(record.Message!));
 
     public static IEnumerable<TraceRecord> Crashes(this IEnumerable<TraceRecord> trace) =>
@@ -52,13 +56,20 @@ internal static class Explanations
     /// subjects, then more of the context, and then if they are later in the list.
     /// </summary>
     public static IEnumerable<TraceRecord> RemarksOn(
-        this IEnumerable<TraceRecord> trace, IEnumerable<string?> subjects, params IEnumerable<string?> context) =>
-        from remark in trace.Remarks().Reverse()
-        let words = $"{remark.Node} {remark.Text}".Split(' ', ',', ':', '\'', '“', '”')
-        let hits = subjects.Intersect(words).Count()
-        where hits > 0
-        orderby hits descending, context.Intersect(words).Count() descending
-        select remark;
+        this IEnumerable<TraceRecord> trace, IEnumerable<string?> subjects, params IEnumerable<string?> context)
+    {
+        var latestFirst = trace.Remarks().Reverse();
+        return latestFirst
+            .Where(remark => CountMentions(remark, subjects) > 0)
+            .OrderByDescending(remark => CountMentions(remark, subjects))
+            .ThenByDescending(remark => CountMentions(remark, context));
+
+        static int CountMentions(TraceRecord remark, IEnumerable<string?> terms)
+        {
+            var words = $"{remark.Node} {remark.Text}".Split(' ', ',', ':', '\'', '“', '”');
+            return terms.Intersect(words).Count();
+        }
+    }
 
     /// <summary>Drops the remarks that begin with the same word as an earlier one.</summary>
     public static IEnumerable<TraceRecord> OnePerVerb(this IEnumerable<TraceRecord> remarks) =>

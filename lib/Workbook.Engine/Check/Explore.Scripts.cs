@@ -42,21 +42,22 @@ public static partial class Explore
         int count, Func<Simulation, ScenarioRun> play, Delegate script, string expression)
     {
         var globals = new GlobalState(script);
-        if (ProbeGlobals(globals, play) is { } change) return GiveNoVerdict(count, change);
+        if (ProbeGlobals(globals, play) is { } change) return CreateUnknownResult(count, change);
+
         try
         {
-            var repeat = $"_schedule => ScenarioRun.Play(_schedule, {expression})";
-            var found = Seeds(count, schedule => play(ScenarioRun.CreateRun(schedule)), repeat) with
-            {
-                Script = script,
-            };
-            if (globals.FindChange() is { } rareChange) return GiveNoVerdict(count, rareChange);
-            return found.Exercised.Sent > 0 ? found : found with { Doubt = new("No process sent a message.") };
+            var scenarioCode = $"_schedule => ScenarioRun.Play(_schedule, {expression})";
+            var exploration = Seeds(count, schedule => play(ScenarioRun.CreateRun(schedule)), scenarioCode);
+            if (globals.FindChange() is { } rareChange) return CreateUnknownResult(count, rareChange);
+
+            if (exploration.Coverage.SentMessages == 0)
+                exploration = exploration with { UnknownReason = new("No process sent a message.") };
+            return exploration with { Script = script };
         }
         catch (ScenarioException failure) when (!failure.IsCancellation)
         {
             var reason = failure.InnerException is EndlessRunException endless ? endless.Message : failure.Message;
-            return GiveNoVerdict(count, globals.FindChange() ?? reason);
+            return CreateUnknownResult(count, globals.FindChange() ?? reason);
         }
     }
 
@@ -66,19 +67,23 @@ public static partial class Explore
     /// </summary>
     private static string? ProbeGlobals(GlobalState globals, Func<Simulation, ScenarioRun> play)
     {
-        const int runs = 3;
-        const int events = 100;
+        const int probeRuns = 3;
+        const int probeEvents = 100;
         if (globals.IsEmpty) return null;
-        for (ulong seed = 0; seed < runs && globals.FindChange() is null; seed++)
+
+        for (ulong seed = 0; seed < probeRuns; seed++)
         {
+            if (globals.FindChange() is { } change) return change;
+
             var run = ScenarioRun.CreateRun(Schedule.FromSeed(seed) with { Trace = TraceLimit.Off });
             run.AfterEach += () =>
             {
-                if (run.Events <= events) globals.FindChange();
+                // The first change is remembered for later calls.
+                if (run.Events <= probeEvents) globals.FindChange();
             };
             try
             {
-                Guarded(_ => play(run), seed);
+                PlayScenario(_ => play(run), seed);
             }
             catch (ScenarioException failure) when (!failure.IsCancellation)
             {
@@ -90,6 +95,9 @@ public static partial class Explore
         return globals.FindChange();
     }
 
-    private static Exploration GiveNoVerdict(int count, string reason) =>
-        new(count, TimeSpan.Zero, [], new Dictionary<string, int>()) { Doubt = new(reason) };
+    private static Exploration CreateUnknownResult(int count, string reason) =>
+        new(count, TimeSpan.Zero, Violations: [], SometimesReached: new Dictionary<string, int>())
+        {
+            UnknownReason = new(reason),
+        };
 }

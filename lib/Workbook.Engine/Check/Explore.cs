@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.CompilerServices;
+using System.Runtime.ExceptionServices;
 using System.Text.RegularExpressions;
 using Workbook.Sim;
 
@@ -12,10 +13,14 @@ public static partial class Explore
 {
     // This many of the smallest failing runs are cut off at their violation, which is cheap. Only
     // the one that ends first is shrunk further, because shrinking is slow.
-    private const int Candidates = 8;
+    private const int MaxCandidates = 8;
 
     // Orders are explored in batches of a fixed size, so that every machine finds the same runs.
-    private const int Lot = 256;
+    private const int OrderBatchSize = 256;
+
+    // The cores take their work in chunks. Many small chunks keep all cores busy until the end.
+    private const int TargetChunkCount = 64;
+    private const int MaxChunkSize = 100;
 
     /// <summary>
     /// Runs the scenario with seeds 0, 1, 2… and looks for a counterexample: a run that breaks a
@@ -32,7 +37,7 @@ public static partial class Explore
         int count,
         Func<Schedule, ScenarioRun> scenario,
         [CallerArgumentExpression(nameof(scenario))] string expression = "") =>
-        Many(count, Schedule.FromSeed, Shrinkable(scenario), "runs", (_, smallest) => Repetition(expression, smallest));
+        ExploreSchedules(count, Schedule.FromSeed, MakeShrinkable(scenario), kind: "runs", expression);
 
     /// <summary>
     /// Runs the scenario under the given number of priority schedules, each with its own seed
@@ -54,12 +59,12 @@ public static partial class Explore
         [CallerArgumentExpression(nameof(scenario))] string expression = "")
     {
         var steps = CountSteps(scenario);
-        return Many(
+        return ExploreSchedules(
             count,
             seed => Schedule.Priorities(seed, depth, steps, slack),
-            Shrinkable(scenario),
+            MakeShrinkable(scenario),
             $"runs by priorities of depth {depth}",
-            (_, smallest) => Repetition(expression, smallest));
+            expression);
     }
 
     /// <summary>
@@ -81,118 +86,147 @@ public static partial class Explore
         [CallerArgumentExpression(nameof(scenario))] string expression = "")
     {
         if (runs < 1) throw new ArgumentOutOfRangeException(nameof(runs), runs, "Explore at least one order.");
-        var watch = Stopwatch.StartNew();
-        var orders = new Orders(scenario, bounds ?? new Bounds(), runs);
-        while (orders.NextLot(Lot) is { Count: > 0 } lot)
+
+        var stopwatch = Stopwatch.StartNew();
+        var orders = new OrderSearch(scenario, bounds ?? new Bounds(), runs);
+        while (orders.TryTakeBatch(OrderBatchSize, out var prefixes))
         {
-            var results = orders.Tally.Failures.PlayAll(lot.Count, index => orders.Run(lot[index]));
+            var results = orders.Tally.Failures.PlayAll(prefixes.Count, index => orders.PlayOrder(prefixes[index]));
             foreach (var result in results) orders.Add(result);
         }
 
-        return orders.Tally.ToExploration(watch.Elapsed, schedule => Guarded(scenario, schedule)) with
+        var exploration = orders.Tally.ToExploration(stopwatch.Elapsed, schedule => PlayScenario(scenario, schedule));
+        return exploration with
         {
             Kind = "orders",
             IsComplete = orders.IsComplete,
-            TruncatedRuns = orders.CutOff,
-            First = () => PlayOrder(Schedule.Choices([], bounds) with { Trace = TraceLimit.Unlimited }),
-            Found = new(() => orders.Tally.Smallest(1)
-                .Select(finding => Whole(PlayOrder, finding))
-                .Select(run => new ShrunkRun(run.Run.Seed, run, Repetition(expression, run.Run.Schedule)))
-                .FirstOrDefault()),
+            TruncatedRuns = orders.TruncatedRuns,
+            ReplayFirstRun = () => PlayOrder(Schedule.Choices([], bounds) with { Trace = TraceLimit.Unlimited }),
+            LazyCounterexample = new(ReplayShortestFailure),
         };
 
-        ScenarioRun PlayOrder(Schedule order) => Guarded(scenario, order) with { Rerun = PlayOrder };
+        ScenarioRun PlayOrder(Schedule order) => PlayScenario(scenario, order) with { Rerun = PlayOrder };
+
+        ShrunkRun? ReplayShortestFailure()
+        {
+            if (exploration.Violations.Count == 0) return null;
+            var shortest = orders.Tally.ListSmallestFailures(count: 1).Single();
+            var replay = ReplayWithTrace(PlayOrder, shortest);
+            return new ShrunkRun(replay.Run.Seed, replay, FormatReproCode(expression, replay.Run.Schedule));
+        }
     }
 
     /// <summary>
     /// Shrinks several explorations in parallel, because each one uses only one core. Returns the
     /// same explorations.
     /// </summary>
-    internal static IReadOnlyList<Exploration> Shrunk(IEnumerable<Exploration> explorations)
+    internal static IReadOnlyList<Exploration> ShrinkAll(IEnumerable<Exploration> explorations)
     {
-        Exploration[] all = [.. explorations];
-        OnAllCores(all.Length, index => _ = all[index].Counterexample);
-        return all;
+        Exploration[] results = [.. explorations];
+        // The first read of a counterexample shrinks it.
+        RunOnAllCores(results.Length, index => _ = results[index].Counterexample);
+        return results;
     }
 
     /// <summary>Runs one schedule. If it fails, it is the counterexample as it stands.</summary>
-    internal static Exploration Once(Schedule schedule, Func<Schedule, ScenarioRun> scenario, string expression)
+    internal static Exploration PlayOnce(Schedule schedule, Func<Schedule, ScenarioRun> scenario, string expression)
     {
-        var (play, repeat) = (Shrinkable(scenario), Repetition(expression, schedule));
-        var once = Many(1, _ => schedule, play, "runs", (_, _) => repeat);
-        return once.Violations is [var finding]
-            ? once with { Found = new(() => new ShrunkRun(finding.Seed, Whole(play, finding), repeat)) }
-            : once;
+        var play = MakeShrinkable(scenario);
+        var reproCode = FormatReproCode(expression, schedule);
+        var exploration = ExploreSchedules(count: 1, _ => schedule, play, kind: "runs", expression);
+        if (exploration.Violations is not [var finding]) return exploration;
+        return exploration with { LazyCounterexample = new(ReplayFailure) };
+
+        ShrunkRun ReplayFailure() => new(finding.Seed, ReplayWithTrace(play, finding), reproCode);
     }
 
     /// <summary>The length of a typical run. It is a guess if the first seed throws.</summary>
     private static long CountSteps(Func<Schedule, ScenarioRun> scenario)
     {
-        const int guess = 100;
+        const int defaultSteps = 100;
         try
         {
-            return Math.Max(1, Guarded(scenario, Schedule.FromSeed(0) with { Trace = TraceLimit.Off }).Run.Events);
+            var sample = PlayScenario(scenario, Schedule.FromSeed(0) with { Trace = TraceLimit.Off });
+            return Math.Max(1, sample.Run.Events);
         }
         catch (ScenarioException failure) when (!failure.IsCancellation)
         {
-            return guess;
+            return defaultSteps;
         }
     }
 
-    private static Exploration Many(
+    private static Exploration ExploreSchedules(
         int count,
-        Func<ulong, Schedule> schedules,
+        Func<ulong, Schedule> scheduleForSeed,
         Func<Schedule, ScenarioRun> scenario,
         string kind,
-        Func<ulong, Schedule, string> repetition)
+        string expression)
     {
         if (count < 1) throw new ArgumentOutOfRangeException(nameof(count), count, "Explore at least one seed.");
-        var watch = Stopwatch.StartNew();
+
+        var stopwatch = Stopwatch.StartNew();
         var tally = new Tally();
         var runs = tally.Failures.PlayAll(count, seed =>
         {
-            var schedule = schedules((ulong)seed) with { Trace = TraceLimit.Off };
-            return Summary.Of(Guarded(scenario, schedule), schedule);
+            var schedule = scheduleForSeed((ulong)seed) with { Trace = TraceLimit.Off };
+            return RunSummary.Of(PlayScenario(scenario, schedule), schedule);
         });
-        var elapsed = watch.Elapsed;
-        var slowness = LateRuns.Retry(runs, scenario);
+        var elapsed = stopwatch.Elapsed;
+
+        var slownessNote = LateRuns.Retry(runs, scenario);
         foreach (var run in runs) tally.Add(run);
 
-        return tally.ToExploration(elapsed, schedule => Guarded(scenario, schedule)) with
+        var exploration = tally.ToExploration(elapsed, schedule => PlayScenario(scenario, schedule));
+        return exploration with
         {
             Kind = kind,
-            Slowness = slowness,
-            Found = new(Counterexample),
-            First = () => Guarded(scenario, runs[0].Schedule with { Trace = TraceLimit.Unlimited }),
+            SlownessNote = slownessNote,
+            LazyCounterexample = new(() => FindCounterexample(tally, scenario, expression)),
+            ReplayFirstRun = () => PlayScenario(scenario, runs[0].Schedule with { Trace = TraceLimit.Unlimited }),
         };
-
-        ShrunkRun? Counterexample()
-        {
-            Finding[] small = [.. tally.Smallest(Candidates)];
-            if (small.Length == 0) return null;
-            var again = Measure(small.Length, index => Guarded(scenario, small[index].Schedule));
-            var first = Enumerable.Range(0, small.Length).FirstOrDefault(index => !small[index].Is(again[index]), -1);
-            var run = first < 0
-                ? Shrinking.Best(again, out first)
-                : Repeats.Otherwise(again[first], small[first].Violation);
-            if (run.Violation is null) run = Repeats.Otherwise(run, small[first].Violation);
-            return new ShrunkRun(small[first].Seed, run, repetition(small[first].Seed, run.Run.Schedule));
-        }
     }
 
-    private static ScenarioRun Whole(Func<Schedule, ScenarioRun> scenario, Finding finding) =>
-        Guarded(scenario, finding.Schedule with { Trace = TraceLimit.Unlimited }) is var run && finding.Is(run)
-            ? run
-            : Repeats.Otherwise(run, finding.Violation);
-
-    private static Func<Schedule, ScenarioRun> Shrinkable(Func<Schedule, ScenarioRun> scenario)
+    /// <summary>
+    /// Replays the smallest failures, and shrinks one of them. If a failure does not repeat, that
+    /// is reported instead.
+    /// </summary>
+    private static ShrunkRun? FindCounterexample(Tally tally, Func<Schedule, ScenarioRun> scenario, string expression)
     {
-        return Again;
+        Finding[] candidates = [.. tally.ListSmallestFailures(MaxCandidates)];
+        if (candidates.Length == 0) return null;
 
-        ScenarioRun Again(Schedule schedule)
+        var replays = Measure(candidates.Length, index => PlayScenario(scenario, candidates[index].Schedule));
+        foreach (var (candidate, replay) in candidates.Zip(replays))
         {
-            var run = Guarded(scenario, schedule);
-            return run.WithSchedule is null && run.WithFaults is null ? run with { WithSchedule = Again } : run;
+            if (!candidate.IsReproducedBy(replay))
+                return CreateResult(candidate, Repeats.Otherwise(replay, candidate.Violation));
+        }
+
+        var shrunkRun = Shrinking.Best(replays, out var shortestIndex);
+        var shortest = candidates[shortestIndex];
+        if (shrunkRun.Violation is null) shrunkRun = Repeats.Otherwise(shrunkRun, shortest.Violation);
+        return CreateResult(shortest, shrunkRun);
+
+        ShrunkRun CreateResult(Finding finding, ScenarioRun counterexample) =>
+            new(finding.Seed, counterexample, FormatReproCode(expression, counterexample.Run.Schedule));
+    }
+
+    private static ScenarioRun ReplayWithTrace(Func<Schedule, ScenarioRun> scenario, Finding finding)
+    {
+        var replay = PlayScenario(scenario, finding.Schedule with { Trace = TraceLimit.Unlimited });
+        return finding.IsReproducedBy(replay) ? replay : Repeats.Otherwise(replay, finding.Violation);
+    }
+
+    /// <summary>Wraps a scenario, so that shrinking can play each of its runs again.</summary>
+    private static Func<Schedule, ScenarioRun> MakeShrinkable(Func<Schedule, ScenarioRun> scenario)
+    {
+        return PlaySchedule;
+
+        ScenarioRun PlaySchedule(Schedule schedule)
+        {
+            var run = PlayScenario(scenario, schedule);
+            var isShrinkable = run.WithSchedule is not null || run.WithFaults is not null;
+            return isShrinkable ? run : run with { WithSchedule = PlaySchedule };
         }
     }
 
@@ -200,7 +234,7 @@ public static partial class Explore
     /// Runs a scenario. A failed process or a broken property is a violation; any other exception
     /// is a mistake in the scenario.
     /// </summary>
-    internal static ScenarioRun Guarded(Func<Schedule, ScenarioRun> scenario, Schedule schedule)
+    internal static ScenarioRun PlayScenario(Func<Schedule, ScenarioRun> scenario, Schedule schedule)
     {
         try
         {
@@ -221,7 +255,7 @@ public static partial class Explore
     public static IReadOnlyList<T> Measure<T>(int count, Func<int, T> measure)
     {
         var values = new T[count];
-        OnAllCores(count, number => values[number] = measure(number));
+        RunOnAllCores(count, number => values[number] = measure(number));
         return values;
     }
 
@@ -233,7 +267,7 @@ public static partial class Explore
     /// Runs the action for each number from 0, on all cores. If some throw, the exception of the
     /// lowest number is rethrown.
     /// </summary>
-    internal static void OnAllCores(int count, Action<int> action)
+    internal static void RunOnAllCores(int count, Action<int> action)
     {
         if (count == 0 || IsSerial)
         {
@@ -243,12 +277,15 @@ public static partial class Explore
 
         var failures = new ConcurrentDictionary<int, Exception>();
         // Without a limit, the loop takes every pool thread, and the program's other work waits.
-        var cores = new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount };
-        Parallel.ForEach(Partitioner.Create(0, count, Math.Clamp(count / 64, 1, 100)), cores, range =>
+        var options = new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount };
+        var chunkSize = Math.Clamp(count / TargetChunkCount, 1, MaxChunkSize);
+        Parallel.ForEach(Partitioner.Create(0, count, chunkSize), options, chunk =>
         {
-            for (var number = range.Item1; number < range.Item2; number++)
+            var (start, end) = chunk;
+            for (var number = start; number < end; number++)
             {
-                if (!failures.IsEmpty && failures.Keys.Min() < number) return;
+                var hasEarlierFailure = !failures.IsEmpty && failures.Keys.Min() < number;
+                if (hasEarlierFailure) return;
                 try
                 {
                     action(number);
@@ -259,31 +296,39 @@ public static partial class Explore
                 }
             }
         });
-        if (!failures.IsEmpty)
-            System.Runtime.ExceptionServices.ExceptionDispatchInfo.Throw(failures.MinBy(failure => failure.Key).Value);
+
+        if (failures.IsEmpty) return;
+        var firstFailure = failures[failures.Keys.Min()];
+        ExceptionDispatchInfo.Throw(firstFailure);
     }
 
     /// <summary>
     /// The line that repeats a scenario under a schedule, from the scenario as it was written.
     /// </summary>
-    internal static string Repetition(string expression, Schedule schedule) =>
-        schedule == Schedule.FromSeed(schedule.Seed) with { Trace = schedule.Trace }
-            ? Repetition(expression, schedule.Seed.ToString(CultureInfo.InvariantCulture))
-            : Repetition(expression, $"\"{schedule}\"");
+    internal static string FormatReproCode(string expression, Schedule schedule)
+    {
+        var plainSeed = Schedule.FromSeed(schedule.Seed) with { Trace = schedule.Trace };
+        var argument = schedule == plainSeed ? schedule.Seed.ToString(CultureInfo.InvariantCulture) : $"\"{schedule}\"";
+        return FormatReproCode(expression, arguments: [argument]);
+    }
 
     /// <summary>
     /// <c>seed => Scenarios.Crash(seed, rules)</c> and 4127 give <c>Scenarios.Crash(4127,
     /// rules)</c>; so does <c>Scenarios.Crash</c> with two arguments.
     /// </summary>
-    internal static string Repetition(string expression, params IReadOnlyList<string> arguments)
+    internal static string FormatReproCode(string expression, params IReadOnlyList<string> arguments)
     {
-        var lambda = Lambda().Match(expression);
+        var lambda = LambdaPattern().Match(expression);
         if (!lambda.Success) return $"{expression}({string.Join(", ", arguments)})";
         var parameters = lambda.Groups["parameter"].Captures.Select(parameter => parameter.Value).ToList();
-        var body = Regex.Replace(lambda.Groups["body"].Value, $@"(?<!\.)\b{parameters[0]}(?=\.)", "((Schedule)$0)");
+
+        // A number or a string replaces the schedule, and needs a cast before a member access.
+        var scheduleBeforeDot = $@"(?<!\.)\b{parameters[0]}(?=\.)";
+        var body = Regex.Replace(lambda.Groups["body"].Value, scheduleBeforeDot, "((Schedule)$0)");
+
         // A member, a node or a named argument may be spelled like a parameter.
-        var anyOfThem = $@"(?<![.""])\b({string.Join('|', parameters)})\b(?!:)";
-        return Regex.Replace(body, anyOfThem, name => arguments[parameters.IndexOf(name.Value)]);
+        var parameterUse = $@"(?<![.""])\b({string.Join('|', parameters)})\b(?!:)";
+        return Regex.Replace(body, parameterUse, name => arguments[parameters.IndexOf(name.Value)]);
     }
 
     /// <summary>
@@ -294,7 +339,7 @@ public static partial class Explore
     [GeneratedRegex(
         @"^\(?\s*(?:\w+\s+)?(?<parameter>\w+)(?:\s*,\s*(?:\w+\s+)?(?<parameter>\w+))*\s*\)?\s*=>\s*(?<body>.*)$",
         RegexOptions.Singleline)]
-    private static partial Regex Lambda();
+    private static partial Regex LambdaPattern();
 }
 
 /// <summary>The scenario's own code threw. The bug is in the test, not in the system.</summary>

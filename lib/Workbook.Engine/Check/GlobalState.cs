@@ -12,7 +12,7 @@ namespace Workbook.Check;
 /// </summary>
 internal sealed class GlobalState
 {
-    private const BindingFlags OfInstance =
+    private const BindingFlags InstanceMembers =
         BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
     /// <summary>A snapshot has at most this many parts of a value, the outer ones first.</summary>
@@ -22,41 +22,46 @@ internal sealed class GlobalState
     /// The fields that have changed before, by their cell or class. A second check may write the
     /// same values again, and so would see no change.
     /// </summary>
-    private static readonly ConditionalWeakTable<object, FieldInfo> ChangedBefore = [];
+    private static readonly ConditionalWeakTable<object, FieldInfo> ChangedFieldByOwner = [];
 
-    private readonly List<(FieldInfo Field, object? Owner, List<object?> Snapshot)> _watched = [];
-    private FieldInfo? _changed;
+    private readonly List<WatchedField> _watchedFields = [];
+    private FieldInfo? _changedField;
+
+    /// <summary>The owner is the cell of a variable, and null for a static field.</summary>
+    private sealed record WatchedField(FieldInfo Field, object? Owner, List<object?> Snapshot);
 
     public GlobalState(Delegate script)
     {
         var cells = new HashSet<object>(ReferenceEqualityComparer.Instance);
-        var seen = new HashSet<FieldInfo>();
-        var open = new Queue<Delegate>([script]);
-        while (open.TryDequeue(out var code))
+        var seenFields = new HashSet<FieldInfo>();
+        var pendingCode = new Queue<Delegate>([script]);
+        while (pendingCode.TryDequeue(out var code))
         {
             CollectCells(code.Target, cells);
             var fields = CompiledCode.FindUses(code.Method).Select(use => use.Used).OfType<FieldInfo>();
-            foreach (var field in fields.Where(seen.Add))
+            foreach (var field in fields)
             {
+                var isNew = seenFields.Add(field);
+                if (!isNew) continue;
+
                 var owner = field.IsStatic ? null : cells.FirstOrDefault(field.DeclaringType!.IsInstanceOfType);
                 if (IsGlobal(field) && (field.IsStatic || owner is not null)) WatchField(field, owner);
 
                 // A variable may hold more of the script, such as the factory of a process.
-                if (owner is not null && field.GetValue(owner) is Delegate more) open.Enqueue(more);
+                if (owner is not null && field.GetValue(owner) is Delegate nestedCode) pendingCode.Enqueue(nestedCode);
             }
         }
     }
 
-    public bool IsEmpty => _watched.Count == 0;
+    public bool IsEmpty => _watchedFields.Count == 0;
 
     /// <summary>A sentence that names a changed field; null if there is none.</summary>
     public string? FindChange()
     {
-        _changed ??= FindChangedField();
-        if (_changed is not { DeclaringType: { } type }) return null;
+        _changedField ??= FindChangedField();
+        if (_changedField is not { DeclaringType: { } type }) return null;
 
-        // The field behind a property is called <Name>k__BackingField.
-        var name = _changed.Name.TrimStart('<').Split('>')[0];
+        var name = ObjectFields.SourceNameOf(_changedField);
         return CompiledCode.IsCell(type)
             ? $"The runs change the notebook's variable “{name}”, which they all share. Declare it inside the check."
             : $"The runs change the static field “{name}” of {type.Name}. All machines share it, and no crash erases "
@@ -65,17 +70,17 @@ internal sealed class GlobalState
 
     private void WatchField(FieldInfo field, object? owner)
     {
-        _watched.Add((field, owner, TakeSnapshot(field, owner)));
-        if (ChangedBefore.TryGetValue(owner ?? field.DeclaringType!, out var known) && known == field)
-            _changed ??= field;
+        _watchedFields.Add(new(field, owner, TakeSnapshot(field, owner)));
+        ChangedFieldByOwner.TryGetValue(owner ?? field.DeclaringType!, out var fieldChangedEarlier);
+        if (fieldChangedEarlier == field) _changedField ??= field;
     }
 
     private FieldInfo? FindChangedField()
     {
-        foreach (var (field, owner, snapshot) in _watched)
+        foreach (var (field, owner, snapshot) in _watchedFields)
         {
             if (snapshot.SequenceEqual(TakeSnapshot(field, owner))) continue;
-            ChangedBefore.AddOrUpdate(owner ?? field.DeclaringType!, field);
+            ChangedFieldByOwner.AddOrUpdate(owner ?? field.DeclaringType!, field);
             return field;
         }
 
@@ -89,19 +94,25 @@ internal sealed class GlobalState
 
         // Coverlet, which comes with every new xunit project, counts lines in a static array.
         if (type.Namespace == "Coverlet.Core.Instrumentation.Tracker") return false;
-        return field.IsStatic || (CompiledCode.IsCell(type) && !CompiledCode.IsCell(field.FieldType));
+        var isCellVariable = CompiledCode.IsCell(type) && !CompiledCode.IsCell(field.FieldType);
+        return field.IsStatic || isCellVariable;
     }
 
-    private static bool IsUserType(Type type) => !CodePlace.IsLibrarys(type) && !CodePlace.IsDotNets(type.Assembly);
+    private static bool IsUserType(Type type) =>
+        !CodePlace.IsLibrarys(type) && !CodePlace.IsDotNets(type.Assembly);
 
     /// <summary>A closure refers to its cell, and a cell to the earlier cells it uses.</summary>
     private static void CollectCells(object? value, HashSet<object> cells)
     {
         if (value?.GetType() is not { } type) return;
-        if (!(CompiledCode.IsCell(type) || CompiledCode.IsGenerated(type)) || !cells.Add(value)) return;
-        foreach (var field in type.GetFields(OfInstance)) CollectCells(field.GetValue(value), cells);
+        if (!CompiledCode.IsCell(type) && !CompiledCode.IsGenerated(type)) return;
+        var isNew = cells.Add(value);
+        if (!isNew) return;
+
+        foreach (var field in type.GetFields(InstanceMembers)) CollectCells(field.GetValue(value), cells);
     }
 
+    /// <summary>Lists a field's value and everything in it, breadth first.</summary>
     private static List<object?> TakeSnapshot(FieldInfo field, object? owner)
     {
         List<object?> parts = [];
@@ -109,7 +120,10 @@ internal sealed class GlobalState
         {
             parts.Add(field.GetValue(owner));
             for (var index = 0; index < parts.Count && parts.Count < MaxParts; index++)
-                parts.AddRange(ListParts(parts[index], field.Module).Take(MaxParts - parts.Count));
+            {
+                var innerParts = ListParts(parts[index], field.Module);
+                parts.AddRange(innerParts.Take(MaxParts - parts.Count));
+            }
         }
         catch (Exception error) when (error is TargetInvocationException or TypeInitializationException
             or InvalidOperationException)
@@ -118,17 +132,23 @@ internal sealed class GlobalState
             // collection, which leaves the snapshot shorter.
         }
 
-        // A record's own Equals could follow a cycle forever.
-        return parts.ConvertAll(part => part?.GetType() switch
-        {
-            { IsValueType: false } when part is not string => RuntimeHelpers.GetHashCode(part),
-            { IsEnum: false } type when IsUserType(type) || type.IsGenericType => type,
-            _ => part,
-        });
+        return parts.ConvertAll(ToFingerprint);
+    }
+
+    /// <summary>
+    /// A record's own Equals could follow a cycle forever. So an object is compared by identity,
+    /// and a composite struct by its type. Their fields are separate parts of the snapshot.
+    /// </summary>
+    private static object? ToFingerprint(object? part)
+    {
+        if (part is null or string or Enum) return part;
+        var type = part.GetType();
+        if (!type.IsValueType) return RuntimeHelpers.GetHashCode(part);
+        return IsUserType(type) || type.IsGenericType ? type : part;
     }
 
     /// <summary>Other objects stay closed, because many fill a cache when they are read.</summary>
-    private static IEnumerable<object?> ListParts(object? value, Module home)
+    private static IEnumerable<object?> ListParts(object? value, Module userModule)
     {
         if (value is null or string or Enum or Delegate) return [];
         if (value is StringBuilder text) return [text.ToString()];
@@ -136,16 +156,17 @@ internal sealed class GlobalState
         if (value is Array array) return array.Cast<object?>();
         var type = value.GetType();
         if (CompiledCode.IsGenerated(type) || CompiledCode.IsCell(type)) return [];
-        return ListMembers(value, type, home);
+        return ListMembers(value, type, userModule);
     }
 
     /// <summary>The parts that a class and its base classes add to an object.</summary>
-    private static IEnumerable<object?> ListMembers(object value, Type type, Module home)
+    private static IEnumerable<object?> ListMembers(object value, Type type, Module userModule)
     {
-        if (type.Module == home || CompiledCode.IsInCell(type) || (type.IsValueType && type.IsGenericType))
+        var isGenericStruct = type.IsValueType && type.IsGenericType;
+        if (type.Module == userModule || CompiledCode.IsInCell(type) || isGenericStruct)
         {
-            var own = type.GetFields(OfInstance).Select(field => field.GetValue(value));
-            return own.Concat(ListMembers(value, type.BaseType!, home));
+            var fieldValues = type.GetFields(InstanceMembers).Select(field => field.GetValue(value));
+            return fieldValues.Concat(ListMembers(value, type.BaseType!, userModule));
         }
 
         var isCollection = type.Namespace?.StartsWith("System.Collections", StringComparison.Ordinal) == true;

@@ -14,32 +14,35 @@ internal static class LateRuns
     /// is costly, so this ends as soon as any run has really failed.
     /// </summary>
     /// <returns>A sentence about the runs that were only slow; null if there was none.</returns>
-    public static string? Retry(List<Summary> runs, Func<Schedule, ScenarioRun> scenario)
+    public static string? Retry(List<RunSummary> runs, Func<Schedule, ScenarioRun> scenario)
     {
         if (runs.Exists(run => run.Severity > Severity.Late)) return null;
-        var late = runs.Index().Where(run => run.Item.Severity == Severity.Late).ToList();
-        if (late.Count == 0) return null;
-        foreach (var (index, run) in late.OrderBy(run => run.Item.Events))
+        var lateRuns = runs.Index().Where(run => run.Item.Severity == Severity.Late).ToList();
+        if (lateRuns.Count == 0) return null;
+
+        foreach (var (index, run) in lateRuns.OrderBy(run => run.Item.Events))
         {
-            runs[index] = PlayLonger(run, scenario);
+            runs[index] = PlayWithLongerDeadlines(run, scenario);
             if (runs[index].Violation is not null) return null;
         }
 
-        return $"But the protocol is slow: in {Words.Count(late.Count, "run")}, it needed more time than the check "
-            + $"expects. The first missed the deadline for “{late[0].Item.Property}”.";
+        var runCount = Words.Count(lateRuns.Count, "run");
+        var firstProperty = lateRuns[0].Item.Property;
+        return $"But the protocol is slow: in {runCount}, it needed more time than the check expects. "
+            + $"The first missed the deadline for “{firstProperty}”.";
     }
 
-    private static Summary PlayLonger(Summary late, Func<Schedule, ScenarioRun> scenario)
+    private static RunSummary PlayWithLongerDeadlines(RunSummary lateRun, Func<Schedule, ScenarioRun> scenario)
     {
-        var schedule = late.Schedule with { DeadlineFactor = DeadlineFactor };
+        var schedule = lateRun.Schedule with { DeadlineFactor = DeadlineFactor };
         try
         {
-            return Summary.Of(scenario(schedule), schedule);
+            return RunSummary.Of(scenario(schedule), schedule);
         }
         catch (ScenarioException failure) when (failure.InnerException is EndlessRunException)
         {
             // The run has used up its events, and still has not finished.
-            return late with { Severity = Severity.Stuck };
+            return lateRun with { Severity = Severity.Stuck };
         }
     }
 }

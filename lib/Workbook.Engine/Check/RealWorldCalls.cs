@@ -11,29 +11,37 @@ namespace Workbook.Check;
 /// </summary>
 internal static class RealWorldCalls
 {
-    private static readonly ConditionalWeakTable<MemberInfo, string> Known = [];
+    /// <summary>An empty text means that the code makes no such call.</summary>
+    private static readonly ConditionalWeakTable<MemberInfo, string> FirstCallByCode = [];
 
     /// <summary><c>Start of Server can start a thread</c>; null if no method does.</summary>
-    public static string? FirstIn(Node node) =>
-        node.Program is null || CodePlace.IsLibrarys(node.Program)
-            ? null
-            : From(node.Program) ?? From(node.Factory.Method);
-
-    private static string? From(MemberInfo code) =>
-        Known.GetValue(code, Search) is { Length: > 0 } found ? found : null;
-
-    private static string Search(MemberInfo start)
+    public static string? FindFirstIn(Node node)
     {
-        foreach (var (user, used) in CompiledCode.FindUses(start))
+        if (node.Program is null || CodePlace.IsLibrarys(node.Program)) return null;
+        return FindCallCached(node.Program) ?? FindCallCached(node.Factory.Method);
+    }
+
+    private static string? FindCallCached(MemberInfo code)
+    {
+        var description = FirstCallByCode.GetValue(code, FindCall);
+        return description.Length > 0 ? description : null;
+    }
+
+    private static string FindCall(MemberInfo start)
+    {
+        foreach (var (caller, member) in CompiledCode.FindUses(start))
         {
-            if (used is MethodBase called && Deed(called) is { } deed) return $"{Name(user)} {deed}";
+            if (member is not MethodBase callee) continue;
+            if (DescribeEffect(callee) is { } effect) return $"{DescribeMethod(caller)} {effect}";
         }
 
         return "";
     }
 
-    private static string? Deed(MethodBase called) =>
-        (called.DeclaringType?.Namespace, called.DeclaringType?.Name.Split('`')[0], called.Name) switch
+    private static string? DescribeEffect(MethodBase callee)
+    {
+        if (callee.DeclaringType is not { } type) return null;
+        return (type.Namespace, GetNameWithoutArity(type), callee.Name) switch
         {
             ("System.Threading", "Thread", ".ctor")
                 or ("System.Threading", _, "RegisterWaitForSingleObject" or "UnsafeRegisterWaitForSingleObject")
@@ -47,15 +55,19 @@ internal static class RealWorldCalls
                 or ("System", "TimeProvider", "get_System")
                 or ("System.Diagnostics", "Stopwatch", _) => "can read the real clock",
             ("System.Threading", "Thread", "Sleep") => "can sleep in real time",
-            ("System.IO", "File", var name) when !name.Contains("Read") && name is not ("Exists" or "OpenText") =>
-                "can change a real file",
+            ("System.IO", "File", var name) when !IsFileRead(name) => "can change a real file",
             _ => null,
         };
+    }
 
-    private static string Name(MethodBase method)
+    private static bool IsFileRead(string method) => method.Contains("Read") || method is "Exists" or "OpenText";
+
+    private static string DescribeMethod(MethodBase method)
     {
         var type = method.DeclaringType!;
         while (CompiledCode.IsGenerated(type) && type.DeclaringType is { } outer) type = outer;
-        return $"{CodePlace.Written(method)} of {type.Name.Split('`')[0]}";
+        return $"{CodePlace.Written(method)} of {GetNameWithoutArity(type)}";
     }
+
+    private static string GetNameWithoutArity(Type type) => type.Name.Split('`')[0];
 }

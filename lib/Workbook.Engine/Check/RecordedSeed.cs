@@ -13,7 +13,8 @@ internal sealed record RecordedSeed(string Rule, string Property, Schedule Sched
     {
         if (rules.Assembly.GetManifestResourceStream($"seeds-{rules.Name}.tsv") is not { } stream) return [];
         using var file = new StreamReader(stream);
-        return [.. file.ReadToEnd().Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries).Select(Parse)];
+        var lines = file.ReadToEnd().Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
+        return [.. lines.Select(Parse)];
     }
 
     /// <summary>Whether a replay broke the same property.</summary>
@@ -21,7 +22,9 @@ internal sealed record RecordedSeed(string Rule, string Property, Schedule Sched
 
     public override string ToString() => $"{Rule}\t{Property}\t{Schedule}";
 
-    private static RecordedSeed Parse(string line) => line.Split('\t') is [var rule, var broken, var seed]
-        ? new(rule, broken, seed)
-        : throw new FormatException($"The recorded seed “{line}” must have three fields with tabs between them.");
+    private static RecordedSeed Parse(string line)
+    {
+        if (line.Split('\t') is [var rule, var property, var schedule]) return new(rule, property, schedule);
+        throw new FormatException($"The recorded seed “{line}” must have three fields with tabs between them.");
+    }
 }

@@ -6,26 +6,27 @@ namespace Workbook.Check;
 internal static class Repeats
 {
     private const string Advice =
-        "Use Now, Random and Sleep; not DateTime, System.Random, Guid, threads, static fields, or the order of a HashSet or Dictionary.";
+        "Use Now, Random and Sleep; not DateTime, System.Random, Guid, threads, static fields, "
+        + "or the order of a HashSet or Dictionary.";
 
-    public static readonly Property Repeatable =
+    public static readonly Property Property =
         new("Determinism", "The same seed gives the same run.", "The run cannot be repeated");
 
     /// <summary>
     /// Marks a run whose seed gave a different result the first time. It can be drawn, but neither
     /// shrunk nor played again.
     /// </summary>
-    /// <param name="again">The second run.</param>
-    /// <param name="first">The violation of the first run.</param>
-    public static ScenarioRun Otherwise(ScenarioRun again, string first)
+    /// <param name="replay">The second run.</param>
+    /// <param name="firstViolation">The violation of the first run.</param>
+    public static ScenarioRun Otherwise(ScenarioRun replay, string firstViolation)
     {
-        var second = again.Violation is null ? "passed" : $"failed otherwise ({again.Violation})";
-        var sentence =
-            $"{first} But played again from the same seed it {second}, so the run cannot be repeated: something in the servers does not come from the run. {Advice}";
-        return again with
+        var outcome = replay.Violation is null ? "passed" : $"failed otherwise ({replay.Violation})";
+        var sentence = $"{firstViolation} But played again from the same seed it {outcome}, "
+            + $"so the run cannot be repeated: something in the servers does not come from the run. {Advice}";
+        return replay with
         {
             Violation = sentence,
-            Broken = new Violation(Repeatable, sentence) { IsLiveness = true },
+            Broken = new Violation(Property, sentence) { IsLiveness = true },
             WithFaults = null,
             WithSchedule = null,
             Rerun = null,
@@ -37,16 +38,28 @@ internal static class Repeats
     /// </summary>
     /// <param name="scenario">Plays a run.</param>
     /// <param name="runs">The runs. The traces of the first one are compared, too.</param>
-    public static string? Doubt(Func<Schedule, ScenarioRun> scenario, IReadOnlyList<Summary> runs)
+    public static string? FindUnrepeatableRun(Func<Schedule, ScenarioRun> scenario, IReadOnlyList<RunSummary> runs)
     {
         foreach (var (index, run) in runs.Index())
         {
-            var schedule = index == 0 ? run.Schedule with { Trace = TraceLimit.WithoutStates } : run.Schedule;
-            var again = scenario(schedule).Run;
-            if (again.Course != run.Course || (index == 0 && again.Trace.Hash != scenario(schedule).Run.Trace.Hash))
-                return $"Seed {run.Schedule.Seed} went another way when it was played again, so the run cannot be repeated. {Advice}";
+            if (IsRepeatable(scenario, run, comparesTraces: index == 0)) continue;
+            return $"Seed {run.Schedule.Seed} went another way when it was played again, "
+                + $"so the run cannot be repeated. {Advice}";
         }
 
         return null;
+    }
+
+    private static bool IsRepeatable(Func<Schedule, ScenarioRun> scenario, RunSummary run, bool comparesTraces)
+    {
+        var schedule = comparesTraces ? run.Schedule with { Trace = TraceLimit.WithoutStates } : run.Schedule;
+        var replay = scenario(schedule).Run;
+        if (replay.Course != run.TimingHash) return false;
+        if (!comparesTraces) return true;
+
+        // The original run kept no trace, so the comparison needs a second replay.
+        var firstHash = replay.Trace.Hash;
+        var secondHash = scenario(schedule).Run.Trace.Hash;
+        return firstHash == secondHash;
     }
 }

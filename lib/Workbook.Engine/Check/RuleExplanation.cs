@@ -18,12 +18,20 @@ public sealed record RuleExplanation(string Rule, string Clause)
 
     internal Story AddTo(Story story)
     {
-        var place = story.Frames.SkipLast(1)
-            .TakeWhile(frame => !frame.IsWhereRuleActs)
-            .TakeWhile(frame => frame.Subject is not TraceRecord record || When?.Invoke(record) != true)
-            .Count();
-        var frames = story.Frames.Select(
-            (frame, index) => frame with { Otherwise = index == place ? $"With the rule, {Clause}." : "" });
-        return story with { Frames = [.. frames] };
+        var ruleFrameIndex = story.Frames.SkipLast(1).TakeWhile(frame => !IsWhereRuleActs(frame)).Count();
+        List<StoryFrame> frames = [];
+        foreach (var (index, frame) in story.Frames.Index())
+        {
+            var sentence = index == ruleFrameIndex ? $"With the rule, {Clause}." : "";
+            frames.Add(frame with { Otherwise = sentence });
+        }
+
+        return story with { Frames = frames };
+    }
+
+    private bool IsWhereRuleActs(StoryFrame frame)
+    {
+        if (frame.IsWhereRuleActs) return true;
+        return frame.Subject is TraceRecord record && When is not null && When(record);
     }
 }

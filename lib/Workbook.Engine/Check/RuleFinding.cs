@@ -10,13 +10,13 @@ namespace Workbook.Check;
 /// <param name="Prevents">The harm that it prevents, as the end of a sentence.</param>
 public sealed record RuleFinding(string Rule, string Source, string Prevents)
 {
-    private string _scenario = "";
-    private Func<Schedule, ScenarioRun>? _without;
+    private string _scenarioCode = "";
+    private Func<Schedule, ScenarioRun>? _withoutRule;
 
     /// <summary>
     /// The runs without the rule; null where no run goes wrong and what the rule saves is measured.
     /// </summary>
-    public Exploration? Found { get; private init; }
+    public Exploration? Exploration { get; private init; }
 
     /// <summary>
     /// The cost of switching the rule off, if nothing goes wrong; otherwise null.
@@ -36,46 +36,68 @@ public sealed record RuleFinding(string Rule, string Source, string Prevents)
     /// <summary>
     /// The number of seeds, from 0 on, up to the first failing run; null if no search found one.
     /// </summary>
-    public long? SeedsNeeded =>
-        ReplayedSeed is null && Found is { Violations: [var first, ..] } ? (long)first.Seed + 1 : null;
+    public long? SeedsNeeded => ReplayedSeed is null && HasFailed ? (long)FirstFailure.Seed + 1 : null;
 
     /// <summary>The number of events in the counterexample; null if nothing went wrong.</summary>
-    public long? Events =>
-        !HasFailed ? null : IsShrunk ? Found!.Counterexample!.Run.Events : Found!.Violations[0].Events;
+    public long? Events
+    {
+        get
+        {
+            if (!HasFailed) return null;
+            return IsShrunk ? Counterexample.Run.Events : FirstFailure.Events;
+        }
+    }
 
     /// <summary>
     /// The number of faults in the counterexample; null if nothing went wrong, or the run was not
     /// shrunk.
     /// </summary>
-    public int? Faults => !HasFailed || !IsShrunk ? null : Found!.Counterexample!.Faults.Count;
+    public int? Faults => HasFailed && IsShrunk ? Counterexample.Faults.Count : null;
 
     /// <summary>The line that repeats the counterexample; null when nothing went wrong.</summary>
-    public string? ReproCode => !HasFailed ? null
-        : IsShrunk ? Found!.ReproCode : Explore.Repetition(_scenario, Found!.Violations[0].Schedule);
+    public string? ReproCode
+    {
+        get
+        {
+            if (!HasFailed) return null;
+            return IsShrunk ? Exploration!.ReproCode : Explore.FormatReproCode(_scenarioCode, FirstFailure.Schedule);
+        }
+    }
 
     /// <summary>
     /// The counterexample's violation, or the measured cost; <c>nothing</c> if there is neither.
     /// </summary>
-    public string Observed => Cost
-        ?? (!HasFailed ? "nothing"
-            : IsShrunk ? Found!.Counterexample!.Violation! : Found!.Violations[0].Violation);
+    public string Observed
+    {
+        get
+        {
+            if (Cost is not null) return Cost;
+            if (!HasFailed) return "nothing";
+            return IsShrunk ? Counterexample.Violation! : FirstFailure.Violation;
+        }
+    }
 
     /// <summary>The share of runs that went wrong: <c>3 of 100</c>.</summary>
-    public string FailureRate =>
-        Found is null ? "–" : FormattableString.Invariant($"{Found.Violations.Count:N0} of {Found.Runs:N0}");
+    public string FailureRate => Exploration is null
+        ? "–"
+        : FormattableString.Invariant($"{Exploration.Violations.Count:N0} of {Exploration.Runs:N0}");
 
     /// <summary>The scenario with the rule on; null where it is not known.</summary>
     internal Func<Schedule, ScenarioRun>? WithRule { get; init; }
 
     /// <summary>The rule's story, if one is scripted by hand.</summary>
-    internal Story? Scripted { get; init; }
+    internal Story? ScriptedStory { get; init; }
 
     internal RuleExplanation? RuleExplanation { get; init; }
 
     /// <summary>The recorded seed that was run in place of a search; otherwise null.</summary>
     internal ulong? ReplayedSeed { get; private init; }
 
-    private bool HasFailed => Found is { Violations.Count: > 0 };
+    private bool HasFailed => Exploration is { Violations.Count: > 0 };
+
+    private Finding FirstFailure => Exploration!.Violations[0];
+
+    private ScenarioRun Counterexample => Exploration!.Counterexample!;
 
     /// <summary>
     /// Tells the counterexample that was found, and where the rule would have changed it. Null when
@@ -83,11 +105,15 @@ public sealed record RuleFinding(string Rule, string Source, string Prevents)
     /// </summary>
     public Story? Story()
     {
-        if (Scripted is not null) return Scripted;
-        if (Found is not { Violations: [var first, ..] }) return null;
-        var run = IsShrunk ? Found.Counterexample! : _without!(first.Schedule with { Trace = TraceLimit.Unlimited });
+        if (ScriptedStory is not null) return ScriptedStory;
+        if (!HasFailed) return null;
+
+        var run = IsShrunk
+            ? Counterexample
+            : _withoutRule!(FirstFailure.Schedule with { Trace = TraceLimit.Unlimited });
         var withRule = WithRule?.Invoke(run.Run.Schedule);
-        withRule = withRule?.WithFaults?.Invoke(run.Faults) ?? withRule;
+        if (withRule?.WithFaults is { } playWithFaults) withRule = playWithFaults(run.Faults);
+
         var story = run.Story(withRule);
         return RuleExplanation is not null && withRule is { Violation: null } ? RuleExplanation.AddTo(story) : story;
     }
@@ -100,20 +126,29 @@ public sealed record RuleFinding(string Rule, string Source, string Prevents)
     public RuleFinding FromScenario(
         int seeds,
         Func<Schedule, ScenarioRun> without,
-        [CallerArgumentExpression(nameof(without))] string expression = "") =>
-        this with { Found = Explore.Seeds(seeds, without, expression), _scenario = expression, _without = without };
+        [CallerArgumentExpression(nameof(without))] string expression = "")
+    {
+        var exploration = Explore.Seeds(seeds, without, expression);
+        return this with { Exploration = exploration, _scenarioCode = expression, _withoutRule = without };
+    }
 
     /// <summary>Says what doing without the rule costs, where nothing goes wrong.</summary>
-    public RuleFinding Costs(string measured) => this with { Cost = measured };
+    public RuleFinding WithCost(string measured) => this with { Cost = measured };
 
     /// <summary>Runs a recorded seed without the rule. Returns null if the seed is stale.</summary>
-    internal RuleFinding? Replaying(RecordedSeed seed, Func<Schedule, ScenarioRun> without, string expression)
+    internal RuleFinding? ReplaySeed(RecordedSeed seed, Func<Schedule, ScenarioRun> without, string expression)
     {
         try
         {
-            var found = Explore.Once(seed.Schedule, without, expression);
-            if (found.Violations is not [var replay] || !seed.Matches(replay)) return null;
-            return this with { Found = found, ReplayedSeed = replay.Seed, _scenario = expression, _without = without };
+            var exploration = Explore.PlayOnce(seed.Schedule, without, expression);
+            if (exploration.Violations is not [var replay] || !seed.Matches(replay)) return null;
+            return this with
+            {
+                Exploration = exploration,
+                ReplayedSeed = replay.Seed,
+                _scenarioCode = expression,
+                _withoutRule = without,
+            };
         }
         catch (ScenarioException)
         {

@@ -14,20 +14,22 @@ namespace Workbook.Check;
 public sealed record RuleFindings(string Name, IReadOnlyList<RuleFinding> Rows) : IDisplay
 {
     /// <summary>A notebook asks once per MIME type, and each story costs several runs.</summary>
-    private readonly Dictionary<RuleFinding, RuleRow> _drawn = [];
+    private readonly Dictionary<RuleFinding, RuleRow> _rowByFinding = [];
 
     private string Caption => $"{Name}: what goes wrong without each rule";
 
     /// <summary>The rows, each with its counterexample, which all cores look for.</summary>
     internal static RuleFindings Of(string system, IEnumerable<RuleFinding> rows)
     {
-        RuleFinding[] all = [.. rows];
-        Explore.Shrunk(all.Where(row => row is { Found: not null, IsShrunk: true }).Select(row => row.Found!));
-        return new(system, all);
+        RuleFinding[] findings = [.. rows];
+        var explorations = findings.Where(row => row.IsShrunk).Select(row => row.Exploration).OfType<Exploration>();
+        Explore.ShrinkAll(explorations);
+        return new(system, findings);
     }
 
     /// <summary>A table with two columns: each rule, and the harm that it prevents.</summary>
-    public Table ToTable() => Table.Of(Caption, Rows, ("rule", RuleRow.Name), ("harm without it", RuleRow.Harm));
+    public Table ToTable() =>
+        Table.Of(Caption, Rows, ("rule", RuleRow.FormatName), ("harm without it", RuleRow.DescribeHarm));
 
     /// <summary>
     /// The facts as JSON. Each rule has its counts, the line that repeats its run, and its story as
@@ -36,25 +38,34 @@ public sealed record RuleFindings(string Name, IReadOnlyList<RuleFinding> Rows) 
     public string ToJson() => new JsonObject
     {
         ["system"] = Name,
-        ["rules"] = new JsonArray([.. Rows.Select(row => Drawn(row).ToFacts())]),
+        ["rules"] = new JsonArray([.. Rows.Select(row => GetOrDrawRow(row).ToFacts())]),
     }.ToJsonString();
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle()
     {
+        var style = EmbeddedAssets.Engine.Style("rules.css", "wb-rules");
+        var rowsHtml = string.Concat(Rows.Select(row => GetOrDrawRow(row).ToHtml()));
         var html = $"""
-            <div class="wb-rules"><style>{EmbeddedAssets.Engine.Style("rules.css", "wb-rules")}</style>
+            <div class="wb-rules"><style>{style}</style>
             <p><b>{WebUtility.HtmlEncode(Caption)}</b> <small>Open a row to see how it happens.</small></p>
             <div class="wb-rules-head"><span>rule</span> <span>harm without it</span></div>
-            {string.Concat(Rows.Select(row => Drawn(row).ToHtml()))}</div>
+            {rowsHtml}</div>
             """;
         return new(MimeBundle.WithStylesOnce(html), ToString()) { Facts = (MimeTypes.Rules, ToJson()) };
     }
 
     /// <summary>The table as text, followed by the details of each row.</summary>
-    public override string ToString() => string.Join("\n\n", Rows
-        .Select(row => $"{row.Rule}: {row.Observed}\n{RuleRow.Subtitle(row)}\n{row.ReproCode}".TrimEnd())
-        .Prepend(ToTable().ToText()));
+    public override string ToString() => string.Join("\n\n", [ToTable().ToText(), .. Rows.Select(DescribeFinding)]);
 
-    private RuleRow Drawn(RuleFinding row) => _drawn.GetValueOrDefault(row) ?? (_drawn[row] = new(row));
+    private static string DescribeFinding(RuleFinding finding) =>
+        $"{finding.Rule}: {finding.Observed}\n{RuleRow.FormatSubtitle(finding)}\n{finding.ReproCode}".TrimEnd();
+
+    private RuleRow GetOrDrawRow(RuleFinding finding)
+    {
+        if (_rowByFinding.TryGetValue(finding, out var row)) return row;
+        row = new RuleRow(finding);
+        _rowByFinding[finding] = row;
+        return row;
+    }
 }

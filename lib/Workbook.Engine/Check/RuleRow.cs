@@ -9,69 +9,63 @@ namespace Workbook.Check;
 internal sealed partial class RuleRow
 {
     private readonly RuleFinding _finding;
-    private readonly string? _headline, _story, _overview;
+    private readonly string? _headline;
+    private readonly string? _storyHtml;
+    private readonly string? _overviewHtml;
 
     public RuleRow(RuleFinding finding)
     {
         _finding = finding;
-        if (finding.Story() is { } story)
-            (_headline, _story, _overview) = (story.Headline, story.ToMimeBundle().Html, StoryOverview.Html(story));
+        if (finding.Story() is not { } story) return;
+
+        _headline = story.Headline;
+        _storyHtml = story.ToMimeBundle().Html;
+        _overviewHtml = StoryOverview.Html(story);
     }
 
     /// <summary>Turns <c>PersistVote</c> into <c>Persist vote</c>.</summary>
-    public static string Name(RuleFinding finding) => Words.Capital(finding.Rule.Contains(' ') ? finding.Rule
-        : InnerWord().Replace(finding.Rule, word => word.Value switch
-        {
-            "Id" or "Vdl" => $" {word.Value.ToUpperInvariant()}",
-            _ => $" {word.Value.ToLowerInvariant()}",
-        }));
+    public static string FormatName(RuleFinding finding)
+    {
+        if (finding.Rule.Contains(' ')) return Words.Capital(finding.Rule);
+        var words = InnerWordPattern().Replace(finding.Rule, word => " " + FormatInnerWord(word.Value));
+        return Words.Capital(words);
+    }
 
-    public static string Harm(RuleFinding finding) => finding.AllOn ? finding.Observed : finding.Prevents;
+    public static string DescribeHarm(RuleFinding finding) => finding.AllOn ? finding.Observed : finding.Prevents;
 
     /// <summary>The replay or the search that showed the failure, and the rule's source.</summary>
-    public static string Subtitle(RuleFinding finding)
+    public static string FormatSubtitle(RuleFinding finding)
     {
-        var runs = finding switch
-        {
-            { ReplayedSeed: { } seed, Events: { } size } =>
-                $"An earlier search found seed {seed}{(finding.IsShrunk ? " and shrank its run" : "")}. "
-                    + $"We replayed that run, and it went wrong again. It has {Words.Count((int)size, "event")}. ",
-            { Found: null } => "",
-            _ => $"{finding.FailureRate} runs went wrong. ",
-        };
-        var search = finding is { SeedsNeeded: { } seeds, Events: { } events }
-            ? $"It took {Words.Count((int)seeds, "seed")} to find one. The {(finding.IsShrunk ? "smallest" : "first")} "
-                + $"we found has {Words.Count((int)events, "event")}. "
-            : "";
-        return (runs + search + (finding.Source.Length == 0 ? "" : $"Source: {finding.Source}.")).TrimEnd();
+        var source = finding.Source.Length == 0 ? "" : $"Source: {finding.Source}.";
+        return (DescribeRuns(finding) + DescribeSearch(finding) + source).TrimEnd();
     }
 
     /// <summary>The row opens without a script, so it works in editors, too.</summary>
     public string ToHtml()
     {
         var code = _finding.Rule.Contains(' ') ? "" : $" <small><code>{HtmlEncode(_finding.Rule)}</code></small>";
-        var body = _story is not null ? MimeBundle.Later(_story)
-            : _finding.Cost is { } cost ? $"<p>{HtmlEncode(cost)}</p>"
+        var body = RenderBody();
+        var reproHtml = _finding.ReproCode is { } line
+            ? $"<br>To repeat that run: <code>{HtmlEncode(line)}</code>"
             : "";
-        var repeat = _finding.ReproCode is { } line ? $"<br>To repeat that run: <code>{HtmlEncode(line)}</code>" : "";
         return $"""
-            <details class="wb-rule"><summary><span>{HtmlEncode(Name(_finding))}{code}</span>
-            <span><span class="wb-without">Without it: </span>{HtmlEncode(Harm(_finding))}</span></summary>
-            {body}<small>{HtmlEncode(Subtitle(_finding))}{repeat}</small></details>
+            <details class="wb-rule"><summary><span>{HtmlEncode(FormatName(_finding))}{code}</span>
+            <span><span class="wb-without">Without it: </span>{HtmlEncode(DescribeHarm(_finding))}</span></summary>
+            {body}<small>{HtmlEncode(FormatSubtitle(_finding))}{reproHtml}</small></details>
             """;
     }
 
     public JsonNode ToFacts() => new JsonObject
     {
         ["rule"] = _finding.Rule,
-        ["words"] = Name(_finding),
+        ["words"] = FormatName(_finding),
         ["source"] = _finding.Source,
         ["prevents"] = _finding.Prevents,
         ["allOn"] = _finding.AllOn,
         ["shrunk"] = _finding.IsShrunk,
         ["cost"] = _finding.Cost,
-        ["runs"] = _finding.Found?.Runs,
-        ["wrong"] = _finding.Found?.Violations.Count,
+        ["runs"] = _finding.Exploration?.Runs,
+        ["wrong"] = _finding.Exploration?.Violations.Count,
         ["seeds"] = _finding.SeedsNeeded,
         ["replayed"] = (long?)_finding.ReplayedSeed,
         ["events"] = _finding.Events,
@@ -79,10 +73,42 @@ internal sealed partial class RuleRow
         ["seen"] = _finding.Observed,
         ["repeat"] = _finding.ReproCode,
         ["headline"] = _headline,
-        ["picture"] = _story,
-        ["overview"] = _overview,
+        ["picture"] = _storyHtml,
+        ["overview"] = _overviewHtml,
     };
 
+    private string RenderBody()
+    {
+        if (_storyHtml is not null) return MimeBundle.Later(_storyHtml);
+        return _finding.Cost is { } cost ? $"<p>{HtmlEncode(cost)}</p>" : "";
+    }
+
+    private static string DescribeRuns(RuleFinding finding)
+    {
+        if (finding.Exploration is null) return "";
+        if (finding is not { ReplayedSeed: { } seed, Events: { } events })
+            return $"{finding.FailureRate} runs went wrong. ";
+
+        var shrinkingClause = finding.IsShrunk ? " and shrank its run" : "";
+        return $"An earlier search found seed {seed}{shrinkingClause}. "
+            + $"We replayed that run, and it went wrong again. It has {Words.Count((int)events, "event")}. ";
+    }
+
+    private static string DescribeSearch(RuleFinding finding)
+    {
+        if (finding is not { SeedsNeeded: { } seeds, Events: { } events }) return "";
+        var adjective = finding.IsShrunk ? "smallest" : "first";
+        return $"It took {Words.Count((int)seeds, "seed")} to find one. "
+            + $"The {adjective} we found has {Words.Count((int)events, "event")}. ";
+    }
+
+    private static string FormatInnerWord(string word)
+    {
+        var isAcronym = word is "Id" or "Vdl";
+        return isAcronym ? word.ToUpperInvariant() : word.ToLowerInvariant();
+    }
+
+    /// <summary>Matches each word of a PascalCase name but the first.</summary>
     [GeneratedRegex(@"\B\p{Lu}\p{Ll}*")]
-    private static partial Regex InnerWord();
+    private static partial Regex InnerWordPattern();
 }

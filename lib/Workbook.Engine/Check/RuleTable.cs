@@ -30,12 +30,12 @@ public sealed record Rule<TRules>(string Name, string Source, string Prevents)
     /// <summary>
     /// The scenario without the rule as a reader would write it: a function of its schedule.
     /// </summary>
-    internal string Text { get; init; } = "";
+    internal string CodeWithoutRule { get; init; } = "";
 
     /// <summary>
     /// The scenario as its table names it: <c>RaftScenarios.Figure8</c>, or a lambda.
     /// </summary>
-    internal string InTable { get; init; } = "";
+    internal string ScenarioCode { get; init; } = "";
 
     internal Func<string>? Cost { get; init; }
 }
@@ -60,7 +60,8 @@ public sealed record Rule<TRules>(string Name, string Source, string Prevents)
 /// public static RuleTable&lt;ChainRules> Table { get; } = new("Chain replication")
 /// {
 ///     { nameof(ReplyFromTail), "§3", "a client is told “done” and then reads the old value",
-/// ChainScenarios.TheQuestion }, };
+///         ChainScenarios.TheQuestion },
+/// };
 /// </code></example>
 public sealed class RuleTable<TRules>(
     string system,
@@ -71,22 +72,28 @@ public sealed class RuleTable<TRules>(
     : IEnumerable<Rule<TRules>>, IRuleTable where TRules : class, new()
 {
     private readonly List<Rule<TRules>> _rules = [];
-    private readonly Dictionary<string, RuleExplanation> _explanations = [];
+    private readonly Dictionary<string, RuleExplanation> _explanationByRule = [];
 
     string IRuleTable.System => system;
 
     IEnumerable<string> IRuleTable.Names => _rules.Select(rule => rule.Name);
 
     IEnumerable<(string Name, Func<Schedule, bool, ScenarioRun> Scenario, string Text)> IRuleTable.Scenarios =>
-        _rules.Where(rule => rule.Scenario is not null).Select(rule => (rule.Name, rule.Scenario!, rule.InTable));
+        _rules.Where(rule => rule.Scenario is not null).Select(rule => (rule.Name, rule.Scenario!, rule.ScenarioCode));
 
-    Story? IRuleTable.Scripted(string name) => Scripted(name);
+    Story? IRuleTable.FindScriptedStory(string name) => FindScriptedStory(name);
 
     /// <summary>The rule with that name.</summary>
     /// <exception cref="ArgumentException">There is none.</exception>
-    public Rule<TRules> this[string name] => _rules.Find(rule => rule.Name == name)
-        ?? throw new ArgumentException(
-            $"{system} has no rule {name}; it has {string.Join(", ", _rules.Select(rule => rule.Name))}.");
+    public Rule<TRules> this[string name]
+    {
+        get
+        {
+            if (_rules.Find(rule => rule.Name == name) is { } match) return match;
+            var knownNames = string.Join(", ", _rules.Select(rule => rule.Name));
+            throw new ArgumentException($"{system} has no rule {name}; it has {knownNames}.");
+        }
+    }
 
     /// <summary>Adds one of the system's own rules.</summary>
     /// <param name="name">The name of the member: <c>nameof(RaftRules.PersistVote)</c>.</param>
@@ -99,16 +106,16 @@ public sealed class RuleTable<TRules>(
         string name, string source, string prevents, Func<Schedule, TRules, ScenarioRun> scenario, int seeds = 1,
         [CallerArgumentExpression(nameof(scenario))] string text = "")
     {
-        var all = new TRules();
-        var without = Without(name)
+        var allRules = new TRules();
+        var otherRules = Without(name)
             ?? throw new ArgumentException($"{typeof(TRules).Name} has no rule {name}; name one of its members.");
         _rules.Add(new(name, source, prevents)
         {
-            Without = without,
-            Scenario = (schedule, isOn) => scenario(schedule, isOn ? all : without),
+            Without = otherRules,
+            Scenario = (schedule, isOn) => scenario(schedule, isOn ? allRules : otherRules),
             Seeds = seeds,
-            InTable = text,
-            Text = Written(text, $"{typeof(TRules).Name}.All with {{ {name} = false }}"),
+            ScenarioCode = text,
+            CodeWithoutRule = FormatScenarioCode(text, $"{typeof(TRules).Name}.All with {{ {name} = false }}"),
         });
     }
 
@@ -127,8 +134,8 @@ public sealed class RuleTable<TRules>(
         {
             Scenario = scenario,
             Seeds = seeds,
-            InTable = text,
-            Text = Written(text, "false"),
+            ScenarioCode = text,
+            CodeWithoutRule = FormatScenarioCode(text, "false"),
         });
 
     /// <summary>Adds a rule that only saves a cost. Nothing goes wrong without it.</summary>
@@ -143,13 +150,17 @@ public sealed class RuleTable<TRules>(
     /// Says what a rule does, in place of the sentence that its story would find.
     /// </summary>
     /// <exception cref="ArgumentException">The rule has not been added yet.</exception>
-    public void Add(RuleExplanation explanation) => _explanations[this[explanation.Rule].Name] = explanation;
+    public void Add(RuleExplanation explanation)
+    {
+        var rule = this[explanation.Rule];
+        _explanationByRule[rule.Name] = explanation;
+    }
 
     /// <summary>
     /// Switches off each rule in turn and explores the given number of seeds, or more if an anomaly
     /// is too rare to show up in them.
     /// </summary>
-    public RuleFindings Explore(int seeds) => ReplayOrExplore(seeds, []);
+    public RuleFindings Explore(int seeds) => ReplayOrExplore(seeds, recordedSeeds: []);
 
     /// <summary>
     /// Switches off each rule in turn and runs its recorded seed, which is much quicker than a
@@ -160,14 +171,20 @@ public sealed class RuleTable<TRules>(
     /// The workbook's <c>data/README.md</c> describes the format.</remarks>
     public RuleFindings ReplayOrExplore(int seeds) => ReplayOrExplore(seeds, RecordedSeed.Of(typeof(TRules)));
 
-    internal RuleFindings ReplayOrExplore(int seeds, IReadOnlyList<RecordedSeed> recorded)
+    internal RuleFindings ReplayOrExplore(int seeds, IReadOnlyList<RecordedSeed> recordedSeeds)
     {
-        var rows = _rules.Select(rule => Row(rule, seeds, recorded.FirstOrDefault(seed => seed.Rule == rule.Name)));
+        List<RuleFinding> rows = [];
         if (allOn is not null)
         {
-            var all = new RuleFinding("(all rules on)", "", "") { AllOn = true };
-            rows = rows.Prepend(all.FromScenario(
-                seeds, schedule => allOn(schedule, new TRules()), Written(allOnText, $"{typeof(TRules).Name}.All")));
+            var baseline = new RuleFinding("(all rules on)", Source: "", Prevents: "") { AllOn = true };
+            var scenarioCode = FormatScenarioCode(allOnText, $"{typeof(TRules).Name}.All");
+            rows.Add(baseline.FromScenario(seeds, schedule => allOn(schedule, new TRules()), scenarioCode));
+        }
+
+        foreach (var rule in _rules)
+        {
+            var recordedSeed = recordedSeeds.FirstOrDefault(seed => seed.Rule == rule.Name);
+            rows.Add(EvaluateRule(rule, seeds, recordedSeed));
         }
 
         return RuleFindings.Of(system, rows);
@@ -179,50 +196,68 @@ public sealed class RuleTable<TRules>(
     /// <param name="name">The rule's name.</param>
     /// <param name="seeds">The minimum number of seeds to explore.</param>
     /// <exception cref="ArgumentException">There is no such rule, or no run goes wrong.</exception>
-    public Story Story(string name, int seeds = 10) => Scripted(name) ?? Row(this[name], seeds).Story()
+    public Story Story(string name, int seeds = 10) =>
+        FindScriptedStory(name)
+        ?? EvaluateRule(this[name], seeds).Story()
         ?? throw new ArgumentException($"No run went wrong without {name}; try more seeds, or another rule.");
 
     /// <summary>
     /// Plays a scripted scenario without a rule and with it, and tells the difference.
     /// </summary>
-    internal Story Tell(string name, Func<TRules?, ScenarioRun> scenario) =>
-        scenario(this[name].Without).Story(scenario(new()));
+    internal Story Tell(string name, Func<TRules?, ScenarioRun> scenario)
+    {
+        var withoutRule = scenario(this[name].Without);
+        var withRule = scenario(new TRules());
+        return withoutRule.Story(withRule);
+    }
 
     /// <inheritdoc/>
     public IEnumerator<Rule<TRules>> GetEnumerator() => _rules.GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    private Story? Scripted(string name) =>
-        scripted?.Invoke(name) is { } story ? _explanations.GetValueOrDefault(name)?.AddTo(story) ?? story : null;
-
-    private RuleFinding Row(Rule<TRules> rule, int seeds, RecordedSeed? recorded = null)
+    private Story? FindScriptedStory(string name)
     {
-        var story = Scripted(rule.Name);
-        var row = new RuleFinding(rule.Name, rule.Source, rule.Prevents)
-        {
-            // A scripted story replaces the counterexample, and a seed is the shorter repetition.
-            IsShrunk = isShrunk && story is null,
-            Scripted = story,
-            RuleExplanation = _explanations.GetValueOrDefault(rule.Name),
-            WithRule = schedule => rule.Scenario!(schedule, true),
-        };
-        if (rule.Cost is { } cost) return row.Costs(cost());
-        if (recorded is not null && row.Replaying(recorded, RuleOff, rule.Text) is { } replayed) return replayed;
-        return row.FromScenario(Math.Max(seeds, rule.Seeds), RuleOff, rule.Text);
-
-        ScenarioRun RuleOff(Schedule schedule) => rule.Scenario!(schedule, false);
+        if (scripted?.Invoke(name) is not { } story) return null;
+        return _explanationByRule.TryGetValue(name, out var explanation) ? explanation.AddTo(story) : story;
     }
 
-    private static string Written(string scenario, string rules) =>
-        $"schedule => {Check.Explore.Repetition(scenario, "schedule", rules)}";
+    private RuleFinding EvaluateRule(Rule<TRules> rule, int seeds, RecordedSeed? recordedSeed = null)
+    {
+        var story = FindScriptedStory(rule.Name);
+        var row = new RuleFinding(rule.Name, rule.Source, rule.Prevents)
+        {
+            // A scripted story replaces the counterexample, and a plain seed is shorter to type.
+            IsShrunk = isShrunk && story is null,
+            ScriptedStory = story,
+            RuleExplanation = _explanationByRule.GetValueOrDefault(rule.Name),
+            WithRule = PlayWithRule,
+        };
+        if (rule.Cost is { } cost) return row.WithCost(cost());
+
+        if (recordedSeed is not null)
+        {
+            var replayedRow = row.ReplaySeed(recordedSeed, PlayWithoutRule, rule.CodeWithoutRule);
+            if (replayedRow is not null) return replayedRow;
+        }
+
+        return row.FromScenario(Math.Max(seeds, rule.Seeds), PlayWithoutRule, rule.CodeWithoutRule);
+
+        ScenarioRun PlayWithRule(Schedule schedule) => rule.Scenario!(schedule, true);
+
+        ScenarioRun PlayWithoutRule(Schedule schedule) => rule.Scenario!(schedule, false);
+    }
+
+    private static string FormatScenarioCode(string scenario, string rules) =>
+        $"schedule => {Check.Explore.FormatReproCode(scenario, "schedule", rules)}";
 
     /// <summary>All rules on but that one; null where there is none of that name.</summary>
     /// <param name="name">The rule's name.</param>
     /// <param name="rules">A record that is changed in place, instead of a new one.</param>
     internal static TRules? Without(string name, TRules? rules = null)
     {
-        if (typeof(TRules).GetProperty(name) is not { } property || property.PropertyType != typeof(bool)) return null;
+        var property = typeof(TRules).GetProperty(name);
+        if (property is null || property.PropertyType != typeof(bool)) return null;
         rules ??= new TRules();
         property.SetValue(rules, false);
         return rules;
@@ -232,10 +267,10 @@ public sealed class RuleTable<TRules>(
 /// <summary>The members of a rule table that do not depend on its type of rules.</summary>
 internal interface IRuleTable
 {
-    /// <summary>The system.</summary>
+    /// <summary>The system's name.</summary>
     string System { get; }
 
-    /// <summary>Its rules.</summary>
+    /// <summary>The names of its rules.</summary>
     IEnumerable<string> Names { get; }
 
     /// <summary>
@@ -244,5 +279,5 @@ internal interface IRuleTable
     IEnumerable<(string Name, Func<Schedule, bool, ScenarioRun> Scenario, string Text)> Scenarios { get; }
 
     /// <summary>The story that is scripted for a rule; null where there is none.</summary>
-    Story? Scripted(string name);
+    Story? FindScriptedStory(string name);
 }

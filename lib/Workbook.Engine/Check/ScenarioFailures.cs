@@ -9,15 +9,15 @@ namespace Workbook.Check;
 internal sealed class ScenarioFailures
 {
     /// <summary>An endless run takes long, so an exploration ends with this many of them.</summary>
-    private const int MaxEndless = 3;
+    private const int MaxEndlessRuns = 3;
 
-    private int _endless;
+    private int _endlessRunCount;
 
     public int Count { get; private set; }
 
     public ScenarioException? First { get; private set; }
 
-    public bool AreTooMany => _endless >= MaxEndless;
+    public bool HasTooManyEndlessRuns => _endlessRunCount >= MaxEndlessRuns;
 
     /// <summary>
     /// Plays runs on all cores, and returns the results of those that did not throw. The results
@@ -27,10 +27,12 @@ internal sealed class ScenarioFailures
     {
         var results = new T[count];
         var failures = new ScenarioException?[count];
-        var endless = new ConcurrentQueue<int>();
-        Explore.OnAllCores(count, number =>
+        var endlessRuns = new ConcurrentQueue<int>();
+        Explore.RunOnAllCores(count, number =>
         {
-            if (!endless.IsEmpty && endless.Count(other => other < number) >= MaxEndless) return;
+            var earlierEndlessRuns = endlessRuns.IsEmpty ? 0 : endlessRuns.Count(other => other < number);
+            if (earlierEndlessRuns >= MaxEndlessRuns) return;
+
             try
             {
                 results[number] = play(number);
@@ -38,25 +40,25 @@ internal sealed class ScenarioFailures
             catch (ScenarioException failure) when (!failure.IsCancellation)
             {
                 failures[number] = failure;
-                if (IsEndless(failure)) endless.Enqueue(number);
+                if (IsEndless(failure)) endlessRuns.Enqueue(number);
             }
         });
 
-        var played = new List<T>(count);
-        for (var number = 0; number < count && !AreTooMany; number++)
+        var goodResults = new List<T>(count);
+        for (var number = 0; number < count && !HasTooManyEndlessRuns; number++)
         {
             if (failures[number] is { } failure) Add(failure);
-            else played.Add(results[number]);
+            else goodResults.Add(results[number]);
         }
 
-        return played;
+        return goodResults;
     }
 
     private void Add(ScenarioException failure)
     {
         Count++;
         First ??= failure;
-        if (IsEndless(failure)) _endless++;
+        if (IsEndless(failure)) _endlessRunCount++;
     }
 
     private static bool IsEndless(ScenarioException failure) =>

@@ -6,48 +6,57 @@ namespace Workbook.Check;
 /// <summary>Ends a script's run if its events, loops or calls go on without end.</summary>
 internal sealed class ScriptLimits
 {
-    private const int MaxEvents = 100_000, MaxTurnsPerEvent = 250_000;
+    private const int MaxEvents = 100_000;
+    private const int MaxIterationsPerEvent = 250_000;
 
     [ThreadStatic]
     private static ScriptLimits? _current;
 
-    private long _turns;
+    /// <summary>The iterations of a cell's loops since the last event ended.</summary>
+    private long _iterations;
 
     /// <exception cref="EndlessRunException">The run has exceeded a limit.</exception>
-    public static ScenarioRun Watch(Simulation run, Func<ScenarioRun> play)
+    public static ScenarioRun Enforce(Simulation run, Func<ScenarioRun> play)
     {
         // Workbook.Cells/Running/CellLoops.cs calls this.
-        AppContext.SetData("Workbook.LoopTurns", new Action<int>(turns => _current?.Count(turns)));
-        var (outer, limits) = (_current, new ScriptLimits());
+        AppContext.SetData("Workbook.LoopTurns", new Action<int>(iterations => _current?.CountIterations(iterations)));
+
+        var outerLimits = _current;
+        var limits = new ScriptLimits();
         run.AfterEach += () => limits.EndEvent(run.Events);
         _current = limits;
         try
         {
-            var played = play();
+            var result = play();
             // The loop's exception may have ended only a process or a task.
-            limits.Count(0);
-            return run.Failure?.InnerException is InsufficientExecutionStackException recursion
-                ? throw new EndlessRunException(recursion.Message)
-                : played;
+            limits.ThrowIfLoopIsEndless();
+            if (run.Failure?.InnerException is InsufficientExecutionStackException recursion)
+                throw new EndlessRunException(recursion.Message);
+            return result;
         }
         finally
         {
-            _current = outer;
+            _current = outerLimits;
         }
     }
 
-    private void Count(int turns)
+    private void CountIterations(int iterations)
     {
-        _turns += turns;
-        if (_turns <= MaxTurnsPerEvent) return;
-        throw new EndlessRunException($"A loop turned {Words.Number(MaxTurnsPerEvent)} times while virtual time stood "
-            + "still: give it an end, or let it wait with await Sleep(…).");
+        _iterations += iterations;
+        ThrowIfLoopIsEndless();
+    }
+
+    private void ThrowIfLoopIsEndless()
+    {
+        if (_iterations <= MaxIterationsPerEvent) return;
+        throw new EndlessRunException($"A loop turned {Words.Number(MaxIterationsPerEvent)} times while "
+            + "virtual time stood still: give it an end, or let it wait with await Sleep(…).");
     }
 
     private void EndEvent(long events)
     {
-        Count(0);
-        _turns = 0;
+        ThrowIfLoopIsEndless();
+        _iterations = 0;
         if (events <= MaxEvents) return;
         throw new EndlessRunException($"A run had more than {Words.Number(MaxEvents)} events: look for messages or "
             + "timers that cause each other without end.");

@@ -12,76 +12,124 @@ internal static class ScriptPicture
     /// <summary>Each step is tall, so the picture has only this many of the last events.</summary>
     public const int MaxEvents = 50;
 
+    private const int MaxTitleLength = 140;
+
     public static SpaceTimeDiagram Of(ScenarioRun scenario, bool all, Func<Message, bool>? shows)
     {
         var run = scenario.Run;
-        var answers = Answers(scenario);
-        var fatal = answers.Where(answer => answer.Accent == Accent.Culprit).MaxBy(answer => answer.At) is { } wrong
-            ? Highlight.Last(run, record => record.Node.Name == wrong.Node && record.Time.SinceStart <= wrong.At)
-            // A judgment after the run's last event can't tell which event was to blame.
-            : Highlight.Fatal(scenario) is { } last && last.Time == run.Failure?.Time ? last : null;
-        List<Highlight> highlights = [.. Highlight.Explained(run), .. Highlight.Culprit(run, fatal)];
-        var drawn = new TraceDrawing(run, highlights, all, shows) { IsLate = id => scenario.Log?.IsLate(id) == true }
-            .Diagram(scenario.Headline);
-        var arrows = Colored(drawn);
-        List<Mark> marks = [.. scenario.Log?.MarkWrongReplies() ?? [], .. drawn.Marks, .. answers];
-        marks.RemoveAll(mark => mark.Node is not null && !drawn.Nodes.Contains(mark.Node));
-        if (fatal is { Node.Name: var node, Time.SinceStart: var time })
-        {
-            var clash = Clash(marks, node, time, scenario.Harm);
-            marks = [.. marks.Where(mark => mark.At <= time)
-                .Select(mark => clash.Contains(mark) ? mark with { Accent = Accent.Culprit } : mark)];
-            // Without a remark, the node's last messages may be the only sign of the harm.
-            arrows.RemoveAll(arrow => arrow.Sent > time || (arrow.Sent == time && clash.Count > 0));
-            if (clash.Count == 0) marks.Add(new(node, time, "", MarkKind.Fatal));
-        }
+        var answers = MarkAnswers(scenario);
+        var fatalEvent = FindFatalEvent(scenario, answers);
+        List<Highlight> highlights = [.. Highlight.ListCaptioned(run), .. Highlight.ListCulprits(run, fatalEvent)];
+        var drawing = new TraceDrawing(run, highlights, all, shows) { IsLate = id => scenario.Log?.IsLate(id) == true };
+        var diagram = drawing.DrawDiagram(scenario.Headline);
 
-        var hasShortHarm = scenario.Broken is { Property.Definition: "", Message.Length: > 0 and <= 140 };
-        var (title, subtitle) = hasShortHarm && !scenario.IsStuck && scenario.Severity != Severity.Error
-            ? (scenario.Harm, $"{scenario.Headline}.")
-            : (scenario.Headline, scenario.Severity == Severity.Error ? "" : scenario.Harm);
-        return new(title, Lanes(drawn), arrows, drawn.StateSpans, marks)
+        var arrows = ColorArrows(diagram);
+        var wrongReplies = scenario.Log?.MarkWrongReplies() ?? [];
+        List<Mark> marks = [.. wrongReplies, .. diagram.Marks, .. answers];
+        marks.RemoveAll(mark => mark.Node is not null && !diagram.Nodes.Contains(mark.Node));
+        if (fatalEvent is not null) EndAtFatalEvent(arrows, marks, fatalEvent.Value, scenario.Harm);
+
+        var (title, subtitle) = ChooseTitles(scenario);
+        return new(title, OrderLanes(diagram), arrows, diagram.StateSpans, marks)
         {
             Subtitle = subtitle,
             // A page rewrites the place of an error, so no line break of a drawing may split it.
             Note = scenario.Severity == Severity.Error ? scenario.Harm : "",
-            Callouts = drawn.Callouts,
+            Callouts = diagram.Callouts,
             HidesIdle = true,
             IsBroken = true,
             IsStepwise = true,
         };
     }
 
+    private static TraceRecord? FindFatalEvent(ScenarioRun scenario, List<Mark> answers)
+    {
+        var run = scenario.Run;
+        var wrongAnswer = answers.Where(answer => answer.Accent == Accent.Culprit).MaxBy(answer => answer.At);
+        if (wrongAnswer is not null)
+        {
+            return Highlight.Last(
+                run, record => record.Node.Name == wrongAnswer.Node && record.Time.SinceStart <= wrongAnswer.At);
+        }
+
+        // A judgment after the run's last event can't tell which event was to blame.
+        var fatalEvent = Highlight.FindFatalEvent(scenario);
+        return fatalEvent?.Time == run.Failure?.Time ? fatalEvent : null;
+    }
+
+    private static (string Title, string Subtitle) ChooseTitles(ScenarioRun scenario)
+    {
+        if (scenario.Severity == Severity.Error) return (scenario.Headline, "");
+        var hasShortHarm = scenario.Broken is { Property.Definition: "", Message.Length: > 0 and <= MaxTitleLength };
+        if (hasShortHarm && !scenario.IsStuck) return (scenario.Harm, $"{scenario.Headline}.");
+        return (scenario.Headline, scenario.Harm);
+    }
+
+    /// <summary>Removes everything after the fatal event, and makes that event stand out.</summary>
+    private static void EndAtFatalEvent(List<Arrow> arrows, List<Mark> marks, TraceRecord fatalEvent, string harm)
+    {
+        var node = fatalEvent.Node.Name;
+        var time = fatalEvent.Time.SinceStart;
+        marks.RemoveAll(mark => mark.At > time);
+        arrows.RemoveAll(arrow => arrow.Sent > time);
+
+        var clashingRemarks = FindClashingRemarks(marks, node, time, harm);
+        if (clashingRemarks.Count == 0)
+        {
+            // The node's last messages stay, because they may be the only sign of the harm.
+            marks.Add(new(node, time, Label: "", MarkKind.Fatal));
+            return;
+        }
+
+        arrows.RemoveAll(arrow => arrow.Sent == time);
+        for (var index = 0; index < marks.Count; index++)
+        {
+            if (clashingRemarks.Contains(marks[index])) marks[index] = marks[index] with { Accent = Accent.Culprit };
+        }
+    }
+
     /// <summary>
     /// The remark at the fatal event, if there is one. It clashes with the last remark of another
     /// node, if the harm names that node and both remarks begin alike: <c>leads term 1</c>.
     /// </summary>
-    private static List<Mark> Clash(List<Mark> marks, string node, TimeSpan time, string harm)
+    private static List<Mark> FindClashingRemarks(List<Mark> marks, string node, TimeSpan time, string harm)
     {
-        var latest = marks.Where(mark => mark.Kind == MarkKind.Note && mark.At <= time)
-            .OrderBy(mark => mark.At).GroupBy(mark => mark.Node, (_, remarks) => remarks.Last()).ToList();
-        if (latest.Find(mark => mark.Node == node && mark.At == time) is not { } fatal) return [];
-        var named = fatal.Accent == Accent.Culprit ? [] : harm.Split(' ', ',', '.', '\'');
-        return latest.FindAll(mark =>
-            mark == fatal || (named.Contains(mark.Node) && mark.Label.Split(' ')[0] == fatal.Label.Split(' ')[0]));
+        var remarks = marks.Where(mark => mark.Kind == MarkKind.Note).OrderBy(mark => mark.At);
+        var lastRemarks = remarks.GroupBy(remark => remark.Node).Select(nodeRemarks => nodeRemarks.Last()).ToList();
+        var fatalRemark = lastRemarks.Find(remark => remark.Node == node && remark.At == time);
+        if (fatalRemark is null) return [];
+        if (fatalRemark.Accent == Accent.Culprit) return [fatalRemark];
+
+        var harmWords = harm.Split(' ', ',', '.', '\'');
+        return lastRemarks.FindAll(remark => remark == fatalRemark || IsClashing(remark));
+
+        bool IsClashing(Mark remark) =>
+            harmWords.Contains(remark.Node) && FirstWordOf(remark) == FirstWordOf(fatalRemark);
     }
+
+    private static string FirstWordOf(Mark mark) => mark.Label.Split(' ')[0];
 
     /// <summary>The calls that returned. Those that no order explains are red.</summary>
-    private static List<Mark> Answers(ScenarioRun scenario)
+    private static List<Mark> MarkAnswers(ScenarioRun scenario)
     {
-        if (scenario.History is not { } history || scenario.Broken?.Property != Property.Linearizability) return [];
-        var core = history.IsLinearizable(null, SearchLimits.ForRuns).Core;
-        // A recorder moves simultaneous events apart, so the trace has the true time.
-        return [.. from call in history.Operations
-                   where call.Outcome == Outcome.Ok
-                   let cause = Highlight.Last(scenario.Run, record => record.Time.Ticks <= call.Returned)
-                   select new Mark(call.Client, cause?.Time.SinceStart ?? default, Answer(call))
-                   {
-                       Accent = core.Contains(call) ? Accent.Culprit : Accent.Normal,
-                   }];
+        if (scenario.History is not { } history) return [];
+        if (scenario.Broken?.Property != Property.Linearizability) return [];
+
+        var conflictingCalls = history.IsLinearizable(model: null, SearchLimits.ForRuns).Core;
+        List<Mark> marks = [];
+        foreach (var call in history.Operations.Where(call => call.Outcome == Outcome.Ok))
+        {
+            // A recorder moves simultaneous events apart, so the trace has the true time.
+            var cause = Highlight.Last(scenario.Run, record => record.Time.Ticks <= call.Returned);
+            var time = cause?.Time.SinceStart ?? TimeSpan.Zero;
+            var accent = conflictingCalls.Contains(call) ? Accent.Culprit : Accent.Normal;
+            marks.Add(new Mark(call.Client, time, DescribeAnswer(call)) { Accent = accent });
+        }
+
+        return marks;
     }
 
-    private static string Answer(Operation call) => call switch
+    private static string DescribeAnswer(Operation call) => call switch
     {
         { Function: "read", Key: not null } => $"{call}: read {call.Result ?? "nothing"}",
         { Function: "write", Key: not null } => $"{call}: wrote {call.Argument}",
@@ -90,39 +138,53 @@ internal static class ScriptPicture
     };
 
     /// <summary>The first person is left of the machines, and the others are right.</summary>
-    private static IEnumerable<string> Lanes(SpaceTimeDiagram drawn)
+    private static IEnumerable<string> OrderLanes(SpaceTimeDiagram diagram)
     {
-        var people = drawn.Nodes.Where(node => Shirt(node) is not null)
-            .Where(node => drawn.Arrows.Any(arrow => arrow.From == node || arrow.To == node)).ToList();
-        return people.Take(1).Concat(drawn.Nodes.Except(people)).Concat(people.Skip(1));
+        var people = diagram.Nodes.Where(node => ShirtHueOf(node) is not null && HasArrow(node)).ToList();
+        var machines = diagram.Nodes.Except(people);
+        return [.. people.Take(1), .. machines, .. people.Skip(1)];
+
+        bool HasArrow(string node) => diagram.Arrows.Any(arrow => arrow.From == node || arrow.To == node);
     }
 
     /// <summary>
     /// A person's messages have the color of their shirt. Any other message has the color of the
     /// one that caused it, so the eye can follow a request through the machines.
     /// </summary>
-    private static List<Arrow> Colored(SpaceTimeDiagram drawn)
+    private static List<Arrow> ColorArrows(SpaceTimeDiagram diagram)
     {
-        var free = Enumerable.Range(0, Palette.Count).Cast<int?>().Except(drawn.Nodes.Select(Shirt)).ToList();
-        var (arrows, starters) = (new List<Arrow>(), new Dictionary<string, int?>());
-        var arrivals = new Dictionary<(string, TimeSpan?), int?>();
-        foreach (var arrow in WithoutFloods(drawn.Arrows))
+        var shirtHues = diagram.Nodes.Select(ShirtHueOf).OfType<int>();
+        var freeHues = Enumerable.Range(0, Palette.Count).Except(shirtHues).ToList();
+        var hueBySender = new Dictionary<string, int>();
+        var hueByArrival = new Dictionary<(string Node, TimeSpan? Time), int>();
+
+        var arrows = new List<Arrow>();
+        foreach (var arrow in LimitBursts(diagram.Arrows))
         {
-            var hue = arrow.Hue ?? Shirt(arrow.From) ?? Shirt(arrow.To)
-                ?? arrivals.GetValueOrDefault((arrow.From, arrow.Sent))
-                ?? starters.GetValueOrDefault(arrow.From)
-                ?? (starters[arrow.From] = free[starters.Count % free.Count]);
-            arrivals[(arrow.To, arrow.Ended)] = hue;
+            var hue = arrow.Hue ?? ChooseHue(arrow);
+            hueByArrival[(arrow.To, arrow.Ended)] = hue;
             arrows.Add(arrow with { Hue = hue });
         }
 
         return arrows;
+
+        int ChooseHue(Arrow arrow)
+        {
+            var shirtHue = ShirtHueOf(arrow.From) ?? ShirtHueOf(arrow.To);
+            if (shirtHue is not null) return shirtHue.Value;
+            if (hueByArrival.TryGetValue((arrow.From, arrow.Sent), out var causeHue)) return causeHue;
+
+            var nextFreeHue = freeHues[hueBySender.Count % freeHues.Count];
+            hueBySender.TryAdd(arrow.From, nextFreeHue);
+            return hueBySender[arrow.From];
+        }
     }
 
     /// <summary>No window of time can cut the thousand messages that one handler sends.</summary>
-    private static IEnumerable<Arrow> WithoutFloods(IEnumerable<Arrow> arrows) => arrows
+    private static IEnumerable<Arrow> LimitBursts(IEnumerable<Arrow> arrows) => arrows
         .GroupBy(arrow => (arrow.From, arrow.Sent))
-        .SelectMany(burst => burst.Where((arrow, place) => place < MaxEvents || arrow.Accent == Accent.Culprit));
+        .SelectMany(burst => burst.Where((arrow, index) => index < MaxEvents || arrow.Accent == Accent.Culprit));
 
-    private static int? Shirt(string node) => Cast.Shirt(Cast.For(node));
+    /// <summary>Pictures draw a node such as alice as a person. Null for a machine.</summary>
+    private static int? ShirtHueOf(string node) => Cast.Shirt(Cast.For(node));
 }

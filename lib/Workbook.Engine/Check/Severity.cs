@@ -5,7 +5,7 @@ namespace Workbook.Check;
 /// </summary>
 internal enum Severity
 {
-    /// <summary>The run did not fail, or it was no script's.</summary>
+    /// <summary>The run did not fail, or no script played it.</summary>
     None,
 
     /// <summary>The run missed a deadline. More time might have been enough.</summary>

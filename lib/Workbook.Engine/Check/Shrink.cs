@@ -12,7 +12,12 @@ public static class Shrink
     /// its faults, unless the search used up its <see cref="MaxReplays"/>.
     /// </summary>
     /// <exception cref="ArgumentException">The run breaks no property.</exception>
-    public static ScenarioRun Faults(ScenarioRun failing) => new Shrinking(failing, MaxReplays).Faults().Result();
+    public static ScenarioRun Faults(ScenarioRun failing)
+    {
+        var shrinker = new Shrinking(failing, MaxReplays);
+        shrinker.RemoveFaults();
+        return shrinker.ReplayWithTrace();
+    }
 
     /// <summary>
     /// Cuts the run off at its violation. Then removes planned faults, scripted operations and
@@ -24,6 +29,10 @@ public static class Shrink
     /// <param name="failing">A run that breaks a property.</param>
     /// <param name="replays">The maximum number of replays.</param>
     /// <exception cref="ArgumentException">The run breaks no property.</exception>
-    public static ScenarioRun Run(ScenarioRun failing, int replays = MaxReplays) =>
-        new Shrinking(failing, replays).End().Everything();
+    public static ScenarioRun Run(ScenarioRun failing, int replays = MaxReplays)
+    {
+        var shrinker = new Shrinking(failing, replays);
+        shrinker.CutAtViolation();
+        return shrinker.MinimizeRun();
+    }
 }

@@ -2,232 +2,299 @@ using Workbook.Sim;
 
 namespace Workbook.Check;
 
-/// <summary>A failing run that is being shrunk, with a budget of replays.</summary>
+/// <summary>Makes a failing run smaller, with a budget of replays.</summary>
+/// <remarks>
+/// Each attempt replays the scenario with something left out. If the same property still breaks,
+/// that run becomes the smallest so far. Bisection finds the earliest time at which the run can
+/// end. Delta debugging (Zeller and Hildebrandt 2002) then removes faults, operations and messages:
+/// it tries large groups first, and halves their size until it reaches single items.
+/// </remarks>
 internal sealed class Shrinking
 {
-    private readonly string? _property;
-    private ScenarioRun _smallest;
-    private int _replays;
+    private const int BisectionSteps = 10;
 
-    public Shrinking(ScenarioRun failing, int replays)
+    /// <summary>A script's picture rings its last event, which must be the wrong answer.</summary>
+    private const int BisectionStepsForScript = 20;
+
+    private readonly string? _property;
+
+    /// <summary>The smallest run so far. It always fails, and breaks the same property.</summary>
+    private ScenarioRun _smallest;
+
+    private int _replaysLeft;
+
+    public Shrinking(ScenarioRun failingRun, int maxReplays)
     {
-        if (failing.Violation is null) throw new ArgumentException("Only a run that breaks a property can be shrunk.");
-        (_property, _smallest, _replays) = (failing.Property, failing, replays);
-        failing.BeforeShrinking?.Invoke();
+        if (failingRun.Violation is null)
+            throw new ArgumentException("Only a run that breaks a property can be shrunk.");
+
+        _property = failingRun.Property;
+        _smallest = failingRun;
+        _replaysLeft = maxReplays;
+        failingRun.BeforeShrinking?.Invoke();
     }
+
+    /// <summary>A message, named by its link and its position on it, counted from 1.</summary>
+    private sealed record LinkMessage(NodeId From, NodeId To, int Position);
 
     // The failing run may have a trace, but nobody reads the traces of the attempts.
     private Schedule Schedule => _smallest.Run.Schedule with { Trace = TraceLimit.Off };
 
     // A list of choices fits only this exact run. In a smaller run they would mean something else.
-    private Func<Schedule, ScenarioRun>? Again => _smallest.Run.Chosen is null ? _smallest.WithSchedule : null;
+    private Func<Schedule, ScenarioRun>? Scenario => _smallest.Run.Chosen is null ? _smallest.WithSchedule : null;
 
-    /// <summary>The events of the smallest run so far.</summary>
-    public long Events => _smallest.Run.Events;
+    /// <summary>The number of events in the smallest run so far.</summary>
+    private long EventCount => _smallest.Run.Events;
 
-    /// <summary>
-    /// A lower bound on its events, however exactly it is cut off at the violation.
-    /// </summary>
-    public long FewestEvents { get; private set; }
+    /// <summary>A lower bound on that number, however exactly the run is cut off.</summary>
+    private long MinEventCount { get; set; }
 
-    /// <summary>Shrinks the failing run that is over first, and says which it was.</summary>
-    public static ScenarioRun Best(IReadOnlyList<ScenarioRun> failing, out int index)
+    /// <summary>Shrinks the run with the fewest events before its violation.</summary>
+    public static ScenarioRun Best(IReadOnlyList<ScenarioRun> failingRuns, out int index)
     {
-        Shrinking[] all = [.. failing.Select(run => new Shrinking(run, Shrink.MaxReplays))];
-        index = OverFirst(all);
-        return all[index].Everything();
+        Shrinking[] shrinkers = [.. failingRuns.Select(run => new Shrinking(run, Shrink.MaxReplays))];
+        index = FindShortest(shrinkers);
+        return shrinkers[index].MinimizeRun();
     }
 
-    /// <summary>Takes away all that can be, and gives what is left.</summary>
-    public ScenarioRun Everything() => Faults().Operations().End().Messages().Faults().Operations().Result();
+    /// <summary>Removes as much as possible, and returns the run that is left.</summary>
+    public ScenarioRun MinimizeRun()
+    {
+        RemoveFaults();
+        RemoveOperations();
+        CutAtViolation();
+        RemoveMessages();
+
+        // A lost message may now do the work of a fault, so a second pass can remove more.
+        RemoveFaults();
+        RemoveOperations();
+        return ReplayWithTrace();
+    }
 
     /// <summary>
     /// Cuts the run off at its violation. This comes first, so that later attempts are cheap, and
     /// can't remove something by moving the violation to a later time.
     /// </summary>
-    public Shrinking End() => Cuts().LastOrDefault(this);
-
-    /// <summary>Does the same as <see cref="End"/>, one replay at a time.</summary>
-    public IEnumerable<Shrinking> Cuts()
+    public void CutAtViolation()
     {
-        if (Again is not { } again || !_smallest.IsSafety) yield break;
-        if (_smallest is { IsScript: true, Run.Failure: not null }) yield break;
-        var (holds, end) = (TimeSpan.Zero, _smallest.Run.Now.SinceStart);
-        var broken = end - TimeSpan.FromTicks(1);
-        if (broken <= holds || !BreaksBy(broken))
-        {
-            BreaksBy(end);
-            yield break;
-        }
-
-        // A property that is judged at the end may have broken long before. Bisect, unless the
-        // scenario knows the time.
-        if (_smallest.SeenBy?.Invoke() is { } seen && seen < broken && BreaksBy(seen)) yield break;
-
-        // A script's picture rings its last event, so that must be the wrong answer itself.
-        var steps = _smallest.IsScript ? 20 : 10;
-        for (var step = 0; step < steps; step++)
-        {
-            yield return this;
-            var middle = holds + (broken - holds) / 2;
-            if (BreaksBy(middle)) broken = middle;
-            else holds = middle;
-        }
-
-        bool BreaksBy(TimeSpan end)
-        {
-            ScenarioRun? cut = null;
-            if (Try(() => cut = again(Schedule with { Until = end }))) return true;
-            FewestEvents = Math.Min(cut?.Run.Events ?? 0, Events);
-            return false;
-        }
+        using var bisection = BisectEndTime();
+        var hasMoreSteps = true;
+        while (hasMoreSteps) hasMoreSteps = bisection.MoveNext();
     }
 
-    public Shrinking Faults()
+    public void RemoveFaults()
     {
-        if (_smallest.WithFaults is { } with)
-            Thin([.. _smallest.Faults], faults => with([.. faults]));
-        else if (Again is { } again)
-            ThinPlaces(
-                _smallest.Run.FaultsPlanned, Schedule.Faults, places => again(Schedule with { Faults = places }));
-        return this;
-    }
-
-    public Shrinking Operations()
-    {
-        if (Again is not { } again) return this;
-        ThinPlaces(
-            _smallest.Run.OperationsScripted,
-            Schedule.Operations,
-            places => again(Schedule with { Operations = places }));
-        return this;
-    }
-
-    public Shrinking Messages()
-    {
-        if (Again is not { } again || !_smallest.IsSafety || _smallest.Run.Network.Options.InOrder) return this;
-        if (_smallest.IsScript) return this;
-        var arrived = Arrived(again);
-        if (arrived.Count == 0 || !Try(() => Only(arrived))) return this;
-        foreach (var link in arrived.Select(message => (message.From, message.To)).Distinct())
+        if (_smallest.WithFaults is { } playWithFaults)
         {
-            List<(NodeId From, NodeId To, int Place)> others =
-                [.. arrived.Where(message => (message.From, message.To) != link)];
-            if (others.Count < arrived.Count && Try(() => Only(others))) arrived = others;
+            RemoveItems([.. _smallest.Faults], faults => playWithFaults([.. faults]));
         }
-
-        Thin(Arrived(again), Only, refresh: () => Arrived(again));
-        return this;
-
-        ScenarioRun Only(IEnumerable<(NodeId From, NodeId To, int Place)> messages) =>
-            again(Schedule with { Messages = new MessageSet(messages) });
+        else if (Scenario is { } play)
+        {
+            var positions = ListPositions(_smallest.Run.FaultsPlanned, Schedule.Faults);
+            RemoveItems(positions, subset => play(Schedule with { Faults = new PositionSet(subset) }));
+        }
     }
 
     /// <summary>The smallest run found, with its whole trace.</summary>
-    public ScenarioRun Result() =>
+    public ScenarioRun ReplayWithTrace() =>
         _smallest.WithSchedule?.Invoke(Schedule with { Trace = TraceLimit.Unlimited }) ?? _smallest;
 
     /// <summary>
     /// Cuts all runs off at their violations, in lockstep, and returns the index of the shortest. A
     /// run is dropped as soon as it can no longer be the shortest.
     /// </summary>
-    private static int OverFirst(Shrinking[] failing)
+    private static int FindShortest(Shrinking[] shrinkers)
     {
-        var left = Enumerable.Range(0, failing.Length).ToList();
-        var cuts = failing.Select(run => run.Cuts().GetEnumerator()).ToArray();
-        var open = left.ToArray();
-        while (open.Length > 0)
+        var bisections = shrinkers.Select(shrinker => shrinker.BisectEndTime()).ToArray();
+        var candidates = Enumerable.Range(0, shrinkers.Length).ToList();
+        var activeCandidates = candidates.ToArray();
+        while (activeCandidates.Length > 0)
         {
-            var goesOn = new bool[failing.Length];
-            Explore.OnAllCores(open.Length, index => goesOn[open[index]] = cuts[open[index]].MoveNext());
-            var fewest = left.Min(index => failing[index].Events);
-            left.RemoveAll(index => failing[index].FewestEvents > fewest);
-            open = [.. left.Where(index => goesOn[index])];
+            var hasMoreSteps = new bool[shrinkers.Length];
+            Explore.RunOnAllCores(activeCandidates.Length, index =>
+            {
+                var candidate = activeCandidates[index];
+                hasMoreSteps[candidate] = bisections[candidate].MoveNext();
+            });
+
+            var fewestEvents = candidates.Min(candidate => shrinkers[candidate].EventCount);
+            candidates.RemoveAll(candidate => shrinkers[candidate].MinEventCount > fewestEvents);
+            activeCandidates = [.. candidates.Where(candidate => hasMoreSteps[candidate])];
         }
 
-        return left.MinBy(index => failing[index].Events);
+        return candidates.MinBy(candidate => shrinkers[candidate].EventCount);
     }
 
     /// <summary>
-    /// The messages that reach somebody in the smallest run so far, each by its link and its place
-    /// on it.
+    /// Searches for the earliest end at which the run still fails. It yields before each step, so
+    /// that several searches can advance together.
     /// </summary>
-    private List<(NodeId From, NodeId To, int Place)> Arrived(Func<Schedule, ScenarioRun> again)
+    private IEnumerator<int> BisectEndTime()
     {
-        _replays--;
-        var sent = new Dictionary<(NodeId, NodeId), int>();
-        var places = new Dictionary<long, int>();
-        var arrived = new List<(NodeId, NodeId, int)>();
-        foreach (var record in again(Schedule with { Trace = TraceLimit.WithoutStates }).Run.Trace.Records)
+        if (Scenario is not { } play || !_smallest.IsSafety) yield break;
+        if (_smallest.IsScript && _smallest.Run.Failure is not null) yield break;
+
+        var runEnd = _smallest.Run.Now.SinceStart;
+        var passingEnd = TimeSpan.Zero;
+        var failingEnd = runEnd - TimeSpan.FromTicks(1);
+        if (failingEnd <= passingEnd || !TryCutAt(failingEnd, play))
+        {
+            TryCutAt(runEnd, play);
+            yield break;
+        }
+
+        // A property that is judged at the end may have broken long before. Bisect, unless the
+        // scenario knows the time.
+        if (_smallest.SeenBy?.Invoke() is { } violationTime && violationTime < failingEnd)
+        {
+            if (TryCutAt(violationTime, play)) yield break;
+        }
+
+        var steps = _smallest.IsScript ? BisectionStepsForScript : BisectionSteps;
+        for (var step = 0; step < steps; step++)
+        {
+            yield return step;
+            var middle = passingEnd + (failingEnd - passingEnd) / 2;
+            if (TryCutAt(middle, play)) failingEnd = middle;
+            else passingEnd = middle;
+        }
+    }
+
+    private bool TryCutAt(TimeSpan end, Func<Schedule, ScenarioRun> play)
+    {
+        var attempt = PlayAttempt(() => play(Schedule with { Until = end }));
+        if (TryKeepRun(attempt)) return true;
+        MinEventCount = Math.Min(attempt?.Run.Events ?? 0, EventCount);
+        return false;
+    }
+
+    private void RemoveOperations()
+    {
+        if (Scenario is not { } play) return;
+        var positions = ListPositions(_smallest.Run.OperationsScripted, Schedule.Operations);
+        RemoveItems(positions, subset => play(Schedule with { Operations = new PositionSet(subset) }));
+    }
+
+    /// <summary>Removes the messages of whole links first, and then smaller groups.</summary>
+    private void RemoveMessages()
+    {
+        if (Scenario is not { } play || !_smallest.IsSafety) return;
+        if (_smallest.Run.Network.Options.InOrder || _smallest.IsScript) return;
+
+        var messages = ListDeliveredMessages(play);
+        if (messages.Count == 0 || !TryShrinkTo(() => PlayWithMessages(messages))) return;
+
+        var links = messages.Select(message => (message.From, message.To)).Distinct().ToList();
+        foreach (var link in links)
+        {
+            var otherMessages = messages.FindAll(message => (message.From, message.To) != link);
+            if (TryShrinkTo(() => PlayWithMessages(otherMessages))) messages = otherMessages;
+        }
+
+        RemoveItems(ListDeliveredMessages(play), PlayWithMessages, refresh: () => ListDeliveredMessages(play));
+
+        ScenarioRun PlayWithMessages(IEnumerable<LinkMessage> subset)
+        {
+            var messageSet = new MessageSet(subset.Select(message => (message.From, message.To, message.Position)));
+            return play(Schedule with { Messages = messageSet });
+        }
+    }
+
+    /// <summary>Replays the smallest run, and lists the messages that reach another node.</summary>
+    private List<LinkMessage> ListDeliveredMessages(Func<Schedule, ScenarioRun> play)
+    {
+        _replaysLeft--;
+        var trace = play(Schedule with { Trace = TraceLimit.WithoutStates }).Run.Trace;
+
+        var sentCountByLink = new Dictionary<(NodeId From, NodeId To), int>();
+        var positionByMessageId = new Dictionary<long, int>();
+        var messages = new List<LinkMessage>();
+        foreach (var record in trace.Records)
         {
             if (record.Kind == TraceKind.Sent)
             {
                 var link = (record.Node, record.Peer);
-                places[record.MessageId] = sent[link] = sent.GetValueOrDefault(link) + 1;
+                var position = sentCountByLink.GetValueOrDefault(link) + 1;
+                sentCountByLink[link] = position;
+                positionByMessageId[record.MessageId] = position;
             }
-            else if (record.Kind == TraceKind.Delivered
-                && record.Node != record.Peer
-                && places.TryGetValue(record.MessageId, out var place))
+            else if (record.Kind == TraceKind.Delivered && record.Node != record.Peer)
             {
-                arrived.Add((record.Peer, record.Node, place));
+                if (positionByMessageId.TryGetValue(record.MessageId, out var position))
+                    messages.Add(new LinkMessage(record.Peer, record.Node, position));
             }
         }
 
-        return [.. arrived.Distinct()];
+        return [.. messages.Distinct()];
     }
 
-    private void ThinPlaces(int count, PositionSet? now, Func<PositionSet, ScenarioRun> again) =>
-        Thin(
-            [.. Enumerable.Range(1, count).Where(place => now?.Contains(place) != false)],
-            places => again(new PositionSet(places)));
+    /// <summary>The positions, from 1 on, that a schedule still has. Null means all.</summary>
+    private static List<int> ListPositions(int count, PositionSet? remaining) =>
+        [.. Enumerable.Range(1, count).Where(position => remaining is null || remaining.Contains(position))];
 
     /// <summary>
-    /// Takes away groups, large ones first, and in the end single items until none can be spared.
+    /// Removes groups, large ones first, and in the end single items until the run needs them all.
     /// </summary>
-    private void Thin<T>(List<T> left, Func<IReadOnlyList<T>, ScenarioRun> with, Func<List<T>>? refresh = null)
+    private void RemoveItems<T>(List<T> items, Func<IReadOnlyList<T>, ScenarioRun> play, Func<List<T>>? refresh = null)
     {
-        var size = left.Count;
-        while (size > 0)
+        var groupSize = items.Count;
+        while (groupSize > 0)
         {
-            var before = left.Count;
-            for (var from = 0; from < left.Count;)
+            var countBefore = items.Count;
+            var start = 0;
+            while (start < items.Count)
             {
-                if (_replays <= 0) return;
-                List<T> fewer = [.. left.Take(from), .. left.Skip(from + size)];
-                if (Try(() => with(fewer))) left = fewer;
-                else from += size;
+                if (_replaysLeft <= 0) return;
+                List<T> subset = [.. items.Take(start), .. items.Skip(start + groupSize)];
+                if (TryShrinkTo(() => play(subset))) items = subset;
+                else start += groupSize;
             }
 
-            var hasShrunk = left.Count < before;
-            if (hasShrunk && refresh is not null) left = refresh();
-            size = size > 1 ? Math.Min(size / 2, left.Count) : hasShrunk ? Math.Min(1, left.Count) : 0;
+            var hasShrunk = items.Count < countBefore;
+            if (hasShrunk && refresh is not null) items = refresh();
+
+            // Repeat the last pass, because removing one item can make another unnecessary.
+            var repeatsLastPass = groupSize == 1 && hasShrunk;
+            if (!repeatsLastPass) groupSize = Math.Min(groupSize / 2, items.Count);
         }
     }
 
-    private bool Try(Func<ScenarioRun> play)
+    private bool TryShrinkTo(Func<ScenarioRun> play) => TryKeepRun(PlayAttempt(play));
+
+    /// <summary>Returns null if no replay is left, or if the scenario throws.</summary>
+    private ScenarioRun? PlayAttempt(Func<ScenarioRun> play)
     {
-        if (_replays-- <= 0) return false;
-        ScenarioRun smaller;
+        if (_replaysLeft <= 0) return null;
+        _replaysLeft--;
         try
         {
-            smaller = play();
+            return play();
         }
         catch (ScenarioException failure) when (!failure.IsCancellation)
         {
             // The script may need a message that the smaller run lacks.
-            return false;
+            return null;
         }
+    }
 
-        if (smaller.Violation is null || (_property is not null && smaller.Property != _property)) return false;
+    /// <summary>Makes an attempt the smallest run so far, if it fails in the same way.</summary>
+    private bool TryKeepRun(ScenarioRun? attempt)
+    {
+        if (attempt?.Violation is null) return false;
+        if (_property is not null && attempt.Property != _property) return false;
 
         // A run that is cut off proves no liveness violation.
-        if (_smallest.IsSafety && !smaller.IsSafety) return false;
-        if (smaller.Broken is { IsLiveness: true } && LeavesANodeDown(smaller)) return false;
-        _smallest = smaller;
+        if (_smallest.IsSafety && !attempt.IsSafety) return false;
+        if (attempt.Broken is { IsLiveness: true } && HasAnotherNodeDown(attempt)) return false;
+
+        _smallest = attempt;
         return true;
     }
 
     /// <summary>A run without a node's restart may wait forever, but for another reason.</summary>
-    private bool LeavesANodeDown(ScenarioRun smaller) =>
-        smaller.Run.Nodes.Any(node => !node.IsUp && _smallest.Run.Nodes.Any(was => was.Id == node.Id && was.IsUp));
+    private bool HasAnotherNodeDown(ScenarioRun attempt)
+    {
+        var nodesUpBefore = _smallest.Run.Nodes.Where(node => node.IsUp).Select(node => node.Id);
+        return attempt.Run.Nodes.Any(node => !node.IsUp && nodesUpBefore.Contains(node.Id));
+    }
 }

@@ -3,68 +3,73 @@ using Workbook.Sim;
 namespace Workbook.Check;
 
 /// <summary>The facts that are kept about a finished run.</summary>
-internal sealed record Summary(
+internal sealed record RunSummary(
     Schedule Schedule,
     string? Violation,
     string? Property,
     long Events,
-    IReadOnlyList<string> Met,
-    IReadOnlyList<string> Wanted,
-    long Course,
-    Exercised Exercised,
+    IReadOnlyList<string> SometimesReached,
+    IReadOnlyList<string> SometimesProperties,
+    long TimingHash,
+    RunCoverage Coverage,
     ulong Seed,
     BlindSpot? BlindSpot,
     Severity Severity)
 {
-    public static Summary Of(ScenarioRun run, Schedule given) => new(
-        run.Violation is null || run.Run.Chosen is null ? given : run.Run.Schedule,
-        run.Violation,
-        run.Property,
-        run.Run.Events,
-        run.SometimesReached,
-        run.SometimesProperties,
-        run.Run.Course,
-        Exercised.Of(run),
-        run.Run.Seed,
-        run.Run.BlindSpot,
-        run.Severity);
+    public static RunSummary Of(ScenarioRun run, Schedule givenSchedule)
+    {
+        // An order is given only its first choices. The run's own schedule has all of them.
+        var isFailedOrder = run.Violation is not null && run.Run.Chosen is not null;
+        return new(
+            isFailedOrder ? run.Run.Schedule : givenSchedule,
+            run.Violation,
+            run.Property,
+            run.Run.Events,
+            run.SometimesReached,
+            run.SometimesProperties,
+            run.Run.Course,
+            RunCoverage.Of(run),
+            run.Run.Seed,
+            run.Run.BlindSpot,
+            run.Severity);
+    }
 }
 
 /// <summary>Counts runs, in the order in which they are added.</summary>
 internal sealed class Tally
 {
     private readonly List<Finding> _violations = [];
-    private readonly SortedDictionary<string, int> _met = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _known = [];
-    private readonly List<string> _wanted = [];
-    private readonly List<Summary> _samples = [];
+    private readonly SortedDictionary<string, int> _reachedCountByName = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _knownNames = [];
+    private readonly List<string> _sometimesProperties = [];
+    private readonly List<RunSummary> _samples = [];
     private readonly List<BlindSpot> _blindSpots = [];
-    private Exercised _exercised;
-    private bool _wasGivenSeeds;
-    private bool _hasUsedSeeds;
+    private RunCoverage _coverage;
+    private bool _hasVariedSchedules;
+    private bool _hasVariedSeeds;
 
     public int Runs { get; private set; }
 
     /// <summary>The runs that threw, which <see cref="Runs"/> leaves out.</summary>
     public ScenarioFailures Failures { get; } = new();
 
-    private string? OneSeed => _wasGivenSeeds && !_hasUsedSeeds
-        ? $"Every run had the seed {_samples[0].Seed}. Hand the scenario's schedule to its simulation."
-        : null;
-
-    public void Add(Summary run)
+    public void Add(RunSummary run)
     {
         Runs++;
-        _exercised = _exercised.Plus(run.Exercised);
+        _coverage = _coverage.Plus(run.Coverage);
+
         // Runs 1, 2, 4, 8 … are played again before a yes. That costs little, even among millions.
         if (int.IsPow2(Runs)) _samples.Add(run);
         if (run.BlindSpot is { } spot) _blindSpots.Add(spot);
-        _wasGivenSeeds |= run.Schedule.Seed != _samples[0].Schedule.Seed;
-        _hasUsedSeeds |= run.Seed != _samples[0].Seed;
-        foreach (var name in run.Met.Distinct()) _met[name] = _met.GetValueOrDefault(name) + 1;
-        foreach (var name in run.Wanted)
+        _hasVariedSchedules |= run.Schedule.Seed != _samples[0].Schedule.Seed;
+        _hasVariedSeeds |= run.Seed != _samples[0].Seed;
+
+        foreach (var name in run.SometimesReached.Distinct())
+            _reachedCountByName[name] = _reachedCountByName.GetValueOrDefault(name) + 1;
+        foreach (var name in run.SometimesProperties)
         {
-            if (_known.Add(name)) _wanted.Add(name);
+            var isNew = _knownNames.Add(name);
+            if (isNew) _sometimesProperties.Add(name);
         }
 
         if (run.Violation is not { } violation) return;
@@ -73,29 +78,41 @@ internal sealed class Tally
             {
                 Schedule = run.Schedule,
                 Property = run.Property,
-                Course = run.Course,
+                TimingHash = run.TimingHash,
                 Severity = run.Severity,
             });
     }
 
     /// <summary>The shortest of the gravest failures.</summary>
-    public IEnumerable<Finding> Smallest(int count)
+    public IEnumerable<Finding> ListSmallestFailures(int count)
     {
-        var gravest = _violations.Select(finding => finding.Severity).DefaultIfEmpty().Max();
-        return _violations.Where(finding => finding.Severity == gravest).OrderBy(finding => finding.Events).Take(count);
+        var maxSeverity = _violations.Select(finding => finding.Severity).DefaultIfEmpty().Max();
+        return _violations
+            .Where(finding => finding.Severity == maxSeverity)
+            .OrderBy(finding => finding.Events)
+            .Take(count);
     }
 
     /// <exception cref="ScenarioException">A run threw, and none broke a property.</exception>
     public Exploration ToExploration(TimeSpan elapsed, Func<Schedule, ScenarioRun> scenario)
     {
         if (_violations.Count == 0 && Failures.First is { } failure) throw failure;
-        return new(Runs + Failures.Count, elapsed, _violations, _met)
+        return new(Runs + Failures.Count, elapsed, _violations, _reachedCountByName)
         {
-            Exercised = _exercised,
+            Coverage = _coverage,
             Failures = Failures,
-            Doubt = new(() => BlindSpot.FirstOf(_blindSpots) ?? _exercised.Gap ?? OneSeed
-                ?? Repeats.Doubt(scenario, _samples)),
-            NeverReached = [.. _wanted.Where(name => !_met.ContainsKey(name))],
+            UnknownReason = new(() => FindUnknownReason(scenario)),
+            NeverReached = [.. _sometimesProperties.Where(name => !_reachedCountByName.ContainsKey(name))],
         };
+    }
+
+    /// <summary>Finds a reason why runs without a violation prove nothing, if any.</summary>
+    private string? FindUnknownReason(Func<Schedule, ScenarioRun> scenario)
+    {
+        if (BlindSpot.FirstOf(_blindSpots) is { } blindSpot) return blindSpot;
+        if (_coverage.UnknownReason is { } gap) return gap;
+        if (_hasVariedSchedules && !_hasVariedSeeds)
+            return $"Every run had the seed {_samples[0].Seed}. Hand the scenario's schedule to its simulation.";
+        return Repeats.FindUnrepeatableRun(scenario, _samples);
     }
 }

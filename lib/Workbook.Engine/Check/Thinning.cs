@@ -1,29 +1,36 @@
 namespace Workbook.Check;
 
-/// <summary>Takes away what is not needed (delta debugging, Zeller and Hildebrandt 2002).</summary>
+/// <summary>Removes needless items (delta debugging, Zeller and Hildebrandt 2002).</summary>
+/// <remarks>
+/// A pass divides the items into groups of one size, and tries to remove each group. The first
+/// group is the whole list, and each further pass halves the size. The search ends when no single
+/// item can be removed.
+/// </remarks>
 internal static class Thinning
 {
-    /// <summary>Leaves groups out, large ones first, as long as that can be done.</summary>
-    /// <param name="kept">The items. In the end it holds only those that are needed.</param>
-    /// <param name="leaveOut">Tries to leave a group out, and returns whether that worked.</param>
-    /// <param name="stop">
+    /// <param name="items">The items. In the end it holds only those that are needed.</param>
+    /// <param name="tryRemove">Tries to leave a group out, and returns whether that worked.</param>
+    /// <param name="shouldStop">
     /// Called before each group; true stops with the items that are left.
     /// </param>
-    public static void Thin<T>(List<T> kept, Func<IReadOnlyList<T>, bool> leaveOut, Func<bool> stop)
+    public static void Thin<T>(List<T> items, Func<IReadOnlyList<T>, bool> tryRemove, Func<bool> shouldStop)
     {
-        for (var size = kept.Count; size > 0;)
+        var groupSize = items.Count;
+        while (groupSize > 0)
         {
-            var before = kept.Count;
-            for (var from = 0; from < kept.Count;)
+            var countBefore = items.Count;
+            var start = 0;
+            while (start < items.Count)
             {
-                if (stop()) return;
-                var group = kept.GetRange(from, Math.Min(size, kept.Count - from));
-                if (leaveOut(group)) kept.RemoveRange(from, group.Count);
-                else from += group.Count;
+                if (shouldStop()) return;
+                var group = items.GetRange(start, Math.Min(groupSize, items.Count - start));
+                if (tryRemove(group)) items.RemoveRange(start, group.Count);
+                else start += group.Count;
             }
 
             // Repeat the last pass, because removing one item can make another unnecessary.
-            if (size > 1 || kept.Count == before) size = Math.Min(size / 2, kept.Count);
+            var repeatsLastPass = groupSize == 1 && items.Count != countBefore;
+            if (!repeatsLastPass) groupSize = Math.Min(groupSize / 2, items.Count);
         }
     }
 }

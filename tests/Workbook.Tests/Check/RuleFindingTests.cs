@@ -59,7 +59,7 @@ public sealed partial class RuleFindingTests
 
         var found = table.ReplayOrExplore(20, [new("checking", "", 42)]);
 
-        Assert.StartsWith("An earlier search found seed 42 and shrank", RuleRow.Subtitle(found.Rows[0]));
+        Assert.StartsWith("An earlier search found seed 42 and shrank", RuleRow.FormatSubtitle(found.Rows[0]));
         Assert.Equal("It was 42.", found.Rows[0].Observed);
         Assert.Contains("\"seeds\":null,\"replayed\":42,", found.ToJson());
         Assert.Equal(42UL, Assert.Single(tried));
@@ -76,14 +76,14 @@ public sealed partial class RuleFindingTests
 
         var found = table.ReplayOrExplore(20, [new(rule, property, seed)]);
 
-        Assert.StartsWith("13 of 20 runs went wrong. It took 8 seeds", RuleRow.Subtitle(found.Rows[0]));
+        Assert.StartsWith("13 of 20 runs went wrong. It took 8 seeds", RuleRow.FormatSubtitle(found.Rows[0]));
     }
 
     [Fact]
     public void Findings_show_themselves_as_a_table_and_as_facts()
     {
         var found = new RuleFindings(
-            "A <system>", [Rule.FromScenario(20, schedule => Odd(schedule, 7)), Rule.Costs("Twice the time.")]);
+            "A <system>", [Rule.FromScenario(20, schedule => Odd(schedule, 7)), Rule.WithCost("Twice the time.")]);
 
         Assert.Equal(
             ["application/vnd.workbook.rules+json", "text/html", "text/plain"],
@@ -168,9 +168,9 @@ public sealed partial class RuleFindingTests
         var lines = rows.Select(row => row.ReproCode).OfType<string>().ToList();
 
         // A rule with a scripted story is not shrunk, so a plain seed repeats its run.
-        Assert.Contains(rows, row => row is { Scripted: not null, ReproCode: not null });
+        Assert.Contains(rows, row => row is { ScriptedStory: not null, ReproCode: not null });
         Assert.All(
-            rows.Where(row => row.Scripted is not null), row => Assert.DoesNotContain("\"", row.ReproCode ?? ""));
+            rows.Where(row => row.ScriptedStory is not null), row => Assert.DoesNotContain("\"", row.ReproCode ?? ""));
         Assert.True(lines.Count > 15, string.Join('\n', lines));
         Assert.All(lines, line =>
         {

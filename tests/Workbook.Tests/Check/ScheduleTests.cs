@@ -139,5 +139,5 @@ public sealed class ScheduleTests
     [InlineData("TheScenariosOfASystemWhoseNameHasMoreLettersThanAnyOther.Crash",
         "TheScenariosOfASystemWhoseNameHasMoreLettersThanAnyOther.Crash(7, true)")]
     public void A_scenario_is_repeated_as_it_was_written(string written, string repeated) =>
-        Assert.Equal(repeated, Explore.Repetition(written, "7", "true"));
+        Assert.Equal(repeated, Explore.FormatReproCode(written, "7", "true"));
 }

@@ -13,7 +13,7 @@ public sealed class TracePicturesTests
     {
         var scenario = RaftRules.Table[nameof(RaftRules.JointConsensus)].Scenario!;
         var smallest = Explore.Seeds(100, schedule => scenario(schedule, false)).Counterexample!;
-        var picture = smallest.Traced().Run.SpaceTime("A bad leader");
+        var picture = smallest.WithTrace().Run.SpaceTime("A bad leader");
         Assert.Matches(@"we dropped [\d,]+ messages", picture.Alt);
         Assert.NotEmpty(picture.Arrows);
         Assert.DoesNotContain(picture.Arrows, arrow => arrow.Detail.Contains("left out", StringComparison.Ordinal));
@@ -23,7 +23,7 @@ public sealed class TracePicturesTests
             $"{smallest.SpaceTime().Marks.Single(mark => mark.Kind == MarkKind.Fatal).Node}, which leads",
             smallest.Violation,
             StringComparison.Ordinal);
-        Assert.DoesNotContain("we dropped", RaftScenarios.Chaos(1).Traced().Run.SpaceTime("A whole run").Alt);
+        Assert.DoesNotContain("we dropped", RaftScenarios.Chaos(1).WithTrace().Run.SpaceTime("A whole run").Alt);
     }
 
     [Fact]

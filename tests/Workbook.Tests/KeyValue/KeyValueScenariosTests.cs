@@ -44,8 +44,8 @@ public sealed class KeyValueScenariosTests
     [Fact]
     public void The_same_seed_gives_the_same_run() =>
         Assert.Equal(
-            KeyValueScenarios.Workload(7).Traced().Run.Trace.Hash,
-            KeyValueScenarios.Workload(7).Traced().Run.Trace.Hash);
+            KeyValueScenarios.Workload(7).WithTrace().Run.Trace.Hash,
+            KeyValueScenarios.Workload(7).WithTrace().Run.Trace.Hash);
 
     [Fact]
     public void A_duplicated_append_is_reported_in_plain_words()

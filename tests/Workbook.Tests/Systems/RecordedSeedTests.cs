@@ -19,7 +19,7 @@ public sealed class RecordedSeedTests
             from rule in table.Scenarios
             join seed in recorded on rule.Name equals seed.Rule
             let row = new RuleFinding(rule.Name, "", "")
-            where row.Replaying(seed, schedule => rule.Scenario(schedule, false), "") is not null
+            where row.ReplaySeed(seed, schedule => rule.Scenario(schedule, false), "") is not null
             select seed).ToDictionary(seed => seed.Rule);
         var stale = table.Scenarios.Select(rule => rule.Name).Except(seeds.Keys).ToList();
 
@@ -40,8 +40,8 @@ public sealed class RecordedSeedTests
 
     private static RecordedSeed SeedOf(RuleFinding row)
     {
-        var first = row.Found!.Violations[0];
-        return row.IsShrunk && row.Found.Counterexample is { } shrunk
+        var first = row.Exploration!.Violations[0];
+        return row.IsShrunk && row.Exploration.Counterexample is { } shrunk
             ? new(row.Rule, shrunk.Property ?? "", shrunk.Run.Schedule)
             : new(row.Rule, first.Property ?? "", first.Schedule);
     }

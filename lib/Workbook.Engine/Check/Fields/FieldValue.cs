@@ -16,16 +16,23 @@ internal sealed record FieldValue(string Text)
     public bool IsInteger { get; init; }
 
     public bool Equals(FieldValue? other) =>
-        other is not null && Text == other.Text && Count == other.Count
+        other is not null
+        && Text == other.Text
+        && Count == other.Count
         && (Items ?? []).SequenceEqual(other.Items ?? []);
 
     public override int GetHashCode() => Text.Length;
 
-    public ReplayView ToView() => Items switch
+    public ReplayView ToView()
     {
-        null when IsInteger && long.TryParse(Text, CultureInfo.InvariantCulture, out var number) => number,
-        null => Text,
-        _ when Count > Items.Count => ReplayView.List(Items.Append($"… {Words.Number(Count - Items.Count)} more")),
-        _ => ReplayView.List(Items),
-    };
+        if (Items is null)
+        {
+            if (IsInteger && long.TryParse(Text, CultureInfo.InvariantCulture, out var number)) return number;
+            return Text;
+        }
+
+        var hiddenCount = Count - Items.Count;
+        if (hiddenCount <= 0) return ReplayView.List(Items);
+        return ReplayView.List(Items.Append($"… {Words.Number(hiddenCount)} more"));
+    }
 }

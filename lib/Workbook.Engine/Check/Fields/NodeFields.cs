@@ -34,21 +34,26 @@ internal static class NodeFields
     private const int MaxParsedBytes = 16_384;
 
     /// <summary>The fields of the node's process, if it is up, and then its first files.</summary>
-    public static List<NodeField> Read(Node node) =>
-    [
-        .. node.Process is { } process ? Read(process) : [],
-        .. node.Disk.Contents.Take(MaxFiles).OrderBy(file => file.Key, StringComparer.Ordinal)
-            .Select(file => new NodeField(file.Key, FieldKind.File, ReadFile(file.Value))),
-    ];
+    public static List<NodeField> Read(Node node)
+    {
+        var fields = node.Process is { } process ? Read(process) : [];
+        var files = node.Disk.Contents.Take(MaxFiles).OrderBy(file => file.Key, StringComparer.Ordinal);
+        foreach (var (name, bytes) in files) fields.Add(new NodeField(name, FieldKind.File, ReadFile(bytes)));
+        return fields;
+    }
 
     /// <summary>The fields that hold data: no timers, tasks, delegates or recorders.</summary>
-    public static List<NodeField> Read(Process process) =>
-    [
-        .. from field in ObjectFields.Flatten(process, opensRecords: false).Take(MaxFields)
-           let value = ValueWriter.Describe(field.Value)
-           where value is not null
-           select new NodeField(field.Name, field.Kind, value),
-    ];
+    public static List<NodeField> Read(Process process)
+    {
+        List<NodeField> fields = [];
+        foreach (var field in ObjectFields.Flatten(process, flattensRecords: false).Take(MaxFields))
+        {
+            var value = ValueWriter.Describe(field.Value);
+            if (value is not null) fields.Add(new NodeField(field.Name, field.Kind, value));
+        }
+
+        return fields;
+    }
 
     private static FieldValue ReadFile(FileBytes file)
     {

@@ -4,74 +4,111 @@ using Workbook.Sim;
 
 namespace Workbook.Check;
 
+/// <summary>A field of an object, under its name in the source, with its current value.</summary>
+internal readonly record struct ObjectField(string Name, FieldKind Kind, object? Value);
+
 /// <summary>Reads the fields of a reader's object by reflection. It calls no getter.</summary>
 internal static class ObjectFields
 {
     private const int MaxLevels = 3;
 
-    private const BindingFlags Declared =
+    private const BindingFlags DeclaredMembers =
         BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
     /// <summary>The table is weak, so that a reader's assembly can be unloaded.</summary>
-    private static readonly ConditionalWeakTable<Type, Layout> Layouts = [];
+    private static readonly ConditionalWeakTable<Type, Layout> LayoutByType = [];
 
-    private sealed record Layout(bool IsRecord, (string Name, FieldKind Kind, FieldInfo Info)[] Fields);
+    private sealed record Layout(bool IsRecord, NamedField[] Fields);
+
+    private sealed record NamedField(string Name, FieldKind Kind, FieldInfo Info);
 
     /// <summary>The fields that the reader has declared in an object's class.</summary>
     /// <param name="isFlat">Replaces the reader's objects in it by their fields.</param>
-    public static IEnumerable<(string Name, object? Value)> ReadDeclared(object owner, bool isFlat) =>
-        from field in Flatten(owner, opensRecords: true, isFlat ? MaxLevels : 1)
-        where field.Kind == FieldKind.Declared && IsReaders(owner.GetType())
-        select (field.Name, field.Value);
+    public static IEnumerable<(string Name, object? Value)> ReadDeclared(object owner, bool isFlat)
+    {
+        if (!IsUserType(owner.GetType())) return [];
+        return Flatten(owner, flattensRecords: true, levels: isFlat ? MaxLevels : 1)
+            .Where(field => field.Kind == FieldKind.Declared)
+            .Select(field => (field.Name, field.Value));
+    }
 
     /// <summary>The fields of a reader's object, or of a record of the library.</summary>
-    public static IEnumerable<(string Name, FieldKind Kind, object? Value)> Read(object owner) =>
-        GetLayout(owner.GetType()).Fields.Select(field => (field.Name, field.Kind, field.Info.GetValue(owner)));
+    public static IEnumerable<ObjectField> Read(object owner) => GetLayout(owner.GetType()).Fields
+        .Select(field => new ObjectField(field.Name, field.Kind, field.Info.GetValue(owner)));
 
-    /// <summary>A reader may keep the log in a class of their own: <c>log.entries</c>.</summary>
-    public static IEnumerable<(string Name, FieldKind Kind, object? Value)> Flatten(
-        object owner, bool opensRecords, int levels = MaxLevels)
+    /// <summary>
+    /// Reads an object's fields, and replaces the reader's objects among them by their own fields.
+    /// For example, a log that has its own class appears as <c>log.entries</c>.
+    /// </summary>
+    public static IEnumerable<ObjectField> Flatten(object owner, bool flattensRecords, int levels = MaxLevels)
     {
-        return Read(owner).SelectMany(field => levels > 1 && field.Value is { } inner && Opens(inner)
-            ? from part in Flatten(inner, opensRecords, levels - 1)
-              let kind = field.Kind == FieldKind.Declared ? part.Kind : field.Kind
-              select ($"{field.Name}.{part.Name}", kind, part.Value)
-            : [field]);
+        foreach (var field in Read(owner))
+        {
+            if (levels <= 1 || field.Value is null || !ShouldFlatten(field.Value))
+            {
+                yield return field;
+                continue;
+            }
 
-        bool Opens(object inner) => inner switch
+            foreach (var innerField in Flatten(field.Value, flattensRecords, levels - 1))
+            {
+                var kind = field.Kind == FieldKind.Declared ? innerField.Kind : field.Kind;
+                yield return new ObjectField($"{field.Name}.{innerField.Name}", kind, innerField.Value);
+            }
+        }
+
+        bool ShouldFlatten(object inner) => inner switch
         {
             Process => owner is LayeredProcess,
             Enum or Message or Delegate => false,
-            _ => IsReaders(inner.GetType()) && (opensRecords || !GetLayout(inner.GetType()).IsRecord),
+            _ => IsUserType(inner.GetType()) && (flattensRecords || !GetLayout(inner.GetType()).IsRecord),
         };
     }
 
     /// <summary>Whether <see cref="Read"/> shows the contents of such an object.</summary>
-    public static bool CanRead(Type type) => !IsMachinery(type) && (IsReaders(type) || GetLayout(type).IsRecord);
+    public static bool CanRead(Type type) =>
+        !IsInfrastructure(type) && (IsUserType(type) || GetLayout(type).IsRecord);
+
+    /// <summary>Decodes <c>&lt;Term&gt;k__BackingField</c> and <c>&lt;peers&gt;P</c>.</summary>
+    public static string SourceNameOf(FieldInfo field) => field.Name.TrimStart('<').Split('>')[0];
 
     /// <summary>The compiler's own classes, such as iterators, are not the reader's.</summary>
-    private static bool IsReaders(Type type) => !type.IsArray && !type.Name.StartsWith('<')
+    private static bool IsUserType(Type type) => !type.IsArray && !CompiledCode.IsGenerated(type)
         && !CodePlace.IsLibrarys(type) && !CodePlace.IsDotNets(type.Assembly);
 
-    private static bool IsMachinery(Type type) => type.IsPointer || type.IsAssignableTo(typeof(Delegate))
+    /// <summary>Such a type helps a process to run, and holds none of its data.</summary>
+    private static bool IsInfrastructure(Type type) => type.IsPointer || type.IsAssignableTo(typeof(Delegate))
         || type.Namespace is "System.Threading" or "System.Threading.Tasks"
         || type == typeof(TimerHandle) || type == typeof(HistoryRecorder) || type == typeof(TransactionRecorder);
 
-    private static Layout GetLayout(Type type) => Layouts.GetValue(type, FindLayout);
+    private static Layout GetLayout(Type type) => LayoutByType.GetValue(type, FindLayout);
 
     private static Layout FindLayout(Type type)
     {
-        var isRecord = !CodePlace.IsDotNets(type.Assembly) && (type.IsValueType
-            || type.GetMethod("<Clone>$", Declared) is not null || type.Name.Contains("__AnonymousType"));
+        var isRecord = IsRecordLike(type);
         List<FieldInfo> fields = [];
-        for (var current = type; current is not null && (isRecord || IsReaders(current)); current = current.BaseType)
-            fields.InsertRange(0, current.GetFields(Declared).Where(field => !IsMachinery(field.FieldType)));
+        for (var current = type; current is not null; current = current.BaseType)
+        {
+            if (!isRecord && !IsUserType(current)) break;
+            var dataFields = current.GetFields(DeclaredMembers).Where(field => !IsInfrastructure(field.FieldType));
+            fields.InsertRange(0, dataFields);
+        }
+
         return new(isRecord, [.. fields.Select(NameField).DistinctBy(field => field.Name)]);
     }
 
-    /// <summary>Decodes <c>&lt;Term&gt;k__BackingField</c> and <c>&lt;peers&gt;P</c>.</summary>
-    private static (string Name, FieldKind Kind, FieldInfo Info) NameField(FieldInfo field) => (
-        field.Name.TrimStart('<').Split('>')[0],
-        field.Name.EndsWith(">P", StringComparison.Ordinal) ? FieldKind.Parameter : FieldKind.Declared,
-        field);
+    private static bool IsRecordLike(Type type)
+    {
+        if (CodePlace.IsDotNets(type.Assembly)) return false;
+        if (type.IsValueType || type.Name.Contains("__AnonymousType")) return true;
+
+        // The compiler gives this method to every record class.
+        return type.GetMethod("<Clone>$", DeclaredMembers) is not null;
+    }
+
+    private static NamedField NameField(FieldInfo field)
+    {
+        var isCapturedParameter = field.Name.EndsWith(">P", StringComparison.Ordinal);
+        return new(SourceNameOf(field), isCapturedParameter ? FieldKind.Parameter : FieldKind.Declared, field);
+    }
 }

@@ -17,21 +17,24 @@ namespace Workbook.Check;
 internal static class ValueWriter
 {
     private const int MaxItems = 60;
-    private const int LongestString = 24;
-    private const int RoomForItem = 48;
-    private const int RoomForLine = 72;
+    private const int MaxStringLength = 24;
+    private const int ItemWidth = 48;
+    private const int LineWidth = 72;
+    private const int MaxNumberBits = 512;
+    private const int MinFieldsOfLargeKey = 3;
 
-    /// <summary>Null for a value that is no data, such as a timer or a query.</summary>
+    /// <summary>Null for a value that is not data, such as a timer or a query.</summary>
     public static FieldValue? Describe(object? value)
     {
         try
         {
-            if (Write(value, RoomForLine) is not { } text) return null;
-            if (OpenCollection(value) is not var (items, count))
+            if (Write(value, LineWidth) is not { } text) return null;
+            if (ReadCollection(value) is not { } collection)
                 return new(text) { IsInteger = value is long or int or short or byte or ulong or uint };
-            var shown = items.Take(MaxItems).Select(item => WritePart(item, RoomForItem));
-            if (value is IDictionary) shown = shown.Order(Comparer<string>.Create(Words.CompareNaturally));
-            return new(text) { Items = [.. shown], Count = count };
+
+            var itemTexts = collection.Items.Take(MaxItems).Select(item => WritePart(item, ItemWidth));
+            if (value is IDictionary) itemTexts = itemTexts.Order(Comparer<string>.Create(Words.CompareNaturally));
+            return new(text) { Items = [.. itemTexts], Count = collection.Count };
         }
         catch (InvalidOperationException)
         {
@@ -43,125 +46,153 @@ internal static class ValueWriter
     /// <summary>Text stays text. Other bytes, such as a hash, show their first digits.</summary>
     public static string WriteBytes(ReadOnlySpan<byte> bytes)
     {
-        const int bytesOfHash = 4;
-        var start = Encoding.Latin1.GetString(bytes[..Math.Min(bytes.Length, LongestString)]);
-        var isText = start.All(letter => letter is (>= ' ' and <= '~') or '\n');
-        var shown = isText ? start.Length : Math.Min(bytes.Length, bytesOfHash);
-        var text = isText ? WriteString(start) : $"0x{Convert.ToHexStringLower(bytes[..shown])}";
-        return bytes.Length > shown ? $"{text}… ({Words.Count(bytes.Length, "byte")})" : text;
+        const int hashPrefixLength = 4;
+        var prefix = Encoding.Latin1.GetString(bytes[..Math.Min(bytes.Length, MaxStringLength)]);
+        var isText = prefix.All(IsPrintableAscii);
+        var shownLength = isText ? prefix.Length : Math.Min(bytes.Length, hashPrefixLength);
+        var text = isText ? WriteString(prefix) : $"0x{Convert.ToHexStringLower(bytes[..shownLength])}";
+        return bytes.Length > shownLength ? $"{text}… ({Words.Count(bytes.Length, "byte")})" : text;
     }
 
-    private static string WritePart(object? value, int room) => (room > 0 ? Write(value, room) : null) ?? "…";
+    private static bool IsPrintableAscii(char character) => char.IsBetween(character, ' ', '~') || character == '\n';
 
-    private static string? Write(object? value, int room) => value switch
+    private static string WritePart(object? value, int width)
+    {
+        if (width <= 0) return "…";
+        return Write(value, width) ?? "…";
+    }
+
+    private static string? Write(object? value, int width) => value switch
     {
         null or NodeId { Name: null } or JsonElement { ValueKind: JsonValueKind.Null } => "none",
         string text => WriteString(text),
-        StringBuilder text => WriteString(text.ToString(0, Math.Min(text.Length, LongestString + 1))),
-        bool holds => holds ? "true" : "false",
+        StringBuilder text => WriteString(text.ToString(0, Math.Min(text.Length, MaxStringLength + 1))),
+        bool isTrue => isTrue ? "true" : "false",
+        // The runtime lets an sbyte[] match this pattern, too.
         byte[] bytes when value.GetType() == typeof(byte[]) => WriteBytes(bytes),
         ReadOnlyMemory<byte> bytes => WriteBytes(bytes.Span),
         TimeSpan length => Words.Time(length),
         Instant time => Words.Time(time.SinceStart),
         NodeId node => WriteString(node.Name),
-        Sender sender => Write(sender.Node, room),
-        Caller caller => Write(caller.Node, room),
-        Enum or VectorClock => Words.Cut($"{value}", RoomForLine),
-        BigInteger number when number.GetBitLength() > 512 => $"a number of {number.GetBitLength()} bits",
+        Sender sender => Write(sender.Node, width),
+        Caller caller => Write(caller.Node, width),
+        Enum or VectorClock => Words.Cut($"{value}", LineWidth),
+        BigInteger number when number.GetBitLength() > MaxNumberBits => $"a number of {number.GetBitLength()} bits",
         IFormattable number and ValueType when CodePlace.IsDotNets(value.GetType().Assembly) =>
-            WriteString(number.ToString(null, CultureInfo.InvariantCulture)),
+            WriteString(number.ToString(format: null, CultureInfo.InvariantCulture)),
         Process => null,
-        _ when OpenCollection(value) is var (items, count) => $"[{Join(items, room, count)}]",
+        _ when ReadCollection(value) is { } collection => $"[{JoinParts(collection.Items, width, collection.Count)}]",
         JsonElement { ValueKind: JsonValueKind.Object } json =>
-            $"({Join(json.EnumerateObject().Cast<object>(), room)})",
-        JsonElement json => WriteString(json.ValueKind == JsonValueKind.String ? json.GetString()! : json.GetRawText()),
-        JsonProperty { Name: ['I', 't', 'e', 'm', >= '1' and <= '7'] } ofTuple => Write(ofTuple.Value, room),
-        JsonProperty member => WritePair(member.Name, member.Value, room),
-        DictionaryEntry entry => WritePair(entry.Key, entry.Value, room),
-        _ => WriteObject(value, room),
+            $"({JoinParts(json.EnumerateObject().Cast<object>(), width)})",
+        JsonElement { ValueKind: JsonValueKind.String } json => WriteString(json.GetString()!),
+        JsonElement json => WriteString(json.GetRawText()),
+        JsonProperty member when IsTupleItem(member.Name) => Write(member.Value, width),
+        JsonProperty member => WritePair(member.Name, member.Value, width),
+        DictionaryEntry entry => WritePair(entry.Key, entry.Value, width),
+        _ => WriteObject(value, width),
     };
 
-    private static string? WriteObject(object value, int room)
+    private static bool IsTupleItem(string name) =>
+        name is "Item1" or "Item2" or "Item3" or "Item4" or "Item5" or "Item6" or "Item7";
+
+    private static string? WriteObject(object value, int width)
     {
         var type = value.GetType();
         if (value is ITuple tuple && CodePlace.IsDotNets(type.Assembly))
-            return $"({Join(Enumerable.Range(0, tuple.Length).Select(index => tuple[index]), room)})";
+        {
+            var items = Enumerable.Range(0, tuple.Length).Select(index => tuple[index]);
+            return $"({JoinParts(items, width)})";
+        }
+
         if (IsGeneric(type, typeof(KeyValuePair<,>)))
-            return WritePair(GetProperty(value, "Key"), GetProperty(value, "Value"), room);
+            return WritePair(GetProperty(value, "Key"), GetProperty(value, "Value"), width);
         if (!ObjectFields.CanRead(type)) return null;
+
+        // This drops a generic type's arity, and the whole name of an anonymous type.
         var name = type.Name.Split('`', '<')[0];
 
         // Only a record that has the whole line has room for the names of its fields.
+        var showsNames = width == LineWidth;
         var fields = ObjectFields.Read(value)
-            .Select(field => room == RoomForLine ? new DictionaryEntry(field.Name, field.Value) : field.Value);
-        var parts = Join(fields, room - name.Length);
+            .Select(field => showsNames ? new DictionaryEntry(field.Name, field.Value) : field.Value);
+        var parts = JoinParts(fields, width - name.Length);
         return parts.Length == 0 ? name : $"{name}({parts})";
     }
 
-    private static string WritePair(object? key, object? value, int room)
+    private static string WritePair(object? key, object? value, int width)
     {
-        // A large key would leave no room for its value, so a key that has a name goes by it.
-        if (key is not null && ObjectFields.CanRead(key.GetType()) && ObjectFields.Read(key).ToList() is
-            [{ Name: "Name", Value: string name }, _, _, ..])
-        {
-            key = name;
-        }
+        var prefix = WritePart(ShortenKey(key), width - 1) + "=";
+        return prefix + WritePart(value, width - prefix.Length);
+    }
 
-        var start = $"{WritePart(key, room - 1)}=";
-        return start + WritePart(value, room - start.Length);
+    /// <summary>A large key would leave no room for its value, so its name replaces it.</summary>
+    private static object? ShortenKey(object? key)
+    {
+        if (key is null || !ObjectFields.CanRead(key.GetType())) return key;
+        var fields = ObjectFields.Read(key).ToList();
+        if (fields.Count < MinFieldsOfLargeKey) return key;
+        return fields[0] is { Name: "Name", Value: string name } ? name : key;
     }
 
     private static string WriteString(string text)
     {
         if (text.Length == 0) return "“”";
-        if (text.Length <= LongestString) return text.ReplaceLineEndings(" ");
-        var end = char.IsHighSurrogate(text[LongestString - 1]) ? LongestString - 1 : LongestString;
+        if (text.Length <= MaxStringLength) return text.ReplaceLineEndings(" ");
+        var end = char.IsHighSurrogate(text[MaxStringLength - 1]) ? MaxStringLength - 1 : MaxStringLength;
         return text[..end].ReplaceLineEndings(" ") + "…";
     }
 
-    private static string Join(IEnumerable<object?> parts, int room, int? count = null)
+    private static string JoinParts(IEnumerable<object?> parts, int width, int? count = null)
     {
-        const int punctuation = 2;
+        const int separatorWidth = 2;
         List<string> texts = [];
         foreach (var part in parts)
         {
-            room -= punctuation;
-            if (room <= 0)
+            width -= separatorWidth;
+            if (width <= 0)
             {
-                texts.Add(count is { } all && texts.Count > 0 ? $"… {Words.Number(all - texts.Count)} more" : "…");
+                if (count is null || texts.Count == 0) texts.Add("…");
+                else texts.Add($"… {Words.Number(count.Value - texts.Count)} more");
                 break;
             }
 
-            texts.Add(WritePart(part, room));
-            room -= texts[^1].Length;
+            texts.Add(WritePart(part, width));
+            width -= texts[^1].Length;
         }
 
         return string.Join(", ", texts);
     }
 
     /// <summary>Opens only .NET's collections: other sequences may run the reader's code.</summary>
-    private static (IEnumerable<object?> Items, int Count)? OpenCollection(object? value)
+    private static (IEnumerable<object?> Items, int Count)? ReadCollection(object? value)
     {
         if (value is JsonElement { ValueKind: JsonValueKind.Array } json)
             return (json.EnumerateArray().Cast<object?>(), json.GetArrayLength());
-        if (value?.GetType() is not { } type || type == typeof(byte[])) return null;
-        if (IsGeneric(type, typeof(PriorityQueue<,>))) return OpenCollection(GetProperty(value, "UnorderedItems"));
+        if (value is null) return null;
+
+        var type = value.GetType();
+        if (type == typeof(byte[])) return null;
+        if (IsGeneric(type, typeof(PriorityQueue<,>))) return ReadCollection(GetProperty(value, "UnorderedItems"));
         if (value is not IEnumerable items) return null;
-        if (!type.IsArray && !type.Name.StartsWith("<>z__ReadOnly", StringComparison.Ordinal))
+
+        var isCollectionExpression = type.Name.StartsWith("<>z__ReadOnly", StringComparison.Ordinal);
+        if (!type.IsArray && !isCollectionExpression)
         {
             if (!CodePlace.IsDotNets(type.Assembly)) return null;
             if (type.Namespace?.StartsWith("System.Collections", StringComparison.Ordinal) != true) return null;
-            if (type.Namespace == "System.Collections.ObjectModel") return OpenCollection(Unwrap(value));
+            if (type.Namespace == "System.Collections.ObjectModel") return ReadCollection(Unwrap(value));
         }
 
-        var count = (value as ICollection)?.Count ?? GetProperty(value, "Count") as int?;
+        var count = value is ICollection collection ? collection.Count : GetProperty(value, "Count") as int?;
         return count is null ? null : (items.Cast<object?>(), count.Value);
     }
 
     /// <summary>A read-only wrapper may hold a collection of the reader's own class.</summary>
     private static IEnumerable? Unwrap(object wrapper) => wrapper.GetType()
         .GetFields(BindingFlags.Instance | BindingFlags.NonPublic)
-        .Select(field => field.GetValue(wrapper)).OfType<IEnumerable>().FirstOrDefault();
+        .Select(field => field.GetValue(wrapper))
+        .OfType<IEnumerable>()
+        .FirstOrDefault();
 
     private static bool IsGeneric(Type type, Type definition) =>
         type.IsGenericType && type.GetGenericTypeDefinition() == definition;

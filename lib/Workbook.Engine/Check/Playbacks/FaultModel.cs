@@ -8,38 +8,55 @@ namespace Workbook.Check;
 /// </summary>
 internal sealed class FaultModel(Simulation run)
 {
-    private const FaultKinds Lossy = FaultKinds.Losses | FaultKinds.Cuts;
+    private const FaultKinds LossKinds = FaultKinds.Losses | FaultKinds.Cuts;
 
-    private readonly List<(PlannedFault Move, NodeId[] Down)> _moves = [];
+    private readonly List<(PlannedFault Move, NodeId[] DownNodes)> _moves = [];
 
     /// <summary>Notes a move that has just taken effect.</summary>
-    public void AddMove(PlannedFault move) =>
-        _moves.Add((move, [.. run.Nodes.Where(node => !node.IsUp).Select(node => node.Id)]));
-
-    public List<PlannedFault> ListExcessMoves() =>
-    [
-        .. from made in _moves
-           where run.Swarms.Count > 0 && !run.Swarms.Exists(swarm => Allows(swarm, made.Move, made.Down))
-           select made.Move,
-    ];
-
-    private bool Allows(Swarm swarm, PlannedFault move, NodeId[] down)
+    public void AddMove(PlannedFault move)
     {
+        NodeId[] downNodes = [.. run.Nodes.Where(node => !node.IsUp).Select(node => node.Id)];
+        _moves.Add((move, downNodes));
+    }
+
+    /// <summary>The moves that no swarm allows. A run without a swarm allows every move.</summary>
+    public List<PlannedFault> ListExcessMoves()
+    {
+        if (run.Swarms.Count == 0) return [];
+
+        List<PlannedFault> excessMoves = [];
+        foreach (var (move, downNodes) in _moves)
+        {
+            if (!run.Swarms.Exists(swarm => IsAllowed(swarm, move, downNodes))) excessMoves.Add(move);
+        }
+
+        return excessMoves;
+    }
+
+    private bool IsAllowed(Swarm swarm, PlannedFault move, NodeId[] downNodes)
+    {
+        var maxDown = swarm.MaxDown ?? int.MaxValue;
         return move switch
         {
-            CrashFault crash => Crashes(crash.Node) && down.Count(Crashes) <= (swarm.MaxDown ?? int.MaxValue),
-            RestartFault restart => Crashes(restart.Node) && swarm.Restarts,
-            LinkFault { IsCut: true, Other: { } other } link => Hits(Lossy, link.Node, other),
-            LinkFault { IsCut: true } link => Hits(FaultKinds.Partitions, link.Node, link.Node)
-                || run.Nodes.All(other => Hits(Lossy, link.Node, other.Id)),
-            LostMessageFault lost => Hits(Lossy | FaultKinds.Partitions, lost.From, lost.To),
-            HeldMessageFault { IsHeld: true } held => !swarm.Synchronous.Contains(held.To)
-                && Hits(FaultKinds.Holds | FaultKinds.Stragglers, held.From, held.To),
+            CrashFault crash => CanCrash(crash.Node) && downNodes.Count(CanCrash) <= maxDown,
+            RestartFault restart => CanCrash(restart.Node) && swarm.Restarts,
+            LinkFault { IsCut: true, Other: { } other } link => CanHitLink(LossKinds, link.Node, other),
+            LinkFault { IsCut: true } link => CanIsolate(link.Node),
+            LostMessageFault loss => CanHitLink(LossKinds | FaultKinds.Partitions, loss.From, loss.To),
+            HeldMessageFault { IsHeld: true } hold => CanDelay(hold.From, hold.To),
             _ => true,
         };
 
-        bool Crashes(NodeId node) => swarm.Kinds.HasFlag(FaultKinds.Crashes) && swarm.Crashing?.Contains(node) != false;
+        bool CanCrash(NodeId node) =>
+            swarm.Kinds.HasFlag(FaultKinds.Crashes) && (swarm.Crashing is null || swarm.Crashing.Contains(node));
 
-        bool Hits(FaultKinds kinds, NodeId from, NodeId to) => (swarm.Kinds & kinds) != 0 && swarm.Covers(from, to);
+        bool CanIsolate(NodeId node) => CanHitLink(FaultKinds.Partitions, node, node)
+            || run.Nodes.All(other => CanHitLink(LossKinds, node, other.Id));
+
+        bool CanDelay(NodeId from, NodeId to) =>
+            !swarm.Synchronous.Contains(to) && CanHitLink(FaultKinds.Holds | FaultKinds.Stragglers, from, to);
+
+        bool CanHitLink(FaultKinds kinds, NodeId from, NodeId to) =>
+            (swarm.Kinds & kinds) != 0 && swarm.Covers(from, to);
     }
 }

@@ -8,47 +8,64 @@ namespace Workbook.Check;
 /// </summary>
 internal static class GoodRun
 {
-    private const int Candidates = 8;
-    private const int IdealMessages = 20;
+    private const int MaxSeeds = 8;
+    private const int IdealMessageCount = 20;
 
-    public static Schedule? Choose(Exploration check) =>
-        Choose(check, new PositionSet([])) ?? Choose(check, faults: null);
-
-    private static Schedule? Choose(Exploration check, PositionSet? faults)
+    public static Schedule? Choose(Exploration exploration)
     {
-        var factor = check.IsSlow ? LateRuns.DeadlineFactor : 1;
-        List<(Simulation Run, int States)> runs = [];
-        for (var seed = 0; seed < Math.Min(check.Runs, Candidates); seed++)
+        var noFaults = new PositionSet([]);
+        return Choose(exploration, noFaults) ?? Choose(exploration, faults: null);
+    }
+
+    /// <summary>Plays the first seeds with these planned faults. Null means all of them.</summary>
+    private static Schedule? Choose(Exploration exploration, PositionSet? faults)
+    {
+        var deadlineFactor = exploration.IsSlow ? LateRuns.DeadlineFactor : 1;
+        List<(Simulation Run, int StateCount)> runs = [];
+        for (var seed = 0; seed < Math.Min(exploration.Runs, MaxSeeds); seed++)
         {
-            var schedule = Schedule.FromSeed((ulong)seed) with { Faults = faults, DeadlineFactor = factor };
-            var playback = new Playback(check, schedule);
+            var schedule = Schedule.FromSeed((ulong)seed) with { Faults = faults, DeadlineFactor = deadlineFactor };
+            var playback = new Playback(exploration, schedule);
             var states = CollectStates(playback);
-            var isGood = playback.Play().Violation is null && playback.Error is null;
+            var result = playback.Play();
+            var isGood = result.Violation is null && playback.Error is null;
             if (isGood && playback.Run.Nodes.Count > 0) runs.Add((playback.Run, states.Count));
             if (playback.IsTooLong) break;
         }
 
-        return runs.OrderBy(good => RankRun(good.Run)).ThenByDescending(good => good.States)
-            .Select(good => good.Run.Schedule).FirstOrDefault();
+        return runs
+            .OrderBy(candidate => RankRun(candidate.Run))
+            .ThenByDescending(candidate => candidate.StateCount)
+            .Select(candidate => candidate.Run.Schedule)
+            .FirstOrDefault();
     }
 
-    /// <summary>Of two similar runs, the one that changes more has done its work.</summary>
+    /// <summary>
+    /// Returns a set that fills with the nodes' field values while the run plays. Of two similar
+    /// runs, the one with more values shows more of the protocol's work.
+    /// </summary>
     private static HashSet<(Node, NodeField)> CollectStates(Playback playback)
     {
         HashSet<(Node, NodeField)> states = [];
-        playback.Changed += touched =>
+        playback.Changed += changedNode =>
         {
-            if (playback.Run.Events > IdealMessages) return;
-            foreach (var node in playback.Run.Nodes.Where(other => touched is null || other == touched))
-                states.UnionWith(NodeFields.Read(node).Select(field => (node, field)));
+            if (playback.Run.Events > IdealMessageCount) return;
+            foreach (var node in playback.Run.Nodes)
+            {
+                if (changedNode is not null && node != changedNode) continue;
+                foreach (var field in NodeFields.Read(node)) states.Add((node, field));
+            }
         };
         return states;
     }
 
-    private static (int Types, int Crashes, int Length) RankRun(Simulation run)
+    /// <summary>A sort key that puts the best run first.</summary>
+    private static (int, int, int) RankRun(Simulation run)
     {
-        var sent = run.Trace.Records.Where(record => record.Kind == TraceKind.Sent).ToList();
-        var types = sent.DistinctBy(record => record.Message!.GetType()).Count();
-        return (-types, run.Nodes.Count(node => !node.IsUp), Math.Abs(sent.Count - IdealMessages));
+        var sends = run.Trace.Records.Where(record => record.Kind == TraceKind.Sent).ToList();
+        var messageTypeCount = sends.DistinctBy(record => record.Message!.GetType()).Count();
+        var downNodeCount = run.Nodes.Count(node => !node.IsUp);
+        var distanceFromIdeal = Math.Abs(sends.Count - IdealMessageCount);
+        return (-messageTypeCount, downNodeCount, distanceFromIdeal);
     }
 }

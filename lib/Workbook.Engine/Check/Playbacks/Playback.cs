@@ -13,11 +13,11 @@ public sealed class Playback
     private const int TimeoutsAfterLastMove = 8;
     private const int MaxJudgedCalls = 100;
 
-    private readonly Exploration _check;
+    private readonly Exploration _exploration;
     private readonly IReadOnlyList<PlannedFault> _moves;
-    private readonly FaultModel _model;
+    private readonly FaultModel _faultModel;
     private readonly ScriptLog _log;
-    private readonly HashSet<long> _held = [];
+    private readonly HashSet<long> _heldMessageIds = [];
     private HistoryRecorder? _calls;
     private bool _hasNewAnswer;
     private long _eventsLeft = EventsAfterLastMove;
@@ -30,12 +30,12 @@ public sealed class Playback
     public Playback(Exploration check, Schedule schedule, params IReadOnlyList<PlannedFault> moves)
     {
         Script = check.Script ?? throw new ArgumentException("Use Explore.Runs or Explore.Histories.", nameof(check));
-        _check = check;
+        _exploration = check;
         _moves = moves;
         Run = ScenarioRun.CreateRun(schedule with { Trace = TraceLimit.Unlimited });
-        _model = new(Run);
+        _faultModel = new(Run);
         _log = new(Run);
-        if (check.Counterexample is { IsStuck: false } failed) _eventsLeft += failed.Run.Events;
+        if (check.Counterexample is { IsStuck: false } counterexample) _eventsLeft += counterexample.Run.Events;
     }
 
     /// <summary>Follows each event, with its node; null if any node may have changed.</summary>
@@ -57,15 +57,16 @@ public sealed class Playback
     public bool IsTooLong => _eventsLeft < 0;
 
     /// <summary>The moves that no <see cref="Swarm"/> allows; none without a swarm.</summary>
-    public IReadOnlyList<PlannedFault> ExcessMoves => _model.ListExcessMoves();
+    public IReadOnlyList<PlannedFault> ExcessMoves => _faultModel.ListExcessMoves();
 
     /// <summary>The counterexample, or else a short good run; null if none can be played.</summary>
-    public static Schedule? ChooseSchedule(Exploration check) => check switch
+    public static Schedule? ChooseSchedule(Exploration check)
     {
-        { Script: null } => null,
-        { Counterexample: { } failed } => check.ReproCode is null ? null : failed.Run.Schedule with { Until = null },
-        _ => GoodRun.Choose(check),
-    };
+        if (check.Script is null) return null;
+        if (check.Counterexample is not { } counterexample) return GoodRun.Choose(check);
+        if (check.ReproCode is null) return null;
+        return counterexample.Run.Schedule with { Until = null };
+    }
 
     /// <summary>
     /// A node's fields and files as short texts. A collection also has its first items and its
@@ -75,8 +76,9 @@ public sealed class Playback
         string Name, bool IsFile, bool IsParameter, string Text, IReadOnlyList<string>? Items, int Count)>
         ReadFields(Node node) =>
         from field in NodeFields.Read(node)
-        select (field.Name, field.Kind == FieldKind.File, field.Kind == FieldKind.Parameter,
-            field.Value.Text, field.Value.Items, field.Value.Count);
+        let isFile = field.Kind == FieldKind.File
+        let isParameter = field.Kind == FieldKind.Parameter
+        select (field.Name, isFile, isParameter, field.Value.Text, field.Value.Items, field.Value.Count);
 
     /// <summary>
     /// Plays the script, once, and then gives the nodes time to react to the last move. A history
@@ -87,15 +89,17 @@ public sealed class Playback
         // Plan would renumber the script's faults, which a shrunk schedule names by their places.
         foreach (var move in _moves) Run.At(move.At, () => ApplyMove(move));
         Run.LastMove = Instant.Start + _moves.Select(move => move.At).DefaultIfEmpty().Max();
-        Node? touched = null;
-        Run.BeforeEach += next => touched = next.Node;
-        Changed += _ => _held.UnionWith(Run.Network.Held.Select(held => held.Delivery.MessageId));
-        Run.AfterEach += () => EndEvent(touched);
+
+        Node? changedNode = null;
+        Run.BeforeEach += next => changedNode = next.Node;
+        Changed += _ => _heldMessageIds.UnionWith(Run.Network.Held.Select(held => held.Delivery.MessageId));
+        Run.AfterEach += () => EndEvent(changedNode);
         Run.AfterScript += () => Changed?.Invoke(null);
-        var played = new ScenarioRun(null, Run);
+
+        var result = new ScenarioRun(Violation: null, Run);
         try
         {
-            played = Explore.Guarded(_ => PlayToEnd(), Run.Schedule);
+            result = Explore.PlayScenario(_ => PlayToEnd(), Run.Schedule);
         }
         catch (ScenarioException failure) when (failure is { IsCancellation: false, InnerException: { } cause })
         {
@@ -103,7 +107,7 @@ public sealed class Playback
         }
 
         Changed?.Invoke(null);
-        return played with { IsScript = true, Rerun = again => new Playback(_check, again, _moves).Play() };
+        return result with { IsScript = true, Rerun = schedule => new Playback(_exploration, schedule, _moves).Play() };
     }
 
     /// <summary>Says who waits for what, once the run has been played.</summary>
@@ -116,15 +120,15 @@ public sealed class Playback
         var words = new TraceWords(Run);
         foreach (var record in Run.Trace.Records)
         {
-            var message = record.Message?.GetType().Name;
+            var messageType = record.Message?.GetType().Name;
             var clause = record.Kind switch
             {
-                TraceKind.Fault or TraceKind.Note => words.Clause(record),
+                TraceKind.Fault or TraceKind.Note => words.ClauseOf(record),
                 TraceKind.Dropped when record.Text == SimulatedNetwork.Lost =>
-                    $"{record.Peer}'s {message} to {record.Node} is lost",
-                TraceKind.Sent when _held.Contains(record.MessageId) =>
-                    $"the network holds back {record.Node}'s {message}",
-                TraceKind.Sent when _log.IsLate(record.MessageId) => $"{record.Node}'s {message} to {record.Peer} "
+                    $"{record.Peer}'s {messageType} to {record.Node} is lost",
+                TraceKind.Sent when _heldMessageIds.Contains(record.MessageId) =>
+                    $"the network holds back {record.Node}'s {messageType}",
+                TraceKind.Sent when _log.IsLate(record.MessageId) => $"{record.Node}'s {messageType} to {record.Peer} "
                     + $"is delayed by {Words.Time(_log.Messages[record.MessageId].Lateness)}",
                 _ => null,
             };
@@ -134,15 +138,17 @@ public sealed class Playback
 
     private ScenarioRun PlayToEnd()
     {
-        var played = Script is Action<Simulation> plain
-            ? ScenarioRun.PlayScript(Run, plain)
+        var result = Script is Action<Simulation> plainScript
+            ? ScenarioRun.PlayScript(Run, plainScript)
             : ScenarioRun.PlayScript(Run, (Action<Simulation, HistoryRecorder>)Script, WatchCalls);
-        if (played.Violation is not null || _moves.Count == 0) return played;
+        if (result.Violation is not null || _moves.Count == 0) return result;
+
         var timeout = Run.Swarms.Select(swarm => swarm.Timeout).DefaultIfEmpty(1.Seconds()).Max();
         var end = Run.LastMove + TimeoutsAfterLastMove * timeout;
-        if (end <= Run.Now) return played;
-        played = ScriptLimits.Watch(Run, () => ScenarioRun.Play(Run, run => run.RunFor(end - run.Now)));
-        return _calls is null ? played : played.JudgeLinearizable(_calls.ToHistory());
+        if (end <= Run.Now) return result;
+
+        result = ScriptLimits.Enforce(Run, () => ScenarioRun.Play(Run, run => run.RunFor(end - run.Now)));
+        return _calls is null ? result : result.JudgeLinearizable(_calls.ToHistory());
     }
 
     private void WatchCalls(HistoryRecorder calls)
@@ -155,18 +161,18 @@ public sealed class Playback
         };
     }
 
-    private void EndEvent(Node? touched)
+    private void EndEvent(Node? changedNode)
     {
         // Without moves, the exploration has judged such histories already.
-        var mayBeWrong = _hasNewAnswer && (_moves.Count > 0 || _check.Violations.Count > 0);
+        var mayBeWrong = _hasNewAnswer && (_moves.Count > 0 || _exploration.Violations.Count > 0);
         _hasNewAnswer = false;
         if (mayBeWrong && _calls is { Count: <= MaxJudgedCalls })
         {
-            var verdict = _calls.ToHistory().IsLinearizable(null, SearchLimits.ForRuns);
+            var verdict = _calls.ToHistory().IsLinearizable(model: null, SearchLimits.ForRuns);
             if (verdict.ToViolation() is { } violation) Run.Break(violation);
         }
 
-        Changed?.Invoke(touched);
+        Changed?.Invoke(changedNode);
         if (Run.Now >= Run.LastMove) _eventsLeft--;
         if (IsTooLong) throw new EndlessRunException("The run is too long to watch.");
     }
@@ -180,9 +186,10 @@ public sealed class Playback
             return;
         }
 
-        var records = Run.Trace.Total;
+        var recordsBefore = Run.Trace.Total;
         move.Apply(Run);
-        if (Run.Trace.Total > records || move is LostMessageFault) _model.AddMove(move);
+        var hadEffect = Run.Trace.Total > recordsBefore;
+        if (hadEffect || move is LostMessageFault) _faultModel.AddMove(move);
     }
 
     private HeldMessage? FindHeld(HeldMessageFault move) => Run.Network.Held

@@ -6,14 +6,15 @@ namespace Workbook.Check;
 /// <summary>Replays a scenario that records no states, with its nodes' fields and files.</summary>
 internal sealed class FieldReplay(ScenarioRun scenario)
 {
-    private readonly Dictionary<Simulation, ReplayBuilder> _builders = [];
+    private readonly Dictionary<Simulation, ReplayBuilder> _builderByRun = [];
     private readonly HashSet<(string Node, string Field)> _parameters = [];
 
     /// <summary>Null if the scenario does not give its schedule to a run with nodes.</summary>
     public Replay? Record(Func<Schedule, ScenarioRun> play, string title)
     {
-        var again = play(scenario.Run.Schedule with { Trace = TraceLimit.Unlimited, Observer = Observe });
-        if (again.Run.Nodes.Count == 0 || !_builders.TryGetValue(again.Run, out var builder)) return null;
+        var rerun = play(scenario.Run.Schedule with { Trace = TraceLimit.Unlimited, Observer = ObserveRun });
+        if (rerun.Run.Nodes.Count == 0 || !_builderByRun.TryGetValue(rerun.Run, out var builder)) return null;
+
         var replay = builder.ToReplay(title);
         var steps = HideConstants(replay.Steps);
         if (scenario.Violation is { } violation) AddEnding(steps, violation);
@@ -23,25 +24,27 @@ internal sealed class FieldReplay(ScenarioRun scenario)
     /// <summary>A deadline or a history is judged after the last event.</summary>
     private void AddEnding(List<ReplayStep> steps, string violation)
     {
-        if (steps.Exists(step => step.Verdicts.Any(verdict => !verdict.Holds))) return;
+        var showsViolation = steps.SelectMany(step => step.Verdicts).Any(verdict => !verdict.Holds);
+        if (showsViolation) return;
+
         var property = scenario.Property ?? "no process throws";
-        steps[0] = steps[0] with { Verdicts = [.. steps[0].Verdicts, new(property, true)] };
-        steps.Add(new(steps[^1].Time, "the run ends", null, ReplayKind.Other)
+        steps[0] = steps[0] with { Verdicts = [.. steps[0].Verdicts, new(property, Holds: true)] };
+        steps.Add(new(steps[^1].Time, "the run ends", Node: null, ReplayKind.Other)
         {
-            Verdicts = [new(property, false)],
+            Verdicts = [new(property, Holds: false)],
             Remarks = [violation],
         });
     }
 
-    private void Observe(Simulation run)
+    private void ObserveRun(Simulation run)
     {
         if (!run.Trace.IsOn) return;
-        var builder = new ReplayBuilder(run, process => Describe(run[process.Self])) { IsPassive = true };
+        var builder = new ReplayBuilder(run, process => DescribeFields(run[process.Self])) { IsPassive = true };
         builder.AddLandmark("fault", step => step.Kind == ReplayKind.Fault);
-        _builders[run] = builder;
+        _builderByRun[run] = builder;
     }
 
-    private IEnumerable<(string Field, ReplayView View)> Describe(Node node)
+    private IEnumerable<(string Field, ReplayView View)> DescribeFields(Node node)
     {
         foreach (var field in NodeFields.Read(node))
         {
@@ -50,13 +53,16 @@ internal sealed class FieldReplay(ScenarioRun scenario)
         }
     }
 
+    /// <summary>Hides the constructor parameters that keep their first value.</summary>
     private List<ReplayStep> HideConstants(IReadOnlyList<ReplayStep> steps)
     {
-        var constants = steps.SelectMany(step => step.Changes).CountBy(change => (change.Node, change.Field))
-            .Where(changes => changes.Value == 1).Select(changes => changes.Key).Intersect(_parameters).ToHashSet();
-        return [.. steps.Select(step => step with
-        {
-            Changes = [.. step.Changes.Where(change => !constants.Contains((change.Node, change.Field)))],
-        })];
+        var changeCounts = steps.SelectMany(step => step.Changes).CountBy(change => (change.Node, change.Field));
+        var fieldsSetOnce = changeCounts.Where(count => count.Value == 1).Select(count => count.Key);
+        var constants = fieldsSetOnce.Intersect(_parameters).ToHashSet();
+        return [.. steps.Select(KeepVariables)];
+
+        ReplayStep KeepVariables(ReplayStep step) => step with { Changes = [.. step.Changes.Where(IsVariable)] };
+
+        bool IsVariable(ReplayChange change) => !constants.Contains((change.Node, change.Field));
     }
 }

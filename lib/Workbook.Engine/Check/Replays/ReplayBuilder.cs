@@ -7,14 +7,14 @@ namespace Workbook.Check;
 internal sealed class ReplayBuilder
 {
     private readonly Simulation _run;
-    private readonly Func<Process, IEnumerable<(string Field, ReplayView View)>> _describe;
-    private readonly Instant _began;
-    private readonly Dictionary<NodeId, Dictionary<string, ReplayView>> _known = [];
+    private readonly Func<Process, IEnumerable<(string Field, ReplayView View)>> _describeFields;
+    private readonly Instant _startTime;
+    private readonly Dictionary<NodeId, Dictionary<string, ReplayView>> _lastViewsByNode = [];
     private readonly List<(string Name, Func<bool> Holds)> _properties = [];
-    private readonly Dictionary<string, bool> _verdicts = [];
+    private readonly Dictionary<string, bool> _lastVerdictByName = [];
     private readonly List<(string Name, Func<ReplayStep, bool> Picks)> _landmarks = [];
     private readonly List<ReplayStep> _steps = [];
-    private readonly HashSet<long> _sent = [];
+    private readonly HashSet<long> _sentMessageIds = [];
 
     /// <summary>
     /// A page knows which lines of its cells have run (<c>Workbook.Browser/CellLine.cs</c>). The
@@ -22,19 +22,22 @@ internal sealed class ReplayBuilder
     /// </summary>
     private readonly Func<bool, string>? _takeLines = AppContext.GetData("Workbook.TakeLines") as Func<bool, string>;
 
-    private HashSet<(string From, string To)> _cuts = [];
-    private EventStory _story = EventStory.Outside;
-    private long _read;
-    private long _printed;
+    private HashSet<(string From, string To)> _cutLinks = [];
+    private EventStory _currentEvent = EventStory.ScriptStep;
+    private long _recordsRead;
+    private long _printedLinesRead;
 
     public ReplayBuilder(Simulation run, Func<Process, IEnumerable<(string Field, ReplayView View)>> describe)
     {
         if (!run.Trace.IsOn)
             throw new ArgumentException("A run without a trace cannot be replayed. "
                 + "Record only if run.Trace.IsOn, or use TraceLimit.Unlimited.");
-        (_run, _describe, _began) = (run, describe, run.Now);
-        run.BeforeEach += Before;
-        run.AfterEach += After;
+
+        _run = run;
+        _describeFields = describe;
+        _startTime = run.Now;
+        run.BeforeEach += OnEventStarting;
+        run.AfterEach += OnEventEnded;
     }
 
     /// <summary>
@@ -49,175 +52,200 @@ internal sealed class ReplayBuilder
 
     public Replay ToReplay(string title)
     {
-        Begin();
-        if (_run.Trace.Total > _read) Record(EventStory.Outside);
+        EnsureFirstStep();
+        if (_run.Trace.Total > _recordsRead) RecordStep(EventStory.ScriptStep);
         return new Replay(title, _run.Nodes.Select(node => node.Id.Name), _steps);
     }
 
-    private void Before(SimEvent next)
+    private void OnEventStarting(SimEvent next)
     {
-        Begin();
-        if (_run.Trace.Total > _read) Record(EventStory.Outside);
-        _story = EventStory.Of(next);
-        _takeLines?.Invoke(true);
+        EnsureFirstStep();
+        if (_run.Trace.Total > _recordsRead) RecordStep(EventStory.ScriptStep);
+        _currentEvent = EventStory.Of(next);
+        TakeExecutedLines(keepsWatching: true);
     }
 
-    private void After()
+    private void OnEventEnded()
     {
         // A recorder that was made in the middle of an event begins with what that event led to.
-        if (_steps.Count == 0) Begin();
-        else Record(_story);
+        if (_steps.Count == 0) EnsureFirstStep();
+        else RecordStep(_currentEvent);
     }
 
     /// <summary>
     /// The first step. It waits for the first event, so that properties and landmarks can still be
     /// named before.
     /// </summary>
-    private void Begin()
+    private void EnsureFirstStep()
     {
         if (_steps.Count > 0) return;
+
         // The first step shows the state that the script has set up. The run's clock is already at
         // the first event, so the time comes from the trace.
         var records = _run.Trace.Since(0).ToList();
-        var time = records.Count > 0 ? records[^1].Time : _began;
-        _read = _run.Trace.Total;
-        var ended = records.Where(record => record.Kind is TraceKind.Delivered or TraceKind.Dropped)
-            .Select(record => record.MessageId)
-            .ToHashSet();
+        var time = records.Count > 0 ? records[^1].Time : _startTime;
+        _recordsRead = _run.Trace.Total;
+
+        var endedIds = records.Where(IsEndOfMessage).Select(record => record.MessageId).ToHashSet();
+        var recordsInFlight = records.Where(record => !endedIds.Contains(record.MessageId));
         var nodes = _run.Nodes;
-        _steps.Add(new ReplayStep(time.SinceStart, "the run begins", null, ReplayKind.Start)
+        _steps.Add(new ReplayStep(time.SinceStart, "the run begins", Node: null, ReplayKind.Start)
         {
-            Changes = [.. nodes.SelectMany(Changes)],
-            Sent = [.. Sent(records.Where(record => !ended.Contains(record.MessageId)))],
+            Changes = [.. nodes.SelectMany(CollectChanges)],
+            Sent = [.. CollectSentMessages(recordsInFlight)],
             Crashed = [.. nodes.Where(node => !node.IsUp).Select(node => node.Id.Name)],
-            Verdicts = Verdicts(),
-            Cuts = Cuts(),
-            Remarks = Printed(),
+            Verdicts = CollectChangedVerdicts(),
+            Cuts = CollectCutLinks(),
+            Remarks = TakePrintedLines(),
         });
     }
 
-    private void Record(EventStory story)
+    private void RecordStep(EventStory story)
     {
-        var ownLines = _takeLines?.Invoke(false) is [_, ..] lines ? new ReplaySource(lines, 0) : null;
-        var printed = Printed();
-        List<TraceRecord> records = [.. _run.Trace.Since(_read)];
-        _read = _run.Trace.Total;
-        var faults = records.Where(record => record.Kind == TraceKind.Fault).ToList();
-        // An event changes the node it happens on; the script may change any.
-        IEnumerable<Node> touched = story.Node is { } own
-            ? faults.Select(fault => fault.Node)
-                .Append(own)
-                .Where(id => id.Name is not null)
-                .Distinct()
-                .Select(id => _run[id])
-            : _run.Nodes;
-        var crashed = faults.Where(fault => fault.Event is NodeCrashed).Select(fault => fault.Node).ToList();
-        var restarted = faults.Where(fault => fault.Event is NodeRestarted)
+        var cellSource = TakeExecutedLines(keepsWatching: false);
+        var printedLines = TakePrintedLines();
+        List<TraceRecord> records = [.. _run.Trace.Since(_recordsRead)];
+        _recordsRead = _run.Trace.Total;
+
+        var faults = records.FindAll(record => record.Kind == TraceKind.Fault);
+        var crashes = faults.FindAll(fault => fault.Event is NodeCrashed);
+        var restartedNodes = faults.Where(fault => fault.Event is NodeRestarted)
             .Select(fault => _run[fault.Node])
             .Where(node => node.IsUp)
             .ToList();
-        var step = new ReplayStep(
-            At(records).SinceStart,
-            story.Line(records, _run),
-            story.Node?.Name ?? faults.FirstOrDefault().Node.Name,
-            story.Kind(records))
+
+        var time = TimeOf(records).SinceStart;
+        var nodeName = story.Node?.Name ?? faults.FirstOrDefault().Node.Name;
+        var step = new ReplayStep(time, story.DescribeEvent(records, _run), nodeName, story.ClassifyEvent(records))
         {
-            Changes = [.. touched.SelectMany(Changes)],
-            Sent = [.. Sent(records)],
-            Ended = [.. records.Where(
-                record => record.Kind is TraceKind.Delivered or TraceKind.Dropped && _sent.Contains(record.MessageId))
-                .Select(
-                    record => new ReplayEnd(record.MessageId, record.Kind == TraceKind.Dropped ? record.Text : null))],
-            Crashed = [.. crashed.Select(node => node.Name)],
-            Restarted = [.. restarted.Select(node => node.Id.Name)],
-            Verdicts = Verdicts(),
-            Cuts = faults.Count > 0 ? Cuts() : null,
-            Remarks = [.. EventStory.Remarks(records), .. printed, .. Ending()],
-            Source = ownLines ?? story.Source(_run) ?? Boot(restarted),
+            Changes = [.. ListAffectedNodes(story, faults).SelectMany(CollectChanges)],
+            Sent = [.. CollectSentMessages(records)],
+            Ended = [.. ListMessageEnds(records)],
+            Crashed = [.. crashes.Select(crash => crash.Node.Name)],
+            Restarted = [.. restartedNodes.Select(node => node.Id.Name)],
+            Verdicts = CollectChangedVerdicts(),
+            Cuts = faults.Count > 0 ? CollectCutLinks() : null,
+            Remarks = [.. EventStory.ListRemarks(records), .. printedLines, .. DescribeFailure()],
+            Source = cellSource ?? story.FindSource(_run) ?? FindBootSource(restartedNodes),
         };
-        if (records.Count == 0 && step.Changes.Count == 0 && step.Verdicts.Count == 0 && step.Remarks.Count == 0)
-            return;
-        var landmarks = _landmarks.Where(mark => mark.Picks(step)).Select(mark => mark.Name).Distinct();
-        _steps.Add(step with { Landmarks = [.. printed.Count > 0 ? landmarks.Append("printed line") : landmarks] });
+        var hasNews = records.Count > 0 || step.Changes.Count > 0 || step.Verdicts.Count > 0 || step.Remarks.Count > 0;
+        if (!hasNews) return;
+
+        var landmarks = _landmarks.Where(landmark => landmark.Picks(step)).Select(landmark => landmark.Name).Distinct();
+        if (printedLines.Count > 0) landmarks = landmarks.Append("printed line");
+        _steps.Add(step with { Landmarks = [.. landmarks] });
     }
+
+    private ReplaySource? TakeExecutedLines(bool keepsWatching)
+    {
+        var lines = _takeLines?.Invoke(keepsWatching);
+        return string.IsNullOrEmpty(lines) ? null : new ReplaySource(lines, Line: 0);
+    }
+
+    /// <summary>An event changes its node and its faults' nodes. A script may change any.</summary>
+    private IEnumerable<Node> ListAffectedNodes(EventStory story, List<TraceRecord> faults)
+    {
+        if (story.Node is not { } eventNode) return _run.Nodes;
+        var ids = faults.Select(fault => fault.Node).Append(eventNode);
+        return ids.Where(id => id.Name is not null).Distinct().Select(id => _run[id]);
+    }
+
+    private IEnumerable<ReplayEnd> ListMessageEnds(List<TraceRecord> records) =>
+        from record in records
+        where IsEndOfMessage(record) && _sentMessageIds.Contains(record.MessageId)
+        let lossReason = record.Kind == TraceKind.Dropped ? record.Text : null
+        select new ReplayEnd(record.MessageId, lossReason);
+
+    private static bool IsEndOfMessage(TraceRecord record) => record.Kind is TraceKind.Delivered or TraceKind.Dropped;
 
     /// <summary>The lines that the nodes have printed since the last step.</summary>
-    private List<string> Printed()
+    private List<string> TakePrintedLines()
     {
-        if (_run.Printed is not { } lines || lines.Total == _printed) return [];
-        var fresh = lines.Last(lines.Total - _printed);
-        _printed = lines.Total;
-        return [.. fresh.Select(line => $"{line.Node} prints: {line.Text}")];
+        if (_run.Printed is not { } lines || lines.Total == _printedLinesRead) return [];
+        var newLines = lines.Last(lines.Total - _printedLinesRead);
+        _printedLinesRead = lines.Total;
+        return [.. newLines.Select(line => $"{line.Node} prints: {line.Text}")];
     }
 
-    private static ReplaySource? Boot(List<Node> restarted) =>
-        restarted is [{ Process: { } process }, ..] ? SourceLines.Of(SourceLines.Start(process.GetType())) : null;
+    private static ReplaySource? FindBootSource(List<Node> restartedNodes)
+    {
+        if (restartedNodes.FirstOrDefault()?.Process is not { } process) return null;
+        return SourceLines.Of(SourceLines.FindStartMethod(process.GetType()));
+    }
 
     /// <summary>
     /// The time of a step's first record. The run's clock may have moved on since a step of the
     /// script.
     /// </summary>
-    private Instant At(List<TraceRecord> records) => records.Count > 0 ? records[0].Time : _run.Now;
+    private Instant TimeOf(List<TraceRecord> records) => records.Count > 0 ? records[0].Time : _run.Now;
 
-    private IEnumerable<ReplayChange> Changes(Node node)
+    private IEnumerable<ReplayChange> CollectChanges(Node node)
     {
         if (node.Process is not { } process) yield break;
-        if (!_known.TryGetValue(node.Id, out var known)) _known[node.Id] = known = [];
-        var gone = known.Keys.ToHashSet();
-        foreach (var (field, view) in _describe(process))
+        if (!_lastViewsByNode.TryGetValue(node.Id, out var lastViews))
         {
-            gone.Remove(field);
-            if (known.TryGetValue(field, out var before) && before.Equals(view)) continue;
-            known[field] = view;
+            lastViews = [];
+            _lastViewsByNode[node.Id] = lastViews;
+        }
+
+        var removedFields = lastViews.Keys.ToHashSet();
+        foreach (var (field, view) in _describeFields(process))
+        {
+            removedFields.Remove(field);
+            if (lastViews.TryGetValue(field, out var previous) && previous.Equals(view)) continue;
+            lastViews[field] = view;
             yield return new ReplayChange(node.Id.Name, field, view);
         }
 
-        foreach (var field in gone.Order(StringComparer.Ordinal))
+        foreach (var field in removedFields.Order(StringComparer.Ordinal))
         {
-            known.Remove(field);
-            yield return new ReplayChange(node.Id.Name, field, null);
+            lastViews.Remove(field);
+            yield return new ReplayChange(node.Id.Name, field, View: null);
         }
     }
 
-    private IEnumerable<ReplayMessage> Sent(IEnumerable<TraceRecord> records)
+    private IEnumerable<ReplayMessage> CollectSentMessages(IEnumerable<TraceRecord> records)
     {
         foreach (var record in records)
         {
-            if (record is not { Kind: TraceKind.Sent, Message: { } message } || !_sent.Add(record.MessageId)) continue;
+            if (record is not { Kind: TraceKind.Sent, Message: { } message }) continue;
+            var isNew = _sentMessageIds.Add(record.MessageId);
+            if (!isNew) continue;
+
             yield return new ReplayMessage(
                 record.MessageId, record.Node.Name, record.Peer.Name, _run.View.Label(message), message.ToString());
         }
     }
 
-    private List<ReplayVerdict> Verdicts()
+    private List<ReplayVerdict> CollectChangedVerdicts()
     {
-        var news = new List<ReplayVerdict>();
+        var changedVerdicts = new List<ReplayVerdict>();
         var verdicts = IsPassive
-            ? _run.InvariantNames.Select(name => (name, _run.Failure?.Property != name))
+            ? _run.InvariantNames.Select(name => (name, Holds: _run.Failure?.Property != name))
             : _properties.Concat(_run.Watched).Select(property => (property.Name, property.Holds()));
         foreach (var (name, holds) in verdicts)
         {
-            if (_verdicts.TryGetValue(name, out var before) && before == holds) continue;
-            _verdicts[name] = holds;
-            news.Add(new ReplayVerdict(name, holds));
+            if (_lastVerdictByName.TryGetValue(name, out var previous) && previous == holds) continue;
+            _lastVerdictByName[name] = holds;
+            changedVerdicts.Add(new ReplayVerdict(name, holds));
         }
 
-        return news;
+        return changedVerdicts;
     }
 
     /// <summary>The links that are cut now; null when they are the same as before.</summary>
-    private List<(string From, string To)>? Cuts()
+    private List<(string From, string To)>? CollectCutLinks()
     {
         var cuts = (from node in _run.Nodes
                     from other in _run.Nodes
                     where node != other && !_run.Network.Connects(node.Id, other.Id)
                     select (node.Id.Name, other.Id.Name)).ToList();
-        if (_cuts.SetEquals(cuts)) return null;
-        _cuts = [.. cuts];
+        if (_cutLinks.SetEquals(cuts)) return null;
+        _cutLinks = [.. cuts];
         return cuts;
     }
 
-    private IEnumerable<string> Ending()
+    private IEnumerable<string> DescribeFailure()
     {
         if (_run.Failure is { } failure) yield return $"The run ends here: {failure.Message}";
     }

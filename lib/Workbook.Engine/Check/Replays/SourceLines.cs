@@ -18,145 +18,177 @@ namespace Workbook.Check;
 internal static class SourceLines
 {
     private const int MaxLines = 40;
-    private const BindingFlags Declared = BindingFlags.Instance
+    private const int MaxSignatureLines = 12;
+    private const char ByteOrderMark = '\uFEFF';
+
+    /// <summary>The top byte of a metadata token names a table, and the rest a row.</summary>
+    private const int TokenRowMask = 0xFFFFFF;
+
+    private const BindingFlags DeclaredMembers = BindingFlags.Instance
         | BindingFlags.Public
         | BindingFlags.NonPublic
         | BindingFlags.DeclaredOnly;
 
-    private static readonly string[] Roots = ["/lib/", "/tests/", "/notebooks/"];
+    private static readonly string[] RootFolders = ["/lib/", "/tests/", "/notebooks/"];
 
-    private static readonly ConcurrentDictionary<Assembly, MetadataReader?> Symbols = new();
-    private static readonly ConcurrentDictionary<MethodBase, ReplaySource?> Places = new();
-    private static readonly ConcurrentDictionary<(Type Process, Type Message), MethodInfo?> Handlers = new();
+    private static readonly ConcurrentDictionary<Assembly, MetadataReader?> SymbolsByAssembly = new();
+    private static readonly ConcurrentDictionary<MethodBase, ReplaySource?> SourceByMethod = new();
+    private static readonly ConcurrentDictionary<(Type Process, Type Message), MethodInfo?> HandlerCache = new();
 
     /// <summary>
     /// The method of a process that takes in messages of a type: one made for them, otherwise the
     /// one for all.
     /// </summary>
-    public static MethodInfo? Handler(Type process, Type message) => Handlers.GetOrAdd((process, message), static key =>
-        Methods(key.Process).Where(
-            method => method.GetParameters() is [var first, ..] && first.ParameterType == key.Message)
-            .OrderBy(method => method.Name == "Receive" ? 0 : 1).FirstOrDefault()
-        ?? Method(key.Process, key.Process.IsSubclassOf(typeof(LayeredProcess)) ? "LayerFor" : "Receive",
-            typeof(Message)));
+    public static MethodInfo? FindHandler(Type process, Type message) =>
+        HandlerCache.GetOrAdd((process, message), static key => ChooseHandler(key.Process, key.Message));
 
     /// <summary>The method that runs when a process boots.</summary>
-    public static MethodInfo? Start(Type process) => Method(process, "Start");
+    public static MethodInfo? FindStartMethod(Type process) =>
+        ListMethods(process).FirstOrDefault(method => method.Name == "Start");
 
     /// <summary>
     /// The method's file and line, with its text if that is available; null without symbols.
     /// </summary>
-    public static ReplaySource? Of(MethodBase? method) => method is null ? null : Places.GetOrAdd(method, static key =>
+    public static ReplaySource? Of(MethodBase? method) =>
+        method is null ? null : SourceByMethod.GetOrAdd(method, LocateMethod);
+
+    private static MethodInfo? ChooseHandler(Type process, Type message)
+    {
+        var handlers = ListMethods(process).Where(method => HasFirstParameter(method, message)).ToList();
+        if (handlers.Count > 0) return handlers.Find(method => method.Name == "Receive") ?? handlers[0];
+
+        var generalName = process.IsSubclassOf(typeof(LayeredProcess)) ? "LayerFor" : "Receive";
+        return ListMethods(process)
+            .FirstOrDefault(method => method.Name == generalName && HasFirstParameter(method, typeof(Message)));
+    }
+
+    private static bool HasFirstParameter(MethodInfo method, Type type) =>
+        method.GetParameters().FirstOrDefault()?.ParameterType == type;
+
+    private static ReplaySource? LocateMethod(MethodBase method)
     {
         // A page has neither symbols nor sources, so it names the method.
-        if (OperatingSystem.IsBrowser()) return new ReplaySource(NameOf(key), 0);
-        var body = key.GetCustomAttribute<StateMachineAttribute>()?.StateMachineType
-            .GetMethod("MoveNext", Declared) ?? key;
-        return Symbols.GetOrAdd(body.Module.Assembly, Open) is { } reader ? Find(reader, body, key.Name) : null;
-    });
+        if (OperatingSystem.IsBrowser()) return new ReplaySource(FormatSignature(method), Line: 0);
+
+        // The body of an async method or an iterator lives in a class of its own.
+        var stateMachine = method.GetCustomAttribute<StateMachineAttribute>()?.StateMachineType;
+        var body = stateMachine?.GetMethod("MoveNext", DeclaredMembers) ?? method;
+        var symbols = SymbolsByAssembly.GetOrAdd(body.Module.Assembly, OpenSymbols);
+        return symbols is null ? null : FindSource(symbols, body, method.Name);
+    }
 
     /// <summary>A lambda gets the name of the method that contains it.</summary>
-    private static string NameOf(MethodBase method) =>
-        $"{method.DeclaringType?.FullName?.Split('+', '`')[0].Split('.')[^1]}.{method.Name.TrimStart('<').Split('>')[0]}"
-        + $"({string.Join(", ", method.GetParameters().Select(parameter => parameter.ParameterType.Name))})";
-
-    private static MethodInfo? Method(Type process, string name, params Type[] first) =>
-        Methods(process).FirstOrDefault(method =>
-            method.Name == name && method.GetParameters()
-                .Take(first.Length)
-                .Select(parameter => parameter.ParameterType)
-                .SequenceEqual(first));
+    private static string FormatSignature(MethodBase method)
+    {
+        var outermostType = method.DeclaringType?.FullName?.Split('+', '`')[0];
+        var typeName = outermostType?.Split('.')[^1];
+        var methodName = method.Name.TrimStart('<').Split('>')[0];
+        var parameterTypes = method.GetParameters().Select(parameter => parameter.ParameterType.Name);
+        return $"{typeName}.{methodName}({string.Join(", ", parameterTypes)})";
+    }
 
     /// <summary>The methods that the process's own class declares come first.</summary>
-    private static IEnumerable<MethodInfo> Methods(Type process)
+    private static IEnumerable<MethodInfo> ListMethods(Type process)
     {
         for (var type = process; type is not null && type != typeof(Process); type = type.BaseType)
         {
-            foreach (var method in type.GetMethods(Declared)) yield return method;
+            foreach (var method in type.GetMethods(DeclaredMembers)) yield return method;
         }
     }
 
-    private static MetadataReader? Open(Assembly assembly)
+    private static MetadataReader? OpenSymbols(Assembly assembly)
     {
         // A notebook's assembly has no file.
         if (assembly.IsDynamic || !File.Exists(assembly.Location)) return null;
         using var image = new PEReader(File.OpenRead(assembly.Location));
-        return image.TryOpenAssociatedPortablePdb(assembly.Location, Copy, out var symbols, out _)
+        return image.TryOpenAssociatedPortablePdb(assembly.Location, ReadIntoMemory, out var symbols, out _)
             ? symbols!.GetMetadataReader()
             : null;
 
         // The reader keeps its stream, and on Windows an open file would block the next build.
-        static Stream? Copy(string path) => File.Exists(path) ? new MemoryStream(File.ReadAllBytes(path)) : null;
+        static Stream? ReadIntoMemory(string path) =>
+            File.Exists(path) ? new MemoryStream(File.ReadAllBytes(path)) : null;
     }
 
-    private static ReplaySource? Find(MetadataReader reader, MethodBase method, string name)
+    private static ReplaySource? FindSource(MetadataReader reader, MethodBase method, string name)
     {
-        var information = reader.GetMethodDebugInformation(
-            MetadataTokens.MethodDefinitionHandle(method.MetadataToken & 0xFFFFFF).ToDebugInformationHandle());
+        var handle = MetadataTokens.MethodDefinitionHandle(method.MetadataToken & TokenRowMask);
+        var information = reader.GetMethodDebugInformation(handle.ToDebugInformationHandle());
         var points = information.GetSequencePoints().Where(point => !point.IsHidden).ToList();
         if (points.Count == 0) return null;
+
         var document = reader.GetDocument(points[0].Document);
         var path = reader.GetString(document.Name).Replace('\\', '/');
-        var shown = Relative(path);
-        var (first, last) = (points.Min(point => point.StartLine), points.Max(point => point.EndLine));
-        if (Text(path, shown, reader.GetBlobBytes(document.Hash), method.Module.Assembly.Location) is not { } lines)
-            return new ReplaySource(shown, first);
-        first = Heading(lines, first, name);
-        if (last < lines.Length && lines[last].Trim() == "}") last++;
-        return new ReplaySource(shown, first) { Excerpt = Excerpt(lines, first, last) };
+        var relativePath = ToRelativePath(path);
+        var firstLine = points.Min(point => point.StartLine);
+        var lastLine = points.Max(point => point.EndLine);
+        var hash = reader.GetBlobBytes(document.Hash);
+        var lines = ReadSourceFile(path, relativePath, hash, method.Module.Assembly.Location);
+        if (lines is null) return new ReplaySource(relativePath, firstLine);
+
+        firstLine = FindSignatureLine(lines, firstLine, name);
+        var isBraceNext = lastLine < lines.Length && lines[lastLine].Trim() == "}";
+        if (isBraceNext) lastLine++;
+        return new ReplaySource(relativePath, firstLine) { Excerpt = CutExcerpt(lines, firstLine, lastLine) };
     }
 
     /// <summary>
     /// The path from the repository's root, or only the name of a file outside it.
     /// </summary>
-    private static string Relative(string path)
+    private static string ToRelativePath(string path)
     {
-        var root = Roots.Select(root => path.LastIndexOf(root, StringComparison.Ordinal)).Max();
-        return root >= 0 ? path[(root + 1)..] : path[(path.LastIndexOf('/') + 1)..];
+        var slashIndex = RootFolders.Max(root => path.LastIndexOf(root, StringComparison.Ordinal));
+        if (slashIndex < 0) slashIndex = path.LastIndexOf('/');
+        return path[(slashIndex + 1)..];
     }
 
     /// <summary>
     /// The lines of the compiled source, from its original path or from a folder above the library;
     /// null if the file is missing or has changed.
     /// </summary>
-    private static string[]? Text(string path, string relative, byte[] hash, string library)
+    private static string[]? ReadSourceFile(string path, string relativePath, byte[] hash, string library)
     {
-        var above = new List<string> { path };
+        var candidatePaths = new List<string> { path };
         for (var folder = Path.GetDirectoryName(library); folder is not null; folder = Path.GetDirectoryName(folder))
-            above.Add(Path.Combine(folder, relative));
+            candidatePaths.Add(Path.Combine(folder, relativePath));
 
-        if (above.FirstOrDefault(File.Exists) is not { } found) return null;
-        var bytes = File.ReadAllBytes(found);
-        return SHA256.HashData(bytes).AsSpan().SequenceEqual(hash)
-            ? Encoding.UTF8.GetString(bytes).TrimStart('\uFEFF').ReplaceLineEndings("\n").Split('\n')
-            : null;
+        if (candidatePaths.FirstOrDefault(File.Exists) is not { } sourcePath) return null;
+        var bytes = File.ReadAllBytes(sourcePath);
+        var isUnchanged = SHA256.HashData(bytes).AsSpan().SequenceEqual(hash);
+        if (!isUnchanged) return null;
+
+        var text = Encoding.UTF8.GetString(bytes).TrimStart(ByteOrderMark);
+        return text.ReplaceLineEndings("\n").Split('\n');
     }
 
     /// <summary>
     /// The line with the method's name, a little above its first statement. A lambda has none.
     /// </summary>
-    private static int Heading(string[] lines, int first, string name)
+    private static int FindSignatureLine(string[] lines, int firstLine, string name)
     {
-        for (var line = first; line > Math.Max(0, first - 12) && !name.Contains('<'); line--)
+        var isLambda = name.Contains('<');
+        if (isLambda) return firstLine;
+
+        var searchLimit = Math.Max(0, firstLine - MaxSignatureLines);
+        for (var line = firstLine; line > searchLimit; line--)
         {
-            if (lines[line - 1].Contains($" {name}(", StringComparison.Ordinal)
-                && !lines[line - 1].TrimEnd().EndsWith(';'))
-            {
-                return line;
-            }
+            var text = lines[line - 1];
+            var isStatement = text.TrimEnd().EndsWith(';');
+            if (!isStatement && text.Contains($" {name}(", StringComparison.Ordinal)) return line;
         }
 
-        return first;
+        return firstLine;
     }
 
-    private static string Excerpt(string[] lines, int first, int last)
+    private static string CutExcerpt(string[] lines, int firstLine, int lastLine)
     {
-        List<string> shown = [.. lines[(first - 1)..Math.Min(last, lines.Length)]];
-        if (shown.Count > MaxLines) shown = [.. shown.Take(MaxLines), "…"];
-        var indent = shown.Where(line => line.Trim().Length > 1)
+        List<string> excerpt = [.. lines[(firstLine - 1)..Math.Min(lastLine, lines.Length)]];
+        if (excerpt.Count > MaxLines) excerpt = [.. excerpt.Take(MaxLines), "…"];
+        var indent = excerpt.Where(line => line.Trim().Length > 1)
             .Select(line => line.Length - line.TrimStart().Length)
             .DefaultIfEmpty()
             .Min();
-        return string.Join('\n', shown.Select(line => line.Length >= indent ? line[indent..] : line.Trim()));
+        var unindentedLines = excerpt.Select(line => line.Length >= indent ? line[indent..] : line.Trim());
+        return string.Join('\n', unindentedLines);
     }
 }

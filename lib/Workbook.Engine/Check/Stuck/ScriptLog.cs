@@ -12,15 +12,16 @@ internal sealed class ScriptLog
     private const int MaxWrongReplies = 3;
 
     private readonly Simulation _run;
-    private readonly Dictionary<Process, List<NodeField>> _atBoot = new(ReferenceEqualityComparer.Instance);
-    private readonly List<(TimeSpan At, WrongReply Wrong)> _wrongReplies = [];
+    private readonly Dictionary<Process, List<NodeField>> _bootFieldsByProcess =
+        new(ReferenceEqualityComparer.Instance);
+    private readonly List<(TimeSpan At, WrongReply Mismatch)> _wrongReplies = [];
 
     public ScriptLog(Simulation run)
     {
         _run = run;
-        run.Booting += process => _atBoot[process] = NodeFields.Read(process);
+        run.Booting += process => _bootFieldsByProcess[process] = NodeFields.Read(process);
         run.Calling += (host, call, request) => Calls.Add(new(host, call, request));
-        run.Discarding += wrong => _wrongReplies.Add((run.Now.SinceStart, wrong));
+        run.Discarding += mismatch => _wrongReplies.Add((run.Now.SinceStart, mismatch));
         run.Network.Sending += delivery => Messages[delivery.MessageId] = delivery;
     }
 
@@ -32,16 +33,20 @@ internal sealed class ScriptLog
     /// <summary>All messages, by their ids in the trace.</summary>
     public Dictionary<long, Delivery> Messages { get; } = [];
 
-    public IEnumerable<Mark> MarkWrongReplies() => _wrongReplies.Select(reply => new Mark(
-        reply.Wrong.Caller.Name,
-        reply.At,
-        $"expects {reply.Wrong.Expected.Name}, not {reply.Wrong.Reply.GetType().Name}"));
+    public IEnumerable<Mark> MarkWrongReplies()
+    {
+        foreach (var (time, mismatch) in _wrongReplies)
+        {
+            var label = $"expects {mismatch.Expected.Name}, not {mismatch.Reply.GetType().Name}";
+            yield return new Mark(mismatch.Caller.Name, time, label);
+        }
+    }
 
-    public IEnumerable<string> DescribeWrongReplies() => _wrongReplies.Select(reply => reply.Wrong)
-        .DistinctBy(wrong => (wrong.Expected, wrong.Reply.GetType()))
+    public IEnumerable<string> DescribeWrongReplies() => _wrongReplies
+        .Select(entry => entry.Mismatch)
+        .DistinctBy(mismatch => (mismatch.Expected, mismatch.Reply.GetType()))
         .Take(MaxWrongReplies)
-        .Select(wrong => $"{wrong.Callee} answered {wrong.Request.GetType().Name} with {wrong.Reply.GetType().Name}, "
-            + $"but {wrong.Caller}'s call expects {wrong.Expected.Name}, so that counts as no reply.");
+        .Select(DescribeWrongReply);
 
     /// <summary>The faults that really struck, planned or not, each at its first time.</summary>
     public List<(TimeSpan At, string Clause)> ListFaults()
@@ -52,14 +57,14 @@ internal sealed class ScriptLog
         foreach (var record in _run.Trace.Records)
         {
             if (record.Event is LinkSlowed link) slowLinks.Add((record.Node, link.To));
-            var message = record.Message?.GetType().Name;
+            var messageType = record.Message?.GetType().Name;
             var clause = record.Kind switch
             {
-                TraceKind.Fault when !TraceWords.IsRepair(record) => words.Clause(record),
+                TraceKind.Fault when !TraceWords.IsRepair(record) => words.ClauseOf(record),
                 TraceKind.Dropped when record.Text == SimulatedNetwork.Lost =>
-                    $"{record.Peer}'s {message} to {record.Node} is lost",
+                    $"{record.Peer}'s {messageType} to {record.Node} is lost",
                 TraceKind.Sent when IsLate(record.MessageId) && !slowLinks.Contains((record.Node, record.Peer)) =>
-                    $"{record.Node}'s {message} to {record.Peer} is delayed",
+                    $"{record.Node}'s {messageType} to {record.Peer} is delayed",
                 _ => null,
             };
             if (clause is not null) faults.Add((record.Time.SinceStart, clause));
@@ -68,20 +73,28 @@ internal sealed class ScriptLog
         return [.. faults.DistinctBy(fault => fault.Clause)];
     }
 
-    public bool IsLate(long message) => Messages[message].Lateness > TimeSpan.Zero;
+    public bool IsLate(long messageId) => Messages[messageId].Lateness > TimeSpan.Zero;
 
     /// <summary>The nodes' final state, without unchanged parameters; null if empty.</summary>
     public Table? TabulateFields()
     {
         var rows = _run.Nodes.Select(node => (Node: node, Fields: DescribeFields(node)))
             .Where(row => row.Fields.Length > 0).ToList();
-        return rows.Count == 0
-            ? null
-            : Table.Of("The state at the end", rows, ("node", row => $"{row.Node}"), ("fields", row => row.Fields));
+        if (rows.Count == 0) return null;
+        return Table.Of("The state at the end", rows, ("node", row => $"{row.Node}"), ("fields", row => row.Fields));
     }
 
-    private string DescribeFields(Node node) => string.Join(" · ",
-        from field in NodeFields.Read(node)
-        where field.Kind != FieldKind.Parameter || !_atBoot[node.Process!].Contains(field)
-        select $"{field.Label}:\u00A0{field.Value.Text}");
+    private string DescribeFields(Node node)
+    {
+        const char noBreakSpace = '\u00A0';
+        var fields = NodeFields.Read(node).Where(field => !IsUnchangedParameter(node, field));
+        return string.Join(" · ", fields.Select(field => $"{field.Label}:{noBreakSpace}{field.Value.Text}"));
+    }
+
+    private bool IsUnchangedParameter(Node node, NodeField field) =>
+        field.Kind == FieldKind.Parameter && _bootFieldsByProcess[node.Process!].Contains(field);
+
+    private static string DescribeWrongReply(WrongReply mismatch) =>
+        $"{mismatch.Callee} answered {mismatch.Request.GetType().Name} with {mismatch.Reply.GetType().Name}, "
+        + $"but {mismatch.Caller}'s call expects {mismatch.Expected.Name}, so that counts as no reply.";
 }

@@ -13,45 +13,48 @@ internal static class StuckPicture
     private const int MaxEventsBeforeFault = 10;
 
     /// <summary>A kind of event is routine if the run has more than this many of it.</summary>
-    private const int RoutineCount = 6;
+    private const int RoutineThreshold = 6;
 
-    /// <param name="whole">The picture of the whole run.</param>
-    /// <param name="faults">The times of the faults, in order.</param>
+    /// <summary>Each phase shows at most this many different events of a routine kind.</summary>
+    private const int MaxVariants = 3;
+
+    /// <summary>The facts that tell whether an arrow or a mark repeats an earlier one.</summary>
+    private sealed record EventFacts(int Index, TimeSpan At, string Kind, string Label);
+
+    /// <param name="diagram">The picture of the whole run.</param>
+    /// <param name="faultTimes">The times of the faults, in order.</param>
     /// <param name="all">Keeps the repeated events.</param>
-    public static SpaceTimeDiagram Focus(SpaceTimeDiagram whole, List<TimeSpan> faults, bool all)
+    public static SpaceTimeDiagram FocusOnFaults(SpaceTimeDiagram diagram, List<TimeSpan> faultTimes, bool all)
     {
-        var from = FindStart(whole, faults.FirstOrDefault());
-        List<TimeSpan> turns =
-        [
-            from,
-            .. faults,
-            .. whole.Marks.Where(mark => mark.Kind == MarkKind.Repair).Select(mark => mark.At),
-            .. whole.StateSpans.Where(span => span.Kind == StateSpanKind.Crashed).Select(span => span.To ?? span.From),
-        ];
-        var arrows = all ? whole.Arrows : DropRepeats(whole.Arrows, turns, arrow =>
-            (arrow.Sent, $"{arrow.From} {arrow.To} {arrow.Label.Split('(')[0]}", arrow.Label));
-        arrows = CompleteExchanges(arrows, whole.Arrows);
-        var marks = all ? whole.Marks : DropRepeats(whole.Marks, turns, mark =>
-            (mark.At, $"{mark.Node} {mark.Label.Split(' ')[0]}", mark.Label));
-        var repeats = whole.Arrows.Count - arrows.Count;
+        var from = FindStart(diagram, faultTimes.FirstOrDefault());
+        var repairs = diagram.Marks.Where(mark => mark.Kind == MarkKind.Repair).Select(mark => mark.At);
+        var outages = diagram.StateSpans.Where(span => span.Kind == StateSpanKind.Crashed);
+        var outageEnds = outages.Select(outage => outage.To ?? outage.From);
+        List<TimeSpan> phaseStarts = [from, .. faultTimes, .. repairs, .. outageEnds];
+
+        var arrows = all ? diagram.Arrows : DropRepeats(diagram.Arrows, phaseStarts, DescribeArrow);
+        arrows = CompleteExchanges(arrows, diagram.Arrows);
+        var marks = all ? diagram.Marks : DropRepeats(diagram.Marks, phaseStarts, DescribeMark);
+        var repeatCount = diagram.Arrows.Count - arrows.Count;
 
         // Only whole arrows are drawn: a piece at the window's edge would have no sender.
-        var starts = arrows.Select(arrow => arrow.Sent).Concat(marks.Select(mark => mark.At)).Concat(turns.Distinct())
-            .Where(time => time >= from).Order().ToList();
-        var last = starts.Take(MaxEvents).Last();
-        arrows = [.. arrows.Where(arrow => arrow.Sent >= from && arrow.Sent <= last)];
-        marks = [.. marks.Where(mark => mark.At >= from && mark.At <= last)];
-        var to = arrows.Select(arrow => arrow.Ended ?? arrow.Sent).Append(last).Max();
+        var eventTimes = arrows.Select(arrow => arrow.Sent).Concat(marks.Select(mark => mark.At));
+        var startTimes = eventTimes.Concat(phaseStarts.Distinct()).Where(time => time >= from).Order().ToList();
+        var lastStart = startTimes.Take(MaxEvents).Last();
+        arrows = [.. arrows.Where(arrow => arrow.Sent >= from && arrow.Sent <= lastStart)];
+        marks = [.. marks.Where(mark => mark.At >= from && mark.At <= lastStart)];
+        var to = arrows.Select(arrow => arrow.Ended ?? arrow.Sent).Append(lastStart).Max();
 
-        List<string> omitted = [];
-        if (from > TimeSpan.Zero) omitted.Add($"the first {Words.Time(from)}");
-        if (repeats > 0) omitted.Add(Words.Count(repeats, "repeated message"));
-        if (last < starts[^1]) omitted.Add($"the messages sent after {Words.Time(last)}");
-        var picture = new SpaceTimeDiagram(whole.Title, whole.Nodes, arrows, whole.StateSpans, marks)
+        List<string> omissions = [];
+        if (from > TimeSpan.Zero) omissions.Add($"the first {Words.Time(from)}");
+        if (repeatCount > 0) omissions.Add(Words.Count(repeatCount, "repeated message"));
+        if (lastStart < startTimes[^1]) omissions.Add($"the messages sent after {Words.Time(lastStart)}");
+
+        var picture = new SpaceTimeDiagram(diagram.Title, diagram.Nodes, arrows, diagram.StateSpans, marks)
         {
-            Subtitle = whole.Subtitle,
-            Callouts = whole.Callouts,
-            Note = omitted.Count == 0 ? "" : $"The picture leaves out {Words.List(omitted)}.",
+            Subtitle = diagram.Subtitle,
+            Callouts = diagram.Callouts,
+            Note = omissions.Count == 0 ? "" : $"The picture leaves out {Words.List(omissions)}.",
             HidesIdle = true,
             IsBroken = true,
             IsStepwise = true,
@@ -60,39 +63,61 @@ internal static class StuckPicture
     }
 
     /// <summary>A short prelude stays whole, as does a message in flight at the fault.</summary>
-    private static TimeSpan FindStart(SpaceTimeDiagram whole, TimeSpan fault)
+    private static TimeSpan FindStart(SpaceTimeDiagram diagram, TimeSpan faultTime)
     {
-        var earlier = whole.Arrows.Where(arrow => arrow.Sent < fault).OrderBy(arrow => arrow.Sent).ToList();
-        if (earlier.Count <= MaxEventsBeforeFault) return TimeSpan.Zero;
-        var inFlight = earlier.TakeLast(MaxEventsBeforeFault).Where(arrow => arrow.Ended >= fault);
-        return inFlight.Append(earlier[^EventsBeforeFault]).Min(arrow => arrow.Sent);
+        var earlierArrows = diagram.Arrows.Where(arrow => arrow.Sent < faultTime).OrderBy(arrow => arrow.Sent).ToList();
+        if (earlierArrows.Count <= MaxEventsBeforeFault) return TimeSpan.Zero;
+        var inFlight = earlierArrows.TakeLast(MaxEventsBeforeFault).Where(arrow => arrow.Ended >= faultTime);
+        return inFlight.Append(earlierArrows[^EventsBeforeFault]).Min(arrow => arrow.Sent);
     }
 
     /// <summary>A request without its immediate reply would look like the cause.</summary>
-    private static List<Arrow> CompleteExchanges(IReadOnlyList<Arrow> kept, IReadOnlyList<Arrow> all)
+    private static List<Arrow> CompleteExchanges(IReadOnlyList<Arrow> keptArrows, IReadOnlyList<Arrow> allArrows)
     {
-        var arrows = kept.ToHashSet();
-        var arrivals = kept.Select(arrow => (arrow.To, arrow.From, arrow.Ended)).ToHashSet();
-        var departures = kept.Select(arrow => (arrow.From, arrow.To, (TimeSpan?)arrow.Sent)).ToHashSet();
-        return [.. all.Where(arrow => arrows.Contains(arrow)
-            || arrivals.Contains((arrow.From, arrow.To, arrow.Sent))
-            || departures.Contains((arrow.To, arrow.From, arrow.Ended)))];
+        var arrows = keptArrows.ToHashSet();
+        var arrivals = keptArrows.Select(arrow => (arrow.To, arrow.From, arrow.Ended)).ToHashSet();
+        var departures = keptArrows.Select(arrow => (arrow.From, arrow.To, (TimeSpan?)arrow.Sent)).ToHashSet();
+        return [.. allArrows.Where(arrow => arrows.Contains(arrow) || IsReplyToKept(arrow) || IsRequestOfKept(arrow))];
+
+        bool IsReplyToKept(Arrow arrow) => arrivals.Contains((arrow.From, arrow.To, arrow.Sent));
+
+        bool IsRequestOfKept(Arrow arrow) => departures.Contains((arrow.To, arrow.From, arrow.Ended));
     }
 
     /// <summary>
-    /// Between two turns of the run, keeps the first events of each routine kind, and no two that
-    /// say the same.
+    /// Each fault and each repair starts a phase of the run. A phase keeps only the first events of
+    /// each routine kind, and no two with the same label.
     /// </summary>
     private static List<T> DropRepeats<T>(
-        IReadOnlyList<T> events, List<TimeSpan> turns, Func<T, (TimeSpan At, string Kind, string Label)> describe)
+        IReadOnlyList<T> events, List<TimeSpan> phaseStarts, Func<T, int, EventFacts> describe)
     {
-        const int variants = 3;
-        var kept = events.Select((item, index) => (Index: index, Facts: describe(item)))
-            .GroupBy(item => item.Facts.Kind)
-            .SelectMany(kind => kind.Count() <= RoutineCount
-                ? kind
-                : kind.GroupBy(item => turns.Count(turn => turn <= item.Facts.At))
-                    .SelectMany(period => period.DistinctBy(item => item.Facts.Label).Take(variants)));
-        return [.. kept.Select(item => item.Index).Order().Select(index => events[index])];
+        List<EventFacts> keptEvents = [];
+        foreach (var eventsOfKind in events.Select(describe).GroupBy(facts => facts.Kind))
+        {
+            if (eventsOfKind.Count() <= RoutineThreshold)
+            {
+                keptEvents.AddRange(eventsOfKind);
+                continue;
+            }
+
+            foreach (var eventsOfPhase in eventsOfKind.GroupBy(PhaseOf))
+                keptEvents.AddRange(eventsOfPhase.DistinctBy(facts => facts.Label).Take(MaxVariants));
+        }
+
+        return [.. keptEvents.OrderBy(facts => facts.Index).Select(facts => events[facts.Index])];
+
+        int PhaseOf(EventFacts facts) => phaseStarts.Count(start => start <= facts.At);
+    }
+
+    private static EventFacts DescribeArrow(Arrow arrow, int index)
+    {
+        var messageType = arrow.Label.Split('(')[0];
+        return new(index, arrow.Sent, Kind: $"{arrow.From} {arrow.To} {messageType}", arrow.Label);
+    }
+
+    private static EventFacts DescribeMark(Mark mark, int index)
+    {
+        var firstWord = mark.Label.Split(' ')[0];
+        return new(index, mark.At, Kind: $"{mark.Node} {firstWord}", mark.Label);
     }
 }

@@ -7,27 +7,31 @@ namespace Workbook.Check;
 internal sealed class WaitReport(Simulation run, ScriptLog log)
 {
     private const int MaxCalls = 4;
-    private const int MaxOthers = 3;
-    private const int FewestRepeats = 10;
-    private const int LongestLabel = 60;
+    private const int MaxSentencesPerKind = 3;
+    private const int MinRepeats = 10;
+    private const int MaxLabelLength = 60;
 
     private readonly List<TraceRecord> _traffic = [.. run.Trace.Records.Where(record => record.Message is not null)];
-    private readonly HashSet<(NodeId Sender, Type Message)> _explained = [];
+
+    /// <summary>The messages that have a sentence already. Later sentences skip them.</summary>
+    private readonly HashSet<(NodeId Sender, Type Message)> _explainedMessages = [];
 
     public List<string> ListSentences() =>
     [
         .. DescribeNodes(node => !node.IsUp, "down"),
         .. DescribeNodes(node => node.IsPaused, "paused"),
         .. DescribeCalls(),
-        .. DescribeRepeats().Take(MaxOthers),
-        .. DescribeLosses().Take(MaxOthers),
+        .. DescribeRepeats().Take(MaxSentencesPerKind),
+        .. DescribeLosses().Take(MaxSentencesPerKind),
         .. DescribeSilence(),
     ];
 
-    private List<string> DescribeNodes(Func<Node, bool> picks, string state)
+    private List<string> DescribeNodes(Func<Node, bool> isInState, string state)
     {
-        var names = run.Nodes.Where(picks).Select(node => node.Id.Name).ToList();
-        return names.Count == 0 ? [] : [$"{Words.List(names)} {(names.Count == 1 ? "is" : "are")} {state}."];
+        var names = run.Nodes.Where(isInState).Select(node => node.Id.Name).ToList();
+        if (names.Count == 0) return [];
+        var verb = names.Count == 1 ? "is" : "are";
+        return [$"{Words.List(names)} {verb} {state}."];
     }
 
     /// <summary>Each caller gets one sentence per receiver and type of request.</summary>
@@ -35,28 +39,40 @@ internal sealed class WaitReport(Simulation run, ScriptLog log)
     {
         var exchanges = _traffic.ToLookup(IdentifyCall);
         var latestAttempts = log.Calls.Where(call => !call.Host.IsOver)
-            .GroupBy(call => (call.Host, call.Pending.Number), (_, attempts) => attempts.Last());
-        List<(bool IsOver, string Text)> found = [];
+            .GroupBy(call => (call.Host, call.Pending.Number))
+            .Select(attempts => attempts.Last());
+
+        List<(bool IsOver, string Text)> waits = [];
         foreach (var calls in latestAttempts.GroupBy(call => (call.Host, call.Pending.To, call.Request.GetType())))
         {
-            // A later answer makes up for a timeout, but not for a call that is still open.
-            var unanswered = calls.Where(call => !call.Pending.IsOver)
-                .Concat(calls.Reverse().TakeWhile(call => !call.Pending.IsOver || call.Pending.Task.Result is null));
-            foreach (var (host, pending, request) in unanswered)
+            foreach (var (host, pending, request) in ListUnansweredCalls(calls))
             {
                 if (pending.Attempts?.Quorum is { IsCompleted: true }) continue;
-                if (DescribeFate([.. exchanges[(host.Self, pending.Number)]], pending) is not { } fate) continue;
+                var exchange = exchanges[(host.Self, pending.Number)].ToList();
+                if (DescribeFate(exchange, pending) is not { } fate) continue;
+
                 var verb = pending.IsOver ? "timed out waiting" : "waits";
-                found.Add((pending.IsOver, $"{host.Self} {verb} for {pending.To} to answer {Quote(request)}: {fate}."));
-                _explained.Add((host.Self, request.GetType()));
+                var sentence = $"{host.Self} {verb} for {pending.To} to answer {Quote(request)}: {fate}.";
+                waits.Add((pending.IsOver, sentence));
+                _explainedMessages.Add((host.Self, request.GetType()));
                 break;
             }
         }
 
-        var sentences = found.OrderBy(call => call.IsOver).Select(call => call.Text).Take(MaxCalls).ToList();
-        if (found.Count > MaxCalls) sentences.Add($"{Words.Count(found.Count - MaxCalls, "more call")} got no answer.");
+        var sentences = waits.OrderBy(call => call.IsOver).Select(call => call.Text).Take(MaxCalls).ToList();
+        if (waits.Count > MaxCalls) sentences.Add($"{Words.Count(waits.Count - MaxCalls, "more call")} got no answer.");
         return sentences;
     }
+
+    /// <summary>A later answer makes up for a timeout, but not for a call that is open.</summary>
+    private static IEnumerable<ScriptLog.Call> ListUnansweredCalls(IEnumerable<ScriptLog.Call> calls)
+    {
+        var openCalls = calls.Where(call => !call.Pending.IsOver);
+        var callsSinceLastAnswer = calls.Reverse().TakeWhile(call => !IsAnswered(call.Pending));
+        return openCalls.Concat(callsSinceLastAnswer);
+    }
+
+    private static bool IsAnswered(PendingCall call) => call.IsOver && call.Task.Result is not null;
 
     private (NodeId Caller, long Number) IdentifyCall(TraceRecord record)
     {
@@ -67,67 +83,86 @@ internal sealed class WaitReport(Simulation run, ScriptLog log)
     /// <summary>The fate of a request and its reply; null if an answer may be on its way.</summary>
     private string? DescribeFate(List<TraceRecord> exchange, PendingCall call)
     {
-        if (exchange is [.., { Kind: TraceKind.Sent } latest] && IsReply(latest)) return null;
+        var isReplyInFlight = exchange is [.., var latest] && latest.Kind == TraceKind.Sent && IsReply(latest);
+        if (isReplyInFlight) return null;
+
         var end = exchange.FindLast(record => record.Kind != TraceKind.Sent);
         if (end.Message is null) return null;
-        if (end.Kind == TraceKind.Dropped) return $"the {(IsReply(end) ? "reply" : "request")} {DescribeDrop(end)}";
+        var noun = IsReply(end) ? "reply" : "request";
+        if (end.Kind == TraceKind.Dropped) return $"the {noun} {DescribeDrop(end)}";
         if (IsReply(end)) return call.IsOver ? "the reply came too late" : null;
+        if (exchange.Exists(IsReply)) return $"{end.Node} received the request, but did not answer again";
+
         var hasCrashed = run.Trace.Since(end.Index)
             .Any(record => record.Node == end.Node && record.Event is NodeCrashed or NodeHalted);
-        var outcome = exchange.Exists(IsReply) ? "did not answer again"
-            : hasCrashed ? "crashed before it answered"
-            : "never answered";
+        var outcome = hasCrashed ? "crashed before it answered" : "never answered";
         return $"{end.Node} received the request, but {outcome}";
     }
 
     private static string DescribeDrop(TraceRecord drop) => drop.Text switch
     {
         SimulatedNetwork.CutOff => "was lost on a cut link",
-        _ when drop.Text == SimulatedNetwork.Lost || TracePictures.IsTakenAway(drop) => "was lost",
+        _ when drop.Text == SimulatedNetwork.Lost || TracePictures.IsLeftOut(drop) => "was lost",
         _ => $"arrived while {drop.Node} was down",
     };
 
     /// <summary>A node that polls has no open call, but it waits all the same.</summary>
     private IEnumerable<string> DescribeRepeats()
     {
-        var sent = _traffic.Where(record => record.Kind == TraceKind.Sent).ToLookup(IsReply);
-        foreach (var repeats in sent[false].GroupBy(record => (record.Node, record.Message!.GetType())))
+        var sends = _traffic.FindAll(record => record.Kind == TraceKind.Sent);
+        var requests = sends.FindAll(record => !IsReply(record));
+        var replies = sends.FindAll(IsReply);
+        foreach (var repeats in requests.GroupBy(record => (record.Node, record.Message!.GetType())))
         {
-            var recent = repeats.Where(IsRecent).ToList();
-            if (recent.Count == 0 || repeats.Count() < FewestRepeats || !_explained.Add(repeats.Key)) continue;
-            var calls = recent.Select(IdentifyCall).ToHashSet();
-            var reply = sent[true].LastOrDefault(record => calls.Contains(IdentifyCall(record)));
-            var receivers = Words.List(recent.Select(record => record.Peer.Name).Distinct());
-            var request = recent[^1].Message!;
-            var isSame = repeats.TakeLast(FewestRepeats).All(record => Quote(record.Message!) == Quote(request));
-            var label = isSame ? Quote(request) : request.GetType().Name;
-            yield return $"{repeats.Key.Node} keeps sending {label} to {receivers}"
-                + (reply.Message is null ? "." : $", and the last answer is {Quote(reply.Message)}.");
+            var recentSends = repeats.Where(IsRecent).ToList();
+            if (recentSends.Count == 0 || repeats.Count() < MinRepeats) continue;
+            var isNew = _explainedMessages.Add(repeats.Key);
+            if (!isNew) continue;
+
+            var receivers = Words.List(recentSends.Select(record => record.Peer.Name).Distinct());
+            var request = recentSends[^1].Message!;
+            var isUnchanged = repeats.TakeLast(MinRepeats).All(record => Quote(record.Message!) == Quote(request));
+            var label = isUnchanged ? Quote(request) : request.GetType().Name;
+
+            var calls = recentSends.Select(IdentifyCall).ToHashSet();
+            var lastReply = replies.FindLast(record => calls.Contains(IdentifyCall(record))).Message;
+            var ending = lastReply is null ? "." : $", and the last answer is {Quote(lastReply)}.";
+            yield return $"{repeats.Key.Node} keeps sending {label} to {receivers}{ending}";
         }
     }
 
     /// <summary>The plain messages of which no copy has reached the receiver.</summary>
-    private IEnumerable<string> DescribeLosses() =>
-        from record in _traffic
-        where record.Kind != TraceKind.Sent && log.Messages[record.MessageId].Kind == DeliveryKind.Message
-        where !_explained.Contains((record.Peer, record.Message!.GetType()))
-        group record by (record.Node, record.Peer, Label: $"{record.Message}") into copies
-        where copies.All(copy => copy.Kind == TraceKind.Dropped)
-        let drop = copies.Last()
-        select $"{drop.Node} never got {Quote(drop.Message!)} from {drop.Peer}: it {DescribeDrop(drop)}.";
+    private IEnumerable<string> DescribeLosses()
+    {
+        var messageEnds = _traffic
+            .Where(record => record.Kind != TraceKind.Sent)
+            .Where(record => log.Messages[record.MessageId].Kind == DeliveryKind.Message)
+            .Where(record => !_explainedMessages.Contains((record.Peer, record.Message!.GetType())));
+        foreach (var copies in messageEnds.GroupBy(record => (record.Node, record.Peer, $"{record.Message}")))
+        {
+            if (copies.Any(copy => copy.Kind != TraceKind.Dropped)) continue;
+            var drop = copies.Last();
+            yield return $"{drop.Node} never got {Quote(drop.Message!)} from {drop.Peer}: it {DescribeDrop(drop)}.";
+        }
+    }
 
     private List<string> DescribeSilence()
     {
-        var last = _traffic.FindLast(record => record.Kind == TraceKind.Sent);
-        if (last.Message is null) return ["No process sends a message."];
-        return IsRecent(last) ? [] : [$"No process sends a message after {Words.Time(last.Time.SinceStart)}."];
+        var lastSend = _traffic.FindLast(record => record.Kind == TraceKind.Sent);
+        if (lastSend.Message is null) return ["No process sends a message."];
+        return IsRecent(lastSend) ? [] : [$"No process sends a message after {Words.Time(lastSend.Time.SinceStart)}."];
     }
 
     /// <summary>Whether an event is in the second half of the wait after the faults.</summary>
-    private bool IsRecent(TraceRecord record) =>
-        record.Time - run.FaultsEnd > (run.Failure?.Time ?? run.Now) - record.Time;
+    private bool IsRecent(TraceRecord record)
+    {
+        var runEnd = run.Failure?.Time ?? run.Now;
+        var timeSinceFaults = record.Time - run.FaultsEnd;
+        var timeUntilEnd = runEnd - record.Time;
+        return timeSinceFaults > timeUntilEnd;
+    }
 
     private bool IsReply(TraceRecord record) => log.Messages[record.MessageId].Kind == DeliveryKind.Reply;
 
-    private static string Quote(Message message) => Words.Cut(message.ToString(), LongestLabel);
+    private static string Quote(Message message) => Words.Cut(message.ToString(), MaxLabelLength);
 }
