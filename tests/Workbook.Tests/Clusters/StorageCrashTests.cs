@@ -44,8 +44,9 @@ public sealed class StorageCrashTests
 
     [Fact]
     public void The_state_of_a_lab_survives_crashes_at_every_step() => CrashAtEveryStep(
-        (disk, number) => new StateFile(disk).Write<int[]>([.. new StateFile(disk).State<int[]>() ?? [], number], null),
-        disk => new StateFile(disk).State<int[]>() ?? []);
+        (disk, number) => new StateFile(disk).Write<int[]>(
+                [.. new StateFile(disk).ReadState<int[]>() ?? [], number], null),
+        disk => new StateFile(disk).ReadState<int[]>() ?? []);
 
     /// <summary>Each write gets further than the last before its crash, until one ends.</summary>
     private static void CrashAtEveryStep(Action<IDisk, int> add, Func<IDisk, int[]> read)

@@ -22,8 +22,8 @@ public sealed class KeyValueMistakesTests
     {
         var story = KeyValueRules.Table.Story(rule);
 
-        Assert.Equal(property, KeyValueMistakes.Scenario(rule, isOn: false)!.Property);
-        Assert.Null(KeyValueMistakes.Scenario(rule, isOn: true)!.Violation);
+        Assert.Equal(property, KeyValueMistakes.PlayScenario(rule, isOn: false)!.Property);
+        Assert.Null(KeyValueMistakes.PlayScenario(rule, isOn: true)!.Violation);
         Assert.Contains(cause, story.ToString());
         Assert.InRange(story.Frames.Count, 4, 6);
     }

@@ -110,7 +110,7 @@ public sealed class WrongShardsTests
     {
         protected override void Start()
         {
-            whole.StandOn(Raft);
+            whole.AttachRaft(Raft);
             whole.Boot(OwnHost);
         }
 

@@ -17,7 +17,8 @@ public sealed class KnownMistakeTests
 
     private static readonly Dictionary<string, (string File, string Old, string New)> Mistakes = new()
     {
-        ["A leader's lease begins when the reply arrives"] = (Reads, "_leaseFrom = sent.SentAt;", "_leaseFrom = Now;"),
+        ["A leader's lease begins when the reply arrives"] =
+            (Reads, "_leaseStart = oldestRound.SentAt;", "_leaseStart = Now;"),
         ["A tail's lease begins when the reply arrives"] =
             ("ChainReplication/ConfiguredServer.cs", "asked + options.Lease", "Now + options.Lease"),
         ["A snapshot stores an uncommitted group"] =
@@ -48,12 +49,12 @@ public sealed class KnownMistakeTests
             (Appends, "if (request.Term < CurrentTerm)", "if (request.Term < 0)"),
         ["A follower vouches for entries beyond the request"] = (
             Appends,
-            "var last = request.PrevLogIndex + request.Entries.Count;\n        if (Math",
-            "var last = Log.LastIndex;\n        if (Math"),
+            "request.PrevLogIndex + request.Entries.Count;\n        var newCommitIndex",
+            "Log.LastIndex;\n        var newCommitIndex"),
         ["A leader adopts a later term and stays in office"] =
             (Server, "Role = Role.Follower;", "if (Role == Role.Leader) return; Role = Role.Follower;"),
         ["A server keeps a group whose entry was deleted"] =
-            (Appends, "if (hadConfiguration) AdoptConfiguration(LatestConfiguration());", ""),
+            (Appends, "if (hadConfiguration) AdoptConfiguration(FindLatestConfiguration());", ""),
         ["A leader keeps its lease after it has handed over"] = (Reads, " && !_hasHandedOver", ""),
         ["Replies to an earlier heartbeat confirm a read"] =
             (Reads, "new PendingRead(index, _round, answer)", "new PendingRead(index, _round - 1, answer)"),

@@ -30,7 +30,7 @@ public sealed class VerdictTests
     [Fact(Explicit = true)]
     public void A_long_search_condemns_no_safe_edit() => Assert.Equal(
         Judgment.NoCounterexample,
-        Mutant.Of("Raft/RaftServer.AppendEntries.cs", "Min(last, reply.Prev", "Min(last + 1, reply.Prev")
+        Mutant.Of("Raft/RaftServer.AppendEntries.cs", "Min(lastOfTerm, reply.Prev", "Min(lastOfTerm + 1, reply.Prev")
             .Judge(2_600).Kind);
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed class VerdictTests
     }
 
     [Theory]
-    [InlineData("Raft/RaftServer.AppendEntries.cs", "!= CurrentTerm) reached--;", "< CurrentTerm - 1) reached--;")]
+    [InlineData("Raft/RaftServer.AppendEntries.cs", "Index) != CurrentTerm)", "Index) < CurrentTerm - 1)")]
     [InlineData(
         "Paxos/PaxosAcceptor.cs",
         "Promised = Math.Max(Promised, proposal.Number);",

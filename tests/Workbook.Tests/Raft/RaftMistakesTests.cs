@@ -19,10 +19,10 @@ public sealed class RaftMistakesTests
     [InlineData("CommitBeforeChange", "Leader Completeness", "the group is now (s2 s3 s4)")]
     public void A_scripted_mistake_fails_only_without_its_rule_and_shows_why(string rule, string property, string cause)
     {
-        var (broken, story) = (RaftMistakes.Scenario(rule, isOn: false)!, RaftRules.Table.Story(rule));
+        var (broken, story) = (RaftMistakes.PlayScenario(rule, isOn: false)!, RaftRules.Table.Story(rule));
 
         Assert.Equal(property, broken.Property);
-        Assert.Null(RaftMistakes.Scenario(rule, isOn: true)!.Violation);
+        Assert.Null(RaftMistakes.PlayScenario(rule, isOn: true)!.Violation);
         Assert.Contains(cause, broken.SpaceTime().ToText());
         Assert.Contains(cause, story.ToString());
         Assert.InRange(story.Frames.Count, 4, 6);

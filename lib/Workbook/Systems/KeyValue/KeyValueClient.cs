@@ -11,44 +11,49 @@ public sealed class KeyValueClient : StoreClient
 {
     private readonly IReadOnlyList<NodeId> _servers;
     private readonly KeyValueOptions _options;
-    private int _server;
-    private int _asked;
+
+    /// <summary>The server to ask next. It changes only after a failed attempt.</summary>
+    private int _serverIndex;
+
+    private int _failedAttempts;
 
     /// <summary>A client that has not booted yet.</summary>
     /// <param name="servers">The servers that it can ask.</param>
     /// <param name="options">Its timeouts and rules.</param>
     public KeyValueClient(IReadOnlyList<NodeId> servers, KeyValueOptions? options = null)
-        : base((options ?? new KeyValueOptions()).Checked().Client)
+        : base((options ?? new KeyValueOptions()).Validate().Client)
     {
         if (servers.Count == 0) throw new ArgumentException("A client needs at least one server to ask.");
-        (_servers, _options) = (servers, options ?? new KeyValueOptions());
+        _servers = servers;
+        _options = options ?? new KeyValueOptions();
     }
 
     /// <inheritdoc/>
     protected override void Start()
     {
-        _server = Random.Next(_servers.Count);
+        _serverIndex = Random.Next(_servers.Count);
         base.Start();
     }
 
     /// <inheritdoc/>
     protected override async Task<KeyValueReply?> Attempt(KeyValueRequest request, TimeSpan atMost)
     {
-        var reply = await Ask(_servers[_server], request, atMost);
+        var reply = await Ask(_servers[_serverIndex], request, atMost);
         if (reply is { Err: not Err.WrongLeader }) return reply;
-        _server = Next(reply?.Leader);
-        if (++_asked % _servers.Count == 0) await Sleep(LimitToDeadline(_options.Backoff));
+        _serverIndex = ChooseNextServer(reply?.Leader);
+        _failedAttempts++;
+        if (_failedAttempts % _servers.Count == 0) await Sleep(LimitToDeadline(_options.Backoff));
         return null;
     }
 
     /// <summary>The leader that the last reply named, or else the next server.</summary>
-    private int Next(NodeId? leader)
+    private int ChooseNextServer(NodeId? leader)
     {
         for (var index = 0; index < _servers.Count; index++)
         {
-            if (_servers[index] == leader && index != _server) return index;
+            if (_servers[index] == leader && index != _serverIndex) return index;
         }
 
-        return (_server + 1) % _servers.Count;
+        return (_serverIndex + 1) % _servers.Count;
     }
 }

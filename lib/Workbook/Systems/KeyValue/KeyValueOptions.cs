@@ -58,7 +58,7 @@ public sealed record KeyValueOptions
         SameSequenceOnRetry = Rules.SameSequenceOnRetry,
     };
 
-    internal KeyValueOptions Checked()
+    internal KeyValueOptions Validate()
     {
         if (MaxRaftState is <= 0)
             throw new ArgumentException(

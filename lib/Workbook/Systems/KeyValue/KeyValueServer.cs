@@ -28,13 +28,23 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
 {
     private readonly KeyValueOptions _options;
     private readonly bool _hasAllRules;
+
+    /// <summary>
+    /// The result of the committed commands up to <c>LastApplied</c>. Servers that have applied the
+    /// same entries have the same data.
+    /// </summary>
     private readonly SortedDictionary<string, string> _data = new(StringComparer.Ordinal);
+
+    /// <summary>
+    /// The duplicate table. Only applied commands and snapshots change it, and a client's number
+    /// never decreases. No request with that number or a lower one is executed later.
+    /// </summary>
     private readonly SortedDictionary<string, Session> _sessions = new(StringComparer.Ordinal);
 
     /// <summary>A server that has not booted yet.</summary>
     public KeyValueServer(KeyValueOptions? options = null)
     {
-        _options = (options ?? new KeyValueOptions()).Checked();
+        _options = (options ?? new KeyValueOptions()).Validate();
         _hasAllRules = Rules == KeyValueRules.All;
     }
 
@@ -81,14 +91,14 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
     protected override void Receive(Message message, Sender from)
     {
         if (message is not KeyValueRequest request) return;
-        if (ReplyToDuplicate(request) is { } known)
-            from.Reply(known);
+        if (FindReplyToDuplicate(request) is { } savedReply)
+            from.Reply(savedReply);
         else if (request is Get get && !Rules.ConfirmGets)
-            from.Reply(Raft.GetState().IsLeader ? Foreseen(get) : NotLeader());
+            from.Reply(Raft.GetState().IsLeader ? PreviewReply(get) : NotLeader());
         else if (request is Get read && _options.Reads != ReadMode.Log)
-            ReadConfirmed(read, from);
+            ConfirmAndRead(read, from);
         else if (request is not Get && !Rules.ReplyAfterCommit)
-            from.Reply(Propose(request).IsLeader ? Foreseen(request) : NotLeader());
+            ReplyBeforeCommit(request, from);
         else
             Propose(request, from);
     }
@@ -96,16 +106,16 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
     /// <summary>Executes a committed command, unless it is a duplicate.</summary>
     protected override Message Apply(long index, KeyValueRequest request)
     {
-        if (Rules.CheckWhenApplied && ReplyToDuplicate(request) is { } known)
+        if (Rules.CheckWhenApplied && FindReplyToDuplicate(request) is { } savedReply)
         {
             DuplicatesSkipped++;
-            return known;
+            return savedReply;
         }
 
         // Exactly once: a client's requests are executed in the order of their numbers.
         if (ChecksAssertions && _sessions.TryGetValue(request.ClientId, out var lastExecuted))
             Assert(request.Sequence > lastExecuted.Sequence);
-        var reply = Change(request);
+        var reply = Execute(request);
         if (Rules.DuplicateTable)
             _sessions[request.ClientId] =
                 new Session(request.Sequence, Rules.RememberReply ? reply : new KeyValueReply(Err.Ok));
@@ -118,7 +128,14 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
     /// <summary><c>put x “1”</c></summary>
     protected override string Label(KeyValueRequest request) => StoreWords.Of(request);
 
-    private KeyValueReply Change(KeyValueRequest request)
+    /// <summary>The mistake that <see cref="KeyValueRules.ReplyAfterCommit"/> prevents.</summary>
+    private void ReplyBeforeCommit(KeyValueRequest request, Sender from)
+    {
+        var isLeader = Propose(request).IsLeader;
+        from.Reply(isLeader ? PreviewReply(request) : NotLeader());
+    }
+
+    private KeyValueReply Execute(KeyValueRequest request)
     {
         var (value, reply) = request.On(_data.GetValueOrDefault(request.Key));
         if (value is null) _data.Remove(request.Key);
@@ -130,18 +147,21 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
     /// The reply to a duplicate request; null for a new request. If the client has sent a later
     /// request since, nobody waits for the reply.
     /// </summary>
-    private Message? ReplyToDuplicate(KeyValueRequest request) =>
-        !_sessions.TryGetValue(request.ClientId, out var session) || request.Sequence > session.Sequence ? null
-        : request.Sequence == session.Sequence ? session.Reply
-        : NotLeader();
+    private Message? FindReplyToDuplicate(KeyValueRequest request)
+    {
+        if (!_sessions.TryGetValue(request.ClientId, out var session)) return null;
+        if (request.Sequence > session.Sequence) return null;
+        return request.Sequence == session.Sequence ? session.Reply : NotLeader();
+    }
 
     /// <summary>
     /// The reply that the request would get if it were executed now. Nothing is changed.
     /// </summary>
-    private KeyValueReply Foreseen(KeyValueRequest request) => request.On(_data.GetValueOrDefault(request.Key)).Reply;
+    private KeyValueReply PreviewReply(KeyValueRequest request) =>
+        request.On(_data.GetValueOrDefault(request.Key)).Reply;
 
     /// <summary>Answers a get without a log entry (end of lecture 7; extended paper §8).</summary>
-    private void ReadConfirmed(Get get, Sender from)
+    private void ConfirmAndRead(Get get, Sender from)
     {
         if (Raft is not RaftServer raft)
             throw new InvalidOperationException(
@@ -157,7 +177,7 @@ public sealed class KeyValueServer : ReplicatedService<KeyValueRequest, KeyValue
                 Assert(raft.Log.TermAt(raft.LastApplied) == raft.CurrentTerm);
             }
 
-            from.Reply(isLeader ? Foreseen(get) : NotLeader());
+            from.Reply(isLeader ? PreviewReply(get) : NotLeader());
         });
     }
 }

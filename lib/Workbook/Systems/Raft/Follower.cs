@@ -12,14 +12,20 @@ public sealed class Follower(NodeId id)
     public NodeId Id { get; } = id;
 
     /// <summary>
-    /// The index of the next entry to send; runs ahead of replies while all goes well.
+    /// The index of the next entry to send. It runs ahead of the replies, and a refusal moves it
+    /// back. Always <c>MatchIndex &lt; NextIndex ≤ LastIndex + 1</c> of the leader's log.
     /// </summary>
     public long NextIndex { get; internal set; }
 
-    /// <summary>The highest index known to be replicated there.</summary>
+    /// <summary>
+    /// The follower has confirmed in this term that its log equals the leader's up to this index.
+    /// It starts at 0, and never decreases.
+    /// </summary>
     public long MatchIndex { get; internal set; }
 
-    /// <summary>The latest broadcast that it has answered in this term.</summary>
+    /// <summary>
+    /// The latest broadcast that it has answered in this term. It never decreases.
+    /// </summary>
     public long AnsweredRound { get; internal set; }
 
     /// <summary>
@@ -32,10 +38,10 @@ public sealed class Follower(NodeId id)
     internal Instant HeardAt { get; set; }
 
     /// <summary>
-    /// Whether the follower has refused entries. The leader then sends nothing ahead until it knows
-    /// where the logs match.
+    /// Whether the leader is searching for the index at which the logs match, after a refusal or a
+    /// snapshot. Meanwhile, sending does not advance <c>NextIndex</c>.
     /// </summary>
-    internal bool IsProbed { get; set; }
+    internal bool IsProbing { get; set; }
 
     /// <summary><c>s2 next 7 match 6</c></summary>
     public override string ToString() => $"{Id} next {NextIndex} match {MatchIndex}";

@@ -11,7 +11,8 @@ public sealed record NotLeader : Message;
 /// <summary>The members of each logical server: one machine, or a Raft group.</summary>
 internal sealed class Groups(IReadOnlyDictionary<string, IReadOnlyList<NodeId>> members)
 {
-    private readonly Dictionary<string, int> _asked = [];
+    /// <summary>Modulo the group's size, this count picks the member to ask.</summary>
+    private readonly Dictionary<string, int> _failuresByGroup = [];
 
     /// <summary>Multiplies the timeouts of a Raft group.</summary>
     public static RaftOptions Times(RaftOptions options, double factor) => options with
@@ -23,16 +24,18 @@ internal sealed class Groups(IReadOnlyDictionary<string, IReadOnlyList<NodeId>> 
 
     /// <summary>
     /// Asks the member that is believed to lead the group. Returns null if no reply of the expected
-    /// type arrives. After a timeout or an <see cref="NotLeader"/>, the next request goes to the
+    /// type arrives. After a timeout or a <see cref="NotLeader"/>, the next request goes to the
     /// next member.
     /// </summary>
     public async Task<TReply?> Ask<TReply>(string group, Func<NodeId, Task<Message?>> call) where TReply : Message
     {
-        var asked = _asked.GetValueOrDefault(group);
-        var reply = await call(members[group][asked % members[group].Count]);
+        var failures = _failuresByGroup.GetValueOrDefault(group);
+        var member = members[group][failures % members[group].Count];
+        var reply = await call(member);
 
         // Requests that fail together move on by one member, or they could skip the leader forever.
-        if (reply is null or NotLeader && _asked.GetValueOrDefault(group) == asked) _asked[group] = asked + 1;
+        var hasFailed = reply is null or NotLeader;
+        if (hasFailed && _failuresByGroup.GetValueOrDefault(group) == failures) _failuresByGroup[group] = failures + 1;
         return reply as TReply;
     }
 }
@@ -45,8 +48,12 @@ public abstract class GroupClient<TSelf> : ScriptedProcess<TSelf> where TSelf : 
     private readonly TimeSpan _timeout;
     private readonly TimeSpan _retryAfter;
 
-    private protected GroupClient(Groups groups, TimeSpan timeout, TimeSpan retryAfter) =>
-        (_groups, _timeout, _retryAfter) = (groups, timeout, retryAfter);
+    private protected GroupClient(Groups groups, TimeSpan timeout, TimeSpan retryAfter)
+    {
+        _groups = groups;
+        _timeout = timeout;
+        _retryAfter = retryAfter;
+    }
 
     /// <summary>
     /// Sends a request to the group's leader, and retries. Returns null if the client's timeout
@@ -54,11 +61,12 @@ public abstract class GroupClient<TSelf> : ScriptedProcess<TSelf> where TSelf : 
     /// </summary>
     private protected async Task<TReply?> Ask<TReply>(string group, Message request) where TReply : Message
     {
-        var (until, attempts) = (Now + _timeout, new RetriedCall(answer => answer is TReply and not NotLeader));
-        while (Now < until)
+        var deadline = Now + _timeout;
+        var attempts = new RetriedCall(answer => answer is TReply and not NotLeader);
+        while (Now < deadline)
         {
             var reply = await _groups.Ask<Message>(group, node => Call<Message>(node, request, _retryAfter, attempts));
-            if (reply is TReply counts and not NotLeader) return counts;
+            if (reply is TReply expectedReply and not NotLeader) return expectedReply;
             if (reply is NotLeader) await Sleep(_retryAfter / 4);
         }
 
@@ -71,17 +79,24 @@ public abstract class GroupClient<TSelf> : ScriptedProcess<TSelf> where TSelf : 
 /// is valid for one <i>life</i> only: from one boot or election to the next.
 /// </summary>
 /// <typeparam name="TEntry">The type of its log entries.</typeparam>
-internal abstract class GroupMember<TEntry>(Groups groups) : ReplicatedService<TEntry, GroupMember<TEntry>.Nothing>
+internal abstract class GroupMember<TEntry>(Groups groups) : ReplicatedService<TEntry, GroupMember<TEntry>.EmptyState>
     where TEntry : class
 {
     /// <summary>No snapshots are taken.</summary>
-    internal sealed record Nothing;
+    internal sealed record EmptyState;
 
-    private static readonly TimeSpan Often = 2.Milliseconds();
+    private static readonly TimeSpan ElectionPollInterval = 2.Milliseconds();
 
-    private readonly Dictionary<long, TaskCompletionSource> _forced = [];
-    private long _term;
-    private long _begins;
+    /// <summary>The tasks that wait for entries of the latest led term, by index.</summary>
+    private readonly Dictionary<long, TaskCompletionSource> _pendingWrites = [];
+
+    /// <summary>The latest term in which this server has noticed that it leads.</summary>
+    private long _ledTerm;
+
+    /// <summary>
+    /// The index of that term's <c>Beginning</c>. <c>Life</c> is either this index or 0.
+    /// </summary>
+    private long _beginningIndex;
 
     /// <summary>
     /// The number of the current life, which only grows; 0 while the server may not serve.
@@ -89,7 +104,7 @@ internal abstract class GroupMember<TEntry>(Groups groups) : ReplicatedService<T
     public long Life { get; private set; }
 
     /// <inheritdoc/>
-    protected sealed override Nothing State { get; set; } = new();
+    protected sealed override EmptyState State { get; set; } = new();
 
     /// <summary>The log entry that marks the start of a new life.</summary>
     protected abstract TEntry Beginning { get; }
@@ -112,13 +127,13 @@ internal abstract class GroupMember<TEntry>(Groups groups) : ReplicatedService<T
     protected virtual bool ServeAnywhere(Message message, Sender from) => false;
 
     /// <inheritdoc/>
-    protected sealed override void Start() => After(Often, Look);
+    protected sealed override void Start() => After(ElectionPollInterval, PollElections);
 
     /// <summary>Notices elections. A single machine has none, so it looks only once.</summary>
-    private void Look()
+    private void PollElections()
     {
-        if (Raft is not OneDisk) After(Often, Look);
-        IsServing();
+        if (Raft is not OneDisk) After(ElectionPollInterval, PollElections);
+        UpdateLife();
     }
 
     /// <inheritdoc/>
@@ -134,17 +149,22 @@ internal abstract class GroupMember<TEntry>(Groups groups) : ReplicatedService<T
     /// </summary>
     protected bool IsServing()
     {
-        var (term, isLeader) = Raft.GetState();
-        if (!isLeader || term != _term) Life = 0;
-        if (isLeader && term != _term)
-        {
-            _term = term;
-            _forced.Clear();
-            _begins = Propose(Beginning).Index;
-            if (_begins <= LastApplied) BeginAt(_begins);
-        }
-
+        UpdateLife();
         return Life > 0;
+    }
+
+    /// <summary>Ends the life of a deposed leader, and logs the start of a new leader's.</summary>
+    private void UpdateLife()
+    {
+        var (term, isLeader) = Raft.GetState();
+        if (!isLeader || term != _ledTerm) Life = 0;
+        if (isLeader && term != _ledTerm)
+        {
+            _ledTerm = term;
+            _pendingWrites.Clear();
+            _beginningIndex = Propose(Beginning).Index;
+            if (_beginningIndex <= LastApplied) BeginLifeAt(_beginningIndex);
+        }
     }
 
     /// <inheritdoc/>
@@ -153,13 +173,18 @@ internal abstract class GroupMember<TEntry>(Groups groups) : ReplicatedService<T
         Apply(entry);
 
         // Once this server is deposed, the entry at an index may be another leader's.
-        if (Raft.GetState() != (_term, true)) return new NotLeader();
-        if (index == _begins) BeginAt(index);
-        if (_forced.Remove(index, out var waiting)) waiting.SetResult();
+        var (term, isLeader) = Raft.GetState();
+        if (isLeader && term == _ledTerm)
+        {
+            if (index == _beginningIndex) BeginLifeAt(index);
+            if (_pendingWrites.Remove(index, out var completion)) completion.SetResult();
+        }
+
+        // The base class wants a reply, but no client waits for one there.
         return new NotLeader();
     }
 
-    private void BeginAt(long index)
+    private void BeginLifeAt(long index)
     {
         Life = index;
         BeginLife();
@@ -178,28 +203,32 @@ internal abstract class GroupMember<TEntry>(Groups groups) : ReplicatedService<T
     /// </param>
     protected Task Force(TEntry entry, long life)
     {
-        var waiting = new TaskCompletionSource();
-        if (!IsServing() || life != Life || Propose(entry) is not (var index, _, true)) return waiting.Task;
+        var completion = new TaskCompletionSource();
+        if (!IsServing() || life != Life) return completion.Task;
+
+        var (index, _, isLeader) = Propose(entry);
+        if (!isLeader) return completion.Task;
         if (index <= LastApplied) return Task.CompletedTask;
-        _forced[index] = waiting;
-        return waiting.Task;
+        _pendingWrites[index] = completion;
+        return completion.Task;
     }
 
     /// <summary>
     /// Asks the member that is believed to lead the group. Returns null if no answer arrives.
     /// </summary>
     /// <param name="atMost">The timeout of one attempt.</param>
-    /// <param name="again">
+    /// <param name="shouldRetry">
     /// Decides whether to retry after an attempt without an answer; no retries when left out.
     /// </param>
-    protected async Task<TReply?> Ask<TReply>(string group, Message request, TimeSpan atMost, Func<bool>? again = null)
+    protected async Task<TReply?> Ask<TReply>(
+        string group, Message request, TimeSpan atMost, Func<bool>? shouldRetry = null)
         where TReply : Message
     {
         var attempts = new RetriedCall(answer => answer is TReply);
         while (true)
         {
             var reply = await groups.Ask<TReply>(group, node => Call<Message>(node, request, atMost, attempts));
-            if (reply is not null || again?.Invoke() != true) return reply;
+            if (reply is not null || shouldRetry?.Invoke() != true) return reply;
         }
     }
 }

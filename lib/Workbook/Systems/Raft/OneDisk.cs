@@ -12,31 +12,37 @@ public sealed class OneDisk : RaftPeer
     private sealed record Line(string Command);
 
     private Journal<Line>? _journal;
-    private long _index;
+    private long _lastIndex;
 
     /// <inheritdoc/>
     public override long LogBytes => Disk.Read("journal")?.Length ?? 0;
 
     /// <inheritdoc/>
-    public override (long Term, bool IsLeader) GetState() => (1, true);
+    public override (long Term, bool IsLeader) GetState() => (Term: 1, IsLeader: true);
 
     /// <inheritdoc/>
     public override (long Index, long Term, bool IsLeader) Start(string command)
     {
         _journal!.Append([new Line(command)]);
-        Apply(++_index, command);
-        return (_index, 1, true);
+        ApplyNext(command);
+        return (_lastIndex, Term: 1, IsLeader: true);
     }
 
     /// <inheritdoc/>
     protected override void Start()
     {
         _journal = new Journal<Line>(Disk);
-        foreach (var line in _journal.Read()) Apply(++_index, line.Command);
+        foreach (var line in _journal.Read()) ApplyNext(line.Command);
     }
 
     /// <summary>Ignores every message.</summary>
     protected override void Receive(Message message, Sender from)
     {
+    }
+
+    private void ApplyNext(string command)
+    {
+        _lastIndex++;
+        Apply(_lastIndex, command);
     }
 }

@@ -8,23 +8,27 @@ namespace Workbook.Raft;
 /// </summary>
 public sealed class RaftConfiguration
 {
-    private readonly NodeId[] _old;
-    private readonly NodeId[] _new;
+    /// <summary>The only set, or the old set of a joint configuration.</summary>
+    private readonly NodeId[] _oldServers;
 
-    private RaftConfiguration(NodeId[] old, NodeId[] @new)
+    /// <summary>Empty unless the configuration is joint.</summary>
+    private readonly NodeId[] _newServers;
+
+    private RaftConfiguration(NodeId[] oldServers, NodeId[] newServers)
     {
-        (_old, _new) = (old, @new);
-        Servers = _new.Length == 0 ? _old : [.. _old.Union(_new)];
+        _oldServers = oldServers;
+        _newServers = newServers;
+        Servers = _newServers.Length == 0 ? _oldServers : [.. _oldServers.Union(_newServers)];
     }
 
     /// <summary>The servers that vote; during a change, those of both sets.</summary>
     public IReadOnlyList<NodeId> Servers { get; }
 
     /// <summary>Whether the old and the new set must both agree.</summary>
-    public bool IsJoint => _new.Length > 0;
+    public bool IsJoint => _newServers.Length > 0;
 
     /// <summary>The set that a joint configuration leads to; otherwise the set itself.</summary>
-    public RaftConfiguration Target => IsJoint ? new(_new, []) : this;
+    public RaftConfiguration Target => IsJoint ? new(_newServers, []) : this;
 
     /// <summary>One set of servers.</summary>
     public static RaftConfiguration Of(IEnumerable<NodeId> servers)
@@ -38,15 +42,15 @@ public sealed class RaftConfiguration
     /// <summary>
     /// The joint configuration that leads from this set to another: C-old,new of §6.
     /// </summary>
-    public RaftConfiguration JointWith(IEnumerable<NodeId> servers) => new(_old, Of(servers)._old);
+    public RaftConfiguration JointWith(IEnumerable<NodeId> servers) => new(_oldServers, Of(servers)._oldServers);
 
     /// <summary>Reads what <see cref="ToString"/> writes.</summary>
     public static RaftConfiguration Parse(string text)
     {
         var sides = text.Split(" -> ");
-        return new(Set(sides[0]), sides.Length > 1 ? Set(sides[1]) : []);
+        return new(ParseServers(sides[0]), sides.Length > 1 ? ParseServers(sides[1]) : []);
 
-        static NodeId[] Set(string names) =>
+        static NodeId[] ParseServers(string names) =>
             [.. names.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(name => new NodeId(name))];
     }
 
@@ -58,20 +62,22 @@ public sealed class RaftConfiguration
     /// configuration needs a majority of each set.
     /// </summary>
     public bool HasMajority(Func<NodeId, bool> agrees) =>
-        Majority(_old, agrees) && (!IsJoint || Majority(_new, agrees));
+        HasMajorityIn(_oldServers, agrees) && (!IsJoint || HasMajorityIn(_newServers, agrees));
 
     /// <summary>
     /// The largest value that a majority has reached. A joint configuration needs a majority of
     /// each set.
     /// </summary>
-    public long ReachedByMajority(Func<NodeId, long> value) =>
-        IsJoint ? Math.Min(Reached(_old, value), Reached(_new, value)) : Reached(_old, value);
+    public long ReachedByMajority(Func<NodeId, long> valueOf) =>
+        IsJoint
+            ? Math.Min(GetMajorityValue(_oldServers, valueOf), GetMajorityValue(_newServers, valueOf))
+            : GetMajorityValue(_oldServers, valueOf);
 
     /// <summary><c>s1 s2 s3</c>, or <c>s1 s2 s3 -> s3 s4 s5</c>.</summary>
     public override string ToString() =>
-        IsJoint ? $"{string.Join(" ", _old)} -> {string.Join(" ", _new)}" : string.Join(" ", _old);
+        IsJoint ? $"{string.Join(" ", _oldServers)} -> {string.Join(" ", _newServers)}" : string.Join(" ", _oldServers);
 
-    private static bool Majority(NodeId[] set, Func<NodeId, bool> agrees)
+    private static bool HasMajorityIn(NodeId[] set, Func<NodeId, bool> agrees)
     {
         var count = 0;
         foreach (var server in set)
@@ -82,10 +88,12 @@ public sealed class RaftConfiguration
         return count > set.Length / 2;
     }
 
-    private static long Reached(NodeId[] set, Func<NodeId, long> value)
+    private static long GetMajorityValue(NodeId[] set, Func<NodeId, long> valueOf)
     {
         Span<long> values = stackalloc long[set.Length];
-        for (var index = 0; index < set.Length; index++) values[index] = value(set[index]);
+        for (var index = 0; index < set.Length; index++) values[index] = valueOf(set[index]);
+
+        // The lower median and the values above it are a majority.
         values.Sort();
         return set.Length == 0 ? 0 : values[(set.Length - 1) / 2];
     }

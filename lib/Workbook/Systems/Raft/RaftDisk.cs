@@ -26,11 +26,20 @@ public sealed record RaftState(
 /// <param name="halt">Stops the server, and says why; never returns.</param>
 internal sealed class RaftDisk(IDisk disk, Action<NodeHalted> halt)
 {
-    private const string Journal = "raft";
-    private const string NextJournal = "raft-next";
-    private const int Header = 12;
+    private const string JournalFile = "raft";
+    private const string NextJournalFile = "raft-next";
 
-    private readonly ArrayBufferWriter<byte> _record = new(256);
+    // A record's header holds the body's length, the checksum of that length, and that of the body.
+    private const int LengthChecksumOffset = 4;
+    private const int BodyChecksumOffset = 8;
+    private const int HeaderSize = 12;
+
+    // Its body holds a tag, two numbers and a text.
+    private const int FirstNumberOffset = 1;
+    private const int SecondNumberOffset = 9;
+    private const int TextOffset = 17;
+
+    private readonly ArrayBufferWriter<byte> _recordBuffer = new(256);
 
     private enum Tag : byte
     {
@@ -40,24 +49,27 @@ internal sealed class RaftDisk(IDisk disk, Action<NodeHalted> halt)
         Snapshot,
     }
 
+    /// <summary>A decoded record. The tag says what the numbers and the text mean.</summary>
+    private readonly record struct JournalRecord(Tag Tag, long FirstNumber, long SecondNumber, string Text);
+
     /// <summary>
     /// The size of the journal's entries in bytes, without the snapshot. Lab 3B compares it with
     /// <c>maxraftstate</c>.
     /// </summary>
     public long LogBytes { get; private set; }
 
-    public void Vote(long term, NodeId? votedFor) => Append(Record(Tag.Vote, term, 0, votedFor?.Name ?? ""));
+    public void AppendVote(long term, NodeId? votedFor) => Append(EncodeVote(term, votedFor));
 
-    public void Entry(LogEntry entry)
+    public void AppendEntry(LogEntry entry)
     {
-        var record = Record(Tag.Entry, entry.Term, (long)entry.Kind, entry.Command);
+        var record = EncodeEntry(entry);
         LogBytes += record.Length;
         Append(record);
     }
 
-    public void TruncateFrom(long index) => Append(Record(Tag.Truncate, index, 0, ""));
+    public void TruncateFrom(long index) => Append(EncodeRecord(Tag.Truncate, index));
 
-    public void Flush() => Try(0, static (disk, _) => disk.Flush());
+    public void Flush() => WriteOrHalt(static disk => disk.Flush());
 
     /// <summary>Replaces snapshot and log in one step.</summary>
     /// <param name="state">The state that the new journal holds.</param>
@@ -66,84 +78,87 @@ internal sealed class RaftDisk(IDisk disk, Action<NodeHalted> halt)
     /// </param>
     public void Replace(RaftState state, bool inOneStep)
     {
-        var journal = Written(state);
-        if (inOneStep) Rewrite(journal);
-        else Try(journal, WriteInPlace);
+        var journal = EncodeJournal(state);
+        if (inOneStep) RewriteAtomically(journal);
+        else WriteInPlace(journal);
     }
 
     public RaftState Read()
     {
         var log = new RaftLog();
-        var (term, configuration) = (0L, "");
+        var term = 0L;
+        var configuration = "";
         NodeId? votedFor = null;
         string? snapshot = null;
         LogBytes = 0;
-        var bytes = disk.Read(Journal) ?? [];
-        var at = 0;
-        for (var start = 0; !IsTorn(bytes, at); start = at)
+
+        var bytes = disk.Read(JournalFile) ?? [];
+        var offset = 0;
+        while (!IsEndOrTorn(bytes, offset))
         {
-            if (!TryRead(bytes, ref at, out var tag, out var a, out var b, out var text))
-                halt(new JournalDamaged(at));
-            switch (tag)
+            if (!TryDecodeRecord(bytes, offset, out var record, out var size)) halt(new JournalDamaged(offset));
+            offset += size;
+            switch (record)
             {
-                case Tag.Vote:
-                    (term, votedFor) = (a, text.Length > 0 ? new NodeId(text) : (NodeId?)null);
+                case (Tag.Vote, var voteTerm, _, var candidate):
+                    term = voteTerm;
+                    votedFor = candidate.Length > 0 ? new NodeId(candidate) : (NodeId?)null;
                     break;
-                case Tag.Entry:
-                    log.Append(new LogEntry(a, text, (EntryKind)b));
-                    LogBytes += at - start;
+                case (Tag.Entry, var entryTerm, var kind, var command):
+                    log.Append(new LogEntry(entryTerm, command, (EntryKind)kind));
+                    LogBytes += size;
                     break;
-                case Tag.Truncate:
-                    log.TruncateFrom(a);
+                case (Tag.Truncate, var index, _, _):
+                    log.TruncateFrom(index);
                     break;
-                case Tag.Snapshot:
-                    log.DiscardTo(a, b);
-                    var end = text.IndexOf('\n', StringComparison.Ordinal);
-                    (configuration, snapshot) = (text[..end], text[(end + 1)..]);
+                case (Tag.Snapshot, var snapshotIndex, var snapshotTerm, var text):
+                    log.DiscardTo(snapshotIndex, snapshotTerm);
+                    var lineEnd = text.IndexOf('\n', StringComparison.Ordinal);
+                    configuration = text[..lineEnd];
+                    snapshot = text[(lineEnd + 1)..];
                     break;
             }
         }
 
         // Remove a torn record, because new records must follow the last complete one directly. The
         // rewrite is safe against a crash at any point.
-        if (at < bytes.Length) Rewrite(bytes[..at]);
+        if (offset < bytes.Length) RewriteAtomically(bytes[..offset]);
         return new RaftState(term, votedFor, log, snapshot, configuration);
     }
 
     /// <summary>The old journal stays until the new one is whole.</summary>
-    private void Rewrite(byte[] journal) => Try(journal, static (disk, journal) =>
+    private void RewriteAtomically(byte[] journal) => WriteOrHalt(disk =>
     {
-        disk.Write(NextJournal, journal);
+        disk.Write(NextJournalFile, journal);
         disk.Flush();
-        disk.Rename(NextJournal, Journal);
+        disk.Rename(NextJournalFile, JournalFile);
         disk.Flush();
     });
 
     /// <summary>The mistake that <see cref="RaftRules.PersistSnapshotWithLog"/> prevents.</summary>
-    private static void WriteInPlace(IDisk disk, byte[] journal)
+    private void WriteInPlace(byte[] journal) => WriteOrHalt(disk =>
     {
-        disk.Write(Journal, []);
+        disk.Write(JournalFile, []);
         disk.Flush();
-        disk.Write(Journal, journal);
-    }
+        disk.Write(JournalFile, journal);
+    });
 
-    private byte[] Written(RaftState state)
+    private byte[] EncodeJournal(RaftState state)
     {
         var journal = new MemoryStream();
-        journal.Write(Record(Tag.Vote, state.CurrentTerm, 0, state.VotedFor?.Name ?? ""));
+        journal.Write(EncodeVote(state.CurrentTerm, state.VotedFor));
         if (state.Snapshot is not null)
         {
-            journal.Write(Record(
+            journal.Write(EncodeRecord(
                 Tag.Snapshot,
                 state.Log.SnapshotIndex,
                 state.Log.SnapshotTerm,
                 state.SnapshotConfiguration + "\n" + state.Snapshot));
         }
 
-        var beforeLog = journal.Length;
-        foreach (var entry in state.Log.Entries)
-            journal.Write(Record(Tag.Entry, entry.Term, (long)entry.Kind, entry.Command));
-        LogBytes = journal.Length - beforeLog;
+        var logOffset = journal.Length;
+        foreach (var entry in state.Log.Entries) journal.Write(EncodeEntry(entry));
+        LogBytes = journal.Length - logOffset;
         return journal.ToArray();
     }
 
@@ -151,7 +166,7 @@ internal sealed class RaftDisk(IDisk disk, Action<NodeHalted> halt)
     {
         try
         {
-            disk.Append(Journal, record);
+            disk.Append(JournalFile, record);
         }
         catch (IOException failure)
         {
@@ -163,11 +178,11 @@ internal sealed class RaftDisk(IDisk disk, Action<NodeHalted> halt)
     /// Halts if the disk refuses a write, because memory has already changed and a retry may fail
     /// too.
     /// </summary>
-    private void Try<T>(T with, Action<IDisk, T> what)
+    private void WriteOrHalt(Action<IDisk> write)
     {
         try
         {
-            what(disk, with);
+            write(disk);
         }
         catch (IOException failure)
         {
@@ -175,57 +190,70 @@ internal sealed class RaftDisk(IDisk disk, Action<NodeHalted> halt)
         }
     }
 
-    /// <summary>
-    /// Encodes a record: the length, its checksum, the checksum of the rest, a tag, two numbers and
-    /// a text.
-    /// </summary>
-    private ReadOnlySpan<byte> Record(Tag tag, long a, long b, string text)
+    private ReadOnlySpan<byte> EncodeVote(long term, NodeId? votedFor) =>
+        EncodeRecord(Tag.Vote, term, text: votedFor?.Name ?? "");
+
+    private ReadOnlySpan<byte> EncodeEntry(LogEntry entry) =>
+        EncodeRecord(Tag.Entry, entry.Term, (long)entry.Kind, entry.Command);
+
+    /// <summary>The result is valid until the next call, which reuses the buffer.</summary>
+    private ReadOnlySpan<byte> EncodeRecord(Tag tag, long firstNumber, long secondNumber = 0, string text = "")
     {
-        var textLength = Encoding.UTF8.GetByteCount(text);
-        var length = 17 + textLength;
-        _record.ResetWrittenCount();
-        var span = _record.GetSpan(Header + length)[..(Header + length)];
-        var body = span[Header..];
+        var bodyLength = TextOffset + Encoding.UTF8.GetByteCount(text);
+        var size = HeaderSize + bodyLength;
+        _recordBuffer.ResetWrittenCount();
+        var record = _recordBuffer.GetSpan(size)[..size];
+
+        var body = record[HeaderSize..];
         body[0] = (byte)tag;
-        BinaryPrimitives.WriteInt64LittleEndian(body[1..], a);
-        BinaryPrimitives.WriteInt64LittleEndian(body[9..], b);
-        Encoding.UTF8.GetBytes(text, body[17..]);
-        BinaryPrimitives.WriteInt32LittleEndian(span, length);
-        BinaryPrimitives.WriteUInt32LittleEndian(span[4..], Checksum(span[..4]));
-        BinaryPrimitives.WriteUInt32LittleEndian(span[8..], Checksum(body));
-        return span;
+        BinaryPrimitives.WriteInt64LittleEndian(body[FirstNumberOffset..], firstNumber);
+        BinaryPrimitives.WriteInt64LittleEndian(body[SecondNumberOffset..], secondNumber);
+        Encoding.UTF8.GetBytes(text, body[TextOffset..]);
+
+        BinaryPrimitives.WriteInt32LittleEndian(record, bodyLength);
+        BinaryPrimitives.WriteUInt32LittleEndian(record[LengthChecksumOffset..], ChecksumOf(record[..sizeof(int)]));
+        BinaryPrimitives.WriteUInt32LittleEndian(record[BodyChecksumOffset..], ChecksumOf(body));
+        return record;
     }
 
     /// <summary>
     /// Whether the file ends here, or inside the record that begins here. A damaged length is not
     /// trusted, so it does not count as torn.
     /// </summary>
-    private static bool IsTorn(byte[] bytes, int at) =>
-        bytes.Length - at < Header || (TryReadLength(bytes, at, out var length) && length > bytes.Length - at - Header);
-
-    private static bool TryReadLength(byte[] bytes, int at, out int length)
+    private static bool IsEndOrTorn(byte[] bytes, int offset)
     {
-        var text = bytes.AsSpan(at);
-        length = BinaryPrimitives.ReadInt32LittleEndian(text);
-        return Checksum(text[..4]) == BinaryPrimitives.ReadUInt32LittleEndian(text[4..]) && length >= 17;
+        var bytesAfterHeader = bytes.Length - offset - HeaderSize;
+        return bytesAfterHeader < 0 || (TryReadLength(bytes, offset, out var length) && length > bytesAfterHeader);
     }
 
-    private static bool TryRead(byte[] bytes, ref int at, out Tag tag, out long a, out long b, out string text)
+    private static bool TryReadLength(byte[] bytes, int offset, out int length)
     {
-        (tag, a, b, text) = (default, 0, 0, "");
-        if (!TryReadLength(bytes, at, out var length)) return false;
-        var body = bytes.AsSpan(at + Header, length);
-        if (Checksum(body) != BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(at + 8))) return false;
-        tag = (Tag)body[0];
-        a = BinaryPrimitives.ReadInt64LittleEndian(body[1..]);
-        b = BinaryPrimitives.ReadInt64LittleEndian(body[9..]);
-        text = Encoding.UTF8.GetString(body[17..]);
-        at += Header + length;
+        var header = bytes.AsSpan(offset);
+        length = BinaryPrimitives.ReadInt32LittleEndian(header);
+        var storedChecksum = BinaryPrimitives.ReadUInt32LittleEndian(header[LengthChecksumOffset..]);
+        return ChecksumOf(header[..sizeof(int)]) == storedChecksum && length >= TextOffset;
+    }
+
+    private static bool TryDecodeRecord(byte[] bytes, int offset, out JournalRecord record, out int size)
+    {
+        record = default;
+        size = 0;
+        if (!TryReadLength(bytes, offset, out var length)) return false;
+        var body = bytes.AsSpan(offset + HeaderSize, length);
+        var storedChecksum = BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(offset + BodyChecksumOffset));
+        if (ChecksumOf(body) != storedChecksum) return false;
+
+        record = new JournalRecord(
+            (Tag)body[0],
+            BinaryPrimitives.ReadInt64LittleEndian(body[FirstNumberOffset..]),
+            BinaryPrimitives.ReadInt64LittleEndian(body[SecondNumberOffset..]),
+            Encoding.UTF8.GetString(body[TextOffset..]));
+        size = HeaderSize + length;
         return true;
     }
 
     /// <summary>CRC-32C, for which processors have an instruction.</summary>
-    private static uint Checksum(ReadOnlySpan<byte> body)
+    private static uint ChecksumOf(ReadOnlySpan<byte> body)
     {
         var sum = uint.MaxValue;
         for (; body.Length >= sizeof(ulong); body = body[sizeof(ulong)..])

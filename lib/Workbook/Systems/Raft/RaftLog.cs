@@ -8,6 +8,10 @@ namespace Workbook.Raft;
 /// </summary>
 public sealed class RaftLog
 {
+    /// <summary>
+    /// <c>_entries[i]</c> has the index <c>FirstIndex + i</c>. Terms never decrease along the list,
+    /// and none is below <c>SnapshotTerm</c>.
+    /// </summary>
     private readonly List<LogEntry> _entries = [];
 
     /// <summary>The last index that the snapshot covers; 0 without a snapshot.</summary>
@@ -43,8 +47,11 @@ public sealed class RaftLog
     public bool Has(long index) => index >= FirstIndex && index <= LastIndex;
 
     /// <summary>The term at that index; 0 at index 0, and null where it is not known.</summary>
-    public long? TermAt(long index) =>
-        index == SnapshotIndex ? SnapshotTerm : Has(index) ? this[index].Term : null;
+    public long? TermAt(long index)
+    {
+        if (index == SnapshotIndex) return SnapshotTerm;
+        return Has(index) ? this[index].Term : null;
+    }
 
     /// <summary>Adds an entry at the end.</summary>
     public void Append(LogEntry entry) => _entries.Add(entry);
@@ -72,13 +79,14 @@ public sealed class RaftLog
             Rewrites++;
         }
 
-        (SnapshotIndex, SnapshotTerm) = (index, term);
+        SnapshotIndex = index;
+        SnapshotTerm = term;
     }
 
-    /// <summary>At most <paramref name="most"/> entries, starting at that index.</summary>
-    public IReadOnlyList<LogEntry> From(long index, int most)
+    /// <summary>At most <paramref name="maxCount"/> entries, starting at that index.</summary>
+    public IReadOnlyList<LogEntry> GetEntries(long index, int maxCount)
     {
-        var count = (int)Math.Min(most, LastIndex - index + 1);
+        var count = (int)Math.Min(maxCount, LastIndex - index + 1);
         return count <= 0 ? [] : _entries.GetRange((int)(index - FirstIndex), count);
     }
 

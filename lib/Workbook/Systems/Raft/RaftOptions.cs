@@ -83,9 +83,16 @@ public sealed record RaftOptions
         "On a slow network, raise ElectionTimeoutMin and ElectionTimeoutMax in RaftOptions to 3 and 6 round trips.";
 
     /// <summary>The time after which a cluster's methods stop waiting for the group.</summary>
-    internal TimeSpan LongestWait => 30 * ElectionTimeoutMin > 10.Seconds() ? 30 * ElectionTimeoutMin : 10.Seconds();
+    internal TimeSpan LongestWait
+    {
+        get
+        {
+            var thirtyTimeouts = 30 * ElectionTimeoutMin;
+            return thirtyTimeouts > 10.Seconds() ? thirtyTimeouts : 10.Seconds();
+        }
+    }
 
-    internal RaftOptions Checked()
+    internal RaftOptions Validate()
     {
         if (ElectionTimeoutMin <= TimeSpan.Zero || ElectionTimeoutMax < ElectionTimeoutMin)
             throw new ArgumentException(

@@ -83,7 +83,7 @@ public abstract class RaftPeer : Process
     /// <exception cref="ArgumentException">
     /// A member would not survive the trip through JSON.
     /// </exception>
-    protected void Persist<T>(T state) => File.Write(state, null);
+    protected void Persist<T>(T state) => File.Write(state, snapshot: null);
 
     /// <summary>Writes the state and the snapshot to disk in one atomic step (lab 2D).</summary>
     /// <typeparam name="T">A record of public members, which is written as JSON.</typeparam>
@@ -96,10 +96,10 @@ public abstract class RaftPeer : Process
     /// <summary>
     /// The state persisted last, as it was then; null (0 for numbers) when there is none yet.
     /// </summary>
-    protected T? ReadPersisted<T>() => File.State<T>();
+    protected T? ReadPersisted<T>() => File.ReadState<T>();
 
     /// <summary>The snapshot persisted last; null when there is none yet.</summary>
-    protected string? ReadSnapshot() => File.Snapshot();
+    protected string? ReadSnapshot() => File.ReadSnapshot();
 
     /// <summary>The last index that the service has got since this boot.</summary>
     internal long HandedOver { get; private set; }
@@ -112,7 +112,7 @@ public abstract class RaftPeer : Process
 
     private StateFile File => _file ??= new StateFile(Disk);
 
-    internal void Serve(ReplicatedService service) => _service = service;
+    internal void AttachService(ReplicatedService service) => _service = service;
 }
 
 /// <summary>
@@ -143,7 +143,7 @@ public abstract class ReplicatedService : Process
     /// <summary>A command as pictures of the log show it.</summary>
     protected internal virtual string Label(string command) => command;
 
-    internal void StandOn(RaftPeer raft) => Raft = raft;
+    internal void AttachRaft(RaftPeer raft) => Raft = raft;
 }
 
 /// <summary>
@@ -161,8 +161,8 @@ public sealed class Replica(RaftPeer raft, ReplicatedService service) : LayeredP
     /// <inheritdoc/>
     protected override void Start()
     {
-        raft.Serve(service);
-        service.StandOn(raft);
+        raft.AttachService(service);
+        service.AttachRaft(raft);
         StartLayers(service, raft);
     }
 

@@ -3,6 +3,10 @@ using Workbook.Sim;
 namespace Workbook.Raft;
 
 /// <summary>Snapshots, and the InstallSnapshot RPC (§7). A snapshot travels in one piece.</summary>
+/// <remarks>
+/// The service hands Raft its state as of some applied entry, and Raft discards the log up to
+/// there. If a follower needs a discarded entry, the leader sends the snapshot instead.
+/// </remarks>
 public sealed partial class RaftServer
 {
     /// <inheritdoc/>
@@ -13,7 +17,7 @@ public sealed partial class RaftServer
             throw new ArgumentException(
                 $"{Self} has applied entries up to {LastApplied} only; a snapshot up to {index} cannot stand for them.");
         if (index <= Log.SnapshotIndex) return;
-        ReplaceByState(index, Log.TermAt(index)!.Value, state, ConfigurationAt(index));
+        CompactLog(index, Log.TermAt(index)!.Value, state, ConfigurationAt(index));
         Note(new SnapshotTaken(index));
     }
 
@@ -21,14 +25,14 @@ public sealed partial class RaftServer
     {
         Send(follower.Id, new InstallSnapshot(
             CurrentTerm, Self, Log.SnapshotIndex, Log.SnapshotTerm, _snapshotConfiguration, _snapshot ?? "", _round));
-        follower.IsProbed = true;
+        follower.IsProbing = true;
     }
 
     private void Receive(InstallSnapshot request, Sender from)
     {
         if (request.Term < CurrentTerm)
         {
-            from.Reply(new InstallSnapshotReply(CurrentTerm, 0));
+            from.Reply(new InstallSnapshotReply(CurrentTerm, LastIncludedIndex: 0));
             return;
         }
 
@@ -36,9 +40,10 @@ public sealed partial class RaftServer
         if (!Rules.IgnoreOldSnapshots || request.LastIncludedIndex > CommitIndex)
         {
             if (HasAllRules) Assert(request.LastIncludedIndex > LastApplied);
-            ReplaceByState(request.LastIncludedIndex, request.LastIncludedTerm, request.Data, request.Configuration);
-            CommitIndex = LastApplied = request.LastIncludedIndex;
-            AdoptConfiguration(LatestConfiguration());
+            CompactLog(request.LastIncludedIndex, request.LastIncludedTerm, request.Data, request.Configuration);
+            LastApplied = request.LastIncludedIndex;
+            CommitIndex = request.LastIncludedIndex;
+            AdoptConfiguration(FindLatestConfiguration());
             Note(new SnapshotInstalled(request.LastIncludedIndex));
             ApplySnapshot(request.LastIncludedIndex, request.Data);
         }
@@ -48,18 +53,19 @@ public sealed partial class RaftServer
 
     private void Receive(InstallSnapshotReply reply, NodeId from)
     {
-        SeeTerm(reply.Term);
+        AdoptTermIfLater(reply.Term);
         if (Role != Role.Leader || FollowerOf(from) is not { } follower) return;
         if (Rules.IgnoreOldReplies && reply.Term != CurrentTerm) return;
         if (reply.Round < follower.FirstRound) return;
-        Answered(follower, reply.Round);
-        Matched(follower, reply.LastIncludedIndex);
+        RecordReply(follower, reply.Round);
+        AdvanceMatchIndex(follower, reply.LastIncludedIndex);
     }
 
-    private void ReplaceByState(long index, long term, string state, string configuration)
+    private void CompactLog(long index, long term, string state, string configuration)
     {
         Log.DiscardTo(index, term);
-        (_snapshot, _snapshotConfiguration) = (state, configuration);
+        _snapshot = state;
+        _snapshotConfiguration = configuration;
         _disk.Replace(
             new RaftState(CurrentTerm, VotedFor, Log, _snapshot, _snapshotConfiguration), Rules.PersistSnapshotWithLog);
     }
@@ -71,6 +77,6 @@ public sealed partial class RaftServer
             if (Log[index].Kind == EntryKind.Configuration) return Log[index].Command;
         }
 
-        return _snapshotConfiguration.Length > 0 ? _snapshotConfiguration : _initial.ToString();
+        return _snapshotConfiguration.Length > 0 ? _snapshotConfiguration : _initialConfiguration.ToString();
     }
 }

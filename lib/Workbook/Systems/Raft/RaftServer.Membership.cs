@@ -3,10 +3,28 @@ using Workbook.Sim;
 namespace Workbook.Raft;
 
 /// <summary>Membership changes (§6), and leadership transfer (dissertation §3.10).</summary>
+/// <remarks>
+/// A configuration is a log entry, and a server uses it as soon as it stores it. The leader makes
+/// one change at a time, so that every majority of one configuration overlaps every majority of the
+/// next. So the old and the new group can never decide independently.
+/// </remarks>
 public sealed partial class RaftServer
 {
-    private NodeId? _transferTo;
-    private NodeId[]? _newcomers;
+    /// <summary>
+    /// The server that is to take over. It is set only on a leader, which accepts no commands
+    /// meanwhile.
+    /// </summary>
+    private NodeId? _transferTarget;
+
+    /// <summary>
+    /// The whole requested group, until its configuration entry is appended. It is set only on a
+    /// leader.
+    /// </summary>
+    private NodeId[]? _requestedGroup;
+
+    /// <summary>
+    /// Whether this leader has sent TimeoutNow. Only its next election resets this.
+    /// </summary>
     private bool _hasHandedOver;
 
     /// <summary>
@@ -25,10 +43,10 @@ public sealed partial class RaftServer
         NodeId[] target = [.. RaftConfiguration.Of(servers).Servers];
         if (target.Length == 0) throw new ArgumentException("A group needs at least one server.");
         if (Role != Role.Leader || Configuration.IsJoint || !IsConfigurationCommitted()) return false;
-        _newcomers = target;
-        FollowConfiguration(firstRound: _round + 1);
-        Broadcast();
-        GoOnWithNewcomers();
+        _requestedGroup = target;
+        UpdateFollowers(firstRound: _round + 1);
+        BroadcastAppendEntries();
+        PromoteNewServers();
         return true;
     }
 
@@ -48,22 +66,22 @@ public sealed partial class RaftServer
             return false;
         }
 
-        _transferTo = target;
+        _transferTarget = target;
         var term = CurrentTerm;
         After(_options.ElectionTimeoutMax, () =>
         {
-            if (CurrentTerm == term && _transferTo == target) _transferTo = null;
+            if (CurrentTerm == term && _transferTarget == target) _transferTarget = null;
         });
-        GoOnWithTransfer(follower);
+        ContinueTransfer(follower);
         return true;
     }
 
-    private void GoOnWithTransfer(Follower follower)
+    private void ContinueTransfer(Follower follower)
     {
-        if (_transferTo != follower.Id) return;
+        if (_transferTarget != follower.Id) return;
         if (follower.MatchIndex < Log.LastIndex)
         {
-            Replicate(follower);
+            ReplicateTo(follower);
             return;
         }
 
@@ -74,37 +92,40 @@ public sealed partial class RaftServer
     private void Receive(TimeoutNow request)
     {
         if (request.Term == CurrentTerm && Role == Role.Follower && Configuration.Contains(Self))
-            Campaign(isTransfer: true);
+            BecomeCandidate(isTransfer: true);
     }
 
     /// <summary>
     /// Newcomers may vote once they have all committed entries. Until then they only copy the log
     /// (§6).
     /// </summary>
-    private void GoOnWithNewcomers()
+    private void PromoteNewServers()
     {
-        if (_newcomers is not { } target || !target.All(
-            server => server == Self || Configuration.Contains(server) || MatchOf(server) >= CommitIndex))
-        {
-            return;
-        }
-
+        if (_requestedGroup is not { } target || !target.All(IsReadyToVote)) return;
         if (Rules.CommitBeforeChange && CommitIndex < _firstIndexOfTerm) return;
-        _newcomers = null;
-        var next = IsSingleStep(target) || !Rules.JointConsensus
+
+        _requestedGroup = null;
+        var nextConfiguration = IsSingleStep(target) || !Rules.JointConsensus
             ? RaftConfiguration.Of(target)
             : Configuration.JointWith(target);
-        AppendAsLeader(new LogEntry(CurrentTerm, next.ToString(), EntryKind.Configuration));
+        AppendAsLeader(new LogEntry(CurrentTerm, nextConfiguration.ToString(), EntryKind.Configuration));
     }
 
-    private bool IsSingleStep(NodeId[] target) =>
-        target.Except(Configuration.Servers).Count() + Configuration.Servers.Except(target).Count() <= 1;
+    private bool IsReadyToVote(NodeId server) =>
+        server == Self || Configuration.Contains(server) || MatchIndexOf(server) >= CommitIndex;
+
+    private bool IsSingleStep(NodeId[] target)
+    {
+        var addedCount = target.Except(Configuration.Servers).Count();
+        var removedCount = Configuration.Servers.Except(target).Count();
+        return addedCount + removedCount <= 1;
+    }
 
     /// <summary>
     /// Once C-old,new is committed, the leader appends C-new. Once C-new is committed, a leader
     /// that is not in it becomes a follower (§6).
     /// </summary>
-    private void GoOnWithConfiguration()
+    private void ContinueMembershipChange()
     {
         if (Role != Role.Leader) return;
         if (Configuration.IsJoint && IsConfigurationCommitted())
@@ -113,12 +134,12 @@ public sealed partial class RaftServer
         }
         else if (!Configuration.Contains(Self) && IsConfigurationCommitted())
         {
-            Broadcast();
+            BroadcastAppendEntries();
             BecomeFollower(CurrentTerm);
         }
         else
         {
-            GoOnWithNewcomers();
+            PromoteNewServers();
         }
     }
 
@@ -126,7 +147,7 @@ public sealed partial class RaftServer
     /// Whether this server may start an election. A server whose own log removes it from the group
     /// may still be needed as leader, until that change is committed (dissertation §4.2.2).
     /// </summary>
-    private bool MayBeNeeded() =>
+    private bool CanStartElection() =>
         Configuration.Contains(Self) || (Configuration.Servers.Count > 0 && !IsConfigurationCommitted());
 
     private bool IsConfigurationCommitted()
@@ -142,13 +163,13 @@ public sealed partial class RaftServer
     private void AdoptConfiguration(RaftConfiguration configuration)
     {
         Configuration = configuration;
-        if (Role == Role.Leader) FollowConfiguration();
+        if (Role == Role.Leader) UpdateFollowers();
     }
 
     /// <summary>Keeps one <see cref="Follower"/> per other member and per newcomer.</summary>
-    private void FollowConfiguration(long firstRound = 0)
+    private void UpdateFollowers(long firstRound = 0)
     {
-        NodeId[] others = [.. Configuration.Servers.Union(_newcomers ?? []).Where(server => server != Self)];
+        NodeId[] others = [.. Configuration.Servers.Union(_requestedGroup ?? []).Where(server => server != Self)];
         foreach (var server in _followers.Keys.Except(others).ToList()) _followers.Remove(server);
         foreach (var server in others)
         {

@@ -5,15 +5,43 @@ namespace Workbook.Raft;
 /// <summary>
 /// Reads that are not entries of the log: ReadIndex and leases (§8, dissertation §6.4).
 /// </summary>
+/// <remarks>
+/// A leader may have been deposed without knowing it. So it numbers its broadcasts, called rounds,
+/// and each reply repeats the number. A read notes the commit index and starts a round. It is
+/// answered once a majority has replied to that round, and that index is applied. Under a lease,
+/// the replies to a recent round are enough, and the read needs no new one.
+/// </remarks>
 public sealed partial class RaftServer
 {
-    private readonly List<PendingRead> _reads = [];
-    private readonly Queue<(long Round, Instant SentAt)> _sentAt = [];
-    private Func<NodeId, long>? _roundOf;
-    private long _round;
-    private long _firstIndexOfTerm;
-    private Instant? _leaseFrom;
+    /// <summary>The unanswered reads, oldest first. Empty unless this server leads.</summary>
+    private readonly List<PendingRead> _pendingReads = [];
 
+    /// <summary>
+    /// This leader's rounds that still wait for a majority's replies, oldest first.
+    /// </summary>
+    private readonly Queue<(long Round, Instant SentAt)> _unconfirmedRounds = [];
+
+    /// <summary>A cached delegate, so that counting replies allocates nothing.</summary>
+    private Func<NodeId, long>? _roundOf;
+
+    /// <summary>
+    /// The number of the latest broadcast. It only grows, across terms, until a reboot.
+    /// </summary>
+    private long _round;
+
+    /// <summary>
+    /// On a leader, the index of its term's first entry, which may not exist yet. All entries
+    /// before it are from earlier terms.
+    /// </summary>
+    private long _firstIndexOfTerm;
+
+    /// <summary>
+    /// When this leader sent the latest round that a majority has answered; null before the first.
+    /// So the lease never starts later than the followers' promises.
+    /// </summary>
+    private Instant? _leaseStart;
+
+    /// <summary>A read that waits until its index is applied and its round is confirmed.</summary>
     private sealed record PendingRead(long Index, long Round, Action<bool> Answer);
 
     /// <summary>
@@ -46,13 +74,13 @@ public sealed partial class RaftServer
         var index = Rules.NoOpAtTermStart ? Math.Max(CommitIndex, _firstIndexOfTerm) : CommitIndex;
         if (mode == ReadMode.Lease && HasLease)
         {
-            _reads.Add(new PendingRead(index, 0, answer));
+            _pendingReads.Add(new PendingRead(index, Round: 0, answer));
         }
         else
         {
             BeginRound();
-            foreach (var follower in _followers.Values) Replicate(follower);
-            _reads.Add(new PendingRead(index, _round, answer));
+            foreach (var follower in _followers.Values) ReplicateTo(follower);
+            _pendingReads.Add(new PendingRead(index, _round, answer));
         }
 
         AnswerReads();
@@ -64,68 +92,81 @@ public sealed partial class RaftServer
     /// that, because their clocks may drift. A leader that has sent TimeoutNow has no lease for the
     /// rest of its term, because that message may arrive at any later time.
     /// </summary>
-    public bool HasLease => Role == Role.Leader && !_hasHandedOver && _leaseFrom is { } from
-        && Now - from < _options.ElectionTimeoutMin * (1 - _options.ClockDriftBound);
+    public bool HasLease => Role == Role.Leader && !_hasHandedOver
+        && _leaseStart is { } leaseStart && Now - leaseStart < LeaseLength;
+
+    private TimeSpan LeaseLength => _options.ElectionTimeoutMin * (1 - _options.ClockDriftBound);
 
     private void BeginLeadership()
     {
         _firstIndexOfTerm = Log.LastIndex + 1;
-        _leaseFrom = null;
+        _leaseStart = null;
         _hasHandedOver = false;
-        _sentAt.Clear();
+        _unconfirmedRounds.Clear();
     }
 
     private void EndLeadership()
     {
-        _transferTo = null;
-        _newcomers = null;
-        if (_reads.Count == 0) return;
-        PendingRead[] lost = [.. _reads];
-        _reads.Clear();
-        foreach (var read in lost) read.Answer(false);
+        _transferTarget = null;
+        _requestedGroup = null;
+        if (_pendingReads.Count == 0) return;
+        PendingRead[] failedReads = [.. _pendingReads];
+        _pendingReads.Clear();
+        foreach (var read in failedReads) read.Answer(false);
     }
 
     private void BeginRound()
     {
         _round++;
-        _sentAt.Enqueue((_round, Now));
+        _unconfirmedRounds.Enqueue((_round, Now));
     }
 
-    private void Answered(Follower follower, long round)
+    private void RecordReply(Follower follower, long round)
     {
         follower.HeardAt = Now;
         if (round <= follower.AnsweredRound) return;
         follower.AnsweredRound = round;
-        var confirmed = Configuration.ReachedByMajority(_roundOf ??= RoundOf);
-        while (_sentAt.TryPeek(out var sent) && sent.Round <= confirmed)
+
+        var confirmedRound = GetConfirmedRound();
+        while (_unconfirmedRounds.TryPeek(out var oldestRound) && oldestRound.Round <= confirmedRound)
         {
-            _leaseFrom = sent.SentAt;
-            _sentAt.Dequeue();
+            _leaseStart = oldestRound.SentAt;
+            _unconfirmedRounds.Dequeue();
         }
 
-        if (_reads.Count > 0) AnswerReads();
+        if (_pendingReads.Count > 0) AnswerReads();
+    }
+
+    /// <summary>The latest round that a majority has answered.</summary>
+    private long GetConfirmedRound()
+    {
+        _roundOf ??= RoundOf;
+        return Configuration.ReachedByMajority(_roundOf);
     }
 
     private long RoundOf(NodeId server) => server == Self ? _round : FollowerOf(server)?.AnsweredRound ?? 0;
 
-    private bool IsFollowedByMajority() =>
-        Configuration.HasMajority(server => server == Self)
-        || (_leaseFrom is { } from && Now - from < _options.ElectionTimeoutMin);
+    private bool IsFollowedByMajority()
+    {
+        var isOnlyMember = Configuration.HasMajority(server => server == Self);
+        return isOnlyMember || (_leaseStart is { } leaseStart && Now - leaseStart < _options.ElectionTimeoutMin);
+    }
 
     private void AnswerReads()
     {
-        if (_reads.Count == 0 || Role != Role.Leader) return;
-        var confirmed = Configuration.ReachedByMajority(_roundOf ??= RoundOf);
-        for (var next = 0; next < _reads.Count;)
+        if (_pendingReads.Count == 0 || Role != Role.Leader) return;
+        var confirmedRound = GetConfirmedRound();
+        var position = 0;
+        while (position < _pendingReads.Count)
         {
-            var read = _reads[next];
-            if (read.Round > confirmed || read.Index > LastApplied)
+            var read = _pendingReads[position];
+            if (read.Round > confirmedRound || read.Index > LastApplied)
             {
-                next++;
+                position++;
                 continue;
             }
 
-            _reads.RemoveAt(next);
+            _pendingReads.RemoveAt(position);
             read.Answer(true);
         }
     }

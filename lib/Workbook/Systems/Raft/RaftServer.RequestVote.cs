@@ -3,9 +3,23 @@ using Workbook.Sim;
 namespace Workbook.Raft;
 
 /// <summary>RequestVote RPC, and the rules for candidates (§5.2, §5.4.1).</summary>
+/// <remarks>
+/// A server that hears from no leader starts the next term, votes for itself, and asks the others
+/// for their votes. It leads once a majority agrees. A server votes once per term, so a term has at
+/// most one leader. It votes only for a log that is at least as up to date as its own, so the
+/// winner has every committed entry.
+/// </remarks>
 public sealed partial class RaftServer
 {
+    /// <summary>
+    /// The votes of the latest election or pre-vote, including this server's own. Votes for
+    /// different terms are never mixed.
+    /// </summary>
     private readonly HashSet<NodeId> _votes = [];
+
+    /// <summary>
+    /// Whether the votes being collected are pre-votes, which cannot make a leader.
+    /// </summary>
     private bool _isPreVote;
 
     /// <summary>The servers that have voted for this one in its latest election.</summary>
@@ -18,7 +32,7 @@ public sealed partial class RaftServer
     {
         if (Role == Role.Leader) return;
         if (_options.PreVote) AskForPreVotes();
-        else Campaign();
+        else BecomeCandidate();
     }
 
     /// <summary>
@@ -36,13 +50,16 @@ public sealed partial class RaftServer
     /// On conversion to candidate: increment currentTerm, vote for self, reset election timer, send
     /// RequestVote to all others.
     /// </summary>
-    private void Campaign(bool isTransfer = false)
+    private void BecomeCandidate(bool isTransfer = false)
     {
         RestartElectionTimer();
         _isPreVote = false;
-        (CurrentTerm, VotedFor, LeaderId, Role) = (CurrentTerm + 1, Self, null, Role.Candidate);
+        CurrentTerm++;
+        VotedFor = Self;
+        LeaderId = null;
+        Role = Role.Candidate;
         PersistVote();
-        RecordEvent(Title);
+        RecordEvent(RoleEvent);
         AskForVotes(new RequestVote(CurrentTerm, Self, Log.LastIndex, Log.LastTerm, IsTransfer: isTransfer));
     }
 
@@ -59,9 +76,9 @@ public sealed partial class RaftServer
 
     private void Receive(RequestVote request, Sender from)
     {
-        if (IsHeldByLeader(request))
+        if (IsBlockedByLiveLeader(request))
         {
-            from.Reply(new RequestVoteReply(CurrentTerm, false, request.IsPreVote));
+            from.Reply(new RequestVoteReply(CurrentTerm, VoteGranted: false, request.IsPreVote));
             return;
         }
 
@@ -72,7 +89,7 @@ public sealed partial class RaftServer
             return;
         }
 
-        SeeTerm(request.Term);
+        AdoptTermIfLater(request.Term);
         if (!Rules.ResetTimerSparingly) RestartElectionTimer();
         var grant = request.Term == CurrentTerm
             && (VotedFor is null || VotedFor == request.CandidateId || !Rules.OneVotePerTerm)
@@ -92,11 +109,12 @@ public sealed partial class RaftServer
     /// candidates, except one that the leader asked to take over (§6). A leader refuses as long as
     /// a majority answers it.
     /// </summary>
-    private bool IsHeldByLeader(RequestVote request) =>
-        Rules.DenyVotesWhileLeaderIsHeard && !request.IsTransfer
-        && (Role == Role.Leader
-            ? IsFollowedByMajority()
-            : _leaderHeardAt is { } heard && Now - heard < _options.ElectionTimeoutMin);
+    private bool IsBlockedByLiveLeader(RequestVote request)
+    {
+        if (!Rules.DenyVotesWhileLeaderIsHeard || request.IsTransfer) return false;
+        if (Role == Role.Leader) return IsFollowedByMajority();
+        return _leaderHeardAt is { } heardAt && Now - heardAt < _options.ElectionTimeoutMin;
+    }
 
     /// <summary>The later last term wins; with equal terms the longer log (§5.4.1).</summary>
     private bool IsUpToDate(RequestVote request) =>
@@ -108,12 +126,12 @@ public sealed partial class RaftServer
     {
         if (reply.IsPreVote)
         {
-            if (!reply.VoteGranted) SeeTerm(reply.Term);
+            if (!reply.VoteGranted) AdoptTermIfLater(reply.Term);
             else if (_isPreVote && Role != Role.Leader && reply.Term == CurrentTerm + 1) CountVote(from);
             return;
         }
 
-        SeeTerm(reply.Term);
+        AdoptTermIfLater(reply.Term);
         if (reply.VoteGranted && Role == Role.Candidate && reply.Term == CurrentTerm && !_isPreVote) CountVote(from);
     }
 
@@ -121,7 +139,7 @@ public sealed partial class RaftServer
     {
         _votes.Add(voter);
         if (!Configuration.HasMajority(_votes.Contains)) return;
-        if (_isPreVote) Campaign();
+        if (_isPreVote) BecomeCandidate();
         else if (Role == Role.Candidate) BecomeLeader();
     }
 }

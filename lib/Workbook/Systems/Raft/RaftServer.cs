@@ -21,17 +21,40 @@ public enum Role
 /// one part per box in the figure. This part holds the state and the rules for servers; the others
 /// are named after the messages that they handle.
 /// </summary>
+/// <remarks>
+/// Time is divided into terms, and each term has at most one leader. The leader appends commands to
+/// its log and copies them to the followers. Every server applies the committed entries in log
+/// order. The invariants of the fields below hold between two events, while all rules are on. The
+/// most important one is <c>Log.SnapshotIndex ≤ LastApplied ≤ CommitIndex ≤ Log.LastIndex</c>.
+/// </remarks>
 public sealed partial class RaftServer : RaftPeer
 {
     private readonly RaftOptions _options;
-    private readonly RaftConfiguration _initial;
-    private readonly RaftState? _firstBoot;
+
+    /// <summary>The group, as long as neither the log nor the snapshot names one.</summary>
+    private readonly RaftConfiguration _initialConfiguration;
+
+    private readonly RaftState? _firstBootState;
+
+    /// <summary>
+    /// Empty unless this server leads. A leader has one record per other member, and one per server
+    /// that it is adding.
+    /// </summary>
     private readonly OrderedDictionary<NodeId, Follower> _followers = [];
+
     private RaftDisk _disk = null!;
     private TimeSpan _electionTimeout;
     private Instant _electionTimerSince;
+
+    /// <summary>
+    /// When a leader was last heard. A reboot after term 0 counts, too. Null means never.
+    /// </summary>
     private Instant? _leaderHeardAt;
+
+    /// <summary>The service's state at <c>Log.SnapshotIndex</c>; null while that is 0.</summary>
     private string? _snapshot;
+
+    /// <summary>The group as of the snapshot; empty without a snapshot.</summary>
     private string _snapshotConfiguration = "";
 
     /// <summary>A server that has not booted yet.</summary>
@@ -45,30 +68,45 @@ public sealed partial class RaftServer : RaftPeer
     /// </param>
     public RaftServer(IEnumerable<NodeId> servers, RaftOptions? options = null, RaftState? firstBoot = null)
     {
-        _options = (options ?? new RaftOptions()).Checked();
-        _initial = RaftConfiguration.Of(servers);
-        _firstBoot = firstBoot;
+        _options = (options ?? new RaftOptions()).Validate();
+        _initialConfiguration = RaftConfiguration.Of(servers);
+        _firstBootState = firstBoot;
         HasAllRules = Rules == RaftRules.All || Rules == RaftRules.Paper;
     }
 
-    /// <summary>The latest term it has seen. Persistent.</summary>
+    /// <summary>
+    /// The latest term that this server has seen. It never decreases, and no entry of the log has a
+    /// later term. It is on disk before the server acts in that term.
+    /// </summary>
     public long CurrentTerm { get; private set; }
 
-    /// <summary>Its vote in this term. Persistent.</summary>
+    /// <summary>
+    /// The candidate that has this server's vote in the current term, or null. Once set, it stays
+    /// until the term ends. It is on disk before the vote is sent.
+    /// </summary>
     public NodeId? VotedFor { get; private set; }
 
-    /// <summary>The server's log, which is persistent.</summary>
+    /// <summary>
+    /// The server's log. An entry is on disk before the server acknowledges it. A leader never
+    /// overwrites its own entries, and no server overwrites a committed one.
+    /// </summary>
     public RaftLog Log { get; private set; } = new();
 
-    /// <summary>The highest index known to be committed.</summary>
+    /// <summary>
+    /// The highest index known to be committed; at most <c>Log.LastIndex</c>. It only grows, until
+    /// a reboot sets it back to the snapshot's index.
+    /// </summary>
     public long CommitIndex { get; private set; }
 
     /// <summary>
-    /// The highest index given to the service above; never ahead of <see cref="CommitIndex"/>.
+    /// The highest index that has been applied; at least <c>Log.SnapshotIndex</c>, and at most
+    /// <c>CommitIndex</c>.
     /// </summary>
     public long LastApplied { get; private set; }
 
-    /// <summary>The server's current role.</summary>
+    /// <summary>
+    /// The server's current role. A candidate or leader has voted for itself in the current term.
+    /// </summary>
     public Role Role { get; private set; }
 
     /// <summary>The leader of the current term; null if this server does not know it.</summary>
@@ -83,13 +121,13 @@ public sealed partial class RaftServer : RaftPeer
     /// A hash of every <see cref="Follower.MatchIndex"/>, so that a checker notices changes
     /// cheaply.
     /// </summary>
-    internal long Matches
+    internal long MatchIndexHash
     {
         get
         {
-            var number = 0L;
-            foreach (var follower in _followers.Values) number = number * 1_000_003 + follower.MatchIndex;
-            return number;
+            var hash = 0L;
+            foreach (var follower in _followers.Values) hash = hash * 1_000_003 + follower.MatchIndex;
+            return hash;
         }
     }
 
@@ -117,28 +155,35 @@ public sealed partial class RaftServer : RaftPeer
     /// <inheritdoc/>
     public override (long Index, long Term, bool IsLeader) Start(string command)
     {
-        if (Role != Role.Leader || _transferTo is not null) return (0, CurrentTerm, false);
+        if (Role != Role.Leader || _transferTarget is not null) return (Index: 0, CurrentTerm, IsLeader: false);
         AppendAsLeader(new LogEntry(CurrentTerm, command));
-        return (Log.LastIndex, CurrentTerm, true);
+        return (Log.LastIndex, CurrentTerm, IsLeader: true);
     }
 
     /// <summary><c>s3, leader of term 2</c></summary>
-    public override string ToString() => $"{Self}, {Title}";
+    public override string ToString() => $"{Self}, {RoleEvent}";
 
     /// <inheritdoc/>
     protected override void Start()
     {
         _disk = new RaftDisk(Disk, Halt);
         var state = _disk.Read();
-        if (_firstBoot is not null && state is { CurrentTerm: 0, Log.LastIndex: 0 })
+        if (_firstBootState is not null && state is { CurrentTerm: 0, Log.LastIndex: 0 })
         {
-            _disk.Replace(_firstBoot, inOneStep: true);
+            _disk.Replace(_firstBootState, inOneStep: true);
             state = _disk.Read();
         }
 
-        (CurrentTerm, VotedFor, Log, _snapshot, _snapshotConfiguration) = state;
-        CommitIndex = LastApplied = Log.SnapshotIndex;
-        Configuration = LatestConfiguration();
+        CurrentTerm = state.CurrentTerm;
+        VotedFor = state.VotedFor;
+        Log = state.Log;
+        _snapshot = state.Snapshot;
+        _snapshotConfiguration = state.SnapshotConfiguration;
+
+        // Only the snapshot is known to be committed. A leader will announce the rest.
+        LastApplied = Log.SnapshotIndex;
+        CommitIndex = Log.SnapshotIndex;
+        Configuration = FindLatestConfiguration();
         if (_snapshot is not null) ApplySnapshot(Log.SnapshotIndex, _snapshot);
 
         // Just before the crash, this server may have answered a leader whose lease depends on it.
@@ -177,7 +222,7 @@ public sealed partial class RaftServer : RaftPeer
         }
     }
 
-    private RoleChange Title => Role switch
+    private RoleChange RoleEvent => Role switch
     {
         Role.Follower => new FollowerOfTerm(CurrentTerm),
         Role.Candidate => new CandidateOfTerm(CurrentTerm),
@@ -187,7 +232,7 @@ public sealed partial class RaftServer : RaftPeer
     /// <summary>
     /// A message of a later term makes a server of any role a follower of that term (§5.1).
     /// </summary>
-    private void SeeTerm(long term)
+    private void AdoptTermIfLater(long term)
     {
         if (term > CurrentTerm) BecomeFollower(term);
     }
@@ -200,22 +245,24 @@ public sealed partial class RaftServer : RaftPeer
     private void BecomeFollower(long term)
     {
         if (HasAllRules) Assert(term >= CurrentTerm);
-        var isNew = term != CurrentTerm || Role != Role.Follower;
+        var hasChanged = term != CurrentTerm || Role != Role.Follower;
         if (term != CurrentTerm)
         {
-            (CurrentTerm, VotedFor, LeaderId) = (term, null, null);
+            CurrentTerm = term;
+            VotedFor = null;
+            LeaderId = null;
             PersistVote();
         }
 
         Role = Role.Follower;
         _followers.Clear();
         EndLeadership();
-        if (isNew) RecordEvent(Title);
+        if (hasChanged) RecordEvent(RoleEvent);
     }
 
     private void PersistVote()
     {
-        _disk.Vote(CurrentTerm, VotedFor);
+        _disk.AppendVote(CurrentTerm, VotedFor);
         if (Rules.PersistVote) _disk.Flush();
     }
 
@@ -252,32 +299,34 @@ public sealed partial class RaftServer : RaftPeer
     /// </summary>
     private void WatchElectionTimer()
     {
-        var left = _electionTimeout - (Now - _electionTimerSince);
-        if (left <= TimeSpan.Zero)
+        var timeLeft = _electionTimeout - (Now - _electionTimerSince);
+        if (timeLeft <= TimeSpan.Zero)
         {
             RestartElectionTimer();
 
             // A server outside the group starts no election, but must stop naming its old leader.
             if (Role != Role.Leader) LeaderId = null;
-            if (Role != Role.Leader && MayBeNeeded())
+            if (Role != Role.Leader && CanStartElection())
             {
                 Note(new ElectionTimedOut());
                 StartElection();
             }
 
-            left = _electionTimeout;
+            timeLeft = _electionTimeout;
         }
 
-        After(left, WatchElectionTimer);
+        After(timeLeft, WatchElectionTimer);
     }
 
-    private RaftConfiguration LatestConfiguration()
+    private RaftConfiguration FindLatestConfiguration()
     {
         for (var index = Log.LastIndex; index >= Log.FirstIndex; index--)
         {
             if (Log[index].Kind == EntryKind.Configuration) return RaftConfiguration.Parse(Log[index].Command);
         }
 
-        return _snapshotConfiguration.Length > 0 ? RaftConfiguration.Parse(_snapshotConfiguration) : _initial;
+        return _snapshotConfiguration.Length > 0
+            ? RaftConfiguration.Parse(_snapshotConfiguration)
+            : _initialConfiguration;
     }
 }

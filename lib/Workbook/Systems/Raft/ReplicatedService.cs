@@ -30,28 +30,39 @@ public abstract class ReplicatedService<TCommand, TState> : ReplicatedService
     where TCommand : class
     where TState : class
 {
+    private const int CacheSize = 256;
+
     // All servers of a run soon receive the same string object that one of them wrote. This cache
     // saves parsing it again; text from a disk is still parsed.
     [ThreadStatic]
-    private static (string Line, TCommand Command)[]? _recent;
+    private static (string Line, TCommand Command)[]? _parseCache;
 
-    private readonly SortedDictionary<long, Waiting> _waiting = [];
-    private Message? _latest;
-    private bool _isLooking;
+    /// <summary>
+    /// The clients that wait for an entry, at most one per index. A client is removed exactly when
+    /// it gets its reply.
+    /// </summary>
+    private readonly SortedDictionary<long, WaitingClient> _clientsByIndex = [];
 
-    private sealed record Waiting(string Line, long Term, Sender From);
+    private Message? _lastReply;
+
+    /// <summary>
+    /// At most one poll is scheduled, and there is always one while a client waits.
+    /// </summary>
+    private bool _isPollScheduled;
+
+    private sealed record WaitingClient(string Line, long Term, Sender From);
 
     /// <summary>The index of the last command that this service has applied.</summary>
     public long LastApplied { get; private set; }
 
     /// <summary>The number of clients that are waiting for an answer.</summary>
-    public int WaitingClients => _waiting.Count;
+    public int WaitingClients => _clientsByIndex.Count;
 
     /// <summary>
     /// The number of clients that were sent away since the boot because another entry was applied
     /// at their index.
     /// </summary>
-    public int Displaced { get; private set; }
+    public int DisplacedClients { get; private set; }
 
     /// <summary>The number of snapshots that this service has restored since the boot.</summary>
     public int Restores { get; private set; }
@@ -103,14 +114,14 @@ public abstract class ReplicatedService<TCommand, TState> : ReplicatedService
 
     /// <summary>Puts a command into the log, if this server leads.</summary>
     /// <returns>The same as <see cref="RaftPeer.Start(string)"/>.</returns>
-    protected (long Index, long Term, bool IsLeader) Propose(TCommand command) => Raft.Start(Write(command));
+    protected (long Index, long Term, bool IsLeader) Propose(TCommand command) => Raft.Start(SerializeCommand(command));
 
     /// <summary>
     /// Puts a client's command into the log, and leaves the client waiting until it is applied.
     /// </summary>
     protected void Propose(TCommand command, Sender from)
     {
-        var line = Write(command);
+        var line = SerializeCommand(command);
         var (index, term, isLeader) = Raft.Start(line);
         if (!isLeader)
         {
@@ -119,14 +130,14 @@ public abstract class ReplicatedService<TCommand, TState> : ReplicatedService
         else if (index <= LastApplied)
         {
             // In a group of one, the command is applied before Start returns.
-            from.Reply(_latest!);
+            from.Reply(_lastReply!);
         }
         else
         {
             // A client that waits at the same index is from an earlier term, and its entry is gone.
-            if (_waiting.Remove(index, out var displaced)) displaced.From.Reply(NotLeader());
-            _waiting.Add(index, new Waiting(line, term, from));
-            LookLater();
+            if (_clientsByIndex.Remove(index, out var oldClient)) oldClient.From.Reply(NotLeader());
+            _clientsByIndex.Add(index, new WaitingClient(line, term, from));
+            SchedulePoll();
         }
     }
 
@@ -135,15 +146,15 @@ public abstract class ReplicatedService<TCommand, TState> : ReplicatedService
     {
         if (HasSoundLog) Assert(index > LastApplied);
         LastApplied = index;
-        _latest = Apply(index, Read(command));
-        if (_waiting.Remove(index, out var waiting))
+        _lastReply = Apply(index, ParseCommand(command));
+        if (_clientsByIndex.Remove(index, out var client))
         {
-            var isAnswered = waiting.Line == command || !ChecksEntry;
-            if (!isAnswered) Displaced++;
-            waiting.From.Reply(isAnswered ? _latest : NotLeader());
+            var getsResult = client.Line == command || !ChecksEntry;
+            if (!getsResult) DisplacedClients++;
+            client.From.Reply(getsResult ? _lastReply : NotLeader());
         }
 
-        if (MaxRaftState is { } most && Raft.LogBytes >= most) Raft.Snapshot(index, RecordText.Of(State));
+        if (MaxRaftState is { } maxBytes && Raft.LogBytes >= maxBytes) Raft.Snapshot(index, RecordText.Of(State));
     }
 
     /// <inheritdoc/>
@@ -154,53 +165,57 @@ public abstract class ReplicatedService<TCommand, TState> : ReplicatedService
         State = RecordText.Parse<TState>(state);
 
         // The snapshot may cover a waiting client's command, but it does not hold the result.
-        SendAway(_waiting.Where(client => client.Key <= index));
+        RedirectClients(_clientsByIndex.Where(client => client.Key <= index));
     }
 
     /// <inheritdoc/>
-    protected internal sealed override string Label(string command) => Label(Read(command));
+    protected internal sealed override string Label(string command) => Label(ParseCommand(command));
 
-    private static string Write(TCommand command)
+    private static string SerializeCommand(TCommand command)
     {
         var line = RecordText.Of(command);
-        Recent(line) = (line, command);
+        ref var slot = ref GetCacheSlot(line);
+        slot = (line, command);
         return line;
     }
 
-    private static TCommand Read(string line)
+    private static TCommand ParseCommand(string line)
     {
-        ref var recent = ref Recent(line);
-        if (!ReferenceEquals(recent.Line, line)) recent = (line, RecordText.Parse<TCommand>(line));
-        return recent.Command;
+        ref var slot = ref GetCacheSlot(line);
+        if (!ReferenceEquals(slot.Line, line)) slot = (line, RecordText.Parse<TCommand>(line));
+        return slot.Command;
     }
 
-    private static ref (string Line, TCommand Command) Recent(string line) =>
-        ref (_recent ??= new (string, TCommand)[256])[RuntimeHelpers.GetHashCode(line) & 255];
+    private static ref (string Line, TCommand Command) GetCacheSlot(string line)
+    {
+        _parseCache ??= new (string, TCommand)[CacheSize];
+        return ref _parseCache[(uint)RuntimeHelpers.GetHashCode(line) % CacheSize];
+    }
 
     /// <summary>
     /// A deposed leader sends its clients away, because their commands may never be applied.
     /// </summary>
-    private void LookWhetherDeposed()
+    private void PollLeadership()
     {
-        _isLooking = false;
-        var (now, isLeader) = Raft.GetState();
-        SendAway(_waiting.Where(client => !isLeader || client.Value.Term != now));
-        if (_waiting.Count > 0) LookLater();
+        _isPollScheduled = false;
+        var (currentTerm, isLeader) = Raft.GetState();
+        RedirectClients(_clientsByIndex.Where(client => !isLeader || client.Value.Term != currentTerm));
+        if (_clientsByIndex.Count > 0) SchedulePoll();
     }
 
-    private void LookLater()
+    private void SchedulePoll()
     {
-        if (_isLooking) return;
-        _isLooking = true;
-        After(PollInterval, LookWhetherDeposed);
+        if (_isPollScheduled) return;
+        _isPollScheduled = true;
+        After(PollInterval, PollLeadership);
     }
 
-    private void SendAway(IEnumerable<KeyValuePair<long, Waiting>> clients)
+    private void RedirectClients(IEnumerable<KeyValuePair<long, WaitingClient>> clients)
     {
-        foreach (var (index, waiting) in clients.ToArray())
+        foreach (var (index, client) in clients.ToArray())
         {
-            _waiting.Remove(index);
-            waiting.From.Reply(NotLeader());
+            _clientsByIndex.Remove(index);
+            client.From.Reply(NotLeader());
         }
     }
 }

@@ -31,7 +31,7 @@ public sealed class KeyValueLessonTests
     public void A_get_that_comes_again_is_told_10_although_20_stands_there_and_that_is_linearizable()
     {
         var store = new KeyValueCluster(3, 2, seed: 1);
-        var leader = KeyValueStories.Begin(store);
+        var leader = KeyValueStories.ElectLeaderAndPutOld(store);
         string? answer = null;
         store.Put("x", "10", "c1").CutOneWay(leader, "c2");
         store.Do("c2", async client => answer = (await client.Get("x")).Value).RunFor(20.Milliseconds());
@@ -57,5 +57,5 @@ public sealed class KeyValueLessonTests
 
     [Fact]
     public void Three_requests_and_more_are_done_between_two_heartbeats() =>
-        Assert.True(ReadCost.RequestsPerHeartbeat(200) > 3);
+        Assert.True(ReadCost.MeasureRequestsPerHeartbeat(200) > 3);
 }

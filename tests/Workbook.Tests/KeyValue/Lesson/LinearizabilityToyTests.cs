@@ -95,9 +95,9 @@ public sealed class LinearizabilityToyTests
         foreach (var client in SharedX.Clients)
         {
             var start = random.Next(100 / grid + 1) * grid;
-            for (var left = random.Next(1, 3); left > 0 && start <= SharedX.End; left--)
+            for (var left = random.Next(1, 3); left > 0 && start <= SharedX.EndTime; left--)
             {
-                var end = Math.Min(SharedX.End, start + random.Next(100 / grid) * grid);
+                var end = Math.Min(SharedX.EndTime, start + random.Next(100 / grid) * grid);
                 var isWrite = random.Chance(0.55) && (!areDistinct || writes < values - 1);
                 var value = isWrite && areDistinct ? ++writes : random.Next(values);
                 operations.Add($"{client} {(isWrite ? "write" : "read")} {value} {start}-{end}");
@@ -110,12 +110,12 @@ public sealed class LinearizabilityToyTests
 
     private static string? FaultOfOrder(Shown shown)
     {
-        var (points, bands, x) = (shown.Marks<TimePoint>(), shown.Bands, SharedX.Initial);
+        var (points, bands, x) = (shown.Marks<TimePoint>(), shown.Bands, SharedX.InitialValue);
         var order = points.ConvertAll(shown.OperationAt);
         if (order.Count != shown.Operations.Count || shown.Operations.Except(order).Any())
             return "each bar must hold one point";
         if (points.Zip(points.Skip(1)).Any(pair => pair.First.At > pair.Second.At)) return "the points go back in time";
-        if (bands[0].Start != 0 || bands[^1].End != SharedX.End) return "x lacks a value at an edge";
+        if (bands[0].Start != 0 || bands[^1].End != SharedX.EndTime) return "x lacks a value at an edge";
         if (bands.Zip(bands.Skip(1)).Any(pair => pair.First.End != pair.Second.Start)) return "the bands have a gap";
         var place = 0;
         foreach (var (operation, point) in order.Zip(points))
@@ -145,7 +145,7 @@ public sealed class LinearizabilityToyTests
 
         if (shown.Contradiction is Contradiction.NoWriteFits(var stuck, _))
         {
-            if (writes.Select(write => write.Value).Append(SharedX.Initial).Distinct().Count() > writes.Count)
+            if (writes.Select(write => write.Value).Append(SharedX.InitialValue).Distinct().Count() > writes.Count)
                 return "no value comes twice, so there is a simpler reason";
             return HasOrder(writes.Union(shown.Operations.Where(operation => operation.Returned <= stuck.Returned)))
                 ? "an order explains the read"
@@ -193,7 +193,7 @@ public sealed class LinearizabilityToyTests
             : whole.Start < other.End && other.Start < whole.End);
 
     private static bool HasOrder(IEnumerable<Operation> operations) =>
-        EveryOrder.HasOne(new History(operations), SharedX.Initial, EveryOrder.Register);
+        EveryOrder.HasOne(new History(operations), SharedX.InitialValue, EveryOrder.Register);
 
     private static Shown Show(string history)
     {

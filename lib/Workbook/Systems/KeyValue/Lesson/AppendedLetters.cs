@@ -9,16 +9,17 @@ namespace Workbook.KeyValue;
 /// </summary>
 internal sealed class AppendedLetters
 {
-    public const string Key = "x", First = "A";
+    public const string Key = "x";
+    public const string First = "A";
 
-    private readonly List<string> _sent = [First];
-    private readonly List<string> _done = [First];
+    private readonly List<string> _sentLetters = [First];
+    private readonly List<string> _doneLetters = [First];
 
     /// <summary>The first get that missed an append which was done before the get began.</summary>
     public Violation? Missed { get; private set; }
 
     /// <summary>Whether a get has missed an append that was done while the get was open.</summary>
-    public bool IsOvertaken { get; private set; }
+    public bool HasOvertakenGet { get; private set; }
 
     /// <summary>A request with its number, or an answer.</summary>
     public static string Label(Message message) => message switch
@@ -31,41 +32,50 @@ internal sealed class AppendedLetters
     public IEnumerable<ClientOperation> Buttons(NodeId client) =>
     [
         new(client, "append", process => AppendNext((StoreClient)process)),
-        new(client, "get x", process => Read((StoreClient)process)) { IsRead = true },
+        new(client, "get x", process => ReadX((StoreClient)process)) { IsRead = true },
     ];
 
     /// <summary>The letters that clients know to be done, and that a value lacks.</summary>
-    public string Lacking(string? value) => string.Concat(_done.Where(letter => Count(letter, value) == 0));
+    public string Lacking(string? value) =>
+        string.Concat(_doneLetters.Where(letter => CountLetter(letter, value) == 0));
 
     /// <summary>Finds a letter that a server's x ends with, and holds twice.</summary>
-    public Violation? Doubled(NodeId server, string? value) =>
-        _sent.FindLast(letter => value.AsSpan().EndsWith(letter)) is { } last && Count(last, value) > 1
-            ? new(StoreJudge.ExactlyOnce, $"A client appended {last} once, but {server} now has x = “{value}”.")
-            : null;
+    public Violation? Doubled(NodeId server, string? value)
+    {
+        var lastLetter = _sentLetters.FindLast(letter => value.AsSpan().EndsWith(letter));
+        if (lastLetter is null || CountLetter(lastLetter, value) <= 1) return null;
+        return new(StoreJudge.ExactlyOnce, $"A client appended {lastLetter} once, but {server} now has x = “{value}”.");
+    }
 
-    private static int Count(string letter, string? value) => value.AsSpan().Count(letter);
+    private static int CountLetter(string letter, string? value) => value.AsSpan().Count(letter);
 
     /// <summary>Z is followed by (27), because the judges need values that never repeat.</summary>
+    private static string LetterAt(int index)
+    {
+        var letter = 'A' + index;
+        return letter <= 'Z' ? $"{(char)letter}" : $"({index + 1})";
+    }
+
     private async Task<string> AppendNext(StoreClient client)
     {
-        var letter = _sent.Count < 26 ? $"{(char)('A' + _sent.Count)}" : $"({_sent.Count + 1})";
-        _sent.Add(letter);
+        var letter = LetterAt(_sentLetters.Count);
+        _sentLetters.Add(letter);
         await client.Append(Key, letter);
-        _done.Add(letter);
+        _doneLetters.Add(letter);
         return $"{letter} is done";
     }
 
-    private async Task<string> Read(StoreClient client)
+    private async Task<string> ReadX(StoreClient client)
     {
-        var doneBefore = _done.Count;
+        var doneCountAtStart = _doneLetters.Count;
         var reply = await client.Get(Key);
         var answer = StoreWords.Of(reply);
-        var missed = _done.FindIndex(letter => Count(letter, reply.Value) == 0);
-        if (missed < 0) return answer;
+        var missedIndex = _doneLetters.FindIndex(letter => CountLetter(letter, reply.Value) == 0);
+        if (missedIndex < 0) return answer;
         var harm = $"{client.Self} reads {answer}, "
-            + $"although the write of {_done[missed]} was done before {client.Self} asked.";
-        if (missed < doneBefore) Missed ??= new(Property.Linearizability, harm);
-        else IsOvertaken = true;
+            + $"although the write of {_doneLetters[missedIndex]} was done before {client.Self} asked.";
+        if (missedIndex < doneCountAtStart) Missed ??= new(Property.Linearizability, harm);
+        else HasOvertakenGet = true;
         return answer;
     }
 }

@@ -21,16 +21,18 @@ public static class KeyValueExamples
     public static ScenarioRun DeposedLeader(ReadMode reads = ReadMode.Log, bool confirmGets = true)
     {
         var rules = KeyValueRules.All with { ConfirmGets = confirmGets };
-        var store = new KeyValueCluster(
-            5, 2, seed: 1, KeyValueOptions.Paper with { Reads = reads, RequestTimeout = 1.Seconds() }, rules);
-        var old = Begin(store);
-        store.Partition(old, store.Servers.First(server => server != old), "c1");
+        var options = KeyValueOptions.Paper with { Reads = reads, RequestTimeout = 1.Seconds() };
+        var store = new KeyValueCluster(servers: 5, clients: 2, seed: 1, options, rules);
+        var oldLeader = ElectLeaderAndPutOld(store);
+        store.Partition(oldLeader, store.Servers.First(server => server != oldLeader), "c1");
         store.Put("x", "new", "c2");
         KeyValueReply? answer = null;
         store.Do("c1", async client => answer = await client.Get("x")).RunFor(1.2.Seconds());
-        var met = answer!.Err == Err.Maybe
-            ? $"no answer: {old} cannot find out whether it still leads"
-            : $"{old} answered “{answer.Value}”";
-        return store.Play(_ => { }) with { SometimesReached = [met] };
+        var outcome = answer!.Err == Err.Maybe
+            ? $"no answer: {oldLeader} cannot find out whether it still leads"
+            : $"{oldLeader} answered “{answer.Value}”";
+
+        // The story is over, so an empty script only runs the final checks.
+        return store.Play(_ => { }) with { SometimesReached = [outcome] };
     }
 }

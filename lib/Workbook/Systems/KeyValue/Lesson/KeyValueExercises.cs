@@ -23,24 +23,24 @@ public static class KeyValueExercises
     {
         for (var seed = 0UL; seed < 20; seed++)
         {
-            var (log, data) = LogAndData(seed);
-            var found = replay(log);
+            var (log, data) = GenerateLogAndData(seed);
+            var replayedData = replay(log);
             foreach (var (key, value) in data)
             {
-                var mine = found.GetValueOrDefault(key, "");
-                if (mine == value) continue;
-                var twice = log.GroupBy(request => (request.ClientId, request.Sequence))
-                    .First(same => same.Count() > 1)
+                var replayedValue = replayedData.GetValueOrDefault(key, "");
+                if (replayedValue == value) continue;
+                var duplicate = log.GroupBy(request => (request.ClientId, request.Sequence))
+                    .First(copies => copies.Count() > 1)
                     .First();
-                return ExerciseResult.NotYet(mine.Length > value.Length
-                    ? $"Seed {seed}: {key} is too long. The request {twice.ClientId}#{twice.Sequence} "
+                return ExerciseResult.NotYet(replayedValue.Length > value.Length
+                    ? $"Seed {seed}: {key} is too long. The request {duplicate.ClientId}#{duplicate.Sequence} "
                         + "is in that log more than once, and so are others. Execute each only once."
-                    : $"Seed {seed}: {key} is “{End(mine)}”, and on the servers it is “{End(value)}”. "
+                    : $"Seed {seed}: {key} is “{Shorten(replayedValue)}”, and on the servers it is “{Shorten(value)}”. "
                         + "A request was left out, although it is no duplicate.");
             }
 
-            if (found.Keys.Except(data.Keys).FirstOrDefault() is { } extra)
-                return ExerciseResult.NotYet($"Seed {seed}: nothing was ever put under {extra}.");
+            if (replayedData.Keys.Except(data.Keys).FirstOrDefault() is { } extraKey)
+                return ExerciseResult.NotYet($"Seed {seed}: nothing was ever put under {extraKey}.");
         }
 
         return ExerciseResult.Right(
@@ -56,16 +56,20 @@ public static class KeyValueExercises
     /// </summary>
     public static ExerciseResult CheckLease(TimeSpan timeout, double drift, TimeSpan answer)
     {
-        var most = timeout * (1 - drift);
-        if ((answer - most).Duration() <= 1.Milliseconds())
+        var longestLease = timeout * (1 - drift);
+        if ((answer - longestLease).Duration() <= 1.Milliseconds())
             return ExerciseResult.Right(string.Create(CultureInfo.InvariantCulture,
-                $"{most.TotalMilliseconds:0.#} ms: when the slowest clock has counted that, the fastest has counted {timeout.TotalMilliseconds:0.#} ms."));
+                $"{longestLease.TotalMilliseconds:0.#} ms: when the slowest clock has counted that, "
+                + $"the fastest has counted {timeout.TotalMilliseconds:0.#} ms."));
 
-        return ExerciseResult.NotYet(answer < most
-            ? "That is safe, but wastes time in which the leader could answer."
-            : answer >= timeout
-                ? "Before this lease ends, a follower with a correct clock may vote for somebody else."
-                : "Let the leader's clock be as slow as it may be. How much time has really passed when it has counted that?");
+        if (answer < longestLease)
+            return ExerciseResult.NotYet("That is safe, but wastes time in which the leader could answer.");
+        if (answer >= timeout)
+            return ExerciseResult.NotYet(
+                "Before this lease ends, a follower with a correct clock may vote for somebody else.");
+        return ExerciseResult.NotYet(
+            "Let the leader's clock be as slow as it may be. "
+            + "How much time has really passed when it has counted that?");
     }
 
     /// <summary>
@@ -75,8 +79,9 @@ public static class KeyValueExercises
     /// </summary>
     public static ExerciseResult CheckStaleGet(KeyValueCluster store)
     {
-        if (store.Options.Rules with { ConfirmGets = false } != KeyValueRules.All with { ConfirmGets = false }
-            || store.Options.Raft.Rules with { CheckQuorum = true } != RaftRules.All)
+        var hasOtherStoreRules = (store.Options.Rules with { ConfirmGets = true }) == KeyValueRules.All;
+        var hasPaperRules = (store.Options.Raft.Rules with { CheckQuorum = true }) == RaftRules.All;
+        if (!hasOtherStoreRules || !hasPaperRules)
         {
             return ExerciseResult.NotYet(
                 "Other rules are off too; that makes it too easy. Switch off ConfirmGets alone.");
@@ -93,14 +98,15 @@ public static class KeyValueExercises
             : "All is linearizable so far. Ask the old leader after the new one has acknowledged a put, and in the name of a client that still reaches it.");
     }
 
-    private static (IReadOnlyList<KeyValueRequest> Log, IReadOnlyDictionary<string, string> Data) LogAndData(ulong seed)
+    private static (IReadOnlyList<KeyValueRequest> Log, IReadOnlyDictionary<string, string> Data) GenerateLogAndData(
+        ulong seed)
     {
-        var store = KeyValueScenarios.AppendsInOneLog(seed);
+        var store = KeyValueScenarios.PlayAppendsWithoutSnapshots(seed);
         var server = store.Leader!;
         var entries = server.Log.Entries.Take((int)server.LastApplied).Where(entry => entry.Kind == EntryKind.Command);
-        return (
-            [.. entries.Select(entry => RecordText.Parse<KeyValueRequest>(entry.Command))], store[server.Self].Data);
+        var requests = entries.Select(entry => RecordText.Parse<KeyValueRequest>(entry.Command));
+        return ([.. requests], store[server.Self].Data);
     }
 
-    private static string End(string text) => text.Length <= 20 ? text : $"…{text[^20..]}";
+    private static string Shorten(string text) => text.Length <= 20 ? text : $"…{text[^20..]}";
 }

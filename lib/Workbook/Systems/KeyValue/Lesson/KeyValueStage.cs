@@ -26,7 +26,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
     private RequestBars _bars = null!;
     private KeyValueStagePicture _picture = null!;
 
-    private KeyValueCaptions Explanation => field ??= new(Cluster, Without);
+    private KeyValueCaptions Captions => field ??= new(Cluster, Without);
 
     protected internal override string Title => "Is it safe to ask again?";
 
@@ -40,7 +40,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
 
     protected internal override IEnumerable<StageScenario> Scenarios => [KeyValueStageScenarios.LostAnswer];
 
-    protected internal override Scoreboard Score => _picture.Score(Broken);
+    protected internal override Scoreboard Score => _picture.DrawScore(Broken);
 
     protected internal override StageView Picture => _picture.Draw();
 
@@ -60,7 +60,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("get an answer that is out of date, and yet correct", () => _letters.IsOvertaken && Broken is null)
+        new("get an answer that is out of date, and yet correct", () => _letters.HasOvertakenGet && Broken is null)
         {
             Hint = "Two bars that overlap may go in either order. A click on a message lets you hold it.",
             Lesson = "The get began before the append was done, so it may count as the earlier one. Each request "
@@ -72,7 +72,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
                 50ms c2 append — Meanwhile, x changes.
                 120ms release message 2 from s1 to c1 — B is done. Is “A” a wrong answer now?
                 """,
-            Missed = () => _bars.AreGetsOver && !_letters.IsOvertaken
+            Missed = () => _bars.AreGetsOver && !_letters.HasOvertakenGet
                 ? "The get has its answer, and x has not changed in the meantime."
                 : null,
         },
@@ -89,7 +89,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
                 1900ms restart s2 — B is in the log twice. Let s1 commit both copies.
                 """,
         },
-        new("make an old leader answer with an old value", () => IsMissedWithout(nameof(KeyValueRules.ConfirmGets)))
+        new("make an old leader answer with an old value", () => IsStaleWithout(nameof(KeyValueRules.ConfirmGets)))
         {
             Hint = "Nobody tells a leader that it has been replaced. A client asks the server that answered it last.",
             Lesson = "This is a stale read, which a single machine could never give. A leader can't know that it still "
@@ -101,12 +101,9 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
                 10ms c2 append — c2 will give up on s1, and find the new leader.
                 750ms c1 get x — B is done, but c1 and s1 both believe that s1 leads.
                 """,
-            Stopped = record => record.Message is Get && Explanation.IsAtLoneLeader(record)
-                && _letters.Lacking(Explanation.X(record.Node)) != ""
-                    ? $"{record.Node} has an old x, but it may not answer until a majority has stored the get."
-                    : null,
+            Stopped = ExplainBlockedGet,
         },
-        new("lose an append that was “done”", () => IsMissedWithout(nameof(KeyValueRules.ReplyAfterCommit)))
+        new("lose an append that was “done”", () => IsStaleWithout(nameof(KeyValueRules.ReplyAfterCommit)))
         {
             Hint = "Without the rule, how many servers have an append when its client hears “done”?",
             Lesson = "Only the old leader had the append, and the others went on without it. "
@@ -118,7 +115,7 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
                 10ms c1 append — Only s1 will have B.
                 60ms c2 get x — c1 has heard “done”. Will c2 find B?
                 """,
-            Stopped = record => record.Message is Append && Explanation.IsAtLoneLeader(record)
+            Stopped = record => record.Message is Append && Captions.IsAtLoneLeader(record)
                 ? $"{record.Node} does not say “done” until a majority has stored the append."
                 : null,
         },
@@ -136,15 +133,15 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
     protected override KeyValueCluster Boot(Schedule schedule, KeyValueRules rules)
     {
         var network = new NetworkOptions { Delay = Delay.Uniform(9.Milliseconds(), 11.Milliseconds()) };
-        var cluster = new KeyValueCluster(3, 2, schedule, Timing, rules, network);
+        var cluster = new KeyValueCluster(servers: 3, clients: 2, schedule, Timing, rules, network);
         cluster.Raft.StartElection("s1").RunUntilLeader();
         cluster.Put(AppendedLetters.Key, AppendedLetters.First).Get(AppendedLetters.Key, "c2");
         _bars = new(cluster.Clients, _letters);
         _picture = new(cluster, _bars, rules.DuplicateTable);
 
         // The stage starts at a fixed time, so a rule that is off does not shift the heartbeats.
-        var rest = 210.Milliseconds() - cluster.Run.Now.SinceStart;
-        return rest > TimeSpan.Zero ? cluster.RunFor(rest) : cluster;
+        var timeToStart = 210.Milliseconds() - cluster.Run.Now.SinceStart;
+        return timeToStart > TimeSpan.Zero ? cluster.RunFor(timeToStart) : cluster;
     }
 
     protected internal override Violation? Judge() => _letters.Missed ?? base.Judge();
@@ -153,20 +150,20 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
     {
         if (process is StoreClient) return new("");
         var raft = Cluster.Raft[process.Self];
-        MachineAppearance look = raft.Role switch
+        MachineAppearance appearance = raft.Role switch
         {
             Role.Leader => new("leader", Emphasis.Leader, (int)raft.CurrentTerm),
             Role.Candidate => new("candidate", Emphasis.Candidate, (int)raft.CurrentTerm),
             _ => new("follower"),
         };
-        return look with { Countdown = raft.Role == Role.Leader ? null : raft.ElectionTimer };
+        return appearance with { Countdown = raft.Role == Role.Leader ? null : raft.ElectionTimer };
     }
 
     protected internal override string? Label(Message message) => message switch
     {
         KeyValueRequest or KeyValueReply => AppendedLetters.Label(message),
         AppendEntries { Entries: [{ Kind: EntryKind.NoOp }] } => "I lead now",
-        AppendEntries { Entries: [_, ..] } => "copy",
+        AppendEntries { Entries.Count: > 0 } => "copy",
         AppendEntriesReply reply => reply.MatchIndex > reply.PrevLogIndex ? "ok" : null,
         _ => "",
     };
@@ -174,15 +171,24 @@ public sealed class KeyValueStage() : SystemStage<KeyValueCluster, KeyValueRules
     protected internal override string? Explain(TraceRecord record)
     {
         if (record.Node.Name is null) return null;
-        _bars.Follow(record);
+        _bars.Observe(record);
         if (Run[record.Node].Process is Replica)
         {
-            _picture.Follow(record.Node);
-            Broken ??= _letters.Doubled(record.Node, Explanation.X(record.Node));
+            _picture.Observe(record.Node);
+            Broken ??= _letters.Doubled(record.Node, Captions.GetX(record.Node));
         }
 
-        return Explanation.Explain(record);
+        return Captions.Explain(record);
     }
 
-    private bool IsMissedWithout(string rule) => _letters.Missed is not null && Without == rule;
+    private string? ExplainBlockedGet(TraceRecord record)
+    {
+        if (record.Message is not Get || !Captions.IsAtLoneLeader(record)) return null;
+        var isStale = _letters.Lacking(Captions.GetX(record.Node)) != "";
+        return isStale
+            ? $"{record.Node} has an old x, but it may not answer until a majority has stored the get."
+            : null;
+    }
+
+    private bool IsStaleWithout(string rule) => _letters.Missed is not null && Without == rule;
 }

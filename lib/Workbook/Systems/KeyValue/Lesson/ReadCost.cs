@@ -39,22 +39,32 @@ public sealed record ReadCost(ReadMode Mode, IReadOnlyList<TimeSpan> Times, doub
     public static ReadCost Measure(ReadMode mode, int reads = 500, ulong seed = 1)
     {
         if (reads < 1) throw new ArgumentOutOfRangeException(nameof(reads), reads, "Measure at least one read.");
-        var store = new KeyValueCluster(5, 1, seed, new KeyValueOptions { Reads = mode }, trace: TraceLimit.Off);
+        var options = new KeyValueOptions { Reads = mode };
+        var store = new KeyValueCluster(servers: 5, clients: 1, seed, options, trace: TraceLimit.Off);
         store.Put("x", "1").RunFor(1.Seconds());
         var network = store.Run.Network;
-        var (sent, bytes, began) = (network.Sent, store.Leader!.LogBytes, store.Run.Now);
+        var sentBefore = network.Sent;
+        var bytesBefore = store.Leader!.LogBytes;
+        var startTime = store.Run.Now;
         var times = new List<TimeSpan>();
         for (var read = 0; read < reads; read++)
         {
-            var asked = store.Run.Now;
+            var askedAt = store.Run.Now;
             store.Get("x");
-            times.Add(store.Run.Now - asked);
+            times.Add(store.Run.Now - askedAt);
         }
 
-        var (busy, took, grown) = (network.Sent - sent, store.Run.Now - began, store.Leader.LogBytes - bytes);
-        store.RunFor(10.Seconds());
-        var idlePerTick = (network.Sent - sent - busy) / (double)10.Seconds().Ticks;
-        return new ReadCost(mode, times, (busy - idlePerTick * took.Ticks) / reads, grown / (double)reads);
+        var busyMessages = network.Sent - sentBefore;
+        var busyTime = store.Run.Now - startTime;
+        var addedBytes = store.Leader.LogBytes - bytesBefore;
+
+        // An idle period shows how many of those messages would have been sent anyway.
+        var idleTime = 10.Seconds();
+        store.RunFor(idleTime);
+        var idleMessages = network.Sent - sentBefore - busyMessages;
+        var idleMessagesPerTick = idleMessages / (double)idleTime.Ticks;
+        var readMessages = busyMessages - idleMessagesPerTick * busyTime.Ticks;
+        return new ReadCost(mode, times, readMessages / reads, addedBytes / (double)reads);
     }
 
     /// <summary>
@@ -63,21 +73,22 @@ public sealed record ReadCost(ReadMode Mode, IReadOnlyList<TimeSpan> Times, doub
     /// </summary>
     /// <param name="requests">The number of appends, 1 or more.</param>
     /// <param name="seed">Decides the run.</param>
-    public static double RequestsPerHeartbeat(int requests = 1000, ulong seed = 1)
+    public static double MeasureRequestsPerHeartbeat(int requests = 1000, ulong seed = 1)
     {
         if (requests < 1)
             throw new ArgumentOutOfRangeException(nameof(requests), requests, "Measure at least one request.");
-        var store = new KeyValueCluster(3, 1, seed, KeyValueOptions.Lab, trace: TraceLimit.Off);
+        var store = new KeyValueCluster(servers: 3, clients: 1, seed, KeyValueOptions.Lab, trace: TraceLimit.Off);
         store.Put("x", "");
-        var began = store.Run.Now;
+        var startTime = store.Run.Now;
         for (var request = 0; request < requests; request++) store.Append("x", "y");
-        return requests / ((store.Run.Now - began) / KeyValueOptions.Lab.Raft.HeartbeatInterval);
+        var heartbeats = (store.Run.Now - startTime) / KeyValueOptions.Lab.Raft.HeartbeatInterval;
+        return requests / heartbeats;
     }
 
     /// <summary>Compares the store's speed with the speed that lab 3 requires.</summary>
     public static Comparison TestSpeed() =>
         new Comparison("Lab 3 (6.824)", "TestSpeed", "one client that waits for each answer")
-            .Row("requests between two heartbeats", 3, RequestsPerHeartbeat(), bound: Bound.MoreThan)
+            .Row("requests between two heartbeats", 3, MeasureRequestsPerHeartbeat(), bound: Bound.MoreThan)
             .Because(
                 "The leader sends a command on as soon as it has it, and does not wait for the next heartbeat; writing to disk takes no virtual time here.");
 

@@ -22,9 +22,9 @@ internal sealed class KeyValueLitmus : LitmusSystem
     internal override IEnumerable<string> Notes(LitmusQuestion question)
     {
         yield return "The store has three servers. A client repeats a request until it gets an answer.";
-        if (ReadModes(question).Contains(ReadMode.ReadIndex))
+        if (ListReadModes(question).Contains(ReadMode.ReadIndex))
             yield return "Gets may bypass the log with a read index, so that the missing rule can matter.";
-        if (ReadModes(question).Contains(ReadMode.Lease))
+        if (ListReadModes(question).Contains(ReadMode.Lease))
             yield return "Gets may bypass the log under a lease, so that the missing rule can matter.";
         if (HasSlowClock(question))
             yield return "The first leader's clock runs at a quarter of the true speed.";
@@ -40,7 +40,7 @@ internal sealed class KeyValueLitmus : LitmusSystem
             Rules = question.Rules<KeyValueRules>(),
             Raft = new() { Rules = question.Rules<RaftRules>() },
             MaxRaftState = TakesSnapshots(question) ? 1 : null,
-            Reads = new Rng(schedule.Seed).Fork("reads").Pick(ReadModes(question)),
+            Reads = new Rng(schedule.Seed).Fork("reads").Pick(ListReadModes(question)),
         };
         var store = new KeyValueCluster(3, question.Test.Programs.Count, schedule, options, trace: schedule.Trace);
         store.Raft.StartElection("s1").RunUntilLeader().RunFor(Spread);
@@ -55,13 +55,13 @@ internal sealed class KeyValueLitmus : LitmusSystem
         question.RulesOff.Contains(nameof(RaftOptions.ClockDriftBound));
 
     /// <summary>The kind of read that each missing rule needs. A run uses one of them.</summary>
-    private static List<ReadMode> ReadModes(LitmusQuestion question) =>
-    [
-        .. question.RulesOff.Select(rule => rule switch
-        {
-            nameof(RaftRules.ConfirmBeforeRead) or nameof(RaftRules.NoOpAtTermStart) => ReadMode.ReadIndex,
-            nameof(RaftRules.DenyVotesWhileLeaderIsHeard) or nameof(RaftOptions.ClockDriftBound) => ReadMode.Lease,
-            _ => ReadMode.Log,
-        }).DefaultIfEmpty(ReadMode.Log),
-    ];
+    private static List<ReadMode> ListReadModes(LitmusQuestion question) =>
+        [.. question.RulesOff.Select(ReadModeFor).DefaultIfEmpty(ReadMode.Log)];
+
+    private static ReadMode ReadModeFor(string rule) => rule switch
+    {
+        nameof(RaftRules.ConfirmBeforeRead) or nameof(RaftRules.NoOpAtTermStart) => ReadMode.ReadIndex,
+        nameof(RaftRules.DenyVotesWhileLeaderIsHeard) or nameof(RaftOptions.ClockDriftBound) => ReadMode.Lease,
+        _ => ReadMode.Log,
+    };
 }

@@ -9,7 +9,7 @@ public sealed partial record KeyValueRules
     /// The store's rules with their scenarios, followed by Raft's rules for reads that bypass the
     /// log.
     /// </summary>
-    public static RuleTable<KeyValueRules> Table { get; } = new("Key/value store", scripted: KeyValueMistakes.Tell)
+    public static RuleTable<KeyValueRules> Table { get; } = new("Key/value store", scripted: KeyValueMistakes.TellStory)
     {
         { nameof(ReplyAfterCommit), "lab 3",
             "a client hears “done”, and its write dies with the leader",

@@ -21,7 +21,7 @@ public static class KeyValueScenarios
         Appends = 0.55,
         Puts = 0,
     };
-    private static readonly NetworkOptions Lossy = new() { Loss = 0.1, Duplication = 0.1, Reordering = 0.1 };
+    private static readonly NetworkOptions LossyNetwork = new() { Loss = 0.1, Duplication = 0.1, Reordering = 0.1 };
 
     /// <summary>
     /// Five clients send gets, puts, appends and compare-and-sets to five servers for ten seconds,
@@ -35,7 +35,7 @@ public static class KeyValueScenarios
     /// <param name="options">Timing, reads, snapshots.</param>
     public static ScenarioRun Workload(
         Schedule schedule, KeyValueRules? rules = null, RaftRules? raftRules = null, KeyValueOptions? options = null) =>
-        Run(
+        PlayWorkload(
             schedule, rules, raftRules, options ?? DrawOptions(schedule.Seed), new StoreWorkload(),
             DrawNetwork(schedule.Seed));
 
@@ -45,7 +45,8 @@ public static class KeyValueScenarios
     /// </summary>
     public static ScenarioRun Appends(
         Schedule schedule, KeyValueRules? rules = null, KeyValueOptions? options = null) =>
-        Run(schedule, rules, null, options ?? DrawOptions(schedule.Seed), AppendsToOneKey, Lossy);
+        PlayWorkload(
+            schedule, rules, raftRules: null, options ?? DrawOptions(schedule.Seed), AppendsToOneKey, LossyNetwork);
 
     /// <summary>
     /// The same as <see cref="Appends"/> with a snapshot after every few commands, so that servers
@@ -55,7 +56,7 @@ public static class KeyValueScenarios
     {
         var workload = new StoreWorkload { Keys = ["x", "y"], Gets = 0.4, Appends = 0.5, Puts = 0.05 };
         var network = new NetworkOptions { Loss = 0.1, Duplication = 0.05, Reordering = 0.1 };
-        return Run(
+        return PlayWorkload(
             schedule, rules, raftRules, DrawOptions(schedule.Seed) with { MaxRaftState = 300 }, workload, network);
     }
 
@@ -76,7 +77,7 @@ public static class KeyValueScenarios
             RetryAfter = 60.Milliseconds(),
             Backoff = 10.Milliseconds(),
         };
-        return Run(schedule, rules, RaftScenarios.WithoutCheckQuorum(raftRules), options, workload, new());
+        return PlayWorkload(schedule, rules, RaftScenarios.WithoutCheckQuorum(raftRules), options, workload, new());
     }
 
     /// <summary>
@@ -95,12 +96,12 @@ public static class KeyValueScenarios
             DiskFor = 0.3.Seconds(),
             RestartAfter = 0.2.Seconds(),
         };
-        var bits = new FaultProfile { Until = FaultsUntil, BitFlipEvery = 3.Seconds() };
+        var bitFlips = new FaultProfile { Until = FaultsUntil, BitFlipEvery = 3.Seconds() };
         IEnumerable<PlannedFault> faults =
-            [.. failures.Draw(schedule.Seed, Servers), .. bits.Draw(schedule.Seed, Servers[..2])];
-        return Run(
-            schedule, rules, null, DrawOptions(schedule.Seed), new StoreWorkload(), DrawNetwork(schedule.Seed),
-            (faults, SeenOnBadDisks));
+            [.. failures.Draw(schedule.Seed, Servers), .. bitFlips.Draw(schedule.Seed, Servers[..2])];
+        return PlayWorkload(
+            schedule, rules, raftRules: null, DrawOptions(schedule.Seed), new StoreWorkload(),
+            DrawNetwork(schedule.Seed), faults, ExpectDiskHalts);
     }
 
     /// <summary>
@@ -119,7 +120,7 @@ public static class KeyValueScenarios
             client => client.CompareAndSet("x", "new", "newer"),
         ]);
         var options = KeyValueOptions.Paper with { Reads = random.Pick(Enum.GetValues<ReadMode>()) };
-        return new KeyValueCluster(3, 2, schedule, options, rules).Play(store =>
+        return new KeyValueCluster(servers: 3, clients: 2, schedule, options, rules).Play(store =>
         {
             store.Put("x", "old").Partition(store.Leader!.Self, "c1").Put("x", "new", "c2");
             store.Do("c1", request).RunFor(100.Milliseconds()).Quiesce(["x"]);
@@ -145,59 +146,63 @@ public static class KeyValueScenarios
             PollInterval = random.Pick([100.Milliseconds(), 5.Seconds(), 5.Seconds()]),
         };
         var servers = random.Pick([1, 2, 3, 3, 3, 4, 5, 5]);
-        var store = new KeyValueCluster(servers, random.Next(2, 6), schedule, options, rules);
+        var store = new KeyValueCluster(servers, clients: random.Next(2, 6), schedule, options, rules);
         store.Run.Operations =
         [
             .. store.RequestsOn("x"), .. store.RequestsOn("y"),
-            .. RaftScenarios.HandOvers(store.Raft, random), .. RaftScenarios.GroupChanges(store.Raft, random),
+            .. RaftScenarios.HandOvers(store.Raft, random),
+            .. RaftScenarios.CreateGroupChanges(store.Raft, random),
         ];
-        return HardScenario.Play(Expect(store), RaftScenarios.HardSwarm);
+        return HardScenario.Play(ExpectCoverage(store), RaftScenarios.HardSwarm);
     }
 
-    private static ScenarioRun Run(
+    private static ScenarioRun PlayWorkload(
         Schedule schedule,
         KeyValueRules? rules,
         RaftRules? raftRules,
         KeyValueOptions options,
         StoreWorkload workload,
         NetworkOptions network,
-        (IEnumerable<PlannedFault> Faults, Action<Simulation> Watch)? more = null)
+        IEnumerable<PlannedFault>? extraFaults = null,
+        Action<Simulation>? expectExtraCoverage = null)
     {
         if (rules is not null) options = options with { Rules = rules };
         if (raftRules is not null) options = options with { Raft = options.Raft with { Rules = raftRules } };
-        var store = new KeyValueCluster(5, 5, schedule, options, network: network);
-        more?.Watch(store.Run);
-        return Expect(store).Play(workload, DrawFaults(schedule.Seed).Concat(more?.Faults ?? []));
+        var store = new KeyValueCluster(servers: 5, clients: 5, schedule, options, network: network);
+        expectExtraCoverage?.Invoke(store.Run);
+        return ExpectCoverage(store).Play(workload, DrawFaults(schedule.Seed).Concat(extraFaults ?? []));
     }
 
-    private static KeyValueCluster Expect(KeyValueCluster store)
+    private static KeyValueCluster ExpectCoverage(KeyValueCluster store)
     {
-        store.ExpectFaultCoverage().Run
-            .SometimesInTheEnd(
-                "a command that was in the log twice", () => store.Up.Any(server => server.DuplicatesSkipped > 0))
-            .SometimesInTheEnd(
-                "a client had to retry, because another entry took its request's index",
-                () => store.Up.Any(server => server.Displaced > 0))
-            .SometimesInTheEnd(
-                "a server that started from a snapshot", () => store.Up.Any(server => server.Restores > 0))
-            .SometimesInTheEnd("a second leader", () => store.Raft.Safety.Leaders.Count > 1);
+        store.ExpectFaultCoverage();
+        ExpectOnSomeServer("a command that was in the log twice", server => server.DuplicatesSkipped > 0);
+        ExpectOnSomeServer(
+            "a client had to retry, because another entry took its request's index",
+            server => server.DisplacedClients > 0);
+        ExpectOnSomeServer("a server that started from a snapshot", server => server.Restores > 0);
+        store.Run.SometimesInTheEnd("a second leader", () => store.Raft.Safety.Leaders.Count > 1);
         return store;
+
+        void ExpectOnSomeServer(string name, Func<KeyValueServer, bool> isReached) =>
+            store.Run.SometimesInTheEnd(name, () => store.Up.Any(isReached));
     }
 
-    private static void SeenOnBadDisks(Simulation run)
+    private static void ExpectDiskHalts(Simulation run)
     {
-        run.Sometimes("a server that halted because its disk refused a write", AnyHalted<DiskRefusedWrite>);
-        run.Sometimes("a server that halted because its journal was damaged", AnyHalted<JournalDamaged>);
+        run.Sometimes("a server that halted because its disk refused a write", HasAnyHalted<DiskRefusedWrite>);
+        run.Sometimes("a server that halted because its journal was damaged", HasAnyHalted<JournalDamaged>);
 
-        bool AnyHalted<TReason>() => Array.Exists(Servers, server => run[server].HaltEvent is TReason);
+        bool HasAnyHalted<TReason>() => Array.Exists(Servers, server => run[server].HaltEvent is TReason);
     }
 
     /// <summary>
     /// The run of <see cref="Appends"/> without snapshots, so that the whole log can be read.
     /// </summary>
-    internal static KeyValueCluster AppendsInOneLog(ulong seed)
+    internal static KeyValueCluster PlayAppendsWithoutSnapshots(ulong seed)
     {
-        var store = new KeyValueCluster(5, 5, Schedule.FromSeed(seed) with { Trace = TraceLimit.Off }, network: Lossy);
+        var schedule = Schedule.FromSeed(seed) with { Trace = TraceLimit.Off };
+        var store = new KeyValueCluster(servers: 5, clients: 5, schedule, network: LossyNetwork);
         store.Play(AppendsToOneKey, DrawFaults(seed));
         return store;
     }

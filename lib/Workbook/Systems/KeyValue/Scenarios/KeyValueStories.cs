@@ -28,13 +28,13 @@ public static class KeyValueStories
             Backoff = 5.Milliseconds(),
             RequestTimeout = 400.Milliseconds(),
         };
-        var store = new KeyValueCluster(5, 2, schedule, options);
+        var store = new KeyValueCluster(servers: 5, clients: 2, schedule, options);
         var random = new Rng(schedule.Seed).Fork("story");
         return store.Play(_ =>
         {
             for (var round = 1; round <= 5; round++)
             {
-                var leader = Begin(store);
+                var leader = ElectLeaderAndPutOld(store);
                 store.Run[leader].Clock.SetDrift(-slow);
                 store.RunFor(random.Next(100.Milliseconds(), 200.Milliseconds()));
                 store.Partition(leader, "c1");
@@ -46,7 +46,7 @@ public static class KeyValueStories
                 store.RunFor(0.4.Seconds());
             }
 
-            Answered(store);
+            RequireAllAnswers(store);
         });
     }
 
@@ -75,12 +75,12 @@ public static class KeyValueStories
             Backoff = TimeSpan.Zero,
             RequestTimeout = 600.Milliseconds(),
         };
-        var store = new KeyValueCluster(5, 2, schedule, options);
+        var store = new KeyValueCluster(servers: 5, clients: 2, schedule, options);
         return store.Play(_ =>
         {
             for (var round = 1; round <= 5; round++)
             {
-                var leader = Begin(store);
+                var leader = ElectLeaderAndPutOld(store);
                 var other = store.Servers.First(server => server != leader);
                 store.Cut(other, leader);
                 foreach (var server in store.Servers.Where(server => server != other)) store.Cut(server, "c2");
@@ -90,12 +90,12 @@ public static class KeyValueStories
                 store.RunFor(1.Seconds()).Heal().RunFor(0.5.Seconds());
             }
 
-            Answered(store);
+            RequireAllAnswers(store);
         });
     }
 
     /// <summary>There is a leader, both clients know it, and x is <c>old</c>.</summary>
-    internal static NodeId Begin(KeyValueCluster store)
+    internal static NodeId ElectLeaderAndPutOld(KeyValueCluster store)
     {
         store.RunUntilLeader().RunFor(100.Milliseconds());
         store.Put("x", "old", store.Clients[0]);
@@ -113,6 +113,9 @@ public static class KeyValueStories
     }
 
     /// <summary>All answers are due now, unless the schedule has longer deadlines.</summary>
-    private static void Answered(KeyValueCluster store) => store.Run.Eventually(
-        Property.Answered, store.Unanswered, within: (store.Run.Schedule.DeadlineFactor - 1) * 100.Milliseconds());
+    private static void RequireAllAnswers(KeyValueCluster store)
+    {
+        var extraTime = (store.Run.Schedule.DeadlineFactor - 1) * 100.Milliseconds();
+        store.Run.Eventually(Property.Answered, store.Unanswered, within: extraTime);
+    }
 }

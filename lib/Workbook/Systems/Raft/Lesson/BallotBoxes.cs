@@ -10,12 +10,12 @@ namespace Workbook.Raft;
 /// <param name="cluster">The servers.</param>
 internal sealed class BallotBoxes(RaftCluster cluster)
 {
-    private const int Shown = 3;
+    private const int VisibleTerms = 3;
 
-    private readonly Dictionary<long, Box> _boxes = [];
+    private readonly Dictionary<long, Box> _boxByTerm = [];
     private readonly Dictionary<NodeId, RaftServer> _processes = [];
     private readonly NodeId[] _servers = [.. cluster.Servers];
-    private (bool IsStuck, StageView Picture)? _drawn;
+    private (bool IsStuck, StageView Picture)? _cache;
 
     /// <summary>The latest term in which anybody has voted; 1 before that.</summary>
     public long Term { get; private set; } = 1;
@@ -27,64 +27,81 @@ internal sealed class BallotBoxes(RaftCluster cluster)
     public int HueOf(NodeId server) => Array.IndexOf(_servers, server);
 
     /// <summary>Notes a server's vote and role, after each of its events.</summary>
-    public void Follow(RaftServer server)
+    public void Observe(RaftServer server)
     {
-        if (_processes.TryGetValue(server.Self, out var earlier) && earlier != server) Forget(server);
+        if (_processes.TryGetValue(server.Self, out var earlier) && earlier != server) MarkForgottenVotes(server);
         _processes[server.Self] = server;
         var box = BoxOf(server.CurrentTerm);
         if (server.Role == Role.Leader && !box.Winners.Contains(server.Self))
         {
             box.Winners.Add(server.Self);
-            _drawn = null;
+            _cache = null;
         }
 
         if (server.VotedFor is not { } candidate || box.Ballots.Contains(new(server.Self, candidate))) return;
         box.Ballots.Add(new(server.Self, candidate));
-        (Term, _drawn) = (Math.Max(Term, server.CurrentTerm), null);
+        Term = Math.Max(Term, server.CurrentTerm);
+        _cache = null;
     }
 
     /// <summary>The boxes of the latest terms, from the oldest down.</summary>
     /// <param name="isStuck">Rings the terms that nobody has won.</param>
     public StageView Draw(bool isStuck)
     {
-        if (_drawn?.IsStuck == isStuck) return _drawn.Value.Picture;
-        var first = Math.Max(1, Term - Shown + 1);
-        var leastUseful = Term < Shown ? Shown - 1 : 0;
-        var boxes = StackView.Column(Enumerable.Range(0, Shown).Select(
-            place => Draw(first + place, isStuck) with { HidesOnPhone = place == leastUseful }));
-        return (_drawn = (isStuck, boxes)).Value.Picture;
+        if (_cache?.IsStuck == isStuck) return _cache.Value.Picture;
+        var firstTerm = Math.Max(1, Term - VisibleTerms + 1);
+
+        // A phone hides one box: that of a term that has not begun, or else the oldest.
+        var hiddenPlace = Term < VisibleTerms ? VisibleTerms - 1 : 0;
+        var boxes = Enumerable.Range(0, VisibleTerms)
+            .Select(place => DrawBox(firstTerm + place, isStuck) with { HidesOnPhone = place == hiddenPlace });
+        var picture = StackView.Column(boxes);
+        _cache = (isStuck, picture);
+        return picture;
     }
 
     /// <summary>Notes the votes that a server no longer knows of after a restart.</summary>
-    private void Forget(RaftServer server)
+    private void MarkForgottenVotes(RaftServer server)
     {
-        for (var term = server.CurrentTerm + (server.VotedFor is null ? 0 : 1); term <= Term; term++)
-            BoxOf(term).Forgotten.UnionWith(BoxOf(term).Ballots.Where(ballot => ballot.Voter == server.Self));
-        _drawn = null;
+        var firstForgottenTerm = server.VotedFor is null ? server.CurrentTerm : server.CurrentTerm + 1;
+        for (var term = firstForgottenTerm; term <= Term; term++)
+        {
+            var box = BoxOf(term);
+            box.ForgottenBallots.UnionWith(box.Ballots.Where(ballot => ballot.Voter == server.Self));
+        }
+
+        _cache = null;
     }
 
-    private Box BoxOf(long term) => _boxes.TryGetValue(term, out var box) ? box : _boxes[term] = new();
+    private Box BoxOf(long term)
+    {
+        if (!_boxByTerm.ContainsKey(term)) _boxByTerm[term] = new();
+        return _boxByTerm[term];
+    }
 
-    private PanelView Draw(long term, bool isStuck)
+    private PanelView DrawBox(long term, bool isStuck)
     {
         var box = BoxOf(term);
-        return new($"Term {term}", StackView.Row(_servers.Select(voter => Slot(term, voter))) with { Weight = 1 })
+        var slots = StackView.Row(_servers.Select(voter => DrawSlot(term, voter))) with { Weight = 1 };
+        var isUndecided = box.Ballots.Count > 0 && box.Winners.Count == 0;
+        return new($"Term {term}", slots)
         {
             Weight = 1,
             Key = $"term {term}",
-            Note = Result(term),
+            Note = DescribeResult(term),
             Furniture = PanelShape.BallotBox,
             Hue = box.Winners is [var winner] ? HueOf(winner) : Hue.Gray,
-            Finality = box.Ballots is [] ? Finality.Lost : box.Winners is [] ? Finality.Tentative : Finality.Final,
-            IsRinged = box.Winners.Count > 1 || (isStuck && box is { Ballots: [_, ..], Winners: [] }),
+            Finality = FinalityOf(box),
+            IsRinged = box.Winners.Count > 1 || (isStuck && isUndecided),
         };
     }
 
-    private string Result(long term)
+    private string DescribeResult(long term)
     {
         var box = BoxOf(term);
         if (box.Winners is [var winner]) return $"{winner} has won, with {box.VotesFor(winner)} of 5 votes";
-        if (box.Winners is [_, ..]) return $"{Words.List(box.Winners.Select(server => server.Name))} have both won";
+        var winnerNames = box.Winners.Select(server => server.Name);
+        if (box.Winners.Count > 1) return $"{Words.List(winnerNames)} have both won";
         if (box.Ballots is []) return "not begun";
         return box.Ballots.Any(ballot => box.VotesFor(ballot.Candidate) >= ElectionStage.Majority)
             ? "not all votes have arrived"
@@ -92,12 +109,14 @@ internal sealed class BallotBoxes(RaftCluster cluster)
     }
 
     /// <summary>A slot has room for one ballot. Further ones are squeezed in.</summary>
-    private StackView Slot(long term, NodeId voter)
+    private StackView DrawSlot(long term, NodeId voter)
     {
         var box = BoxOf(term);
         var ballots = box.Ballots.FindAll(ballot => ballot.Voter == voter);
         if (ballots is []) return StackView.Column(new TileView("") { Note = voter.Name, Hue = Hue.Gray, Weight = 1 });
-        return StackView.Column(ballots.Select(ballot => new TileView($"for {ballot.Candidate}", Outline(box, ballot))
+        return StackView.Column(ballots.Select(DrawBallot));
+
+        TileView DrawBallot(Ballot ballot) => new($"for {ballot.Candidate}", FinalityOf(box, ballot))
         {
             Key = $"{term} {voter} {ballot.Candidate}",
             From = voter.Name,
@@ -105,20 +124,33 @@ internal sealed class BallotBoxes(RaftCluster cluster)
             Note = ballots.Count > 2 ? null : $"by {voter}",
             IsSmall = ballots.Count > 2,
             Hue = HueOf(ballot.Candidate),
-            IsRinged = voter == DoubleVoter(box) && box.Winners.Contains(ballot.Candidate),
-        }));
+            IsRinged = voter == FindDoubleVoter(box) && box.Winners.Contains(ballot.Candidate),
+        };
     }
 
     /// <summary>A server that two majorities share. A plain voter shows that best.</summary>
-    private static NodeId? DoubleVoter(Box box) => box.Ballots
-        .Where(ballot => box.Winners.Contains(ballot.Candidate)).CountBy(ballot => ballot.Voter)
-        .Where(votes => votes.Value > 1).Select(votes => (NodeId?)votes.Key)
-        .OrderBy(voter => box.Winners.Contains(voter!.Value)).FirstOrDefault();
+    private static NodeId? FindDoubleVoter(Box box)
+    {
+        var winningBallots = box.Ballots.Where(ballot => box.Winners.Contains(ballot.Candidate));
+        var doubleVoters = winningBallots.CountBy(ballot => ballot.Voter)
+            .Where(tally => tally.Value > 1)
+            .Select(tally => tally.Key)
+            .ToList();
+        if (doubleVoters.Count == 0) return null;
+        return doubleVoters.Except(box.Winners).FirstOrDefault(defaultValue: doubleVoters[0]);
+    }
 
-    private static Finality Outline(Box box, Ballot ballot) =>
-        box.Forgotten.Contains(ballot) ? Finality.Lost
-        : box.Winners.Contains(ballot.Candidate) ? Finality.Final
-        : Finality.Plain;
+    private static Finality FinalityOf(Box box)
+    {
+        if (box.Ballots is []) return Finality.Lost;
+        return box.Winners is [] ? Finality.Tentative : Finality.Final;
+    }
+
+    private static Finality FinalityOf(Box box, Ballot ballot)
+    {
+        if (box.ForgottenBallots.Contains(ballot)) return Finality.Lost;
+        return box.Winners.Contains(ballot.Candidate) ? Finality.Final : Finality.Plain;
+    }
 
     private readonly record struct Ballot(NodeId Voter, NodeId Candidate);
 
@@ -126,7 +158,7 @@ internal sealed class BallotBoxes(RaftCluster cluster)
     {
         public List<Ballot> Ballots { get; } = [];
 
-        public HashSet<Ballot> Forgotten { get; } = [];
+        public HashSet<Ballot> ForgottenBallots { get; } = [];
 
         public List<NodeId> Winners { get; } = [];
 

@@ -15,8 +15,8 @@ public sealed class DebuggingStage : ReplicationStage
     private const string Rival = "80ms restart s3; 90ms s3 time out";
 
     /// <summary>Each machine's latest process, and the one that its last crash ended.</summary>
-    private readonly Dictionary<NodeId, RaftServer> _running = [];
-    private readonly Dictionary<NodeId, RaftServer> _crashed = [];
+    private readonly Dictionary<NodeId, RaftServer> _latestProcesses = [];
+    private readonly Dictionary<NodeId, RaftServer> _crashedProcesses = [];
     private DebuggingStagePicture _picture = null!;
 
     protected internal override string Title => "Where is the bug?";
@@ -74,15 +74,17 @@ public sealed class DebuggingStage : ReplicationStage
         get
         {
             if (Broken is not null && Broken.Property != RaftProperties.ElectionSafety)
-                return new(Broken.Property.Definition, false);
-            var term = Cluster.Leader?.CurrentTerm ?? Cluster.Up.Select(server => server.CurrentTerm).Append(1).Max();
-            var leaders = Broken is not null ? 2 : Cluster.Safety.Leaders.ContainsKey(term) ? 1 : 0;
-            return new("A term has at most one leader.", Broken is null,
-                ($"{leaders}", $"{(leaders == 1 ? "leader" : "leaders")} in term {term}"));
+                return new(Broken.Property.Definition, Holds: false);
+
+            var latestTerm = Cluster.Up.Select(server => server.CurrentTerm).DefaultIfEmpty().Max();
+            var term = Cluster.Leader?.CurrentTerm ?? Math.Max(1, latestTerm);
+            var leaderCount = CountLeaders(term);
+            var noun = leaderCount == 1 ? "leader" : "leaders";
+            return new("A term has at most one leader.", Broken is null, ($"{leaderCount}", $"{noun} in term {term}"));
         }
     }
 
-    protected internal override StageView Picture => _picture.Current(Broken is not null);
+    protected internal override StageView Picture => _picture.GetPicture(Broken is not null);
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules =>
         Only(nameof(RaftRules.PersistVote), nameof(RaftRules.PersistLog), nameof(RaftRules.ConsistencyCheck));
@@ -113,10 +115,7 @@ public sealed class DebuggingStage : ReplicationStage
                 90ms crash s2 — s2 has said “stored”.
                 110ms restart s2 — Was that true?
                 """,
-            Stopped = record => Rebooted(record) is { Log.LastIndex: > 0 } server
-                && _crashed[server.Self].Log.Entries.SequenceEqual(server.Log.Entries)
-                    ? $"{server.Self} still has {Commands(server.Log.Entries)}: it wrote to disk before replying."
-                    : null,
+            Stopped = ExplainSurvivingLog,
         },
         new(
             "make two logs differ unnoticed",
@@ -133,12 +132,7 @@ public sealed class DebuggingStage : ReplicationStage
                 120ms s2 add entry — This entry takes the same place in the log.
                 160ms reconnect s1 — s2's next heartbeat says that entry 1 is committed.
                 """,
-            Stopped = record => record is { Kind: TraceKind.Delivered, Message: AppendEntries request }
-                && ServerOf(record) is { } server && server.CurrentTerm == request.Term
-                && server.Log.TermAt(request.PrevLogIndex) is { } term && term != request.PrevLogTerm
-                    ? $"{server.Self} refuses, because its entry {request.PrevLogIndex} is from term {term}, "
-                        + $"and the leader's is from term {request.PrevLogTerm}."
-                    : null,
+            Stopped = ExplainConsistencyCheck,
         },
     ];
 
@@ -147,26 +141,50 @@ public sealed class DebuggingStage : ReplicationStage
     protected internal override string? Explain(TraceRecord record)
     {
         if (ServerOf(record) is not { } server) return null;
-        if (_running.TryGetValue(server.Self, out var earlier) && earlier != server) _crashed[server.Self] = earlier;
-        _running[server.Self] = server;
+        if (_latestProcesses.TryGetValue(server.Self, out var earlier) && earlier != server)
+            _crashedProcesses[server.Self] = earlier;
+        _latestProcesses[server.Self] = server;
         if (base.Explain(record) is { } sentence) return sentence;
         if (HasReplayed(server)) return Once($"{server.Self} executes its log again, from the first entry.");
-        var isHidden = Without != "" && Broken is null && Cluster.Up.Count(other => other.LastApplied > 0) == 3;
-        return isHidden
+
+        var haveAllExecuted = Cluster.Up.Count(other => other.LastApplied > 0) == 3;
+        var isBugHidden = Without != "" && Broken is null && haveAllExecuted;
+        return isBugHidden
             ? Once("All three have executed an entry. A test would pass now, yet the bug is still there.")
             : null;
     }
 
-    private protected override RaftCluster NewCluster(Schedule schedule, RaftRules rules)
+    private protected override RaftCluster CreateCluster(Schedule schedule, RaftRules rules)
     {
-        var cluster = base.NewCluster(schedule, rules);
+        var cluster = base.CreateCluster(schedule, rules);
         _picture = new(cluster, showsCause: Input("cause", "shown") != "hidden");
         return cluster;
     }
 
-    private RaftServer? Rebooted(TraceRecord record) =>
-        ServerOf(record) is { } server && _crashed.ContainsKey(server.Self) ? server : null;
+    /// <summary>The checker records one leader per term, and stops the run at a second.</summary>
+    private int CountLeaders(long term)
+    {
+        if (Broken is not null) return 2;
+        return Cluster.Safety.Leaders.ContainsKey(term) ? 1 : 0;
+    }
+
+    private string? ExplainSurvivingLog(TraceRecord record)
+    {
+        if (ServerOf(record) is not { Log.LastIndex: > 0 } server) return null;
+        if (!_crashedProcesses.TryGetValue(server.Self, out var beforeCrash)) return null;
+        if (!beforeCrash.Log.Entries.SequenceEqual(server.Log.Entries)) return null;
+        return $"{server.Self} still has {Commands(server.Log.Entries)}: it wrote to disk before replying.";
+    }
+
+    private string? ExplainConsistencyCheck(TraceRecord record)
+    {
+        if (record is not { Kind: TraceKind.Delivered, Message: AppendEntries request }) return null;
+        if (ServerOf(record) is not { } server || server.CurrentTerm != request.Term) return null;
+        if (server.Log.TermAt(request.PrevLogIndex) is not { } term || term == request.PrevLogTerm) return null;
+        return $"{server.Self} refuses, because its entry {request.PrevLogIndex} is from term {term}, "
+            + $"and the leader's is from term {request.PrevLogTerm}.";
+    }
 
     private bool HasReplayed(RaftServer server) =>
-        server.LastApplied > 0 && _crashed.GetValueOrDefault(server.Self)?.LastApplied > 0;
+        server.LastApplied > 0 && _crashedProcesses.GetValueOrDefault(server.Self)?.LastApplied > 0;
 }

@@ -11,36 +11,37 @@ namespace Workbook.Raft;
 /// <param name="showsCause">Whether to point at a reboot that has lost something.</param>
 internal sealed class DebuggingStagePicture(RaftCluster cluster, bool showsCause)
 {
-    private const int Events = 10, RoomForLast = 2;
+    private const int VisibleEvents = 10;
+    private const int LastEventWidth = 2;
 
     private readonly RunDiary _diary = new(cluster);
-    private ((int, bool) Facts, StageView Picture)? _drawn;
+    private ((int LineCount, bool IsBroken) Key, StageView Picture)? _cache;
 
     private IReadOnlyList<RunDiary.Line> Lines => _diary.Lines;
 
     /// <summary>Most events are heartbeats, after which the picture is still the same.</summary>
-    public StageView Current(bool isBroken)
+    public StageView GetPicture(bool isBroken)
     {
-        var facts = (Lines.Count, isBroken);
-        if (_drawn is var (drawn, picture) && drawn == facts) return picture;
-        picture = StackView.Column(
-            StackView.Row(cluster.Servers.Select(server => new MachineView(server.Name, Side.Above) { Size = 52 })),
-            StackView.Row(cluster.Servers.Select(Memory)),
-            Timeline(isBroken));
-        _drawn = (facts, picture);
+        var cacheKey = (Lines.Count, isBroken);
+        if (_cache is { } cache && cache.Key == cacheKey) return cache.Picture;
+
+        var machines = cluster.Servers.Select(server => new MachineView(server.Name, Side.Above) { Size = 52 });
+        var memories = cluster.Servers.Select(DrawMemory);
+        var picture = StackView.Column(StackView.Row(machines), StackView.Row(memories), DrawTimeline(isBroken));
+        _cache = (cacheKey, picture);
         return picture;
     }
 
-    private PanelView Memory(NodeId name)
+    private PanelView DrawMemory(NodeId name)
     {
         var memory = _diary[name];
         var vote = memory is { Process: not null, Vote: { } candidate }
             ? new TileView("voted", Finality.Final) { Note = $"for {candidate}", Hue = RunDiary.HueOf(candidate) }
             : new TileView("no") { Note = "vote", Hue = Hue.Gray };
-        var last = memory is { Process: not null, Last: { } entry }
+        var lastEntry = memory is { Process: not null, LastEntry: { } entry }
             ? new TileView(entry.Command) { Hue = RunDiary.HueOf(entry), Note = "entry" }
             : null;
-        return new("", StackView.Row(vote, last))
+        return new("", StackView.Row(vote, lastEntry))
         {
             Furniture = PanelShape.Memory,
             Finality = memory.Process is null ? Finality.Lost : Finality.Plain,
@@ -48,36 +49,41 @@ internal sealed class DebuggingStagePicture(RaftCluster cluster, bool showsCause
         };
     }
 
-    private TimelineView Timeline(bool isBroken)
+    private TimelineView DrawTimeline(bool isBroken)
     {
-        var start = Math.Max(0, Lines.Count - Events);
+        var start = Math.Max(0, Lines.Count - VisibleEvents);
         var places = Enumerable.Range(0, Lines.Count);
 
         // The event that broke a property, and the earlier one that it contradicts.
-        int[] clash = isBroken && Lines is [.., { Topic: { } topic }]
-            ? [.. places.Where(place => Lines[place].Topic == topic).TakeLast(2)]
-            : [];
-        int[] cause = [.. places.Skip(start).Where(place => showsCause && Lines[place].IsLoss).TakeLast(1)];
-        return new(start + Events - 1 + RoomForLast, [.. cluster.Servers.Select(Lane)])
+        var brokenTopic = isBroken && Lines.Count > 0 ? Lines[^1].Topic : null;
+        var clashPlaces = places.Where(place => brokenTopic is not null && Lines[place].Topic == brokenTopic)
+            .TakeLast(2)
+            .ToList();
+        var causePlaces = places.Skip(start).Where(place => showsCause && Lines[place].IsLoss).TakeLast(1).ToList();
+        return new(start + VisibleEvents - 1 + LastEventWidth, [.. cluster.Servers.Select(DrawLane)])
         {
             Start = start,
-            Marks = [.. cause.Select(place => new TimeCursor(place, "the cause"))],
+            Marks = [.. causePlaces.Select(place => new TimeCursor(place, "the cause"))],
         };
 
-        TimeLane Lane(NodeId server)
+        // Each event's band lasts until the server's next event.
+        TimeLane DrawLane(NodeId server)
         {
-            var own = places.Where(place => Lines[place].Server == server).ToList();
-            var bands =
-                from span in own.Zip(own.Skip(1).Append(Lines.Count - 1 + RoomForLast))
-                where span.Second > start
-                let line = Lines[span.First]
-                select new TimeBand(span.First, span.Second, line.Text, line.ShortText)
-                {
-                    Hue = line.Hue,
-                    Finality = line.Finality,
-                    IsRinged = clash.Contains(span.First) || cause.Contains(span.First),
-                };
+            var bandStarts = places.Where(place => Lines[place].Server == server).ToList();
+            var bandEnds = bandStarts.Skip(1).Append(Lines.Count - 1 + LastEventWidth);
+            var bands = bandStarts.Zip(bandEnds, DrawBand).Where(band => band.End > start);
             return new(server.Name, "server") { Bands = [.. bands] };
+        }
+
+        TimeBand DrawBand(int place, int end)
+        {
+            var line = Lines[place];
+            return new(place, end, line.Text, line.ShortText)
+            {
+                Hue = line.Hue,
+                Finality = line.Finality,
+                IsRinged = clashPlaces.Contains(place) || causePlaces.Contains(place),
+            };
         }
     }
 }

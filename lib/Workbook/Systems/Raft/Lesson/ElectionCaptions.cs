@@ -9,18 +9,18 @@ internal sealed class ElectionCaptions(RaftCluster cluster)
     private const int Majority = ElectionStage.Majority;
 
     /// <summary>When each server's election timer last started, as of its latest event.</summary>
-    private readonly Dictionary<NodeId, Instant> _waitsSince = [];
+    private readonly Dictionary<NodeId, Instant> _timerStartByServer = [];
     private readonly HashSet<RaftServer> _leaders = [];
     private readonly HashSet<(NodeId Voter, long Term)> _voters = [];
-    private readonly HashSet<long> _doubleTerms = [];
+    private readonly HashSet<long> _termsWithDoubleVote = [];
 
     /// <summary>The terms in which the reader has pressed “time out”.</summary>
     private readonly HashSet<long> _forcedTerms = [];
-    private long _splitTerm;
+    private long _lastSplitTerm;
     private bool _hasTimedOut;
 
     /// <summary>The elections since the last win in which nobody could reach a majority.</summary>
-    public int ElectionsInVain { get; private set; }
+    public int HopelessElections { get; private set; }
 
     /// <summary>The unforced split votes in a row, among a connected majority.</summary>
     public int SplitVotes { get; private set; }
@@ -34,63 +34,74 @@ internal sealed class ElectionCaptions(RaftCluster cluster)
         var server = cluster[record.Node];
         var sentence = record switch
         {
-            { Kind: TraceKind.State } => NewRole(server),
-            { Kind: TraceKind.Sent, Message: RequestVoteReply { VoteGranted: true } } => SecondVote(server),
-            { Kind: TraceKind.Delivered, Message: RequestVoteReply } => SplitVote(server.CurrentTerm),
+            { Kind: TraceKind.State } => ExplainNewRole(server),
+            { Kind: TraceKind.Sent, Message: RequestVoteReply { VoteGranted: true } } => ExplainSecondVote(server),
+            { Kind: TraceKind.Delivered, Message: RequestVoteReply } => ExplainSplitVote(server.CurrentTerm),
             _ => null,
         };
         _hasTimedOut = record.Event is ElectionTimedOut;
-        if (!_hasTimedOut) _waitsSince[server.Self] = server.ElectionTimer.Since;
+        if (!_hasTimedOut) _timerStartByServer[server.Self] = server.ElectionTimer.Since;
         return sentence;
     }
 
-    private static bool Leads(RaftServer server) => server.Role == Role.Leader;
+    private static bool IsLeader(RaftServer server) => server.Role == Role.Leader;
 
-    private string? NewRole(RaftServer server)
+    private string? ExplainNewRole(RaftServer server)
     {
-        var (name, term) = (server.Self, server.CurrentTerm);
+        var name = server.Self;
+        var term = server.CurrentTerm;
         if (server.Role == Role.Follower)
-            return _leaders.Remove(server)
-                ? $"{name} hears of term {term}, which is later than its own, and steps down."
-                : null;
-        if (Leads(server))
+        {
+            var wasLeader = _leaders.Remove(server);
+            return wasLeader ? $"{name} hears of term {term}, which is later than its own, and steps down." : null;
+        }
+
+        if (IsLeader(server))
         {
             _leaders.Add(server);
-            (ElectionsInVain, SplitVotes) = (0, 0);
+            HopelessElections = 0;
+            SplitVotes = 0;
             Takeovers = HasOneCutLink() && !_forcedTerms.Contains(term) ? Takeovers + 1 : 0;
             return $"{name} leads term {term}, because three of five votes are enough. "
                 + "Its regular messages now restart the others' timers (the rings).";
         }
 
         if (!_hasTimedOut) _forcedTerms.Add(term);
-        if (cluster.Up.All(other => Reach(other) < Majority)) ElectionsInVain++;
-        var silence = cluster.Run.Now - _waitsSince.GetValueOrDefault(name);
+        if (cluster.Up.All(other => CountReachable(other) < Majority)) HopelessElections++;
+        var silence = cluster.Run.Now - _timerStartByServer.GetValueOrDefault(name);
         var cause = _hasTimedOut ? $"has heard from no leader for {silence.TotalMilliseconds:0} ms" : "times out";
-        return $"{name} {cause}, so it starts a new round, term {term}, and asks for votes."
-            + (Reach(server) < Majority ? " It can't reach enough servers to win." : "");
+        var remark = CountReachable(server) < Majority ? " It can't reach enough servers to win." : "";
+        return $"{name} {cause}, so it starts a new round, term {term}, and asks for votes.{remark}";
     }
 
-    private int Reach(RaftServer server) =>
+    private int CountReachable(RaftServer server) =>
         cluster.Up.Count(other => other == server || cluster.Run.Network.Connects(server.Self, other.Self));
 
     /// <summary>Five servers reach five each, but a cut link's ends reach four.</summary>
-    private bool HasOneCutLink() => cluster.Up.Sum(Reach) == 5 * 5 - 2;
+    private bool HasOneCutLink() => cluster.Up.Sum(CountReachable) == 5 * 5 - 2;
 
-    private string? SecondVote(RaftServer server) =>
-        !_voters.Add((server.Self, server.CurrentTerm)) && _doubleTerms.Add(server.CurrentTerm)
-            ? $"{server.Self} votes a second time in term {server.CurrentTerm}, now for {server.VotedFor}."
-            : null;
-
-    private string? SplitVote(long term)
+    private string? ExplainSecondVote(RaftServer server)
     {
-        if (term == _splitTerm || _doubleTerms.Contains(term) || cluster.Safety.Leaders.ContainsKey(term)) return null;
-        if (cluster.Up.Any(server => server.CurrentTerm != term || server.VotedFor is null || Leads(server)))
+        var isFirstVote = _voters.Add((server.Self, server.CurrentTerm));
+        if (isFirstVote || _termsWithDoubleVote.Contains(server.CurrentTerm)) return null;
+
+        _termsWithDoubleVote.Add(server.CurrentTerm);
+        return $"{server.Self} votes a second time in term {server.CurrentTerm}, now for {server.VotedFor}.";
+    }
+
+    private string? ExplainSplitVote(long term)
+    {
+        if (term == _lastSplitTerm || _termsWithDoubleVote.Contains(term)) return null;
+        if (cluster.Safety.Leaders.ContainsKey(term)) return null;
+        if (cluster.Up.Any(server => server.CurrentTerm != term || server.VotedFor is null || IsLeader(server)))
             return null;
         var tally = cluster.Up.CountBy(server => server.VotedFor!.Value).ToList();
         if (tally.Count < 2 || tally.Exists(votes => votes.Value >= Majority)) return null;
-        _splitTerm = term;
-        var isFair = !_forcedTerms.Contains(term) && cluster.Up.All(server => Reach(server) == cluster.Up.Count());
-        SplitVotes = isFair && cluster.Up.Count() >= Majority ? SplitVotes + 1 : 0;
+
+        _lastSplitTerm = term;
+        var upCount = cluster.Up.Count();
+        var isConnectedMajority = upCount >= Majority && cluster.Up.All(server => CountReachable(server) == upCount);
+        SplitVotes = isConnectedMajority && !_forcedTerms.Contains(term) ? SplitVotes + 1 : 0;
         var counts = Words.List(tally.Select(votes => $"{votes.Key} has {votes.Value}"));
         return $"All votes are cast: {counts}. A leader needs three, so this is a split vote.";
     }

@@ -12,17 +12,18 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
     private const string FirstLeader = "1ms s3 time out";
     private const string Crash = "50ms crash s3";
 
+    /// <summary>The five servers, in a ring.</summary>
     private static readonly StageView Servers = StackView.Column(
-        StackView.Row(Server("s1", Side.Above)),
-        StackView.Row(Server("s5", Side.Above), StackView.Row(), Server("s2", Side.Above)),
-        StackView.Row(Server("s4", Side.Below), Server("s3", Side.Below)));
+        StackView.Row(DrawServer("s1", Side.Above)),
+        StackView.Row(DrawServer("s5", Side.Above), StackView.Row(), DrawServer("s2", Side.Above)),
+        StackView.Row(DrawServer("s4", Side.Below), DrawServer("s3", Side.Below)));
 
-    private ElectionCaptions Explanation => field ??= new(Cluster);
+    private ElectionCaptions Captions => field ??= new(Cluster);
 
     private BallotBoxes Boxes => field ??= new(Cluster);
 
     /// <summary>Whether three terms in a row were split without the reader's help.</summary>
-    private bool IsStuck => Explanation.SplitVotes >= 3;
+    private bool IsStuck => Captions.SplitVotes >= 3;
 
     protected internal override string Title => "Who leads?";
 
@@ -72,7 +73,7 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
     protected internal override Scoreboard Score => new(
         "A majority soon elects a leader, never two in a term.",
         Broken is null && !IsStuck,
-        ($"{Boxes.Winners}", $"{(Boxes.Winners == 1 ? "winner" : "winners")} in term {Boxes.Term}"));
+        ($"{Boxes.Winners}", Boxes.Winners == 1 ? $"winner in term {Boxes.Term}" : $"winners in term {Boxes.Term}"));
 
     protected internal override StageView Picture =>
         StackView.Row(Servers, Boxes.Draw(IsStuck)) with { TurnsOnPhone = true };
@@ -92,14 +93,14 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
     protected internal override IEnumerable<ClientOperation> Buttons =>
         Cluster.Servers.Select(server => new ClientOperation(server, "time out", _ =>
         {
-            var hasLed = Cluster[server].Role == Role.Leader;
+            var isLeader = Cluster[server].Role == Role.Leader;
             Cluster[server].StartElection();
-            return Task.FromResult(hasLed ? "a leader has no timeout" : "");
+            return Task.FromResult(isLeader ? "a leader has no timeout" : "");
         }));
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("make it impossible to elect anybody", () => Explanation.ElectionsInVain >= 2)
+        new("make it impossible to elect anybody", () => Captions.HopelessElections >= 2)
         {
             Hint = "How many votes does a leader need? Do the votes of crashed servers count towards the five?",
             Lesson = "No server can reach a majority, so the group stands still. "
@@ -111,7 +112,7 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
                 3ms crash s3 — But can two?
                 """,
         },
-        new("make two servers believe that they lead", () => Cluster.Up.Count(Leads) > 1)
+        new("make two servers believe that they lead", () => Cluster.Up.Count(IsLeader) > 1)
         {
             Hint = "How does a leader find out that it has been replaced?",
             Lesson =
@@ -122,7 +123,7 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
                 50ms isolate s3 — To the others, a leader that is cut off looks just like a dead one.
                 """,
         },
-        new("keep the leader changing, with one cut link", () => Explanation.Takeovers >= 3)
+        new("keep the leader changing, with one cut link", () => Captions.Takeovers >= 3)
         {
             Hint = "Crash nobody, and press no “time out”. Which link's silence makes a server suspicious?",
             Lesson = "Two servers can't hear each other, so each times out while the other leads. Its later term then "
@@ -143,16 +144,13 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
                 1ms s1 time out — Let s1 ask for votes in term 1.
                 1.1ms s3 time out — Let s3 do the same, before it hears from s1.
                 """,
-            Stopped = record => Refusal(record) is { } voter && voter.VotedFor != voter.Self
-                ? $"{voter.Self} says no to {record.Peer}, because it has voted for {voter.VotedFor} in this term. "
-                    + "Five servers have five votes, and two leaders would need six."
-                : null,
+            Stopped = ExplainRefusal,
         },
     ];
 
     /// <summary>The election of Figure 2 alone: the additions of §6 and §8 come later.</summary>
     protected override RaftCluster Boot(Schedule schedule, RaftRules rules) => new(
-        5,
+        servers: 5,
         schedule,
         rules.AsInFigure2(),
         new RaftOptions { HeartbeatInterval = 70.Milliseconds() },
@@ -177,18 +175,22 @@ public sealed class ElectionStage() : SystemStage<RaftCluster, RaftRules>(RaftRu
     protected internal override string? Explain(TraceRecord record)
     {
         if (record.Node.Name is null || !Run[record.Node].IsUp) return null;
-        Boxes.Follow(Cluster[record.Node]);
-        return Explanation.Explain(record);
+        Boxes.Observe(Cluster[record.Node]);
+        return Captions.Explain(record);
     }
 
-    private static MachineView Server(string name, Side words) => new(name, words) { Size = 54 };
+    private static MachineView DrawServer(string name, Side labelSide) => new(name, labelSide) { Size = 54 };
 
-    private static bool Leads(RaftServer server) => server.Role == Role.Leader;
+    private static bool IsLeader(RaftServer server) => server.Role == Role.Leader;
 
-    /// <summary>The server that has just refused a candidate of its own term, if any.</summary>
-    private RaftServer? Refusal(TraceRecord record) =>
-        record is { Kind: TraceKind.Delivered, Message: RequestVote request }
-        && Cluster[record.Node] is { VotedFor: { } vote } voter
-        && voter.CurrentTerm == request.Term
-        && vote != request.CandidateId ? voter : null;
+    /// <summary>Explains a refusal by a server that has voted for a third server.</summary>
+    private string? ExplainRefusal(TraceRecord record)
+    {
+        if (record is not { Kind: TraceKind.Delivered, Message: RequestVote request }) return null;
+        var voter = Cluster[record.Node];
+        if (voter.CurrentTerm != request.Term || voter.VotedFor is not { } vote) return null;
+        if (vote == request.CandidateId || vote == voter.Self) return null;
+        return $"{voter.Self} says no to {record.Peer}, because it has voted for {vote} in this term. "
+            + "Five servers have five votes, and two leaders would need six.";
+    }
 }

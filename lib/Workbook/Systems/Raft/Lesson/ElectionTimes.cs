@@ -64,7 +64,7 @@ public sealed record ElectionTimes(TimeSpan Min, TimeSpan Max, IReadOnlyList<Tim
     public static ElectionTimes Measure(TimeSpan min, TimeSpan max, int trials = 1000, Delay? latency = null)
     {
         if (trials < 1) throw new ArgumentOutOfRangeException(nameof(trials), trials, "Measure at least one trial.");
-        var times = Explore.Measure(trials, trial => Trial((ulong)trial, min, max, latency ?? WideJitter));
+        var times = Explore.Measure(trials, trial => RunTrial((ulong)trial, min, max, latency ?? WideJitter));
         return new ElectionTimes(min, max, [.. times.OrderBy(time => time)]);
     }
 
@@ -77,29 +77,37 @@ public sealed record ElectionTimes(TimeSpan Min, TimeSpan Max, IReadOnlyList<Tim
     /// </param>
     public static Comparison Figure16(int trials = 1000)
     {
-        var some = Milliseconds(SomeJitter);
+        var ourRows = MeasureRows(SomeJitter);
         return new Comparison(
             "Raft (extended paper, 2014)", "Figure 16", "time without a leader, by the range of election timeouts")
-            .Row("150–150 ms, median", 10_000, some[0], "ms", Bound.MoreThan)
-            .Row("150–155 ms, median", 287, some[1], "ms")
-            .Row("150–200 ms, worst", 513, some[2], "ms")
-            .Row("12–24 ms, mean", 35, some[3], "ms")
-            .Row("12–24 ms, worst", 152, some[4], "ms")
+            .Row("150–150 ms, median", 10_000, ourRows[0], "ms", Bound.MoreThan)
+            .Row("150–155 ms, median", 287, ourRows[1], "ms")
+            .Row("150–200 ms, worst", 513, ourRows[2], "ms")
+            .Row("12–24 ms, mean", 35, ourRows[3], "ms")
+            .Row("12–24 ms, worst", 152, ourRows[4], "ms")
             .FittedBy("The column “ours” is the one of our three networks that comes closest to the paper.")
             .Because(
                 "How much the latencies on the paper's network differed is not said, and it decides how often votes are split: ours are from 2 to 4 ms. "
                     + "The paper's servers also wrote their votes to disk, ours do that in no time, so the shortest timeouts have a shorter worst case.")
             .DrawnAs("Time without a leader, latencies of 2 to 4 ms")
-            .Beside("0.1 to 9.9 ms", "ms", Milliseconds(WideJitter))
-            .Beside("7.4 to 7.6 ms", "ms", Milliseconds(NarrowJitter));
+            .Beside("0.1 to 9.9 ms", "ms", MeasureRows(WideJitter))
+            .Beside("7.4 to 7.6 ms", "ms", MeasureRows(NarrowJitter));
 
-        double[] Milliseconds(Delay latency)
+        double[] MeasureRows(Delay latency)
         {
-            var (tied, five, fifty, narrow) = (On(150, 150), On(150, 155), On(150, 200), On(12, 24));
-            return [.. new[] { tied.Median, five.Median, fifty.Worst, narrow.Mean, narrow.Worst }
-                .Select(time => Math.Round(time.TotalMilliseconds))];
+            var shortTimeouts = MeasureRange(12, 24);
+            TimeSpan[] rows =
+            [
+                MeasureRange(150, 150).Median,
+                MeasureRange(150, 155).Median,
+                MeasureRange(150, 200).Worst,
+                shortTimeouts.Mean,
+                shortTimeouts.Worst,
+            ];
+            return [.. rows.Select(time => Math.Round(time.TotalMilliseconds))];
 
-            ElectionTimes On(int min, int max) => Measure(min.Milliseconds(), max.Milliseconds(), trials, latency);
+            ElectionTimes MeasureRange(int min, int max) =>
+                Measure(min.Milliseconds(), max.Milliseconds(), trials, latency);
         }
     }
 
@@ -108,7 +116,8 @@ public sealed record ElectionTimes(TimeSpan Min, TimeSpan Max, IReadOnlyList<Tim
     /// </summary>
     public static Figure Draw(string title, params ElectionTimes[] measured)
     {
-        var figure = measured.Aggregate(new Figure(title), (drawn, range) => range.AddTo(drawn));
+        var figure = new Figure(title);
+        foreach (var range in measured) figure = range.AddTo(figure);
         return figure.XAxis("time without a leader", "ms", log: true).YAxis("share of trials");
     }
 
@@ -125,15 +134,16 @@ public sealed record ElectionTimes(TimeSpan Min, TimeSpan Max, IReadOnlyList<Tim
     /// <summary>A trial that was given up never had a leader, so the curve stays below 1.</summary>
     private Figure AddTo(Figure figure)
     {
-        var elected = Times.Where(time => time < Limit).Select(time => time.TotalMilliseconds).ToList();
-        if (elected.Count == Times.Count) return figure.Distribution(elected, Name);
-        var steps = elected.Select((time, rank) => (time, (rank + 1.0) / Times.Count))
-            .Prepend((elected.FirstOrDefault(Min.TotalMilliseconds), 0))
-            .Append((Limit.TotalMilliseconds, (double)elected.Count / Times.Count));
-        return figure.Line(steps, Name, stepped: true);
+        var electionTimes = Times.Where(time => time < Limit).Select(time => time.TotalMilliseconds).ToList();
+        if (electionTimes.Count == Times.Count) return figure.Distribution(electionTimes, Name);
+
+        var firstPoint = (electionTimes.FirstOrDefault(Min.TotalMilliseconds), 0.0);
+        var steps = electionTimes.Select((time, rank) => (time, (rank + 1.0) / Times.Count));
+        var lastPoint = (Limit.TotalMilliseconds, (double)electionTimes.Count / Times.Count);
+        return figure.Line(steps.Prepend(firstPoint).Append(lastPoint), Name, stepped: true);
     }
 
-    private static TimeSpan Trial(ulong seed, TimeSpan min, TimeSpan max, Delay latency)
+    private static TimeSpan RunTrial(ulong seed, TimeSpan min, TimeSpan max, Delay latency)
     {
         var options = new RaftOptions
         {
@@ -155,8 +165,8 @@ public sealed record ElectionTimes(TimeSpan Min, TimeSpan Max, IReadOnlyList<Tim
         // The new leader has just sent its heartbeat. It sends nothing more, so the logs stay as
         // they are.
         cluster.Crash(leader);
-        var crashed = cluster.Run.Now;
+        var crashTime = cluster.Run.Now;
         cluster.Run.RunUntil(() => cluster.Leader is not null, Limit);
-        return cluster.Run.Now - crashed;
+        return cluster.Run.Now - crashTime;
     }
 }

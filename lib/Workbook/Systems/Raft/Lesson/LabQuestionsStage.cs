@@ -13,13 +13,13 @@ public sealed class LabQuestionsStage : ReplicationStage
     private const string Release = "release message 3 from s1 to s2";
 
     /// <summary>When each election timer last started for a reason that Figure 2 allows.</summary>
-    private readonly Dictionary<RaftServer, Instant> _waitsSince = [];
+    private readonly Dictionary<RaftServer, Instant> _timerStartByServer = [];
     private readonly Dictionary<RaftServer, Instant> _refusedAt = [];
-    private readonly HashSet<long> _held = [];
-    private LateMessageRow? _late;
-    private (RowsView Logs, LateMessageRow? Late, RowsView Picture)? _drawn;
+    private readonly HashSet<long> _heldMessageIds = [];
+    private LateMessageRow? _lateRow;
+    private (RowsView Logs, LateMessageRow? Late, RowsView Picture)? _cache;
     private bool _isOldLeaderRefused;
-    private bool _hasEarlyEntry;
+    private bool _hasOldReplyArrived;
 
     protected internal override string Title => "Is a late message safe?";
 
@@ -70,19 +70,28 @@ public sealed class LabQuestionsStage : ReplicationStage
             }),
     ];
 
-    protected internal override Scoreboard Score => Broken is not null && Logs.MissingCopies() is []
-        ? new(Broken.Property.Definition, false)
-        : new("Every copy that the leader counts exists.", Broken is null,
-            ($"{Cluster.Safety.Committed}", "committed"), ($"{Logs.MissingCopies().Count}", "missing"));
+    protected internal override Scoreboard Score
+    {
+        get
+        {
+            var missingCount = Logs.FindMissingCopies().Count;
+            if (Broken is not null && missingCount == 0) return new(Broken.Property.Definition, Holds: false);
+            return new("Every copy that the leader counts exists.", Broken is null,
+                ($"{Cluster.Safety.Committed}", "committed"), ($"{missingCount}", "missing"));
+        }
+    }
 
     protected internal override StageView Picture
     {
         get
         {
-            var logs = Logs.Current(Broken is not null);
-            if (_drawn is var (shown, late, picture) && ReferenceEquals(shown, logs) && late == _late) return picture;
-            var row = _late?.Draw(Logs, Label(_late.Message) is [_, ..] label ? label : "beat") ?? LateMessageRow.Empty;
-            return (_drawn = (logs, _late, logs with { Rows = [.. logs.Rows, row] })).Value.Picture;
+            var logs = Logs.GetPicture(Broken is not null);
+            if (_cache is { } cache && ReferenceEquals(cache.Logs, logs) && cache.Late == _lateRow)
+                return cache.Picture;
+
+            var picture = logs with { Rows = [.. logs.Rows, DrawLateMessage()] };
+            _cache = (logs, _lateRow, picture);
+            return picture;
         }
     }
 
@@ -124,14 +133,13 @@ public sealed class LabQuestionsStage : ReplicationStage
                 1ms s1 add entry — Send A.
                 16ms s1 add entry — These answers mean only A. Send B before they arrive.
                 """,
-            Stopped = record => Misled(record) is { } leader
+            Stopped = record => FindLeaderWithOldReply(record) is { } leader
                 ? $"{leader.Self} checks which message {record.Peer} is answering, "
                     + $"so it does not count a copy of {leader.Log.Entries[^1].Command} there."
                 : null,
-            Missed = () => !_hasEarlyEntry && Cluster.Leader is { Log.LastIndex: > 0 and var last } leader
-                && leader.Followers.All(follower => follower.MatchIndex == last)
-                    ? "Every “stored” has arrived, and each of them was the whole truth."
-                    : null,
+            Missed = () => !_hasOldReplyArrived && IsWholeLogConfirmed()
+                ? "Every “stored” has arrived, and each of them was the whole truth."
+                : null,
         },
         new("keep the only server that could win from timing out", () => Cluster.Up.Any(IsStalled))
         {
@@ -145,61 +153,85 @@ public sealed class LabQuestionsStage : ReplicationStage
                 400ms s3 time out — Ask again before the ring runs out.
                 590ms s3 time out — And again.
                 """,
-            Stopped = record => BetterVoter(record) is { } voter
+            Stopped = record => FindRefusingVoter(record) is { } voter
                 ? $"{voter.Self} says no, and its ring keeps running out. A refused request does not restart the timer."
                 : null,
         },
     ];
 
-    private LogStagePicture Logs => field ??= new(Cluster, Explanation);
+    private LogStagePicture Logs => field ??= new(Cluster, Captions);
 
     protected internal override string? Explain(TraceRecord record)
     {
         if (ServerOf(record) is not { } server) return null;
-        Logs.Follow(record);
-        if (record.Kind == TraceKind.Delivered && (_held.Remove(record.MessageId) || Misled(record) is not null))
-            _late = new(record.Peer, record.Node, record.Message!) { HasArrived = true };
-        _hasEarlyEntry |= Misled(record) is not null;
-        var isRefusal = BetterVoter(record) is not null;
+        Logs.Observe(record);
+
+        if (record.Kind == TraceKind.Delivered)
+        {
+            var wasHeld = _heldMessageIds.Remove(record.MessageId);
+            var isOldReply = FindLeaderWithOldReply(record) is not null;
+            if (wasHeld || isOldReply) _lateRow = new(record.Peer, record.Node, record.Message!) { HasArrived = true };
+            _hasOldReplyArrived |= isOldReply;
+        }
+
+        var isRefusal = FindRefusingVoter(record) is not null;
         if (isRefusal) _refusedAt[server] = Run.Now;
-        if (!IsPutOff(server)) _waitsSince[server] = server.ElectionTimer.Since;
-        var (usual, late) = (base.Explain(record), LateMessage(server, record));
-        return isRefusal && IsPutOff(server)
+        if (!IsTimerResetByRefusal(server)) _timerStartByServer[server] = server.ElectionTimer.Since;
+        var usualCaption = base.Explain(record);
+        var lateCaption = ExplainLateMessage(server, record);
+        return isRefusal && IsTimerResetByRefusal(server)
             ? $"{server.Self} refuses to vote for {record.Peer}, but restarts its own timer all the same."
-            : usual ?? late;
+            : usualCaption ?? lateCaption;
     }
 
-    private protected override RaftCluster NewCluster(Schedule schedule, RaftRules rules)
+    private protected override RaftCluster CreateCluster(Schedule schedule, RaftRules rules)
     {
-        var cluster = base.NewCluster(schedule, rules);
-        cluster.Run.Applying += FollowHold;
+        var cluster = base.CreateCluster(schedule, rules);
+        cluster.Run.Applying += ObserveHold;
         return cluster;
     }
 
-    private void FollowHold(PlannedFault move)
+    private RowView DrawLateMessage()
+    {
+        if (_lateRow is null) return LateMessageRow.Empty;
+        var label = Label(_lateRow.Message);
+        return _lateRow.Draw(Logs, string.IsNullOrEmpty(label) ? "beat" : label);
+    }
+
+    private bool IsWholeLogConfirmed() =>
+        Cluster.Leader is { Log.LastIndex: > 0 } leader
+        && leader.Followers.All(follower => follower.MatchIndex == leader.Log.LastIndex);
+
+    private void ObserveHold(PlannedFault move)
     {
         if (move is not HeldMessageFault(_, var from, var to, var number, var isHeld)) return;
-        var sent = Run.Network.Coming()
+        var delivery = Run.Network.Coming()
             .FirstOrDefault(coming => (coming.From.Id, coming.To.Id, coming.Number) == (from, to, number));
-        if (sent is null) return;
-        _held.Add(sent.MessageId);
-        _late = new(from, to, sent.Message) { HeldNumber = isHeld ? number : null };
+        if (delivery is null) return;
+        _heldMessageIds.Add(delivery.MessageId);
+        _lateRow = new(from, to, delivery.Message) { HeldNumber = isHeld ? number : null };
     }
 
     /// <summary>A leader that hears “stored” from a follower without its newest entry.</summary>
-    private RaftServer? Misled(TraceRecord record) =>
-        record is { Kind: TraceKind.Delivered, Message: AppendEntriesReply { Success: true } }
-        && ServerOf(record) is { Role: Role.Leader } leader
-        && IfUp(record.Peer)?.Log.LastIndex < leader.Log.LastIndex ? leader : null;
-
-    private string? LateMessage(RaftServer server, TraceRecord record)
+    private RaftServer? FindLeaderWithOldReply(TraceRecord record)
     {
-        if (record is not { Kind: TraceKind.Delivered, Message: AppendEntries { Entries: [_, ..] } request })
+        if (record is not { Kind: TraceKind.Delivered, Message: AppendEntriesReply { Success: true } }) return null;
+        if (ServerOf(record) is not { Role: Role.Leader } leader) return null;
+        var follower = FindRunningServer(record.Peer);
+        return follower?.Log.LastIndex < leader.Log.LastIndex ? leader : null;
+    }
+
+    private string? ExplainLateMessage(RaftServer server, TraceRecord record)
+    {
+        if (record is not { Kind: TraceKind.Delivered, Message: AppendEntries { Entries.Count: > 0 } request })
             return null;
-        if (Kept(record) is [_, ..] kept)
+
+        var keptEntries = ListEntriesBeyond(request, server);
+        if (keptEntries.Count > 0)
         {
-            return $"{server.Self} already has {Commands(request.Entries)}. Nothing in this late message contradicts "
-                + $"its log, so it keeps {Commands(kept)}. Many students' Rafts cut the log off here.";
+            return $"{server.Self} already has {Commands(request.Entries)}. "
+                + $"Nothing in this late message contradicts its log, so it keeps {Commands(keptEntries)}. "
+                + "Many students' Rafts cut the log off here.";
         }
 
         if (request.Term == server.CurrentTerm) return null;
@@ -208,15 +240,15 @@ public sealed class LabQuestionsStage : ReplicationStage
     }
 
     /// <summary>The follower's entries beyond the end of a late message.</summary>
-    private List<LogEntry> Kept(TraceRecord record) =>
-        record is { Kind: TraceKind.Delivered, Message: AppendEntries { Entries: [_, ..] } request }
-        && ServerOf(record) is { } server && server.CurrentTerm == request.Term && server.Log.LastTerm == request.Term
-            ? [.. server.Log.Entries.Skip((int)request.PrevLogIndex + request.Entries.Count)]
-            : [];
+    private static List<LogEntry> ListEntriesBeyond(AppendEntries request, RaftServer follower)
+    {
+        if (follower.CurrentTerm != request.Term || follower.Log.LastTerm != request.Term) return [];
+        return [.. follower.Log.Entries.Skip((int)request.PrevLogIndex + request.Entries.Count)];
+    }
 
-    private bool IsPutOff(RaftServer server) =>
-        _refusedAt.TryGetValue(server, out var refused) && refused == server.ElectionTimer.Since;
+    private bool IsTimerResetByRefusal(RaftServer server) =>
+        _refusedAt.TryGetValue(server, out var refusalTime) && refusalTime == server.ElectionTimer.Since;
 
-    private bool IsStalled(RaftServer server) => IsPutOff(server) && Cluster.Leader is null
-        && Run.Now - _waitsSince.GetValueOrDefault(server) > Timing.ElectionTimeoutMax;
+    private bool IsStalled(RaftServer server) => IsTimerResetByRefusal(server) && Cluster.Leader is null
+        && Run.Now - _timerStartByServer.GetValueOrDefault(server) > Timing.ElectionTimeoutMax;
 }

@@ -23,10 +23,9 @@ internal sealed record LateMessageRow(NodeId From, NodeId To, Message Message)
     /// <param name="label">The words for a message without entries.</param>
     public RowView Draw(LogStagePicture logs, string label)
     {
-        var state = HeldNumber is not null ? "held back" : HasArrived ? "has arrived" : "was let go";
         var head = StackView.Column(
-            new TextView("**Late message**"), new TextView($"from {From} to {To}"), new TextView(state));
-        return new(head with { Wraps = true }, logs.LineUp(index => TileAt(index, label)))
+            new TextView("**Late message**"), new TextView($"from {From} to {To}"), new TextView(DescribeState()));
+        return new(head with { Wraps = true }, logs.AlignWithColumns(index => TileAt(index, label)))
         {
             IsFaded = true,
             Button = HeldNumber is { } number
@@ -35,15 +34,27 @@ internal sealed record LateMessageRow(NodeId From, NodeId To, Message Message)
         };
     }
 
-    private TileView? TileAt(long index, string label) => Message switch
+    private string DescribeState()
     {
-        AppendEntries { Entries: [_, ..] } request =>
-            request.Entries.ElementAtOrDefault((int)(index - request.PrevLogIndex - 1)) is { } entry
-                ? new(entry.Command) { Note = $"term {entry.Term}", Hue = (int)entry.Term }
-                : null,
-        AppendEntriesReply { Success: true } reply => reply.PrevLogIndex < index && index <= reply.MatchIndex
-            ? new("stored") { Note = $"term {reply.Term}", Hue = (int)reply.Term }
-            : null,
-        _ => index == 1 ? new(label) { Hue = Hue.Gray } : null,
-    };
+        if (HeldNumber is not null) return "held back";
+        return HasArrived ? "has arrived" : "was let go";
+    }
+
+    private TileView? TileAt(long index, string label)
+    {
+        switch (Message)
+        {
+            case AppendEntries { Entries.Count: > 0 } request:
+                var offset = (int)(index - request.PrevLogIndex - 1);
+                var entry = request.Entries.ElementAtOrDefault(offset);
+                return entry is null ? null : DrawTile(entry.Command, entry.Term);
+            case AppendEntriesReply { Success: true } reply:
+                var isConfirmed = reply.PrevLogIndex < index && index <= reply.MatchIndex;
+                return isConfirmed ? DrawTile("stored", reply.Term) : null;
+            default:
+                return index == 1 ? new(label) { Hue = Hue.Gray } : null;
+        }
+    }
+
+    private static TileView DrawTile(string text, long term) => new(text) { Note = $"term {term}", Hue = (int)term };
 }

@@ -12,7 +12,7 @@ namespace Workbook.Raft;
 public sealed class LogStage : ReplicationStage
 {
     /// <summary>So slow that no server times out by itself while a scenario is told.</summary>
-    private static readonly RaftOptions Patient = new()
+    private static readonly RaftOptions SlowTiming = new()
     {
         HeartbeatInterval = 200.Milliseconds(),
         ElectionTimeoutMin = 1000.Milliseconds(),
@@ -20,10 +20,10 @@ public sealed class LogStage : ReplicationStage
     };
 
     /// <summary>All messages take equally long, so that a scenario needs no lucky seed.</summary>
-    private static readonly NetworkOptions Even = new() { Delay = Delay.Constant(10.Milliseconds()) };
+    private static readonly NetworkOptions SteadyNetwork = new() { Delay = Delay.Constant(10.Milliseconds()) };
 
     /// <summary>The entries that have been in a majority of the logs at once.</summary>
-    private readonly HashSet<LogEntry> _widespread = [];
+    private readonly HashSet<LogEntry> _majorityEntries = [];
     private bool _isStuck;
     private bool _hasThreeRivals;
 
@@ -44,16 +44,17 @@ public sealed class LogStage : ReplicationStage
 
     protected internal override TimeSpan Pace => 250.Milliseconds();
 
-    protected internal override StageView Picture => Logs.Current(Broken is not null);
+    protected internal override StageView Picture => Logs.GetPicture(Broken is not null);
 
     protected internal override Scoreboard Score
     {
         get
         {
-            var (committed, lost) = (($"{Cluster.Safety.Committed}", "committed"), Logs.Lost(Broken is not null).Count);
-            return Broken is not null && lost == 0
-                ? new(Broken.Property.Definition, false)
-                : new("A committed entry is never lost.", lost == 0, committed, ($"{lost}", "lost"));
+            var committed = ($"{Cluster.Safety.Committed}", "committed");
+            var lostCount = Logs.FindLostEntries(Broken is not null).Count;
+            return Broken is not null && lostCount == 0
+                ? new(Broken.Property.Definition, Holds: false)
+                : new("A committed entry is never lost.", lostCount == 0, committed, ($"{lostCount}", "lost"));
         }
     }
 
@@ -108,7 +109,7 @@ public sealed class LogStage : ReplicationStage
                 10ms s1 add entry — The other four are enough to commit it.
                 60ms s5 time out — Will they vote for a server with a shorter log?
                 """,
-            Stopped = record => BetterVoter(record) is { } voter && Logs.MissingFrom(record.Peer).Any()
+            Stopped = record => FindRefusingVoter(record) is { } voter && Logs.FindMissingEntries(record.Peer).Any()
                 ? $"{voter.Self} compares the logs before it votes. {record.Peer}'s is behind, so the answer is no."
                 : null,
         },
@@ -130,15 +131,11 @@ public sealed class LogStage : ReplicationStage
                 270ms s5 time out — s5 tries term 3, but the others have already voted in that term.
                 310ms s5 time out — In term 4, they are free to vote.
                 """,
-            Stopped = record => record.Event is LeaderOfTerm && Cluster.Safety.Violation is null
-                && _widespread.Except(Cluster[record.Node].Log.Entries).FirstOrDefault() is { } entry
-                    ? $"{record.Node} leads without {entry.Command}, which a majority had. But no property is broken: "
-                        + "the entry was from an earlier term, so its copies did not count as a commit."
-                    : null,
+            Stopped = ExplainHarmlessLoss,
         },
     ];
 
-    private LogStagePicture Logs => field ??= new(Cluster, Explanation);
+    private LogStagePicture Logs => field ??= new(Cluster, Captions);
 
     private bool IsEntryLost => Broken?.Property == RaftProperties.LeaderCompleteness;
 
@@ -148,48 +145,53 @@ public sealed class LogStage : ReplicationStage
     protected internal override string? Explain(TraceRecord record)
     {
         var sentence = base.Explain(record);
-        Logs.Follow(record);
+        Logs.Observe(record);
         switch (record.Kind, record.Message)
         {
             case (TraceKind.Delivered, AppendEntries request):
-                _widespread.UnionWith(request.Entries.Where(
-                    (entry, offset) => Logs.Copies(request.PrevLogIndex + 1 + offset, entry) >= Majority));
+                foreach (var (offset, entry) in request.Entries.Index())
+                {
+                    var index = request.PrevLogIndex + 1 + offset;
+                    if (Logs.CountCopies(index, entry) >= Majority) _majorityEntries.Add(entry);
+                }
+
                 break;
             case (TraceKind.Sent, AppendEntries request):
                 var leader = Cluster[record.Node];
-                _isStuck |= request.Entries is [] && leader.Log.LastIndex > leader.CommitIndex && LacksMajority(leader);
-                _hasThreeRivals |= Logs.Rivals(leader.Log.LastIndex).Count() >= 3;
+                var isHeartbeat = request.Entries is [];
+                _isStuck |= isHeartbeat && leader.Log.LastIndex > leader.CommitIndex && LacksMajority(leader);
+                _hasThreeRivals |= Logs.EntriesAt(leader.Log.LastIndex).Count() >= 3;
                 break;
         }
 
         // The checker objects as soon as the wrong server wins. The run goes on until its messages
         // have arrived, so that the reader sees the damage.
-        if (Cluster.Safety.Violation is { } violation && Run.UnderWay() is []) Broken = InCommands(violation);
+        if (Cluster.Safety.Violation is { } violation && Run.UnderWay() is []) Broken = NameLostCommand(violation);
         return sentence;
     }
 
     private protected override string CommandAfter(int earlier) => $"x={earlier + 1}";
 
-    private protected override RaftCluster NewCluster(Schedule schedule, RaftRules rules)
+    private protected override RaftCluster CreateCluster(Schedule schedule, RaftRules rules)
     {
-        var options = Patient with { Rules = rules };
+        var options = SlowTiming with { Rules = rules };
         var cluster = Input("start", "term-1") switch
         {
-            "term-1" => FirstEntryFrom("s1"),
-            "term-2" => FirstEntryFrom("s2").StartElection("s1").RunFor(50.Milliseconds()),
-            "figure-7" => Rebooted(Figure7Logs, term: 7),
-            "three-crashes" => Rebooted(["3", "3 3 4", "3 3 5"], term: 5),
-            "term-8" => Rebooted(["5 6 7", "5 8", "5 8"], term: 8),
+            "term-1" => BootWithEntryFrom("s1"),
+            "term-2" => BootWithEntryFrom("s2").StartElection("s1").RunFor(50.Milliseconds()),
+            "figure-7" => BootWithLogs(Figure7Logs, term: 7),
+            "three-crashes" => BootWithLogs(["3", "3 3 4", "3 3 5"], term: 5),
+            "term-8" => BootWithLogs(["5 6 7", "5 8", "5 8"], term: 8),
             _ => throw new FormatException(
                 "This stage has no such start: choose from term-1, term-2, term-8, three-crashes and figure-7."),
         };
         cluster.StopsWhenBroken = false;
         return cluster;
 
-        RaftCluster Rebooted(IEnumerable<string> logs, long term) =>
-            RaftCluster.WithDisks(Disks(logs, term), schedule, options, Even);
+        RaftCluster BootWithLogs(IEnumerable<string> logs, long term) =>
+            RaftCluster.WithDisks(CreateDisks(logs, term), schedule, options, SteadyNetwork);
 
-        RaftCluster FirstEntryFrom(NodeId leader) => new RaftCluster(5, schedule, rules, options, Even)
+        RaftCluster BootWithEntryFrom(NodeId leader) => new RaftCluster(5, schedule, rules, options, SteadyNetwork)
             .StartElection(leader).RunFor(40.Milliseconds()).Start(CommandAfter(0)).RunFor(30.Milliseconds());
     }
 
@@ -201,21 +203,38 @@ public sealed class LogStage : ReplicationStage
     ];
 
     /// <summary>Each log is given as its terms. Our commands count up from term to term.</summary>
-    private IEnumerable<RaftState> Disks(IEnumerable<string> terms, long currentTerm)
+    private IEnumerable<RaftState> CreateDisks(IEnumerable<string> terms, long currentTerm)
     {
-        var logs = terms.Select(log => log.Split(' ').Select(long.Parse).Index().ToList()).ToList();
-        var made = logs.SelectMany(log => log).Distinct().OrderBy(entry => (entry.Item, entry.Index)).ToList();
+        var logs = terms.Select(ParseLog).ToList();
+        var entriesByAge = logs.SelectMany(log => log).Distinct().Order().ToList();
         foreach (var entries in logs)
         {
             var log = new RaftLog();
-            foreach (var entry in entries) log.Append(new LogEntry(entry.Item, CommandAfter(made.IndexOf(entry))));
+            foreach (var entry in entries)
+            {
+                var command = CommandAfter(entriesByAge.IndexOf(entry));
+                log.Append(new LogEntry(entry.Term, command));
+            }
+
             yield return new RaftState(currentTerm, VotedFor: null, log);
         }
+
+        static List<(long Term, int Place)> ParseLog(string log) =>
+            [.. log.Split(' ').Select((term, place) => (long.Parse(term), place))];
+    }
+
+    private string? ExplainHarmlessLoss(TraceRecord record)
+    {
+        if (record.Event is not LeaderOfTerm || Cluster.Safety.Violation is not null) return null;
+        var lostEntry = _majorityEntries.Except(Cluster[record.Node].Log.Entries).FirstOrDefault();
+        if (lostEntry is null) return null;
+        return $"{record.Node} leads without {lostEntry.Command}, which a majority had. But no property is broken: "
+            + "the entry was from an earlier term, so its copies did not count as a commit.";
     }
 
     /// <summary>Names the lost entry by its command, as the picture does.</summary>
-    private Violation InCommands(Violation violation) =>
-        Logs.Lost(isOver: true) is [var entry, ..]
+    private Violation NameLostCommand(Violation violation) =>
+        Logs.FindLostEntries(isOver: true) is [var entry, ..]
             ? violation with { Message = $"{entry.Command} was committed, but {Logs.Winner} was elected without it." }
             : violation;
 }

@@ -12,7 +12,7 @@ namespace Workbook.Raft;
 /// <param name="history">Remembers the logs of crashed servers, and the erased entries.</param>
 internal sealed class LogStagePicture(RaftCluster cluster, ReplicationCaptions history)
 {
-    private const int FewestColumns = 3;
+    private const int MinColumns = 3;
 
     private static readonly TileView Yes = new("✓", Finality.Final) { Hue = Hue.Good, IsSmall = true };
     private static readonly TileView No = Yes with { Text = "✕", Hue = Hue.Bad };
@@ -20,11 +20,11 @@ internal sealed class LogStagePicture(RaftCluster cluster, ReplicationCaptions h
     private readonly NodeId[] _servers = [.. cluster.Servers];
 
     /// <summary>Longer logs are folded. Figure 7 needs more columns than free play.</summary>
-    private readonly long _mostColumns = Math.Max(6, cluster.Up.Max(server => server.Log.LastIndex));
+    private readonly long _maxColumns = Math.Max(6, cluster.Up.Max(server => server.Log.LastIndex));
     private readonly HashSet<NodeId> _voters = [];
     private readonly Dictionary<(NodeId Follower, LogEntry Entry), NodeId> _senders = [];
     private RequestVote? _election;
-    private (object[] Facts, RowsView Picture)? _latest;
+    private (object[] Key, RowsView Picture)? _cache;
 
     private RaftSafety Safety => cluster.Safety;
 
@@ -32,7 +32,7 @@ internal sealed class LogStagePicture(RaftCluster cluster, ReplicationCaptions h
     public NodeId? Winner => Safety.Leaders.Count > 0 ? Safety.Leaders[Safety.Leaders.Keys.Max()] : default(NodeId?);
 
     /// <summary>Notes who has been asked for a vote, and from whose row entries fly in.</summary>
-    public void Follow(TraceRecord record)
+    public void Observe(TraceRecord record)
     {
         if (record.Kind != TraceKind.Delivered) return;
         if (record.Message is AppendEntries append)
@@ -47,128 +47,165 @@ internal sealed class LogStagePicture(RaftCluster cluster, ReplicationCaptions h
     }
 
     /// <summary>The slots of a further row, from its tile at each index.</summary>
-    public IReadOnlyList<SlotView?> LineUp(Func<long, TileView?> tileAt) =>
-    [
-        .. from column in Columns()
-           let tile = Indexes(column.First, column.Last).Select(tileAt).LastOrDefault(found => found is not null)
-           select tile is null ? null : new SlotView(tile),
-    ];
+    public IReadOnlyList<SlotView?> AlignWithColumns(Func<long, TileView?> tileAt)
+    {
+        var slots = new List<SlotView?>();
+        foreach (var (first, last) in LayOutColumns())
+        {
+            var lastTile = ListIndexes(first, last).Select(tileAt).LastOrDefault(tile => tile is not null);
+            slots.Add(lastTile is null ? null : new SlotView(lastTile));
+        }
+
+        return slots;
+    }
 
     /// <summary>The copies that the leader counts on, although their followers lack them.</summary>
-    public List<(NodeId Follower, long Index)> MissingCopies() => cluster.Leader is { } leader
-        ? [.. from follower in leader.Followers
-              let server = history.LastSeen(follower.Id)
-              where server.CurrentTerm <= leader.CurrentTerm
-              from index in Indexes(server.Log.LastIndex + 1, follower.MatchIndex)
-              select (follower.Id, index)]
-        : [];
+    public List<(NodeId Follower, long Index)> FindMissingCopies()
+    {
+        if (cluster.Leader is not { } leader) return [];
+        var copies = new List<(NodeId Follower, long Index)>();
+        foreach (var follower in leader.Followers)
+        {
+            var server = history.LastProcessOf(follower.Id);
+            if (server.CurrentTerm > leader.CurrentTerm) continue;
+            foreach (var index in ListIndexes(server.Log.LastIndex + 1, follower.MatchIndex))
+                copies.Add((follower.Id, index));
+        }
+
+        return copies;
+    }
 
     /// <summary>The number of logs that have this entry.</summary>
-    public int Copies(long index, LogEntry entry) => _servers.Count(server => At(server, index) == entry);
+    public int CountCopies(long index, LogEntry entry) => _servers.Count(server => EntryAt(server, index) == entry);
 
     /// <summary>The entries that the logs have at an index, each once.</summary>
-    public IEnumerable<LogEntry> Rivals(long index) =>
-        _servers.Select(server => At(server, index)).OfType<LogEntry>().Distinct();
+    public IEnumerable<LogEntry> EntriesAt(long index) =>
+        _servers.Select(server => EntryAt(server, index)).OfType<LogEntry>().Distinct();
 
     /// <summary>The committed entries that a server's log lacks.</summary>
-    public IEnumerable<LogEntry> MissingFrom(NodeId server) => Indexes(1, Safety.Committed)
-        .Where(index => At(server, index) != Safety.CommittedAt(index)).Select(index => Safety.CommittedAt(index)!);
+    public IEnumerable<LogEntry> FindMissingEntries(NodeId server) => ListIndexes(1, Safety.Committed)
+        .Where(index => EntryAt(server, index) != Safety.CommittedAt(index))
+        .Select(index => Safety.CommittedAt(index)!);
 
     /// <summary>The committed entries that the latest leader has lost.</summary>
     /// <param name="isOver">While the run goes on, an entry counts only once it is erased.</param>
-    public List<LogEntry> Lost(bool isOver) => Safety.Violation?.Property == RaftProperties.LeaderCompleteness
-        ? [.. MissingFrom(Winner!.Value).Where(entry => isOver || history.Erased.ContainsValue(entry))]
-        : [];
+    public List<LogEntry> FindLostEntries(bool isOver)
+    {
+        if (Safety.Violation?.Property != RaftProperties.LeaderCompleteness) return [];
+        var missingEntries = FindMissingEntries(Winner!.Value);
+        return [.. missingEntries.Where(entry => isOver || history.ErasedEntries.ContainsValue(entry))];
+    }
 
     /// <summary>Most events are heartbeats, after which the picture is still the same.</summary>
     /// <param name="isOver">Whether a broken property has ended the run.</param>
-    public RowsView Current(bool isOver)
+    public RowsView GetPicture(bool isOver)
     {
-        object[] facts = [(isOver, Safety.Committed), .. _servers.Select(FactsOf)];
-        if (_latest?.Facts.SequenceEqual(facts) != true) _latest = (facts, Draw(isOver));
-        return _latest.Value.Picture;
+        object[] cacheKey = [(isOver, Safety.Committed), .. _servers.Select(CacheKeyOf)];
+        if (_cache is null || !_cache.Value.Key.SequenceEqual(cacheKey)) _cache = (cacheKey, Draw(isOver));
+        return _cache.Value.Picture;
 
-        object FactsOf(NodeId name, int place)
+        object CacheKeyOf(NodeId name, int place)
         {
-            var (server, isUp) = (history.LastSeen(name), cluster.Run[name].IsUp);
-            return (server, isUp, server.Role, server.Log.LastIndex, server.Log.Rewrites, VoteOf(name),
+            var server = history.LastProcessOf(name);
+            var isUp = cluster.Run[name].IsUp;
+            return (server, isUp, server.Role, server.Log.LastIndex, server.Log.Rewrites, DrawVote(name),
                 IsSplitAbove(place));
         }
     }
 
     private RowsView Draw(bool isOver)
     {
-        var (columns, lost) = (Columns(), Lost(isOver));
-        var clash = new Clash(lost, isOver && lost is [], isOver ? MissingCopies() : []);
-        var committed = columns.Count(column => column.Last <= Safety.Committed);
-        return new([.. columns.Select(Column)], [.. _servers.Select((_, place) => Row(place, columns, clash))])
+        var columns = LayOutColumns();
+        var lostEntries = FindLostEntries(isOver);
+        var highlights = new Highlights(
+            lostEntries,
+            IsOtherViolation: isOver && lostEntries is [],
+            MissingCopies: isOver ? FindMissingCopies() : []);
+        var committedColumns = columns.Count(column => column.Last <= Safety.Committed);
+        var rows = _servers.Select((_, place) => DrawRow(place, columns, highlights));
+        return new([.. columns.Select(DrawColumn)], [.. rows])
         {
             Across = "index",
             Counted = "copies",
-            Line = committed > 0 ? (committed, "committed") : null,
+            Line = committedColumns > 0 ? (committedColumns, "committed") : null,
             HasLinks = true,
-            Legend = [.. Legend()],
+            Legend = [.. DrawLegend()],
         };
     }
 
-    private static IEnumerable<long> Indexes(long first, long last)
+    private static IEnumerable<long> ListIndexes(long first, long last)
     {
         for (var index = first; index <= last; index++) yield return index;
     }
 
     private static string KeyOf(NodeId server, long index, LogEntry entry) => $"{server} {index} {entry.Term}";
 
-    private LogEntry? At(NodeId server, long index) =>
-        history.LastSeen(server).Log is var log && log.Has(index) ? log[index] : null;
+    private LogEntry? EntryAt(NodeId server, long index)
+    {
+        var log = history.LastProcessOf(server).Log;
+        return log.Has(index) ? log[index] : null;
+    }
 
-    private LogEntry? GhostAt(NodeId server, long index) =>
-        history.Erased.GetValueOrDefault((server, index)) is var erased && erased != At(server, index) ? erased : null;
+    /// <summary>The entry that the server has erased there, unless it has it again.</summary>
+    private LogEntry? ErasedEntryAt(NodeId server, long index)
+    {
+        var erasedEntry = history.ErasedEntries.GetValueOrDefault((server, index));
+        return erasedEntry == EntryAt(server, index) ? null : erasedEntry;
+    }
 
     private bool IsCommitted(long index, LogEntry? entry) => entry is not null && entry == Safety.CommittedAt(index);
 
     /// <summary>One column per index. In long logs, similar neighbors share one.</summary>
-    private List<(long First, long Last)> Columns()
+    private List<(long First, long Last)> LayOutColumns()
     {
-        var longest = _servers.Select(server => history.LastSeen(server).Log.LastIndex)
-            .Concat(history.Erased.Keys.Select(slot => slot.Index)).Append(FewestColumns).Max();
+        var lastIndexes = _servers.Select(server => history.LastProcessOf(server).Log.LastIndex);
+        var erasedIndexes = history.ErasedEntries.Keys.Select(slot => slot.Index);
+        var maxIndex = Math.Max(MinColumns, lastIndexes.Concat(erasedIndexes).Max());
+
         List<(long First, long Last)> columns = [];
-        foreach (var index in Indexes(1, longest))
+        foreach (var index in ListIndexes(1, maxIndex))
         {
-            var isCrowded = columns.Count + longest - index >= _mostColumns;
-            if (isCrowded && index > 1 && LooksLikePrevious(index)) columns[^1] = (columns[^1].First, index);
+            var laterIndexCount = maxIndex - index;
+            var isCrowded = columns.Count + laterIndexCount >= _maxColumns;
+            if (isCrowded && index > 1 && IsLikePrevious(index)) columns[^1] = (columns[^1].First, index);
             else columns.Add((index, index));
         }
 
-        return [.. columns.TakeLast(2 * (int)_mostColumns)];
+        return [.. columns.TakeLast(2 * (int)_maxColumns)];
     }
 
-    private bool LooksLikePrevious(long index) =>
-        index != Safety.Committed + 1 && _servers.All(server => Outline(server, index) == Outline(server, index - 1));
+    private bool IsLikePrevious(long index) =>
+        index != Safety.Committed + 1
+        && _servers.All(server => FinalityAt(server, index) == FinalityAt(server, index - 1));
 
-    private Finality? Outline(NodeId server, long index) => At(server, index) is { } entry
-        ? IsCommitted(index, entry) ? Finality.Final : Finality.Tentative
-        : GhostAt(server, index) is null ? null : Finality.Lost;
+    private Finality? FinalityAt(NodeId server, long index)
+    {
+        if (EntryAt(server, index) is { } entry) return IsCommitted(index, entry) ? Finality.Final : Finality.Tentative;
+        return ErasedEntryAt(server, index) is null ? null : Finality.Lost;
+    }
 
     /// <summary>Counts the copies of the entry that has the most.</summary>
-    private ColumnView Column((long First, long Last) column)
+    private ColumnView DrawColumn((long First, long Last) column)
     {
         var (first, last) = column;
         var title = new ColumnView(first == last ? $"{first}" : $"{first}–{last}");
-        return Rivals(last).MaxBy(entry => (Copies(last, entry), entry.Term)) is { } widest
-            ? title with { Count = (Copies(last, widest), _servers.Length), Hue = (int)widest.Term }
-            : title;
+        var commonestEntry = EntriesAt(last).MaxBy(entry => (CountCopies(last, entry), entry.Term));
+        if (commonestEntry is null) return title;
+        var copyCount = CountCopies(last, commonestEntry);
+        return title with { Count = (copyCount, _servers.Length), Hue = (int)commonestEntry.Term };
     }
 
-    private RowView Row(int place, List<(long First, long Last)> columns, Clash clash)
+    private RowView DrawRow(int place, List<(long First, long Last)> columns, Highlights highlights)
     {
         var server = _servers[place];
-        var (isUp, leads) = (cluster.Run[server].IsUp, history.LastSeen(server).Role == Role.Leader);
+        var isUp = cluster.Run[server].IsUp;
+        var leads = history.LastProcessOf(server).Role == Role.Leader;
         var action = leads ? "add entry" : "time out";
-        return new(
-            new MachineView(server.Name, Side.Right) { Size = _servers.Length > 5 ? 46 : 58 },
-            [.. columns.Select(column => Slot(server, column.First, column.Last, clash))])
+        var machine = new MachineView(server.Name, Side.Right) { Size = _servers.Length > 5 ? 46 : 58 };
+        var slots = columns.Select(column => DrawSlot(server, column.First, column.Last, highlights));
+        return new(machine, [.. slots])
         {
-            Badge = VoteOf(server),
+            Badge = DrawVote(server),
             Button = isUp
                 ? new(action) { Move = $"{server} {action}", Description = $"{server}: {action}", IsPrimary = leads }
                 : new("restart") { Move = $"restart {server}", Description = $"{server}: restart" },
@@ -178,54 +215,81 @@ internal sealed class LogStagePicture(RaftCluster cluster, ReplicationCaptions h
     }
 
     /// <summary>Whether no link leads from the rows above this one to the others.</summary>
-    private bool IsSplitAbove(int place) => place > 0
-        && !_servers[..place].Any(above => _servers[place..].Any(below => cluster.Run.Network.Connects(above, below)));
+    private bool IsSplitAbove(int place)
+    {
+        if (place == 0) return false;
+        var serversAbove = _servers[..place];
+        var serversBelow = _servers[place..];
+        return !serversAbove.Any(upper => serversBelow.Any(lower => cluster.Run.Network.Connects(upper, lower)));
+    }
 
     /// <summary>A server's answer in the latest election, until it hears from the winner.</summary>
-    private TileView? VoteOf(NodeId server)
+    private TileView? DrawVote(NodeId server)
     {
         if (!_voters.Contains(server) || !cluster.Run[server].IsUp) return null;
-        var (voter, candidate) = (cluster[server], _election!.CandidateId);
+        var voter = cluster[server];
+        var candidate = _election!.CandidateId;
         if (voter.CurrentTerm != _election.Term || voter.LeaderId is not null) return null;
         return voter.VotedFor == candidate
             ? Yes with { Description = $"votes for {candidate}" }
             : No with { Description = $"refuses {candidate}" };
     }
 
-    private SlotView? Slot(NodeId server, long first, long last, Clash clash)
+    private SlotView? DrawSlot(NodeId server, long first, long last, Highlights highlights)
     {
-        var (entry, ghost) = (At(server, last), GhostAt(server, last));
-        var isMissed = server == Winner && Indexes(first, last).Any(index => clash.Has(Safety.CommittedAt(index)));
-        isMissed |= clash.Copies.Exists(copy => copy.Index == last && (server == copy.Follower || server == Winner));
-        if (entry is null && ghost is null)
-            return isMissed ? new(new("none") { IsRinged = true, Hue = Hue.Gray }) { Mark = "" } : null;
-        if (first < last) return Pile(server, first, last, isMissed);
-
-        var isWrong = clash.IsOther && Winner is { } winner && At(winner, last) is { } right && entry != right;
-        var tile = entry is null ? null : Tile(server, last, entry, Outline(server, last)!.Value) with
+        var entry = EntryAt(server, last);
+        var erasedEntry = ErasedEntryAt(server, last);
+        var isMissing = IsPlaceOfMissingEntry(server, first, last, highlights);
+        if (entry is null && erasedEntry is null)
         {
-            Note = $"term {entry.Term}",
-            From = _senders.TryGetValue((server, entry), out var leader) ? KeyOf(leader, last, entry) : null,
-            IsRinged = isMissed || isWrong || clash.Has(entry),
-        };
+            if (!isMissing) return null;
+            return new SlotView(new TileView("none") { IsRinged = true, Hue = Hue.Gray }) { Mark = "" };
+        }
+
+        if (first < last) return DrawPile(server, first, last, isMissing);
+
+        TileView? tile = null;
+        if (entry is not null)
+        {
+            var winnersEntry = highlights.IsOtherViolation && Winner is { } winner ? EntryAt(winner, last) : null;
+            var differsFromWinner = winnersEntry is not null && entry != winnersEntry;
+            tile = DrawTile(server, last, entry, FinalityAt(server, last)!.Value) with
+            {
+                Note = $"term {entry.Term}",
+                From = _senders.TryGetValue((server, entry), out var leader) ? KeyOf(leader, last, entry) : null,
+                IsRinged = isMissing || differsFromWinner || highlights.IsLost(entry),
+            };
+        }
+
         var slot = new SlotView(tile) { Mark = entry is null ? null : $"{entry.Term}" };
-        if (ghost is null) return slot;
-        var isHarm = clash.Has(ghost) || (clash.IsOther && entry is null);
+        if (erasedEntry is null) return slot;
+        var isErasureHarmful = highlights.IsLost(erasedEntry) || (highlights.IsOtherViolation && entry is null);
         return slot with
         {
-            Ghost = Tile(server, last, ghost, Finality.Lost) with { IsRinged = isHarm },
-            GhostMark = $"{ghost.Term}",
+            Ghost = DrawTile(server, last, erasedEntry, Finality.Lost) with { IsRinged = isErasureHarmful },
+            GhostMark = $"{erasedEntry.Term}",
         };
     }
 
-    private static TileView Tile(NodeId server, long index, LogEntry entry, Finality finality) =>
+    /// <summary>
+    /// Whether the winner lacks a committed entry here, or counts a copy that a follower lacks.
+    /// </summary>
+    private bool IsPlaceOfMissingEntry(NodeId server, long first, long last, Highlights highlights)
+    {
+        if (server != Winner) return highlights.MissingCopies.Contains((server, last));
+        return ListIndexes(first, last).Any(index => highlights.IsLost(Safety.CommittedAt(index)))
+            || highlights.MissingCopies.Exists(copy => copy.Index == last);
+    }
+
+    private static TileView DrawTile(NodeId server, long index, LogEntry entry, Finality finality) =>
         new(entry.Command, finality) { Key = KeyOf(server, index, entry), Hue = (int)entry.Term };
 
     /// <summary>Several entries as one tile. It is gray if their terms differ.</summary>
-    private SlotView Pile(NodeId server, long first, long last, bool isRinged)
+    private SlotView DrawPile(NodeId server, long first, long last, bool isRinged)
     {
-        var (oldest, newest) = (At(server, first) ?? GhostAt(server, first), At(server, last) ?? GhostAt(server, last));
-        var pile = new TileView($"{last - first + 1}", Outline(server, last)!.Value)
+        var oldest = EntryAt(server, first) ?? ErasedEntryAt(server, first);
+        var newest = EntryAt(server, last) ?? ErasedEntryAt(server, last);
+        var pile = new TileView($"{last - first + 1}", FinalityAt(server, last)!.Value)
         {
             Note = "entries",
             Hue = oldest!.Term == newest!.Term ? (int)newest.Term : Hue.Gray,
@@ -234,26 +298,28 @@ internal sealed class LogStagePicture(RaftCluster cluster, ReplicationCaptions h
         return new(pile) { Mark = "…" };
     }
 
-    private IEnumerable<(TileView, string)> Legend()
+    private IEnumerable<(TileView, string)> DrawLegend()
     {
         var sample = new TileView("", Finality.Final) { Hue = Hue.Gray, IsSmall = true };
-        if (_servers.Any(server => VoteOf(server) is not null))
+        if (_servers.Any(server => DrawVote(server) is not null))
             return [(Yes, $"votes for {_election!.CandidateId}"), (No, $"refuses {_election.CandidateId}")];
-        (TileView, string)[] all =
+
+        List<(TileView, string)> legend =
         [
             (sample, "committed"),
             (sample with { Finality = Finality.Tentative }, "not committed yet"),
-            (sample with { Finality = Finality.Lost }, "erased"),
         ];
-        return history.Erased.Count > 0 ? all : all[..2];
+        if (history.ErasedEntries.Count > 0) legend.Add((sample with { Finality = Finality.Lost }, "erased"));
+        return legend;
     }
 
     /// <summary>The facts to ring.</summary>
-    /// <param name="Lost">The committed entries that the latest leader lacks.</param>
-    /// <param name="IsOther">Whether the run has ended with another broken property.</param>
-    /// <param name="Copies">The copies that the leader counts on in vain.</param>
-    private sealed record Clash(List<LogEntry> Lost, bool IsOther, List<(NodeId Follower, long Index)> Copies)
+    /// <param name="LostEntries">The committed entries that the latest leader lacks.</param>
+    /// <param name="IsOtherViolation">Whether another broken property has ended the run.</param>
+    /// <param name="MissingCopies">The copies that the leader counts on in vain.</param>
+    private sealed record Highlights(
+        List<LogEntry> LostEntries, bool IsOtherViolation, List<(NodeId Follower, long Index)> MissingCopies)
     {
-        public bool Has(LogEntry? entry) => entry is not null && Lost.Contains(entry);
+        public bool IsLost(LogEntry? entry) => entry is not null && LostEntries.Contains(entry);
     }
 }

@@ -25,9 +25,9 @@ public static class RaftExercises
         {
             var cluster = new RaftCluster(5, seed, options: options, network: network, trace: TraceLimit.Off);
             if (!cluster.Run.RunUntil(() => cluster.Leader is not null, 20.Seconds()))
-                return NoLeader("at all", seed, 20);
+                return ReportNoLeader("at all", seed, seconds: 20);
             cluster.RunFor(1.Seconds());
-            if (cluster.Leader is not { } leader) return NoLeader("for long", seed, 1);
+            if (cluster.Leader is not { } leader) return ReportNoLeader("for long", seed, seconds: 1);
             var term = leader.CurrentTerm;
             cluster.RunFor(1.Minutes());
             var later = cluster.Up.Max(server => server.CurrentTerm);
@@ -37,7 +37,7 @@ public static class RaftExercises
 
             cluster.Crash(cluster.Leader!);
             if (!cluster.Run.RunUntil(() => cluster.Leader is not null, 5.Seconds()))
-                return NoLeader("after the crash", seed, 5);
+                return ReportNoLeader("after the crash", seed, seconds: 5);
         }
 
         return ExerciseResult.Right(
@@ -54,22 +54,27 @@ public static class RaftExercises
     public static ExerciseResult CheckWhoCanWin(IReadOnlyList<string> logs, string answer)
     {
         var term = logs.SelectMany(log => log.Split(' ', StringSplitOptions.RemoveEmptyEntries)).Max(long.Parse);
-        var named = answer.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries)
+        var namedServers = answer.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries)
             .Where(word => word != "and")
             .Order()
             .ToList();
         for (var number = 1; number <= logs.Count; number++)
         {
             NodeId server = $"s{number}";
-            var votes = RaftCluster.Scripted(logs, term).StartElection(server).RunFor(1.Seconds())[server].Votes;
+            var cluster = RaftCluster.Scripted(logs, term).StartElection(server).RunFor(1.Seconds());
+            var votes = cluster[server].Votes;
             var wins = votes.Count > logs.Count / 2;
-            if (wins == named.Contains(server.Name)) continue;
-            return ExerciseResult.NotYet(wins
-                ? $"{server} can win: the votes of {string.Join(" and ", votes)} are enough. Compare last terms first, lengths only when they are equal (§5.4.1)."
-                : $"{server} cannot win: only {string.Join(" and ", votes)} would vote for it. Compare last terms first, lengths only when they are equal (§5.4.1).");
+            if (wins == namedServers.Contains(server.Name)) continue;
+
+            var voters = string.Join(" and ", votes);
+            var outcome = wins
+                ? $"{server} can win: the votes of {voters} are enough."
+                : $"{server} cannot win: only {voters} would vote for it.";
+            return ExerciseResult.NotYet(
+                $"{outcome} Compare last terms first, lengths only when they are equal (§5.4.1).");
         }
 
-        return ExerciseResult.Right($"{string.Join(" and ", named)}, and nobody else.");
+        return ExerciseResult.Right($"{string.Join(" and ", namedServers)}, and nobody else.");
     }
 
     /// <summary>
@@ -92,7 +97,7 @@ public static class RaftExercises
             + "Then another leader must take a command at the same index.");
     }
 
-    private static ExerciseResult NoLeader(string when, ulong seed, int seconds) =>
+    private static ExerciseResult ReportNoLeader(string when, ulong seed, int seconds) =>
         ExerciseResult.NotYet(string.Create(CultureInfo.InvariantCulture,
             $"Seed {seed}: no leader {when} ({seconds} s). A candidate needs a round trip before a rival times out."));
 }

@@ -16,26 +16,38 @@ public static class RaftPictures
             .Where(record => record.Kind == TraceKind.State || record.Event is NodeCrashed or NodeRestarted)
             .ToLookup(record => record.Node.Name, record => (At: record.Time.SinceStart, record.Event));
         var names = run.View.Nodes.Count > 0 ? run.View.Nodes : run.Nodes.Select(node => node.Id.Name);
-        return new("Who is a candidate, and who leads", names.Select(name => new Strip(name, [.. Bars(name)])))
+        var strips = names.Select(name => new Strip(name, [.. DrawBars(name)]));
+        return new("Who is a candidate, and who leads", strips)
         {
             Ticks = [(0, "0"), (0.5, Words.Time(end / 2)), (1, Words.Time(end))],
             Note = "“3?” is a candidate in term 3, and a solid bar is a leader. Followers have no bar.",
         };
 
-        IEnumerable<StripCell> Bars(string name) => changes[name]
-            .Zip(changes[name].Skip(1).Select(next => next.At).Append(end))
-            .Select(pair => Bar(pair.First.Event, pair.First.At / end, pair.Second / end))
-            .OfType<StripCell>();
+        IEnumerable<StripCell> DrawBars(string name)
+        {
+            var endTimes = changes[name].Skip(1).Select(next => next.At).Append(end);
+            foreach (var (change, until) in changes[name].Zip(endTimes))
+            {
+                if (DrawBar(change.Event, change.At / end, until / end) is { } bar) yield return bar;
+            }
+        }
     }
 
     /// <summary>Times are shares of the run. A quick election is too short to draw.</summary>
-    private static StripCell? Bar(TraceEvent? change, double from, double to) => change switch
+    private static StripCell? DrawBar(TraceEvent? change, double from, double to)
     {
-        _ when !(to > from) => null,
-        NodeCrashed => new(from, to, "down", Accent: Accent.Pale),
-        LeaderOfTerm(var term) =>
-            new(from, to, to - from > 0.15 ? $"leads term {term}" : $"{term}", (int)term, Accent.Strong),
-        CandidateOfTerm(var term) when to - from > 0.02 => new(from, to, $"{term}?", (int)term),
-        _ => null,
-    };
+        const double minWidthForWords = 0.15;
+        const double minCandidateWidth = 0.02;
+        var width = to - from;
+        if (double.IsNaN(width) || width <= 0) return null;
+
+        return change switch
+        {
+            NodeCrashed => new(from, to, "down", Accent: Accent.Pale),
+            LeaderOfTerm(var term) =>
+                new(from, to, width > minWidthForWords ? $"leads term {term}" : $"{term}", (int)term, Accent.Strong),
+            CandidateOfTerm(var term) when width > minCandidateWidth => new(from, to, $"{term}?", (int)term),
+            _ => null,
+        };
+    }
 }

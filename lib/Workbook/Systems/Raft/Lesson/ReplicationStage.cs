@@ -27,7 +27,7 @@ public abstract class ReplicationStage : SystemStage<RaftCluster, RaftRules>
         Cluster.Servers.SelectMany<NodeId, ClientOperation>(server =>
         [
             new(server, "add entry", _ => Task.FromResult(AddEntry(Cluster[server]))),
-            new(server, "time out", _ => Task.FromResult(TimeOut(Cluster[server]))),
+            new(server, "time out", _ => Task.FromResult(ForceTimeout(Cluster[server]))),
         ]);
 
     /// <summary>Slow enough that a reader can make several moves within one timeout.</summary>
@@ -40,23 +40,23 @@ public abstract class ReplicationStage : SystemStage<RaftCluster, RaftRules>
 
     private protected virtual bool StartsWithLeader => true;
 
-    private protected ReplicationCaptions Explanation { get; private set; } = null!;
+    private protected ReplicationCaptions Captions { get; private set; } = null!;
 
     internal int Majority => Cluster.Servers.Count / 2 + 1;
 
     /// <summary>Figure 2 alone, without the additions of §6 and §8.</summary>
     protected sealed override RaftCluster Boot(Schedule schedule, RaftRules rules)
     {
-        var cluster = NewCluster(schedule, rules.AsInFigure2());
+        var cluster = CreateCluster(schedule, rules.AsInFigure2());
         foreach (var node in cluster.Run.Nodes) node.Disk.CrashLoss = CrashLoss.All;
         foreach (var (place, entry) in cluster.Up.SelectMany(server => server.Log.Entries.Index()))
             _commands[(place + 1, entry.Term)] = entry.Command;
-        Explanation = new(this, cluster, Once);
+        Captions = new(this, cluster, Once);
         return cluster;
     }
 
     /// <summary>The servers, as they are when the stage begins.</summary>
-    private protected virtual RaftCluster NewCluster(Schedule schedule, RaftRules rules)
+    private protected virtual RaftCluster CreateCluster(Schedule schedule, RaftRules rules)
     {
         var network = new NetworkOptions { Delay = Delay.Uniform(9.Milliseconds(), 11.Milliseconds()) };
         var cluster = new RaftCluster(3, schedule, rules, Timing, network);
@@ -67,8 +67,13 @@ public abstract class ReplicationStage : SystemStage<RaftCluster, RaftRules>
     /// The command that comes after so many others. A2 follows Z, because the sentences tell
     /// entries apart by their commands.
     /// </summary>
-    internal static string LetterAfter(int earlier) =>
-        $"{(char)('A' + earlier % 26)}{(earlier < 26 ? "" : earlier / 26 + 1)}";
+    internal static string LetterAfter(int earlier)
+    {
+        const int alphabetSize = 26;
+        var letter = (char)('A' + earlier % alphabetSize);
+        var pass = earlier / alphabetSize + 1;
+        return pass == 1 ? $"{letter}" : $"{letter}{pass}";
+    }
 
     /// <inheritdoc cref="LetterAfter"/>
     private protected virtual string CommandAfter(int earlier) => LetterAfter(earlier);
@@ -83,7 +88,7 @@ public abstract class ReplicationStage : SystemStage<RaftCluster, RaftRules>
         RequestVoteReply reply => reply.VoteGranted ? "yes" : "no",
         AppendEntries { Entries: [] } => "",
         AppendEntries { PrevLogIndex: 0 } request => $"store {Commands(request.Entries)}",
-        AppendEntries request => $"{Commands(request.Entries)} after {Previous(request)}",
+        AppendEntries request => $"{Commands(request.Entries)} after {CommandBefore(request)}",
         AppendEntriesReply { Success: false } => "refused",
         AppendEntriesReply reply when reply.MatchIndex > reply.PrevLogIndex => "stored",
         _ => null,
@@ -92,42 +97,47 @@ public abstract class ReplicationStage : SystemStage<RaftCluster, RaftRules>
     protected internal override string? Explain(TraceRecord record)
     {
         if (ServerOf(record) is not { } server) return null;
-        var sentence = Explanation.Explain(server, record);
-        if (Broken is null || Broken.Property == RaftProperties.MatchIndex) Broken = Miscount() ?? Broken;
-        if (Broken is not null) Broken = Broken with { Message = Harm(server) ?? Broken.Message };
+        var sentence = Captions.Explain(server, record);
+        if (Broken is null || Broken.Property == RaftProperties.MatchIndex) Broken = FindMiscountedCopy() ?? Broken;
+        if (Broken is not null) Broken = Broken with { Message = DescribeHarm(server) ?? Broken.Message };
         return sentence;
     }
 
-    internal static string Commands(IEnumerable<LogEntry> entries) =>
-        entries.Select(entry => entry.Command).ToList() switch
-        {
-            [var first, _, _, .., var last] => $"{first} to {last}",
-            var few => Words.List(few),
-        };
-
-    internal static MachineAppearance RoleOf(RaftServer server) => (server.Role, (int)server.CurrentTerm) switch
+    internal static string Commands(IEnumerable<LogEntry> entries)
     {
-        (Role.Leader, var term) => new($"leads term {term}", Emphasis.Leader, term),
-        (Role.Candidate, var term) =>
-            new($"wants term {term}", Emphasis.Candidate, term) { Countdown = server.ElectionTimer },
-        (_, var term) => new($"term {term}") { Countdown = server.ElectionTimer },
-    };
+        var commands = entries.Select(entry => entry.Command).ToList();
+        return commands.Count > 3 ? $"{commands[0]} to {commands[^1]}" : Words.List(commands);
+    }
 
-    private protected RaftServer? ServerOf(TraceRecord record) => record.Node.Name is null ? null : IfUp(record.Node);
+    internal static MachineAppearance RoleOf(RaftServer server)
+    {
+        var term = (int)server.CurrentTerm;
+        return server.Role switch
+        {
+            Role.Leader => new($"leads term {term}", Emphasis.Leader, term),
+            Role.Candidate => new($"wants term {term}", Emphasis.Candidate, term) { Countdown = server.ElectionTimer },
+            _ => new($"term {term}") { Countdown = server.ElectionTimer },
+        };
+    }
 
-    private protected RaftServer? IfUp(NodeId server) => Run[server].IsUp ? Cluster[server] : null;
+    private protected RaftServer? ServerOf(TraceRecord record) =>
+        record.Node.Name is null ? null : FindRunningServer(record.Node);
+
+    private protected RaftServer? FindRunningServer(NodeId server) => Run[server].IsUp ? Cluster[server] : null;
 
     /// <summary>Whether a server reaches too few running servers to win or to commit.</summary>
     internal bool LacksMajority(RaftServer server) =>
         Cluster.Up.Count(other => other == server || Run.Network.Connects(server.Self, other.Self)) < Majority;
 
     /// <summary>The server that has just refused a candidate because of its log, if any.</summary>
-    internal RaftServer? BetterVoter(TraceRecord record) =>
-        record is { Kind: TraceKind.Delivered, Message: RequestVote request }
-        && ServerOf(record) is { VotedFor: null } voter
-        && voter.CurrentTerm == request.Term ? voter : null;
+    internal RaftServer? FindRefusingVoter(TraceRecord record)
+    {
+        if (record is not { Kind: TraceKind.Delivered, Message: RequestVote request }) return null;
+        if (ServerOf(record) is not { VotedFor: null } voter) return null;
+        return voter.CurrentTerm == request.Term ? voter : null;
+    }
 
-    private static string TimeOut(RaftServer server)
+    private static string ForceTimeout(RaftServer server)
     {
         if (server.Role == Role.Leader) return "a leader has no timeout";
         server.StartElection();
@@ -138,20 +148,21 @@ public abstract class ReplicationStage : SystemStage<RaftCluster, RaftRules>
     {
         if (server.Role != Role.Leader) return "only a leader may";
         var command = CommandAfter(_commands.Count);
-        server.Start(_commands[(server.Log.LastIndex + 1, server.CurrentTerm)] = command);
+        _commands[(server.Log.LastIndex + 1, server.CurrentTerm)] = command;
+        server.Start(command);
         return "";
     }
 
     /// <summary>The command of the entry that a message follows.</summary>
-    internal string Previous(AppendEntries request) => _commands[(request.PrevLogIndex, request.PrevLogTerm)];
+    internal string CommandBefore(AppendEntries request) => _commands[(request.PrevLogIndex, request.PrevLogTerm)];
 
     /// <summary>Finds a leader that counts a copy which does not exist.</summary>
-    private Violation? Miscount()
+    private Violation? FindMiscountedCopy()
     {
         if (Cluster.Leader is not { } leader) return null;
         foreach (var follower in leader.Followers)
         {
-            var server = Explanation.LastSeen(follower.Id);
+            var server = Captions.LastProcessOf(follower.Id);
             if (server.CurrentTerm > leader.CurrentTerm || server.Log.LastIndex >= follower.MatchIndex) continue;
             var command = leader.Log[follower.MatchIndex].Command;
             return new(RaftProperties.MatchIndex,
@@ -162,7 +173,7 @@ public abstract class ReplicationStage : SystemStage<RaftCluster, RaftRules>
     }
 
     /// <summary>Says by its command what has happened to a committed entry.</summary>
-    private string? Harm(RaftServer server)
+    private string? DescribeHarm(RaftServer server)
     {
         var index = 1L;
         while (server.Log.Has(index) && server.Log[index] == Cluster.Safety.CommittedAt(index)) index++;

@@ -14,8 +14,8 @@ internal sealed class RunDiary
     public RunDiary(RaftCluster cluster)
     {
         _cluster = cluster;
-        _memories = cluster.Up.ToDictionary(server => server.Self, Remember);
-        cluster.Run.AfterEach += Follow;
+        _memories = cluster.Up.ToDictionary(server => server.Self, CaptureMemory);
+        cluster.Run.AfterEach += RecordChanges;
     }
 
     /// <summary>One event on a server, with words for a wide place and for a narrow one.</summary>
@@ -29,50 +29,63 @@ internal sealed class RunDiary
     }
 
     /// <summary>A server's state. After a crash, <paramref name="Process"/> is null.</summary>
-    public sealed record Memory(RaftServer? Process, Role Role, long Term, NodeId? Vote, LogEntry? Last, long Applied);
+    public sealed record Memory(
+        RaftServer? Process, Role Role, long Term, NodeId? Vote, LogEntry? LastEntry, long LastApplied);
 
     public IReadOnlyList<Line> Lines => _lines;
 
     public Memory this[NodeId server] => _memories[server];
 
-    /// <summary>A server's color, which the votes for it share.</summary>
+    /// <summary>A server's color, which the votes for it share: 0 for s1, 1 for s2…</summary>
     public static Hue HueOf(NodeId server) => server.Name[^1] - '1';
 
     /// <summary>The three colors that the servers leave free go to the terms of entries.</summary>
     public static Hue HueOf(LogEntry entry) => 3 + (int)((entry.Term - 1) % 3);
 
-    private static Memory Remember(RaftServer server) => new(server, server.Role, server.CurrentTerm,
-        server.VotedFor, server.Log.Entries is [.., var last] ? last : null, server.LastApplied);
+    private static Memory CaptureMemory(RaftServer server)
+    {
+        var lastEntry = server.Log.Entries is [.., var entry] ? entry : null;
+        return new(server, server.Role, server.CurrentTerm, server.VotedFor, lastEntry, server.LastApplied);
+    }
 
-    private void Follow()
+    private void RecordChanges()
     {
         foreach (var name in _cluster.Servers)
         {
             var before = _memories[name];
-            var now = _cluster.Run[name].IsUp ? Remember(_cluster[name]) : before with { Process = null };
+            var now = _cluster.Run[name].IsUp ? CaptureMemory(_cluster[name]) : before with { Process = null };
             _memories[name] = now;
             if (now == before) continue;
-            _lines.Add(now.Process is null ? new(name, "down", "✕", Hue.Gray, Finality.Final)
-                : now.Process != before.Process ? Boot(name, before, now)
-                : Change(now.Process, before, now));
+
+            if (now.Process is null) _lines.Add(new(name, "down", "✕", Hue.Gray, Finality.Final));
+            else if (now.Process != before.Process) _lines.Add(DescribeBoot(name, before, now));
+            else _lines.Add(DescribeChange(now.Process, before, now));
         }
     }
 
-    private static Line Boot(NodeId name, Memory before, Memory now)
+    private static Line DescribeBoot(NodeId name, Memory before, Memory now)
     {
-        if (before.Last is { } entry && now.Last != entry)
+        if (before.LastEntry is { } entry && now.LastEntry != entry)
             return new(name, $"lacks {entry.Command}", "?", Hue.Gray) { Topic = $"log of {name}", IsLoss = true };
         return now.Vote is { } vote
             ? new(name, $"has voted for {vote}", $"for {vote}", HueOf(vote))
             : new(name, "no vote", "up", Hue.Gray) { IsLoss = before.Vote is not null };
     }
 
-    private static Line Change(RaftServer server, Memory before, Memory now)
+    private static Line DescribeChange(RaftServer server, Memory before, Memory now)
     {
-        var (name, term) = (server.Self, $"term {now.Term}");
-        if (now.Applied > before.Applied && server.Log[now.Applied] is { Command: var command } entry)
-            return new(name, $"executes {command}", command, HueOf(entry), Finality.Final) { Topic = $"{now.Applied}" };
-        if (now.Last is { } last && last != before.Last)
+        var name = server.Self;
+        var term = $"term {now.Term}";
+        if (now.LastApplied > before.LastApplied)
+        {
+            var entry = server.Log[now.LastApplied];
+            return new(name, $"executes {entry.Command}", entry.Command, HueOf(entry), Finality.Final)
+            {
+                Topic = $"{now.LastApplied}",
+            };
+        }
+
+        if (now.LastEntry is { } last && last != before.LastEntry)
             return new(name, $"stores {last.Command}", last.Command, HueOf(last)) { Topic = $"log of {name}" };
         return now switch
         {

@@ -9,27 +9,37 @@ namespace Workbook.Raft;
 /// </summary>
 internal sealed class LogViews
 {
-    private readonly Dictionary<LogEntry, LogCell> _cells = new(ReferenceEqualityComparer.Instance);
-    private readonly Dictionary<NodeId, (List<LogEntry> Entries, LogCell[] Cells)> _shown = [];
+    private readonly Dictionary<LogEntry, LogCell> _cellByEntry = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<NodeId, (List<LogEntry> Entries, LogCell[] Cells)> _lastViewByServer = [];
 
     /// <summary>A server's log as it is now.</summary>
-    /// <param name="draw">Makes the cell of an entry that no log has held before.</param>
-    public ReplayView Of(RaftServer server, Func<LogEntry, LogCell> draw)
+    /// <param name="drawCell">Makes the cell of an entry that no log has held before.</param>
+    public ReplayView DrawLog(RaftServer server, Func<LogEntry, LogCell> drawCell)
     {
-        var now = server.Log.Entries;
-        var (entries, cells) = _shown.TryGetValue(server.Self, out var before) ? before : ([], []);
-        var (same, both) = (0, Math.Min(entries.Count, now.Count));
-        while (same < both && ReferenceEquals(entries[same], now[same])) same++;
-        if (same < entries.Count || same < now.Count)
+        var currentEntries = server.Log.Entries;
+        var (entries, cells) = _lastViewByServer.TryGetValue(server.Self, out var lastView) ? lastView : ([], []);
+
+        var prefixLength = 0;
+        var shorterLength = Math.Min(entries.Count, currentEntries.Count);
+        while (prefixLength < shorterLength && ReferenceEquals(entries[prefixLength], currentEntries[prefixLength]))
+            prefixLength++;
+
+        if (prefixLength < entries.Count || prefixLength < currentEntries.Count)
         {
-            entries.RemoveRange(same, entries.Count - same);
-            entries.AddRange(now.Skip(same));
-            cells = [.. cells.AsSpan(0, same), .. now.Skip(same).Select(Known)];
-            _shown[server.Self] = (entries, cells);
+            entries.RemoveRange(prefixLength, entries.Count - prefixLength);
+            entries.AddRange(currentEntries.Skip(prefixLength));
+            cells = [.. cells.AsSpan(0, prefixLength), .. currentEntries.Skip(prefixLength).Select(GetOrDrawCell)];
+            _lastViewByServer[server.Self] = (entries, cells);
         }
 
         return new ReplayLog(cells, server.CommitIndex, server.Log.FirstIndex);
 
-        LogCell Known(LogEntry entry) => _cells.TryGetValue(entry, out var cell) ? cell : _cells[entry] = draw(entry);
+        LogCell GetOrDrawCell(LogEntry entry)
+        {
+            if (_cellByEntry.TryGetValue(entry, out var cell)) return cell;
+            cell = drawCell(entry);
+            _cellByEntry[entry] = cell;
+            return cell;
+        }
     }
 }

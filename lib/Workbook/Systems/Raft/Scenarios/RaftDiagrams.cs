@@ -10,19 +10,21 @@ namespace Workbook.Raft;
 public static class RaftDiagrams
 {
     /// <summary>Records a run for stepping through.</summary>
-    /// <param name="more">
+    /// <param name="extraFields">
     /// Returns more fields to show for a process, such as a service, a client or a reader's own
     /// server; none when left out.
     /// </param>
     internal static ReplayRecorder Record(
-        Simulation run, Func<Process, IEnumerable<(string Field, ReplayView View)>>? more = null)
+        Simulation run, Func<Process, IEnumerable<(string Field, ReplayView View)>>? extraFields = null)
     {
         var logs = new LogViews();
-        return new ReplayRecorder(
-            run, process => more is null ? Fields(process, logs) : [.. Fields(process, logs), .. more(process)])
+        return new ReplayRecorder(run, ListAllFields)
             .Landmark("election", "role", "candidate")
             .Landmark("leader", "role", "leader")
             .Landmark("commit", "commitIndex");
+
+        IEnumerable<(string Field, ReplayView View)> ListAllFields(Process process) =>
+            extraFields is null ? ListFields(process, logs) : [.. ListFields(process, logs), .. extraFields(process)];
     }
 
     /// <summary>Shows Figure 3's properties in a replay.</summary>
@@ -34,18 +36,18 @@ public static class RaftDiagrams
     }
 
     /// <summary>The fields that a replay shows for a server.</summary>
-    private static IEnumerable<(string Field, ReplayView View)> Fields(Process process, LogViews logs)
+    private static IEnumerable<(string Field, ReplayView View)> ListFields(Process process, LogViews logs)
     {
         if (process is not Replica { Raft: RaftServer server, Service: var service }) yield break;
-        yield return ("role", ReplayView.Text(
-            server.Role.ToString().ToLowerInvariant(), server.Role == Role.Follower ? null : (int)server.CurrentTerm));
+        int? roleHue = server.Role == Role.Follower ? null : (int)server.CurrentTerm;
+        yield return ("role", ReplayView.Text(server.Role.ToString().ToLowerInvariant(), roleHue));
         yield return ("currentTerm", ReplayView.Text($"{server.CurrentTerm}", (int)server.CurrentTerm));
         yield return ("votedFor", server.VotedFor?.Name ?? "nobody");
         if (server.Role == Role.Candidate)
             yield return ("votes", ReplayView.List(server.Votes.Select(voter => voter.Name).Order()));
         yield return ("commitIndex", server.CommitIndex);
         yield return ("lastApplied", server.LastApplied);
-        yield return ("log", logs.Of(server, entry => Cell(entry, service)));
+        yield return ("log", logs.DrawLog(server, entry => DrawCell(entry, service)));
         if (server.Role != Role.Leader) yield break;
         yield return ("followers", ReplayView.Table(
             server.Followers.Select(follower => follower.Id.Name),
@@ -53,14 +55,21 @@ public static class RaftDiagrams
             ("matchIndex", server.Followers.Select(follower => follower.MatchIndex))));
     }
 
-    private static LogRow Row(string name, RaftServer server, ReplicatedService service) =>
-        new(name, [.. server.Log.Entries.Select(entry => Cell(entry, service))], server.Log.FirstIndex)
+    private static LogRow DrawRow(Simulation run, Node node)
+    {
+        if (node.Process is not Replica { Raft: RaftServer server, Service: var service })
+            return new(node.Id.Name, []) { IsDown = true };
+
+        var cells = server.Log.Entries.Select(entry => DrawCell(entry, service));
+        return new(node.Id.Name, [.. cells], server.Log.FirstIndex)
         {
             Committed = server.CommitIndex,
             Snapshot = server.Log.SnapshotIndex,
+            Note = DescribeStatus(run, server),
         };
+    }
 
-    private static LogCell Cell(LogEntry entry, ReplicatedService service) =>
+    private static LogCell DrawCell(LogEntry entry, ReplicatedService service) =>
         new(entry.Term, entry.Kind switch
         {
             EntryKind.Command => service.Label(entry.Command),
@@ -95,7 +104,8 @@ public static class RaftDiagrams
 
     private static string LabelOf(Message message) => message switch
     {
-        RequestVote request => $"{(request.IsPreVote ? "pre-vote" : "vote")}? term {request.Term}",
+        RequestVote { IsPreVote: true } request => $"pre-vote? term {request.Term}",
+        RequestVote request => $"vote? term {request.Term}",
         RequestVoteReply reply => reply.VoteGranted ? "yes" : "no",
         AppendEntries { Entries.Count: 0 } => "heartbeat",
         AppendEntries { Entries.Count: 1 } append => $"entry {append.PrevLogIndex + 1}",
@@ -157,27 +167,22 @@ public static class RaftDiagrams
     /// <param name="run">A run with Raft servers in it: <c>cluster.Run.Logs()</c>.</param>
     public static LogGrid Logs(this Simulation run)
     {
-        var replicas = run.Nodes.Select(node => (node.Id.Name, Replica: node.Process as Replica));
-        var servers = replicas
-            .Select(node => (node.Name, Raft: node.Replica?.Raft as RaftServer, node.Replica?.Service))
-            .ToList();
-        var leader = servers.Select(server => server.Raft)
-            .Where(raft => raft?.Role == Role.Leader)
-            .MaxBy(raft => raft!.CurrentTerm);
-        var rows = servers.Select(server => server.Raft is { } raft
-            ? Row(server.Name, raft, server.Service!) with
-            {
-                Note = (raft.Role == Role.Leader, IsCutOff(server.Name)) switch
-                {
-                    (true, var isCutOff) => $"leader of term {raft.CurrentTerm}{(isCutOff ? ", cut off" : "")}",
-                    (false, var isCutOff) => isCutOff ? "cut off" : "",
-                },
-            }
-            : new LogRow(server.Name, []) { IsDown = true }).ToList();
-        var model = rows.Find(row => row.Name == leader?.Self.Name);
-        return new LogGrid("Logs", rows.Select(row => model is null || row.IsDown ? row : row.ComparedTo(model)));
+        var leader = run.Nodes.Select(node => (node.Process as Replica)?.Raft)
+            .OfType<RaftServer>()
+            .Where(server => server.Role == Role.Leader)
+            .MaxBy(server => server.CurrentTerm);
+        var rows = run.Nodes.Select(node => DrawRow(run, node)).ToList();
+        var leaderRow = rows.Find(row => row.Name == leader?.Self.Name);
+        if (leaderRow is null) return new LogGrid("Logs", rows);
+        return new LogGrid("Logs", rows.Select(row => row.IsDown ? row : row.ComparedTo(leaderRow)));
+    }
 
-        bool IsCutOff(string name) =>
-            2 * servers.Count(other => other.Name == name || run.Network.Connects(name, other.Name)) <= servers.Count;
+    private static string DescribeStatus(Simulation run, RaftServer server)
+    {
+        var reachableCount = run.Nodes.Count(
+            other => other.Id == server.Self || run.Network.Connects(server.Self, other.Id));
+        var isCutOff = 2 * reachableCount <= run.Nodes.Count;
+        if (server.Role != Role.Leader) return isCutOff ? "cut off" : "";
+        return isCutOff ? $"leader of term {server.CurrentTerm}, cut off" : $"leader of term {server.CurrentTerm}";
     }
 }

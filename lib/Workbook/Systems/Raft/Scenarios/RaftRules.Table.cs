@@ -8,7 +8,7 @@ public sealed partial record RaftRules
     /// The rules whose absence is visible in Raft alone, each with its scenario. The rules for
     /// reads, whose effects only clients can see, are in the key/value store's table.
     /// </summary>
-    public static RuleTable<RaftRules> Table { get; } = new("Raft", scripted: RaftMistakes.Tell)
+    public static RuleTable<RaftRules> Table { get; } = new("Raft", scripted: RaftMistakes.TellStory)
     {
         { nameof(CommitOnlyOwnTerm), "§5.4.2",
             "a committed entry from an earlier term is overwritten (Figure 8)",
@@ -58,7 +58,7 @@ public sealed partial record RaftRules
             RaftScenarios.MinorityLeader },
         { nameof(ConflictTermBackup), "§5.3",
             "repairing a log takes one round trip per entry",
-            FastBackup.Savings },
+            FastBackup.DescribeSavings },
         new RuleExplanation(nameof(DenyVotesWhileLeaderIsHeard), "servers that have a live leader ignore the request")
         {
             When = record => record.Message is RequestVote,

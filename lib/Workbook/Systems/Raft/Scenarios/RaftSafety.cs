@@ -10,13 +10,29 @@ namespace Workbook.Raft;
 /// </summary>
 public sealed class RaftSafety
 {
+    /// <summary>A count of rewrites that no log has, so that the whole log gets checked.</summary>
+    private const int LogNotChecked = -1;
+
     private readonly IReadOnlyList<Node> _nodes;
-    private readonly List<Seen> _seen = [];
-    private readonly Dictionary<NodeId, Seen> _seenById = [];
-    private readonly Dictionary<long, NodeId> _leaders = [];
+
+    /// <summary>One state per node, in the order of the nodes.</summary>
+    private readonly List<CheckedState> _states = [];
+
+    private readonly Dictionary<NodeId, CheckedState> _stateById = [];
+    private readonly Dictionary<long, NodeId> _leaderByTerm = [];
+
+    /// <summary>Every entry that any log has held, as it was first seen.</summary>
     private readonly Dictionary<(long Index, long Term), (long PreviousTerm, LogEntry Entry)> _entries = [];
-    private readonly List<Commitment?> _committed = [];
-    private readonly List<LogEntry?> _applied = [];
+
+    /// <summary>
+    /// Item i is the first commit of index i + 1; null if no log ever showed that entry.
+    /// </summary>
+    private readonly List<Commitment?> _commitments = [];
+
+    /// <summary>
+    /// Item i is the first entry that any server applied at index i + 1, if known.
+    /// </summary>
+    private readonly List<LogEntry?> _appliedEntries = [];
 
     /// <summary>
     /// Watches every node that is running a <see cref="RaftServer"/>. Nodes may be added to the
@@ -24,41 +40,49 @@ public sealed class RaftSafety
     /// </summary>
     public RaftSafety(IReadOnlyList<Node> nodes) => _nodes = nodes;
 
-    private sealed class Seen
+    /// <summary>A server's state at the last check.</summary>
+    private sealed class CheckedState
     {
         private Process? _process;
 
         /// <summary>The server that is up now; null when none is.</summary>
-        public RaftServer? Up;
+        public RaftServer? RunningServer;
+
+        /// <summary>The server that was checked last, even if it has crashed since.</summary>
         public RaftServer? Server;
+
         public long Term;
         public Role Role;
         public long LastIndex;
-        public LogEntry? Last;
         public int Rewrites;
         public long CommitIndex;
         public long LastApplied;
-        public long Matches;
+        public long MatchIndexHash;
 
         /// <summary>
         /// Finds the server that runs on the node, and returns whether its checked state has
         /// changed since the last check.
         /// </summary>
-        public bool HasMoved(Node node)
+        public bool HasChanged(Node node)
         {
             if (!ReferenceEquals(_process, node.Process))
             {
                 _process = node.Process;
-                Up = _process is Replica { Raft: RaftServer raft } ? raft : null;
+                RunningServer = _process is Replica { Raft: RaftServer raft } ? raft : null;
             }
 
-            return Up is { } server && HasMoved(server);
+            return RunningServer is { } server && HasChanged(server);
         }
 
-        private bool HasMoved(RaftServer server) => !ReferenceEquals(Server, server) || Term != server.CurrentTerm
+        private bool HasChanged(RaftServer server) =>
+            !ReferenceEquals(Server, server)
+            || Term != server.CurrentTerm
             || Role != server.Role
-            || Rewrites != server.Log.Rewrites || LastIndex != server.Log.LastIndex || CommitIndex != server.CommitIndex
-            || LastApplied != server.LastApplied || (Role == Role.Leader && Matches != server.Matches);
+            || Rewrites != server.Log.Rewrites
+            || LastIndex != server.Log.LastIndex
+            || CommitIndex != server.CommitIndex
+            || LastApplied != server.LastApplied
+            || (Role == Role.Leader && MatchIndexHash != server.MatchIndexHash);
     }
 
     /// <summary>
@@ -74,10 +98,10 @@ public sealed class RaftSafety
     public Violation? Violation { get; private set; }
 
     /// <summary>The leader of each term.</summary>
-    public IReadOnlyDictionary<long, NodeId> Leaders => _leaders;
+    public IReadOnlyDictionary<long, NodeId> Leaders => _leaderByTerm;
 
     /// <summary>The highest index that any server has considered committed.</summary>
-    public long Committed => _committed.Count;
+    public long Committed => _commitments.Count;
 
     /// <summary>The entry that was committed at that index first; null if none is known.</summary>
     public LogEntry? CommittedAt(long index) => CommitmentAt(index)?.Entry;
@@ -88,136 +112,152 @@ public sealed class RaftSafety
     public Violation? Check()
     {
         // Most events change nothing that the properties depend on.
-        if (!HasMoved()) return Violation;
-        foreach (var seen in _seen)
+        if (!HasChanged()) return Violation;
+        foreach (var state in _states)
         {
-            if (seen.Up is not { } server) continue;
-            if (!ReferenceEquals(seen.Server, server)) Reboot(seen, server);
-            if (seen.Term != server.CurrentTerm || seen.Role != server.Role) LookAtRole(seen, server);
-            if (seen.Rewrites != server.Log.Rewrites || seen.LastIndex != server.Log.LastIndex) LookAtLog(seen, server);
-            if (seen.CommitIndex != server.CommitIndex) LookAtCommitted(seen, server);
-            if (seen.LastApplied != server.LastApplied) LookAtApplied(seen, server);
-            if (server.Role == Role.Leader) LookAtMatches(seen, server);
+            if (state.RunningServer is not { } server) continue;
+            if (!ReferenceEquals(state.Server, server)) ResetAfterBoot(state, server);
+            if (state.Term != server.CurrentTerm || state.Role != server.Role) CheckRole(state, server);
+            if (state.Rewrites != server.Log.Rewrites || state.LastIndex != server.Log.LastIndex)
+                CheckLog(state, server);
+            if (state.CommitIndex != server.CommitIndex) CheckCommitIndex(state, server);
+            if (state.LastApplied != server.LastApplied) CheckAppliedEntries(state, server);
+            if (server.Role == Role.Leader) CheckMatchIndexes(state, server);
         }
 
         return Violation;
     }
 
-    private bool HasMoved()
+    private bool HasChanged()
     {
-        var hasMoved = false;
+        var hasChanged = false;
         for (var index = 0; index < _nodes.Count; index++)
         {
-            if (index == _seen.Count) _seen.Add(_seenById[_nodes[index].Id] = new Seen());
-            hasMoved |= _seen[index].HasMoved(_nodes[index]);
+            if (index == _states.Count)
+            {
+                var state = new CheckedState();
+                _stateById[_nodes[index].Id] = state;
+                _states.Add(state);
+            }
+
+            hasChanged |= _states[index].HasChanged(_nodes[index]);
         }
 
-        return hasMoved;
+        return hasChanged;
     }
 
-    private static void Reboot(Seen seen, RaftServer server) =>
-        (seen.Server, seen.Term, seen.Role, seen.LastIndex, seen.Last, seen.Rewrites, seen.CommitIndex,
-            seen.LastApplied) =
-        (server, server.CurrentTerm, Role.Follower, server.Log.SnapshotIndex, null, -1, server.Log.SnapshotIndex,
-            server.Log.SnapshotIndex);
-
-    private void LookAtRole(Seen seen, RaftServer server)
+    private static void ResetAfterBoot(CheckedState state, RaftServer server)
     {
-        (seen.Term, seen.Role) = (server.CurrentTerm, server.Role);
-        if (server.Role != Role.Leader) return;
-        if (!_leaders.TryAdd(seen.Term, server.Self) && _leaders[seen.Term] is var first && first != server.Self)
-            Break(ElectionSafety, $"{first} and {server.Self} both lead term {seen.Term}.",
-                Explain.TwoLeaders(first, server.Self, seen.Term));
+        state.Server = server;
+        state.Term = server.CurrentTerm;
+        state.Role = Role.Follower;
+        state.LastIndex = server.Log.SnapshotIndex;
+        state.Rewrites = LogNotChecked;
+        state.CommitIndex = server.Log.SnapshotIndex;
+        state.LastApplied = server.Log.SnapshotIndex;
+    }
 
-        for (var index = 1L; index <= _committed.Count; index++) LookAtCompleteness(server, index);
-        seen.Rewrites = server.Log.Rewrites;
+    private void CheckRole(CheckedState state, RaftServer server)
+    {
+        state.Term = server.CurrentTerm;
+        state.Role = server.Role;
+        if (server.Role != Role.Leader) return;
+
+        _leaderByTerm.TryAdd(state.Term, server.Self);
+        var firstLeader = _leaderByTerm[state.Term];
+        if (firstLeader != server.Self)
+            Report(ElectionSafety, $"{firstLeader} and {server.Self} both lead term {state.Term}.",
+                Explainer.TwoLeaders(firstLeader, server.Self, state.Term));
+
+        for (var index = 1L; index <= _commitments.Count; index++) CheckLeaderCompleteness(server, index);
+        state.Rewrites = server.Log.Rewrites;
     }
 
     /// <summary>
     /// An entry committed in a term is in the log of the leaders of all later terms.
     /// </summary>
-    private void LookAtCompleteness(RaftServer leader, long index)
+    private void CheckLeaderCompleteness(RaftServer leader, long index)
     {
         if (CommitmentAt(index) is not { } commit) return;
         if (commit.InTerm >= leader.CurrentTerm || index <= leader.Log.SnapshotIndex) return;
         if (leader.Log.Has(index) && leader.Log[index] == commit.Entry) return;
-        Break(
+        Report(
             LeaderCompleteness,
             $"Entry {index} from term {commit.Entry.Term} is committed, but {leader.Self}, which leads term "
                 + $"{leader.CurrentTerm}, does not have it and will overwrite it.",
-            Explain.LostEntry(leader, commit));
+            Explainer.ExplainLostEntry(leader, commit));
     }
 
-    private void LookAtLog(Seen seen, RaftServer server)
+    private void CheckLog(CheckedState state, RaftServer server)
     {
         var log = server.Log;
-        var isRewritten = seen.Rewrites != log.Rewrites;
-        if (isRewritten && seen.Role == Role.Leader && seen.Rewrites >= 0)
-            Break(LeaderAppendOnly, $"{server.Self} leads term {server.CurrentTerm} and has shortened its log.", []);
+        var isRewritten = state.Rewrites != log.Rewrites;
+        var hasLostEntries = isRewritten && state.Rewrites != LogNotChecked;
+        if (hasLostEntries && state.Role == Role.Leader)
+            Report(LeaderAppendOnly, $"{server.Self} leads term {server.CurrentTerm} and has shortened its log.", []);
 
-        for (var index = isRewritten ? log.FirstIndex : Math.Max(seen.LastIndex + 1, log.FirstIndex);
-            index <= log.LastIndex;
-            index++)
-        {
-            LookAtEntry(server, index);
-        }
+        var firstUnchecked = isRewritten ? log.FirstIndex : Math.Max(state.LastIndex + 1, log.FirstIndex);
+        for (var index = firstUnchecked; index <= log.LastIndex; index++) CheckLogMatching(server, index);
+        if (hasLostEntries) CheckCommittedEntriesRemain(state, server);
 
-        if (isRewritten && seen.Rewrites >= 0) LookAtWhatIsKept(seen, server);
-        (seen.LastIndex, seen.Rewrites) = (log.LastIndex, log.Rewrites);
+        state.LastIndex = log.LastIndex;
+        state.Rewrites = log.Rewrites;
     }
 
     /// <summary>
     /// If two logs have the same term at an index, they have the same entry there and the same term
     /// before it. By induction, all earlier entries are equal.
     /// </summary>
-    private void LookAtEntry(RaftServer server, long index)
+    private void CheckLogMatching(RaftServer server, long index)
     {
-        var (log, entry) = (server.Log, server.Log[index]);
+        var log = server.Log;
+        var entry = server.Log[index];
         if (log.TermAt(index - 1) is not { } previousTerm) return;
         if (_entries.TryAdd((index, entry.Term), (previousTerm, entry))) return;
-        var (knownPrevious, known) = _entries[(index, entry.Term)];
-        if (known == entry && knownPrevious == previousTerm) return;
-        var difference = known == entry ? "the entries before it differ" : "with different commands";
-        Break(LogMatching, $"{server.Self} and another server have entry {index} from term {entry.Term}, "
-            + $"but {difference}.", Explain.WrongEntry(server, CommitmentAt(index - 1)));
+        var (knownPreviousTerm, knownEntry) = _entries[(index, entry.Term)];
+        if (knownEntry == entry && knownPreviousTerm == previousTerm) return;
+        var difference = knownEntry == entry ? "the entries before it differ" : "with different commands";
+        Report(LogMatching, $"{server.Self} and another server have entry {index} from term {entry.Term}, "
+            + $"but {difference}.", Explainer.ExplainWrongEntry(server, CommitmentAt(index - 1)));
     }
 
     /// <summary>An entry that a server considers committed stays in its log.</summary>
-    private void LookAtWhatIsKept(Seen seen, RaftServer server)
+    private void CheckCommittedEntriesRemain(CheckedState state, RaftServer server)
     {
-        for (var index = server.Log.FirstIndex; index <= Math.Min(seen.CommitIndex, _committed.Count); index++)
+        for (var index = server.Log.FirstIndex; index <= Math.Min(state.CommitIndex, _commitments.Count); index++)
         {
-            if (CommittedAt(index) is not { } entry || (server.Log.Has(index) && server.Log[index] == entry)) continue;
-            Break(CommitIndex, $"{server.Self} knew that entry {index} was committed, and has now deleted it.",
-                Explain.MissingCopy(server.Self, index));
+            if (CommittedAt(index) is not { } entry) continue;
+            if (server.Log.Has(index) && server.Log[index] == entry) continue;
+            Report(CommitIndex, $"{server.Self} knew that entry {index} was committed, and has now deleted it.",
+                Explainer.ExplainMissingCopy(server.Self, index));
         }
     }
 
-    private void LookAtCommitted(Seen seen, RaftServer server)
+    private void CheckCommitIndex(CheckedState state, RaftServer server)
     {
-        if (server.CommitIndex < seen.CommitIndex)
-            Break(CommitIndex, $"{server.Self} had executed the log up to entry {seen.CommitIndex}, and falls back "
-                + $"to entry {server.CommitIndex}.", Explain.MissingCopy(server.Self, seen.CommitIndex));
+        if (server.CommitIndex < state.CommitIndex)
+            Report(CommitIndex, $"{server.Self} had executed the log up to entry {state.CommitIndex}, and falls back "
+                + $"to entry {server.CommitIndex}.", Explainer.ExplainMissingCopy(server.Self, state.CommitIndex));
 
-        for (var index = Math.Min(seen.CommitIndex, Committed) + 1; index <= server.CommitIndex; index++)
+        for (var index = Math.Min(state.CommitIndex, Committed) + 1; index <= server.CommitIndex; index++)
         {
             if (index > Committed)
-                Commit(server, index);
-            else if (server.Log.Has(index) && CommittedAt(index) is { } known && known != server.Log[index])
-                Disagree(server, index, known);
+                RecordCommit(server, index);
+            else if (server.Log.Has(index) && CommittedAt(index) is { } knownEntry && knownEntry != server.Log[index])
+                ReportDifferentEntry(server, index, knownEntry);
         }
 
-        seen.CommitIndex = server.CommitIndex;
+        state.CommitIndex = server.CommitIndex;
     }
 
-    private void Commit(RaftServer server, long index)
+    private void RecordCommit(RaftServer server, long index)
     {
-        _committed.Add(EntryAt(server.Log, index) is { } entry
+        _commitments.Add(EntryAt(server.Log, index) is { } entry
             ? new(index, entry, server.Self, server.CurrentTerm, _nodes[0].Simulation.Now)
             : null);
-        foreach (var seen in _seen)
+        foreach (var state in _states)
         {
-            if (seen.Up is { Role: Role.Leader } leader) LookAtCompleteness(leader, index);
+            if (state.RunningServer is { Role: Role.Leader } leader) CheckLeaderCompleteness(leader, index);
         }
     }
 
@@ -229,71 +269,75 @@ public sealed class RaftSafety
     {
         if (log.Has(index)) return log[index];
         var place = (Index: log.SnapshotIndex, Term: log.SnapshotTerm);
-        for (; _entries.TryGetValue(place, out var known); place = (place.Index - 1, known.PreviousTerm))
+        while (_entries.TryGetValue(place, out var knownEntry))
         {
-            if (place.Index == index) return known.Entry;
+            if (place.Index == index) return knownEntry.Entry;
+            place = (place.Index - 1, knownEntry.PreviousTerm);
         }
 
         return null;
     }
 
-    private void LookAtApplied(Seen seen, RaftServer server)
+    private void CheckAppliedEntries(CheckedState state, RaftServer server)
     {
-        if (server.LastApplied < seen.LastApplied)
-            Break(StateMachineSafety, $"{server.Self} will execute entry {seen.LastApplied} a second time.", []);
+        if (server.LastApplied < state.LastApplied)
+            Report(StateMachineSafety, $"{server.Self} will execute entry {state.LastApplied} a second time.", []);
 
-        for (var index = seen.LastApplied + 1; index <= server.LastApplied; index++)
+        for (var index = state.LastApplied + 1; index <= server.LastApplied; index++)
         {
             if (!server.Log.Has(index)) continue;
-            while (_applied.Count < index) _applied.Add(null);
-            var known = _applied[(int)index - 1] ??= server.Log[index];
-            if (known != server.Log[index]) Disagree(server, index, known);
+            while (_appliedEntries.Count < index) _appliedEntries.Add(null);
+            var knownEntry = _appliedEntries[(int)index - 1] ?? server.Log[index];
+            _appliedEntries[(int)index - 1] = knownEntry;
+            if (knownEntry != server.Log[index]) ReportDifferentEntry(server, index, knownEntry);
         }
 
-        seen.LastApplied = server.LastApplied;
+        state.LastApplied = server.LastApplied;
     }
 
     /// <summary>A leader never counts a copy that a follower does not have.</summary>
-    private void LookAtMatches(Seen ofLeader, RaftServer leader)
+    private void CheckMatchIndexes(CheckedState leaderState, RaftServer leader)
     {
-        var hasCounted = ofLeader.Matches != leader.Matches;
-        ofLeader.Matches = leader.Matches;
+        var hasMatchIndexChanged = leaderState.MatchIndexHash != leader.MatchIndexHash;
+        leaderState.MatchIndexHash = leader.MatchIndexHash;
         foreach (var follower in leader.Followers)
         {
-            _seenById.TryGetValue(follower.Id, out var seen);
-            if (follower.MatchIndex == 0 || (seen?.Up ?? seen?.Server) is not { } server) continue;
-            if (server.CurrentTerm > leader.CurrentTerm
-                || !leader.Log.Has(follower.MatchIndex)
-                || follower.MatchIndex <= server.Log.SnapshotIndex)
-            {
-                continue;
-            }
+            _stateById.TryGetValue(follower.Id, out var state);
+            var server = state?.RunningServer ?? state?.Server;
+            if (follower.MatchIndex == 0 || server is null) continue;
+
+            // A later leader may have changed the copy, and a snapshot hides it.
+            if (server.CurrentTerm > leader.CurrentTerm) continue;
+            if (!leader.Log.Has(follower.MatchIndex) || follower.MatchIndex <= server.Log.SnapshotIndex) continue;
 
             if (server.Log.TermAt(follower.MatchIndex) == leader.Log.TermAt(follower.MatchIndex)) continue;
-            var truth = server.Log.LastIndex == 0 ? "is empty"
-                : server.Log.Has(follower.MatchIndex) ? "has another entry there"
-                : $"ends at entry {server.Log.LastIndex}";
-            Break(
+            Report(
                 MatchIndex,
                 $"{leader.Self} relies on {follower.Id}'s copy of entry {follower.MatchIndex}, "
-                    + $"but {follower.Id}'s log {truth}.",
-                Explain.MissingCopy(follower.Id, follower.MatchIndex),
-                hasCounted ? null : $"{follower.Id} loses an entry that it had confirmed");
+                    + $"but {follower.Id}'s log {DescribeMismatch(server.Log, follower.MatchIndex)}.",
+                Explainer.ExplainMissingCopy(follower.Id, follower.MatchIndex),
+                hasMatchIndexChanged ? null : $"{follower.Id} loses an entry that it had confirmed");
         }
     }
 
-    private RaftExplanation Explain => new(_nodes[0].Simulation);
+    private static string DescribeMismatch(RaftLog log, long index)
+    {
+        if (log.LastIndex == 0) return "is empty";
+        return log.Has(index) ? "has another entry there" : $"ends at entry {log.LastIndex}";
+    }
+
+    private RaftExplanation Explainer => new(_nodes[0].Simulation);
 
     private Commitment? CommitmentAt(long index) =>
-        index >= 1 && index <= _committed.Count ? _committed[(int)index - 1] : null;
+        index >= 1 && index <= _commitments.Count ? _commitments[(int)index - 1] : null;
 
-    private void Disagree(RaftServer server, long index, LogEntry known) => Break(
+    private void ReportDifferentEntry(RaftServer server, long index, LogEntry knownEntry) => Report(
         StateMachineSafety,
         $"At index {index}, {server.Self} executes an entry from term {server.Log[index].Term}, "
-            + $"but another server has executed one from term {known.Term}.",
-        Explain.WrongEntry(server, CommitmentAt(index)));
+            + $"but another server has executed one from term {knownEntry.Term}.",
+        Explainer.ExplainWrongEntry(server, CommitmentAt(index)));
 
-    private void Break(
+    private void Report(
         Property property, string sentence, IEnumerable<Explanation?> explanations, string? headline = null) =>
         Violation ??= new(property, sentence)
         {

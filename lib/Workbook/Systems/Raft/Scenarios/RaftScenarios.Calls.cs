@@ -19,37 +19,47 @@ public static partial class RaftScenarios
         {
             cluster.StartElection("s1").RunUntilLeader().Start("x=1");
             cluster.Run.Require(cluster.Leader?.Self == "s1", "s1 has lost the first election.");
-            Await("s2 does not apply the command", () => Commands(cluster, "s2") is ["x=1"]);
-            foreach (var (server, leads) in new[] { (cluster["s1"], true), (cluster["s2"], false) })
+            ExpectSoon("s2 does not apply the command", () => CommandsOf(cluster, "s2") is ["x=1"]);
+
+            var follower = cluster["s2"];
+            CheckRoleAndReads(cluster["s1"], isLeader: true);
+            CheckRoleAndReads(follower, isLeader: false);
+
+            bool? isAccepted = null;
+            cluster.Invoke("s2", server => isAccepted = server.Start("x=2").IsLeader);
+            ExpectSoon("s2 does not refuse a command", () => isAccepted == false);
+            cluster.Invoke("s1", leader => leader.TransferLeadership("s2"));
+            ExpectSoon("s2 does not take over", () => cluster.Leader?.Self == "s2");
+
+            ChangeGroup("s1", "s2", "s3", "s4");
+            ChangeGroup("s3", "s4", "s5");
+            Quiesce(cluster);
+
+            void CheckRoleAndReads(RaftServer server, bool isLeader)
             {
-                Await($"{server} names the wrong role", () => server.GetState().IsLeader == leads);
-                foreach (var mode in (ReadMode[])[ReadMode.ReadIndex, ReadMode.Lease])
+                ExpectSoon($"{server} names the wrong role", () => server.GetState().IsLeader == isLeader);
+                foreach (var mode in new[] { ReadMode.ReadIndex, ReadMode.Lease })
                 {
                     bool? answer = null;
                     cluster.Invoke(server.Self, raft => raft.Read(mode, isConfirmed => answer = isConfirmed));
-                    Await($"{server} does not answer a read with “{leads}”", () => answer == leads);
+                    ExpectSoon($"{server} does not answer a read with “{isLeader}”", () => answer == isLeader);
                 }
             }
 
-            bool? isTaken = null;
-            cluster.Invoke("s2", follower => isTaken = follower.Start("x=2").IsLeader);
-            Await("s2 does not refuse a command", () => isTaken == false);
-            cluster.Invoke("s1", leader => leader.TransferLeadership("s2"));
-            Await("s2 does not take over", () => cluster.Leader?.Self == "s2");
-            foreach (var group in (NodeId[][])[["s1", "s2", "s3", "s4"], ["s3", "s4", "s5"]])
+            void ChangeGroup(params NodeId[] group)
             {
-                cluster.RunFor(cluster.Run.Deadline(100.Milliseconds()))
-                    .Invoke("s2", leader => leader.ChangeServers(group));
-                Await(
-                    $"{string.Join(" ", group)} do not become the group",
-                    () => cluster.Leader is { } leader && group.Contains(leader.Self)
-                        && leader.Configuration.Servers.SequenceEqual(group));
+                cluster.RunFor(cluster.Run.Deadline(100.Milliseconds()));
+                cluster.Invoke("s2", leader => leader.ChangeServers(group));
+                ExpectSoon($"{string.Join(" ", group)} do not become the group", () => IsLedByMemberOf(group));
             }
 
-            Quiesce(cluster);
+            bool IsLedByMemberOf(NodeId[] group) =>
+                cluster.Leader is { } leader
+                && group.Contains(leader.Self)
+                && leader.Configuration.Servers.SequenceEqual(group);
 
-            void Await(string missing, Func<bool> isDone) => cluster.Run
-                .Eventually(RaftProperties.Progress, () => isDone() ? null : missing, 3.Seconds()).RunToDeadlines();
+            void ExpectSoon(string complaint, Func<bool> isDone) => cluster.Run
+                .Eventually(RaftProperties.Progress, () => isDone() ? null : complaint, 3.Seconds()).RunToDeadlines();
         });
     }
 
@@ -60,9 +70,11 @@ public static partial class RaftScenarios
     public static ScenarioRun ReadAtOldLeader(Schedule schedule, RaftRules? rules = null) =>
         new RaftCluster(3, schedule, WithoutCheckQuorum(rules)).Play(cluster =>
         {
-            cluster.StartElection("s1").RunUntilLeader().RunFor(100.Milliseconds()).Partition("s1").RunFor(1.Seconds());
-            Read(cluster, "s1", ReadMode.ReadIndex);
-            Read(cluster, "s1", ReadMode.Lease);
-            Quiesce(cluster.RunFor(100.Milliseconds()));
+            cluster.StartElection("s1").RunUntilLeader().RunFor(100.Milliseconds());
+            cluster.Partition("s1").RunFor(1.Seconds());
+            CheckRead(cluster, "s1", ReadMode.ReadIndex);
+            CheckRead(cluster, "s1", ReadMode.Lease);
+            cluster.RunFor(100.Milliseconds());
+            Quiesce(cluster);
         });
 }

@@ -21,36 +21,47 @@ public static partial class RaftScenarios
     public static ScenarioRun Hard(Schedule schedule, RaftRules? rules = null)
     {
         var random = new Rng(schedule.Seed).Fork("cluster");
-        var texts = new Rng(schedule.Seed).Fork("commands");
-        var (size, snapshotEvery) = (random.Pick([1, 2, 3, 3, 3, 3, 3, 4, 5, 5]), random.Pick([0, 2, 10]));
+        var commandRandom = new Rng(schedule.Seed).Fork("commands");
+        var size = random.Pick([1, 2, 3, 3, 3, 3, 3, 4, 5, 5]);
+        var snapshotEvery = random.Pick([0, 2, 10]);
 
         // Check quorum, hand-overs and shrinking groups can hide mistakes, so some runs lack them.
         rules ??= random.Pick([RaftRules.All, RaftRules.Paper]);
-        var (isFixed, handsOver) = (random.Chance(0.4), random.Chance(0.6));
+        var isGroupFixed = random.Chance(0.4);
+        var handsOver = random.Chance(0.6);
         var cluster = new RaftCluster(
             size, schedule, rules, DrawOptions(random), service: _ => new CommandList(snapshotEvery));
-        for (var spare = isFixed ? 0 : random.Next(3); spare > 0; spare--)
-            cluster.Add($"s{cluster.Servers.Count + 1}");
-        cluster.Run.Operations =
+        var spareCount = isGroupFixed ? 0 : random.Next(3);
+        for (var spare = 0; spare < spareCount; spare++) cluster.Add($"s{cluster.Servers.Count + 1}");
+
+        List<ClientOperation> operations =
         [
-            .. AtLeaders(cluster, "take a command", leader => Take(leader, 1)),
-            .. AtLeaders(cluster, "take five commands", leader => Take(leader, 5)),
-            .. AtLeaders(cluster, "read", leader => Read(cluster, leader)),
-            .. snapshotEvery == 0 ? [] : AtLeaders(cluster, "take a snapshot", leader => TakeSnapshot(cluster, leader)),
-            .. handsOver ? HandOvers(cluster, random) : [],
-            .. isFixed ? [] : GroupChanges(cluster, random),
+            .. CreateLeaderOperations(cluster, "take a command", leader => SubmitCommands(leader, 1)),
+            .. CreateLeaderOperations(cluster, "take five commands", leader => SubmitCommands(leader, 5)),
+            .. CreateLeaderOperations(cluster, "read", leader => CheckRead(cluster, leader)),
         ];
+        if (snapshotEvery != 0)
+            operations.AddRange(
+                CreateLeaderOperations(cluster, "take a snapshot", leader => TakeSnapshot(cluster, leader)));
+        if (handsOver) operations.AddRange(HandOvers(cluster, random));
+        if (!isGroupFixed) operations.AddRange(CreateGroupChanges(cluster, random));
+        cluster.Run.Operations = operations;
+
         ReadAtStaleLeaders(cluster);
         cluster.Run.SometimesInTheEnd(
             "a newcomer led the group",
             () => cluster.Safety.Leaders.Values.Intersect(cluster.Servers.Skip(size)).Any());
-        var played = HardScenario.Play(Expect(cluster, Reelected, Committed, Compacted, RolledBack), HardSwarm);
-        return played.Violation is null ? cluster.Play(Quiesce) : played;
+        ExpectCoverage(cluster, SecondLeader, EntryCommitted, Compaction, Rollback);
+        var result = HardScenario.Play(cluster, HardSwarm);
+        return result.Violation is null ? cluster.Play(Quiesce) : result;
 
-        void Take(NodeId leader, int commands)
+        void SubmitCommands(NodeId leader, int count)
         {
-            while (commands-- > 0)
-                cluster.Run.Ask(cluster.TakeCommand(leader, texts.Chance(0.2) ? texts.Pick(["", "x = “1”"]) : null));
+            for (var command = 0; command < count; command++)
+            {
+                var unusualText = commandRandom.Chance(0.2) ? commandRandom.Pick(["", "x = “1”"]) : null;
+                cluster.Run.Ask(cluster.TakeCommand(leader, unusualText));
+            }
         }
     }
 
@@ -80,27 +91,42 @@ public static partial class RaftScenarios
             ReorderDelay = Delay.Uniform(TimeSpan.Zero, random.Pick([20, 100]).Milliseconds()),
         };
         var cluster = new RaftCluster(random.Pick([3, 5, 5]), schedule, options: options, network: network);
-        var (servers, commands) = (cluster.Servers, 0);
+        var servers = cluster.Servers;
+        var commandCount = 0;
         RepeatOldMessages(cluster.Run, random.Fork("repeats"));
         RebootAfterReplies(cluster.Run, random.Fork("reboots"));
         if (withReads) ReadAtStaleLeaders(cluster);
 
         // A stale read needs a partition that lasts until the other side has committed something.
-        var (steps, longestPause) = withReads ? (2000, 8.Milliseconds()) : (3500, 2.Milliseconds());
-        return Expect(cluster, Reelected, Committed, Compacted).Play(_ =>
+        var longestPause = withReads ? 8.Milliseconds() : 2.Milliseconds();
+        var steps = withReads ? 2000 : 3500;
+        return ExpectCoverage(cluster, SecondLeader, EntryCommitted, Compaction).Play(_ =>
         {
             for (var step = 0; step < steps && !cluster.Run.IsTruncated; step++)
             {
-                var (server, draw) = (random.Pick(servers), random.NextDouble());
+                var server = random.Pick(servers);
+                var draw = random.NextDouble();
                 if (draw < 0.03) cluster.Heal().StartElection(server).StartElection(random.Pick(servers));
                 else if (draw < 0.15) cluster.StartElection(server);
                 else if (draw < 0.2) cluster.Crash(server).Restart(server);
                 else if (draw < 0.3) TakeSnapshot(cluster, server);
-                else if (draw < 0.45) cluster.Heal().Partition([.. new[] { server, random.Pick(servers) }.Distinct()]);
-                else cluster.Invoke(server, raft => raft.Start($"c{++commands}"));
+                else if (draw < 0.45) CutOffWithRandomPartner(server);
+                else cluster.Invoke(server, StartNextCommand);
                 cluster.RunFor(random.Next(TimeSpan.Zero, longestPause));
             }
         });
+
+        void CutOffWithRandomPartner(NodeId server)
+        {
+            var partner = random.Pick(servers);
+            cluster.Heal().Partition(partner == server ? [server] : [server, partner]);
+        }
+
+        void StartNextCommand(RaftServer server)
+        {
+            commandCount++;
+            server.Start($"c{commandCount}");
+        }
     }
 
     /// <summary>
@@ -117,22 +143,23 @@ public static partial class RaftScenarios
         var options = new RaftOptions { PreVote = random.Chance(0.5), Rules = rules ?? RaftRules.All };
         var cluster = new RaftCluster(
             3, schedule, options: options, network: network, service: _ => new CommandList(snapshotEvery: 5));
-        cluster.Add("s4").Add("s5").Run.Plan(DrawMembershipChaos(schedule.Seed, cluster.Servers));
-        WatchMembershipChaos(cluster);
-        return Expect(cluster, Reelected, Committed, Compacted, RolledBack).Play(_ =>
+        cluster.Add("s4").Add("s5");
+        cluster.Run.Plan(DrawMembershipChaos(schedule.Seed, cluster.Servers));
+        ExpectMembershipCoverage(cluster);
+        return ExpectCoverage(cluster, SecondLeader, EntryCommitted, Compaction, Rollback).Play(_ =>
         {
             for (var command = 0; cluster.Run.Now.SinceStart < FaultsUntil; command++)
             {
                 cluster.RunFor(random.Next(10.Milliseconds(), 80.Milliseconds()));
-                var (other, many, draw) = (random.Pick(cluster.Servers), random.Next(3, 6), random.NextDouble());
-                NodeId[] mixed = [.. cluster.Servers.OrderBy(_ => random.NextDouble()).Take(many)];
-                foreach (var leader in cluster.Up.Where(server => server.Role == Role.Leader)
-                    .Select(server => server.Self)
-                    .ToList())
+                var other = random.Pick(cluster.Servers);
+                var groupSize = random.Next(3, 6);
+                var draw = random.NextDouble();
+                var newGroup = PickServers(cluster, random, groupSize);
+                foreach (var leader in ListLeaders(cluster).ConvertAll(server => server.Self))
                 {
                     cluster.Invoke(leader, server => server.Start($"c{command}.{leader}"));
-                    if (draw < 0.1) cluster.Invoke(leader, server => server.ChangeServers(mixed));
-                    else if (draw < 0.2) cluster.Invoke(leader, server => ChangeByOne(server, other, fewest: 3));
+                    if (draw < 0.1) cluster.Invoke(leader, server => server.ChangeServers(newGroup));
+                    else if (draw < 0.2) cluster.Invoke(leader, server => AddOrRemoveServer(server, other, minSize: 3));
                     else if (draw < 0.25) cluster.Invoke(leader, server => server.TransferLeadership(other));
                 }
             }
@@ -150,33 +177,45 @@ public static partial class RaftScenarios
     };
 
     /// <summary>Operations that make the leader hand over to another server.</summary>
-    internal static IEnumerable<ClientOperation> HandOvers(RaftCluster cluster, Rng random) => AtLeaders(
+    internal static IEnumerable<ClientOperation> HandOvers(RaftCluster cluster, Rng random) => CreateLeaderOperations(
         cluster,
         "hand over",
         leader => cluster.Invoke(leader, server => server.TransferLeadership(random.Pick(cluster.Servers))));
 
     /// <summary>Operations that change the group by one server, or by many.</summary>
-    internal static IEnumerable<ClientOperation> GroupChanges(RaftCluster cluster, Rng random) =>
-        AtLeaders(cluster, "change the group", leader => cluster.Invoke(leader, server =>
+    internal static IEnumerable<ClientOperation> CreateGroupChanges(RaftCluster cluster, Rng random)
+    {
+        return CreateLeaderOperations(cluster, "change the group", leader => cluster.Invoke(leader, ChangeGroup));
+
+        void ChangeGroup(RaftServer leader)
         {
-            var any = random.Pick(cluster.Servers);
-            if (random.Chance(0.5)) ChangeByOne(server, any, fewest: 1);
-            else server.ChangeServers(cluster.Servers.Where(other => other == any || random.Chance(0.6)));
-        }));
+            var chosenServer = random.Pick(cluster.Servers);
+            if (random.Chance(0.5)) AddOrRemoveServer(leader, chosenServer, minSize: 1);
+            else leader.ChangeServers(cluster.Servers.Where(server => server == chosenServer || random.Chance(0.6)));
+        }
+    }
 
     /// <summary>
     /// An operation for each server, which passes it to all that believe that they lead. Otherwise
     /// most operations would find a follower, and test nothing.
     /// </summary>
-    private static IEnumerable<ClientOperation> AtLeaders(RaftCluster cluster, string name, Action<NodeId> act) =>
-        cluster.Servers.Select(server => new ClientOperation(server, $"let leaders {name}", _ =>
+    private static IEnumerable<ClientOperation> CreateLeaderOperations(
+        RaftCluster cluster, string name, Action<NodeId> act)
+    {
+        return cluster.Servers.Select(server => new ClientOperation(server, $"let leaders {name}", _ =>
         {
-            cluster.Run.At(cluster.Run.Now.SinceStart, () =>
-            {
-                foreach (var leader in cluster.Run.Nodes.Where(node => LeaderOn(node) is not null)) act(leader.Id);
-            });
+            cluster.Run.At(cluster.Run.Now.SinceStart, ActOnLeaders);
             return Task.FromResult("");
         }));
+
+        void ActOnLeaders()
+        {
+            foreach (var node in cluster.Run.Nodes)
+            {
+                if (LeaderOn(node) is not null) act(node.Id);
+            }
+        }
+    }
 
     /// <summary>
     /// When a candidate gets a vote, the last requests and replies of its time as a leader may
@@ -184,17 +223,20 @@ public static partial class RaftScenarios
     /// </summary>
     private static void RepeatOldMessages(Simulation run, Rng random)
     {
-        OrderedDictionary<(Link, Type), Delivery> last = [];
+        OrderedDictionary<(Link, Type), Delivery> lastByLinkAndType = [];
         run.Network.Arriving += delivery =>
         {
             if (delivery.Message is not (RequestVote or RequestVoteReply))
             {
-                last[(delivery.Link, delivery.Message.GetType())] = delivery;
+                lastByLinkAndType[(delivery.Link, delivery.Message.GetType())] = delivery;
             }
             else if (delivery.IsAnswer && random.Chance(0.5))
             {
-                foreach (var old in last.Values.Where(old => (old.IsAnswer ? old.To : old.From) == delivery.To))
-                    run.Plan(run.Now, old.Again());
+                foreach (var oldDelivery in lastByLinkAndType.Values)
+                {
+                    var requester = oldDelivery.IsAnswer ? oldDelivery.To : oldDelivery.From;
+                    if (requester == delivery.To) run.Plan(run.Now, oldDelivery.Again());
+                }
             }
         };
     }
@@ -226,28 +268,28 @@ public static partial class RaftScenarios
     /// </summary>
     private static void ReadAtStaleLeaders(RaftCluster cluster)
     {
-        Dictionary<RaftServer, (long, bool)> asked = [];
+        Dictionary<RaftServer, (long Term, bool HasLease)> stateAtLastRead = [];
         Node[] nodes = [.. cluster.Run.Nodes];
         cluster.Run.AfterEach += () =>
         {
             foreach (var node in nodes)
             {
                 if (LeaderOn(node) is not { } leader || leader.LastApplied >= cluster.Safety.Committed) continue;
-                if (asked.GetValueOrDefault(leader) == (leader.CurrentTerm, leader.HasLease)) continue;
-                asked[leader] = (leader.CurrentTerm, leader.HasLease);
-                cluster.Run.At(cluster.Run.Now.SinceStart, () => Read(cluster, node.Id));
+                if (stateAtLastRead.GetValueOrDefault(leader) == (leader.CurrentTerm, leader.HasLease)) continue;
+                stateAtLastRead[leader] = (leader.CurrentTerm, leader.HasLease);
+                cluster.Run.At(cluster.Run.Now.SinceStart, () => CheckRead(cluster, node.Id));
             }
         };
     }
 
-    private static void Read(RaftCluster cluster, NodeId leader)
+    private static void CheckRead(RaftCluster cluster, NodeId leader)
     {
-        Read(cluster, leader, ReadMode.Lease);
-        Read(cluster, leader, ReadMode.ReadIndex);
+        CheckRead(cluster, leader, ReadMode.Lease);
+        CheckRead(cluster, leader, ReadMode.ReadIndex);
     }
 
     /// <summary>A confirmed read must find everything that was committed before it began.</summary>
-    private static void Read(RaftCluster cluster, NodeId leader, ReadMode mode)
+    private static void CheckRead(RaftCluster cluster, NodeId leader, ReadMode mode)
     {
         if (!cluster.Run[leader].IsUp) return;
         var committed = cluster.Safety.Committed;
@@ -278,23 +320,28 @@ public static partial class RaftScenarios
             DiskEvery = 6.Seconds(),
             DiskFor = 0.2.Seconds(),
         };
-        var bits = new FaultProfile { Until = FaultsUntil, BitFlipEvery = 8.Seconds() };
-        return [.. faults.Draw(seed, servers).Concat(bits.Draw(seed, [servers[^1]])).OrderBy(fault => fault.At)];
+        var bitFlips = new FaultProfile { Until = FaultsUntil, BitFlipEvery = 8.Seconds() };
+        var allFaults = faults.Draw(seed, servers).Concat(bitFlips.Draw(seed, [servers[^1]]));
+        return [.. allFaults.OrderBy(fault => fault.At)];
     }
 
-    private static void WatchMembershipChaos(RaftCluster cluster)
+    private static void ExpectMembershipCoverage(RaftCluster cluster)
     {
         var run = cluster.Run;
         run.Sometimes(
             "a server was down while the group changed",
-            () => cluster.Leader is { Configuration.IsJoint: true } leader && AnyDown(leader));
-        run.Sometimes("a server was down that a snapshot was on its way to", () => cluster.Leader is { } leader
-            && leader.Followers.Any(follower => follower.NextIndex < leader.Log.FirstIndex && !run[follower.Id].IsUp));
-        run.Sometimes("a server halted because its disk refused a write", AnyHalted<DiskRefusedWrite>);
-        run.Sometimes("a server halted because its journal was damaged", AnyHalted<JournalDamaged>);
+            () => cluster.Leader is { Configuration.IsJoint: true } leader && IsAnyMemberDown(leader));
+        run.Sometimes(
+            "a server was down that a snapshot was on its way to",
+            () => cluster.Leader is { } leader && IsSnapshotReceiverDown(leader));
+        run.Sometimes("a server halted because its disk refused a write", HasAnyHalted<DiskRefusedWrite>);
+        run.Sometimes("a server halted because its journal was damaged", HasAnyHalted<JournalDamaged>);
 
-        bool AnyDown(RaftServer leader) => leader.Configuration.Servers.Any(server => !run[server].IsUp);
+        bool IsAnyMemberDown(RaftServer leader) => leader.Configuration.Servers.Any(server => !run[server].IsUp);
 
-        bool AnyHalted<TReason>() => run.Nodes.Any(node => node.HaltEvent is TReason);
+        bool IsSnapshotReceiverDown(RaftServer leader) =>
+            leader.Followers.Any(follower => follower.NextIndex < leader.Log.FirstIndex && !run[follower.Id].IsUp);
+
+        bool HasAnyHalted<TReason>() => run.Nodes.Any(node => node.HaltEvent is TReason);
     }
 }

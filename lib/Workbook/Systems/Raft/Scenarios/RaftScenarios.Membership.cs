@@ -18,21 +18,19 @@ public static partial class RaftScenarios
         var cluster = new RaftCluster(3, schedule, WithoutCheckQuorum(rules));
         cluster.Add("s4").Add("s5");
         var random = new Rng(schedule.Seed).Fork("scene");
-        return Expect(cluster, Reelected, Committed, RolledBack).Play(_ =>
+        return ExpectCoverage(cluster, SecondLeader, EntryCommitted, Rollback).Play(_ =>
         {
             for (var round = 0; round < 12; round++)
             {
                 cluster.RunUntilLeader();
                 if (cluster.Leader is not { } leader) continue;
-                NodeId[] next = [.. cluster.Servers.OrderBy(_ => random.NextDouble()).Take(3)];
-                leader.ChangeServers(next);
+                leader.ChangeServers(PickServers(cluster, random, count: 3));
                 cluster.RunFor(random.Next(TimeSpan.Zero, 10.Milliseconds()));
                 cluster.Partition([.. cluster.Servers.Where(_ => random.Chance(0.5))]);
                 for (var command = 0; command < 4; command++)
                 {
                     cluster.RunFor(random.Next(50.Milliseconds(), 250.Milliseconds()));
-                    foreach (var claimant in cluster.Up.Where(server => server.Role == Role.Leader).ToList())
-                        claimant.Start($"c{round}.{command}.{claimant.Self}");
+                    foreach (var server in ListLeaders(cluster)) server.Start($"c{round}.{command}.{server.Self}");
                 }
 
                 cluster.Heal().RunFor(random.Next(20.Milliseconds(), 200.Milliseconds()));
@@ -52,15 +50,15 @@ public static partial class RaftScenarios
         var cluster = new RaftCluster(4, schedule, WithoutCheckQuorum(rules), network: network);
         cluster.Add("s5");
         var random = new Rng(schedule.Seed).Fork("scene");
-        return Expect(cluster, Reelected, Committed, RolledBack).Play(_ =>
+        return ExpectCoverage(cluster, SecondLeader, EntryCommitted, Rollback).Play(_ =>
         {
             for (var round = 0; round < 30; round++)
             {
                 var term = cluster.Leader?.CurrentTerm ?? 0;
-                cluster.Heal().Partition([.. cluster.Servers.OrderBy(_ => random.NextDouble()).Take(2)]);
+                cluster.Heal().Partition(PickServers(cluster, random, count: 2));
                 cluster.Run.RunUntil(() => cluster.Leader?.CurrentTerm > term, 0.6.Seconds());
-                foreach (var leader in cluster.Up.Where(server => server.Role == Role.Leader).ToList())
-                    ChangeByOne(leader, random.Pick(cluster.Servers), fewest: 2);
+                foreach (var leader in ListLeaders(cluster))
+                    AddOrRemoveServer(leader, random.Pick(cluster.Servers), minSize: 2);
 
                 cluster.RunFor(random.Next(TimeSpan.Zero, 8.Milliseconds()));
             }
@@ -76,30 +74,30 @@ public static partial class RaftScenarios
     public static ScenarioRun RemovedServer(Schedule schedule, RaftRules? rules = null)
     {
         var cluster = new RaftCluster(5, schedule, rules);
-        NodeId removed = default;
+        NodeId removedServer = default;
         cluster.Run.Sometimes(
             "the removed server started an election",
-            () => cluster.Up.Any(server => server.Self == removed && server.Role == Role.Candidate));
-        return Expect(cluster, Committed).Play(_ =>
+            () => cluster.Up.Any(server => server.Self == removedServer && server.Role == Role.Candidate));
+        return ExpectCoverage(cluster, EntryCommitted).Play(_ =>
         {
             cluster.RunUntilLeader().RunFor(0.2.Seconds());
             if (cluster.Leader is not { } leader) throw new TimeoutException("There is no leader.");
-            removed = leader.Self == "s5" ? "s4" : "s5";
+            removedServer = leader.Self == "s5" ? "s4" : "s5";
             var term = leader.CurrentTerm;
             cluster.DrawFromNow().Explain(record => record switch
             {
                 { Kind: TraceKind.Delivered, Message: AppendEntries { Entries.Count: > 0 } } =>
-                    $"The leader removes {removed} from the group, and stops sending to it.",
-                { Event: ElectionTimedOut } when record.Node == removed =>
-                    $"{removed} hears no more heartbeats, so it starts an election.",
+                    $"The leader removes {removedServer} from the group, and stops sending to it.",
+                { Event: ElectionTimedOut } when record.Node == removedServer =>
+                    $"{removedServer} hears no more heartbeats, so it starts an election.",
                 { Kind: TraceKind.Delivered, Message: RequestVote } when record.Node == leader.Self =>
                     $"A request with a later term reaches the leader, {leader.Self}.",
                 { Kind: TraceKind.State } when record.Node == leader.Self => $"{leader.Self} steps down.",
                 _ => null,
             });
-            leader.ChangeServers(cluster.Servers.Where(server => server != removed));
+            leader.ChangeServers(cluster.Servers.Where(server => server != removedServer));
             cluster.RunFor(5.Seconds());
-            cluster.Run.Judge(LeaderChanged(cluster, term, removed));
+            cluster.Run.Judge(FindLeaderChange(cluster, term, removedServer));
         });
     }
 
@@ -113,18 +111,18 @@ public static partial class RaftScenarios
     public static ScenarioRun ReturningServer(Schedule schedule, bool preVote = true)
     {
         var cluster = new RaftCluster(5, schedule, options: new RaftOptions { PreVote = preVote });
-        NodeId away = default;
+        NodeId isolatedServer = default;
         cluster.Run.Sometimes(
             "the server that was away lost its leader",
-            () => cluster.Up.Any(server => server.Self == away && server.LeaderId is null));
-        return Expect(cluster, Committed).Play(_ =>
+            () => cluster.Up.Any(server => server.Self == isolatedServer && server.LeaderId is null));
+        return ExpectCoverage(cluster, EntryCommitted).Play(_ =>
         {
             cluster.RunUntilLeader().RunFor(0.2.Seconds());
             if (cluster.Leader is not { } leader) throw new TimeoutException("There is no leader.");
             var term = leader.CurrentTerm;
-            away = leader.Self == "s5" ? "s4" : "s5";
-            cluster.Partition(away).RunFor(2.Seconds()).Heal().RunFor(2.Seconds());
-            cluster.Run.Judge(LeaderChanged(cluster, term, away));
+            isolatedServer = leader.Self == "s5" ? "s4" : "s5";
+            cluster.Partition(isolatedServer).RunFor(2.Seconds()).Heal().RunFor(2.Seconds());
+            cluster.Run.Judge(FindLeaderChange(cluster, term, isolatedServer));
         });
     }
 
@@ -132,11 +130,15 @@ public static partial class RaftScenarios
     internal static RaftRules WithoutCheckQuorum(RaftRules? rules) =>
         (rules ?? RaftRules.All) with { CheckQuorum = false };
 
-    private static Violation? LeaderChanged(RaftCluster cluster, long term, NodeId by)
+    private static NodeId[] PickServers(RaftCluster cluster, Rng random, int count) =>
+        [.. cluster.Servers.OrderBy(_ => random.NextDouble()).Take(count)];
+
+    private static Violation? FindLeaderChange(RaftCluster cluster, long term, NodeId disruptor)
     {
-        var now = cluster.Up.Where(server => server.Self != by).Max(server => server.CurrentTerm);
-        return now == term ? null : new(RaftProperties.StableLeader,
-            $"No other server failed, yet {by} has pushed the group from term {term} to term {now}.")
+        var latestTerm = cluster.Up.Where(server => server.Self != disruptor).Max(server => server.CurrentTerm);
+        if (latestTerm == term) return null;
+        return new(RaftProperties.StableLeader,
+            $"No other server failed, yet {disruptor} has pushed the group from term {term} to term {latestTerm}.")
         {
             IsLiveness = true,
         };
@@ -145,10 +147,10 @@ public static partial class RaftScenarios
     /// <summary>
     /// Adds the server if it is not in the group. Otherwise removes it, if enough servers remain.
     /// </summary>
-    private static void ChangeByOne(RaftServer leader, NodeId other, int fewest)
+    private static void AddOrRemoveServer(RaftServer leader, NodeId other, int minSize)
     {
         var group = leader.Configuration.Target.Servers;
         if (!group.Contains(other)) leader.ChangeServers([.. group, other]);
-        else if (group.Count > fewest) leader.ChangeServers(group.Where(server => server != other));
+        else if (group.Count > minSize) leader.ChangeServers(group.Where(server => server != other));
     }
 }

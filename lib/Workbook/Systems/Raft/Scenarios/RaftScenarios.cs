@@ -15,13 +15,22 @@ namespace Workbook.Raft;
 /// </remarks>
 public static partial class RaftScenarios
 {
-    private static readonly Situation
-        Elected = new("a leader was elected", cluster => cluster.Safety.Leaders.Count > 0),
-        Reelected = new("a later term had a new leader", cluster => cluster.Safety.Leaders.Count > 1),
-        Committed = new("an entry was committed", cluster => cluster.Safety.Committed > 0),
-        Compacted = new(
-            "a log was replaced by a snapshot", cluster => cluster.Up.Any(server => server.Log.SnapshotIndex > 0)),
-        RolledBack = new("a log was rolled back", cluster => cluster.Up.Any(server => server.Log.Rewrites > 0));
+    private const string LastCommand = "the last one";
+
+    private static readonly CoverageGoal LeaderElected =
+        new("a leader was elected", cluster => cluster.Safety.Leaders.Count > 0);
+
+    private static readonly CoverageGoal SecondLeader =
+        new("a later term had a new leader", cluster => cluster.Safety.Leaders.Count > 1);
+
+    private static readonly CoverageGoal EntryCommitted =
+        new("an entry was committed", cluster => cluster.Safety.Committed > 0);
+
+    private static readonly CoverageGoal Compaction =
+        new("a log was replaced by a snapshot", cluster => cluster.Up.Any(server => server.Log.SnapshotIndex > 0));
+
+    private static readonly CoverageGoal Rollback =
+        new("a log was rolled back", cluster => cluster.Up.Any(server => server.Log.Rewrites > 0));
 
     private static readonly TimeSpan FaultsUntil = 7.Seconds();
 
@@ -43,15 +52,14 @@ public static partial class RaftScenarios
         var cluster = new RaftCluster(
             5, schedule, rules, network: network, service: _ => new CommandList(snapshotEvery));
         cluster.Run.Plan(DrawFaults(schedule.Seed, 5));
-        return Expect(cluster, Reelected, Committed, Compacted, RolledBack).Play(_ =>
+        return ExpectCoverage(cluster, SecondLeader, EntryCommitted, Compaction, Rollback).Play(_ =>
         {
             for (var command = 0; cluster.Run.Now.SinceStart < FaultsUntil; command++)
             {
                 cluster.RunFor(random.Next(20.Milliseconds(), 120.Milliseconds()));
 
                 // Every server that believes that it leads accepts commands, even a deposed one.
-                foreach (var leader in cluster.Up.Where(server => server.Role == Role.Leader).ToList())
-                    leader.Start($"c{command}.{leader.Self}");
+                foreach (var leader in ListLeaders(cluster)) leader.Start($"c{command}.{leader.Self}");
             }
 
             Quiesce(cluster);
@@ -67,7 +75,7 @@ public static partial class RaftScenarios
         var options = new RaftOptions { Rules = rules ?? RaftRules.All, MaxEntries = 1 };
         var cluster = new RaftCluster(5, schedule, options: options);
         var random = new Rng(schedule.Seed).Fork("scene");
-        return Expect(cluster, Reelected, Committed, RolledBack).Play(_ =>
+        return ExpectCoverage(cluster, SecondLeader, EntryCommitted, Rollback).Play(_ =>
         {
             for (var round = 0; round < 40; round++)
             {
@@ -79,11 +87,13 @@ public static partial class RaftScenarios
                     ? random.Next(20.Milliseconds(), 150.Milliseconds())
                     : random.Next(TimeSpan.Zero, 4.Milliseconds()));
                 cluster.Crash(leader);
-                var down = cluster.Servers.Where(server => !cluster.Run[server].IsUp).ToList();
-                while (down.Count > 2 || (down.Count > 0 && random.Chance(0.4)))
+
+                // Enough servers restart to make a majority, and sometimes more.
+                var downServers = cluster.Servers.Where(server => !cluster.Run[server].IsUp).ToList();
+                while (downServers.Count > 2 || (downServers.Count > 0 && random.Chance(0.4)))
                 {
-                    var next = down[random.Next(down.Count)];
-                    down.Remove(next);
+                    var next = downServers[random.Next(downServers.Count)];
+                    downServers.Remove(next);
                     cluster.Restart(next);
                 }
             }
@@ -100,17 +110,17 @@ public static partial class RaftScenarios
     {
         var cluster = RaftCluster.WithLogs(["1 1", "1", "1", "1", "1", "1 1", "1 1", "1 1", "1 1"], schedule, rules);
         for (var number = 6; number <= 9; number++) cluster.Crash($"s{number}");
-        var timer = rules?.ResetTimerSparingly == false ? "restarts its own timer" : "lets its own timer run on";
+        var timerClause = rules?.ResetTimerSparingly == false ? "restarts its own timer" : "lets its own timer run on";
         cluster.DrawFromNow("s1", "s2", "s3", "s4", "s5").Explain(record => record switch
         {
             { Kind: TraceKind.Delivered, Node.Name: "s1", Message: RequestVote { Term: 2 } } =>
                 "A server with a short log times out. It needs all five votes, and asks s1.",
-            { Kind: TraceKind.Sent, Node.Name: "s1", Message: RequestVoteReply { Term: < 5, VoteGranted: false } no } =>
-                $"s1 refuses its vote in term {no.Term}, because its log is longer. It {timer}.",
+            { Kind: TraceKind.Sent, Node.Name: "s1", Message: RequestVoteReply { Term: < 5, VoteGranted: false } reply }
+                => $"s1 refuses its vote in term {reply.Term}, because its log is longer. It {timerClause}.",
             _ => null,
         });
-        return Expect(cluster, Elected).Play(
-            _ => cluster.Run.Eventually(RaftProperties.Election, () => NoLeader(cluster), within: 2.Seconds()));
+        return ExpectCoverage(cluster, LeaderElected).Play(
+            _ => cluster.Run.Eventually(RaftProperties.Election, () => DescribeNoLeader(cluster), within: 2.Seconds()));
     }
 
     /// <summary>
@@ -122,12 +132,12 @@ public static partial class RaftScenarios
         {
             { Node.Name: "s1" or "s2", Event: CandidateOfTerm(1 or 2) } =>
                 $"At {Words.Time(record.Time.SinceStart)}, {RaftDiagrams.View.Describes(record)}.",
-            { Kind: TraceKind.Sent, Node.Name: "s2", Peer.Name: "s1", Message: RequestVoteReply(1, false, _) } =>
-                "s2 refuses s1, because it has already voted.",
+            { Kind: TraceKind.Sent, Node.Name: "s2", Peer.Name: "s1", Message: RequestVoteReply reply }
+                when reply is { Term: 1, VoteGranted: false } => "s2 refuses s1, because it has already voted.",
             _ => null,
         });
-        return Expect(cluster, Elected).Play(
-            _ => cluster.Run.Eventually(RaftProperties.Election, () => NoLeader(cluster), within: 10.Seconds()));
+        return ExpectCoverage(cluster, LeaderElected).Play(_ =>
+            cluster.Run.Eventually(RaftProperties.Election, () => DescribeNoLeader(cluster), within: 10.Seconds()));
     }
 
     /// <summary>
@@ -135,10 +145,12 @@ public static partial class RaftScenarios
     /// reach each other. The run fails if they commit nothing within five seconds.
     /// </summary>
     public static ScenarioRun MinorityLeader(Schedule schedule, RaftRules? rules = null) =>
-        Expect(new RaftCluster(5, schedule, rules), Reelected).Play(cluster =>
+        ExpectCoverage(new RaftCluster(5, schedule, rules), SecondLeader).Play(cluster =>
         {
-            var run = cluster.StartElection("s1").RunFor(20.Milliseconds()).DrawFromNow().Crash("s5").Run;
-            var (before, later) = (cluster.Safety.Committed, run.Now + 500.Milliseconds());
+            cluster.StartElection("s1").RunFor(20.Milliseconds()).DrawFromNow().Crash("s5");
+            var run = cluster.Run;
+            var committedBefore = cluster.Safety.Committed;
+            var stepDownDeadline = run.Now + 500.Milliseconds();
             cluster.Explain(record => (record.Kind, record.Node.Name, record.Peer.Name, record.Message) switch
             {
                 _ when record.Event is NodeCrashed => "s5 crashes, and the leader s1 loses its links to s2 and s3.",
@@ -146,20 +158,22 @@ public static partial class RaftScenarios
                     "s2 and s3 miss their leader, and start elections. A winner needs s4's vote.",
                 (TraceKind.Sent, "s4", _, RequestVoteReply { VoteGranted: false, Term: 1 }) =>
                     "s4 refuses to vote, because it still hears s1.",
-                (TraceKind.Delivered, "s4", "s1", AppendEntries { Term: 1 }) when record.Time > later =>
+                (TraceKind.Delivered, "s4", "s1", AppendEntries { Term: 1 }) when record.Time > stepDownDeadline =>
                     "s1 can commit nothing with two of five servers, but its heartbeats keep coming.",
                 _ => null,
             });
-            foreach (var server in (NodeId[])["s2", "s3"]) run.Cut("s1", server);
+            run.Cut("s1", "s2");
+            run.Cut("s1", "s3");
 
-            var proposed = 0L;
-            run.Eventually(RaftProperties.Availability, Missing, within: 5.Seconds());
+            var lastProposalTerm = 0L;
+            run.Eventually(RaftProperties.Availability, ProposeAndCheckProgress, within: 5.Seconds());
 
-            string? Missing()
+            string? ProposeAndCheckProgress()
             {
-                if (cluster.Leader is { } leader && proposed < leader.CurrentTerm) proposed = leader.Start("x").Term;
-                return cluster.Safety.Committed > before ? null
-                    : "s2, s3 and s4 reach each other, but they have committed nothing";
+                if (cluster.Leader is { } leader && lastProposalTerm < leader.CurrentTerm)
+                    lastProposalTerm = leader.Start("x").Term;
+                if (cluster.Safety.Committed > committedBefore) return null;
+                return "s2, s3 and s4 reach each other, but they have committed nothing";
             }
         });
 
@@ -170,27 +184,27 @@ public static partial class RaftScenarios
     public static ScenarioRun VotersCrash(Schedule schedule, RaftRules? rules = null)
     {
         // Figure 2 alone: a server that denies votes after its boot hides the mistake (§6).
-        var plain = (rules ?? RaftRules.All) with { DenyVotesWhileLeaderIsHeard = false };
+        var figure2Rules = (rules ?? RaftRules.All) with { DenyVotesWhileLeaderIsHeard = false };
         var network =
             new NetworkOptions { Reordering = 0.3, ReorderDelay = Delay.Uniform(TimeSpan.Zero, 60.Milliseconds()) };
         var cluster = new RaftCluster(
             3,
             schedule,
-            options: new RaftOptions { ElectionTimeoutMax = 160.Milliseconds(), Rules = plain },
+            options: new RaftOptions { ElectionTimeoutMax = 160.Milliseconds(), Rules = figure2Rules },
             network: network);
         foreach (var server in cluster.Servers) cluster.Run[server].Disk.CrashLoss = CrashLoss.All;
         var random = new Rng(schedule.Seed).Fork("scene");
-        var isHit = false;
-        cluster.Run.Sometimes("a voter crashed before there was a leader", () => isHit);
-        return Expect(cluster, Committed).Play(_ =>
+        var hasVoterCrashedEarly = false;
+        cluster.Run.Sometimes("a voter crashed before there was a leader", () => hasVoterCrashedEarly);
+        return ExpectCoverage(cluster, EntryCommitted).Play(_ =>
         {
             for (var round = 0; round < 60; round++)
             {
                 cluster.RunFor(random.Next(5.Milliseconds(), 60.Milliseconds()));
-                if (cluster.Up.FirstOrDefault(
-                    server => server.VotedFor is { } candidate && candidate != server.Self) is { } voter)
+                var voter = cluster.Up.FirstOrDefault(server => server.VotedFor is { } vote && vote != server.Self);
+                if (voter is not null)
                 {
-                    isHit |= !cluster.Safety.Leaders.ContainsKey(voter.CurrentTerm);
+                    hasVoterCrashedEarly |= !cluster.Safety.Leaders.ContainsKey(voter.CurrentTerm);
                     cluster.Crash(voter).Restart(voter.Self);
                 }
             }
@@ -207,20 +221,20 @@ public static partial class RaftScenarios
     /// <param name="voterCrashes">Whether the third server crashes and boots, at some time.</param>
     public static ScenarioRun TwoCandidates(Schedule schedule, RaftRules? rules = null, bool voterCrashes = false)
     {
-        var plain = (rules ?? RaftRules.All).AsInFigure2();
+        var figure2Rules = (rules ?? RaftRules.All).AsInFigure2();
         var options = new RaftOptions
         {
             ElectionTimeoutMin = 100.Seconds(),
             ElectionTimeoutMax = 200.Seconds(),
             HeartbeatInterval = 90.Seconds(),
-            Rules = plain,
+            Rules = figure2Rules,
         };
         var cluster = new RaftCluster(3, schedule, options: options);
         cluster.Run["s3"].Disk.CrashLoss = CrashLoss.All;
         cluster.Run.At(TimeSpan.Zero, () => cluster["s1"].StartElection())
             .At(TimeSpan.Zero, () => cluster["s2"].StartElection());
         if (voterCrashes) cluster.Run.At(TimeSpan.Zero, () => cluster.Crash("s3").Restart("s3"));
-        return Expect(cluster, Elected).Play(_ =>
+        return ExpectCoverage(cluster, LeaderElected).Play(_ =>
         {
             cluster.RunFor(1.Seconds());
         });
@@ -233,14 +247,14 @@ public static partial class RaftScenarios
     public static ScenarioRun VoterReboots(Schedule schedule, RaftRules? rules = null)
     {
         // Figure 2 alone: a no-op entry would make s3's log too short to win.
-        var plain = (rules ?? RaftRules.All).AsInFigure2();
-        var cluster = new RaftCluster(3, schedule, plain);
+        var figure2Rules = (rules ?? RaftRules.All).AsInFigure2();
+        var cluster = new RaftCluster(3, schedule, figure2Rules);
         foreach (var server in cluster.Servers) cluster.Run[server].Disk.CrashLoss = CrashLoss.All;
-        return Expect(cluster, Elected).Play(_ =>
+        return ExpectCoverage(cluster, LeaderElected).Play(_ =>
         {
             cluster.Partition("s3").StartElection("s1").RunFor(10.Milliseconds());
-            cluster.Crash("s1").Crash("s2").Restart("s1").Restart("s2").Heal().StartElection("s3")
-                .RunFor(10.Milliseconds());
+            cluster.Crash("s1").Crash("s2").Restart("s1").Restart("s2");
+            cluster.Heal().StartElection("s3").RunFor(10.Milliseconds());
         });
     }
 
@@ -252,7 +266,7 @@ public static partial class RaftScenarios
     {
         var cluster = new RaftCluster(3, schedule, rules, service: _ => new CommandList(snapshotEvery: 3));
         var random = new Rng(schedule.Seed).Fork("scene");
-        return Expect(cluster, Reelected, Committed, Compacted, RolledBack).Play(_ =>
+        return ExpectCoverage(cluster, SecondLeader, EntryCommitted, Compaction, Rollback).Play(_ =>
         {
             for (var round = 0; round < 40; round++)
             {
@@ -282,13 +296,14 @@ public static partial class RaftScenarios
     public static ScenarioRun FlippedBit(Schedule schedule, RaftRules? rules = null)
     {
         var cluster = new RaftCluster(3, schedule, rules);
-        var place = new Rng(schedule.Seed).Fork("scene").NextDouble();
+        var bitPosition = new Rng(schedule.Seed).Fork("scene").NextDouble();
         cluster.Run.Sometimes("the follower halted", () => cluster.Run["s2"].HaltEvent is JournalDamaged);
         return cluster.Play(_ =>
         {
             cluster.StartElection("s1").Start(new string('x', 500)).RunFor(100.Milliseconds()).Crash("s2");
-            cluster.Run.Plan([new BitFlipFault(cluster.Run.Now.SinceStart, "s2", place)]);
-            Quiesce(cluster.RunFor(1.Milliseconds()));
+            cluster.Run.Plan([new BitFlipFault(cluster.Run.Now.SinceStart, "s2", bitPosition)]);
+            cluster.RunFor(1.Milliseconds());
+            Quiesce(cluster);
         });
     }
 
@@ -306,14 +321,14 @@ public static partial class RaftScenarios
         var cluster = new RaftCluster(
             3, schedule, rules, network: network, service: _ => new CommandList(snapshotEvery: 3));
         var random = new Rng(schedule.Seed).Fork("scene");
-        return Expect(cluster, Reelected, Committed, Compacted, RolledBack).Play(_ =>
+        return ExpectCoverage(cluster, SecondLeader, EntryCommitted, Compaction, Rollback).Play(_ =>
         {
             for (var round = 0; round < 12; round++)
             {
                 cluster.RunUntilLeader();
                 if (cluster.Leader is not { } leader) continue;
-                var lagging = cluster.Servers.Where(server => server != leader.Self).ElementAt(random.Next(2));
-                cluster.Partition(lagging);
+                var follower = cluster.Servers.Where(server => server != leader.Self).ElementAt(random.Next(2));
+                cluster.Partition(follower);
                 for (var command = 0; command < 6; command++)
                 {
                     if (cluster.Leader is not null) cluster.Start($"c{round}.{command}");
@@ -337,41 +352,49 @@ public static partial class RaftScenarios
         cluster.Heal();
         cluster.Run.Network.Options = new NetworkOptions();
         foreach (var server in cluster.Servers) cluster.Restart(server);
-        var proposed = 0L;
-        cluster.Run.Eventually(RaftProperties.Progress, HasAgreed, within: 3.Seconds()).RunToDeadlines();
+        var lastProposalTerm = 0L;
+        cluster.Run.Eventually(RaftProperties.Progress, ProposeAndCheckAgreement, within: 3.Seconds()).RunToDeadlines();
 
-        bool HasAgreed()
+        bool ProposeAndCheckAgreement()
         {
-            // A leader that is about to hand over takes no command.
-            if (cluster.Leader is { } leader && proposed < leader.CurrentTerm && leader.Start("the last one").IsLeader)
-                proposed = leader.CurrentTerm;
-            return AllHaveTheLastOne(cluster);
+            if (cluster.Leader is { } leader && lastProposalTerm < leader.CurrentTerm)
+            {
+                // A leader that is about to hand over takes no command.
+                var isAccepted = leader.Start(LastCommand).IsLeader;
+                if (isAccepted) lastProposalTerm = leader.CurrentTerm;
+            }
+
+            return HaveAllAppliedLastCommand(cluster);
         }
     }
 
-    private static bool AllHaveTheLastOne(RaftCluster cluster)
+    private static bool HaveAllAppliedLastCommand(RaftCluster cluster)
     {
         if (cluster.Leader is not { } leader || leader.LastApplied < leader.Log.LastIndex) return false;
         foreach (var server in leader.Configuration.Servers)
         {
             // A server whose journal is damaged does not come back.
             if (cluster.Run[server].Halted is not null) continue;
-            if (cluster[server].LastApplied < leader.LastApplied
-                || Commands(cluster, server).LastOrDefault() != "the last one")
-            {
-                return false;
-            }
+            if (cluster[server].LastApplied < leader.LastApplied) return false;
+            if (CommandsOf(cluster, server).LastOrDefault() != LastCommand) return false;
         }
 
         return true;
     }
 
-    private static IReadOnlyList<string> Commands(RaftCluster cluster, NodeId server) =>
+    private static IReadOnlyList<string> CommandsOf(RaftCluster cluster, NodeId server) =>
         ((CommandList)cluster.Run.Process<Replica>(server).Service).Commands;
 
-    private static string? NoLeader(RaftCluster cluster) =>
-        cluster.Leader is not null ? null
-            : $"The servers have reached term {cluster.Up.Max(server => server.CurrentTerm)} without a winner";
+    private static string? DescribeNoLeader(RaftCluster cluster)
+    {
+        if (cluster.Leader is not null) return null;
+        var latestTerm = cluster.Up.Max(server => server.CurrentTerm);
+        return $"The servers have reached term {latestTerm} without a winner";
+    }
+
+    /// <summary>All servers that believe that they lead, including deposed ones.</summary>
+    private static List<RaftServer> ListLeaders(RaftCluster cluster) =>
+        [.. cluster.Up.Where(server => server.Role == Role.Leader)];
 
     private static IReadOnlyList<PlannedFault> DrawFaults(ulong seed, int servers)
     {
@@ -391,11 +414,11 @@ public static partial class RaftScenarios
     /// Names the situations that some run of the scenario must reach. Otherwise the scenario tests
     /// nothing.
     /// </summary>
-    private static RaftCluster Expect(RaftCluster cluster, params Situation[] situations)
+    private static RaftCluster ExpectCoverage(RaftCluster cluster, params CoverageGoal[] goals)
     {
-        foreach (var (name, isReached) in situations) cluster.Run.SometimesInTheEnd(name, () => isReached(cluster));
+        foreach (var (name, isReached) in goals) cluster.Run.SometimesInTheEnd(name, () => isReached(cluster));
         return cluster;
     }
 
-    private sealed record Situation(string Name, Func<RaftCluster, bool> IsReached);
+    private sealed record CoverageGoal(string Name, Func<RaftCluster, bool> IsReached);
 }

@@ -14,11 +14,12 @@ internal abstract record Contradiction
     {
         var writes = verdict.History.Operations.Where(operation => operation.IsWrite).ToList();
         var reads = verdict.Core.Where(operation => !operation.IsWrite).ToList();
-        if (reads.Find(read => read.Value != SharedX.Initial && Sources(read) is []) is { } early)
+
+        var unexplainedRead = reads.Find(read => read.Value != SharedX.InitialValue && FindSources(read) is []);
+        if (unexplainedRead is not null)
         {
-            return writes.Where(write => write.Value == early.Value).MinBy(write => write.Invoked) is { } late
-                ? new ReadTooEarly(early, late)
-                : new NeverWritten(early);
+            var lateWrite = writes.Where(write => write.Value == unexplainedRead.Value).MinBy(write => write.Invoked);
+            return lateWrite is null ? new NeverWritten(unexplainedRead) : new ReadTooEarly(unexplainedRead, lateWrite);
         }
 
         var gaps = (
@@ -27,26 +28,35 @@ internal abstract record Contradiction
             where first.Precedes(second) && first.Value != second.Value
             orderby first.Returned, second.Invoked
             select new Gap(first, second)).ToList();
-        if (gaps.Find(gap => !gap.Second.IsWrite && Sources(gap.Second) is []) is { } back)
-            return new BackToTheStart(back.First, back.Second);
 
-        var cycles =
-            from one in gaps
-            from other in gaps
-            where ShareAWrite(one.First, other.Second) && ShareAWrite(one.Second, other.First)
-            select new EachBeforeTheOther(one, other);
-        return cycles.FirstOrDefault() ?? (Contradiction)new NoWriteFits(verdict.Stuck!, verdict.Core);
+        // By now, a read without a possible write can only have returned the initial value.
+        var gapBeforeInitialRead = gaps.Find(gap => !gap.Second.IsWrite && FindSources(gap.Second) is []);
+        if (gapBeforeInitialRead is not null)
+            return new InitialValueReturns(gapBeforeInitialRead.First, gapBeforeInitialRead.Second);
+
+        foreach (var gap in gaps)
+        {
+            var reverseGap = gaps.Find(
+                other => HaveSameSource(gap.First, other.Second) && HaveSameSource(gap.Second, other.First));
+            if (reverseGap is not null) return new WriteOrderCycle(gap, reverseGap);
+        }
+
+        return new NoWriteFits(verdict.Stuck!, verdict.Core);
 
         // The writes from which an operation may have its value.
-        List<Operation> Sources(Operation operation) => operation.IsWrite
+        List<Operation> FindSources(Operation operation) => operation.IsWrite
             ? [operation]
             : writes.FindAll(write => write.Value == operation.Value && !operation.Precedes(write));
 
-        // A read of 0 may also have it from the start.
-        Operation? OnlySource(Operation operation) =>
-            (operation.IsWrite || operation.Value != SharedX.Initial) && Sources(operation) is [var only] ? only : null;
+        Operation? FindOnlySource(Operation operation)
+        {
+            // A read of 0 may also have its value from the start.
+            if (!operation.IsWrite && operation.Value == SharedX.InitialValue) return null;
+            return FindSources(operation) is [var write] ? write : null;
+        }
 
-        bool ShareAWrite(Operation one, Operation other) => OnlySource(one) is { } write && write == OnlySource(other);
+        bool HaveSameSource(Operation first, Operation second) =>
+            FindOnlySource(first) is { } write && write == FindOnlySource(second);
     }
 
     /// <summary>One operation ends before another begins.</summary>
@@ -59,10 +69,10 @@ internal abstract record Contradiction
     public sealed record ReadTooEarly(Operation Read, Operation Write) : Contradiction;
 
     /// <summary>A read returns the initial value after x has had another.</summary>
-    public sealed record BackToTheStart(Operation Earlier, Operation Read) : Contradiction;
+    public sealed record InitialValueReturns(Operation Earlier, Operation Read) : Contradiction;
 
     /// <summary>One gap puts a write before another, and a second gap puts it after.</summary>
-    public sealed record EachBeforeTheOther(Gap One, Gap Other) : Contradiction;
+    public sealed record WriteOrderCycle(Gap Forward, Gap Backward) : Contradiction;
 
     /// <summary>A read has several possible writes, and the checker has tried them all.</summary>
     public sealed record NoWriteFits(Operation Stuck, IReadOnlyList<Operation> Core) : Contradiction;

@@ -10,15 +10,15 @@ namespace Workbook.KeyValue;
 /// </summary>
 internal static class SharedX
 {
-    public const string Initial = "0";
-    public const int End = 200;
+    public const string InitialValue = "0";
+    public const int EndTime = 200;
     private const int MaxOperations = 12;
 
     public static IReadOnlyList<string> Clients { get; } = ["Alice", "Bob", "Carol", "Dave"];
 
-    public static IReadOnlyList<string> Values { get; } = [Initial, "1", "2", "3"];
+    public static IReadOnlyList<string> Values { get; } = [InitialValue, "1", "2", "3"];
 
-    public static Model Register { get; } = Model.Register.StartingAt(Initial);
+    public static Model Register { get; } = Model.Register.StartingAt(InitialValue);
 
     extension(Operation operation)
     {
@@ -50,7 +50,8 @@ internal static class SharedX
 
     private static Operation ParseOperation(string text)
     {
-        if (text.Split(' ', '-') is not [var client, ("read" or "write") and var function, var value, var from, var to])
+        var words = text.Split(' ', '-');
+        if (words is not [var client, var function, var value, var from, var to] || function is not ("read" or "write"))
             throw new FormatException($"“{Words.Cut(text, 30)}” is not an operation like “Alice write 1 4-30”.");
         if (!Clients.Contains(client)) throw new FormatException($"The clients are {Words.List(Clients)}.");
         if (!Values.Contains(value)) throw new FormatException($"The values are {Words.List(Values)}.");
@@ -61,7 +62,7 @@ internal static class SharedX
     }
 
     private static int ParseTime(string text) =>
-        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var time) && time <= End
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var time) && time <= EndTime
             ? time
-            : throw new FormatException($"A time is a whole number from 0 to {End}.");
+            : throw new FormatException($"A time is a whole number from 0 to {EndTime}.");
 }

@@ -17,19 +17,12 @@ internal sealed class VerdictPicture
     private readonly Linearizability _verdict;
     private readonly List<TimeBand> _bands = [];
     private readonly List<TimeMark> _marks = [];
-    private readonly List<Operation> _ringed = [];
+    private readonly List<Operation> _ringedOperations = [];
 
     public VerdictPicture(Linearizability verdict)
     {
         _verdict = verdict;
-        (Sentence, Caption) = verdict.Verdict == Verdict.Yes ? ShowOrder() : Of(verdict) switch
-        {
-            NeverWritten never => Show(never),
-            ReadTooEarly early => Show(early),
-            BackToTheStart back => Show(back),
-            EachBeforeTheOther cycle => Show(cycle),
-            var other => Show((NoWriteFits)other),
-        };
+        (Sentence, Caption) = verdict.Verdict == Verdict.Yes ? ShowOrder() : ShowContradiction(Of(verdict));
     }
 
     /// <summary>Says yes with the order, or no with the reason.</summary>
@@ -37,11 +30,7 @@ internal sealed class VerdictPicture
 
     public IReadOnlyList<TimeLane> Lanes =>
     [
-        .. SharedX.Clients.Select((client, place) =>
-            new TimeLane(client, place == 0 ? "person" : $"person-{place + 1}")
-            {
-                Bars = [.. Operations.Where(operation => operation.Client == client).Select(Bar)],
-            }).Where(lane => lane.Bars.Count > 0),
+        .. SharedX.Clients.Select(DrawClientLane).Where(lane => lane.Bars.Count > 0),
         new TimeLane(Server, "server") { Bands = _bands, Caption = Caption, Holds = _verdict.Verdict == Verdict.Yes },
     ];
 
@@ -51,24 +40,33 @@ internal sealed class VerdictPicture
 
     private IReadOnlyList<Operation> Operations => _verdict.History.Operations;
 
+    /// <summary>Each value has its own hue. The values 1, 2 and 3 get the first three.</summary>
     private static Hue HueOf(string value) => value[0] - '1';
 
-    private static string Name(Operation operation) =>
+    private static string NameOf(Operation operation) =>
         $"{operation.Client}’s {operation.Function} of {operation.Value}";
 
-    private TimeBar Bar(Operation operation) =>
+    private TimeLane DrawClientLane(string client, int place)
+    {
+        var icon = place == 0 ? "person" : $"person-{place + 1}";
+        var operations = Operations.Where(operation => operation.Client == client);
+        return new(client, icon) { Bars = [.. operations.Select(DrawBar)] };
+    }
+
+    private TimeBar DrawBar(Operation operation) =>
         new(operation.Invoked, operation.Returned, operation.Function, operation.Value)
         {
             Hue = HueOf(operation.Value),
             IsSolid = operation.IsWrite,
-            IsRinged = _ringed.Contains(operation),
+            IsRinged = _ringedOperations.Contains(operation),
             IsDraggable = true,
             Choices = Choices,
         };
 
-    private (string, string) ShowOrder()
+    private (string Sentence, string Caption) ShowOrder()
     {
-        var (value, since) = (SharedX.Initial, 0.0);
+        var value = SharedX.InitialValue;
+        var since = 0.0;
         foreach (var (operation, at) in _verdict.Order.Zip(_verdict.Points()))
         {
             _marks.Add(new TimePoint(operation.Client, at)
@@ -78,36 +76,49 @@ internal sealed class VerdictPicture
                 IsChange = operation.IsWrite,
             });
             if (!operation.IsWrite) continue;
-            HoldUntil(at);
-            (value, since) = (operation.Value, at);
+            AddBandUntil(at);
+            value = operation.Value;
+            since = at;
         }
 
-        HoldUntil(SharedX.End);
+        AddBandUntil(SharedX.EndTime);
         var steps = _verdict.Order.Select(step => $"{step.Client} {step.Function}s {step.Value}");
-        var touch = Operations.Any(one => Operations.Any(other => one != other && one.Returned == other.Invoked));
+        var order = string.Join(", ", steps);
+        var remark = Operations.Any(IsTouchingAnother) ? " Bars that touch count as overlapping." : "";
         return (
-            "**One server could do this.** Each request takes effect at its ◆: "
-                + $"{string.Join(", ", steps)}.{(touch ? " Bars that touch count as overlapping." : "")}",
+            $"**One server could do this.** Each request takes effect at its ◆: {order}.{remark}",
             "The value of x on a single server");
 
-        void HoldUntil(double time) => _bands.Add(new(since, time, $"x = {value}", value) { Hue = HueOf(value) });
+        void AddBandUntil(double time) => _bands.Add(new(since, time, $"x = {value}", value) { Hue = HueOf(value) });
     }
 
-    private (string, string) Show(NeverWritten never)
+    private bool IsTouchingAnother(Operation operation) =>
+        Operations.Any(other => operation != other && operation.Returned == other.Invoked);
+
+    private (string Sentence, string Caption) ShowContradiction(Contradiction contradiction) => contradiction switch
     {
-        var read = never.Read;
-        _ringed.Add(read);
-        Demand(read.Value, read.Returned, read.Invoked);
+        NeverWritten neverWritten => Show(neverWritten),
+        ReadTooEarly earlyRead => Show(earlyRead),
+        InitialValueReturns initialRead => Show(initialRead),
+        WriteOrderCycle cycle => Show(cycle),
+        _ => Show((NoWriteFits)contradiction),
+    };
+
+    private (string Sentence, string Caption) Show(NeverWritten contradiction)
+    {
+        var read = contradiction.Read;
+        _ringedOperations.Add(read);
+        DrawRequiredValue(read.Value, read.Returned, read.Invoked);
         return (
             $"**No.** {read.Client} reads {read.Value}, but x starts at 0, and **nobody writes {read.Value}.**",
             $"No write sets x to {read.Value}.");
     }
 
-    private (string, string) Show(ReadTooEarly early)
+    private (string Sentence, string Caption) Show(ReadTooEarly contradiction)
     {
-        var (read, write) = early;
-        Point(new(read, write), "read too early");
-        Demand(read.Value, read.Returned, read.Invoked);
+        var (read, write) = contradiction;
+        DrawArrow(new(read, write), "read too early");
+        DrawRequiredValue(read.Value, read.Returned, read.Invoked);
         _bands.Add(new(0, write.Invoked, $"x can’t be {read.Value} yet", $"not {read.Value}")
         {
             Hue = Hue.Gray,
@@ -115,58 +126,66 @@ internal sealed class VerdictPicture
         });
         ShadeOverlap();
         return (
-            $"**No.** {Name(read)} ends before {Name(write)} begins. **Nobody can read a value before it is written.**",
+            $"**No.** {NameOf(read)} ends before {NameOf(write)} begins. "
+                + "**Nobody can read a value before it is written.**",
             "A single server can’t do both.");
     }
 
-    private (string, string) Show(BackToTheStart back)
+    private (string Sentence, string Caption) Show(InitialValueReturns contradiction)
     {
-        var (earlier, read) = back;
-        Point(new(earlier, read), $"{earlier.Value} before 0");
-        Demand(SharedX.Initial, 0, read.Invoked, isHeld: true);
-        Demand(earlier.Value, earlier.Returned, earlier.Invoked);
+        var (earlier, read) = contradiction;
+        DrawArrow(new(earlier, read), $"{earlier.Value} before 0");
+        DrawRequiredValue(SharedX.InitialValue, 0, read.Invoked, isHeld: true);
+        DrawRequiredValue(earlier.Value, earlier.Returned, earlier.Invoked);
         ShadeOverlap();
         return (
-            $"**No.** {Name(earlier)} ends before {Name(read)} begins, so **x has already left 0.** "
+            $"**No.** {NameOf(earlier)} ends before {NameOf(read)} begins, so **x has already left 0.** "
                 + "No write can bring 0 back in time for that read.",
             "A single server can’t do both.");
     }
 
-    private (string, string) Show(EachBeforeTheOther cycle)
+    private (string Sentence, string Caption) Show(WriteOrderCycle cycle)
     {
-        var (one, other) = cycle;
-        foreach (var (gap, back) in new[] { (one, other), (other, one) })
-        {
-            Point(gap, $"{gap.First.Value} before {gap.Second.Value}");
-            Demand(gap.First.Value, gap.First.Returned, back.Second.Invoked, gap.First.Precedes(back.Second));
-        }
-
+        var (forwardGap, backwardGap) = cycle;
+        DrawGap(forwardGap, backwardGap);
+        DrawGap(backwardGap, forwardGap);
         ShadeOverlap();
-        var late = Operations.FirstOrDefault(write => write.IsWrite
-            && _ringed.Exists(read => !read.IsWrite && read.Value == write.Value && read.Precedes(write)));
+
+        var lateWrite = Operations.FirstOrDefault(operation => operation.IsWrite && IsAfterItsRead(operation));
+        var remark = lateWrite is null ? "" : $" {NameOf(lateWrite)} is too late to help.";
         return (
-            $"**No.** {Tell(one)} But {Tell(other)}{(late is null ? "" : $" {Name(late)} is too late to help.")}",
+            $"**No.** {DescribeGap(forwardGap)} But {DescribeGap(backwardGap)}{remark}",
             "A single server can’t do both.");
 
-        static string Tell(Gap gap) => $"{Name(gap.First)} ends before {Name(gap.Second)} begins, "
+        void DrawGap(Gap gap, Gap reverseGap)
+        {
+            DrawArrow(gap, $"{gap.First.Value} before {gap.Second.Value}");
+            var isHeld = gap.First.Precedes(reverseGap.Second);
+            DrawRequiredValue(gap.First.Value, gap.First.Returned, reverseGap.Second.Invoked, isHeld);
+        }
+
+        bool IsAfterItsRead(Operation write) =>
+            _ringedOperations.Exists(read => !read.IsWrite && read.Value == write.Value && read.Precedes(write));
+
+        static string DescribeGap(Gap gap) => $"{NameOf(gap.First)} ends before {NameOf(gap.Second)} begins, "
             + $"so **{gap.First.Value} comes before {gap.Second.Value}.**";
     }
 
-    private (string, string) Show(NoWriteFits none)
+    private (string Sentence, string Caption) Show(NoWriteFits contradiction)
     {
-        var (stuck, core) = none;
-        _ringed.AddRange([stuck, .. core]);
-        Demand(stuck.Value, stuck.Returned, stuck.Invoked);
+        var (stuck, core) = contradiction;
+        _ringedOperations.AddRange([stuck, .. core]);
+        DrawRequiredValue(stuck.Value, stuck.Returned, stuck.Invoked);
         return (
             "**No.** x gets the same value more than once, so the checker has tried each write for each read. "
-                + $"**No order explains {Name(stuck)}** together with the answers before it.",
+                + $"**No order explains {NameOf(stuck)}** together with the answers before it.",
             "In every order, x has another value.");
     }
 
-    private void Point(Gap gap, string text)
+    private void DrawArrow(Gap gap, string text)
     {
         var (first, second) = gap;
-        _ringed.AddRange([first, second]);
+        _ringedOperations.AddRange([first, second]);
         _marks.Add(new TimeArrow((first.Client, first.Returned), (second.Client, second.Invoked), text)
         {
             Hue = Hue.Bad,
@@ -177,14 +196,16 @@ internal sealed class VerdictPicture
     /// x has a value by one time, and still has it at another. So it holds that value all the time
     /// between them, or, if the second time is the earlier one, at some instant between them.
     /// </summary>
-    private void Demand(string value, double by, double still, bool isHeld = false) => _bands.Add(
-        new(Math.Min(by, still), Math.Max(by, still),
-            isHeld ? $"x must stay {value} all this time" : $"x must be {value} at some instant",
-            isHeld ? $"stays {value}" : $"is {value}")
+    private void DrawRequiredValue(string value, double setBy, double stillSetAt, bool isHeld = false)
+    {
+        var text = isHeld ? $"x must stay {value} all this time" : $"x must be {value} at some instant";
+        var shortText = isHeld ? $"stays {value}" : $"is {value}";
+        _bands.Add(new(Math.Min(setBy, stillSetAt), Math.Max(setBy, stillSetAt), text, shortText)
         {
             Hue = HueOf(value),
             Row = _bands.Count,
         });
+    }
 
     private void ShadeOverlap() =>
         _marks.Add(new TimeShade(_bands.Max(band => band.Start), _bands.Min(band => band.End)) { Hue = Hue.Bad });
