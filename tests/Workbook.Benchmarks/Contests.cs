@@ -74,7 +74,8 @@ internal static class Contests
     /// <summary>Writes the large graph of lecture 15.</summary>
     private static void WriteLinks(string input) => File.WriteAllLines(
         input,
-        Rmat.Edges(new SparkContext(), 1 << 16, 500_000, seed: 7).Collect().Select(link => $"{link.From} {link.To}"));
+        Rmat.GenerateEdges(new SparkContext(), 1 << 16, 500_000, seed: 7).Collect()
+            .Select(link => $"{link.From} {link.To}"));
 
     private static void WriteHeader(string input) => File.WriteAllBytes(
         input,

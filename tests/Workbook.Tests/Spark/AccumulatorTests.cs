@@ -99,7 +99,7 @@ public sealed class AccumulatorTests
             return number;
         }).Cache();
         for (var again = 0; again < 3; again++) Assert.Equal(1_000, numbers.Count());
-        Assert.True(spark.LastJob.ComputedPartitions(numbers) > 0);
+        Assert.True(spark.LastJob.CountComputedPartitions(numbers) > 0);
         Assert.Equal(1_000, seen.Value);
     }
 

@@ -54,9 +54,9 @@ public sealed class ActionTests
         var spark = SparkInputs.Context();
         var numbers = spark.Range(0, 900, 9);
         Assert.Equal(50, numbers.Take(50).Length);
-        Assert.Equal(1, spark.Jobs.Sum(job => job.ComputedPartitions(numbers)));
+        Assert.Equal(1, spark.Jobs.Sum(job => job.CountComputedPartitions(numbers)));
         Assert.Equal(150, numbers.Take(150).Length);
-        Assert.Equal(1 + 1 + 4, spark.Jobs.Sum(job => job.ComputedPartitions(numbers)));
+        Assert.Equal(1 + 1 + 4, spark.Jobs.Sum(job => job.CountComputedPartitions(numbers)));
     }
 
     [Fact]

@@ -22,12 +22,12 @@ public sealed class PersistTests
         var expected = Enumerable.Range(0, 100).Select(number => $"text {number}");
         for (var again = 0; again < 3; again++) Assert.Equal(expected, texts.Map(text => text).Collect());
         Assert.Equal(100 * times, calls);
-        Assert.Equal(times == 1 ? 0 : 5, spark.LastJob.ComputedPartitions(texts));
+        Assert.Equal(times == 1 ? 0 : 5, spark.LastJob.CountComputedPartitions(texts));
         Assert.Equal(times == 1 ? 0 : 800, spark.LastJob.SourceBytes);
 
         _ = texts.Unpersist().Count();
         Assert.Equal(100 * (times + 1), calls);
-        Assert.Equal(5, spark.LastJob.ComputedPartitions(texts));
+        Assert.Equal(5, spark.LastJob.CountComputedPartitions(texts));
     }
 
     [Theory]
@@ -41,7 +41,7 @@ public sealed class PersistTests
         var numbers = spark.Range(0, 1_000, 10).Map(number => number * number).Cache();
         var sum = Enumerable.Range(0, 1_000).Sum(number => (long)number * number);
         for (var again = 0; again < 3; again++) Assert.Equal(sum, numbers.Sum());
-        Assert.Equal(10 - Math.Min(10, memory / 800), spark.LastJob.ComputedPartitions(numbers));
+        Assert.Equal(10 - Math.Min(10, memory / 800), spark.LastJob.CountComputedPartitions(numbers));
     }
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class PersistTests
         var numbers = spark.Range(0, 1_000, 10).Persist(StorageLevel.MemoryAndDisk);
         Assert.Equal(499_500, numbers.Sum());
         Assert.Equal(499_500, numbers.Sum());
-        Assert.Equal(0, spark.LastJob.ComputedPartitions(numbers));
+        Assert.Equal(0, spark.LastJob.CountComputedPartitions(numbers));
         Assert.Equal(8_000, spark.LastJob.Tasks.Sum(task => task.Metrics!.CachedBytesRead));
     }
 
@@ -78,7 +78,7 @@ public sealed class PersistTests
         var kept = numbers.Map(number => number).Cache();
         _ = kept.Count();
         _ = kept.Count();
-        Assert.Equal(3, spark.LastJob.ComputedPartitions(numbers));
+        Assert.Equal(3, spark.LastJob.CountComputedPartitions(numbers));
         Assert.Equal(3 * 800, spark.LastJob.SourceBytes);
     }
 

@@ -70,6 +70,6 @@ public sealed class RulesTests
         var spark = SparkInputs.Context(threads: 1, memory: 8 * 700, rules: rules);
         var numbers = spark.Range(0, 1_000, 10).Cache();
         for (var again = 0; again < 3; again++) Assert.Equal(1_000, numbers.Count());
-        return spark.LastJob.ComputedPartitions(numbers);
+        return spark.LastJob.CountComputedPartitions(numbers);
     }
 }

@@ -54,8 +54,8 @@ public sealed class ScenarioTests
         _ = cluster.Crash("w2").RunFor(2.Seconds());
         _ = kept.Count();
         Assert.InRange(lost, 1, 4);
-        Assert.Equal(lost, spark.LastJob.ComputedPartitions(kept));
-        Assert.Equal(isWide ? 8 : lost, spark.LastJob.ComputedPartitions(pairs));
+        Assert.Equal(lost, spark.LastJob.CountComputedPartitions(kept));
+        Assert.Equal(isWide ? 8 : lost, spark.LastJob.CountComputedPartitions(pairs));
     }
 
     [Fact]
@@ -93,6 +93,7 @@ public sealed class ScenarioTests
 
         static IReadOnlyList<IterationReport> Rounds(PageRankRules rules) =>
             PageRank.Run(
-                Rmat.Edges(SparkInputs.Context(), 1 << 10, 10_000, seed: 7), 4, rules, eachIteration: true).Iterations;
+                Rmat.GenerateEdges(SparkInputs.Context(), 1 << 10, 10_000, seed: 7), 4, rules, eachIteration: true)
+                    .Iterations;
     }
 }

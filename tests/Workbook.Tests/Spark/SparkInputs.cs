@@ -44,7 +44,7 @@ internal static class SparkInputs
 
     /// <summary>The records of each partition.</summary>
     public static IReadOnlyList<T[]> ByPartition<T>(this Rdd<T> rdd) =>
-        rdd.OfAll("collect", (records, _) => records.ToArray());
+        rdd.RunOnAllPartitions("collect", (records, _) => records.ToArray());
 
     /// <summary>Half of all draws give the same key.</summary>
     private static int Skewed(Rng random, int keys) => random.Chance(0.5) ? 0 : random.Next(keys);

@@ -11,7 +11,9 @@ public abstract class Accumulator
     {
     }
 
-    internal abstract void Commit(OperationScope scope, object told, bool isWhole);
+    /// <summary>Counts the additions that one operation of a successful task has made.</summary>
+    /// <param name="isComplete">Whether the operation has seen its whole partition.</param>
+    internal abstract void Commit(OperationScope scope, object update, bool isComplete);
 }
 
 /// <summary>
@@ -29,13 +31,28 @@ public sealed class Accumulator<T> : Accumulator
 {
     private readonly Lock _lock = new();
     private readonly Func<T, T, T> _add;
+
+    /// <summary>Makes a new sum from its first amount, so that the amount never changes.</summary>
     private readonly Func<T, T> _beginSum;
     private readonly bool _countsOnce;
-    private readonly SortedDictionary<(Work, int, int), (T Sum, long Extent)> _counted = [];
-    private T _start;
 
-    internal Accumulator(T zero, Func<T, T, T> add, Func<T, T> beginSum, bool countsOnce) =>
-        (_start, _add, _beginSum, _countsOnce) = (zero, add, beginSum, countsOnce);
+    /// <summary>
+    /// The committed sums. A sum's progress is its number of additions, or the largest number if it
+    /// covers a whole partition.
+    /// </summary>
+    private readonly SortedDictionary<(ScopeKind Kind, int Number, int Partition), (T Sum, long Progress)>
+        _sumByScope = [];
+
+    /// <summary>The initial value, plus the amounts that were added outside tasks.</summary>
+    private T _driverSum;
+
+    internal Accumulator(T zero, Func<T, T, T> add, Func<T, T> beginSum, bool countsOnce)
+    {
+        _driverSum = zero;
+        _add = add;
+        _beginSum = beginSum;
+        _countsOnce = countsOnce;
+    }
 
     /// <summary>The sum so far.</summary>
     /// <exception cref="SparkException">
@@ -45,39 +62,50 @@ public sealed class Accumulator<T> : Accumulator
     {
         get
         {
-            if (TaskContext.IsInside)
+            if (TaskContext.IsInsideTask)
                 throw new SparkException(
                     "An accumulator cannot be read inside a transformation, where others add to it: read it in the program, after an action.");
-            lock (_lock) return _counted.Values.Aggregate(_beginSum(_start), (sum, each) => _add(sum, each.Sum));
+
+            lock (_lock)
+            {
+                var total = _beginSum(_driverSum);
+                foreach (var (sum, _) in _sumByScope.Values) total = _add(total, sum);
+                return total;
+            }
         }
     }
 
     /// <summary>Adds an amount to the sum.</summary>
     public void Add(T amount)
     {
-        if (TaskContext.Current is { } task)
+        if (TaskContext.Current is not { } task)
         {
-            var told = task.Told<Sum>(this);
-            if (told is null) task.Tell(this, new Sum(_beginSum(amount)));
-            else (told.Value, told.Additions) = (_add(told.Value, amount), told.Additions + 1);
-            return;
+            lock (_lock) _driverSum = _add(_driverSum, amount);
         }
-
-        lock (_lock) _start = _add(_start, amount);
+        else if (task.GetUpdate<TaskUpdate>(this) is { } update)
+        {
+            update.Value = _add(update.Value, amount);
+            update.Additions++;
+        }
+        else
+        {
+            task.SetUpdate(this, new TaskUpdate(_beginSum(amount)));
+        }
     }
 
-    internal override void Commit(OperationScope scope, object told, bool isWhole)
+    internal override void Commit(OperationScope scope, object update, bool isComplete)
     {
-        var (sum, extent) = (((Sum)told).Value, isWhole ? long.MaxValue : ((Sum)told).Additions);
+        var sum = ((TaskUpdate)update).Value;
+        var progress = isComplete ? long.MaxValue : ((TaskUpdate)update).Additions;
         lock (_lock)
         {
-            if (!_counted.TryGetValue(scope.Key, out var known)) _counted[scope.Key] = (sum, extent);
-            else if (!_countsOnce) _counted[scope.Key] = (_add(known.Sum, sum), extent);
-            else if (extent > known.Extent) _counted[scope.Key] = (sum, extent);
+            if (!_sumByScope.TryGetValue(scope.Key, out var previous)) _sumByScope[scope.Key] = (sum, progress);
+            else if (!_countsOnce) _sumByScope[scope.Key] = (_add(previous.Sum, sum), progress);
+            else if (progress > previous.Progress) _sumByScope[scope.Key] = (sum, progress);
         }
     }
 
-    private sealed class Sum(T value)
+    private sealed class TaskUpdate(T value)
     {
         public T Value { get; set; } = value;
 

@@ -26,7 +26,11 @@ public sealed record NarrowDependency(Rdd Parent, Func<int, IReadOnlyList<int>> 
 public abstract record WideDependency : Dependency
 {
     private protected WideDependency(Rdd parent, Partitioner partitioner)
-        : base(parent) => (Partitioner, Shuffle) = (partitioner, parent.Context.NextShuffle());
+        : base(parent)
+    {
+        Partitioner = partitioner;
+        Shuffle = parent.Context.AllocateShuffleNumber();
+    }
 
     /// <summary>The number of the shuffle in its context, from 0.</summary>
     public int Shuffle { get; }
@@ -37,5 +41,5 @@ public abstract record WideDependency : Dependency
     /// <summary>
     /// Computes a partition of the parent and cuts it into blocks, one for each partition.
     /// </summary>
-    internal abstract MapOutput Map(int parentPartition, Scheduling.TaskContext task);
+    internal abstract MapOutput RunMapTask(int parentPartition, Scheduling.TaskContext task);
 }

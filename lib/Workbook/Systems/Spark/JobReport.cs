@@ -47,23 +47,23 @@ public sealed record JobReport(
     public TimeSpan Elapsed => End - Start;
 
     /// <summary>The bytes that went through shuffles.</summary>
-    public long ShuffledBytes => Sum(metrics => metrics.ShuffleBytesWritten);
+    public long ShuffledBytes => SumMetric(metrics => metrics.ShuffleBytesWritten);
 
     /// <summary>The records that went through shuffles.</summary>
-    public long ShuffledRecords => Sum(metrics => metrics.ShuffleRecordsWritten);
+    public long ShuffledRecords => SumMetric(metrics => metrics.ShuffleRecordsWritten);
 
     /// <summary>The bytes read from files and collections.</summary>
-    public long SourceBytes => Sum(metrics => metrics.SourceBytes);
+    public long SourceBytes => SumMetric(metrics => metrics.SourceBytes);
 
     /// <summary>The records that went through functions, counted once per function.</summary>
-    public long Records => Sum(metrics => metrics.Records);
+    public long Records => SumMetric(metrics => metrics.Records);
 
     /// <summary>
     /// The number of a dataset's partitions that were computed, without failed attempts.
     /// </summary>
-    public int ComputedPartitions(Rdd rdd) =>
-        Tasks.Sum(task => task.Metrics?.Computed.Count(each => each.Rdd == rdd.Id) ?? 0);
+    public int CountComputedPartitions(Rdd rdd) =>
+        Tasks.Sum(task => task.Metrics?.Computed.Count(partition => partition.Rdd == rdd.Id) ?? 0);
 
-    private long Sum(Func<TaskMetrics, long> value) =>
+    private long SumMetric(Func<TaskMetrics, long> value) =>
         Tasks.Sum(task => task.Metrics is { } metrics ? value(metrics) : 0);
 }

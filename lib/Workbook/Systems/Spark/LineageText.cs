@@ -12,7 +12,7 @@ internal sealed class LineageText
     private const int MaxShuffles = 50;
 
     private readonly StringBuilder _text = new();
-    private readonly HashSet<Rdd> _told = [];
+    private readonly HashSet<Rdd> _printedDatasets = [];
 
     private LineageText()
     {
@@ -21,7 +21,7 @@ internal sealed class LineageText
     public static string Of(Rdd rdd)
     {
         var lineage = new LineageText();
-        lineage.AddStage(rdd, "", "", shuffles: 0);
+        lineage.AddStage(rdd, head: "", indent: "", shuffles: 0);
         return lineage._text.ToString();
     }
 
@@ -35,46 +35,53 @@ internal sealed class LineageText
     /// <param name="shuffles">The number of shuffles after the stage.</param>
     private void AddStage(Rdd last, string head, string indent, int shuffles)
     {
-        var lines = Column(last);
-        for (var at = 0; at < lines.Count; at++)
+        var entries = ListEntries(last);
+        for (var index = 0; index < entries.Count; index++)
         {
-            var (rdd, isShuffled, isNew) = lines[at];
-            var start = at == 0 ? $"{head}({rdd.Partitions}) " : $"{indent} |  ";
+            var (rdd, isShuffled, isNew) = entries[index];
+            var prefix = index == 0 ? $"{head}({rdd.Partitions}) " : $"{indent} |  ";
             if (!isShuffled)
             {
-                _text.Append(start).Append(Line(rdd, isNew)).Append('\n');
+                _text.Append(prefix).Append(DescribeDataset(rdd, isNew)).Append('\n');
                 continue;
             }
 
-            var below = at + 1 < lines.Count ? $"{indent} | " : $"{indent}   ";
+            var childIndent = index + 1 < entries.Count ? $"{indent} | " : $"{indent}   ";
             if (shuffles < MaxShuffles)
-                AddStage(rdd, $"{indent} +-", below, shuffles + 1);
+                AddStage(rdd, $"{indent} +-", childIndent, shuffles + 1);
             else
-                _text.Append($"{indent} +-({rdd.Partitions}) {Line(rdd, isNew: true)}, and what it is computed from\n");
+                _text.Append(
+                    $"{indent} +-({rdd.Partitions}) {DescribeDataset(rdd, isNew)}, and what it is computed from\n");
         }
     }
 
     /// <summary>The datasets of a stage, plus the parent of each shuffle that it reads.</summary>
-    private List<(Rdd Rdd, bool IsShuffled, bool IsNew)> Column(Rdd last)
+    private List<Entry> ListEntries(Rdd last)
     {
-        var column = new List<(Rdd Rdd, bool IsShuffled, bool IsNew)>();
-        var waiting = new Stack<(Rdd Rdd, bool IsShuffled)>([(last, false)]);
-        while (waiting.TryPop(out var next))
+        var entries = new List<Entry>();
+        var toVisit = new Stack<(Rdd Rdd, bool IsShuffled)>([(last, IsShuffled: false)]);
+        while (toVisit.TryPop(out var next))
         {
-            var isNew = next.IsShuffled || _told.Add(next.Rdd);
-            column.Add((next.Rdd, next.IsShuffled, isNew));
+            var isNew = next.IsShuffled || _printedDatasets.Add(next.Rdd);
+            entries.Add(new(next.Rdd, next.IsShuffled, isNew));
             if (next.IsShuffled || !isNew) continue;
             foreach (var dependency in next.Rdd.Dependencies.Reverse())
-                waiting.Push((dependency.Parent, dependency is WideDependency));
+                toVisit.Push((dependency.Parent, dependency is WideDependency));
         }
 
-        return column;
+        return entries;
     }
 
-    private static string Line(Rdd rdd, bool isNew)
+    private static string DescribeDataset(Rdd rdd, bool isNew)
     {
-        var kept = rdd.StorageLevel == StorageLevel.None ? "" : $", {rdd.StorageLevel}";
+        var storage = rdd.StorageLevel == StorageLevel.None ? "" : $", {rdd.StorageLevel}";
         var checkpoint = rdd.IsCheckpointed ? ", checkpointed" : "";
-        return $"{(rdd.Name is null ? "" : $"{rdd.Name}: ")}{rdd.Operation} [{rdd.Id}]{kept}{checkpoint}{(isNew ? "" : ", as above")}";
+        var name = rdd.Name is null ? "" : $"{rdd.Name}: ";
+        var repetition = isNew ? "" : ", as above";
+        return $"{name}{rdd.Operation} [{rdd.Id}]{storage}{checkpoint}{repetition}";
     }
+
+    /// <param name="IsShuffled">Whether the dataset ends an earlier stage.</param>
+    /// <param name="IsNew">False if the text already has the dataset with its parents.</param>
+    private readonly record struct Entry(Rdd Rdd, bool IsShuffled, bool IsNew);
 }

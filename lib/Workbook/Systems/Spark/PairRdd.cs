@@ -38,8 +38,8 @@ public static class PairRdd
     public static Rdd<(TKey Key, TValue Value)> PartitionBy<TKey, TValue>(
         this Rdd<(TKey Key, TValue Value)> pairs, Partitioner partitioner)
     {
-        return IsPlaced(pairs, partitioner) ? pairs
-            : new RepartitionedRdd<TKey, TValue>(new("partitionBy", pairs, partitioner));
+        if (CanSkipShuffle(pairs, partitioner)) return pairs;
+        return new RepartitionedRdd<TKey, TValue>(new("partitionBy", pairs, partitioner));
     }
 
     /// <summary>
@@ -49,16 +49,19 @@ public static class PairRdd
     /// </summary>
     public static Rdd<(TKey Key, ImmutableArray<TValue> Value)> GroupByKey<TKey, TValue>(
         this Rdd<(TKey Key, TValue Value)> pairs, int? partitions = null) =>
-        pairs.GroupByKey(Default(partitions, pairs));
+        pairs.GroupByKey(ChoosePartitioner(partitions, pairs));
 
     /// <inheritdoc cref="GroupByKey{TKey, TValue}(Rdd{ValueTuple{TKey, TValue}}, int?)"/>
     public static Rdd<(TKey Key, ImmutableArray<TValue> Value)> GroupByKey<TKey, TValue>(
         this Rdd<(TKey Key, TValue Value)> pairs, Partitioner partitioner)
     {
-        RefuseUnhashed<TKey>("groupByKey", pairs);
-        if (!IsPlaced(pairs, partitioner)) return new GroupedRdd<TKey, TValue>(new("groupByKey", pairs, partitioner));
-        return pairs.Narrow(
-            "groupByKey", (records, _) => GroupedRdd<TKey, TValue>.Group([[.. records]]), keepsPartitioner: true);
+        CheckKeyType<TKey>("groupByKey", pairs);
+        if (!CanSkipShuffle(pairs, partitioner))
+            return new GroupedRdd<TKey, TValue>(new("groupByKey", pairs, partitioner));
+        return pairs.MapPartitions(
+            "groupByKey",
+            (records, _) => GroupedRdd<TKey, TValue>.Group(blocks: [records.ToArray()]),
+            keepsPartitioner: true);
     }
 
     /// <summary>
@@ -68,17 +71,17 @@ public static class PairRdd
     /// <remarks>The function must not change its arguments, because they may be records.</remarks>
     public static Rdd<(TKey Key, TValue Value)> ReduceByKey<TKey, TValue>(
         this Rdd<(TKey Key, TValue Value)> pairs, Func<TValue, TValue, TValue> reduce, int? partitions = null) =>
-        pairs.ReduceByKey(reduce, Default(partitions, pairs));
+        pairs.ReduceByKey(reduce, ChoosePartitioner(partitions, pairs));
 
     /// <inheritdoc cref="ReduceByKey{TKey, TValue}(Rdd{ValueTuple{TKey, TValue}}, Func{TValue, TValue, TValue}, int?)"/>
     public static Rdd<(TKey Key, TValue Value)> ReduceByKey<TKey, TValue>(
         this Rdd<(TKey Key, TValue Value)> pairs, Func<TValue, TValue, TValue> reduce, Partitioner partitioner)
     {
         ArgumentNullException.ThrowIfNull(reduce);
-        RefuseUnhashed<TKey>("reduceByKey", pairs);
-        if (!IsPlaced(pairs, partitioner))
+        CheckKeyType<TKey>("reduceByKey", pairs);
+        if (!CanSkipShuffle(pairs, partitioner))
             return new CombinedRdd<TKey, TValue>(new("reduceByKey", pairs, partitioner, reduce));
-        return pairs.Narrow(
+        return pairs.MapPartitions(
             "reduceByKey", (records, _) => CombinedRdd<TKey, TValue>.Combine(records, reduce), keepsPartitioner: true);
     }
 
@@ -91,24 +94,26 @@ public static class PairRdd
         this Rdd<(TKey Key, TValue Value)> pairs, bool ascending = true, int? partitions = null)
     {
         var order = ascending ? KeyOrder<TKey>.Ascending : KeyOrder<TKey>.Descending;
-        var ranges = partitions ?? pairs.Partitions;
-        if (ranges < 1) throw new SparkException($"A dataset needs at least 1 partition; it was given {ranges}.");
-        var partitioner = ranges == 1
+        var rangeCount = partitions ?? pairs.Partitions;
+        if (rangeCount < 1)
+            throw new SparkException($"A dataset needs at least 1 partition; it was given {rangeCount}.");
+        var partitioner = rangeCount == 1
             ? new RangePartitioner<TKey>([], order)
-            : RangePartitioner<TKey>.FromSample(KeySample.Of(pairs, ranges), ranges, order);
-        return new RepartitionedRdd<TKey, TValue>(new("sortByKey", pairs, partitioner))
-            .Narrow("sortByKey", (records, _) => records.OrderBy(pair => pair.Key, order), keepsPartitioner: true);
+            : RangePartitioner<TKey>.FromSample(KeySample.Of(pairs, rangeCount), rangeCount, order);
+        var ranges = new RepartitionedRdd<TKey, TValue>(new("sortByKey", pairs, partitioner));
+        return ranges.MapPartitions(
+            "sortByKey", (records, _) => records.OrderBy(pair => pair.Key, order), keepsPartitioner: true);
     }
 
-    private static Partitioner Default(int? partitions, Rdd pairs) =>
-        partitions is { } given
-            ? new HashPartitioner(given)
+    private static Partitioner ChoosePartitioner(int? partitions, Rdd pairs) =>
+        partitions is { } count
+            ? new HashPartitioner(count)
             : pairs.Partitioner ?? new HashPartitioner(pairs.Partitions);
 
     /// <summary>
     /// Whether every record is already in the partition that the partitioner would choose.
     /// </summary>
-    private static bool IsPlaced(Rdd pairs, Partitioner partitioner)
+    private static bool CanSkipShuffle(Rdd pairs, Partitioner partitioner)
     {
         ArgumentNullException.ThrowIfNull(partitioner);
         return pairs.Context.Options.Rules.SkipNeedlessShuffles && partitioner.Equals(pairs.Partitioner);
@@ -117,7 +122,7 @@ public static class PairRdd
     /// <summary>
     /// Refuses a bad key type when the transformation is called, before any record is computed.
     /// </summary>
-    private static void RefuseUnhashed<TKey>(string operation, Rdd pairs)
+    private static void CheckKeyType<TKey>(string operation, Rdd pairs)
     {
         if (RecordHash.WhyNot<TKey>() is { } reason)
             throw new SparkException($"{operation} on {pairs.Label}: {reason}");
@@ -140,7 +145,7 @@ public static class PairRdd
         this Rdd<(TKey Key, TLeft Value)> left, Rdd<(TKey Key, TRight Value)> right, int? partitions = null)
     {
         ArgumentNullException.ThrowIfNull(right);
-        return left.Join(right, Common(left, right, partitions));
+        return left.Join(right, ChooseJoinPartitioner(left, right, partitions));
     }
 
     /// <inheritdoc cref="Join{TKey, TLeft, TRight}(Rdd{ValueTuple{TKey, TLeft}}, Rdd{ValueTuple{TKey, TRight}}, int?)"/>
@@ -148,13 +153,13 @@ public static class PairRdd
         this Rdd<(TKey Key, TLeft Value)> left, Rdd<(TKey Key, TRight Value)> right, Partitioner partitioner)
     {
         ArgumentNullException.ThrowIfNull(right);
-        RefuseUnhashed<TKey>("join", left);
+        CheckKeyType<TKey>("join", left);
         return JoinedRdd<TKey, TLeft, TRight, (TLeft Left, TRight Right)>.Of(
             left.PartitionBy(partitioner),
             right.PartitionBy(partitioner),
             "join",
             (value, other, _) => (value, other!),
-            wantsAllOfLeft: false);
+            isLeftOuter: false);
     }
 
     /// <summary>
@@ -164,27 +169,32 @@ public static class PairRdd
         this Rdd<(TKey Key, TLeft Value)> left, Rdd<(TKey Key, TRight Value)> right, int? partitions = null)
     {
         ArgumentNullException.ThrowIfNull(right);
-        RefuseUnhashed<TKey>("leftOuterJoin", left);
-        var partitioner = Common(left, right, partitions);
-        var (lefts, rights) = (left.PartitionBy(partitioner), right.PartitionBy(partitioner));
+        CheckKeyType<TKey>("leftOuterJoin", left);
+        var partitioner = ChooseJoinPartitioner(left, right, partitions);
+        var leftSide = left.PartitionBy(partitioner);
+        var rightSide = right.PartitionBy(partitioner);
         return JoinedRdd<TKey, TLeft, TRight, (TLeft Left, TRight? Right, bool Found)>.Of(
-            lefts, rights, "leftOuterJoin", (value, other, isFound) => (value, other, isFound), wantsAllOfLeft: true);
+            leftSide,
+            rightSide,
+            "leftOuterJoin",
+            (value, other, isFound) => (value, other, isFound),
+            isLeftOuter: true);
     }
 
     /// <summary>All values of each key on both sides.</summary>
-    public static Rdd<
-        (TKey Key, (ImmutableArray<TLeft> Left, ImmutableArray<TRight> Right) Value)> CoGroup<TKey, TLeft, TRight>(
+    public static Rdd<(TKey Key, (ImmutableArray<TLeft> Left, ImmutableArray<TRight> Right) Value)>
+        CoGroup<TKey, TLeft, TRight>(
             this Rdd<(TKey Key, TLeft Value)> left, Rdd<(TKey Key, TRight Value)> right, int? partitions = null)
     {
         ArgumentNullException.ThrowIfNull(right);
-        RefuseUnhashed<TKey>("cogroup", left);
-        var partitioner = Common(left, right, partitions);
+        CheckKeyType<TKey>("cogroup", left);
+        var partitioner = ChooseJoinPartitioner(left, right, partitions);
         return CoGroupedRdd<TKey, TLeft, TRight>.Of(left.PartitionBy(partitioner), right.PartitionBy(partitioner));
     }
 
-    private static Partitioner Common(Rdd left, Rdd right, int? partitions) =>
-        partitions is { } given
-            ? new HashPartitioner(given)
+    private static Partitioner ChooseJoinPartitioner(Rdd left, Rdd right, int? partitions) =>
+        partitions is { } count
+            ? new HashPartitioner(count)
             : left.Partitioner ?? right.Partitioner ?? new HashPartitioner(left.Partitions);
 
     // Actions.
@@ -206,11 +216,15 @@ public static class PairRdd
     public static TValue[] Lookup<TKey, TValue>(this Rdd<(TKey Key, TValue Value)> pairs, TKey key)
     {
         if (key is null) throw new SparkException($"Lookup on {pairs.Label} was given null, which is no key.");
-        var places = pairs.Partitioner is { } partitioner
+        var partitions = pairs.Partitioner is { } partitioner
             ? [partitioner.PartitionOf(key)]
             : Enumerable.Range(0, pairs.Partitions);
-        var found = pairs.Context.Run("lookup", pairs, places, (records, _) => records
-            .Where(pair => EqualityComparer<TKey>.Default.Equals(pair.Key, key)).Select(pair => pair.Value).ToArray());
-        return [.. found.SelectMany(values => values)];
+        var valuesByPartition = pairs.Context.RunJob("lookup", pairs, partitions, (records, _) => FindValues(records));
+        return [.. valuesByPartition.SelectMany(values => values)];
+
+        TValue[] FindValues(IEnumerable<(TKey Key, TValue Value)> records) => records
+            .Where(pair => EqualityComparer<TKey>.Default.Equals(pair.Key, key))
+            .Select(pair => pair.Value)
+            .ToArray();
     }
 }

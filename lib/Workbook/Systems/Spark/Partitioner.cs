@@ -39,11 +39,11 @@ public abstract class Partitioner
         public override int PartitionOf<TKey>(TKey key)
         {
             if (key is null) throw RecordHash.NullKey();
-            if (key is not T its)
+            if (key is not T typedKey)
                 throw new SparkException(
                     $"The partitioner {name} is for keys of type {TypeNames.Of(typeof(T))}; the key '{key}' is none.");
-            var partition = place(its);
-            if ((uint)partition < (uint)Partitions) return partition;
+            var partition = place(typedKey);
+            if (partition >= 0 && partition < Partitions) return partition;
             throw new SparkException(
                 $"The partitioner {name} put the key '{key}' in partition {partition}; there are 0 to {Partitions - 1}.");
         }
@@ -59,7 +59,7 @@ public abstract class Partitioner
 public sealed class HashPartitioner(int partitions) : Partitioner(partitions), IEquatable<HashPartitioner>
 {
     /// <inheritdoc/>
-    public override int PartitionOf<TKey>(TKey key) => Bucket(key);
+    public override int PartitionOf<TKey>(TKey key) => BucketOf(key);
 
     /// <inheritdoc/>
     public bool Equals([NotNullWhen(true)] HashPartitioner? other) => other?.Partitions == Partitions;
@@ -73,5 +73,5 @@ public sealed class HashPartitioner(int partitions) : Partitioner(partitions), I
     /// <inheritdoc/>
     public override string ToString() => $"hash({Partitions})";
 
-    internal int Bucket<TKey>(TKey key) => StableHash.Bucket(RecordHash.Of(key), Partitions);
+    internal int BucketOf<TKey>(TKey key) => StableHash.Bucket(RecordHash.Of(key), Partitions);
 }

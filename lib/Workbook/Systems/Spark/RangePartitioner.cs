@@ -18,19 +18,20 @@ public sealed class RangePartitioner<TKey> : Partitioner, IEquatable<RangePartit
     /// <param name="order">The order of keys. The default is their natural order.</param>
     /// <exception cref="SparkException">The bounds are not in order.</exception>
     public RangePartitioner(IEnumerable<TKey> bounds, IComparer<TKey>? order = null)
-        : this(Checked(bounds), order ?? KeyOrder<TKey>.Ascending)
+        : this(CopyBounds(bounds), order ?? KeyOrder<TKey>.Ascending)
     {
     }
 
     private RangePartitioner(TKey[] bounds, IComparer<TKey> order)
         : base(bounds.Length + 1)
     {
-        (_bounds, _order) = (bounds, order);
-        for (var at = 1; at < bounds.Length; at++)
+        _bounds = bounds;
+        _order = order;
+        for (var index = 1; index < bounds.Length; index++)
         {
-            if (order.Compare(bounds[at - 1], bounds[at]) > 0)
+            if (order.Compare(bounds[index - 1], bounds[index]) > 0)
                 throw new SparkException(
-                    $"Bounds of ranges must ascend: '{bounds[at]}' comes after '{bounds[at - 1]}'.");
+                    $"Bounds of ranges must ascend: '{bounds[index]}' comes after '{bounds[index - 1]}'.");
         }
     }
 
@@ -38,14 +39,17 @@ public sealed class RangePartitioner<TKey> : Partitioner, IEquatable<RangePartit
     public override int PartitionOf<TOther>(TOther key)
     {
         if (key is null) throw RecordHash.NullKey();
-        if (key is not TKey its)
+        if (key is not TKey typedKey)
             throw new SparkException(
                 $"These ranges are of keys of type {TypeNames.Of(typeof(TKey))}; the key '{key}' is none.");
-        var (low, high) = (0, _bounds.Length);
+
+        // A binary search finds the first bound that is not smaller than the key.
+        var low = 0;
+        var high = _bounds.Length;
         while (low < high)
         {
             var middle = (low + high) / 2;
-            if (_order.Compare(its, _bounds[middle]) <= 0) high = middle;
+            if (_order.Compare(typedKey, _bounds[middle]) <= 0) high = middle;
             else low = middle + 1;
         }
 
@@ -74,23 +78,25 @@ public sealed class RangePartitioner<TKey> : Partitioner, IEquatable<RangePartit
         }
         catch (InvalidOperationException e)
         {
-            var why = (e.InnerException ?? e).Message.TrimEnd('.');
+            var reason = (e.InnerException ?? e).Message.TrimEnd('.');
             throw new SparkException(
-                $"Keys of type {TypeNames.Of(typeof(TKey))} cannot be sorted ({why}): sort by a number, a text, or a tuple of these.",
+                $"Keys of type {TypeNames.Of(typeof(TKey))} cannot be sorted ({reason}): "
+                    + "sort by a number, a text, or a tuple of these.",
                 e);
         }
 
         var bounds = new List<TKey>();
         for (var part = 1; part < partitions && sample.Length > 0; part++)
         {
-            var bound = sample[Math.Max(0, (int)((long)part * sample.Length / partitions) - 1)];
+            var partEnd = (int)((long)part * sample.Length / partitions);
+            var bound = sample[Math.Max(0, partEnd - 1)];
             if (bounds.Count == 0 || order.Compare(bounds[^1], bound) < 0) bounds.Add(bound);
         }
 
         return new RangePartitioner<TKey>([.. bounds], order);
     }
 
-    private static TKey[] Checked(IEnumerable<TKey> bounds)
+    private static TKey[] CopyBounds(IEnumerable<TKey> bounds)
     {
         ArgumentNullException.ThrowIfNull(bounds);
         return [.. bounds];

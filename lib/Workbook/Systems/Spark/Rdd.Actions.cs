@@ -10,24 +10,25 @@ public abstract partial class Rdd<T>
     /// </summary>
     public T[] Collect()
     {
-        var parts = OfAll("collect", (records, _) => records.ToArray());
+        var parts = RunOnAllPartitions("collect", (records, _) => records.ToArray());
         var count = parts.Sum(part => (long)part.Length);
         if (count > Array.MaxLength)
             throw new SparkException(
                 $"{Label} has {count:N0} records, more than an array can have: use Take, or SaveAsTextFile.");
-        var all = new T[count];
-        var at = 0;
+
+        var allRecords = new T[count];
+        var offset = 0;
         foreach (var part in parts)
         {
-            part.CopyTo(all, at);
-            at += part.Length;
+            part.CopyTo(allRecords, offset);
+            offset += part.Length;
         }
 
-        return all;
+        return allRecords;
     }
 
     /// <summary>Counts the records.</summary>
-    public long Count() => OfAll("count", (records, _) => records.LongCount()).Sum();
+    public long Count() => RunOnAllPartitions("count", (records, _) => records.LongCount()).Sum();
 
     /// <summary>Combines all records with a function that is associative and commutative.</summary>
     /// <remarks>The function must not change its arguments, because they may be records.</remarks>
@@ -35,11 +36,13 @@ public abstract partial class Rdd<T>
     public T Reduce(Func<T, T, T> reduce)
     {
         ArgumentNullException.ThrowIfNull(reduce);
-        var sums = OfAll("reduce", (records, _) => Reduced(records, reduce)).Where(sum => sum.Any).ToList();
+        var sums = RunOnAllPartitions("reduce", (records, _) => ReducePartition(records, reduce))
+            .Where(sum => sum.HasValue)
+            .ToList();
         if (sums.Count == 0)
             throw new SparkException(
                 $"Reduce on {Label} found no records: use Aggregate, which begins with a value of yours.");
-        return Merged("reduce", () => sums.Select(sum => sum.Value).Aggregate(reduce));
+        return MergeResults("reduce", () => sums.Select(sum => sum.Value).Aggregate(reduce));
     }
 
     /// <summary>Combines all records into a value of another type.</summary>
@@ -53,29 +56,30 @@ public abstract partial class Rdd<T>
         ArgumentNullException.ThrowIfNull(zero);
         ArgumentNullException.ThrowIfNull(add);
         ArgumentNullException.ThrowIfNull(merge);
-        var sums = OfAll("aggregate", (records, _) => records.Aggregate(zero(), add));
-        return Merged("aggregate", () => sums.Aggregate(zero(), merge));
+        var sums = RunOnAllPartitions("aggregate", (records, _) => records.Aggregate(zero(), add));
+        return MergeResults("aggregate", () => sums.Aggregate(zero(), merge));
     }
 
     /// <summary>
     /// Returns up to <paramref name="count"/> records from the start. It computes more partitions
-    /// only while records are missing.
+    /// only while records are missing, and each job takes four times as many as the last.
     /// </summary>
     public T[] Take(int count)
     {
         if (count < 0) throw new SparkException($"Take cannot give {count} records.");
-        var taken = new List<T>();
-        var tried = 0;
-        for (var next = 1; taken.Count < count && tried < Partitions; next *= 4)
+
+        var result = new List<T>();
+        var scannedPartitions = 0;
+        for (var batchSize = 1; result.Count < count && scannedPartitions < Partitions; batchSize *= 4)
         {
-            var missing = count - taken.Count;
-            var some = Enumerable.Range(tried, Math.Min(next, Partitions - tried));
-            var found = Context.Run("take", this, some, (records, _) => records.Take(missing).ToArray());
-            foreach (var records in found) taken.AddRange(records.Take(count - taken.Count));
-            tried += next;
+            var missingCount = count - result.Count;
+            var batch = Enumerable.Range(scannedPartitions, Math.Min(batchSize, Partitions - scannedPartitions));
+            var parts = Context.RunJob("take", this, batch, (records, _) => records.Take(missingCount).ToArray());
+            foreach (var records in parts) result.AddRange(records.Take(count - result.Count));
+            scannedPartitions += batchSize;
         }
 
-        return [.. taken];
+        return [.. result];
     }
 
     /// <summary>The first record.</summary>
@@ -96,14 +100,25 @@ public abstract partial class Rdd<T>
         Real.TextOutput.Save(this, folder);
     }
 
-    internal IReadOnlyList<TResult> OfAll<TResult>(string action, Func<IEnumerable<T>, OperationScope, TResult> body) =>
-        Context.Run(action, this, Enumerable.Range(0, Partitions), body);
+    internal IReadOnlyList<TResult> RunOnAllPartitions<TResult>(
+        string action, Func<IEnumerable<T>, OperationScope, TResult> body) =>
+        Context.RunJob(action, this, Enumerable.Range(0, Partitions), body);
 
-    private static (bool Any, T Value) Reduced(IEnumerable<T> records, Func<T, T, T> reduce) => records.Aggregate(
-        (Any: false, Value: default(T)!), (sum, record) => (true, sum.Any ? reduce(sum.Value, record) : record));
+    private static (bool HasValue, T Value) ReducePartition(IEnumerable<T> records, Func<T, T, T> reduce)
+    {
+        var hasValue = false;
+        var sum = default(T)!;
+        foreach (var record in records)
+        {
+            sum = hasValue ? reduce(sum, record) : record;
+            hasValue = true;
+        }
+
+        return (hasValue, sum);
+    }
 
     /// <summary>Merges the partitions' results in the program, and explains a failure.</summary>
-    private TResult Merged<TResult>(string action, Func<TResult> merge)
+    private TResult MergeResults<TResult>(string action, Func<TResult> merge)
     {
         try
         {
@@ -111,9 +126,9 @@ public abstract partial class Rdd<T>
         }
         catch (Exception e) when (e is not SparkException)
         {
+            var reason = SparkException.Describe(e);
             throw new SparkException(
-                $"The function of {action} (on {Label}) failed on the results of partitions: {SparkException.Of(e)}.",
-                e);
+                $"The function of {action} (on {Label}) failed on the results of partitions: {reason}.", e);
         }
     }
 }

@@ -15,22 +15,23 @@ public abstract partial class Rdd<T>
     public Rdd<T> Filter(Func<T, bool> predicate)
     {
         ArgumentNullException.ThrowIfNull(predicate);
-        return Narrow("filter", (records, _) => records.Where(predicate), keepsPartitioner: true);
+        return MapPartitions("filter", (records, _) => records.Where(predicate), keepsPartitioner: true);
     }
 
     /// <summary>Turns each record into any number of records.</summary>
     public Rdd<TResult> FlatMap<TResult>(Func<T, IEnumerable<TResult>> map)
     {
         ArgumentNullException.ThrowIfNull(map);
-        return Narrow("flatMap", Flattened);
+        return MapPartitions("flatMap", FlattenResults);
 
-        IEnumerable<TResult> Flattened(IEnumerable<T> records, OperationScope scope)
+        IEnumerable<TResult> FlattenResults(IEnumerable<T> records, OperationScope scope)
         {
             foreach (var record in records)
             {
-                foreach (var result in map(record) ?? throw OperationScope.NoSequence())
+                var results = map(record) ?? throw OperationScope.CreateNullSequenceError();
+                foreach (var result in results)
                 {
-                    using (scope.Yielding()) yield return result;
+                    using (scope.Suspend()) yield return result;
                 }
             }
         }
@@ -43,9 +44,9 @@ public abstract partial class Rdd<T>
     public Rdd<TResult> FlatMap<TResult>(Action<T, Action<TResult>> map)
     {
         ArgumentNullException.ThrowIfNull(map);
-        return Narrow("flatMap", (records, _) => Emitted(records));
+        return MapPartitions("flatMap", (records, _) => EmitResults(records));
 
-        IEnumerable<TResult> Emitted(IEnumerable<T> records)
+        IEnumerable<TResult> EmitResults(IEnumerable<T> records)
         {
             var results = new List<TResult>();
             Action<TResult> emit = results.Add;
@@ -71,8 +72,12 @@ public abstract partial class Rdd<T>
     /// Removes duplicates. A shuffle brings equal records together.
     /// </summary>
     /// <param name="partitions">The number of partitions. The default is this dataset's.</param>
-    public Rdd<T> Distinct(int? partitions = null) =>
-        Map("distinct", record => (Key: record, Value: false)).ReduceByKey((first, _) => first, partitions).Keys();
+    public Rdd<T> Distinct(int? partitions = null)
+    {
+        // Each record becomes a key. The value means nothing.
+        var pairs = Map("distinct", record => (Key: record, Value: false));
+        return pairs.ReduceByKey((first, _) => first, partitions).Keys();
+    }
 
     /// <summary>Draws a random sample. Each record is chosen independently.</summary>
     /// <param name="fraction">The probability of each record, from 0 to 1.</param>
@@ -83,9 +88,9 @@ public abstract partial class Rdd<T>
     {
         if (!(fraction >= 0 && fraction <= 1))
             throw new SparkException($"A fraction is from 0 to 1; {fraction} is not.");
-        return Narrow("sample", Drawn, keepsPartitioner: true);
+        return MapPartitions("sample", DrawSample, keepsPartitioner: true);
 
-        IEnumerable<T> Drawn(IEnumerable<T> records, OperationScope scope)
+        IEnumerable<T> DrawSample(IEnumerable<T> records, OperationScope scope)
         {
             var random = new Rng(seed).Fork($"partition {scope.Partition}");
             return records.Where(_ => random.NextDouble() < fraction);
@@ -102,10 +107,10 @@ public abstract partial class Rdd<T>
     internal Rdd<TResult> Map<TResult>(string operation, Func<T, TResult> map, bool keepsPartitioner = false)
     {
         ArgumentNullException.ThrowIfNull(map);
-        return Narrow(operation, (records, _) => records.Select(map), keepsPartitioner);
+        return MapPartitions(operation, (records, _) => records.Select(map), keepsPartitioner);
     }
 
-    internal Rdd<TResult> Narrow<TResult>(
+    internal Rdd<TResult> MapPartitions<TResult>(
         string operation, Func<IEnumerable<T>, OperationScope, IEnumerable<TResult>> transform,
         bool keepsPartitioner = false) =>
         new NarrowRdd<T, TResult>(this, operation, transform, keepsPartitioner);

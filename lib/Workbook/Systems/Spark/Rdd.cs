@@ -24,8 +24,12 @@ public abstract class Rdd : IDisplay
         if (dependencies.FirstOrDefault(dependency => dependency.Parent.Context != context) is { } foreign)
             throw new SparkException(
                 $"{foreign.Parent.Label} belongs to another SparkContext than {operation}: make both in one context.");
-        (Context, Operation, Partitions, _dependencies) = (context, operation, partitions, dependencies);
-        Id = context.NextRdd();
+
+        Context = context;
+        Operation = operation;
+        Partitions = partitions;
+        _dependencies = dependencies;
+        Id = context.AllocateRddId();
         NarrowSteps = dependencies.OfType<NarrowDependency>()
             .Select(narrow => narrow.Parent.NarrowSteps + 1)
             .DefaultIfEmpty(0)
@@ -69,7 +73,7 @@ public abstract class Rdd : IDisplay
     public bool IsCheckpointed { get; private set; }
 
     /// <summary>Whether <see cref="Rdd{T}.Checkpoint"/> was called on it.</summary>
-    internal bool IsToBeCheckpointed { get; private protected set; }
+    internal bool IsMarkedForCheckpoint { get; private protected set; }
 
     /// <summary>The dataset's name in error messages.</summary>
     internal string Label => _name is null ? $"dataset {Id}" : $"dataset {Id}, {_name}";
@@ -77,20 +81,21 @@ public abstract class Rdd : IDisplay
     /// <summary>The extra time per record on the simulated cluster.</summary>
     internal TimeSpan TimePerRecord { get; private protected set; }
 
+    /// <summary>The length of the longest chain of narrow transformations that ends here.</summary>
     internal int NarrowSteps { get; private set; }
 
     /// <summary>
     /// The size of a source partition on disk, in bytes. It is 0 for a derived dataset.
     /// </summary>
-    internal virtual long SourceBytes(int partition) => 0;
+    internal virtual long SourceBytesOf(int partition) => 0;
 
     /// <summary>
     /// The origin of a source's record, such as a line of a file. Null if it has only a number.
     /// </summary>
-    internal virtual string? PlaceOf(int partition, long record) => null;
+    internal virtual string? DescribeOrigin(int partition, long record) => null;
 
     /// <summary>Runs a job that does nothing but write partitions to the checkpoint.</summary>
-    internal abstract void RunToCheckpoint(IReadOnlyList<int> partitions);
+    internal abstract void RunCheckpointJob(IReadOnlyList<int> partitions);
 
     private protected void SetName(string name) => _name = name;
 
@@ -112,8 +117,12 @@ public abstract class Rdd : IDisplay
     /// <summary>A dataset at the end of a cell shows its lineage; it runs nothing.</summary>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToDebugString());
 
-    public override string ToString() =>
-        $"{(_name is null ? "" : $"{_name}: ")}{Operation}, {Partitions} partition{(Partitions == 1 ? "" : "s")} ({Id})";
+    public override string ToString()
+    {
+        var prefix = _name is null ? "" : $"{_name}: ";
+        var noun = Partitions == 1 ? "partition" : "partitions";
+        return $"{prefix}{Operation}, {Partitions} {noun} ({Id})";
+    }
 }
 
 /// <summary>

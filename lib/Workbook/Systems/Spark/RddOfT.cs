@@ -65,7 +65,7 @@ public abstract partial class Rdd<T> : Rdd
     public Rdd<T> Checkpoint()
     {
         RecordFile.CheckType<T>();
-        IsToBeCheckpointed = true;
+        IsMarkedForCheckpoint = true;
         return this;
     }
 
@@ -84,17 +84,17 @@ public abstract partial class Rdd<T> : Rdd
     /// <summary>The records of a partition: kept, from the checkpoint, or computed now.</summary>
     internal IEnumerable<T> Read(int partition, TaskContext task)
     {
-        if (StorageLevel != StorageLevel.None && task.Executor.Cached(this, partition) is { } kept)
+        if (StorageLevel != StorageLevel.None && task.Executor.FindCachedBlock(this, partition) is { } cachedBlock)
         {
             task.Metrics.CacheHits++;
-            if (IsToBeCheckpointed) WriteCheckpoint(partition, kept, task);
-            return Counted(kept, task);
+            if (IsMarkedForCheckpoint) WriteCheckpoint(partition, cachedBlock, task);
+            return ReadBlock(cachedBlock, task);
         }
 
-        if (IsCheckpointed) return FromCheckpoint(partition, task);
-        if (StorageLevel == StorageLevel.None && !IsToBeCheckpointed)
+        if (IsCheckpointed) return ReadCheckpoint(partition, task);
+        if (StorageLevel == StorageLevel.None && !IsMarkedForCheckpoint)
         {
-            task.Metrics.Partitions.Add((Id, partition));
+            task.Metrics.ComputedPartitions.Add((Id, partition));
             return Compute(partition, task);
         }
 
@@ -104,35 +104,35 @@ public abstract partial class Rdd<T> : Rdd
     /// <summary>Computes a partition from its parents, ignoring its own cache.</summary>
     internal abstract IEnumerable<T> Compute(int partition, TaskContext task);
 
-    internal sealed override void RunToCheckpoint(IReadOnlyList<int> partitions) =>
-        Context.Run("checkpoint", this, partitions, (records, _) => records.LongCount());
+    internal sealed override void RunCheckpointJob(IReadOnlyList<int> partitions) =>
+        Context.RunJob(SparkContext.CheckpointAction, this, partitions, (records, _) => records.LongCount());
 
     private Block<T> ComputeBlock(int partition, TaskContext task)
     {
-        task.Metrics.Partitions.Add((Id, partition));
+        task.Metrics.ComputedPartitions.Add((Id, partition));
         var block = new Block<T>(Compute(partition, task).ToArray());
-        if (StorageLevel != StorageLevel.None) task.Executor.Keep(this, partition, block);
-        if (IsToBeCheckpointed) WriteCheckpoint(partition, block, task);
+        if (StorageLevel != StorageLevel.None) task.Executor.CacheBlock(this, partition, block);
+        if (IsMarkedForCheckpoint) WriteCheckpoint(partition, block, task);
         return block;
     }
 
-    private T[] FromCheckpoint(int partition, TaskContext task)
+    private T[] ReadCheckpoint(int partition, TaskContext task)
     {
-        var block = task.Executor.Checkpointed(this, partition);
-        if (StorageLevel == StorageLevel.None) return Counted(block, task);
-        var read = new Block<T>(((Block<T>)block).Records);
-        task.Executor.Keep(this, partition, read);
-        return Counted(read, task);
+        var block = task.Executor.ReadCheckpoint(this, partition);
+        if (StorageLevel == StorageLevel.None) return ReadBlock(block, task);
+        var blockInMemory = new Block<T>(((Block<T>)block).Records);
+        task.Executor.CacheBlock(this, partition, blockInMemory);
+        return ReadBlock(blockInMemory, task);
     }
 
     private void WriteCheckpoint(int partition, Block block, TaskContext task)
     {
         if (task.Executor.HasCheckpoint(this, partition)) return;
-        task.Executor.Checkpoint(this, partition, block);
+        task.Executor.WriteCheckpoint(this, partition, block);
         task.Metrics.CheckpointBytes += block.Bytes;
     }
 
-    private static T[] Counted(Block block, TaskContext task)
+    private static T[] ReadBlock(Block block, TaskContext task)
     {
         task.Metrics.CachedBytesRead += block.Bytes;
         return ((Block<T>)block).Records;

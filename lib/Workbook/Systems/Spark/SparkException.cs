@@ -18,12 +18,12 @@ public sealed class SparkException(string message, Exception? inner = null) : Ex
     public long? Record { get; init; }
 
     /// <summary>Creates the exception for a file or folder that cannot be used.</summary>
-    internal static SparkException Refusal(string sentence, Exception? cause) => new(sentence, cause);
+    internal static SparkException ForUnusablePath(string sentence, Exception? cause) => new(sentence, cause);
 
     /// <summary>
     /// An exception as the end of a sentence: on one line, without its full stop.
     /// </summary>
-    internal static string Of(Exception exception) => exception is SparkException
+    internal static string Describe(Exception exception) => exception is SparkException
         ? exception.Message.TrimEnd('.')
         : $"{exception.GetType().Name}: {exception.Message.ReplaceLineEndings(" ").TrimEnd('.')}";
 }

@@ -16,7 +16,7 @@ public sealed class GraphInputTests
         Assert.NotEqual(once, Edges(threads: 1, partitions: 1, seed: 2));
 
         static (int From, int To)[] Edges(int threads, int partitions, ulong seed) =>
-            Rmat.Edges(SparkInputs.Context(threads), 1024, 10_000, seed, partitions).Collect();
+            Rmat.GenerateEdges(SparkInputs.Context(threads), 1024, 10_000, seed, partitions).Collect();
     }
 
     /// <summary>
@@ -25,7 +25,7 @@ public sealed class GraphInputTests
     [Fact]
     public void An_R_MAT_graph_is_uneven_as_its_chances_say()
     {
-        var edges = Rmat.Edges(SparkInputs.Context(), 1024, 100_000).Collect();
+        var edges = Rmat.GenerateEdges(SparkInputs.Context(), 1024, 100_000).Collect();
         Assert.All(edges, edge => Assert.True((uint)edge.From < 1024 && (uint)edge.To < 1024));
         for (var bit = 1; bit < 1024; bit <<= 1)
         {
@@ -43,7 +43,7 @@ public sealed class GraphInputTests
     [Fact]
     public void A_graph_of_pages_that_cannot_be_halved_is_refused() =>
         Assert.Equal("R-MAT halves the pages again and again, so their number must be a power of two; 1000 is none.",
-            Assert.Throws<SparkException>(() => Rmat.Edges(SparkInputs.Context(), 1000)).Message);
+            Assert.Throws<SparkException>(() => Rmat.GenerateEdges(SparkInputs.Context(), 1000)).Message);
 
     [Fact]
     public void Words_between_blanks_are_counted()

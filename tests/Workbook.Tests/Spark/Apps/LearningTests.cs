@@ -14,7 +14,7 @@ public sealed class LearningTests
     {
         var points = Points.OfTwoClasses(SparkInputs.Context(), 2_000);
         var w = LogisticRegression.Run(points, 20).Result;
-        var right = points.Filter(point => LogisticRegression.Margin(w, point.X) * point.Y > 0).Count();
+        var right = points.Filter(point => LogisticRegression.ComputeMargin(w, point.X) * point.Y > 0).Count();
         // The best plane of all, halfway between the centers, is wrong for about 27 of 2,000.
         Assert.InRange(right, 1_940, 2_000);
     }
@@ -64,7 +64,7 @@ public sealed class LearningTests
         cluster.RunFor(TimeSpan.FromSeconds(1));
         var jobs = LogisticRegression.Run(points, 8, start: new double[10]).Iterations
             .Select(iteration => iteration.Jobs.Single()).ToList();
-        Assert.Equal([10, 0, 0, 0, 0, 2, 0, 0], jobs.Select(job => job.ComputedPartitions(points)));
+        Assert.Equal([10, 0, 0, 0, 0, 2, 0, 0], jobs.Select(job => job.CountComputedPartitions(points)));
         Assert.Equal(
             jobs[0].Tasks.Where(task => task.Machine == "w2").Select(task => task.Partition).Order(),
             jobs[5].Tasks.Where(task => task.Metrics?.SourceBytes > 0).Select(task => task.Partition).Order());

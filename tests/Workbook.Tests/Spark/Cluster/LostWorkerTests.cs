@@ -31,7 +31,7 @@ public sealed class LostWorkerTests
             .Where(each => each.Rdd == numbers.Id);
         Assert.Equal(kept, again.Select(each => each.Partition).Order());
         _ = numbers.Count();
-        Assert.Equal(0, spark.LastJob.ComputedPartitions(numbers));
+        Assert.Equal(0, spark.LastJob.CountComputedPartitions(numbers));
     }
 
     /// <summary>
@@ -50,8 +50,8 @@ public sealed class LostWorkerTests
         Assert.InRange(kept, 1, 4);
         _ = cluster.Crash("w2").RunFor(2.Seconds());
         _ = sums.Count();
-        Assert.Equal(8, spark.LastJob.ComputedPartitions(pairs));
-        Assert.Equal(kept, spark.LastJob.ComputedPartitions(sums));
+        Assert.Equal(8, spark.LastJob.CountComputedPartitions(pairs));
+        Assert.Equal(kept, spark.LastJob.CountComputedPartitions(sums));
     }
 
     /// <summary>
@@ -136,6 +136,6 @@ public sealed class LostWorkerTests
         _ = numbers.Count();
         _ = cluster.RunFor(2.Seconds());
         _ = numbers.Count();
-        Assert.Equal(4, spark.LastJob.ComputedPartitions(numbers));
+        Assert.Equal(4, spark.LastJob.CountComputedPartitions(numbers));
     }
 }

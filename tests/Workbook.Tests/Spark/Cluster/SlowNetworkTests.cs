@@ -33,14 +33,15 @@ public sealed class SlowNetworkTests
     public void Two_workers_are_kept_apart_for_a_limited_time_however_often_they_could_not_talk()
     {
         var (pairs, now) = (new SilentPairs(1.Seconds()), Instant.Start);
-        for (var report = 0; report < 100; report++) pairs.Add("w1", "w2", now = pairs.Until("w1", "w2"));
+        for (var report = 0; report < 100; report++) pairs.Add("w1", "w2", now = pairs.ExpiryOf("w1", "w2"));
 
-        Assert.Equal(64.Seconds(), pairs.Until("w1", "w2") - now);
+        Assert.Equal(64.Seconds(), pairs.ExpiryOf("w1", "w2") - now);
     }
 
     private static string? Violation(ClusterOptions options)
     {
-        ICluster shell = new SparkShell(new SparkCluster(3, 1, options), new SparkOptions(), ShellQuestion.All);
+        ICluster shell =
+            new SparkShell(new SparkCluster(3, 1, options), new SparkOptions(), ShellQuestion.CreateAllQuestions);
         return shell.RunToCompletion(_ => { }).Violation;
     }
 }

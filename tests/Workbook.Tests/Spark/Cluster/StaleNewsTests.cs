@@ -40,7 +40,7 @@ public sealed class StaleNewsTests
 
         _cluster.Run.Call("w1", "driver", new Heartbeat(earlier));
 
-        Assert.True(_spark.IsKept(_numbers));
+        Assert.True(_spark.IsMaterialized(_numbers));
     }
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class StaleNewsTests
 
         _numbers.Count();
 
-        Assert.True(_spark.IsKept(_numbers));
+        Assert.True(_spark.IsMaterialized(_numbers));
     }
 
     [Fact]
@@ -60,6 +60,6 @@ public sealed class StaleNewsTests
         _numbers.Count();
         _cluster.Run.Process<SparkWorker>("w1").Forget(_numbers);
 
-        Assert.Equal((10, 1), (_numbers.Count(), _spark.LastJob.ComputedPartitions(_numbers)));
+        Assert.Equal((10, 1), (_numbers.Count(), _spark.LastJob.CountComputedPartitions(_numbers)));
     }
 }

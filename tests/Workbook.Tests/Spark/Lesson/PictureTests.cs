@@ -20,7 +20,7 @@ public sealed class PictureTests
     public void A_lineage_shows_stages_wide_dependencies_and_what_is_kept()
     {
         var links = PageRankTests.Links(SparkInputs.Context(), Lecture, 2).Named("links");
-        var graph = PageRankTests.Ranks(links, rounds: 2).Named("ranks").Lineage();
+        var graph = PageRankTests.Ranks(links, rounds: 2).Named("ranks").DrawLineage();
         Assert.Equal(5, graph.Boxes.DistinctBy(box => box.Group).Count());
         Assert.Equal(4, graph.Links.Count(link => link.Label == "shuffle"));
         Assert.Equal("links, cached", Assert.Single(graph.Boxes, box => box.Hue is not null).Detail);
@@ -32,8 +32,9 @@ public sealed class PictureTests
     {
         var numbers = SparkInputs.Context().Range(0, 1);
         for (var step = 1; step < 400; step++) numbers = numbers.Map(number => number);
-        Assert.Equal(400, numbers.Lineage().Boxes.Count);
-        Assert.Contains("ToDebugString", Assert.Throws<SparkException>(numbers.Map(number => number).Lineage).Message);
+        Assert.Equal(400, numbers.DrawLineage().Boxes.Count);
+        Assert.Contains(
+            "ToDebugString", Assert.Throws<SparkException>(numbers.Map(number => number).DrawLineage).Message);
     }
 
     [Fact]
@@ -43,7 +44,7 @@ public sealed class PictureTests
         var links = PageRankTests.Links(spark, Lecture, 2);
         _ = links.Count();
         _ = PageRankTests.Ranks(links, rounds: 1).Collect();
-        var stages = spark.LastJob.Lineage().Boxes.GroupBy(box => box.Group);
+        var stages = spark.LastJob.DrawLineage().Boxes.GroupBy(box => box.Group);
         Assert.Equal([true, true, false, false], stages.Select(stage => stage.All(box => box.Detail == "skipped")));
     }
 
@@ -55,7 +56,7 @@ public sealed class PictureTests
         var words = lines.FlatMap(line => line.Split(' ')).Map(word => (word, 1)).ReduceByKey((a, b) => a + b);
         _ = words.Count();
         _ = words.Count();
-        Assert.All(spark.Jobs, job => Assert.Equal(2, job.ComputedPartitions(lines)));
+        Assert.All(spark.Jobs, job => Assert.Equal(2, job.CountComputedPartitions(lines)));
     }
 
     [Fact]
@@ -64,9 +65,9 @@ public sealed class PictureTests
         var spark = SparkInputs.Context();
         _ = spark.Range(0, 100, 2).Map(number => (number % 3, number)).ReduceByKey((a, b) => a + b).Collect();
         IReadOnlyList<IterationReport> rounds = [new(1, spark.Jobs)];
-        Assert.Equal(2, SparkPictures.ShuffledBytes(("one", rounds), ("two", rounds)).Traces.Count);
-        Assert.Equal(2, SparkPictures.Times(("one", rounds), ("two", rounds)).Traces.Count);
-        Assert.Single(SparkPictures.Computed(("one", spark.Jobs)).Traces);
+        Assert.Equal(2, SparkPictures.PlotShuffledBytes(("one", rounds), ("two", rounds)).Traces.Count);
+        Assert.Equal(2, SparkPictures.PlotTimes(("one", rounds), ("two", rounds)).Traces.Count);
+        Assert.Single(SparkPictures.PlotComputedPartitions(("one", spark.Jobs)).Traces);
     }
 
     [Fact, Slow]
@@ -74,7 +75,7 @@ public sealed class PictureTests
     {
         var spark = SparkInputs.Context();
         var links = spark.Parallelize(EdgeList.Parse(ScenarioTests.FiveLinks).Links);
-        var drawing = PageRank.Run(links, 3, ScenarioTests.Notes).Result.Lineage().ToMimeBundle()["text/plain"]!;
+        var drawing = PageRank.Run(links, 3, ScenarioTests.Notes).Result.DrawLineage().ToMimeBundle()["text/plain"]!;
         Assert.Contains("Stage 4", drawing);
         Assert.DoesNotContain("Stage 6", drawing);
         Assert.Contains("cached", drawing);

@@ -63,10 +63,10 @@ public sealed class TextOutputTests : IDisposable
     public void Temporary_files_go_though_some_of_them_cannot()
     {
         File.WriteAllText(Path.Combine(_folder, "1.records"), "");
-        using (File.OpenRead(Path.Combine(_folder, "1.records"))) TemporaryFiles.Clear(_folder);
+        using (File.OpenRead(Path.Combine(_folder, "1.records"))) TemporaryFiles.DeleteFolder(_folder);
         Assert.False(Directory.Exists(_folder) && OperatingSystem.IsLinux());
-        TemporaryFiles.Clear(_folder);
-        TemporaryFiles.Clear(Path.Combine(_folder, "never", "there"));
+        TemporaryFiles.DeleteFolder(_folder);
+        TemporaryFiles.DeleteFolder(Path.Combine(_folder, "never", "there"));
         Directory.CreateDirectory(_folder);
     }
 

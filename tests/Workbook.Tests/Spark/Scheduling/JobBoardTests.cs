@@ -18,12 +18,12 @@ public sealed class JobBoardTests
         var board = Board(tracker);
         Run(board, "w1");
         Assert.Equal("1/0 1/1 1/2", Ready(board));
-        tracker.Lost("w1");
+        tracker.ForgetMachine("w1");
         Assert.Equal("0/0 0/1 0/2", Ready(board));
         Run(board, "w2");
         Run(board, "w1");
         Assert.Equal("2/0 2/1 2/2", Ready(board));
-        tracker.Lost("w2");
+        tracker.ForgetMachine("w2");
         Assert.Equal("0/0 0/1 0/2", Ready(board));
         Run(board, "w3");
         Run(board, "w3");
@@ -43,13 +43,13 @@ public sealed class JobBoardTests
             for (var step = 0; !board.IsFinished; step++)
             {
                 Assert.True(step < 400, $"Seed {seed}: the job does not end.");
-                var ready = board.Ready().ToList();
+                var ready = board.FindReadyTasks().ToList();
                 Assert.True(ready.Count > 0, $"Seed {seed}, step {step}: no task is left, and the job is not done.");
                 var task = ready[random.Next(ready.Count)];
                 board.Start(task);
-                board.Done(task, $"w{random.Next(3)}", null);
+                board.Complete(task, $"w{random.Next(3)}", null);
                 if (step >= 100) continue;
-                if (random.Chance(0.2)) tracker.Lost($"w{random.Next(3)}");
+                if (random.Chance(0.2)) tracker.ForgetMachine($"w{random.Next(3)}");
                 if (random.Chance(0.1)) isKept = !isKept;
             }
         }
@@ -68,14 +68,14 @@ public sealed class JobBoardTests
     }
 
     private static string Ready(JobBoard board) =>
-        string.Join(' ', board.Ready().Select(task => $"{task.Stage.Number}/{task.Partition}"));
+        string.Join(' ', board.FindReadyTasks().Select(task => $"{task.Stage.Number}/{task.Partition}"));
 
     private static void Run(JobBoard board, string worker)
     {
-        foreach (var task in board.Ready())
+        foreach (var task in board.FindReadyTasks())
         {
             board.Start(task);
-            board.Done(task, worker, null);
+            board.Complete(task, worker, null);
         }
     }
 }

@@ -18,9 +18,10 @@ public sealed class BlockStoreTests
         var store = Store(memory: 100);
         var rdd = Kept();
         Assert.Equal(
-            [Placement.InMemory, Placement.InMemory], [store.Keep(rdd, 0, Numbers(5)), store.Keep(rdd, 3, Numbers(7))]);
-        Assert.Equal((96, 2, 0), (store.Bytes, store.Count(rdd), store.Evictions));
-        Assert.Equal([0, 3], store.Partitions(rdd).Order());
+            [Placement.InMemory, Placement.InMemory],
+            [store.Store(rdd, 0, Numbers(5)), store.Store(rdd, 3, Numbers(7))]);
+        Assert.Equal((96, 2, 0), (store.Bytes, store.CountPartitions(rdd), store.Evictions));
+        Assert.Equal([0, 3], store.PartitionsOf(rdd).Order());
         Assert.Equal(7, ((Block<long>)store.Find(rdd, 3)!.Value.Block).Records.Length);
         Assert.Null(store.Find(rdd, 1));
         Assert.Null(store.Find(Kept(), 0));
@@ -31,8 +32,8 @@ public sealed class BlockStoreTests
     {
         var store = Store(memory: 100);
         var rdd = Kept();
-        _ = store.Keep(rdd, 0, Numbers(10));
-        Assert.Equal(Placement.Nowhere, store.Keep(rdd, 1, Numbers(10)));
+        _ = store.Store(rdd, 0, Numbers(10));
+        Assert.Equal(Placement.Nowhere, store.Store(rdd, 1, Numbers(10)));
         Assert.NotNull(store.Find(rdd, 0));
     }
 
@@ -42,12 +43,12 @@ public sealed class BlockStoreTests
         var store = Store(memory: 80);
         var (first, second, third) = (Kept(), Kept(), Kept());
         foreach (var (rdd, partition) in new[] { (first, 0), (first, 1), (second, 0), (second, 1) })
-            _ = store.Keep(rdd, partition, Numbers(2));
+            _ = store.Store(rdd, partition, Numbers(2));
         _ = store.Find(first, 0);
-        Assert.Equal(Placement.InMemory, store.Keep(third, 0, Numbers(4)));
+        Assert.Equal(Placement.InMemory, store.Store(third, 0, Numbers(4)));
         Assert.Equal((true, true, false, true), Have(store, (first, 0), (first, 1), (second, 0), (second, 1)));
-        Assert.Equal(Placement.InMemory, store.Keep(third, 1, Numbers(2)));
-        Assert.Equal(Placement.InMemory, store.Keep(third, 2, Numbers(2)));
+        Assert.Equal(Placement.InMemory, store.Store(third, 1, Numbers(2)));
+        Assert.Equal(Placement.InMemory, store.Store(third, 2, Numbers(2)));
         Assert.Equal((80, 3), (store.Bytes, store.Evictions));
     }
 
@@ -56,10 +57,10 @@ public sealed class BlockStoreTests
     {
         var store = Store(memory: 100);
         var (mine, other) = (Kept(), Kept());
-        _ = store.Keep(mine, 0, Numbers(10));
-        _ = store.Keep(other, 0, Numbers(2));
-        Assert.Equal(Placement.Nowhere, store.Keep(mine, 1, Numbers(5)));
-        Assert.Equal(Placement.Nowhere, store.Keep(mine, 2, Numbers(50)));
+        _ = store.Store(mine, 0, Numbers(10));
+        _ = store.Store(other, 0, Numbers(2));
+        Assert.Equal(Placement.Nowhere, store.Store(mine, 1, Numbers(5)));
+        Assert.Equal(Placement.Nowhere, store.Store(mine, 2, Numbers(50)));
         Assert.Equal((96, 0), (store.Bytes, store.Evictions));
         Assert.NotNull(store.Find(other, 0));
     }
@@ -69,10 +70,10 @@ public sealed class BlockStoreTests
     {
         var store = Store(memory: 80, evictsOthers: false);
         var (first, second) = (Kept(), Kept());
-        _ = store.Keep(first, 0, Numbers(5));
-        _ = store.Keep(second, 0, Numbers(5));
+        _ = store.Store(first, 0, Numbers(5));
+        _ = store.Store(second, 0, Numbers(5));
         _ = store.Find(first, 0);
-        Assert.Equal(Placement.InMemory, store.Keep(second, 1, Numbers(5)));
+        Assert.Equal(Placement.InMemory, store.Store(second, 1, Numbers(5)));
         Assert.Equal((true, false, true, false), Have(store, (first, 0), (second, 0), (second, 1), (first, 1)));
     }
 
@@ -81,14 +82,15 @@ public sealed class BlockStoreTests
     {
         var store = Store(memory: 80);
         var (first, second, third) = (Kept(StorageLevel.MemoryAndDisk), Kept(), Kept(StorageLevel.DiskOnly));
-        _ = store.Keep(first, 0, Numbers(6));
-        Assert.Equal(Placement.InMemory, store.Keep(second, 0, Numbers(8)));
-        Assert.Equal(Placement.OnDisk, store.Keep(third, 0, Numbers(3)));
+        _ = store.Store(first, 0, Numbers(6));
+        Assert.Equal(Placement.InMemory, store.Store(second, 0, Numbers(8)));
+        Assert.Equal(Placement.OnDisk, store.Store(third, 0, Numbers(3)));
         Assert.Equal([48L, 24], _written);
         Assert.True(store.Find(first, 0)!.Value.IsOnDisk);
-        Assert.Equal(Placement.InMemory, store.Keep(first, 1, Numbers(10)));
-        Assert.Equal(Placement.OnDisk, store.Keep(first, 2, Numbers(4)));
-        Assert.Equal((3, 0, 1), (store.Count(first), store.Count(second), store.Count(third)));
+        Assert.Equal(Placement.InMemory, store.Store(first, 1, Numbers(10)));
+        Assert.Equal(Placement.OnDisk, store.Store(first, 2, Numbers(4)));
+        Assert.Equal(
+            (3, 0, 1), (store.CountPartitions(first), store.CountPartitions(second), store.CountPartitions(third)));
         Assert.Equal(80, store.Bytes);
     }
 
@@ -97,9 +99,9 @@ public sealed class BlockStoreTests
     {
         var store = new BlockStore(80, evictsOthers: true, _ => throw new SparkException("full"));
         var first = Kept(StorageLevel.MemoryAndDisk);
-        _ = store.Keep(first, 0, Numbers(6));
-        Assert.Throws<SparkException>(() => store.Keep(Kept(), 0, Numbers(8)));
-        Assert.Equal((48, 1, 0), (store.Bytes, store.Count(first), store.Evictions));
+        _ = store.Store(first, 0, Numbers(6));
+        Assert.Throws<SparkException>(() => store.Store(Kept(), 0, Numbers(8)));
+        Assert.Equal((48, 1, 0), (store.Bytes, store.CountPartitions(first), store.Evictions));
     }
 
     [Fact]
@@ -107,21 +109,21 @@ public sealed class BlockStoreTests
     {
         var store = Store(memory: 100);
         var (first, second) = (Kept(), Kept());
-        _ = store.Keep(first, 0, Numbers(6));
-        _ = store.Keep(first, 0, Numbers(8));
-        _ = store.Keep(second, 0, Numbers(1));
-        _ = store.Keep(second, 1, Numbers(0));
+        _ = store.Store(first, 0, Numbers(6));
+        _ = store.Store(first, 0, Numbers(8));
+        _ = store.Store(second, 0, Numbers(1));
+        _ = store.Store(second, 1, Numbers(0));
         Assert.Equal(72, store.Bytes);
         store.Forget(first);
-        Assert.Equal((8, 0, 2), (store.Bytes, store.Count(first), store.Count(second)));
-        Assert.Equal(Placement.Nowhere, store.Keep(first.Unpersist(), 0, Numbers(1)));
-        Assert.Equal(Placement.InMemory, store.Keep(Kept(), 0, Numbers(12)));
-        Assert.Equal(1, store.Count(second));
+        Assert.Equal((8, 0, 2), (store.Bytes, store.CountPartitions(first), store.CountPartitions(second)));
+        Assert.Equal(Placement.Nowhere, store.Store(first.Unpersist(), 0, Numbers(1)));
+        Assert.Equal(Placement.InMemory, store.Store(Kept(), 0, Numbers(12)));
+        Assert.Equal(1, store.CountPartitions(second));
     }
 
     private static (bool, bool, bool, bool) Have(BlockStore store, params (Rdd Rdd, int Partition)[] of)
     {
-        var have = of.Select(each => store.Partitions(each.Rdd).Contains(each.Partition)).ToList();
+        var have = of.Select(each => store.PartitionsOf(each.Rdd).Contains(each.Partition)).ToList();
         return (have[0], have[1], have[2], have[3]);
     }
 

@@ -10,8 +10,12 @@ namespace Workbook.Spark.Apps;
 [TypeFormatterSource]
 public sealed class EdgeList : IDisplay
 {
-    internal EdgeList(string[] pages, (int From, int To)[] numberedLinks, string description) =>
-        (Pages, NumberedLinks, Description) = (pages, numberedLinks, description);
+    internal EdgeList(string[] pages, (int From, int To)[] numberedLinks, string description)
+    {
+        Pages = pages;
+        NumberedLinks = numberedLinks;
+        Description = description;
+    }
 
     /// <summary>The names of the pages, in the order in which they first appear.</summary>
     public IReadOnlyList<string> Pages { get; }
@@ -44,9 +48,11 @@ public sealed class EdgeList : IDisplay
         char? separator = null,
         bool? comments = null,
         bool undirected = false,
-        string? encoding = null) => EdgeReader.Read(
-            [.. TextFiles.Find(path).Select(file => (file, TextFiles.ReadLines(file, encoding)))],
-            new(header, columns, separator, comments, undirected));
+        string? encoding = null)
+    {
+        var files = TextFiles.Find(path).Select(file => (file, TextFiles.ReadLines(file, encoding)));
+        return EdgeReader.Read([.. files], new EdgeOptions(header, columns, separator, comments, undirected));
+    }
 
     /// <summary>Reads links from lines of text, such as <c>u1 u3</c>.</summary>
     /// <inheritdoc cref="Read"/>
@@ -57,7 +63,7 @@ public sealed class EdgeList : IDisplay
         char? separator = null,
         bool? comments = null,
         bool undirected = false) =>
-        EdgeReader.Read([("The text", lines)], new(header, columns, separator, comments, undirected));
+        EdgeReader.Read([("The text", lines)], new EdgeOptions(header, columns, separator, comments, undirected));
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(Description);

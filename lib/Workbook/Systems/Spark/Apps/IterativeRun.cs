@@ -27,14 +27,14 @@ public sealed record IterationReport(int Number, IReadOnlyList<JobReport> Jobs)
 internal sealed class IterationLog(SparkContext context)
 {
     private readonly List<IterationReport> _iterations = [];
-    private int _seen = context.Jobs.Count;
+    private int _loggedJobCount = context.Jobs.Count;
 
     public IReadOnlyList<IterationReport> Iterations => _iterations;
 
-    public void End(int number)
+    public void EndRound(int number)
     {
         var jobs = context.Jobs;
-        _iterations.Add(new(number, [.. jobs.Skip(_seen)]));
-        _seen = jobs.Count;
+        _iterations.Add(new(number, [.. jobs.Skip(_loggedJobCount)]));
+        _loggedJobCount = jobs.Count;
     }
 }

@@ -7,7 +7,7 @@ namespace Workbook.Spark.Apps;
 public static class LogisticRegression
 {
     /// <summary>
-    /// Finds the plane's coefficients. Their <c>Margin</c> with a point is above 0 for class +1,
+    /// Finds the plane's coefficients. A point's margin is above 0 for class +1,
     /// and below 0 for class −1.
     /// </summary>
     /// <param name="points">Coordinates, and the class of each: +1 or −1.</param>
@@ -33,37 +33,40 @@ public static class LogisticRegression
         ArgumentNullException.ThrowIfNull(points);
         if (iterations < 1)
             throw new SparkException($"Logistic regression cannot run {iterations} rounds: ask for 1 or more.");
+
         var costs = new IterationLog(points.Context);
         if (cache && points.StorageLevel == StorageLevel.None) points = points.Cache();
-        var w = start ?? Drawn(points.First().X.Length, seed);
-        for (var i = 1; i <= iterations; i++)
+        var weights = start ?? DrawWeights(points.First().X.Length, seed);
+        for (var round = 1; round <= iterations; round++)
         {
-            var now = w;
+            // The function must keep this round's weights, in case Spark runs it again.
+            var oldWeights = weights;
             var gradient = points.Map(point =>
             {
-                var scale = ((1 / (1 + Math.Exp(-point.Y * Margin(now, point.X)))) - 1) * point.Y;
+                var likelihood = 1 / (1 + Math.Exp(-point.Y * ComputeMargin(oldWeights, point.X)));
+                var scale = (likelihood - 1) * point.Y;
                 return Array.ConvertAll(point.X, x => scale * x);
             }).Reduce(Points.Sum);
-            w = [.. now.Zip(gradient, (each, step) => each - step)];
-            costs.End(i);
+            weights = [.. oldWeights.Zip(gradient, (weight, step) => weight - step)];
+            costs.EndRound(round);
         }
 
-        return new(w, costs.Iterations);
+        return new(weights, costs.Iterations);
     }
 
     /// <summary>
     /// The dot product of coefficients and coordinates. Its sign tells the point's side of the
     /// plane.
     /// </summary>
-    public static double Margin(double[] w, double[] x)
+    public static double ComputeMargin(double[] w, double[] x)
     {
-        Points.Like(w, x);
+        Points.CheckSameDimension(w, x);
         var sum = 0.0;
-        for (var at = 0; at < w.Length; at++) sum += w[at] * x[at];
+        for (var index = 0; index < w.Length; index++) sum += w[index] * x[index];
         return sum;
     }
 
-    private static double[] Drawn(int count, ulong seed)
+    private static double[] DrawWeights(int count, ulong seed)
     {
         var random = new Sim.Rng(seed).Fork("coefficients");
         return [.. Enumerable.Range(0, count).Select(_ => (2 * random.NextDouble()) - 1)];

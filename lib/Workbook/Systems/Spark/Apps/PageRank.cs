@@ -20,7 +20,7 @@ public static class PageRank
     /// <summary>The error shrinks by 15% per round, so no graph needs this many.</summary>
     private const int MaxRounds = 1_000;
 
-    private const int RoundsInTheNotes = 10;
+    private const int ShortProgramRounds = 10;
 
     /// <summary>Ranks the pages of a file: <c>PageRank.Run(EdgeList.Read(path))</c>.</summary>
     /// <inheritdoc cref="Run{TPage}"/>
@@ -29,10 +29,10 @@ public static class PageRank
     {
         ArgumentNullException.ThrowIfNull(links);
         spark ??= new SparkContext();
-        var numbered = new CollectionRdd<(int From, int To)>(spark, links.NumberedLinks, spark.Options.Partitions);
-        var run = Run(numbered, iterations, rules);
-        var named = run.Result.Map(page => (links.Pages[page.Key], page.Value));
-        return new(named, run.Iterations, $"{run.Description} {links.Description}");
+        var numberedLinks = new CollectionRdd<(int From, int To)>(spark, links.NumberedLinks, spark.Options.Partitions);
+        var ranking = Run(numberedLinks, iterations, rules);
+        var ranksByName = ranking.Result.Map(page => (links.Pages[page.Key], page.Value));
+        return new(ranksByName, ranking.Iterations, $"{ranking.Description} {links.Description}");
     }
 
     /// <summary>Reads the lines as an <see cref="EdgeList"/>, and ranks its pages.</summary>
@@ -41,7 +41,7 @@ public static class PageRank
     {
         ArgumentNullException.ThrowIfNull(lines);
         var links = lines is Real.TextFileRdd text
-            ? EdgeReader.Read([.. text.Files], new())
+            ? EdgeReader.Read([.. text.Files], new EdgeOptions())
             : EdgeList.Parse(lines.Collect());
         return Run(links, iterations, rules, lines.Context);
     }
@@ -70,105 +70,125 @@ public static class PageRank
         if (rules.CheckpointEvery < 0)
             throw new SparkException(
                 $"CheckpointEvery cannot be {rules.CheckpointEvery}: 0 never writes a checkpoint.");
-        var table = Table(links, rules);
+
+        var table = BuildLinkTable(links, rules);
         return rules.KeepAllMass
-            ? AllMass(table, iterations, rules)
-            : AsInTheNotes(table, iterations ?? RoundsInTheNotes, rules, eachIteration);
+            ? RunFullProgram(table, iterations, rules)
+            : RunShortProgram(table, iterations ?? ShortProgramRounds, rules, eachIteration);
     }
 
     /// <summary>
     /// Each page divides its rank among its links. The result has the sum that each page receives.
     /// </summary>
-    internal static Rdd<(TPage Key, double Value)> Received<TPage>(
+    internal static Rdd<(TPage Key, double Value)> SumContributions<TPage>(
         Rdd<(TPage Key, ImmutableArray<TPage> Value)> links,
         Rdd<(TPage Key, double Value)> ranks,
         Partitioner? partitioner = null)
     {
-        var contribs = links.Join(ranks).Values().FlatMap<(TPage Key, double Value)>((page, give) =>
+        var contributions = links.Join(ranks).Values().FlatMap<(TPage Key, double Value)>((page, emit) =>
         {
-            var share = page.Right / page.Left.Length;
-            foreach (var to in page.Left) give((to, share));
+            var (targets, rank) = page;
+            var share = rank / targets.Length;
+            foreach (var target in targets) emit((target, share));
         });
         return partitioner is null
-            ? contribs.ReduceByKey((a, b) => a + b)
-            : contribs.ReduceByKey((a, b) => a + b, partitioner);
+            ? contributions.ReduceByKey((a, b) => a + b)
+            : contributions.ReduceByKey((a, b) => a + b, partitioner);
     }
 
     /// <summary>A surfer follows a link 85% of the time, and else jumps to a random page.</summary>
-    internal static double NewRank(double received) => 0.15 + (0.85 * received);
+    internal static double ComputeRank(double receivedRank) => 0.15 + (0.85 * receivedRank);
 
-    private static Ranking<TPage> AsInTheNotes<TPage>(
+    private static Ranking<TPage> RunShortProgram<TPage>(
         Rdd<(TPage Key, ImmutableArray<TPage> Value)> links, int iterations, PageRankRules rules, bool eachIteration)
     {
         var costs = new IterationLog(links.Context);
         var ranks = links.MapValues(_ => 1.0);
-        for (var i = 1; i <= iterations; i++)
+        for (var round = 1; round <= iterations; round++)
         {
-            ranks = Received(links, ranks).MapValues(NewRank).Named($"ranks {i}");
-            if (rules.ChecksAt(i, iterations)) ranks.Checkpoint();
+            ranks = SumContributions(links, ranks).MapValues(ComputeRank).Named($"ranks {round}");
+            if (rules.IsCheckpointDue(round, iterations)) ranks.Checkpoint();
             if (!eachIteration) continue;
             _ = ranks.Cache().Count();
-            costs.End(i);
+            costs.EndRound(round);
         }
 
-        return new(ranks, costs.Iterations, $"These are the ranks after {Words.Count(iterations, "round")} without "
-            + "KeepAllMass: rank leaks away at pages without links, and pages that receive nothing drop out.");
+        var description = $"These are the ranks after {Words.Count(iterations, "round")} without "
+            + "KeepAllMass: rank leaks away at pages without links, and pages that receive nothing drop out.";
+        return new(ranks, costs.Iterations, description);
     }
 
     /// <summary>
     /// Keeps a rank for every page. A page without links is called dangling, and all pages share
     /// its rank. Each round's job sums up that rank, and finds the largest change.
     /// </summary>
-    private static Ranking<TPage> AllMass<TPage>(
+    private static Ranking<TPage> RunFullProgram<TPage>(
         Rdd<(TPage Key, ImmutableArray<TPage> Value)> links, int? iterations, PageRankRules rules)
     {
         var costs = new IterationLog(links.Context);
         var pages = links.MapValues(targets => (Rank: 1.0, Change: 1.0, IsDangling: targets.IsEmpty));
-        var total = Total();
-        var last = iterations ?? MaxRounds;
-        for (var round = 1; round <= last && (iterations is not null || total.Change >= Tolerance); round++)
+        var totals = ComputeTotals();
+        var lastRound = iterations ?? MaxRounds;
+        for (var round = 1; round <= lastRound; round++)
         {
-            var (before, shared) = (pages, total.Dangling / total.Pages);
+            var isMoving = totals.MaxChange >= Tolerance;
+            if (iterations is null && !isMoving) break;
+
+            var oldPages = pages;
+            var danglingShare = totals.DanglingRank / totals.PageCount;
+            var contributions = SumContributions(links, oldPages.MapValues(page => page.Rank));
 
             // The outer join keeps the pages that receive nothing.
-            pages = before.LeftOuterJoin(Received(links, before.MapValues(page => page.Rank))).MapValues(page =>
+            pages = oldPages.LeftOuterJoin(contributions).MapValues(joinedValues =>
             {
-                var rank = NewRank(page.Right + shared);
-                return (rank, Math.Abs(rank - page.Left.Rank) / rank, page.Left.IsDangling);
+                var (page, receivedRank, _) = joinedValues;
+                var rank = ComputeRank(receivedRank + danglingShare);
+                var change = Math.Abs(rank - page.Rank) / rank;
+                return (rank, change, page.IsDangling);
             }).Named($"ranks {round}").Cache();
-            if (rules.ChecksAt(round, last)) pages.Checkpoint();
-            total = Total();
-            before.Unpersist();
-            costs.End(round);
+            if (rules.IsCheckpointDue(round, lastRound)) pages.Checkpoint();
+            totals = ComputeTotals();
+            oldPages.Unpersist();
+            costs.EndRound(round);
         }
 
         var rounds = Words.Count(costs.Iterations.Count, "round");
-        return new(pages.MapValues(page => page.Rank), costs.Iterations, total.Change < Tolerance
+        var description = totals.MaxChange < Tolerance
             ? $"The ranks have settled after {rounds}, and their average is 1."
-            : $"The ranks are still moving after {rounds}: leave out the number of iterations to let them settle.");
+            : $"The ranks are still moving after {rounds}: leave out the number of iterations to let them settle.";
+        return new(pages.MapValues(page => page.Rank), costs.Iterations, description);
 
-        (long Pages, double Dangling, double Change) Total() => pages.Values().Aggregate(
-            () => (Pages: 0L, Dangling: 0.0, Change: 0.0),
-            (sum, page) =>
-                (sum.Pages + 1, sum.Dangling + (page.IsDangling ? page.Rank : 0), Math.Max(sum.Change, page.Change)),
-            (a, b) => (a.Pages + b.Pages, a.Dangling + b.Dangling, Math.Max(a.Change, b.Change)));
+        (long PageCount, double DanglingRank, double MaxChange) ComputeTotals() => pages.Values().Aggregate(
+            zero: () => (PageCount: 0L, DanglingRank: 0.0, MaxChange: 0.0),
+            add: (sum, page) => (
+                sum.PageCount + 1,
+                sum.DanglingRank + (page.IsDangling ? page.Rank : 0),
+                Math.Max(sum.MaxChange, page.Change)),
+            merge: (left, right) => (
+                left.PageCount + right.PageCount,
+                left.DanglingRank + right.DanglingRank,
+                Math.Max(left.MaxChange, right.MaxChange)));
     }
 
     /// <summary>
     /// Builds the table that every round joins with: each page with the pages it links to.
     /// </summary>
-    private static Rdd<(TPage Key, ImmutableArray<TPage> Value)> Table<TPage>(
+    private static Rdd<(TPage Key, ImmutableArray<TPage> Value)> BuildLinkTable<TPage>(
         Rdd<(TPage From, TPage To)> links, PageRankRules rules)
     {
-        // The full program also needs a row for each page that is only linked to.
-        var grouped = rules.KeepAllMass
-            ? links.CoGroup(links.Map(link => (link.To, true)).ReduceByKey((first, _) => first))
-                .MapValues(page => page.Left.Distinct().ToImmutableArray())
-            : links.Distinct().GroupByKey();
+        var table = rules.KeepAllMass ? GroupLinksOfAllPages(links) : links.Distinct().GroupByKey();
 
         // Map could change the keys, so its result has no partitioner.
-        if (!rules.CoPartition) grouped = grouped.Map(page => page);
-        _ = grouped.Named("links");
-        return rules.PersistLinks ? grouped.Cache() : grouped;
+        if (!rules.CoPartition) table = table.Map(page => page);
+        _ = table.Named("links");
+        return rules.PersistLinks ? table.Cache() : table;
+    }
+
+    /// <summary>Groups the links by page. A page that is only linked to gets a row, too.</summary>
+    private static Rdd<(TPage Key, ImmutableArray<TPage> Value)> GroupLinksOfAllPages<TPage>(
+        Rdd<(TPage From, TPage To)> links)
+    {
+        var distinctTargets = links.Map(link => (Key: link.To, IsTarget: true)).ReduceByKey((first, _) => first);
+        return links.CoGroup(distinctTargets).MapValues(page => page.Left.Distinct().ToImmutableArray());
     }
 }

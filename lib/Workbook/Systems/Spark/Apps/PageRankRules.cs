@@ -35,6 +35,6 @@ public sealed record PageRankRules
     /// </summary>
     public bool KeepAllMass { get; init; } = true;
 
-    internal bool ChecksAt(int iteration, int iterations) =>
+    internal bool IsCheckpointDue(int iteration, int iterations) =>
         CheckpointEvery > 0 && iteration % CheckpointEvery == 0 && iteration < iterations;
 }

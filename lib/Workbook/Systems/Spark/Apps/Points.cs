@@ -15,23 +15,24 @@ public static class Points
         ArgumentNullException.ThrowIfNull(spark);
         if (count < 0) throw new SparkException($"There cannot be {count} points.");
         if (dimensions < 1) throw new SparkException($"A point needs at least 1 dimension; it was given {dimensions}.");
-        return spark.Range(0, count, partitions).Map(at =>
+        return spark.Range(0, count, partitions).Map(index =>
         {
-            var random = new Rng(seed).Fork(at);
-            var y = at % 2 == 0 ? 1.0 : -1.0;
-            return (Enumerable.Range(0, dimensions).Select(_ => random.NextNormal(0.7 * y, 1)).ToArray(), y);
+            var random = new Rng(seed).Fork(index);
+            var y = index % 2 == 0 ? 1.0 : -1.0;
+            var x = Enumerable.Range(0, dimensions).Select(_ => random.NextNormal(0.7 * y, 1));
+            return (x.ToArray(), y);
         });
     }
 
     internal static double[] Sum(double[] a, double[] b)
     {
-        Like(a, b);
+        CheckSameDimension(a, b);
         var sum = new double[a.Length];
-        for (var at = 0; at < sum.Length; at++) sum[at] = a[at] + b[at];
+        for (var index = 0; index < sum.Length; index++) sum[index] = a[index] + b[index];
         return sum;
     }
 
-    internal static void Like(double[] a, double[] b)
+    internal static void CheckSameDimension(double[] a, double[] b)
     {
         if (a.Length != b.Length)
             throw new FormatException($"a point has {b.Length} coordinates, and the first one has {a.Length}");

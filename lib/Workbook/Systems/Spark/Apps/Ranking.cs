@@ -6,8 +6,13 @@ namespace Workbook.Spark.Apps;
 [TypeFormatterSource]
 public sealed class Ranking<TPage> : IDisplay
 {
-    internal Ranking(Rdd<(TPage Key, double Value)> result, IReadOnlyList<IterationReport> iterations, string notes) =>
-        (Result, Iterations, Description) = (result, iterations, notes);
+    internal Ranking(
+        Rdd<(TPage Key, double Value)> result, IReadOnlyList<IterationReport> iterations, string description)
+    {
+        Result = result;
+        Iterations = iterations;
+        Description = description;
+    }
 
     /// <summary>The ranks as a dataset, for more work in Spark.</summary>
     public Rdd<(TPage Key, double Value)> Result { get; }

@@ -14,7 +14,9 @@ public static class Rmat
     /// Each block of this many links has its own random stream, so the links do not depend on the
     /// partitioning.
     /// </summary>
-    private const int Block = 1024;
+    private const int LinksPerBlock = 1024;
+
+    private const long BytesPerLink = 2 * sizeof(int);
 
     /// <summary>
     /// Generates the links, which are the same for a given seed regardless of the number of
@@ -28,7 +30,7 @@ public static class Rmat
     /// <exception cref="SparkException">
     /// The number of pages is not a power of two, or the number of links is negative.
     /// </exception>
-    public static Rdd<(int From, int To)> Edges(
+    public static Rdd<(int From, int To)> GenerateEdges(
         SparkContext spark, int nodes = 1 << 20, int edges = 10_000_000, ulong seed = 1, int? partitions = null)
     {
         ArgumentNullException.ThrowIfNull(spark);
@@ -36,34 +38,46 @@ public static class Rmat
             throw new SparkException(
                 $"R-MAT halves the pages again and again, so their number must be a power of two; {nodes} is none.");
         if (edges < 0) throw new SparkException($"A graph cannot have {edges} links.");
-        var parts = partitions ?? spark.Options.Partitions;
-        var blocks = (edges / Block) + 1L;
-        return spark.Generate(parts, Drawn, bytes: 2L * sizeof(int) * edges / Math.Max(1, parts));
 
-        IEnumerable<(int From, int To)> Drawn(int partition)
+        var partitionCount = partitions ?? spark.Options.Partitions;
+        var blockCount = (edges / LinksPerBlock) + 1L;
+        return spark.Generate(partitionCount, DrawPartition, bytes: BytesPerLink * edges / Math.Max(1, partitionCount));
+
+        IEnumerable<(int From, int To)> DrawPartition(int partition)
         {
-            for (var block = blocks * partition / parts; block < blocks * (partition + 1) / parts; block++)
+            var firstBlock = blockCount * partition / partitionCount;
+            var endBlock = blockCount * (partition + 1) / partitionCount;
+            for (var block = firstBlock; block < endBlock; block++)
             {
                 var random = new Rng(seed).Fork(block);
-                for (var left = Math.Min(Block, edges - (block * Block)); left > 0; left--)
-                    yield return Edge(random, nodes);
+                var linkCount = Math.Min(LinksPerBlock, edges - (block * LinksPerBlock));
+                for (var link = 0; link < linkCount; link++) yield return DrawEdge(random, nodes);
             }
         }
     }
 
-    private static (int From, int To) Edge(Rng random, int nodes)
+    private static (int From, int To) DrawEdge(Rng random, int nodes)
     {
-        const uint UpperLeft = (uint)(0.57 * uint.MaxValue);
-        const uint UpperRight = (uint)(0.76 * uint.MaxValue);
-        const uint LowerLeft = (uint)(0.95 * uint.MaxValue);
-        var (from, to, bits) = (0, 0, 0UL);
-        for (var (level, isFirst) = (1, true); level < nodes; (level, isFirst) = (level << 1, !isFirst))
+        // The cumulative probabilities of the quarters, scaled to 32 bits.
+        const uint UpperLeftEnd = (uint)(0.57 * uint.MaxValue);
+        const uint UpperRightEnd = (uint)(0.76 * uint.MaxValue);
+        const uint LowerLeftEnd = (uint)(0.95 * uint.MaxValue);
+
+        var from = 0;
+        var to = 0;
+        var bits = 0UL;
+        var needsNewBits = true;
+        for (var levelBit = 1; levelBit < nodes; levelBit <<= 1)
         {
             // One draw of 64 bits is enough for two levels.
-            bits = isFirst ? random.NextUInt64() : bits >> 32;
-            var quarter = (uint)bits;
-            if (quarter >= UpperRight) from |= level;
-            if (quarter >= LowerLeft || (quarter >= UpperLeft && quarter < UpperRight)) to |= level;
+            bits = needsNewBits ? random.NextUInt64() : bits >> 32;
+            needsNewBits = !needsNewBits;
+
+            var draw = (uint)bits;
+            var isLowerHalf = draw >= UpperRightEnd;
+            var isRightHalf = isLowerHalf ? draw >= LowerLeftEnd : draw >= UpperLeftEnd;
+            if (isLowerHalf) from |= levelBit;
+            if (isRightHalf) to |= levelBit;
         }
 
         return (from, to);

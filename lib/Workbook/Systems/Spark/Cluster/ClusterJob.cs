@@ -15,11 +15,10 @@ internal sealed record Attempt(
 /// <param name="cancel">Stops the job.</param>
 internal sealed class ClusterJob(JobBoard board, int maxAttempts, CancellationToken cancel)
 {
-    private readonly List<
-        (StageTask Task, string Machine, Instant Start, Instant End, TaskMetrics? Metrics)> _tasks = [];
-    private readonly Dictionary<StageTask, int> _begun = [];
-    private readonly Dictionary<StageTask, Instant> _readySince = [];
-    private readonly TaskCompletionSource _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly List<AttemptOutcome> _outcomes = [];
+    private readonly Dictionary<StageTask, int> _attemptCountByTask = [];
+    private readonly Dictionary<StageTask, Instant> _readyTimeByTask = [];
+    private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private (StageTask Task, Exception Cause)? _failure;
 
     public JobBoard Board => board;
@@ -29,31 +28,32 @@ internal sealed class ClusterJob(JobBoard board, int maxAttempts, CancellationTo
     /// <summary>The reason why the job failed. Null while it may still succeed.</summary>
     public Exception? Failure => _failure?.Cause;
 
-    public bool IsOver => _end.Task.IsCompleted;
+    public bool IsOver => _completion.Task.IsCompleted;
 
     /// <summary>Completes when the job succeeds or fails.</summary>
-    public Task End => _end.Task;
+    public Task Completion => _completion.Task;
 
     /// <summary>
     /// The tasks that can start. Tasks after a failed task are left out, because nobody needs their
     /// results.
     /// </summary>
-    public IEnumerable<StageTask> Ready() =>
-        board.Ready().Where(task => _failure is not { } failure || IsBefore(task, failure.Task));
+    public IEnumerable<StageTask> FindReadyTasks() =>
+        board.FindReadyTasks().Where(task => _failure is not { } failure || task.IsBefore(failure.Task));
 
-    /// <summary>The time when a task first became ready.</summary>
-    public Instant ReadySince(StageTask task, Instant now)
+    /// <summary>The time when a task became ready. The first call records it.</summary>
+    public Instant GetOrRecordReadyTime(StageTask task, Instant now)
     {
-        if (!_readySince.TryGetValue(task, out var since)) _readySince[task] = since = now;
-        return since;
+        _readyTimeByTask.TryAdd(task, now);
+        return _readyTimeByTask[task];
     }
 
     /// <summary>Records the start of an attempt.</summary>
     /// <returns>False if the task has used up its attempts, which fails the job.</returns>
-    public bool Start(StageTask task)
+    public bool TryStartAttempt(StageTask task)
     {
-        _readySince.Remove(task);
-        if ((_begun[task] = _begun.GetValueOrDefault(task) + 1) > maxAttempts)
+        _readyTimeByTask.Remove(task);
+        _attemptCountByTask[task] = _attemptCountByTask.GetValueOrDefault(task) + 1;
+        if (_attemptCountByTask[task] > maxAttempts)
         {
             Fail(new SparkException(
                 $"Partition {task.Partition} of {task.Stage.Rdd.Label} was begun {maxAttempts} times, and each time it was lost, or what it had made: "
@@ -66,69 +66,75 @@ internal sealed class ClusterJob(JobBoard board, int maxAttempts, CancellationTo
         return true;
     }
 
-    public void Done(Attempt attempt, TaskFinished report, Instant now)
+    public void CompleteAttempt(Attempt attempt, TaskFinished report, Instant now)
     {
         if (IsOver) return;
-        report.Context.Commit();
-        board.Done(attempt.Task, attempt.Worker.Name, report.Result);
-        Add(attempt, report.Context.Metrics, now);
-        if (board.IsFinished) _end.TrySetResult();
-        Settle();
+        report.Context.CommitUpdates();
+        board.Complete(attempt.Task, attempt.Worker.Name, report.Result);
+        RecordOutcome(attempt, report.Context.Metrics, now);
+        if (board.IsFinished) _completion.TrySetResult();
+        EndIfFailureIsFinal();
     }
 
     /// <summary>Records an attempt that failed because its worker or an input was lost.</summary>
-    public void Abandon(Attempt attempt, Instant now)
+    public void AbandonAttempt(Attempt attempt, Instant now)
     {
         if (IsOver) return;
         board.Abandon(attempt.Task);
-        Add(attempt, null, now);
-        Settle();
+        RecordOutcome(attempt, metrics: null, now);
+        EndIfFailureIsFinal();
     }
 
     /// <summary>
     /// Records that a function of the program threw. Of two failures, the job reports the one that
     /// a single core would reach first.
     /// </summary>
-    public void Fail(Attempt attempt, Exception cause, Instant now)
+    public void FailAttempt(Attempt attempt, Exception cause, Instant now)
     {
         if (IsOver) return;
-        if (_failure is not { } failure || IsBefore(attempt.Task, failure.Task)) _failure = (attempt.Task, cause);
-        Abandon(attempt, now);
+        var isEarliest = _failure is null || attempt.Task.IsBefore(_failure.Value.Task);
+        if (isEarliest) _failure = (attempt.Task, cause);
+        AbandonAttempt(attempt, now);
     }
 
     /// <summary>Ends the job now, even if tasks are still running.</summary>
     public void Fail(Exception cause)
     {
         if (IsOver) return;
-        _failure = (default, cause);
-        _end.TrySetResult();
+        _failure = (Task: default, Cause: cause);
+        _completion.TrySetResult();
     }
 
-    public JobReport Report(Instant zero, Instant start, Instant end)
+    /// <summary>The job's report. Its times count from <paramref name="contextStart"/>.</summary>
+    public JobReport CreateReport(Instant contextStart, Instant start, Instant end)
     {
         var stages = board.Stages.Select(stage => new StageReport(
             stage.Number,
             stage.Rdd,
-            _tasks.Count(task => task.Task.Stage == stage && task.Metrics is not null),
-            stage.Shuffle is not null));
-        var tasks = _tasks.Select(task =>
-            new TaskReport(
-                task.Task.Stage.Number, task.Task.Partition, task.Machine, task.Start - zero, task.End - zero,
-                task.Metrics));
+            Tasks: _outcomes.Count(outcome => outcome.Task.Stage == stage && outcome.Metrics is not null),
+            EndsInShuffle: stage.Shuffle is not null));
+        var tasks = _outcomes.Select(outcome => outcome.ToReport(contextStart));
+        var job = board.Job;
         return new JobReport(
-            board.Job.Number, board.Job.Action, board.Job.Rdd, [.. stages], [.. tasks], start - zero, end - zero);
+            job.Number, job.Action, job.Rdd, [.. stages], [.. tasks], start - contextStart, end - contextStart);
     }
 
-    private void Add(Attempt attempt, TaskMetrics? metrics, Instant now) =>
-        _tasks.Add((attempt.Task, attempt.Worker.Name, attempt.Start, now, metrics));
+    private void RecordOutcome(Attempt attempt, TaskMetrics? metrics, Instant now) =>
+        _outcomes.Add(new(attempt.Task, attempt.Worker.Name, attempt.Start, now, metrics));
 
     /// <summary>A failure is final once no earlier task is running or ready.</summary>
-    private void Settle()
+    private void EndIfFailureIsFinal()
     {
         if (_failure is not { } failure || IsOver) return;
-        if (!board.Running.Any(running => IsBefore(running, failure.Task)) && !Ready().Any()) _end.TrySetResult();
+        var isEarlierTaskRunning = board.RunningTasks.Any(task => task.IsBefore(failure.Task));
+        if (!isEarlierTaskRunning && !FindReadyTasks().Any()) _completion.TrySetResult();
     }
 
-    private static bool IsBefore(StageTask task, StageTask other) =>
-        (task.Stage.Number, task.Partition).CompareTo((other.Stage.Number, other.Partition)) < 0;
+    /// <summary>An attempt that has ended. It has no metrics if it has failed.</summary>
+    private sealed record AttemptOutcome(
+        StageTask Task, string Machine, Instant StartTime, Instant EndTime, TaskMetrics? Metrics)
+    {
+        public TaskReport ToReport(Instant contextStart) =>
+            new(Task.Stage.Number, Task.Partition, Machine, StartTime - contextStart, EndTime - contextStart, Metrics);
+    }
 }

@@ -85,25 +85,27 @@ public sealed record ClusterOptions
     /// </summary>
     public NetworkOptions Network { get; init; } = new();
 
-    internal void Check(int workers)
+    internal void Validate(int workers)
     {
         if (workers < 1) throw new SparkException($"{workers} workers can do nothing; give the cluster at least one.");
         if (Cores < 1) throw new SparkException($"A worker with {Cores} cores can run no task; give it at least one.");
         if (Replicas < 1)
             throw new SparkException(
                 $"A source of which there are {Replicas} copies cannot be read; keep at least one.");
-        Positive(Scale, nameof(Scale));
-        Positive(DiskBytesPerSecond, nameof(DiskBytesPerSecond));
-        Positive(NetworkBytesPerSecond, nameof(NetworkBytesPerSecond));
-        Positive(RecordsPerSecond, nameof(RecordsPerSecond));
-        Positive(ParsedBytesPerSecond, nameof(ParsedBytesPerSecond));
-        Positive(ShuffledBytesPerSecond, nameof(ShuffledBytesPerSecond));
+
+        CheckPositive(Scale, nameof(Scale));
+        CheckPositive(DiskBytesPerSecond, nameof(DiskBytesPerSecond));
+        CheckPositive(NetworkBytesPerSecond, nameof(NetworkBytesPerSecond));
+        CheckPositive(RecordsPerSecond, nameof(RecordsPerSecond));
+        CheckPositive(ParsedBytesPerSecond, nameof(ParsedBytesPerSecond));
+        CheckPositive(ShuffledBytesPerSecond, nameof(ShuffledBytesPerSecond));
         if (MaxAttempts < 1)
             throw new SparkException(
                 $"A task that is begun {MaxAttempts} times never runs; allow at least one attempt.");
-        NotNegative(TaskStartup, nameof(TaskStartup));
-        NotNegative(LocalityWait, nameof(LocalityWait));
-        NotNegative(GiveUpAfter, nameof(GiveUpAfter));
+
+        CheckNotNegative(TaskStartup, nameof(TaskStartup));
+        CheckNotNegative(LocalityWait, nameof(LocalityWait));
+        CheckNotNegative(GiveUpAfter, nameof(GiveUpAfter));
         if (MeanTimeBetweenCrashes <= TimeSpan.Zero || MeanTimeToRestart <= TimeSpan.Zero)
             throw new SparkException("Workers are up, and down, for more than no time: make both means longer.");
         if (HeartbeatInterval <= TimeSpan.Zero || RpcTimeout <= TimeSpan.Zero)
@@ -113,14 +115,14 @@ public sealed record ClusterOptions
                 "A worker must be given more time than there is between two heartbeats: make LostAfter longer.");
     }
 
-    private static void NotNegative(TimeSpan value, string name)
+    private static void CheckNotNegative(TimeSpan value, string name)
     {
         if (value < TimeSpan.Zero) throw new SparkException($"{name} cannot be less than no time; it is {value}.");
     }
 
-    private static void Positive(double value, string name)
+    private static void CheckPositive(double value, string name)
     {
-        if (!(value > 0) || double.IsInfinity(value))
+        if (value <= 0 || !double.IsFinite(value))
             throw new SparkException($"{name} must be a number above 0; it is {value}.");
     }
 }

@@ -35,7 +35,7 @@ internal sealed record LaunchTask(long Attempt, long Session, int Job, int Stage
 {
     internal required StageTask Task { get; init; }
 
-    internal required SparkJob Work { get; init; }
+    internal required SparkJob SparkJob { get; init; }
 
     internal required TaskInputs Inputs { get; init; }
 
@@ -84,7 +84,7 @@ internal sealed record KeptBlock(int Rdd, int Partition, bool IsOnDisk) : Messag
 internal abstract record Report(long Attempt) : Message
 {
     /// <summary>The workers that did not answer this task's fetches.</summary>
-    internal IReadOnlyList<string> Silent { get; init; } = [];
+    internal IReadOnlyList<string> SilentWorkers { get; init; } = [];
 }
 
 /// <summary>Worker → driver: the task is done.</summary>
@@ -101,7 +101,10 @@ internal sealed record TaskFinished(long Attempt) : Report(Attempt)
     /// <summary>
     /// The partitions that the worker has cached or evicted since its last report.
     /// </summary>
-    internal required IReadOnlyList<KeptChange> Changes { get; init; }
+    internal required IReadOnlyList<CacheChange> CacheChanges { get; init; }
+
+    /// <summary>Whether the task has computed a partition of a dataset.</summary>
+    internal bool HasComputed(Rdd dataset) => Context.Metrics.Computed.Any(partition => partition.Rdd == dataset.Id);
 }
 
 /// <summary>Worker → driver: a function of the program threw.</summary>
@@ -115,14 +118,14 @@ internal sealed record TaskFailed(long Attempt) : Report(Attempt)
 [InProcess]
 internal sealed record FetchFailed(long Attempt) : Report(Attempt)
 {
-    internal required IReadOnlyList<MissingInput> Missing { get; init; }
+    internal required IReadOnlyList<MissingInput> MissingInputs { get; init; }
 }
 
 /// <summary>Driver → worker: acknowledges a <see cref="Report"/>.</summary>
 internal sealed record Noted : Message;
 
 /// <summary>A partition that a worker has started or stopped keeping.</summary>
-internal readonly record struct KeptChange(Rdd Rdd, int Partition, bool IsKept);
+internal readonly record struct CacheChange(Rdd Rdd, int Partition, bool IsCached);
 
 /// <summary>An input that was not there: the block of a map task, or a kept partition.</summary>
-internal sealed record MissingInput(string Holder, WideDependency? Shuffle, Rdd? Cached, int Partition);
+internal sealed record MissingInput(string Holder, WideDependency? Shuffle, Rdd? CachedRdd, int Partition);

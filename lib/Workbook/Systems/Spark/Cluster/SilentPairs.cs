@@ -8,36 +8,44 @@ namespace Workbook.Spark.Cluster;
 /// heal, so the assumption expires. Each new report after that doubles its duration, up to a
 /// limit.
 /// </summary>
-/// <param name="first">The duration after the first report.</param>
-internal sealed class SilentPairs(TimeSpan first)
+/// <param name="initialDuration">The duration after the first report.</param>
+internal sealed class SilentPairs(TimeSpan initialDuration)
 {
-    private const int MaxFactor = 64;
+    private const int MaxBackoffFactor = 64;
 
-    private readonly Dictionary<(string, string), (Instant Until, TimeSpan Length)> _pairs = [];
+    private readonly Dictionary<(string First, string Second), (Instant Until, TimeSpan Duration)> _cutByPair = [];
 
-    public bool IsEmpty => _pairs.Count == 0;
+    public bool IsEmpty => _cutByPair.Count == 0;
 
-    public void Add(string asker, string silent, Instant now)
+    public void Add(string asker, string silentWorker, Instant now)
     {
-        var pair = Pair(asker, silent);
-        if (!_pairs.TryGetValue(pair, out var known)) _pairs[pair] = (now + first, first);
-        else if (known.Until <= now) _pairs[pair] = (now + Longer(known.Length), Longer(known.Length));
+        var pair = PairOf(asker, silentWorker);
+        if (!_cutByPair.TryGetValue(pair, out var cut))
+        {
+            _cutByPair[pair] = (now + initialDuration, initialDuration);
+        }
+        else if (cut.Until <= now)
+        {
+            var duration = ExtendDuration(cut.Duration);
+            _cutByPair[pair] = (now + duration, duration);
+        }
     }
 
-    public bool CanTalk(string worker, string other, Instant now) => Until(worker, other) <= now;
+    public bool CanTalk(string worker, string other, Instant now) => ExpiryOf(worker, other) <= now;
 
     /// <summary>The time until which the driver assumes that the two are cut off.</summary>
-    public Instant Until(string worker, string other) => _pairs.GetValueOrDefault(Pair(worker, other)).Until;
+    public Instant ExpiryOf(string worker, string other) => _cutByPair.GetValueOrDefault(PairOf(worker, other)).Until;
 
     /// <summary>Forgets a lost worker's pairs, because its crash may explain its silence.</summary>
     public void Forget(string worker)
     {
-        foreach (var pair in _pairs.Keys.Where(pair => pair.Item1 == worker || pair.Item2 == worker).ToList())
-            _pairs.Remove(pair);
+        var pairs = _cutByPair.Keys.Where(pair => pair.First == worker || pair.Second == worker).ToList();
+        foreach (var pair in pairs) _cutByPair.Remove(pair);
     }
 
-    private TimeSpan Longer(TimeSpan length) => length < MaxFactor * first ? 2 * length : length;
+    private TimeSpan ExtendDuration(TimeSpan duration) =>
+        duration < MaxBackoffFactor * initialDuration ? 2 * duration : duration;
 
-    private static (string, string) Pair(string worker, string other) =>
+    private static (string, string) PairOf(string worker, string other) =>
         string.CompareOrdinal(worker, other) < 0 ? (worker, other) : (other, worker);
 }

@@ -7,56 +7,71 @@ namespace Workbook.Spark.Cluster;
 /// The driver (Figure 2, §5.1) assigns tasks to workers, near their input if possible, and detects
 /// lost workers. The program runs in the driver and crashes with it.
 /// </summary>
-internal sealed class SparkDriver(SparkMachines machines, MapOutputTracker tracker, KeptBlocks kept) : Process
+/// <remarks>
+/// The job's <see cref="JobBoard"/> says which tasks are ready, and the driver decides where they
+/// run. To recover from a lost worker, the driver only forgets that worker's attempts, map outputs
+/// and cached partitions. The board then offers the missing tasks again.
+/// </remarks>
+internal sealed class SparkDriver(SparkMachines machines, MapOutputTracker outputTracker, CacheTracker cacheTracker)
+    : Process
 {
     private readonly List<WorkerState> _workers = [.. machines.Workers.Select(name => new WorkerState(name))];
-    private readonly Dictionary<string, int> _places =
+    private readonly Dictionary<string, int> _indexByName =
         machines.Workers.Index().ToDictionary(worker => worker.Item, worker => worker.Index);
-    private readonly Dictionary<long, Attempt> _running = [];
-    private readonly SilentPairs _silent = new(machines.Options.LostAfter);
+
+    /// <summary>The running attempts, by number. A lost worker has none.</summary>
+    private readonly Dictionary<long, Attempt> _runningAttempts = [];
+    private readonly SilentPairs _silentPairs = new(machines.Options.LostAfter);
     private ClusterJob? _job;
-    private TimerHandle? _retry;
-    private Instant _someoneThere;
-    private readonly long _lastSession = machines.LastSession;
-    private Task _questions = Task.CompletedTask;
-    private long _attempts;
+    private TimerHandle? _dispatchTimer;
+
+    /// <summary>The last time at which some worker was alive, or the start of the job.</summary>
+    private Instant _lastTimeWithWorker;
+
+    /// <summary>All sessions up to this one began before this driver booted.</summary>
+    private readonly long _lastSessionBeforeBoot = machines.LastSession;
+    private Task _lastQuestion = Task.CompletedTask;
+    private long _nextAttemptNumber;
 
     private ClusterOptions Options => machines.Options;
 
     /// <summary>Begins a job. Results of the previous job's tasks are ignored.</summary>
-    public void Begin(ClusterJob job) => Spawn(() =>
+    public void BeginJob(ClusterJob job) => Spawn(() =>
     {
-        (_job, _someoneThere) = (job, Now);
-        Dispatch();
+        _job = job;
+        _lastTimeWithWorker = Now;
+        DispatchTasks();
         return Task.CompletedTask;
     });
 
     /// <summary>Queues a user's question, because the driver runs one job at a time.</summary>
-    public async Task<T> InTurn<T>(Func<Task<T>> question)
+    public async Task<T> RunInTurn<T>(Func<Task<T>> question)
     {
-        var (before, isOver) = (_questions, new TaskCompletionSource());
-        _questions = isOver.Task;
-        await before;
+        var previousQuestion = _lastQuestion;
+        var completion = new TaskCompletionSource();
+        _lastQuestion = completion.Task;
+        await previousQuestion;
         try
         {
             return await question();
         }
         finally
         {
-            isOver.SetResult();
+            completion.SetResult();
         }
     }
 
     protected override void Start()
     {
-        // Reports for an earlier driver may still be under way.
-        _attempts = (Incarnation - 1) << 32;
+        // Reports for an earlier driver may still be under way, so each driver numbers its attempts
+        // from a range of its own.
+        _nextAttemptNumber = (Incarnation - 1) << 32;
         Spawn(async () =>
         {
             while (true)
             {
                 await Sleep(Options.HeartbeatInterval);
-                Look();
+                CheckWorkers();
             }
         });
     }
@@ -66,20 +81,22 @@ internal sealed class SparkDriver(SparkMachines machines, MapOutputTracker track
         switch (message)
         {
             case Heartbeat heartbeat:
-                Hear(_workers[_places[from.Node.Name]], heartbeat.Session);
+                OnHeartbeat(GetWorker(from.Node.Name), heartbeat.Session);
                 break;
             case Report report:
                 from.Reply(new Noted());
-                if (_running.Remove(report.Attempt, out var attempt)) Take(attempt, report);
+                if (_runningAttempts.Remove(report.Attempt, out var attempt)) OnReport(attempt, report);
                 break;
         }
     }
 
-    private void Hear(WorkerState worker, long session)
+    private WorkerState GetWorker(string name) => _workers[_indexByName[name]];
+
+    private void OnHeartbeat(WorkerState worker, long session)
     {
         // Messages may be reordered, so ignore an older session.
         if (session < worker.Session) return;
-        if (session <= _lastSession)
+        if (session <= _lastSessionBeforeBoot)
         {
             // The worker still serves a driver that has crashed.
             Send(worker.Name, new StartOver(session));
@@ -88,95 +105,98 @@ internal sealed class SparkDriver(SparkMachines machines, MapOutputTracker track
 
         if (session == worker.Session)
         {
-            if (worker.IsAlive) worker.HeardAt(Now);
+            if (worker.IsAlive) worker.RecordHeartbeat(Now);
             else Send(worker.Name, new StartOver(session));
             return;
         }
 
-        if (worker.IsAlive) Lose(worker);
+        // A new session means that the worker has nothing left from the old one.
+        if (worker.IsAlive) DeclareWorkerLost(worker);
         worker.Register(session, Now);
-        Dispatch();
+        DispatchTasks();
     }
 
     /// <summary>
     /// Declares silent workers lost, and fails a job that has no worker for too long.
     /// </summary>
-    private void Look()
+    private void CheckWorkers()
     {
-        foreach (var worker in _workers.Where(worker => worker.IsAlive && Now - worker.Heard > Options.LostAfter)
-            .ToList())
+        var silentWorkers =
+            _workers.FindAll(worker => worker.IsAlive && Now - worker.LastHeartbeat > Options.LostAfter);
+        foreach (var worker in silentWorkers) DeclareWorkerLost(worker);
+
+        if (_workers.Any(worker => worker.IsAlive)) _lastTimeWithWorker = Now;
+        if (_job is { IsOver: false } job && Now - _lastTimeWithWorker > Options.GiveUpAfter)
         {
-            Lose(worker);
+            var sparkJob = job.Board.Job;
+            var seconds = FormattableString.Invariant($"{Options.GiveUpAfter.TotalSeconds:0.###}");
+            job.Fail(new SparkException(
+                $"{sparkJob.Action} on {sparkJob.Rdd.Label} was given up: no worker has been there "
+                + $"for {seconds} seconds; restart one, or heal the network."));
         }
 
-        if (_workers.Any(worker => worker.IsAlive)) _someoneThere = Now;
-        if (_job is { IsOver: false } job && Now - _someoneThere > Options.GiveUpAfter)
-            job.Fail(new SparkException(FormattableString.Invariant(
-                $"{job.Board.Job.Action} on {job.Board.Job.Rdd.Label} was given up: no worker has been there for {Options.GiveUpAfter.TotalSeconds:0.###} seconds; restart one, or heal the network.")));
-
-        Dispatch();
+        DispatchTasks();
     }
 
-    private void Lose(WorkerState worker)
+    private void DeclareWorkerLost(WorkerState worker)
     {
         Assert(worker.IsAlive);
         Note(new WorkerLost(worker.Name));
-        foreach (var attempt in worker.Lost())
+        foreach (var attempt in worker.MarkLost())
         {
-            _running.Remove(attempt.Number);
-            attempt.Job.Abandon(attempt, Now);
+            _runningAttempts.Remove(attempt.Number);
+            attempt.Job.AbandonAttempt(attempt, Now);
         }
 
-        tracker.Lost(worker.Name);
-        kept.Lost(worker.Name);
-        _silent.Forget(worker.Name);
-        foreach (var each in _workers) each.IdleUntil = Instant.Start;
+        outputTracker.ForgetMachine(worker.Name);
+        cacheTracker.ForgetWorker(worker.Name);
+        _silentPairs.Forget(worker.Name);
+        foreach (var other in _workers) other.ExcludedUntil = Instant.Start;
     }
 
-    private void Take(Attempt attempt, Report report)
+    private void OnReport(Attempt attempt, Report report)
     {
-        // Lose forgets a worker's attempts, so no result from a lost worker counts.
+        // The driver forgets a lost worker's attempts, so none of its results count.
         Assert(attempt.Worker.IsAlive && attempt.Session == attempt.Worker.Session);
         attempt.Worker.Remove(attempt);
-        foreach (var silent in report.Silent.Where(
-            name => _workers.Any(worker => worker.Name == name && worker.IsAlive)))
+        foreach (var peer in report.SilentWorkers)
         {
-            _silent.Add(attempt.Worker.Name, silent, Now);
+            if (GetWorker(peer).IsAlive) _silentPairs.Add(attempt.Worker.Name, peer, Now);
         }
 
         switch (report)
         {
-            case TaskFinished finished:
-                foreach (var change in finished.Changes) Keep(change, attempt.Worker.Name);
-                attempt.Job.Done(attempt, finished, Now);
+            case TaskFinished success:
+                foreach (var change in success.CacheChanges) RecordCacheChange(change, attempt.Worker.Name);
+                attempt.Job.CompleteAttempt(attempt, success, Now);
                 break;
-            case TaskFailed failed:
-                attempt.Job.Fail(attempt, failed.Exception, Now);
+            case TaskFailed failure:
+                attempt.Job.FailAttempt(attempt, failure.Exception, Now);
                 break;
-            case FetchFailed failed:
-                if (attempt.Job == _job && !attempt.Job.IsOver) Miss(failed.Missing);
-                attempt.Job.Abandon(attempt, Now);
+            case FetchFailed failure:
+                if (attempt.Job == _job && !attempt.Job.IsOver) ForgetMissingInputs(failure.MissingInputs);
+                attempt.Job.AbandonAttempt(attempt, Now);
                 break;
         }
 
-        Dispatch();
+        DispatchTasks();
     }
 
-    private void Keep(KeptChange change, string worker)
+    private void RecordCacheChange(CacheChange change, string worker)
     {
-        if (change.IsKept) kept.Add(change.Rdd, change.Partition, worker);
-        else kept.Remove(change.Rdd, change.Partition, worker);
+        if (change.IsCached) cacheTracker.Add(change.Rdd, change.Partition, worker);
+        else cacheTracker.Remove(change.Rdd, change.Partition, worker);
     }
 
     /// <summary>Marks the inputs that a task did not find as lost.</summary>
-    private void Miss(IReadOnlyList<MissingInput> missing)
+    private void ForgetMissingInputs(IReadOnlyList<MissingInput> missingInputs)
     {
-        foreach (var each in missing)
+        foreach (var input in missingInputs)
         {
-            if (each.Shuffle is null)
-                kept.Remove(each.Cached!, each.Partition, each.Holder);
-            else if (tracker.Holder(each.Shuffle, each.Partition) == each.Holder)
-                tracker.Lost(each.Shuffle, each.Partition);
+            if (input.Shuffle is null)
+                cacheTracker.Remove(input.CachedRdd!, input.Partition, input.Holder);
+            else if (outputTracker.HolderOf(input.Shuffle, input.Partition) == input.Holder)
+                outputTracker.ForgetOutput(input.Shuffle, input.Partition);
         }
     }
 
@@ -184,115 +204,132 @@ internal sealed class SparkDriver(SparkMachines machines, MapOutputTracker track
     /// Starts the ready tasks. A task waits a limited time for a worker that has its input (delay
     /// scheduling).
     /// </summary>
-    private void Dispatch()
+    private void DispatchTasks()
     {
         if (_job is not { IsOver: false } job) return;
-        var (soonest, isAnyGivenUp) = (TimeSpan.MaxValue, false);
-        foreach (var task in job.Ready())
+
+        var shortestWait = TimeSpan.MaxValue;
+        var hasDroppedInputs = false;
+        foreach (var task in job.FindReadyTasks())
         {
-            if (!_workers.Any(IsFree)) break;
-            if (TaskInputs.Of(task, kept, tracker) is not { } inputs) continue;
-            bool CanRead(WorkerState worker) => IsOfUse(worker) && !OutOfReach(worker, inputs).Any();
-            var readers = _workers.Where(CanRead);
-            if (!readers.Any())
+            if (!_workers.Any(HasFreeCore)) break;
+            if (TaskInputs.Of(task, cacheTracker, outputTracker) is not { } inputs) continue;
+
+            var candidates = _workers.Where(worker => CanRead(worker, inputs));
+            if (!candidates.Any())
             {
-                GiveUp(inputs);
-                isAnyGivenUp = true;
+                DropUnreachableInputs(inputs);
+                hasDroppedInputs = true;
                 continue;
             }
 
-            var near = Near(inputs).Where(CanRead).ToList();
-            var left = job.ReadySince(task, Now) + Options.LocalityWait - Now;
-            if (Freest(near) is { } worker
-                || ((near.Count == 0 || left <= TimeSpan.Zero) && (worker = Freest(readers)) is not null))
+            var preferredWorkers = FindPreferredWorkers(inputs).Where(worker => CanRead(worker, inputs)).ToList();
+            var remainingWait = job.GetOrRecordReadyTime(task, Now) + Options.LocalityWait - Now;
+            var mayRunAnywhere = preferredWorkers.Count == 0 || remainingWait <= TimeSpan.Zero;
+            var chosenWorker = PickLeastBusyWorker(preferredWorkers);
+            if (mayRunAnywhere) chosenWorker ??= PickLeastBusyWorker(candidates);
+
+            if (chosenWorker is not null)
             {
-                if (!job.Start(task)) return;
-                Launch(job, task, inputs, worker);
+                if (!job.TryStartAttempt(task)) return;
+                LaunchAttempt(job, task, inputs, chosenWorker);
             }
-            else if (left > TimeSpan.Zero && left < soonest)
+            else if (remainingWait > TimeSpan.Zero && remainingWait < shortestWait)
             {
-                soonest = left;
+                shortestWait = remainingWait;
             }
         }
 
-        if (isAnyGivenUp) Dispatch();
-        if (isAnyGivenUp || soonest == TimeSpan.MaxValue) return;
-        if (_retry is null) _retry = After(soonest, Dispatch);
-        else _retry.Restart(soonest);
+        // Dropped inputs make earlier tasks ready. The nested call also sets the timer.
+        if (hasDroppedInputs) DispatchTasks();
+        if (hasDroppedInputs || shortestWait == TimeSpan.MaxValue) return;
+        if (_dispatchTimer is null) _dispatchTimer = After(shortestWait, DispatchTasks);
+        else _dispatchTimer.Restart(shortestWait);
     }
 
     /// <summary>
-    /// Handles a task whose inputs no worker can all reach. The driver picks the worker that
+    /// Handles a task if no worker can reach all its inputs. The driver picks the worker that
     /// reaches the most, and treats the other inputs as lost. Their holders get no tasks for a
     /// while, so that the inputs are computed again elsewhere.
     /// </summary>
-    private void GiveUp(TaskInputs inputs)
+    private void DropUnreachableInputs(TaskInputs inputs)
     {
-        var reader = _workers.Where(IsOfUse).MinBy(worker => OutOfReach(worker, inputs).Count())!;
-        foreach (var holder in OutOfReach(reader, inputs).ToList())
+        var reader = _workers.Where(IsAvailable).MinBy(worker => FindUnreachableHolders(worker, inputs).Count())!;
+        foreach (var holder in FindUnreachableHolders(reader, inputs).ToList())
         {
             Note($"{holder} and {reader.Name} cannot talk; {holder} gets no tasks");
-            _workers.First(worker => worker.Name == holder).IdleUntil = _silent.Until(reader.Name, holder);
-            foreach (var input in inputs.Cached) kept.Remove(input.Rdd, input.Partition, holder);
-            foreach (var input in inputs.Shuffles) tracker.Lost(input.Shuffle, holder);
+            GetWorker(holder).ExcludedUntil = _silentPairs.ExpiryOf(reader.Name, holder);
+            foreach (var input in inputs.CachedPartitions) cacheTracker.Remove(input.Rdd, input.Partition, holder);
+            foreach (var input in inputs.Shuffles) outputTracker.ForgetOutputs(input.Shuffle, holder);
         }
     }
 
-    private IEnumerable<string> OutOfReach(WorkerState worker, TaskInputs inputs) =>
-        _silent.IsEmpty
+    private IEnumerable<string> FindUnreachableHolders(WorkerState worker, TaskInputs inputs) =>
+        _silentPairs.IsEmpty
             ? []
-            : inputs.OutOfReach(holder => holder == worker.Name || _silent.CanTalk(worker.Name, holder, Now));
+            : inputs.FindUnreachableHolders(
+                holder => holder == worker.Name || _silentPairs.CanTalk(worker.Name, holder, Now));
 
-    private bool IsOfUse(WorkerState worker) => worker.IsAlive && worker.IdleUntil <= Now;
+    private bool CanRead(WorkerState worker, TaskInputs inputs) =>
+        IsAvailable(worker) && !FindUnreachableHolders(worker, inputs).Any();
 
-    private bool IsFree(WorkerState worker) => IsOfUse(worker) && worker.Attempts.Count < Options.Cores;
+    private bool IsAvailable(WorkerState worker) => worker.IsAlive && worker.ExcludedUntil <= Now;
 
-    private WorkerState? Freest(IEnumerable<WorkerState> workers) =>
-        workers.Where(IsFree).MinBy(worker => worker.Attempts.Count);
+    private bool HasFreeCore(WorkerState worker) => IsAvailable(worker) && worker.Attempts.Count < Options.Cores;
+
+    private WorkerState? PickLeastBusyWorker(IEnumerable<WorkerState> workers) =>
+        workers.Where(HasFreeCore).MinBy(worker => worker.Attempts.Count);
 
     /// <summary>
     /// The workers that hold most of a task's input: cached partitions, or else copies on disk.
     /// Empty if all input comes from shuffles.
     /// </summary>
-    private IEnumerable<WorkerState> Near(TaskInputs inputs)
+    private IEnumerable<WorkerState> FindPreferredWorkers(TaskInputs inputs)
     {
-        var holders = inputs.Cached.Count > 0
-            ? inputs.Cached.SelectMany(input => input.Holders)
-            : inputs.Sources.Concat(inputs.Checkpoints).SelectMany(input => machines.Storage.Holders(input.Partition));
-        var counts = holders.CountBy(holder => _places[holder]).ToList();
-        if (counts.Count == 0) return [];
-        var most = counts.Max(count => count.Value);
-        return counts.Where(count => count.Value == most)
-            .Select(count => count.Key)
-            .Order()
-            .Select(place => _workers[place]);
+        var inputsOnDisk = inputs.Sources.Concat(inputs.Checkpoints);
+        var holders = inputs.CachedPartitions.Count > 0
+            ? inputs.CachedPartitions.SelectMany(input => input.Holders)
+            : inputsOnDisk.SelectMany(input => machines.Storage.HoldersOf(input.Partition));
+        var inputCounts = holders.CountBy(holder => holder).ToDictionary();
+        if (inputCounts.Count == 0) return [];
+
+        var maxCount = inputCounts.Values.Max();
+        return inputCounts.Keys
+            .Where(holder => inputCounts[holder] == maxCount)
+            .OrderBy(holder => _indexByName[holder])
+            .Select(GetWorker);
     }
 
-    private void Launch(ClusterJob job, StageTask task, TaskInputs inputs, WorkerState worker)
+    private void LaunchAttempt(ClusterJob job, StageTask task, TaskInputs inputs, WorkerState worker)
     {
         Assert(worker.IsAlive && worker.Attempts.Count < Options.Cores);
         Assert(!job.Board.IsDone(task));
-        var attempt = new Attempt(_attempts++, job, task, worker, worker.Session, Now);
-        _running[attempt.Number] = attempt;
+
+        var attempt = new Attempt(_nextAttemptNumber, job, task, worker, worker.Session, Now);
+        _nextAttemptNumber++;
+        _runningAttempts[attempt.Number] = attempt;
         worker.Add(attempt);
+
         var launch = new LaunchTask(
             attempt.Number, worker.Session, job.Board.Job.Number, task.Stage.Number, task.Partition)
         {
             Task = task,
-            Work = job.Board.Job,
+            SparkJob = job.Board.Job,
             Inputs = inputs,
             Cancel = job.Cancel,
         };
         Spawn(async () =>
         {
-            var attempts = new RetriedCall();
-            while (_running.ContainsKey(attempt.Number)
-                && await Call<Launched>(worker.Name, launch, Options.RpcTimeout, attempts) is null)
+            var retries = new RetriedCall();
+            while (_runningAttempts.ContainsKey(attempt.Number))
             {
+                var reply = await Call<Launched>(worker.Name, launch, Options.RpcTimeout, retries);
+                if (reply is not null) return;
+
                 // Heartbeats may still arrive, but a worker that gets no tasks is lost too.
-                if (!_running.ContainsKey(attempt.Number) || Now - attempt.Start <= Options.LostAfter) continue;
-                Lose(worker);
-                Dispatch();
+                if (!_runningAttempts.ContainsKey(attempt.Number) || Now - attempt.Start <= Options.LostAfter) continue;
+                DeclareWorkerLost(worker);
+                DispatchTasks();
             }
         });
     }

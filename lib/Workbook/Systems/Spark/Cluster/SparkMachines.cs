@@ -19,5 +19,5 @@ internal sealed class SparkMachines(IReadOnlyList<string> workers, ClusterOption
     /// <summary>The last session number given to a worker.</summary>
     public long LastSession { get; private set; }
 
-    public long NextSession() => ++LastSession;
+    public long AllocateSession() => ++LastSession;
 }

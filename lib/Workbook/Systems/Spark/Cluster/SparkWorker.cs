@@ -14,42 +14,44 @@ namespace Workbook.Spark.Cluster;
 /// A task fetches its inputs, computes its real result at once, and then sleeps for the simulated
 /// cost. Its output becomes visible after that sleep.
 /// </remarks>
-internal sealed class SparkWorker(SparkMachines machines, SparkOptions spark) : Process
+internal sealed class SparkWorker(SparkMachines machines, SparkOptions sparkOptions) : Process
 {
     /// <summary>
     /// The number of unanswered requests after which a worker's blocks count as missing.
     /// </summary>
-    private const int Askings = 2;
+    private const int MaxFetchAttempts = 2;
 
     private static readonly NodeId Driver = SparkMachines.Driver;
 
-    private readonly HashSet<long> _attempts = [];
-    private readonly Dictionary<WideDependency, (int Job, MapOutput?[] Outputs)> _outputs = new(
-        ReferenceEqualityComparer.Instance);
-    private readonly Dictionary<Rdd, HashSet<int>> _told = [];
-    private BlockStore _kept = null!;
+    private readonly HashSet<long> _startedAttempts = [];
+    private readonly Dictionary<WideDependency, (int Job, MapOutput?[] Outputs)> _outputsByShuffle =
+        new(ReferenceEqualityComparer.Instance);
+
+    /// <summary>Each dataset's cached partitions, as of the last report to the driver.</summary>
+    private readonly Dictionary<Rdd, HashSet<int>> _reportedPartitions = [];
+    private BlockStore _cache = null!;
     private long _session;
 
     /// <summary>A number that changes whenever the worker loses everything.</summary>
     public long Session => _session;
 
     /// <summary>The partitions that it keeps.</summary>
-    public BlockStore Cached => _kept;
+    public BlockStore Cache => _cache;
 
     private ClusterOptions Options => machines.Options;
 
-    private long Memory => (long)(spark.Memory / Options.Scale);
+    private long MemoryLimit => (long)(sparkOptions.Memory / Options.Scale);
 
     /// <summary>Drops a dataset that the program has unpersisted.</summary>
     public void Forget(Rdd rdd)
     {
-        _kept.Forget(rdd);
-        _told.Remove(rdd);
+        _cache.Forget(rdd);
+        _reportedPartitions.Remove(rdd);
     }
 
     protected override void Start()
     {
-        Empty();
+        StartNewSession();
         Spawn(async () =>
         {
             while (true)
@@ -64,89 +66,96 @@ internal sealed class SparkWorker(SparkMachines machines, SparkOptions spark) : 
     {
         switch (message)
         {
-            case StartOver over when over.Session == _session:
-                Empty();
+            case StartOver startOver when startOver.Session == _session:
+                StartNewSession();
                 Send(Driver, new Heartbeat(_session));
                 break;
             case LaunchTask launch:
                 // The launch may be a duplicate, or meant for an earlier session.
-                if (launch.Session == _session && _attempts.Add(launch.Attempt)) Spawn(() => Run(launch));
+                var isNewAttempt = launch.Session == _session && _startedAttempts.Add(launch.Attempt);
+                if (isNewAttempt) Spawn(() => RunTask(launch));
                 from.Reply(new Launched());
                 break;
             case FetchBlocks fetch:
                 from.Reply(new Blocks(fetch.Shuffle)
                 {
-                    Outputs = [.. fetch.Maps.Select(map => Output(fetch.Dependency, map))],
+                    Outputs = [.. fetch.Maps.Select(map => FindMapOutput(fetch.Dependency, map))],
                 });
                 break;
             case FetchKept fetch:
-                var kept = _kept.Find(fetch.Dataset, fetch.Partition);
-                from.Reply(new KeptBlock(fetch.Rdd, fetch.Partition, kept?.IsOnDisk ?? false) { Block = kept?.Block });
+                var cacheEntry = _cache.Find(fetch.Dataset, fetch.Partition);
+                var isOnDisk = cacheEntry?.IsOnDisk ?? false;
+                from.Reply(new KeptBlock(fetch.Rdd, fetch.Partition, isOnDisk) { Block = cacheEntry?.Block });
                 break;
         }
     }
 
-    private void Empty()
+    private void StartNewSession()
     {
         var sessionBefore = _session;
-        _session = machines.NextSession();
+        _session = machines.AllocateSession();
         Assert(_session > sessionBefore);
-        _attempts.Clear();
-        _outputs.Clear();
-        _told.Clear();
-        _kept = new BlockStore(Memory, spark.Rules.EvictOtherDatasets, block => block);
+        _startedAttempts.Clear();
+        _outputsByShuffle.Clear();
+        _reportedPartitions.Clear();
+        _cache = new BlockStore(MemoryLimit, sparkOptions.Rules.EvictOtherDatasets, writeToDisk: block => block);
     }
 
-    private MapOutput? Output(WideDependency shuffle, int map) =>
-        _outputs.TryGetValue(shuffle, out var found) ? found.Outputs[map] : null;
+    private MapOutput? FindMapOutput(WideDependency shuffle, int map) =>
+        _outputsByShuffle.TryGetValue(shuffle, out var entry) ? entry.Outputs[map] : null;
 
-    private async Task Run(LaunchTask launch)
+    private async Task RunTask(LaunchTask launch)
     {
-        foreach (var old in _outputs.Where(each => each.Value.Job < launch.Job).Select(each => each.Key).ToList())
-            _outputs.Remove(old);
-        var executor = new TaskExecutor(Self.Name, _kept, machines.Storage, Options);
-        var silent = new HashSet<string>();
-        var missing = await Fetch(launch.Inputs, executor, silent);
+        var earlierOutputs = _outputsByShuffle.Where(entry => entry.Value.Job < launch.Job).ToList();
+        foreach (var (shuffle, _) in earlierOutputs) _outputsByShuffle.Remove(shuffle);
+
+        var executor = new TaskExecutor(Self.Name, _cache, machines.Storage, Options);
+        var silentWorkers = new HashSet<string>();
+        var missingInputs = await FetchInputs(launch.Inputs, executor, silentWorkers);
         if (_session != launch.Session) return;
-        var report = missing.Count > 0
-            ? new FetchFailed(launch.Attempt) { Missing = missing }
-            : await Compute(launch, executor);
-        if (silent.Count > 0) report = report with { Silent = [.. silent] };
-        var attempts = new RetriedCall();
-        while (_session == launch.Session && await Call<Noted>(Driver, report, Options.RpcTimeout, attempts) is null)
+
+        var report = missingInputs.Count > 0
+            ? new FetchFailed(launch.Attempt) { MissingInputs = missingInputs }
+            : await ComputeTask(launch, executor);
+        if (silentWorkers.Count > 0) report = report with { SilentWorkers = [.. silentWorkers] };
+
+        var retries = new RetriedCall();
+        while (_session == launch.Session)
         {
+            var reply = await Call<Noted>(Driver, report, Options.RpcTimeout, retries);
+            if (reply is not null) return;
         }
     }
 
-    private async Task<Report> Compute(LaunchTask launch, TaskExecutor executor)
+    private async Task<Report> ComputeTask(LaunchTask launch, TaskExecutor executor)
     {
-        var (task, shuffle) = (launch.Task, launch.Task.Stage.Shuffle);
+        var task = launch.Task;
+        var shuffle = task.Stage.Shuffle;
         var context = new TaskContext(executor, launch.Cancel);
         object? result;
         try
         {
-            result = TaskStack.Run(task.Stage.Rdd.NarrowSteps, () =>
-                context.Run<object?>(running => shuffle is null
-                    ? launch.Work.Run(task.Partition, running)
-                    : shuffle.Map(task.Partition, running)));
+            result = TaskStack.Run(task.Stage.Rdd.NarrowSteps, () => task.Run(launch.SparkJob, context));
         }
         catch (FetchFailedException)
         {
             // The program unpersisted a dataset after the launch, so the task needs other inputs.
-            return new FetchFailed(launch.Attempt) { Missing = [] };
+            return new FetchFailed(launch.Attempt) { MissingInputs = [] };
         }
-        catch (Exception e)
+        catch (Exception exception)
         {
-            return new TaskFailed(launch.Attempt) { Exception = e };
+            return new TaskFailed(launch.Attempt) { Exception = exception };
         }
 
-        Assert(_kept.Bytes <= Memory);
-        var changes = Changes();
-        await Sleep(executor.Cost(context, launch.Inputs.Sources, shuffle is null ? launch.Work.BytesOf(result) : 0));
+        Assert(_cache.Bytes <= MemoryLimit);
+        var changes = CollectCacheChanges();
+        var resultBytes = shuffle is null ? launch.SparkJob.BytesOf(result) : 0;
+        await Sleep(executor.ComputeDuration(context, launch.Inputs.Sources, resultBytes));
+
         if (_session == launch.Session)
         {
-            executor.Commit();
-            if (shuffle is not null) Leave(launch.Job, shuffle, task.Partition, (MapOutput)result!);
+            executor.CommitCheckpoints();
+            if (shuffle is not null) StoreMapOutput(launch.Job, shuffle, task.Partition, (MapOutput)result!);
         }
 
         return new TaskFinished(launch.Attempt)
@@ -154,29 +163,33 @@ internal sealed class SparkWorker(SparkMachines machines, SparkOptions spark) : 
             Launch = launch,
             Context = context,
             Result = shuffle is null ? result : null,
-            Changes = changes,
+            CacheChanges = changes,
         };
     }
 
-    private void Leave(int job, WideDependency shuffle, int map, MapOutput output)
+    private void StoreMapOutput(int job, WideDependency shuffle, int map, MapOutput output)
     {
-        if (!_outputs.TryGetValue(shuffle, out var found))
-            _outputs[shuffle] = found = (job, new MapOutput?[shuffle.Parent.Partitions]);
-        found.Outputs[map] = output;
+        if (!_outputsByShuffle.ContainsKey(shuffle))
+            _outputsByShuffle[shuffle] = (job, new MapOutput?[shuffle.Parent.Partitions]);
+        _outputsByShuffle[shuffle].Outputs[map] = output;
     }
 
     /// <summary>The partitions cached or evicted since the last report to the driver.</summary>
-    private List<KeptChange> Changes()
+    private List<CacheChange> CollectCacheChanges()
     {
-        var changes = new List<KeptChange>();
-        foreach (var rdd in _kept.Datasets.Union(_told.Keys).ToList())
+        var changes = new List<CacheChange>();
+        foreach (var rdd in _cache.Datasets.Union(_reportedPartitions.Keys).ToList())
         {
-            var before = _told.GetValueOrDefault(rdd) ?? [];
-            if (before.Count == _kept.Count(rdd) && before.IsSupersetOf(_kept.Partitions(rdd))) continue;
-            var now = _kept.Partitions(rdd).ToHashSet();
-            changes.AddRange(before.Except(now).Order().Select(partition => new KeptChange(rdd, partition, false)));
-            changes.AddRange(now.Except(before).Order().Select(partition => new KeptChange(rdd, partition, true)));
-            _told[rdd] = now;
+            var oldPartitions = _reportedPartitions.GetValueOrDefault(rdd) ?? [];
+            var hasSameCount = oldPartitions.Count == _cache.CountPartitions(rdd);
+            if (hasSameCount && oldPartitions.IsSupersetOf(_cache.PartitionsOf(rdd))) continue;
+
+            var newPartitions = _cache.PartitionsOf(rdd).ToHashSet();
+            foreach (var partition in oldPartitions.Except(newPartitions).Order())
+                changes.Add(new(rdd, partition, IsCached: false));
+            foreach (var partition in newPartitions.Except(oldPartitions).Order())
+                changes.Add(new(rdd, partition, IsCached: true));
+            _reportedPartitions[rdd] = newPartitions;
         }
 
         return changes;
@@ -185,86 +198,108 @@ internal sealed class SparkWorker(SparkMachines machines, SparkOptions spark) : 
     /// <summary>Fetches a task's inputs from other workers.</summary>
     /// <param name="inputs">The inputs, and where the driver believes they are.</param>
     /// <param name="executor">Receives the inputs.</param>
-    /// <param name="silent">
+    /// <param name="silentWorkers">
     /// Collects the workers that do not answer. This task does not ask them again.
     /// </param>
     /// <returns>The inputs that were not found.</returns>
-    private async Task<List<MissingInput>> Fetch(TaskInputs inputs, TaskExecutor executor, HashSet<string> silent)
+    private async Task<List<MissingInput>> FetchInputs(
+        TaskInputs inputs, TaskExecutor executor, HashSet<string> silentWorkers)
     {
-        var missing = new List<MissingInput>();
-        foreach (var input in inputs.Cached) await Fetch(input, executor, missing, silent);
+        var missingInputs = new List<MissingInput>();
+        foreach (var input in inputs.CachedPartitions)
+            await FetchPartition(input, executor, missingInputs, silentWorkers);
         foreach (var input in inputs.Shuffles)
         {
-            if (!executor.Has(input.Shuffle)) await Fetch(input, executor, missing, silent);
+            if (!executor.HasShuffle(input.Shuffle)) await FetchShuffle(input, executor, missingInputs, silentWorkers);
         }
 
-        return missing;
+        return missingInputs;
     }
 
-    private async Task Fetch(KeptInput input, TaskExecutor executor, List<MissingInput> missing, HashSet<string> silent)
+    /// <summary>Tries the holders of a cached partition in turn, and this worker first.</summary>
+    private async Task FetchPartition(
+        CachedInput input, TaskExecutor executor, List<MissingInput> missingInputs, HashSet<string> silentWorkers)
     {
-        var gone = new List<MissingInput>();
+        var missingCopies = new List<MissingInput>();
         foreach (var holder in input.Holders.OrderBy(holder => holder != Self.Name))
         {
             var isRemote = holder != Self.Name;
-            var ask = new FetchKept(input.Rdd.Id, input.Partition) { Dataset = input.Rdd };
-            var found = isRemote ? await Ask<KeptBlock>(holder, ask, silent) is { Block: { } block } answer
-                ? (block, answer.IsOnDisk)
-                : null
-                : _kept.Find(input.Rdd, input.Partition);
-            if (found is { } kept)
+            (Block Block, bool IsOnDisk)? copy = null;
+            if (isRemote)
             {
-                executor.Add(input.Rdd, input.Partition, kept.Block, kept.IsOnDisk, isRemote);
+                var request = new FetchKept(input.Rdd.Id, input.Partition) { Dataset = input.Rdd };
+                var reply = await CallWorker<KeptBlock>(holder, request, silentWorkers);
+                if (reply?.Block is { } block) copy = (block, reply.IsOnDisk);
+            }
+            else
+            {
+                copy = _cache.Find(input.Rdd, input.Partition);
+            }
+
+            if (copy is { } cacheEntry)
+            {
+                executor.AddPartition(input.Rdd, input.Partition, cacheEntry.Block, cacheEntry.IsOnDisk, isRemote);
                 return;
             }
 
-            gone.Add(new MissingInput(holder, null, input.Rdd, input.Partition));
+            missingCopies.Add(new MissingInput(holder, Shuffle: null, input.Rdd, input.Partition));
         }
 
-        missing.AddRange(gone);
+        missingInputs.AddRange(missingCopies);
     }
 
-    private async Task Fetch(
-        ShuffleInput input, TaskExecutor executor, List<MissingInput> missing, HashSet<string> silent)
+    private async Task FetchShuffle(
+        ShuffleInput input, TaskExecutor executor, List<MissingInput> missingInputs, HashSet<string> silentWorkers)
     {
         // Ask all holders at once, so that their timeouts overlap.
-        var outputs = new MapOutput?[input.Holders.Count];
-        var asked = Enumerable.Range(0, outputs.Length)
-            .GroupBy(map => input.Holders[map])
-            .Select(each =>
-                (Holder: each.Key, Maps: each.ToList(), Outputs: Outputs(input.Shuffle, each.Key, [.. each], silent)))
-            .ToList();
-        foreach (var (holder, maps, asking) in asked)
+        var fetches = new List<PendingFetch>();
+        var mapsByHolder = Enumerable.Range(0, input.Holders.Count).GroupBy(map => input.Holders[map]);
+        foreach (var maps in mapsByHolder)
         {
-            var found = await asking;
-            for (var at = 0; at < maps.Count; at++)
+            var holder = maps.Key;
+            var reply = FetchMapOutputs(input.Shuffle, holder, [.. maps], silentWorkers);
+            fetches.Add(new PendingFetch(holder, [.. maps], reply));
+        }
+
+        var outputs = new MapOutput?[input.Holders.Count];
+        foreach (var (holder, maps, reply) in fetches)
+        {
+            var fetchedOutputs = await reply;
+            foreach (var (index, map) in maps.Index())
             {
-                outputs[maps[at]] = found?[at];
-                if (found?[at] is null) missing.Add(new MissingInput(holder, input.Shuffle, null, maps[at]));
+                outputs[map] = fetchedOutputs?[index];
+                if (outputs[map] is null)
+                    missingInputs.Add(new MissingInput(holder, input.Shuffle, CachedRdd: null, map));
             }
         }
 
-        if (!outputs.Contains(null)) executor.Add(input.Shuffle, outputs!, input.Holders);
+        if (!outputs.Contains(null)) executor.AddShuffle(input.Shuffle, outputs!, input.Holders);
     }
 
-    private async Task<IReadOnlyList<MapOutput?>?> Outputs(
-        WideDependency shuffle, string holder, IReadOnlyList<int> maps, HashSet<string> silent)
+    /// <summary>The outputs of some map tasks. Null if their holder does not answer.</summary>
+    private async Task<IReadOnlyList<MapOutput?>?> FetchMapOutputs(
+        WideDependency shuffle, string holder, IReadOnlyList<int> maps, HashSet<string> silentWorkers)
     {
-        if (holder == Self.Name) return [.. maps.Select(map => Output(shuffle, map))];
-        return (await Ask<Blocks>(
-            holder, new FetchBlocks(shuffle.Shuffle, maps) { Dependency = shuffle }, silent))?.Outputs;
+        if (holder == Self.Name) return [.. maps.Select(map => FindMapOutput(shuffle, map))];
+
+        var request = new FetchBlocks(shuffle.Shuffle, maps) { Dependency = shuffle };
+        var reply = await CallWorker<Blocks>(holder, request, silentWorkers);
+        return reply?.Outputs;
     }
 
-    private async Task<TReply?> Ask<TReply>(string worker, Message request, HashSet<string> silent)
+    private async Task<TReply?> CallWorker<TReply>(string worker, Message request, HashSet<string> silentWorkers)
         where TReply : Message
     {
-        var attempts = new RetriedCall();
-        for (var asked = 0; asked < Askings && !silent.Contains(worker); asked++)
+        var retries = new RetriedCall();
+        for (var attempt = 0; attempt < MaxFetchAttempts && !silentWorkers.Contains(worker); attempt++)
         {
-            if (await Call<TReply>(worker, request, Options.RpcTimeout, attempts) is { } reply) return reply;
+            var reply = await Call<TReply>(worker, request, Options.RpcTimeout, retries);
+            if (reply is not null) return reply;
         }
 
-        _ = silent.Add(worker);
+        _ = silentWorkers.Add(worker);
         return null;
     }
+
+    private sealed record PendingFetch(string Holder, List<int> Maps, Task<IReadOnlyList<MapOutput?>?> Reply);
 }

@@ -12,26 +12,27 @@ namespace Workbook.Spark.Cluster;
 internal sealed class StableStorage(IReadOnlyList<string> workers, int replicas)
 {
     /// <summary>Records never change, so the blocks need not be written out.</summary>
-    private readonly Dictionary<(Rdd, int), Block> _checkpoints = [];
+    private readonly Dictionary<(Rdd Rdd, int Partition), Block> _checkpoints = [];
 
     /// <summary>The workers that have a partition on disk. Copies are placed round-robin.</summary>
-    public IReadOnlyList<string> Holders(int partition)
+    public IReadOnlyList<string> HoldersOf(int partition)
     {
         var count = Math.Min(replicas, workers.Count);
-        return [.. Enumerable.Range(0, count).Select(copy => workers[(int)(((long)partition + copy) % workers.Count)])];
+        var firstWorker = partition % workers.Count;
+        return [.. Enumerable.Range(firstWorker, count).Select(index => workers[index % workers.Count])];
     }
 
     public bool HasCheckpoint(Rdd rdd, int partition) => _checkpoints.ContainsKey((rdd, partition));
 
-    public Block Checkpointed(Rdd rdd, int partition) => _checkpoints[(rdd, partition)];
+    public Block ReadCheckpoint(Rdd rdd, int partition) => _checkpoints[(rdd, partition)];
 
     /// <summary>
     /// Adds a partition. A second attempt at a task writes the same records again.
     /// </summary>
-    public void Checkpoint(Rdd rdd, int partition, Block block) => _checkpoints[(rdd, partition)] = block;
+    public void WriteCheckpoint(Rdd rdd, int partition, Block block) => _checkpoints[(rdd, partition)] = block;
 
     /// <summary>
     /// Whether a worker reads a partition from its own disk: then the network is not needed.
     /// </summary>
-    public bool IsLocal(string worker, int partition) => Holders(partition).Contains(worker);
+    public bool IsLocal(string worker, int partition) => HoldersOf(partition).Contains(worker);
 }

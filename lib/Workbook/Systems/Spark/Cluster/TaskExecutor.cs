@@ -10,90 +10,96 @@ namespace Workbook.Spark.Cluster;
 /// the bytes from each, and computes the task's duration from them. Checkpoints are written at the
 /// end of that time, and only if the worker is still up.
 /// </summary>
-internal sealed class TaskExecutor(string worker, BlockStore kept, StableStorage storage, ClusterOptions options)
+internal sealed class TaskExecutor(string worker, BlockStore cache, StableStorage storage, ClusterOptions options)
     : IExecutor
 {
-    private readonly Dictionary<WideDependency, (MapOutput[] Outputs, IReadOnlyList<string> Holders)> _shuffles = new(
-        ReferenceEqualityComparer.Instance);
-    private readonly Dictionary<(Rdd, int), (Block Block, bool IsOnDisk, bool IsRemote)> _fetched = [];
-    private readonly Dictionary<(Rdd Rdd, int Partition), Block> _checkpoints = [];
-    private long _fromDisk;
-    private long _overNetwork;
+    private readonly Dictionary<WideDependency, (MapOutput[] Outputs, IReadOnlyList<string> Holders)> _shuffles =
+        new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<(Rdd Rdd, int Partition), FetchedBlock> _fetchedBlocks = [];
+    private readonly Dictionary<(Rdd Rdd, int Partition), Block> _pendingCheckpoints = [];
+    private long _diskBytes;
+    private long _networkBytes;
 
     /// <summary>Adds the fetched map outputs of a shuffle.</summary>
-    public void Add(WideDependency shuffle, MapOutput[] outputs, IReadOnlyList<string> holders) =>
+    public void AddShuffle(WideDependency shuffle, MapOutput[] outputs, IReadOnlyList<string> holders) =>
         _shuffles[shuffle] = (outputs, holders);
 
-    public bool Has(WideDependency shuffle) => _shuffles.ContainsKey(shuffle);
+    public bool HasShuffle(WideDependency shuffle) => _shuffles.ContainsKey(shuffle);
 
     /// <summary>
     /// Adds a cached partition from this or another worker. The task keeps it even if that worker
     /// evicts it now.
     /// </summary>
-    public void Add(Rdd rdd, int partition, Block block, bool isOnDisk, bool isRemote) =>
-        _fetched[(rdd, partition)] = (block, isOnDisk, isRemote);
+    public void AddPartition(Rdd rdd, int partition, Block block, bool isOnDisk, bool isRemote) =>
+        _fetchedBlocks[(rdd, partition)] = new(block, isOnDisk, isRemote);
 
-    public IReadOnlyList<MapOutput> Fetch(WideDependency shuffle, int partition)
+    public IReadOnlyList<MapOutput> FetchMapOutputs(WideDependency shuffle, int partition)
     {
-        if (!_shuffles.TryGetValue(shuffle, out var found)) throw new FetchFailedException(shuffle, 0);
-        for (var map = 0; map < found.Outputs.Length; map++)
+        if (!_shuffles.TryGetValue(shuffle, out var input)) throw new FetchFailedException(shuffle, map: 0);
+        for (var map = 0; map < input.Outputs.Length; map++)
         {
-            if (found.Holders[map] != worker) _overNetwork += found.Outputs[map].Bytes(partition);
+            if (input.Holders[map] != worker) _networkBytes += input.Outputs[map].BytesOf(partition);
         }
 
-        return found.Outputs;
+        return input.Outputs;
     }
 
-    public Block? Cached(Rdd rdd, int partition)
+    public Block? FindCachedBlock(Rdd rdd, int partition)
     {
-        if (kept.Find(rdd, partition) is { } own)
+        if (cache.Find(rdd, partition) is { } localCopy)
         {
-            if (own.IsOnDisk) _fromDisk += own.Block.Bytes;
-            return own.Block;
+            if (localCopy.IsOnDisk) _diskBytes += localCopy.Block.Bytes;
+            return localCopy.Block;
         }
 
-        if (!_fetched.TryGetValue((rdd, partition), out var found)) return null;
-        if (found.IsOnDisk) _fromDisk += found.Block.Bytes;
-        if (found.IsRemote) _overNetwork += found.Block.Bytes;
-        return found.Block;
+        if (!_fetchedBlocks.TryGetValue((rdd, partition), out var input)) return null;
+        if (input.IsOnDisk) _diskBytes += input.Block.Bytes;
+        if (input.IsRemote) _networkBytes += input.Block.Bytes;
+        return input.Block;
     }
 
-    public void Keep(Rdd rdd, int partition, Block block) => kept.Keep(rdd, partition, block);
+    public void CacheBlock(Rdd rdd, int partition, Block block) => cache.Store(rdd, partition, block);
 
-    public Block Checkpointed(Rdd rdd, int partition)
+    public Block ReadCheckpoint(Rdd rdd, int partition)
     {
-        var block = storage.Checkpointed(rdd, partition);
-        _fromDisk += block.Bytes;
-        if (!storage.IsLocal(worker, partition)) _overNetwork += block.Bytes;
+        var block = storage.ReadCheckpoint(rdd, partition);
+        _diskBytes += block.Bytes;
+        if (!storage.IsLocal(worker, partition)) _networkBytes += block.Bytes;
         return block;
     }
 
     public bool HasCheckpoint(Rdd rdd, int partition) =>
-        _checkpoints.ContainsKey((rdd, partition)) || storage.HasCheckpoint(rdd, partition);
+        _pendingCheckpoints.ContainsKey((rdd, partition)) || storage.HasCheckpoint(rdd, partition);
 
-    public void Checkpoint(Rdd rdd, int partition, Block block) => _checkpoints[(rdd, partition)] = block;
+    public void WriteCheckpoint(Rdd rdd, int partition, Block block) => _pendingCheckpoints[(rdd, partition)] = block;
 
     /// <summary>Publishes the checkpoints of the finished task.</summary>
-    public void Commit()
+    public void CommitCheckpoints()
     {
-        foreach (var ((rdd, partition), block) in _checkpoints) storage.Checkpoint(rdd, partition, block);
+        foreach (var ((rdd, partition), block) in _pendingCheckpoints) storage.WriteCheckpoint(rdd, partition, block);
     }
 
     /// <summary>The task's duration, from its start to its result.</summary>
     /// <param name="task">The task, with its metrics.</param>
     /// <param name="sources">The partitions of sources that it read.</param>
-    /// <param name="result">The bytes of its result for the program. They are not scaled.</param>
-    public TimeSpan Cost(TaskContext task, IReadOnlyList<StoredInput> sources, long result)
+    /// <param name="resultBytes">The size of its result for the program. It is not scaled.</param>
+    public TimeSpan ComputeDuration(TaskContext task, IReadOnlyList<StoredInput> sources, long resultBytes)
     {
         var metrics = task.Metrics;
-        var network = _overNetwork + sources.Where(each => !storage.IsLocal(worker, each.Partition))
-            .Sum(each => each.Rdd.SourceBytes(each.Partition));
-        var seconds = (metrics.SourceBytes / options.ParsedBytesPerSecond)
-            + ((metrics.SourceBytes + _fromDisk + metrics.CheckpointBytes) / options.DiskBytesPerSecond)
-            + ((metrics.ShuffleBytesRead + metrics.ShuffleBytesWritten) / options.ShuffledBytesPerSecond)
-            + (network / options.NetworkBytesPerSecond)
+        var remoteSources = sources.Where(source => !storage.IsLocal(worker, source.Partition));
+        var networkBytes = _networkBytes + remoteSources.Sum(source => source.Rdd.SourceBytesOf(source.Partition));
+        var diskBytes = metrics.SourceBytes + _diskBytes + metrics.CheckpointBytes;
+        var shuffleBytes = metrics.ShuffleBytesRead + metrics.ShuffleBytesWritten;
+
+        var workSeconds = (metrics.SourceBytes / options.ParsedBytesPerSecond)
+            + (diskBytes / options.DiskBytesPerSecond)
+            + (shuffleBytes / options.ShuffledBytesPerSecond)
+            + (networkBytes / options.NetworkBytesPerSecond)
             + (metrics.Records / options.RecordsPerSecond)
-            + task.TimeOfFunctions().TotalSeconds;
-        return options.TaskStartup + ((seconds * options.Scale) + (result / options.NetworkBytesPerSecond)).Seconds();
+            + task.SumDeclaredCosts().TotalSeconds;
+        var resultSeconds = resultBytes / options.NetworkBytesPerSecond;
+        return options.TaskStartup + ((workSeconds * options.Scale) + resultSeconds).Seconds();
     }
+
+    private readonly record struct FetchedBlock(Block Block, bool IsOnDisk, bool IsRemote);
 }

@@ -3,7 +3,7 @@ using Workbook.Spark.Scheduling;
 namespace Workbook.Spark.Cluster;
 
 /// <summary>A partition that some workers keep.</summary>
-internal sealed record KeptInput(Rdd Rdd, int Partition, IReadOnlyList<string> Holders);
+internal sealed record CachedInput(Rdd Rdd, int Partition, IReadOnlyList<string> Holders);
 
 /// <summary>
 /// The blocks for one partition after a shuffle, with the holder of each map task's block.
@@ -17,72 +17,90 @@ internal readonly record struct StoredInput(Rdd Rdd, int Partition);
 /// A task's inputs and their locations. They are found by walking the lineage back to cached
 /// partitions, checkpoints, shuffles and sources.
 /// </summary>
-internal sealed record TaskInputs(
-    IReadOnlyList<KeptInput> Cached,
-    IReadOnlyList<ShuffleInput> Shuffles,
-    IReadOnlyList<StoredInput> Sources,
-    IReadOnlyList<StoredInput> Checkpoints)
+internal sealed class TaskInputs
 {
+    private readonly List<CachedInput> _cachedPartitions = [];
+    private readonly List<ShuffleInput> _shuffles = [];
+    private readonly List<StoredInput> _sources = [];
+    private readonly List<StoredInput> _checkpoints = [];
+
+    public IReadOnlyList<CachedInput> CachedPartitions => _cachedPartitions;
+
+    public IReadOnlyList<ShuffleInput> Shuffles => _shuffles;
+
+    public IReadOnlyList<StoredInput> Sources => _sources;
+
+    public IReadOnlyList<StoredInput> Checkpoints => _checkpoints;
+
     /// <summary>Walks a task's lineage.</summary>
     /// <returns>Null if a shuffle block is missing and must be computed first.</returns>
-    public static TaskInputs? Of(StageTask task, KeptBlocks kept, MapOutputTracker outputs)
+    public static TaskInputs? Of(StageTask task, CacheTracker cacheTracker, MapOutputTracker outputs)
     {
-        var found = new TaskInputs(
-            new List<KeptInput>(), new List<ShuffleInput>(), new List<StoredInput>(), new List<StoredInput>());
-        var seen = new HashSet<(Rdd, int)>();
-        var waiting = new Stack<(Rdd Rdd, int Partition)>([(task.Stage.Rdd, task.Partition)]);
-        while (waiting.TryPop(out var next))
+        var inputs = new TaskInputs();
+        var visited = new HashSet<(Rdd, int)>();
+        var toVisit = new Stack<(Rdd Rdd, int Partition)>([(task.Stage.Rdd, task.Partition)]);
+        while (toVisit.TryPop(out var next))
         {
-            if (!seen.Add(next) || found.IsAtHand(next.Rdd, next.Partition, kept)) continue;
-            if (next.Rdd.Dependencies.Count == 0) ((List<StoredInput>)found.Sources).Add(new(next.Rdd, next.Partition));
-            foreach (var dependency in next.Rdd.Dependencies)
+            var (rdd, partition) = next;
+            var isFirstVisit = visited.Add(next);
+            if (!isFirstVisit || inputs.TryAddPartition(rdd, partition, cacheTracker)) continue;
+
+            if (rdd.Dependencies.Count == 0) inputs._sources.Add(new(rdd, partition));
+            foreach (var dependency in rdd.Dependencies)
             {
                 if (dependency is NarrowDependency narrow)
                 {
-                    foreach (var parent in narrow.ParentsOf(next.Partition)) waiting.Push((narrow.Parent, parent));
+                    foreach (var parent in narrow.ParentsOf(partition)) toVisit.Push((narrow.Parent, parent));
                 }
-                else if (!found.AddBlocks((WideDependency)dependency, next.Partition, outputs))
+                else if (!inputs.TryAddShuffle((WideDependency)dependency, partition, outputs))
                 {
                     return null;
                 }
             }
         }
 
-        return found;
+        return inputs;
     }
 
     /// <summary>The workers that the task needs but cannot reach.</summary>
     /// <param name="canReach">
     /// Whether the task's worker can reach a holder. One holder per cached partition is enough.
     /// </param>
-    public IEnumerable<string> OutOfReach(Func<string, bool> canReach) =>
-        Cached.Where(input => !input.Holders.Any(canReach)).SelectMany(input => input.Holders)
-            .Concat(Shuffles.SelectMany(input => input.Holders).Where(holder => !canReach(holder))).Distinct();
+    public IEnumerable<string> FindUnreachableHolders(Func<string, bool> canReach)
+    {
+        var cacheHolders =
+            CachedPartitions.Where(input => !input.Holders.Any(canReach)).SelectMany(input => input.Holders);
+        var shuffleHolders = Shuffles.SelectMany(input => input.Holders).Where(holder => !canReach(holder));
+        return cacheHolders.Concat(shuffleHolders).Distinct();
+    }
 
-    private bool IsAtHand(Rdd rdd, int partition, KeptBlocks kept)
+    /// <summary>Adds a partition as an input if it is checkpointed or cached.</summary>
+    private bool TryAddPartition(Rdd rdd, int partition, CacheTracker cacheTracker)
     {
         if (rdd.IsCheckpointed)
         {
-            ((List<StoredInput>)Checkpoints).Add(new(rdd, partition));
+            _checkpoints.Add(new(rdd, partition));
             return true;
         }
 
-        if (rdd.StorageLevel == StorageLevel.None || kept.Holders(rdd, partition) is not { Count: > 0 } holders)
-            return false;
-        ((List<KeptInput>)Cached).Add(new(rdd, partition, [.. holders]));
+        if (rdd.StorageLevel == StorageLevel.None) return false;
+        var holders = cacheTracker.HoldersOf(rdd, partition);
+        if (holders.Count == 0) return false;
+
+        _cachedPartitions.Add(new(rdd, partition, [.. holders]));
         return true;
     }
 
-    private bool AddBlocks(WideDependency shuffle, int partition, MapOutputTracker outputs)
+    private bool TryAddShuffle(WideDependency shuffle, int partition, MapOutputTracker outputs)
     {
         var holders = new string[shuffle.Parent.Partitions];
         for (var map = 0; map < holders.Length; map++)
         {
-            if (outputs.Holder(shuffle, map) is not { } holder) return false;
+            if (outputs.HolderOf(shuffle, map) is not { } holder) return false;
             holders[map] = holder;
         }
 
-        ((List<ShuffleInput>)Shuffles).Add(new(shuffle, partition, holders));
+        _shuffles.Add(new(shuffle, partition, holders));
         return true;
     }
 }

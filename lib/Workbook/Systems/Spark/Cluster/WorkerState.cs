@@ -20,19 +20,24 @@ internal sealed class WorkerState(string name)
     public long Session { get; private set; } = -1;
 
     /// <summary>The time of its last heartbeat.</summary>
-    public Instant Heard { get; private set; }
+    public Instant LastHeartbeat { get; private set; }
 
     /// <summary>
     /// The worker gets no tasks until this time, because other workers cannot fetch its output.
     /// </summary>
-    public Instant IdleUntil { get; set; }
+    public Instant ExcludedUntil { get; set; }
 
     /// <summary>The attempts that run on it, as far as the driver knows.</summary>
     public IReadOnlyList<Attempt> Attempts => _attempts;
 
-    public void Register(long session, Instant now) => (IsAlive, Session, Heard) = (true, session, now);
+    public void Register(long session, Instant now)
+    {
+        IsAlive = true;
+        Session = session;
+        RecordHeartbeat(now);
+    }
 
-    public void HeardAt(Instant now) => Heard = now;
+    public void RecordHeartbeat(Instant now) => LastHeartbeat = now;
 
     public void Add(Attempt attempt) => _attempts.Add(attempt);
 
@@ -40,11 +45,11 @@ internal sealed class WorkerState(string name)
 
     /// <summary>Marks the worker as lost.</summary>
     /// <returns>The attempts that ran on it.</returns>
-    public IReadOnlyList<Attempt> Lost()
+    public IReadOnlyList<Attempt> MarkLost()
     {
-        IReadOnlyList<Attempt> lost = [.. _attempts];
+        IReadOnlyList<Attempt> lostAttempts = [.. _attempts];
         _attempts.Clear();
         IsAlive = false;
-        return lost;
+        return lostAttempts;
     }
 }

@@ -12,13 +12,16 @@ namespace Workbook.Spark;
 /// </summary>
 public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(SparkRules.Table)
 {
-    internal const string RunOne = "run a round", RunFive = "run five rounds", Read = "ask for the ranks";
+    internal const string RunOneMove = "run a round";
+    internal const string RunFiveMove = "run five rounds";
+    internal const string ReadRanksMove = "ask for the ranks";
 
     internal static readonly string[] Workers = ["w1", "w2", "w3"];
 
     private const string KeepAllMass = nameof(PageRankRules.KeepAllMass);
     private const string Checkpoints = "Checkpoints";
-    private const int Batch = 5;
+    private const int RoundsPerBatch = 5;
+    private const int MaxPendingRounds = 2 * RoundsPerBatch;
 
     private static readonly ClusterOptions Options = new()
     {
@@ -31,8 +34,8 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
     };
 
     private static readonly StageView RoundButtons = StackView.Row(
-        new ButtonView("Run a round") { Move = $"driver {RunOne}", IsPrimary = true, Weight = 1.3 },
-        new ButtonView("Run five") { Move = $"driver {RunFive}" });
+        new ButtonView("Run a round") { Move = $"driver {RunOneMove}", IsPrimary = true, Weight = 1.3 },
+        new ButtonView("Run five") { Move = $"driver {RunFiveMove}" });
 
     private static readonly TextView HowToLink =
         new("**To add or remove a link,** press one page, and then another. To crash a worker, press it.");
@@ -40,7 +43,7 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
     private static readonly StageView UsualControls = StackView.Column(RoundButtons, HowToLink);
 
     private static readonly StageView ControlsAfterLoss = StackView.Column(
-        RoundButtons, new ButtonView("Ask for the lost ranks") { Move = $"driver {Read}" });
+        RoundButtons, new ButtonView("Ask for the lost ranks") { Move = $"driver {ReadRanksMove}" });
 
     private static readonly StageView ControlsWithoutDriver =
         new ButtonView("Restart the driver") { Move = "restart driver", IsPrimary = true };
@@ -54,7 +57,7 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
     private Scoreboard? _score;
     private int _wantedRounds;
     private int _openRequests;
-    private bool _isAboutWorkers;
+    private bool _showsWorkers;
 
     protected internal override string Title => "Which page matters most?";
 
@@ -66,21 +69,33 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
 
     protected internal override IEnumerable<StageScenario> Scenarios => [RankStory.Opening];
 
-    /// <summary>Lost ranks have no total. Otherwise it alone decides, also after a leak.</summary>
-    protected internal override Scoreboard Score => _watcher.LostPages is { Length: > 0 and var lost }
-        ? new("Lost ranks can be computed again.", Run[SparkMachines.Driver].IsUp, Rounds, ($"{lost}", "lost"))
-        : _score ??= new(
-            "The ranks add up to 8.",
-            _program.Latest.Total == SmallWeb.Pages.Length,
-            Rounds,
-            ($"{_program.Latest.Total:0.00}", "in all"));
+    /// <summary>Shows the sum of all ranks, unless some of them are lost.</summary>
+    protected internal override Scoreboard Score
+    {
+        get
+        {
+            var lostCount = _watcher.LostPages.Length;
+            if (lostCount > 0)
+                return new(
+                    "Lost ranks can be computed again.", Holds: IsDriverUp, RoundCounter, ($"{lostCount}", "lost"));
 
-    protected internal override StageView Picture => _picture.Draw(_web, IsIdle, _isAboutWorkers);
+            var total = _program.Latest.Total;
+            var isConserved = total == SmallWeb.Pages.Length;
+            _score ??= new("The ranks add up to 8.", isConserved, RoundCounter, ($"{total:0.00}", "in all"));
+            return _score;
+        }
+    }
 
-    protected internal override StageView Controls =>
-        !Run[SparkMachines.Driver].IsUp ? ControlsWithoutDriver
-        : IsIdle && !_watcher.LostPages.IsEmpty ? ControlsAfterLoss
-        : UsualControls;
+    protected internal override StageView Picture => _picture.Draw(_web, IsIdle, _showsWorkers);
+
+    protected internal override StageView Controls
+    {
+        get
+        {
+            if (!IsDriverUp) return ControlsWithoutDriver;
+            return IsIdle && !_watcher.LostPages.IsEmpty ? ControlsAfterLoss : UsualControls;
+        }
+    }
 
     protected internal override string VisibleMachines => "driver w1 w2 w3";
 
@@ -100,39 +115,39 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
 
     protected internal override IEnumerable<ClientOperation> PictureMoves =>
     [
-        Request(RunOne, () => AddRounds(1)),
-        Request(RunFive, () => AddRounds(Batch)),
-        Request(Read, AskForRanks) with { IsRead = true },
-        .. from start in SmallWeb.Pages
-           from end in SmallWeb.Pages
-           where start != end
-           select Request(Toggle(start, end), () => ChangeLink(start, end)),
+        CreateRequest(RunOneMove, () => AddRounds(1)),
+        CreateRequest(RunFiveMove, () => AddRounds(RoundsPerBatch)),
+        CreateRequest(ReadRanksMove, AskForRanks) with { IsRead = true },
+        .. from source in SmallWeb.Pages
+           from target in SmallWeb.Pages
+           where source != target
+           select CreateRequest(NameToggleMove(source, target), () => ChangeLink(source, target)),
     ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
         new("lift two pages above 3, by changing one link",
-            () => IsIdle && _web.Changes == 1 && Lasts(round => round.Ranks.Values.Count(rank => rank > 3) >= 2))
+            () => IsIdle && _web.ChangedLinkCount == 1 && HasHeldForTwoRounds(HasTwoPagesAboveThree))
         {
             Hint = "A page grows if the rank that it gives away comes back. Where does the largest pair lose rank?",
             Lesson = "Wiki and News now link only to each other, so rank flows in and never out. Without the random "
                 + "jump, this trap would swallow everything. With it, every page keeps at least 0.15.",
             Solution = $"""
-                seed 1; 0ms driver {RunFive}
-                1300ms driver {Toggle("News", "Video")} — This link is the only way out of the pair.
+                seed 1; 0ms driver {RunFiveMove}
+                1300ms driver {NameToggleMove("News", "Video")} — This link is the only way out of the pair.
                 """,
         },
         new("make Yours win, by changing three links",
-            () => IsIdle && _web.Changes <= 3 && Lasts(round => round.Leader == "Yours"))
+            () => IsIdle && _web.ChangedLinkCount <= 3 && HasHeldForTwoRounds(round => round.Leader == "Yours"))
         {
             Hint = "A link is worth more if its page has no other. And where does your own rank go?",
             Lesson = "You took all the rank of a large page, and made more of it come back to you. Spammers build "
                 + "such link farms, so real search engines look at much more than links.",
             Solution = $"""
-                seed 1; 0ms driver {RunFive}
-                1300ms driver {Toggle("Wiki", "Yours")} — Get a link from the largest page.
-                2700ms driver {Toggle("Wiki", "News")} — Get all of its rank.
-                4100ms driver {Toggle("Food", "Yours")} — Win back some of what you give to Food.
+                seed 1; 0ms driver {RunFiveMove}
+                1300ms driver {NameToggleMove("Wiki", "Yours")} — Get a link from the largest page.
+                2700ms driver {NameToggleMove("Wiki", "News")} — Get all of its rank.
+                4100ms driver {NameToggleMove("Food", "Yours")} — Win back some of what you give to Food.
                 """,
         },
         new("lose half of all rank", () => _program.Latest.Total <= SmallWeb.Pages.Length / 2.0)
@@ -141,13 +156,10 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
             Lesson = "A page without links passes its rank to nobody. The lecture's short program has this leak. "
                 + "A full PageRank lets the surfer jump from such a page, so all pages share its rank.",
             Solution = $"""
-                seed 1; without {KeepAllMass}; 0ms driver {RunFive}
-                1300ms driver {Toggle("Wiki", "News")} — This is the only link that Wiki has.
+                seed 1; without {KeepAllMass}; 0ms driver {RunFiveMove}
+                1300ms driver {NameToggleMove("Wiki", "News")} — This is the only link that Wiki has.
                 """,
-            Stopped = record => record.Message is TaskFinished && _program.Latest.Web.DeadEnds.Count > 0
-                && Without != KeepAllMass
-                    ? "The surfer can't follow a link from that page, and jumps. So all pages share its rank."
-                    : null,
+            Stopped = ExplainPreventedLeak,
         },
         new("make Spark redo over ten rounds after a crash", () => _watcher.RepeatedRounds > 10)
         {
@@ -156,28 +168,28 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
                 + "therefore saves a round to disk now and then. The lineage begins again at this checkpoint.",
             Solution = $"""
                 seed 1 until 9s; without {Checkpoints}
-                1ms driver {RunFive} — Make the lineage long.
-                1400ms driver {RunFive} — Make it longer.
-                2800ms driver {RunOne} — That makes eleven rounds.
+                1ms driver {RunFiveMove} — Make the lineage long.
+                1400ms driver {RunFiveMove} — Make it longer.
+                2800ms driver {RunOneMove} — That makes eleven rounds.
                 3200ms crash w2 — w2 has a partition of each of them.
-                4400ms driver {Read} — How far back must Spark go?
+                4400ms driver {ReadRanksMove} — How far back must Spark go?
                 """,
-            Stopped = record => record.Message is LaunchTask { Inputs.Checkpoints: [_, ..] }
-                && !_watcher.LostPages.IsEmpty
-                    ? $"Round {_program.FirstRound} is saved on disk, so the repair begins there."
-                    : null,
+            Stopped = ExplainShortRepair,
         },
     ];
 
-    private (string, string) Rounds => ($"{_program.Round}", _program.Round == 1 ? "round" : "rounds");
+    private (string Number, string Meaning) RoundCounter =>
+        ($"{_program.Round}", _program.Round == 1 ? "round" : "rounds");
+
+    private bool IsDriverUp => Run[SparkMachines.Driver].IsUp;
 
     private bool IsIdle => _openRequests == 0;
 
     /// <summary>The move that adds a link, or removes it if it is there.</summary>
-    internal static string Toggle(string start, string end) => $"toggle {start} → {end}";
+    internal static string NameToggleMove(string source, string target) => $"toggle {source} → {target}";
 
     internal override string NameInAtlas(string rule) =>
-        base.NameInAtlas(rule == Checkpoints ? "a checkpoint every third round" : rule);
+        base.NameInAtlas(rule == Checkpoints ? SparkRules.PeriodicCheckpoints : rule);
 
     protected override SparkCluster Boot(Schedule schedule, SparkRules rules)
     {
@@ -204,14 +216,32 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
 
     protected internal override string? Explain(TraceRecord record)
     {
-        _isAboutWorkers |= record.Kind == TraceKind.Fault;
+        _showsWorkers |= record.Kind == TraceKind.Fault;
         if (record.Kind == TraceKind.Fault && record.Node == SparkMachines.Driver) return ExplainDriver();
+
         var sentence = _watcher.Follow(record);
         Broken ??= _watcher.Difference;
         if (record.Event is not WorkerLost { Worker: var worker }) return sentence;
-        return Workers.Any(name => Run[name].IsUp)
-            ? IsIdle ? null : $"The driver has lost touch with {worker}, and gives its tasks to the others."
-            : "All workers are down, but the driver still has the lineage. **Press a worker to restart it.**";
+
+        if (!Workers.Any(name => Run[name].IsUp))
+            return "All workers are down, but the driver still has the lineage. **Press a worker to restart it.**";
+        return IsIdle ? null : $"The driver has lost touch with {worker}, and gives its tasks to the others.";
+    }
+
+    private static bool HasTwoPagesAboveThree(RankRound round) => round.Ranks.Values.Count(rank => rank > 3) >= 2;
+
+    private string? ExplainPreventedLeak(TraceRecord record)
+    {
+        if (record.Message is not TaskFinished) return null;
+        if (_program.Latest.Web.DeadEnds.Count == 0 || Without == KeepAllMass) return null;
+        return "The surfer can't follow a link from that page, and jumps. So all pages share its rank.";
+    }
+
+    private string? ExplainShortRepair(TraceRecord record)
+    {
+        var readsCheckpoint = record.Message is LaunchTask { Inputs.Checkpoints.Count: > 0 };
+        if (!readsCheckpoint || _watcher.LostPages.IsEmpty) return null;
+        return $"Round {_program.FirstRound} is saved on disk, so the repair begins there.";
     }
 
     private string? ExplainDriver()
@@ -239,41 +269,45 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
         _program = new(_spark, _web, rules);
         _watcher = new(run, _program);
         _picture = new(_program, _watcher, rules.KeepAllMass);
-        (_wantedRounds, _score) = (0, null);
+        _wantedRounds = 0;
+        _score = null;
     }
 
     /// <summary>Whether the last two rounds agree, so that a passing swing wins nothing.</summary>
-    private bool Lasts(Func<RankRound, bool> holds) =>
-        _program.Rounds is [.., var before, var last] && before.Web == _web && holds(before) && holds(last);
+    private bool HasHeldForTwoRounds(Func<RankRound, bool> condition) =>
+        _program.Rounds is [.., var previous, var last]
+            && previous.Web == _web && condition(previous) && condition(last);
 
     private Task AddRounds(int rounds)
     {
-        _wantedRounds = Math.Min(_wantedRounds + rounds, _program.Round + (2 * Batch));
+        _wantedRounds = Math.Min(_wantedRounds + rounds, _program.Round + MaxPendingRounds);
         return RunRounds("Each page divides its rank equally among its links.");
     }
 
-    private Task ChangeLink(string start, string end)
+    private Task ChangeLink(string source, string target)
     {
-        _web = _web.Toggle(start, end);
+        _web = _web.ToggleLink(source, target);
 
         // A round that is under way still has the old links.
-        _wantedRounds = Math.Max(_wantedRounds, _program.Round + Batch + (_wantedRounds > _program.Round ? 1 : 0));
-        var change = _web.Has(start, end) ? "now" : "no longer";
-        return RunRounds($"**{start} {change} links to {end}.** Five rounds follow.");
+        var roundsUnderWay = _wantedRounds > _program.Round ? 1 : 0;
+        _wantedRounds = Math.Max(_wantedRounds, _program.Round + roundsUnderWay + RoundsPerBatch);
+
+        var change = _web.HasLink(source, target) ? "now" : "no longer";
+        return RunRounds($"**{source} {change} links to {target}.** Five rounds follow.");
     }
 
     private Task RunRounds(string sentence)
     {
         Say(sentence);
-        _isAboutWorkers = !_watcher.LostPages.IsEmpty;
-        return InTurn(async () =>
+        _showsWorkers = !_watcher.LostPages.IsEmpty;
+        return RunInTurn(async () =>
         {
             while (_program.Round < _wantedRounds)
             {
                 await _program.RunRound(_web);
                 _watcher.EndJob();
                 _score = null;
-                if (_program.Round == _wantedRounds) Say(Outcome());
+                if (_program.Round == _wantedRounds) Say(DescribeOutcome());
             }
         });
     }
@@ -281,11 +315,11 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
     private Task AskForRanks()
     {
         Say("The driver asks the workers for the ranks.");
-        _isAboutWorkers = true;
-        return InTurn(_program.ReadRanks);
+        _showsWorkers = true;
+        return RunInTurn(_program.ReadRanks);
     }
 
-    private Task<bool> InTurn(Func<Task> jobs) => _driver.InTurn(async () =>
+    private Task<bool> RunInTurn(Func<Task> jobs) => _driver.RunInTurn(async () =>
     {
         try
         {
@@ -301,7 +335,7 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
         return true;
     });
 
-    private ClientOperation Request(string name, Func<Task> work) => new(SparkMachines.Driver, name, async _ =>
+    private ClientOperation CreateRequest(string name, Func<Task> work) => new(SparkMachines.Driver, name, async _ =>
     {
         _openRequests++;
         await work();
@@ -310,23 +344,28 @@ public sealed class PageRankStage() : SystemStage<SparkCluster, SparkRules>(Spar
     });
 
     /// <summary>The state of the web after the last round that the reader has asked for.</summary>
-    private string Outcome()
+    private string DescribeOutcome()
     {
-        var (latest, deadEnds) = (_program.Latest, _program.Latest.Web.DeadEnds);
-        var subject = $"**{Words.List(deadEnds)} {(deadEnds.Count == 1 ? "links" : "link")} to nothing.**";
+        var latest = _program.Latest;
+        var deadEnds = latest.Web.DeadEnds;
+        var verb = deadEnds.Count == 1 ? "links" : "link";
+        var subject = $"**{Words.List(deadEnds)} {verb} to nothing.**";
         if (deadEnds.Count > 0 && Without == KeepAllMass)
             return $"{subject} The rank that arrives there goes nowhere, so only {latest.Total:0.00} of 8 is left.";
         if (deadEnds.Count > 0)
             return $"{subject} A surfer who is stuck jumps to a random page, so all pages share that rank.";
         if (latest.Total < SmallWeb.Pages.Length)
             return "The leak is closed. Each round gives every page 0.15, so **the total climbs back to 8.**";
-        var yours = latest.Leader == "Yours" ? "" : $" Yours has {latest["Yours"]:0.00}.";
-        var trend = _program.Rounds[^2].Ranks.Max(old => Math.Abs(latest.Ranks[old.Key] - old.Value)) switch
+
+        var yourRank = latest.Leader == "Yours" ? "" : $" Yours has {latest["Yours"]:0.00}.";
+        var previousRanks = _program.Rounds[^2].Ranks;
+        var maxChange = previousRanks.Keys.Max(page => Math.Abs(latest.Ranks[page] - previousRanks[page]));
+        var trend = maxChange switch
         {
             < 0.01 => " The ranks have settled: none has moved by 0.01.",
             > 0.1 => " The ranks are still moving, so run more rounds.",
             _ => "",
         };
-        return $"**{latest.Leader} leads with {latest[latest.Leader]:0.00}.**{yours}{trend}";
+        return $"**{latest.Leader} leads with {latest[latest.Leader]:0.00}.**{yourRank}{trend}";
     }
 }

@@ -6,124 +6,173 @@ namespace Workbook.Spark;
 
 /// <summary>
 /// The picture of <see cref="PageRankStage"/>: the web, the ranks by round, and the workers. Most
-/// events change none of them, so each part is made again only when its facts have changed.
+/// events change none of them, so each part is made again only when its inputs have changed.
 /// </summary>
 internal sealed class RankPicture(RankProgram program, RankWatcher watcher, bool keepsAllRank)
 {
-    private const int MaxChartRounds = 30, MaxTiles = 7, MaxLinksOfAnOutsider = 2, MachineSize = 36;
+    private const int MaxChartRounds = 30;
+    private const int MaxTiles = 7;
+    private const int MachineSize = 36;
+
+    // An outlier is a page that has a high rank although few pages link to it.
+    private const int MaxLinksToOutlier = 2;
+    private const int HighRank = 2;
+    private const int FirstRoundWithOutlier = 4;
+
+    private static readonly Hue CachedHue = 0;
+    private static readonly Hue RebuiltHue = 1;
 
     private static readonly StackView Gap = StackView.Row() with { Weight = 0 };
 
     private static readonly MachineView Driver = new(SparkMachines.Driver.Name) { Size = MachineSize, IsQuiet = true };
 
-    internal static readonly (double X, double Y, string Icon, Hue Hue)[] Looks =
+    /// <summary>The style of each page, in the order of <see cref="SmallWeb.Pages"/>.</summary>
+    internal static readonly PageStyle[] PageStyles =
     [
-        (0.45, 0.50, "book", 0), (0.85, 0.19, "paper", 4), (0.93, 0.67, "play", 2), (0.65, 0.92, "bag", 3),
-        (0.32, 0.92, "house", Hue.Gold), (0.08, 0.60, "bowl", 1), (0.11, 0.13, "talk", Hue.Gray),
-        (0.44, 0.06, "pin", 5),
+        new(X: 0.45, Y: 0.50, "book", Hue: 0),
+        new(X: 0.85, Y: 0.19, "paper", Hue: 4),
+        new(X: 0.93, Y: 0.67, "play", Hue: 2),
+        new(X: 0.65, Y: 0.92, "bag", Hue: 3),
+        new(X: 0.32, Y: 0.92, "house", Hue.Gold),
+        new(X: 0.08, Y: 0.60, "bowl", Hue: 1),
+        new(X: 0.11, Y: 0.13, "talk", Hue.Gray),
+        new(X: 0.44, Y: 0.06, "pin", Hue: 5),
     ];
 
-    private readonly Dictionary<string, (object Facts, StageView View)> _parts = [];
+    private readonly Dictionary<string, (object Inputs, StageView View)> _partsByName = [];
 
     /// <param name="web">The reader's links, which the next round will use.</param>
     /// <param name="isIdle">Whether the driver has no more work.</param>
-    /// <param name="isAboutWorkers">Whether the workers matter more than the chart now.</param>
-    public StageView Draw(SmallWeb web, bool isIdle, bool isAboutWorkers)
+    /// <param name="showsWorkers">Whether the workers matter more than the chart now.</param>
+    public StageView Draw(SmallWeb web, bool isIdle, bool showsWorkers)
     {
-        var facts = (program.Round, web, watcher.LostPages, watcher.Wave, isIdle);
-        var graph = Part("graph", facts, () => Graph(web, isIdle));
-        var chart = Part("chart", program.Round, Chart);
-        var workers = Part("workers", (watcher.Cached, program.FirstRound), Workers);
-        return Part("all", (graph, chart, workers, isAboutWorkers), () =>
-            StackView.Row(graph, new TabsView(isAboutWorkers ? 1 : 0, chart, workers)) with { TurnsOnPhone = true });
+        var inputs = (program.Round, web, watcher.LostPages, watcher.Wave, isIdle);
+        var graph = GetOrDrawPart("graph", inputs, () => DrawGraph(web, isIdle));
+        var chart = GetOrDrawPart("chart", program.Round, DrawChart);
+        var workers = GetOrDrawPart("workers", (watcher.CachedPartitions, program.FirstRound), DrawWorkers);
+        return GetOrDrawPart("all", (graph, chart, workers, showsWorkers), () =>
+        {
+            var selectedTab = showsWorkers ? 1 : 0;
+            return StackView.Row(graph, new TabsView(selectedTab, chart, workers)) with { TurnsOnPhone = true };
+        });
     }
 
-    private TView Part<TView>(string name, object facts, Func<TView> make)
+    private TView GetOrDrawPart<TView>(string name, object inputs, Func<TView> draw)
         where TView : StageView
     {
-        if (!_parts.TryGetValue(name, out var part) || !part.Facts.Equals(facts)) _parts[name] = part = (facts, make());
-        return (TView)part.View;
+        if (_partsByName.TryGetValue(name, out var part) && part.Inputs.Equals(inputs)) return (TView)part.View;
+
+        var view = draw();
+        _partsByName[name] = (inputs, view);
+        return view;
     }
 
-    private GraphView Graph(SmallWeb web, bool isIdle)
+    private GraphView DrawGraph(SmallWeb web, bool isIdle)
     {
-        var outsider = isIdle ? Outsider() : null;
-        return new([.. SmallWeb.Pages.Select((page, place) => Node(page, place, outsider))], [.. Edges(web)])
+        var outlier = isIdle ? FindOutlier() : null;
+        var nodes = SmallWeb.Pages.Select((page, index) => DrawPage(page, index, outlier));
+        return new([.. nodes], [.. DrawLinks(web)])
         {
             Wave = watcher.Wave,
-            PairMove = $"{SparkMachines.Driver} {PageRankStage.Toggle("{0}", "{1}")}",
+            PairMove = $"{SparkMachines.Driver} {PageRankStage.NameToggleMove("{0}", "{1}")}",
             Weight = 1.3,
             Description = "The web. Each page is as large as its rank.",
         };
     }
 
     /// <summary>The largest page that has a high rank although few pages link to it.</summary>
-    private string? Outsider() => program.Round < 4 ? null : SmallWeb.Pages
-        .Where(page => program.Latest.Ranks[page] > 2)
-        .Where(page => program.Latest.Web.Sources(page).Length <= MaxLinksOfAnOutsider)
-        .MaxBy(page => program.Latest.Ranks[page]);
-
-    private NodeView Node(string page, int place, string? outsider)
+    private string? FindOutlier()
     {
-        var ((x, y, icon, hue), web) = (Looks[place], program.Latest.Web);
-        var (isLost, isDeadEnd) = (watcher.LostPages.Contains(page), web.Targets(page).IsEmpty);
+        if (program.Round < FirstRoundWithOutlier) return null;
+        return SmallWeb.Pages
+            .Where(page => program.Latest.Ranks[page] > HighRank)
+            .Where(page => program.Latest.Web.SourcesOf(page).Length <= MaxLinksToOutlier)
+            .MaxBy(page => program.Latest.Ranks[page]);
+    }
+
+    private NodeView DrawPage(string page, int index, string? outlier)
+    {
+        var (x, y, icon, hue) = PageStyles[index];
+        var web = program.Latest.Web;
+        var isLost = watcher.LostPages.Contains(page);
+        var isDeadEnd = web.TargetsOf(page).IsEmpty;
         return new(page, program.Latest[page], x, y)
         {
             Icon = icon,
             Hue = hue,
             IsLost = isLost,
             IsRinged = isDeadEnd && !keepsAllRank,
-            Note = isLost ? null
-                : isDeadEnd ? keepsAllRank ? "shares with all" : "rank leaks here"
-                : page == outsider ? $"only {Words.Count(web.Sources(page).Length, "link")} to it"
-                : null,
+            Note = ChooseNote(),
         };
-    }
 
-    /// <summary>A new link is dashed, and a removed one faint, until a round has run.</summary>
-    private IEnumerable<GraphEdge> Edges(SmallWeb web)
-    {
-        var (used, _, ranks) = program.Latest;
-        double Share(SmallWeb links, string page) => Math.Round(ranks[page] / links.Targets(page).Length, 2);
-        foreach (var (from, to) in web.Links)
-            yield return new(from, to, Share(web, from), used.Has(from, to) ? Finality.Plain : Finality.Tentative);
-        foreach (var (from, to) in used.Links.Except(web.Links)) yield return new(from, to, 0, Finality.Lost);
-        if (!keepsAllRank) yield break;
-        foreach (var from in used.DeadEnds.Intersect(web.DeadEnds))
+        string? ChooseNote()
         {
-            foreach (var to in SmallWeb.Pages.Remove(from))
-                yield return new(from, to, Math.Round(ranks[from] / SmallWeb.Pages.Length, 2), Finality.Lost);
+            if (isLost) return null;
+            if (isDeadEnd) return keepsAllRank ? "shares with all" : "rank leaks here";
+            return page == outlier ? $"only {Words.Count(web.SourcesOf(page).Length, "link")} to it" : null;
         }
     }
 
-    private PanelView Chart()
+    /// <summary>A new link is dashed, and a removed one faint, until a round has run.</summary>
+    private IEnumerable<GraphEdge> DrawLinks(SmallWeb web)
     {
-        var first = Math.Max(0, program.Round - MaxChartRounds);
-        var rounds = program.Rounds.Skip(first).ToList();
-        var lines = SmallWeb.Pages.Select((page, place) => new ChartLine(
-            page, Looks[place].Hue, [.. rounds.Select(round => round[page])], page == "Yours"));
-        var changes = from step in Enumerable.Range(0, rounds.Count - 1)
-                      let before = rounds[step].Web
-                      let after = rounds[step + 1].Web
-                      where before != after
-                      select (first + step, (after.Links.Length - before.Links.Length) switch
-                      {
-                          1 => "link added",
-                          -1 => "link removed",
-                          _ => "links changed",
-                      });
-        return new("Rank by round", new LineChartView("round", first, [.. lines]) { Marks = [.. changes] })
+        var (lastRoundWeb, _, ranks) = program.Latest;
+        foreach (var (from, to) in web.Links)
         {
-            Weight = 1,
-        };
+            var share = Math.Round(ranks[from] / web.TargetsOf(from).Length, 2);
+            yield return new(from, to, share, lastRoundWeb.HasLink(from, to) ? Finality.Plain : Finality.Tentative);
+        }
+
+        foreach (var (from, to) in lastRoundWeb.Links.Except(web.Links)) yield return new(from, to, 0, Finality.Lost);
+        if (!keepsAllRank) yield break;
+
+        // A page without links shares its rank with all pages.
+        foreach (var from in lastRoundWeb.DeadEnds.Intersect(web.DeadEnds))
+        {
+            var share = Math.Round(ranks[from] / SmallWeb.Pages.Length, 2);
+            foreach (var to in SmallWeb.Pages.Remove(from)) yield return new(from, to, share, Finality.Lost);
+        }
     }
 
-    private PanelView Workers()
+    private PanelView DrawChart()
+    {
+        var firstRound = Math.Max(0, program.Round - MaxChartRounds);
+        var rounds = program.Rounds.Skip(firstRound).ToList();
+        var lines = SmallWeb.Pages.Select((page, index) => new ChartLine(
+            page, PageStyles[index].Hue, [.. rounds.Select(round => round[page])], IsBold: page == "Yours"));
+        var chart = new LineChartView("round", firstRound, [.. lines]) { Marks = [.. FindLinkChanges(firstRound)] };
+        return new("Rank by round", chart) { Weight = 1 };
+    }
+
+    /// <summary>The rounds after which the reader has changed the links.</summary>
+    private IEnumerable<(int Round, string Label)> FindLinkChanges(int firstRound)
+    {
+        for (var round = firstRound; round < program.Round; round++)
+        {
+            var oldWeb = program.Rounds[round].Web;
+            var newWeb = program.Rounds[round + 1].Web;
+            if (oldWeb == newWeb) continue;
+
+            var label = (newWeb.Links.Length - oldWeb.Links.Length) switch
+            {
+                1 => "link added",
+                -1 => "link removed",
+                _ => "links changed",
+            };
+            yield return (round, label);
+        }
+    }
+
+    private PanelView DrawWorkers()
     {
         // A long lineage shows the rounds up to the one that was computed last.
-        var last = Math.Max(watcher.Cached.LastOrDefault()?.Round ?? 0, program.FirstRound + MaxTiles - 1);
-        var shown = watcher.Cached.RemoveAll(ranks => ranks.Round > last || ranks.Round <= last - MaxTiles);
-        var workers = StackView.Column(PageRankStage.Workers.Select(worker => Worker(worker, shown)));
+        var lastComputedRound = watcher.CachedPartitions.LastOrDefault()?.Round ?? 0;
+        var lastRound = Math.Max(lastComputedRound, program.FirstRound + MaxTiles - 1);
+        var firstRound = lastRound - MaxTiles + 1;
+        var visibleRanks =
+            watcher.CachedPartitions.RemoveAll(ranks => ranks.Round < firstRound || ranks.Round > lastRound);
+
+        var workers = StackView.Column(PageRankStage.Workers.Select(worker => DrawWorker(worker, visibleRanks)));
         var driver = StackView.Column(Gap, Driver, Gap) with { Weight = 0 };
         return new("Spark's workers", StackView.Row(Gap, driver, Gap, workers with { Wraps = true }, Gap))
         {
@@ -132,33 +181,40 @@ internal sealed class RankPicture(RankProgram program, RankWatcher watcher, bool
         };
     }
 
-    private PanelView Worker(string name, ImmutableArray<CachedRanks> shown)
+    private PanelView DrawWorker(string name, ImmutableArray<CachedRanks> visibleRanks)
     {
-        var shelves = shown.Where(ranks => ranks.Worker.Name == name).GroupBy(ranks => ranks.Partition)
-            .OrderBy(shelf => shelf.Key).SelectMany(Shelf);
+        var partitions = visibleRanks
+            .Where(ranks => ranks.Worker.Name == name)
+            .GroupBy(ranks => ranks.Partition)
+            .OrderBy(partition => partition.Key)
+            .SelectMany(DrawPartition);
+        var memory = StackView.Column(partitions) with { Wraps = true, Weight = 1.9 };
         var machine = new MachineView(name, Side.Right) { Size = MachineSize, Weight = 1 };
-        return new("", StackView.Row(machine, StackView.Column(shelves) with { Wraps = true, Weight = 1.9 }))
-        {
-            IsZone = true,
-        };
+        return new("", StackView.Row(machine, memory)) { IsZone = true };
     }
 
-    private StageView[] Shelf(IGrouping<int, CachedRanks> shelf)
+    private StageView[] DrawPartition(IGrouping<int, CachedRanks> partition)
     {
-        var fate = shelf.All(ranks => ranks.IsLost) ? ": **lost**"
-            : shelf.Any(ranks => ranks.IsRebuilt) ? ": **rebuilt**"
-            : "";
-        var tiles = StackView.Row(shelf.OrderBy(ranks => ranks.Round).Select(Tile)) with { Wraps = true };
-        return [new TextView(string.Join(", ", RankProgram.PagesOf(shelf.Key)) + fate), tiles];
+        var label = string.Join(", ", RankProgram.PagesOf(partition.Key));
+        if (partition.All(ranks => ranks.IsLost)) label += ": **lost**";
+        else if (partition.Any(ranks => ranks.IsRebuilt)) label += ": **rebuilt**";
+
+        var tiles = StackView.Row(partition.OrderBy(ranks => ranks.Round).Select(DrawRound)) with { Wraps = true };
+        return [new TextView(label), tiles];
     }
 
-    private TileView Tile(CachedRanks ranks)
+    private TileView DrawRound(CachedRanks ranks)
     {
-        var isSaved = ranks.Round > 0 && ranks.Round == program.FirstRound;
-        return new($"{ranks.Round}", ranks.IsLost ? Finality.Lost : isSaved ? Finality.Final : Finality.Plain)
+        if (ranks.IsLost) return new($"{ranks.Round}", Finality.Lost) { IsSmall = true, Hue = Hue.Gray };
+
+        var isCheckpoint = ranks.Round > 0 && ranks.Round == program.FirstRound;
+        return new($"{ranks.Round}", isCheckpoint ? Finality.Final : Finality.Plain)
         {
             IsSmall = true,
-            Hue = ranks.IsLost ? Hue.Gray : ranks.IsRebuilt ? 1 : 0,
+            Hue = ranks.IsRebuilt ? RebuiltHue : CachedHue,
         };
     }
+
+    /// <summary>The place of a page in the graph, from 0 to 1, and its icon and color.</summary>
+    internal sealed record PageStyle(double X, double Y, string Icon, Hue Hue);
 }

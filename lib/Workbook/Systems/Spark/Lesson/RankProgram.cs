@@ -37,15 +37,21 @@ internal sealed class RankProgram
     private readonly SparkContext _spark;
     private readonly PageRankRules _rules;
     private readonly List<RankRound> _rounds = [];
-    private (SmallWeb Web, Rdd<(string Key, double Value)> Ranks)? _next;
+
+    /// <summary>The round that is running, or that has failed and must run again.</summary>
+    private (SmallWeb Web, Rdd<(string Key, double Value)> Ranks)? _pendingRound;
     private SmallWeb _web;
     private Rdd<(string Key, ImmutableArray<string> Value)> _links;
 
     public RankProgram(SparkContext spark, SmallWeb web, PageRankRules rules)
     {
-        (_spark, _web, _rules) = (spark, web, rules);
-        _links = Table(web);
-        _rounds.Add(new(web, _links.MapValues(_ => 1.0).Cache(), SmallWeb.Pages.ToDictionary(page => page, _ => 1.0)));
+        _spark = spark;
+        _web = web;
+        _rules = rules;
+        _links = BuildLinkTable(web);
+
+        var initialRanks = _links.MapValues(_ => 1.0).Cache();
+        _rounds.Add(new(web, initialRanks, SmallWeb.Pages.ToDictionary(page => page, _ => 1.0)));
     }
 
     /// <summary>The rounds so far. In round 0, every page has rank 1.</summary>
@@ -65,42 +71,60 @@ internal sealed class RankProgram
         SmallWeb.Pages.Where(page => PartitionOf(page) == partition);
 
     /// <summary>The round whose ranks are in a dataset; null if the lineage has none.</summary>
-    public int? RoundOf(Rdd dataset) => dataset == _next?.Ranks ? Round + 1
-        : _rounds.FindLastIndex(round => round.Dataset == dataset) is var found && found >= FirstRound ? found
-        : null;
+    public int? RoundOf(Rdd dataset)
+    {
+        if (dataset == _pendingRound?.Ranks) return Round + 1;
+
+        var number = _rounds.FindLastIndex(round => round.Dataset == dataset);
+        return number >= FirstRound ? number : null;
+    }
 
     /// <summary>Runs one more round on a web, or repeats a round that has failed.</summary>
     public async Task RunRound(SmallWeb web)
     {
-        var next = _next ??= (web, NextRanks(web));
-        _rounds.Add(new(next.Web, next.Ranks, (await _spark.CollectInside(next.Ranks)).ToDictionary()));
-        _next = null;
-        while (Latest.Dataset.IsCheckpointed && FirstRound < Round) _rounds[FirstRound++].Dataset.Unpersist();
+        _pendingRound ??= (web, DefineNextRanks(web));
+        var round = _pendingRound.Value;
+        var ranks = await _spark.CollectInSimulation(round.Ranks);
+        _rounds.Add(new(round.Web, round.Ranks, ranks.ToDictionary()));
+        _pendingRound = null;
+
+        // After a checkpoint, nothing needs the earlier rounds.
+        if (!Latest.Dataset.IsCheckpointed) return;
+        for (var number = FirstRound; number < Round; number++) _rounds[number].Dataset.Unpersist();
+        FirstRound = Round;
     }
 
     /// <summary>Asks the workers for the latest ranks. Spark rebuilds lost ones.</summary>
-    public Task ReadRanks() => _spark.CollectInside(Latest.Dataset);
+    public Task ReadRanks() => _spark.CollectInSimulation(Latest.Dataset);
 
-    private Rdd<(string Key, double Value)> NextRanks(SmallWeb web)
+    private Rdd<(string Key, double Value)> DefineNextRanks(SmallWeb web)
     {
-        if (web != _web) (_web, _links) = (web, Table(web));
+        if (web != _web)
+        {
+            _links = BuildLinkTable(web);
+            _web = web;
+        }
 
         // The outer join gives a rank to a page that receives nothing. It also draws each task to
         // the worker that has its links, so a partition stays on one worker from round to round.
-        var ranks = _links.LeftOuterJoin(PageRank.Received(_links, Latest.Dataset, ByPage))
-            .MapValues(page => PageRank.NewRank(page.Right)).WithCostPerRecord(TimePerPage).Cache();
-        return _rules.ChecksAt(Round + 1, int.MaxValue) ? ranks.Checkpoint() : ranks;
+        var contributions = PageRank.SumContributions(_links, Latest.Dataset, ByPage);
+        var ranks = _links.LeftOuterJoin(contributions)
+            .MapValues(page => PageRank.ComputeRank(receivedRank: page.Right))
+            .WithCostPerRecord(TimePerPage)
+            .Cache();
+        return _rules.IsCheckpointDue(Round + 1, iterations: int.MaxValue) ? ranks.Checkpoint() : ranks;
     }
 
     /// <summary>
     /// Each page with the pages that get its rank. With <see cref="PageRankRules.KeepAllMass"/>, a
     /// page without links counts as linking to all pages.
     /// </summary>
-    private Rdd<(string Key, ImmutableArray<string> Value)> Table(SmallWeb web) => _spark
-        .Parallelize(
-            from page in SmallWeb.Pages
-            let targets = web.Targets(page)
-            select (page, targets.IsEmpty && _rules.KeepAllMass ? SmallWeb.Pages : targets),
-            partitions: 1)
-        .PartitionBy(ByPage).Cache();
+    private Rdd<(string Key, ImmutableArray<string> Value)> BuildLinkTable(SmallWeb web)
+    {
+        var rows = from page in SmallWeb.Pages
+                   let targets = web.TargetsOf(page)
+                   let linksToAll = targets.IsEmpty && _rules.KeepAllMass
+                   select (page, linksToAll ? SmallWeb.Pages : targets);
+        return _spark.Parallelize(rows, partitions: 1).PartitionBy(ByPage).Cache();
+    }
 }

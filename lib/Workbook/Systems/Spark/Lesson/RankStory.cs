@@ -20,7 +20,7 @@ internal static class RankStory
             + "**jumps to a random page.** So a new rank is 85% of what flows in, plus 0.15 for jumps.")
         {
             Button = "Run a round",
-            Script = $"1ms driver {RunOne}",
+            Script = $"1ms driver {RunOneMove}",
             Since = 1.Milliseconds(),
             Until = 400.Milliseconds(),
         },
@@ -29,7 +29,7 @@ internal static class RankStory
             + "its rank. **One link from a large page is worth many from small ones.**")
         {
             Button = "Run five more",
-            Script = $"401ms driver {RunFive}",
+            Script = $"401ms driver {RunFiveMove}",
             Until = 1800.Milliseconds(),
         },
         new("Spark splits the work.",
@@ -37,7 +37,7 @@ internal static class RankStory
             + "**worker** some pages, a **partition**. Each round's ranks stay in memory: fast, but risky.")
         {
             Button = "Who computes this?",
-            Script = $"1801ms driver {Read}",
+            Script = $"1801ms driver {ReadRanksMove}",
             Until = 1900.Milliseconds(),
             Seconds = 1,
         },
@@ -58,7 +58,7 @@ internal static class RankStory
             + "replace a copy.")
         {
             Button = "Ask for the ranks",
-            Script = $"2901ms driver {Read}",
+            Script = $"2901ms driver {ReadRanksMove}",
             Until = 4500.Milliseconds(),
             Seconds = 6,
         },
@@ -67,7 +67,7 @@ internal static class RankStory
             + "your own links. **Press one page, and then another.**")
         {
             Button = "Link News to Yours",
-            Script = $"4501ms driver {Toggle("News", "Yours")}",
+            Script = $"4501ms driver {NameToggleMove("News", "Yours")}",
             Until = 6000.Milliseconds(),
         });
 }

@@ -23,12 +23,12 @@ internal sealed record CachedRanks(NodeId Worker, long Session, int Round, int P
 /// </summary>
 internal sealed class RankWatcher(Simulation run, RankProgram program)
 {
-    private readonly HashSet<long> _reported = [];
-    private readonly SortedDictionary<long, long> _sessionsOfTasks = [];
+    private readonly HashSet<long> _reportedAttempts = [];
+    private readonly SortedDictionary<long, long> _sessionByRunningAttempt = [];
     private readonly HashSet<int> _repeatedRounds = [];
 
-    /// <summary>The partitions since the last checkpoint, in the order of their making.</summary>
-    public ImmutableArray<CachedRanks> Cached { get; private set; } = [];
+    /// <summary>The partitions since the last checkpoint, oldest first.</summary>
+    public ImmutableArray<CachedRanks> CachedPartitions { get; private set; } = [];
 
     /// <summary>The pages whose latest rank was in a worker's memory, and is in none now.</summary>
     public ImmutableArray<string> LostPages { get; private set; } = [];
@@ -42,7 +42,7 @@ internal sealed class RankWatcher(Simulation run, RankProgram program)
     /// <summary>The first rebuilt rank that differs from the lost one, if any.</summary>
     public Violation? Difference { get; private set; }
 
-    public bool IsBusy(SparkWorker worker) => _sessionsOfTasks.ContainsValue(worker.Session);
+    public bool IsBusy(SparkWorker worker) => _sessionByRunningAttempt.ContainsValue(worker.Session);
 
     /// <summary>Follows one record of the trace.</summary>
     /// <returns>A sentence if ranks were lost or rebuilt.</returns>
@@ -50,14 +50,15 @@ internal sealed class RankWatcher(Simulation run, RankProgram program)
     {
         switch (record)
         {
-            case { Kind: TraceKind.Delivered, Message: LaunchTask task } when !_reported.Contains(task.Attempt):
-                Begin(task);
+            case { Kind: TraceKind.Delivered, Message: LaunchTask task } when !_reportedAttempts.Contains(task.Attempt):
+                OnLaunchTask(task);
                 return null;
-            case { Kind: TraceKind.Sent, Message: Report report } when _reported.Add(report.Attempt):
-                _sessionsOfTasks.Remove(report.Attempt);
-                return report is TaskFinished finished ? Add(record.Node, finished) : null;
+            case { Kind: TraceKind.Sent, Message: Report report } when !_reportedAttempts.Contains(report.Attempt):
+                _reportedAttempts.Add(report.Attempt);
+                _sessionByRunningAttempt.Remove(report.Attempt);
+                return report is TaskFinished finished ? OnTaskFinished(record.Node, finished) : null;
             case { Kind: TraceKind.Fault } or { Kind: TraceKind.Delivered, Message: StartOver }:
-                return Lose(record.Node);
+                return MarkLostRanks(record.Node);
             default:
                 return null;
         }
@@ -68,74 +69,94 @@ internal sealed class RankWatcher(Simulation run, RankProgram program)
     {
         Wave = null;
         _repeatedRounds.Clear();
-        Set(Cached.RemoveAll(ranks => ranks.Round < program.FirstRound));
+        SetCachedPartitions(CachedPartitions.RemoveAll(ranks => ranks.Round < program.FirstRound));
     }
 
-    /// <summary>The links come through a shuffle, too, but straight from their source.</summary>
-    private void Begin(LaunchTask task)
+    /// <summary>Starts a wave in the picture if the task receives shares of rank.</summary>
+    private void OnLaunchTask(LaunchTask task)
     {
-        _sessionsOfTasks[task.Attempt] = task.Session;
-        if (task.Inputs.Shuffles.FirstOrDefault(input => input.Shuffle.Parent.Dependencies.Count > 0) is not { } shares)
-            return;
+        _sessionByRunningAttempt[task.Attempt] = task.Session;
+
+        // The links come through a shuffle, too, but straight from their source.
+        var shares = task.Inputs.Shuffles.FirstOrDefault(input => input.Shuffle.Parent.Dependencies.Count > 0);
+        if (shares is null) return;
+
         var name = $"{task.Job}.{task.Stage}";
         if (name == Wave?.Name) return;
-        var length = RankProgram.TimePerPage * (1 + RankProgram.PagesOf(shares.Partition).Count());
-        Wave = new(name, LostPages.IsEmpty ? SmallWeb.Pages : LostPages, length);
+        var duration = RankProgram.TimePerPage * (1 + RankProgram.PagesOf(shares.Partition).Count());
+        Wave = new(name, LostPages.IsEmpty ? SmallWeb.Pages : LostPages, duration);
     }
 
-    private string? Add(NodeId worker, TaskFinished report)
+    private string? OnTaskFinished(NodeId worker, TaskFinished report)
     {
-        var (lostBefore, sentence) = (LostPages, default(string));
-        foreach (var (dataset, partition, isKept) in report.Changes)
+        var pagesLostBefore = LostPages;
+        string? sentence = null;
+        foreach (var (dataset, partition, isCached) in report.CacheChanges)
         {
-            if (!isKept || program.RoundOf(dataset) is not { } round) continue;
-            var before = Cached.RemoveAll(old => (old.Round, old.Partition) != (round, partition));
-            Set(Cached.RemoveRange(before.Where(old => old.Worker == worker))
-                .Add(new(worker, report.Launch.Session, round, partition) { IsRebuilt = !before.IsEmpty }));
-            if (before.IsEmpty || round > program.Round) continue;
-            Compare(run.Process<SparkWorker>(worker).Cached.Peek(dataset, partition), round);
+            if (!isCached || program.RoundOf(dataset) is not { } round) continue;
+
+            var oldCopies = CachedPartitions.Where(copy => copy.Round == round && copy.Partition == partition).ToList();
+            var isRebuilt = oldCopies.Count > 0;
+            var newCopy = new CachedRanks(worker, report.Launch.Session, round, partition) { IsRebuilt = isRebuilt };
+            var replacedCopies = oldCopies.Where(copy => copy.Worker == worker);
+            SetCachedPartitions(CachedPartitions.RemoveRange(replacedCopies).Add(newCopy));
+            if (!isRebuilt || round > program.Round) continue;
+
+            CheckRebuiltRanks(run.Process<SparkWorker>(worker).Cache.Peek(dataset, partition), round);
             if (round > program.FirstRound) _repeatedRounds.Add(round);
-            else if (round < program.Round && !lostBefore.IsEmpty) sentence = Rebuilding(worker, round);
+            else if (round < program.Round && !pagesLostBefore.IsEmpty) sentence = DescribeRebuild(worker, round);
         }
 
-        var back = lostBefore.Except(LostPages).Select(page => $"{page} {program.Latest[page]:0.00}").ToList();
-        return back.Count > 0 ? $"{worker} has **the same ranks as before**: {Words.List(back)}." : sentence;
+        var recoveredPages = pagesLostBefore.Except(LostPages).ToList();
+        if (recoveredPages.Count == 0) return sentence;
+
+        var recoveredRanks = recoveredPages.Select(page => $"{page} {program.Latest[page]:0.00}");
+        return $"{worker} has **the same ranks as before**: {Words.List(recoveredRanks)}.";
     }
 
-    private static string Rebuilding(NodeId worker, int round) => round == 0
+    private static string DescribeRebuild(NodeId worker, int round) => round == 0
         ? $"{worker} follows the **lineage**: it computes the lost partition again, round by round."
         : $"{worker} reads round {round} from the **checkpoint**, and repeats only the rounds after it.";
 
-    private void Compare(Block rebuilt, int round)
+    private void CheckRebuiltRanks(Block block, int round)
     {
-        foreach (var (page, rank) in ((Block<(string, double)>)rebuilt).Records)
+        foreach (var (page, rank) in ((Block<(string, double)>)block).Records)
         {
-            if (program.Rounds[round].Ranks[page] is var first && first != rank)
-                Difference ??= new(SparkProperties.Immutability, $"{page} had rank {first}, and has {rank} now.");
+            var oldRank = program.Rounds[round].Ranks[page];
+            if (oldRank != rank)
+                Difference ??= new(SparkProperties.Immutability, $"{page} had rank {oldRank}, and has {rank} now.");
         }
     }
 
-    private string? Lose(NodeId worker)
+    private string? MarkLostRanks(NodeId worker)
     {
-        bool IsGone(CachedRanks ranks) =>
-            !ranks.IsLost && (run[ranks.Worker].Process as SparkWorker)?.Session != ranks.Session;
-        if (!Cached.Any(IsGone)) return null;
-        var lostBefore = LostPages;
-        Set([.. Cached.Select(ranks => IsGone(ranks) ? ranks with { IsLost = true } : ranks)]);
+        if (!CachedPartitions.Any(IsNewlyLost)) return null;
+
+        var pagesLostBefore = LostPages;
+        SetCachedPartitions(
+            [.. CachedPartitions.Select(ranks => IsNewlyLost(ranks) ? ranks with { IsLost = true } : ranks)]);
         Wave = null;
-        return LostPages.Except(lostBefore).ToList() is [_, ..] lost
-            ? $"{worker} has lost its memory, and with it **the ranks of {Words.List(lost)}**."
-            : null;
+
+        var newlyLostPages = LostPages.Except(pagesLostBefore).ToList();
+        if (newlyLostPages.Count == 0) return null;
+        return $"{worker} has lost its memory, and with it **the ranks of {Words.List(newlyLostPages)}**.";
     }
 
-    private void Set(ImmutableArray<CachedRanks> cached)
+    private bool IsNewlyLost(CachedRanks ranks)
     {
-        Cached = cached;
-        LostPages = !cached.Any(ranks => ranks.IsLost) ? [] :
-        [
-            .. cached.Where(ranks => ranks.Round == program.Round).GroupBy(ranks => ranks.Partition)
-                .Where(copies => copies.All(ranks => ranks.IsLost))
-                .SelectMany(copies => RankProgram.PagesOf(copies.Key)),
-        ];
+        if (ranks.IsLost) return false;
+        return run[ranks.Worker].Process is not SparkWorker worker || worker.Session != ranks.Session;
+    }
+
+    private void SetCachedPartitions(ImmutableArray<CachedRanks> partitions)
+    {
+        CachedPartitions = partitions;
+        LostPages = partitions.Any(ranks => ranks.IsLost) ? [.. FindLostPages()] : [];
+
+        IEnumerable<string> FindLostPages() => partitions
+            .Where(ranks => ranks.Round == program.Round)
+            .GroupBy(ranks => ranks.Partition)
+            .Where(copies => copies.All(ranks => ranks.IsLost))
+            .SelectMany(copies => RankProgram.PagesOf(copies.Key));
     }
 }

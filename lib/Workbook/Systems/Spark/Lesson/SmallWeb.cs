@@ -28,22 +28,22 @@ internal sealed class SmallWeb
     public ImmutableArray<(string From, string To)> Links { get; }
 
     /// <summary>The number of links that were added to the original web, or removed.</summary>
-    internal int Changes => Links.Except(Original.Links).Count() + Original.Links.Except(Links).Count();
+    internal int ChangedLinkCount => Links.Except(Original.Links).Count() + Original.Links.Except(Links).Count();
 
     /// <summary>The pages that link to nothing.</summary>
-    internal IReadOnlyList<string> DeadEnds => field ??= [.. Pages.Where(page => Targets(page).IsEmpty)];
+    internal IReadOnlyList<string> DeadEnds => field ??= [.. Pages.Where(page => TargetsOf(page).IsEmpty)];
 
-    internal bool Has(string from, string to) => Links.Contains((from, to));
+    internal bool HasLink(string from, string to) => Links.Contains((from, to));
 
     /// <summary>The pages that a page links to.</summary>
-    internal ImmutableArray<string> Targets(string page) =>
+    internal ImmutableArray<string> TargetsOf(string page) =>
         [.. Links.Where(link => link.From == page).Select(link => link.To)];
 
     /// <summary>The pages that link to a page.</summary>
-    internal ImmutableArray<string> Sources(string page) =>
+    internal ImmutableArray<string> SourcesOf(string page) =>
         [.. Links.Where(link => link.To == page).Select(link => link.From)];
 
     /// <summary>This web with a link removed if it is there, and added if it is not.</summary>
-    internal SmallWeb Toggle(string from, string to) =>
-        new(Has(from, to) ? Links.Remove((from, to)) : Links.Add((from, to)));
+    internal SmallWeb ToggleLink(string from, string to) =>
+        new(HasLink(from, to) ? Links.Remove((from, to)) : Links.Add((from, to)));
 }

@@ -13,15 +13,15 @@ namespace Workbook.Spark;
 /// <param name="isCaching">Whether the program caches its datasets.</param>
 internal sealed class SparkCaptions(Simulation run, Rdd errors, Rdd counts, bool isCaching)
 {
-    private readonly HashSet<long> _launched = [];
-    private readonly HashSet<long> _reported = [];
-    private readonly SortedDictionary<long, LaunchTask> _running = [];
+    private readonly HashSet<long> _explainedAttempts = [];
+    private readonly HashSet<long> _reportedAttempts = [];
+    private readonly SortedDictionary<long, LaunchTask> _runningTasksByAttempt = [];
 
     /// <summary>The partitions that have been computed at least once.</summary>
-    private readonly HashSet<(int Rdd, int Partition)> _computed = [];
+    private readonly HashSet<(int Rdd, int Partition)> _computedPartitions = [];
 
     /// <summary>The tasks that workers have received and not yet reported, oldest first.</summary>
-    public IEnumerable<LaunchTask> Running => _running.Values;
+    public IEnumerable<LaunchTask> RunningTasks => _runningTasksByAttempt.Values;
 
     /// <summary>Whether anything has failed so far, or has seemed to fail.</summary>
     public bool HasFault { get; private set; }
@@ -31,8 +31,8 @@ internal sealed class SparkCaptions(Simulation run, Rdd errors, Rdd counts, bool
         Follow(record);
         return record switch
         {
-            { Kind: TraceKind.Delivered, Message: LaunchTask task } when !_launched.Contains(task.Attempt) =>
-                Plan(task),
+            { Kind: TraceKind.Delivered, Message: LaunchTask task } when !_explainedAttempts.Contains(task.Attempt) =>
+                ExplainLaunches(task),
             { Kind: TraceKind.Delivered, Message: FetchFailed } =>
                 $"{record.Peer} could not fetch its input, so the driver must have that input computed again.",
             { Event: WorkerLost { Worker: var worker } } =>
@@ -42,37 +42,51 @@ internal sealed class SparkCaptions(Simulation run, Rdd errors, Rdd counts, bool
     }
 
     /// <summary>The cached dataset of which a task computes or reads a partition.</summary>
-    public Rdd DatasetOf(LaunchTask task) => task.Task.Stage.Shuffle is null ? task.Work.Rdd : errors;
+    public Rdd DatasetOf(LaunchTask task) => task.Task.Stage.Shuffle is null ? task.SparkJob.Rdd : errors;
 
     private void Follow(TraceRecord record)
     {
-        HasFault |= record.Kind is TraceKind.Fault or TraceKind.Dropped || record.Message is StartOver or FetchFailed
+        HasFault |= record.Kind is TraceKind.Fault or TraceKind.Dropped
+            || record.Message is StartOver or FetchFailed
             || record.Event is WorkerLost;
-        if (record is { Kind: TraceKind.Delivered, Message: LaunchTask task } && !_reported.Contains(task.Attempt))
-            _running[task.Attempt] = task;
+        if (record is { Kind: TraceKind.Delivered, Message: LaunchTask task }
+            && !_reportedAttempts.Contains(task.Attempt))
+        {
+            _runningTasksByAttempt[task.Attempt] = task;
+        }
+
         if (record is not { Kind: TraceKind.Sent, Message: Report report }) return;
-        _reported.Add(report.Attempt);
-        _running.Remove(report.Attempt);
-        if (report is TaskFinished finished) _computed.UnionWith(finished.Context.Metrics.Computed);
+        _reportedAttempts.Add(report.Attempt);
+        _runningTasksByAttempt.Remove(report.Attempt);
+        if (report is TaskFinished finished) _computedPartitions.UnionWith(finished.Context.Metrics.Computed);
     }
 
     /// <summary>One sentence for all tasks that the driver has launched together.</summary>
-    private string? Plan(LaunchTask first)
+    private string? ExplainLaunches(LaunchTask firstLaunch)
     {
-        var tasks = run.UnderWay().Select(delivery => delivery.Message).OfType<LaunchTask>().Prepend(first)
-            .Where(task => task.Task.Stage == first.Task.Stage && _launched.Add(task.Attempt)).ToList();
-        var missing =
-            tasks.Where(task => task.Inputs.Cached.Count == 0).Select(task => task.Partition).Order().ToList();
-        var dataset = DatasetOf(first);
-        var isRepeated = missing.Exists(partition => _computed.Contains((dataset.Id, partition)));
-        if (first.Task.Stage.Shuffle is not null)
+        var launchesUnderWay = run.UnderWay().Select(delivery => delivery.Message).OfType<LaunchTask>();
+        var missingPartitions = new List<int>();
+        foreach (var launch in launchesUnderWay.Prepend(firstLaunch))
+        {
+            if (launch.Task.Stage != firstLaunch.Task.Stage) continue;
+            var isNew = _explainedAttempts.Add(launch.Attempt);
+            if (isNew && launch.Inputs.CachedPartitions.Count == 0) missingPartitions.Add(launch.Partition);
+        }
+
+        var dataset = DatasetOf(firstLaunch);
+        var isRepeated = missingPartitions.Exists(partition => _computedPartitions.Contains((dataset.Id, partition)));
+        if (firstLaunch.Task.Stage.Shuffle is not null)
             return "Any partition may hold errors of any kind. So even one count needs all three, split by kind.";
-        if (missing.Count == 0) return "The driver sends each task to the worker that has its partition in memory.";
+        if (missingPartitions.Count == 0)
+            return "The driver sends each task to the worker that has its partition in memory.";
         if (dataset == counts) return "Each counting task fetches its kind from all partitions. This is a shuffle.";
+
         var recipe = dataset == errors ? "read a piece of the log, and keep the errors" : "draw a random number";
         if (!isCaching) return $"Nothing is cached, so each partition is computed from scratch: {recipe}.";
         if (!isRepeated) return $"Each task computes one partition: {recipe}. The result is cached in memory.";
-        var lost = missing is [var only] ? $"Partition {only} is" : $"{missing.Count} partitions are";
-        return $"{lost} gone, but the driver knows the recipe, or lineage: {recipe}. Only lost work is repeated.";
+        var subject = missingPartitions.Count == 1
+            ? $"Partition {missingPartitions[0]} is"
+            : $"{missingPartitions.Count} partitions are";
+        return $"{subject} gone, but the driver knows the recipe, or lineage: {recipe}. Only lost work is repeated.";
     }
 }

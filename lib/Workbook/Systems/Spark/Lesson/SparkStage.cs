@@ -16,7 +16,7 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
     private const string RightCounts = "db=1 mail=1 web=2";
 
     private static readonly string[][] Log = [["ok", "mail", "web"], ["db", "ok", "ok"], ["ok", "web", "ok"]];
-    private static readonly string[] Kinds = ["db", "mail", "web"];
+    private static readonly string[] ErrorKinds = ["db", "mail", "web"];
 
     private static readonly ClusterOptions Options = new()
     {
@@ -32,9 +32,9 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
     private Rdd<string> _errors = null!;
     private Rdd<string> _counts = null!;
     private Rdd<string> _numbers = null!;
-    private SparkCaptions _explanation = null!;
+    private SparkCaptions _captions = null!;
     private SparkStagePicture _picture = null!;
-    private Violation? _wrong;
+    private Violation? _violation;
     private bool _hasCrashed;
     private bool _hasReadAllAgain;
     private bool _hasShuffledAgain;
@@ -49,13 +49,18 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
 
     protected internal override IEnumerable<StageScenario> Scenarios => SparkStageScenarios.All;
 
-    protected internal override Scoreboard Score =>
-        Broken is null
-            ? new("Work is repeated only after a failure.", !_picture.IsWasteful,
-                ($"{_picture.Lost}", "lost"), ($"{_picture.Repeated}", "repeated"))
-            : Broken.Property == SparkProperties.Immutability
-                ? new("A dataset never changes.", false, ("1", "dataset"), ("2", "answers"))
-                : new(Broken.Property.Definition, false);
+    protected internal override Scoreboard Score
+    {
+        get
+        {
+            if (Broken is null)
+                return new("Work is repeated only after a failure.", Holds: !_picture.IsWasteful,
+                    ($"{_picture.LossCount}", "lost"), ($"{_picture.RepeatCount}", "repeated"));
+            if (Broken.Property == SparkProperties.Immutability)
+                return new("A dataset never changes.", Holds: false, ("1", "dataset"), ("2", "answers"));
+            return new(Broken.Property.Definition, Holds: false);
+        }
+    }
 
     protected internal override StageView Picture => _picture.Current;
 
@@ -72,12 +77,16 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
     ];
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
-        [Button("list errors", _errors), Button("count by kind", _counts), Button("list numbers", _numbers)];
+    [
+        CreateButton("list errors", _errors),
+        CreateButton("count by kind", _counts),
+        CreateButton("list numbers", _numbers),
+    ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
         new("make Spark repeat work, without crashing anything",
-            () => _picture.Repeated > 0 && !_hasCrashed && Without != Cache)
+            () => _picture.RepeatCount > 0 && !_hasCrashed && Without != Cache)
         {
             Hint = "How does the driver know that a worker is alive?",
             Lesson = "The driver can't tell a dead worker from a silent one, so it has the partition computed again. "
@@ -90,7 +99,7 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
                 """,
         },
         new("destroy every cached partition, and still get the answer",
-            () => _hasReadAllAgain && _explanation.HasFault && Without != Cache)
+            () => _hasReadAllAgain && _captions.HasFault && Without != Cache)
         {
             Hint = "What is left when all memory is gone, and who could work with it?",
             Lesson = "The log is safe in the file system, and the driver knows how each partition was made from it. "
@@ -128,35 +137,47 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
                 300ms crash w2 — Destroy one of the numbers.
                 2200ms driver list numbers — Does the same number come back?
                 """,
-            Stopped = record => record is { Kind: TraceKind.Delivered, Message: TaskFinished report }
-                && Without != FixedSeed && _firstAnswers.ContainsKey(_numbers)
-                && report.Context.Metrics.Computed.Any(partition => partition.Rdd == _numbers.Id)
-                    ? $"{record.Peer} has drawn the number again from the same seed, so it is the same number."
-                    : null,
+            Stopped = ExplainSameNumber,
         },
     ];
 
     private Rdd<string>[] Datasets => [_errors, _counts, _numbers];
 
     internal override string NameInAtlas(string rule) =>
-        base.NameInAtlas(rule == FixedSeed ? "deterministic functions" : "PersistLinks");
+        base.NameInAtlas(
+            rule == FixedSeed ? SparkRules.DeterministicFunctions : nameof(Apps.PageRankRules.PersistLinks));
 
     protected override SparkCluster Boot(Schedule schedule, SparkRules rules)
     {
         var cluster = new SparkCluster(workers: 3, schedule, Options);
-        var dice = cluster.Run.Random.Fork("numbers");
+        var sharedRandom = cluster.Run.Random.Fork("numbers");
         _spark = new SparkContext(cluster, new SparkOptions { Threads = 1, Rules = rules });
+
         var log = _spark.Generate(Partitions, partition => Log[partition]).WithCostPerRecord(400.Milliseconds());
         _errors = log.Filter(line => line != "ok").Named("errors");
+        var byKind = Partitioner.By<string>(Partitions, kind => ErrorKinds.IndexOf(kind));
         _counts = _errors.Map(kind => (kind, 1))
-            .ReduceByKey((sum, count) => sum + count, Partitioner.By<string>(Partitions, kind => Kinds.IndexOf(kind)))
-            .Map(count => $"{count.Key}={count.Value}").Named("counts");
-        _numbers = _spark.Generate<string>(Partitions, partition =>
-            [$"{(Without == FixedSeed ? dice : new Rng((ulong)partition)).Next(10, 100)}"]).Named("numbers");
-        foreach (var dataset in Without == Cache ? [] : Datasets) dataset.Cache();
-        _explanation = new(cluster.Run, _errors, _counts, isCaching: Without != Cache);
-        _picture = new(cluster.Run, _explanation, Log, Datasets, isCaching: Without != Cache);
+            .ReduceByKey((sum, count) => sum + count, byKind)
+            .Map(count => $"{count.Key}={count.Value}")
+            .Named("counts");
+        _numbers = _spark.Generate(Partitions, DrawNumber).Named("numbers");
+
+        var isCaching = Without != Cache;
+        if (isCaching)
+        {
+            foreach (var dataset in Datasets) dataset.Cache();
+        }
+
+        _captions = new(cluster.Run, _errors, _counts, isCaching);
+        _picture = new(cluster.Run, _captions, Log, Datasets, isCaching);
         return cluster.RunFor(20.Milliseconds());
+
+        IEnumerable<string> DrawNumber(int partition)
+        {
+            var random = Without == FixedSeed ? sharedRandom : new Rng(seed: (ulong)partition);
+            var number = random.Next(10, 100);
+            return [$"{number}"];
+        }
     }
 
     protected internal override string NameOfRule(string rule) =>
@@ -165,16 +186,15 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
     protected internal override MachineAppearance AppearanceOf(Process process)
     {
         if (process is not SparkWorker worker) return new("knows the recipes");
-        var tasks = _explanation.Running.Where(task => task.Session == worker.Session).ToList();
-        return tasks.Count == 0
-            ? new("idle")
-            : new(tasks.Exists(ReadsLog) ? "reads the log" : "runs a task", Emphasis.Active);
+        var tasks = _captions.RunningTasks.Where(task => task.Session == worker.Session).ToList();
+        if (tasks.Count == 0) return new("idle");
+        return new(tasks.Exists(ReadsLog) ? "reads the log" : "runs a task", Emphasis.Active);
     }
 
     protected internal override string? Label(Message message) => message switch
     {
         LaunchTask { Task.Stage.Shuffle: not null } task => $"split errors {task.Partition}",
-        LaunchTask task => $"get {Name(task.Work.Rdd)} {task.Partition}",
+        LaunchTask task => $"get {task.SparkJob.Rdd.Name} {task.Partition}",
         TaskFinished report => report.Result is string[] records ? string.Join(' ', records) : "done",
         Blocks blocks => blocks.Outputs.Contains(null) ? "I have lost it" : "your share",
         FetchFailed => "my input is missing",
@@ -185,33 +205,47 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
 
     protected internal override string? Explain(TraceRecord record)
     {
-        var sentence = _explanation.Explain(record);
+        var sentence = _captions.Explain(record);
         _picture.Follow(record);
         _hasCrashed |= record.Kind == TraceKind.Fault && Run.Nodes.Any(node => !node.IsUp);
         return sentence;
     }
 
     /// <summary>The cluster can't judge, because it does not know the program.</summary>
-    protected internal override Violation? Judge() => _wrong;
+    protected internal override Violation? Judge() => _violation;
 
-    private string Name(Rdd dataset) => dataset == _errors ? "errors" : dataset == _counts ? "counts" : "numbers";
+    private string? ExplainSameNumber(TraceRecord record)
+    {
+        if (record is not { Kind: TraceKind.Delivered, Message: TaskFinished report }) return null;
+        if (Without == FixedSeed || !_firstAnswers.ContainsKey(_numbers)) return null;
+        if (!report.HasComputed(_numbers)) return null;
+        return $"{record.Peer} has drawn the number again from the same seed, so it is the same number.";
+    }
+
+    /// <summary>Null for the random numbers, which have no single right answer.</summary>
+    private string? RightAnswerOf(Rdd dataset)
+    {
+        if (dataset == _errors) return RightErrors;
+        return dataset == _counts ? RightCounts : null;
+    }
 
     private bool ReadsLog(LaunchTask task) => task.Inputs.Sources.Any(source => source.Rdd != _numbers);
 
-    private ClientOperation Button(string name, Rdd<string> dataset) =>
-        new(SparkMachines.Driver, name, driver => ((SparkDriver)driver).InTurn(() => Collect(dataset)))
+    private ClientOperation CreateButton(string name, Rdd<string> dataset) =>
+        new(SparkMachines.Driver, name, driver => ((SparkDriver)driver).RunInTurn(() => CollectAnswer(dataset)))
         {
             IsRead = true,
         };
 
-    private async Task<string> Collect(Rdd<string> dataset)
+    private async Task<string> CollectAnswer(Rdd<string> dataset)
     {
-        _picture.Asked();
+        _picture.ClearRepairs();
         try
         {
-            var answer = string.Join(' ', await _spark.CollectInside(dataset));
-            Compare(dataset, answer, _spark.LastJob);
-            return $"{answer}, in {Words.Number(Math.Round(_spark.LastJob.Elapsed.TotalSeconds, 1))} s";
+            var answer = string.Join(' ', await _spark.CollectInSimulation(dataset));
+            CheckAnswer(dataset, answer, _spark.LastJob);
+            var seconds = Math.Round(_spark.LastJob.Elapsed.TotalSeconds, 1);
+            return $"{answer}, in {Words.Number(seconds)} s";
         }
         catch (SparkException exception)
         {
@@ -220,17 +254,21 @@ public sealed class SparkStage() : SystemStage<SparkCluster, SparkRules>(SparkRu
         }
     }
 
-    private void Compare(Rdd dataset, string answer, JobReport job)
+    private void CheckAnswer(Rdd dataset, string answer, JobReport job)
     {
-        var right = dataset == _errors ? RightErrors : dataset == _counts ? RightCounts : answer;
-        if (answer != right) _wrong = new(SparkProperties.FaultTolerance, $"The answer is {answer}, not {right}.");
-        var wasRead = _firstAnswers.ContainsKey(_errors) || _firstAnswers.ContainsKey(_counts);
-        _hasReadAllAgain |= wasRead && job.ComputedPartitions(_errors) >= Partitions;
-        if (_firstAnswers.TryAdd(dataset, answer)) return;
-        _hasShuffledAgain |= _explanation.HasFault && job.ShuffledRecords > 0;
-        var first = _firstAnswers[dataset];
-        if (first == answer) return;
-        _wrong = new(SparkProperties.Immutability, $"The same dataset was {first} before, and is {answer} now.");
-        if (dataset == _numbers) _picture.Contradicted(first.Split(' '));
+        if (RightAnswerOf(dataset) is { } rightAnswer && answer != rightAnswer)
+            _violation = new(SparkProperties.FaultTolerance, $"The answer is {answer}, not {rightAnswer}.");
+
+        var wasLogRead = _firstAnswers.ContainsKey(_errors) || _firstAnswers.ContainsKey(_counts);
+        _hasReadAllAgain |= wasLogRead && job.CountComputedPartitions(_errors) >= Partitions;
+        var isFirstAnswer = _firstAnswers.TryAdd(dataset, answer);
+        if (isFirstAnswer) return;
+
+        _hasShuffledAgain |= _captions.HasFault && job.ShuffledRecords > 0;
+        var firstAnswer = _firstAnswers[dataset];
+        if (firstAnswer == answer) return;
+        _violation = new(
+            SparkProperties.Immutability, $"The same dataset was {firstAnswer} before, and is {answer} now.");
+        if (dataset == _numbers) _picture.ShowContradiction(firstAnswer.Split(' '));
     }
 }

@@ -6,207 +6,263 @@ using Workbook.Spark.Storage;
 namespace Workbook.Spark;
 
 /// <summary>
-/// The lineage of a <see cref="SparkStage"/>, as a grid of partitions. A lost partition leaves a
-/// ghost, and the partitions from which it is made light up.
+/// The lineage of a <see cref="SparkStage"/>, as a grid of partitions. A lost partition is drawn
+/// faintly, and the partitions from which it is made are highlighted.
 /// </summary>
 internal sealed class SparkStagePicture
 {
+    private static readonly Hue LogHue = 3;
+
     private readonly Simulation _run;
-    private readonly SparkCaptions _tasks;
+    private readonly SparkCaptions _captions;
     private readonly string[][] _log;
     private readonly bool _isCaching;
-    private readonly Partition[] _errors, _counts, _numbers;
-    private readonly HashSet<long> _reported = [];
+    private readonly Partition[] _errors;
+    private readonly Partition[] _counts;
+    private readonly Partition[] _numbers;
+    private readonly HashSet<long> _reportedAttempts = [];
     private string[]? _firstNumbers;
-    private StageView? _latest;
+    private StageView? _cachedView;
 
     /// <param name="run">The stage's run.</param>
-    /// <param name="tasks">Knows the running tasks. It must get each record first.</param>
+    /// <param name="captions">Knows the running tasks. It must get each record first.</param>
     /// <param name="log">The lines of each partition of the log.</param>
     /// <param name="datasets">The errors, their counts, and the random numbers.</param>
     /// <param name="isCaching">Whether the program caches these datasets.</param>
     public SparkStagePicture(
-        Simulation run, SparkCaptions tasks, string[][] log, Rdd[] datasets, bool isCaching)
+        Simulation run, SparkCaptions captions, string[][] log, Rdd[] datasets, bool isCaching)
     {
-        (_run, _tasks, _log, _isCaching) = (run, tasks, log, isCaching);
-        (_errors, _counts, _numbers) = (Of(datasets[0], 0), Of(datasets[1], 2), Of(datasets[2], 4));
+        _run = run;
+        _captions = captions;
+        _log = log;
+        _isCaching = isCaching;
+        _errors = CreatePartitions(datasets[0], hue: 0);
+        _counts = CreatePartitions(datasets[1], hue: 2);
+        _numbers = CreatePartitions(datasets[2], hue: 4);
 
-        Partition[] Of(Rdd dataset, Hue hue) => [.. log.Select((_, place) => new Partition(dataset, place, hue))];
+        Partition[] CreatePartitions(Rdd dataset, Hue hue) =>
+            [.. log.Select((_, index) => new Partition(dataset, index, hue))];
     }
 
     /// <summary>How often a partition has vanished from the workers' memory.</summary>
-    public int Lost { get; private set; }
+    public int LossCount { get; private set; }
 
     /// <summary>How often a partition has been computed after its first time.</summary>
-    public int Repeated => All.Sum(partition => Math.Max(0, partition.Times - 1));
+    public int RepeatCount => AllPartitions.Sum(partition => Math.Max(0, partition.TimesComputed - 1));
 
     /// <summary>Whether work has been repeated although nothing has failed.</summary>
-    public bool IsWasteful => Repeated > 0 && !_tasks.HasFault;
+    public bool IsWasteful => RepeatCount > 0 && !_captions.HasFault;
 
     /// <summary>Most events are heartbeats, after which the picture is still the same.</summary>
-    public StageView Current => _latest ??= Draw();
+    public StageView Current => _cachedView ??= Draw();
 
-    private IEnumerable<Partition> All => _errors.Concat(_counts).Concat(_numbers);
+    private IEnumerable<Partition> AllPartitions => _errors.Concat(_counts).Concat(_numbers);
 
     public void Follow(TraceRecord record)
     {
         if (record.Message is Heartbeat) return;
-        if (record is { Kind: TraceKind.Sent, Message: TaskFinished report } && _reported.Add(report.Attempt))
-            Finished(report);
-        foreach (var partition in All) Locate(partition);
-        _latest = null;
+        if (record is { Kind: TraceKind.Sent, Message: TaskFinished report }) OnTaskFinished(report);
+        foreach (var partition in AllPartitions) UpdateLocation(partition);
+        _cachedView = null;
     }
 
-    /// <summary>A new question puts out the light on earlier repairs.</summary>
-    public void Asked()
+    /// <summary>A new question ends the highlighting of earlier repairs.</summary>
+    public void ClearRepairs()
     {
-        foreach (var partition in All) partition.IsRepaired = false;
-        _latest = null;
+        foreach (var partition in AllPartitions) partition.IsRepaired = false;
+        _cachedView = null;
     }
 
     /// <summary>Shows the first answer beside the numbers that differ from it.</summary>
-    public void Contradicted(string[] firstNumbers) => (_firstNumbers, _latest) = (firstNumbers, null);
-
-    private static MachineView Small(string name, Side words) => new(name, words) { Size = 44 };
-
-    /// <summary>The words stand at the end of their room, next to the partitions.</summary>
-    private static StackView Title(TextView words) => StackView.Column(StackView.Row(), words) with { Weight = 0.7 };
-
-    private static StackView Step(string name) => StackView.Column(
-        Title(new(name, TextStyle.Note)), StackView.Row() with { Weight = 3.2 }) with
+    public void ShowContradiction(string[] firstNumbers)
     {
-        Weight = 0.5,
-    };
+        _firstNumbers = firstNumbers;
+        _cachedView = null;
+    }
 
-    private static StackView Dataset(string name, IEnumerable<StageView> partitions) => StackView.Column(
-        [Title(new(name, TextStyle.Heading)), .. partitions.Select(tile => tile with { Weight = 1 })]) with
+    private static MachineView DrawMachine(string name, Side labelSide) => new(name, labelSide) { Size = 44 };
+
+    /// <summary>An empty row pushes the title toward the partitions.</summary>
+    private static StackView DrawTitle(TextView text) => StackView.Column(StackView.Row(), text) with { Weight = 0.7 };
+
+    private static StackView DrawOperation(string name)
     {
-        TurnsOnPhone = true,
-        Weight = 1,
-    };
+        var title = DrawTitle(new(name, TextStyle.Note));
+        var gap = StackView.Row() with { Weight = 3.2 };
+        return StackView.Column(title, gap) with { Weight = 0.5 };
+    }
 
-    private static LinkView Link(string parent, Partition child, bool isLit) =>
-        new(parent, child.Key) { Hue = isLit ? Hue.Gold : Hue.Gray, Width = isLit ? 5 : 1.5 };
-
-    private void Finished(TaskFinished report)
+    private static StackView DrawDataset(string name, IEnumerable<StageView> partitions)
     {
-        foreach (var partition in All)
+        var title = DrawTitle(new(name, TextStyle.Heading));
+        var tiles = partitions.Select(tile => tile with { Weight = 1 });
+        return StackView.Column([title, .. tiles]) with { TurnsOnPhone = true, Weight = 1 };
+    }
+
+    private static StackView DrawMachines()
+    {
+        var driver = DrawMachine(SparkMachines.Driver.Name, Side.Above);
+        var workers = StackView.Row(
+            DrawMachine("w1", Side.Below), DrawMachine("w2", Side.Below), DrawMachine("w3", Side.Below));
+        return StackView.Column(driver, StackView.Column(new TextView("workers"), workers));
+    }
+
+    private static LinkView DrawLink(string parent, Partition child, bool isHighlighted) =>
+        new(parent, child.Key) { Hue = isHighlighted ? Hue.Gold : Hue.Gray, Width = isHighlighted ? 5 : 1.5 };
+
+    private void OnTaskFinished(TaskFinished report)
+    {
+        var isFirstReport = _reportedAttempts.Add(report.Attempt);
+        if (!isFirstReport) return;
+
+        foreach (var partition in AllPartitions)
         {
-            var (dataset, place) = (partition.Dataset, partition.Place);
-            if (!report.Context.Metrics.Computed.Contains((dataset.Id, place))) continue;
-            partition.IsRepaired = ++partition.Times > 1;
-            if (report.Result is string[] records && report.Launch.Work.Rdd == dataset)
+            var dataset = partition.Dataset;
+            var index = partition.Index;
+            if (!report.Context.Metrics.Computed.Contains((dataset.Id, index))) continue;
+
+            partition.TimesComputed++;
+            partition.IsRepaired = partition.TimesComputed > 1;
+            if (report.Result is string[] records && report.Launch.SparkJob.Rdd == dataset)
                 partition.Text = string.Join(' ', records);
         }
     }
 
     /// <summary>A worker caches a partition at once, but its task still takes time.</summary>
-    private void Locate(Partition partition)
+    private void UpdateLocation(Partition partition)
     {
-        var (dataset, place, wasKept) = (partition.Dataset, partition.Place, partition.Holders.Count > 0);
-        (partition.Holders, partition.Maker) = ([], null);
+        var dataset = partition.Dataset;
+        var index = partition.Index;
+        var wasCached = partition.Holders.Count > 0;
+        partition.Holders = [];
+        partition.ComputingWorker = null;
         foreach (var worker in _run.Nodes.Select(node => node.Process).OfType<SparkWorker>())
         {
-            if (_tasks.Running.Any(task => task.Session == worker.Session && task.Partition == place
-                && _tasks.DatasetOf(task) == dataset && !task.Inputs.Cached.Any(input => input.Rdd == dataset)))
+            if (_captions.RunningTasks.Any(task => task.Session == worker.Session && IsComputing(task, partition)))
             {
-                partition.Maker = worker.Self.Name;
+                partition.ComputingWorker = worker.Self.Name;
             }
-            else if (worker.Cached.Partitions(dataset).Contains(place))
+            else if (worker.Cache.PartitionsOf(dataset).Contains(index))
             {
                 partition.Holders.Add(worker.Self.Name);
-                partition.Text = string.Join(' ', ((Block<string>)worker.Cached.Peek(dataset, place)).Records);
+                var block = (Block<string>)worker.Cache.Peek(dataset, index);
+                partition.Text = string.Join(' ', block.Records);
             }
         }
 
-        if (wasKept && partition.Holders.Count == 0) Lost++;
+        if (wasCached && partition.Holders.Count == 0) LossCount++;
     }
+
+    /// <summary>Whether a task computes a partition, instead of reading it from a cache.</summary>
+    private bool IsComputing(LaunchTask task, Partition partition) =>
+        task.Partition == partition.Index
+        && _captions.DatasetOf(task) == partition.Dataset
+        && !task.Inputs.CachedPartitions.Any(input => input.Rdd == partition.Dataset);
 
     private StackView Draw()
     {
-        var machines = StackView.Column(
-            Small(SparkMachines.Driver.Name, Side.Above),
-            StackView.Column(
-                new TextView("workers"),
-                StackView.Row(Small("w1", Side.Below), Small("w2", Side.Below), Small("w3", Side.Below))));
-        var hasNumbers = _numbers.Any(number => number.Times > 0 || number.Maker is not null);
-        var lineage = StackView.Row(
+        var machines = DrawMachines() with { Weight = 1 };
+        var lineage = DrawLineage() with { TurnsOnPhone = true, Weight = 2.2 };
+        return StackView.Row(machines, lineage) with { TurnsOnPhone = true };
+    }
+
+    private StackView DrawLineage()
+    {
+        var hasNumbers = _numbers.Any(number => number.TimesComputed > 0 || number.ComputingWorker is not null);
+        return StackView.Row(
         [
-            Dataset("log", _errors.Select(Source)),
-            Step("filter"),
-            Dataset("errors", _errors.Select(Tile)),
-            Step("shuffle"),
-            Dataset("counts", _counts.Select(Tile)),
-            hasNumbers ? Dataset("numbers", _numbers.Select(Number)) : null,
-            .. _errors.Select(errors => Link($"log {errors.Place}", errors, IsLit(errors))),
-            .. _counts.OrderBy(IsLit).SelectMany(
-                count => _errors.Select(errors => Link(errors.Key, count, IsLit(count)))),
+            DrawDataset("log", _errors.Select(DrawLogPartition)),
+            DrawOperation("filter"),
+            DrawDataset("errors", _errors.Select(DrawPartition)),
+            DrawOperation("shuffle"),
+            DrawDataset("counts", _counts.Select(DrawPartition)),
+            hasNumbers ? DrawDataset("numbers", _numbers.Select(DrawNumber)) : null,
+            .. DrawDependencies(),
         ]);
-        return StackView.Row(machines with { Weight = 1 }, lineage with { TurnsOnPhone = true, Weight = 2.2 }) with
+    }
+
+    private IEnumerable<LinkView> DrawDependencies()
+    {
+        foreach (var errors in _errors) yield return DrawLink($"log {errors.Index}", errors, IsHighlighted(errors));
+
+        // Highlighted links come last, so that they lie on top.
+        foreach (var count in _counts.OrderBy(IsHighlighted))
         {
-            TurnsOnPhone = true,
-        };
+            foreach (var errors in _errors) yield return DrawLink(errors.Key, count, IsHighlighted(count));
+        }
     }
 
     /// <summary>Whether the partition is lost, or was computed again for this question.</summary>
-    private bool IsLit(Partition partition) =>
-        _isCaching && (partition.IsRepaired || (partition.Times > 0 && partition.Holders.Count == 0));
+    private bool IsHighlighted(Partition partition) =>
+        _isCaching && (partition.IsRepaired || partition.IsLost);
 
-    private TileView Source(Partition errors) => new(string.Join(' ', _log[errors.Place]), Finality.Final)
+    private TileView DrawLogPartition(Partition errors) => new(string.Join(' ', _log[errors.Index]), Finality.Final)
     {
-        Key = $"log {errors.Place}",
-        Note = errors.Times switch { 0 => "not read yet", 1 => "read once", var times => $"read {times} times" },
-        Hue = IsLit(errors) ? Hue.Gold : 3,
-        IsRinged = IsWasteful && errors.Times > 1,
+        Key = $"log {errors.Index}",
+        Note = errors.TimesComputed switch
+        {
+            0 => "not read yet",
+            1 => "read once",
+            _ => $"read {errors.TimesComputed} times",
+        },
+        Hue = IsHighlighted(errors) ? Hue.Gold : LogHue,
+        IsRinged = IsWasteful && errors.TimesComputed > 1,
     };
 
-    private TileView Tile(Partition partition)
+    private TileView DrawPartition(Partition partition)
     {
         TileView tile = partition switch
         {
-            { Holders: [_, ..] holders } =>
-                new(partition.Text, Finality.Final) { Note = $"on {string.Join(", ", holders)}" },
-            { Maker: { } maker } => new("…", Finality.Tentative) { Note = $"{maker} works" },
-            { Times: > 0 } => new(partition.Text, Finality.Lost),
+            { Holders.Count: > 0 } =>
+                new(partition.Text, Finality.Final) { Note = $"on {string.Join(", ", partition.Holders)}" },
+            { ComputingWorker: { } worker } => new("…", Finality.Tentative) { Note = $"{worker} works" },
+            { TimesComputed: > 0 } => new(partition.Text, Finality.Lost),
             _ => new("?") { Note = "a recipe" },
         };
-        var isNeeded = tile.Finality == Finality.Final && _errors.Contains(partition) && _counts.Any(IsLit);
+        var isNeeded = tile.Finality == Finality.Final && _errors.Contains(partition) && _counts.Any(IsHighlighted);
         return tile with
         {
             Key = partition.Key,
             Hue = isNeeded ? Hue.Gold : partition.Hue,
-            IsRinged = IsWasteful && partition.Times > 1,
+            IsRinged = IsWasteful && partition.TimesComputed > 1,
         };
     }
 
-    private StageView Number(Partition number) => _firstNumbers?[number.Place] is { } first && first != number.Text
-        ? StackView.Row(
-            new TileView(first, Finality.Lost) { Hue = number.Hue, IsRinged = true },
-            Tile(number) with { Note = null, IsRinged = true })
-        : Tile(number);
+    private StageView DrawNumber(Partition number)
+    {
+        var tile = DrawPartition(number);
+        var oldText = _firstNumbers?[number.Index];
+        if (oldText is null || oldText == number.Text) return tile;
 
-    private sealed class Partition(Rdd dataset, int place, Hue hue)
+        var oldTile = new TileView(oldText, Finality.Lost) { Hue = number.Hue, IsRinged = true };
+        return StackView.Row(oldTile, tile with { Note = null, IsRinged = true });
+    }
+
+    private sealed class Partition(Rdd dataset, int index, Hue hue)
     {
         public Rdd Dataset => dataset;
 
-        public int Place => place;
+        public int Index => index;
 
         public Hue Hue => hue;
 
-        public string Key => $"{dataset.Id}.{place}";
+        public string Key => $"{dataset.Id}.{index}";
 
         /// <summary>Its records, as they were seen last.</summary>
         public string Text { get; set; } = "…";
 
         /// <summary>How often it has been computed.</summary>
-        public int Times { get; set; }
+        public int TimesComputed { get; set; }
 
+        public bool IsLost => TimesComputed > 0 && Holders.Count == 0;
+
+        /// <summary>Whether it was computed again for the current question.</summary>
         public bool IsRepaired { get; set; }
 
         /// <summary>The workers that have it in memory.</summary>
         public List<string> Holders { get; set; } = [];
 
         /// <summary>The worker that computes it now, if any.</summary>
-        public string? Maker { get; set; }
+        public string? ComputingWorker { get; set; }
     }
 }

@@ -6,8 +6,8 @@ namespace Workbook.Spark;
 /// <summary>The scenarios of a <see cref="SparkStage"/>.</summary>
 internal static class SparkStageScenarios
 {
-    private const string Ask = "driver list errors";
-    private const string AskTwice = $"1ms {Ask}; 1600ms {Ask}";
+    private const string ListErrors = "driver list errors";
+    private const string ListErrorsTwice = $"1ms {ListErrors}; 1600ms {ListErrors}";
 
     public static IReadOnlyList<StageScenario> All { get; } = [LostPartition];
 
@@ -24,8 +24,8 @@ internal static class SparkStageScenarios
             + "first. A chain of MapReduce jobs works like this.")
         {
             Button = "List the errors twice",
-            Move = Ask,
-            Script = AskTwice,
+            Move = ListErrors,
+            Script = ListErrorsTwice,
             Until = 3200.Milliseconds(),
         },
         new("The second answer comes from memory.",
@@ -33,7 +33,7 @@ internal static class SparkStageScenarios
             + "is on just one worker, and there is no copy.")
         {
             Button = "Try it with a rule",
-            Script = $"seed 1; {AskTwice}",
+            Script = $"seed 1; {ListErrorsTwice}",
             Until = 1850.Milliseconds(),
         },
         new("One partition is gone.",
@@ -50,8 +50,8 @@ internal static class SparkStageScenarios
             + "memory. Spark has survived a crash without any copy of the errors.")
         {
             Button = "Ask again",
-            Move = Ask,
-            Script = $"3700ms {Ask}",
+            Move = ListErrors,
+            Script = $"3700ms {ListErrors}",
             Since = 3600.Milliseconds(),
             Until = 5300.Milliseconds(),
         },

@@ -5,39 +5,41 @@ namespace Workbook.Spark.Lineage;
 
 /// <summary>Records that a function makes from the partition's number.</summary>
 internal sealed class GeneratedRdd<T>(
-    SparkContext context, string operation, int partitions, Func<int, IEnumerable<T>> generate, Func<int, long> bytes)
+    SparkContext context, string operation, int partitions, Func<int, IEnumerable<T>> generate, Func<int, long> bytesOf)
     : Rdd<T>(context, operation, partitions)
 {
     internal override IEnumerable<T> Compute(int partition, TaskContext task)
     {
-        task.Metrics.SourceBytes += SourceBytes(partition);
-        return task.At(this, partition).Produce(() => generate(partition));
+        task.Metrics.SourceBytes += SourceBytesOf(partition);
+        return task.CreateScope(this, partition).Produce(() => generate(partition));
     }
 
-    internal override long SourceBytes(int partition) => bytes(partition);
+    internal override long SourceBytesOf(int partition) => bytesOf(partition);
 }
 
 /// <summary>Records from a collection in the program: <c>parallelize</c>.</summary>
 internal sealed class CollectionRdd<T>(SparkContext context, T[] records, int partitions)
     : Rdd<T>(context, "parallelize", partitions)
 {
-    private readonly long[] _bytes = new long[partitions];
+    private readonly long[] _bytesByPartition = new long[partitions];
 
     internal override IEnumerable<T> Compute(int partition, TaskContext task)
     {
-        task.Metrics.SourceBytes += SourceBytes(partition);
-        return Part(partition);
+        task.Metrics.SourceBytes += SourceBytesOf(partition);
+        return SliceOf(partition);
     }
 
-    internal override long SourceBytes(int partition)
+    internal override long SourceBytesOf(int partition)
     {
-        if (_bytes[partition] == 0) _bytes[partition] = RecordSize.Of<T>(Part(partition).AsSpan());
-        return _bytes[partition];
+        if (_bytesByPartition[partition] == 0)
+            _bytesByPartition[partition] = RecordSize.Of<T>(SliceOf(partition).AsSpan());
+        return _bytesByPartition[partition];
     }
 
-    private ArraySegment<T> Part(int partition)
+    private ArraySegment<T> SliceOf(int partition)
     {
-        var from = (int)((long)records.Length * partition / Partitions);
-        return new(records, from, (int)((long)records.Length * (partition + 1) / Partitions) - from);
+        var start = (int)((long)records.Length * partition / Partitions);
+        var end = (int)((long)records.Length * (partition + 1) / Partitions);
+        return new(records, start, end - start);
     }
 }

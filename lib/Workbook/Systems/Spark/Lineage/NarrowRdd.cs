@@ -9,21 +9,22 @@ namespace Workbook.Spark.Lineage;
 internal sealed class NarrowRdd<T, TResult> : Rdd<TResult>
 {
     private readonly Rdd<T> _parent;
-    private readonly Func<IEnumerable<T>, OperationScope, IEnumerable<TResult>> _apply;
+    private readonly Func<IEnumerable<T>, OperationScope, IEnumerable<TResult>> _transform;
 
     public NarrowRdd(
-        Rdd<T> parent, string operation, Func<IEnumerable<T>, OperationScope, IEnumerable<TResult>> apply,
+        Rdd<T> parent, string operation, Func<IEnumerable<T>, OperationScope, IEnumerable<TResult>> transform,
         bool keepsPartitioner)
         : base(parent.Context, operation, parent.Partitions, NarrowDependency.OneToOne(parent))
     {
-        (_parent, _apply) = (parent, apply);
+        _parent = parent;
+        _transform = transform;
         if (keepsPartitioner) Partitioner = parent.Partitioner;
     }
 
     internal override IEnumerable<TResult> Compute(int partition, TaskContext task)
     {
-        var scope = task.At(this, partition);
-        return _apply(scope.Consume(_parent.Read(partition, task)), scope);
+        var scope = task.CreateScope(this, partition);
+        return _transform(scope.Consume(_parent.Read(partition, task)), scope);
     }
 }
 
@@ -33,21 +34,31 @@ internal sealed class UnionRdd<T>(IReadOnlyList<Rdd<T>> parents)
         parents[0].Context,
         "union",
         parents.Sum(parent => parent.Partitions),
-        [.. parents.Select((parent, at) => Of(parents, at))])
+        [.. parents.Select((parent, parentIndex) => CreateDependency(parents, parentIndex))])
 {
     internal override IEnumerable<T> Compute(int partition, TaskContext task)
     {
-        var at = 0;
-        while (partition >= parents[at].Partitions) partition -= parents[at++].Partitions;
-        return parents[at].Read(partition, task);
+        var parentIndex = 0;
+        while (partition >= parents[parentIndex].Partitions)
+        {
+            partition -= parents[parentIndex].Partitions;
+            parentIndex++;
+        }
+
+        return parents[parentIndex].Read(partition, task);
     }
 
-    private static NarrowDependency Of(IReadOnlyList<Rdd<T>> parents, int at)
+    private static NarrowDependency CreateDependency(IReadOnlyList<Rdd<T>> parents, int parentIndex)
     {
-        var first = parents.Take(at).Sum(parent => parent.Partitions);
-        var count = parents[at].Partitions;
-        return new NarrowDependency(
-            parents[at], partition => partition >= first && partition < first + count ? [partition - first] : []);
+        var firstPartition = parents.Take(parentIndex).Sum(parent => parent.Partitions);
+        var count = parents[parentIndex].Partitions;
+        return new NarrowDependency(parents[parentIndex], ParentsOf);
+
+        IReadOnlyList<int> ParentsOf(int partition)
+        {
+            var parentPartition = partition - firstPartition;
+            return parentPartition >= 0 && parentPartition < count ? [parentPartition] : [];
+        }
     }
 }
 
@@ -65,8 +76,11 @@ internal sealed class CartesianRdd<TLeft, TRight>(Rdd<TLeft> left, Rdd<TRight> r
 {
     internal override IEnumerable<(TLeft Left, TRight Right)> Compute(int partition, TaskContext task)
     {
-        var rights = right.Read(partition % right.Partitions, task).ToArray();
-        var lefts = left.Read(partition / right.Partitions, task);
-        return task.At(this, partition).Produce(() => lefts.SelectMany(_ => rights, (own, other) => (own, other)));
+        var rightRecords = right.Read(partition % right.Partitions, task).ToArray();
+        var leftRecords = left.Read(partition / right.Partitions, task);
+        var pairs = from leftRecord in leftRecords
+                    from rightRecord in rightRecords
+                    select (leftRecord, rightRecord);
+        return task.CreateScope(this, partition).Produce(() => pairs);
     }
 }

@@ -11,25 +11,25 @@ namespace Workbook.Spark.Lineage;
 internal abstract class ShuffledRdd<TKey, TValue, TResult> : Rdd<(TKey Key, TResult Value)>
 {
     private protected ShuffledRdd(WideDependency<TKey, TValue> shuffle)
-        : base(shuffle.Parent.Context, shuffle.Operation, shuffle.By.Partitions, shuffle)
+        : base(shuffle.Parent.Context, shuffle.Operation, shuffle.KeyPartitioner.Partitions, shuffle)
     {
         Shuffle = shuffle;
-        Partitioner = shuffle.By;
+        Partitioner = shuffle.KeyPartitioner;
     }
 
     protected WideDependency<TKey, TValue> Shuffle { get; }
 
     /// <summary>Fetches the blocks for a partition.</summary>
-    protected IReadOnlyList<(TKey Key, TValue Value)[]> Fetch(int partition, TaskContext task)
+    protected IReadOnlyList<(TKey Key, TValue Value)[]> FetchBlocks(int partition, TaskContext task)
     {
-        var outputs = task.Executor.Fetch(Shuffle, partition);
+        var outputs = task.Executor.FetchMapOutputs(Shuffle, partition);
         foreach (var output in outputs)
         {
-            task.Metrics.ShuffleBytesRead += output.Bytes(partition);
-            task.Metrics.ShuffleRecordsRead += output.Records(partition);
+            task.Metrics.ShuffleBytesRead += output.BytesOf(partition);
+            task.Metrics.ShuffleRecordsRead += output.CountRecords(partition);
         }
 
-        return [.. outputs.Select(output => ((MapOutput<TKey, TValue>)output).Block(partition))];
+        return [.. outputs.Select(output => ((MapOutput<TKey, TValue>)output).BlockOf(partition))];
     }
 }
 
@@ -38,7 +38,7 @@ internal sealed class RepartitionedRdd<TKey, TValue>(WideDependency<TKey, TValue
     : ShuffledRdd<TKey, TValue, TValue>(shuffle)
 {
     internal override IEnumerable<(TKey Key, TValue Value)> Compute(int partition, TaskContext task) =>
-        Fetch(partition, task).SelectMany(block => block);
+        FetchBlocks(partition, task).SelectMany(block => block);
 }
 
 /// <summary>One value per key, merged from the map tasks' results: <c>reduceByKey</c>.</summary>
@@ -47,9 +47,9 @@ internal sealed class CombinedRdd<TKey, TValue>(WideDependency<TKey, TValue> shu
 {
     internal override IEnumerable<(TKey Key, TValue Value)> Compute(int partition, TaskContext task)
     {
-        var scope = task.At(this, partition);
+        var scope = task.CreateScope(this, partition);
         scope.Begin();
-        var blocks = Fetch(partition, task);
+        var blocks = FetchBlocks(partition, task);
         var table = new Combiner<TKey, TValue>(blocks.Max(block => block.Length));
         foreach (var block in blocks)
         {
@@ -78,7 +78,7 @@ internal sealed class GroupedRdd<TKey, TValue>(WideDependency<TKey, TValue> shuf
     : ShuffledRdd<TKey, TValue, ImmutableArray<TValue>>(shuffle)
 {
     internal override IEnumerable<(TKey Key, ImmutableArray<TValue> Value)> Compute(int partition, TaskContext task) =>
-        Group(Fetch(partition, task));
+        Group(FetchBlocks(partition, task));
 
     /// <summary>Counts each key's values first, so that each array is allocated once.</summary>
     internal static (TKey Key, ImmutableArray<TValue> Value)[] Group(IReadOnlyList<(TKey Key, TValue Value)[]> blocks)
@@ -86,16 +86,22 @@ internal sealed class GroupedRdd<TKey, TValue>(WideDependency<TKey, TValue> shuf
         var groups = new Combiner<TKey, (TValue[]? Values, int Count)>();
         foreach (var block in blocks)
         {
-            foreach (var (key, _) in block) groups.At(key, out _).Count++;
+            foreach (var (key, _) in block)
+            {
+                ref var group = ref groups.GetOrAddSlot(key, out _);
+                group.Count++;
+            }
         }
 
+        // Once a group has its array, Count is the number of values that are in it.
         foreach (var block in blocks)
         {
             foreach (var (key, value) in block)
             {
-                ref var group = ref groups.At(key, out _);
+                ref var group = ref groups.GetOrAddSlot(key, out _);
                 if (group.Values is null) group = (new TValue[group.Count], 0);
-                group.Values[group.Count++] = value;
+                group.Values[group.Count] = value;
+                group.Count++;
             }
         }
 

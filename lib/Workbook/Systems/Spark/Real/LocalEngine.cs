@@ -16,7 +16,7 @@ internal sealed class LocalEngine(SparkContext context) : IEngine
     private readonly MapOutputTracker _tracker = new();
     private readonly Stopwatch _clock = Stopwatch.StartNew();
 
-    public int KeptPartitions(Rdd rdd) => _executor.KeptPartitions(rdd);
+    public int CountCachedPartitions(Rdd rdd) => _executor.CountCachedPartitions(rdd);
 
     public void Forget(Rdd rdd) => _executor.Forget(rdd);
 
@@ -25,24 +25,24 @@ internal sealed class LocalEngine(SparkContext context) : IEngine
     public (IReadOnlyList<object?> Results, JobReport Report) Run(SparkJob job)
     {
         var start = _clock.Elapsed;
-        var board = new JobBoard(job, _tracker, context.IsKept);
+        var board = new JobBoard(job, _tracker, context.IsMaterialized);
         var run = new JobRun(this, board, context.Options.Cancel);
         try
         {
-            run.Run(Math.Min(
-                context.Options.Threads ?? Environment.ProcessorCount,
-                board.Stages.Max(stage => stage.Partitions.Count)));
+            var maxThreads = context.Options.Threads ?? Environment.ProcessorCount;
+            var maxTasksPerStage = board.Stages.Max(stage => stage.Partitions.Count);
+            run.Run(threads: Math.Min(maxThreads, maxTasksPerStage));
         }
         finally
         {
             RemoveShuffles(board);
         }
 
-        var succeeded = run.Tasks.Where(task => task.Succeeded).ToLookup(task => task.Stage);
+        var successesByStage = run.Tasks.Where(task => task.Succeeded).ToLookup(task => task.Stage);
         var stages = board.Stages.Select(stage => new StageReport(
-            stage.Number, stage.Rdd, succeeded[stage.Number].Count(), stage.Shuffle is not null));
-        return ([.. board.Results],
-            new JobReport(job.Number, job.Action, job.Rdd, [.. stages], run.Tasks, start, _clock.Elapsed));
+            stage.Number, stage.Rdd, successesByStage[stage.Number].Count(), EndsInShuffle: stage.Shuffle is not null));
+        var report = new JobReport(job.Number, job.Action, job.Rdd, [.. stages], run.Tasks, start, _clock.Elapsed);
+        return ([.. board.Results], report);
     }
 
     /// <summary>
@@ -53,11 +53,11 @@ internal sealed class LocalEngine(SparkContext context) : IEngine
     {
         foreach (var stage in board.Stages)
         {
-            if (stage.Shuffle is { } shuffle) Remove(shuffle);
+            if (stage.Shuffle is { } shuffle) RemoveShuffle(shuffle);
         }
     }
 
-    private void Remove(WideDependency shuffle)
+    private void RemoveShuffle(WideDependency shuffle)
     {
         _tracker.Forget(shuffle);
         _executor.Remove(shuffle);
@@ -67,44 +67,49 @@ internal sealed class LocalEngine(SparkContext context) : IEngine
     private sealed class JobRun(LocalEngine engine, JobBoard board, CancellationToken cancel)
     {
         private readonly object _lock = new();
-        private readonly List<TaskReport> _tasks = [];
+        private readonly List<TaskReport> _taskReports = [];
         private readonly CancellationTokenSource _stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        private Queue<StageTask> _ready = [];
+        private Queue<StageTask> _readyTasks = [];
+
+        /// <summary>
+        /// The failure that a single thread would reach first, so that the error is always the
+        /// same. The other tasks are stopped once no earlier task is running.
+        /// </summary>
         private (StageTask Task, Exception Cause)? _failure;
 
-        public IReadOnlyList<TaskReport> Tasks => _tasks;
+        public IReadOnlyList<TaskReport> Tasks => _taskReports;
 
         public void Run(int threads)
         {
             using var stop = _stop;
-            using var wake = stop.Token.Register(Wake);
-            AllCores.Run(threads, Work, cancel, TaskStack.Bytes);
+            using var wakeOnStop = stop.Token.Register(WakeThreads);
+            AllCores.Run(threads, RunTasks, cancel, TaskStack.SizeInBytes);
             cancel.ThrowIfCancellationRequested();
             if (_failure is { } failure) ExceptionDispatchInfo.Throw(failure.Cause);
         }
 
-        private void Wake()
+        private void WakeThreads()
         {
             lock (_lock) Monitor.PulseAll(_lock);
         }
 
-        private void Work(int worker, CancellationToken anotherFailed)
+        private void RunTasks(int worker, CancellationToken otherThreadFailure)
         {
-            using var stop = anotherFailed.Register(_stop.Cancel);
-            while (Take() is { } task) Attempt(task, $"thread {worker + 1}");
+            using var stopOnFailure = otherThreadFailure.Register(_stop.Cancel);
+            while (WaitForTask() is { } task) RunTask(task, $"thread {worker + 1}");
         }
 
         /// <summary>
         /// Waits until a task is ready, and returns it. Null when the job is over.
         /// </summary>
-        private StageTask? Take()
+        private StageTask? WaitForTask()
         {
             lock (_lock)
             {
                 while (_failure is null && !board.IsFinished && !_stop.IsCancellationRequested)
                 {
-                    if (Next() is { } task) return task;
-                    if (board.Running.Count == 0)
+                    if (StartNextTask() is { } task) return task;
+                    if (board.RunningTasks.Count == 0)
                         throw new InvalidOperationException(
                             $"The job {board.Job.Action} cannot go on, and is not done.");
                     Monitor.Wait(_lock);
@@ -114,33 +119,32 @@ internal sealed class LocalEngine(SparkContext context) : IEngine
             }
         }
 
-        private StageTask? Next()
+        private StageTask? StartNextTask()
         {
-            if (_ready.Count == 0) _ready = new Queue<StageTask>(board.Ready());
-            if (!_ready.TryDequeue(out var task)) return null;
+            if (_readyTasks.Count == 0) _readyTasks = new Queue<StageTask>(board.FindReadyTasks());
+            if (!_readyTasks.TryDequeue(out var task)) return null;
             board.Start(task);
             return task;
         }
 
-        private void Attempt(StageTask task, string thread)
+        private void RunTask(StageTask task, string thread)
         {
             var start = engine._clock.Elapsed;
             var context = new TaskContext(engine._executor, _stop.Token);
             try
             {
-                var result = context.Run<object?>(running => task.Stage.Shuffle is { } shuffle
-                    ? shuffle.Map(task.Partition, running) : board.Job.Run(task.Partition, running));
-                lock (_lock) Done(task, result, context, Report(context.Metrics));
+                var result = task.Run(board.Job, context);
+                lock (_lock) CompleteTask(task, result, context, CreateReport(context.Metrics));
             }
             catch (FetchFailedException)
             {
                 // A cached partition was evicted after the task became ready. The board notices
-                // that at its next look.
+                // that when it next walks the lineage.
                 lock (_lock)
                 {
                     board.Abandon(task);
-                    _ready.Clear();
-                    _tasks.Add(Report(null));
+                    _readyTasks.Clear();
+                    _taskReports.Add(CreateReport(metrics: null));
                 }
             }
             catch (Exception e)
@@ -148,38 +152,32 @@ internal sealed class LocalEngine(SparkContext context) : IEngine
                 lock (_lock)
                 {
                     board.Abandon(task);
-                    if (!_stop.IsCancellationRequested && (_failure is null || IsBefore(task, _failure.Value.Task)))
-                        _failure = (task, e);
+                    var isEarliest = _failure is null || task.IsBefore(_failure.Value.Task);
+                    if (isEarliest && !_stop.IsCancellationRequested) _failure = (task, e);
                 }
             }
 
             lock (_lock)
             {
-                if (_failure is { } failure && !board.Running.Any(running => IsBefore(running, failure.Task)))
+                if (_failure is { } failure && !board.RunningTasks.Any(other => other.IsBefore(failure.Task)))
                     _stop.Cancel();
                 Monitor.PulseAll(_lock);
             }
 
-            TaskReport Report(TaskMetrics? metrics) =>
+            TaskReport CreateReport(TaskMetrics? metrics) =>
                 new(task.Stage.Number, task.Partition, thread, start, engine._clock.Elapsed, metrics);
         }
 
-        /// <summary>
-        /// Whether a single thread would run a task before another. The job reports the earliest
-        /// failure, so the error is always the same. It stops the other tasks once no earlier task
-        /// is running.
-        /// </summary>
-        private static bool IsBefore(StageTask task, StageTask other) =>
-            (task.Stage.Number, task.Partition).CompareTo((other.Stage.Number, other.Partition)) < 0;
-
-        private void Done(StageTask task, object? result, TaskContext context, TaskReport report)
+        private void CompleteTask(StageTask task, object? result, TaskContext context, TaskReport report)
         {
-            context.Commit();
-            if (task.Stage.Shuffle is { } shuffle) engine._executor.Leave(shuffle, task.Partition, (MapOutput)result!);
-            board.Done(task, report.Machine, result);
-            _tasks.Add(report);
-            if (task.Stage.Shuffle is not { } written || !engine._tracker.IsWhole(written)) return;
-            foreach (var unneeded in board.Unneeded().ToList()) engine.Remove(unneeded);
+            var shuffle = task.Stage.Shuffle;
+            context.CommitUpdates();
+            if (shuffle is not null) engine._executor.StoreMapOutput(shuffle, task.Partition, (MapOutput)result!);
+            board.Complete(task, report.Machine, result);
+            _taskReports.Add(report);
+
+            if (shuffle is null || !engine._tracker.IsComplete(shuffle)) return;
+            foreach (var oldShuffle in board.FindUnneededShuffles().ToList()) engine.RemoveShuffle(oldShuffle);
         }
     }
 }

@@ -11,14 +11,14 @@ namespace Workbook.Spark.Real;
 internal sealed class LocalExecutor(SparkOptions options) : IExecutor
 {
     private readonly Lock _lock = new();
-    private readonly BlockStore _kept = new(options.Memory, options.Rules.EvictOtherDatasets, TemporaryFiles.Write);
-    private readonly ConcurrentDictionary<WideDependency, MapOutput?[]> _outputs = new(
-        ReferenceEqualityComparer.Instance);
-    private readonly ConcurrentDictionary<(Rdd, int), Block> _checkpoints = new();
+    private readonly BlockStore _cache = new(options.Memory, options.Rules.EvictOtherDatasets, TemporaryFiles.Write);
+    private readonly ConcurrentDictionary<WideDependency, MapOutput?[]> _outputsByShuffle =
+        new(ReferenceEqualityComparer.Instance);
+    private readonly ConcurrentDictionary<(Rdd Rdd, int Partition), Block> _checkpoints = new();
 
-    public IReadOnlyList<MapOutput> Fetch(WideDependency shuffle, int partition)
+    public IReadOnlyList<MapOutput> FetchMapOutputs(WideDependency shuffle, int partition)
     {
-        if (!_outputs.TryGetValue(shuffle, out var outputs)) throw new FetchFailedException(shuffle, 0);
+        if (!_outputsByShuffle.TryGetValue(shuffle, out var outputs)) throw new FetchFailedException(shuffle, map: 0);
         for (var map = 0; map < outputs.Length; map++)
         {
             if (outputs[map] is null) throw new FetchFailedException(shuffle, map);
@@ -27,35 +27,38 @@ internal sealed class LocalExecutor(SparkOptions options) : IExecutor
         return outputs!;
     }
 
-    public void Leave(WideDependency shuffle, int map, MapOutput output) =>
-        _outputs.GetOrAdd(shuffle, _ => new MapOutput?[shuffle.Parent.Partitions])[map] = output;
-
-    public void Remove(WideDependency shuffle) => _outputs.TryRemove(shuffle, out _);
-
-    public Block? Cached(Rdd rdd, int partition)
+    public void StoreMapOutput(WideDependency shuffle, int map, MapOutput output)
     {
-        lock (_lock) return _kept.Find(rdd, partition)?.Block;
+        var outputs = _outputsByShuffle.GetOrAdd(shuffle, _ => new MapOutput?[shuffle.Parent.Partitions]);
+        outputs[map] = output;
     }
 
-    public void Keep(Rdd rdd, int partition, Block block)
+    public void Remove(WideDependency shuffle) => _outputsByShuffle.TryRemove(shuffle, out _);
+
+    public Block? FindCachedBlock(Rdd rdd, int partition)
     {
-        lock (_lock) _kept.Keep(rdd, partition, block);
+        lock (_lock) return _cache.Find(rdd, partition)?.Block;
     }
 
-    public int KeptPartitions(Rdd rdd)
+    public void CacheBlock(Rdd rdd, int partition, Block block)
     {
-        lock (_lock) return _kept.Count(rdd);
+        lock (_lock) _cache.Store(rdd, partition, block);
+    }
+
+    public int CountCachedPartitions(Rdd rdd)
+    {
+        lock (_lock) return _cache.CountPartitions(rdd);
     }
 
     public void Forget(Rdd rdd)
     {
-        lock (_lock) _kept.Forget(rdd);
+        lock (_lock) _cache.Forget(rdd);
     }
 
-    public Block Checkpointed(Rdd rdd, int partition) => _checkpoints[(rdd, partition)];
+    public Block ReadCheckpoint(Rdd rdd, int partition) => _checkpoints[(rdd, partition)];
 
     public bool HasCheckpoint(Rdd rdd, int partition) => _checkpoints.ContainsKey((rdd, partition));
 
-    public void Checkpoint(Rdd rdd, int partition, Block block) =>
+    public void WriteCheckpoint(Rdd rdd, int partition, Block block) =>
         _checkpoints[(rdd, partition)] = TemporaryFiles.Write(block);
 }

@@ -29,24 +29,26 @@ public static class RealSpark
             return Table.Of("This comparison needs a real Spark", steps, ("what to do", step => step));
         }
 
-        var (version, theirs) = Rank(master, program, links);
-        var ours = PageRank.Run(links).Result.CollectAsMap();
-        var rows = ours.Keys.Union(theirs.Keys)
-            .Select(page => new Row(page, ours.GetValueOrDefault(page), theirs.GetValueOrDefault(page)))
-            .OrderByDescending(row => row.Ours)
+        var (version, realRanks) = ComputeRanks(master, program, links);
+        var ourRanks = PageRank.Run(links).Result.CollectAsMap();
+        var rows = ourRanks.Keys.Union(realRanks.Keys)
+            .Select(page => new Row(page, ourRanks.GetValueOrDefault(page), realRanks.GetValueOrDefault(page)))
+            .OrderByDescending(row => row.OurRank)
             .ToList();
-        var largest = rows.Select(row => row.Difference).DefaultIfEmpty().Max();
-        var sum = new Row("all pages", rows.Sum(row => row.Ours), rows.Sum(row => row.Theirs));
+        var maxDifference = rows.Select(row => row.Difference).DefaultIfEmpty().Max();
+        var sum = new Row("all pages", rows.Sum(row => row.OurRank), rows.Sum(row => row.RealRank));
+
+        var title = Invariant($"All {rows.Count:N0} ranks, beside {version}: ")
+            + Invariant($"the largest relative difference is {maxDifference:0.0e0}");
         return Table.Of(
-            Invariant($"All {rows.Count:N0} ranks, beside {version}: ")
-                + Invariant($"the largest relative difference is {largest:0.0e0}"),
+            title,
             rows.Take(PagesShown).Append(sum),
             ("page", row => row.Page),
-            ("our Spark", row => Invariant($"{row.Ours:G16}")),
-            ("real Spark", row => Invariant($"{row.Theirs:G16}")));
+            ("our Spark", row => Invariant($"{row.OurRank:G16}")),
+            ("real Spark", row => Invariant($"{row.RealRank:G16}")));
     }
 
-    private static Answer Rank(string master, string program, EdgeList links)
+    private static Answer ComputeRanks(string master, string program, EdgeList links)
     {
         var folder = Directory.CreateTempSubdirectory("workbook-ranks-");
         try
@@ -56,7 +58,8 @@ public static class RealSpark
             File.WriteAllText(
                 Path.Combine(folder.FullName, "links.txt"),
                 string.Concat(links.NumberedLinks.Select(link => $"{link.From} {link.To}\n")));
-            var version = Submit(folder.FullName, "--master", master, "pagerank.py", "links.txt", "ranks");
+
+            var version = SubmitProgram(folder.FullName, "--master", master, "pagerank.py", "links.txt", "ranks");
             var rows = Directory.GetFiles(Path.Combine(folder.FullName, "ranks"), "part-*")
                 .SelectMany(File.ReadLines)
                 .Select(line => line.Split('\t'));
@@ -71,9 +74,9 @@ public static class RealSpark
     }
 
     /// <summary>Runs a program, and returns the last line that it has printed.</summary>
-    private static string Submit(string folder, params string[] arguments)
+    private static string SubmitProgram(string folder, params string[] arguments)
     {
-        var start = new ProcessStartInfo("spark-submit", arguments)
+        var startInfo = new ProcessStartInfo("spark-submit", arguments)
         {
             WorkingDirectory = folder,
             RedirectStandardOutput = true,
@@ -81,14 +84,15 @@ public static class RealSpark
         };
         try
         {
-            using var spark = Process.Start(start)!;
-            var (output, log) = (spark.StandardOutput.ReadToEndAsync(), spark.StandardError.ReadToEndAsync());
+            using var spark = Process.Start(startInfo)!;
+            var output = spark.StandardOutput.ReadToEndAsync();
+            var log = spark.StandardError.ReadToEndAsync();
             spark.WaitForExit();
             if (spark.ExitCode == 0) return output.Result.Trim().Split('\n')[^1];
 
             // Python's errors are in the output. Java's are in the log, among many other lines.
-            var words = output.Result.Length > 0 ? output.Result : log.Result;
-            throw new SparkException($"spark-submit failed, and said:\n{words.Trim()}");
+            var errorText = output.Result.Length > 0 ? output.Result : log.Result;
+            throw new SparkException($"spark-submit failed, and said:\n{errorText.Trim()}");
         }
         catch (Win32Exception error)
         {
@@ -100,8 +104,8 @@ public static class RealSpark
     private sealed record Answer(string Version, Dictionary<string, double> Ranks);
 
     /// <summary>A page's two ranks. A missing rank counts as 0.</summary>
-    private sealed record Row(string Page, double Ours, double Theirs)
+    private sealed record Row(string Page, double OurRank, double RealRank)
     {
-        public double Difference => Math.Abs(Ours - Theirs) / Math.Max(Ours, Theirs);
+        public double Difference => Math.Abs(OurRank - RealRank) / Math.Max(OurRank, RealRank);
     }
 }

@@ -10,10 +10,10 @@ internal static class TaskStack
     /// <summary>
     /// Several times what the longest chain needs (<see cref="Rdd.MaxNarrowSteps"/>).
     /// </summary>
-    public const int Bytes = 64 * 1024 * 1024;
+    public const int SizeInBytes = 64 * 1024 * 1024;
 
     /// <summary>A chain of this length fits on any thread's stack.</summary>
-    private const int StepsAnywhere = 200;
+    private const int MaxStepsOnDefaultStack = 200;
 
     /// <summary>
     /// Runs a short chain on this thread, and a long one on a thread with a large stack. A browser
@@ -23,26 +23,26 @@ internal static class TaskStack
     /// <param name="task">The task. Its exception is thrown again here.</param>
     public static T Run<T>(int narrowSteps, Func<T> task)
     {
-        if (narrowSteps <= StepsAnywhere || OperatingSystem.IsBrowser()) return task();
+        if (narrowSteps <= MaxStepsOnDefaultStack || OperatingSystem.IsBrowser()) return task();
+
         var result = default(T);
-        ExceptionDispatchInfo? thrown = null;
-        var thread = new Thread(() => thrown = Try(() => result = task()), Bytes) { IsBackground = true };
+        ExceptionDispatchInfo? failure = null;
+        var thread = new Thread(RunTask, SizeInBytes) { IsBackground = true };
         thread.Start();
         thread.Join();
-        thrown?.Throw();
+        failure?.Throw();
         return result!;
-    }
 
-    private static ExceptionDispatchInfo? Try(Action act)
-    {
-        try
+        void RunTask()
         {
-            act();
-            return null;
-        }
-        catch (Exception e)
-        {
-            return ExceptionDispatchInfo.Capture(e);
+            try
+            {
+                result = task();
+            }
+            catch (Exception exception)
+            {
+                failure = ExceptionDispatchInfo.Capture(exception);
+            }
         }
     }
 }

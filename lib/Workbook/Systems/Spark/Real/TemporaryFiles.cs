@@ -8,21 +8,24 @@ namespace Workbook.Spark.Real;
 /// </summary>
 internal static class TemporaryFiles
 {
+    private const int MaxDeleteAttempts = 3;
+
     private static readonly Lazy<string> Root = new(() =>
     {
         var root = Directory.CreateTempSubdirectory("workbook-spark-").FullName;
-        AppDomain.CurrentDomain.ProcessExit += (_, _) => Clear(root);
+        AppDomain.CurrentDomain.ProcessExit += (_, _) => DeleteFolder(root);
         return root;
     });
 
-    private static int _count;
+    private static int _fileCount;
 
     /// <summary>Puts a partition in a file of its own.</summary>
     public static Block Write(Block block)
     {
         try
         {
-            var file = new TemporaryFile(Path.Combine(Root.Value, $"{Interlocked.Increment(ref _count)}.records"));
+            var number = Interlocked.Increment(ref _fileCount);
+            var file = new TemporaryFile(Path.Combine(Root.Value, $"{number}.records"));
             return block.ToFile(() => File.Create(file.Name), () => File.OpenRead(file.Name), file.Name);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -36,19 +39,19 @@ internal static class TemporaryFiles
     /// <summary>
     /// Removes a folder as far as possible. A file in use must not stop the process from ending.
     /// </summary>
-    internal static void Clear(string folder)
+    internal static void DeleteFolder(string folder)
     {
-        for (var attempt = 0; attempt < 3 && Directory.Exists(folder); attempt++)
+        for (var attempt = 0; attempt < MaxDeleteAttempts && Directory.Exists(folder); attempt++)
         {
-            Try(() =>
+            IgnoreFileErrors(() =>
             {
-                foreach (var file in Directory.EnumerateFiles(folder)) Try(() => File.Delete(file));
+                foreach (var file in Directory.EnumerateFiles(folder)) IgnoreFileErrors(() => File.Delete(file));
             });
-            Try(() => Directory.Delete(folder, recursive: true));
+            IgnoreFileErrors(() => Directory.Delete(folder, recursive: true));
         }
     }
 
-    private static void Try(Action delete)
+    private static void IgnoreFileErrors(Action delete)
     {
         try
         {
@@ -62,7 +65,7 @@ internal static class TemporaryFiles
     /// <summary>A file that lives as long as the block that reads it.</summary>
     private sealed class TemporaryFile(string name)
     {
-        ~TemporaryFile() => Try(() => File.Delete(name));
+        ~TemporaryFile() => IgnoreFileErrors(() => File.Delete(name));
 
         public string Name => name;
     }

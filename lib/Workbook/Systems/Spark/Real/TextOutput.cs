@@ -9,10 +9,11 @@ internal static class TextOutput
 {
     public static void Save<T>(Rdd<T> rdd, string folder)
     {
-        using var output = new OutputFolder(folder, RefuseExisting, SparkException.Refusal);
+        using var output = new OutputFolder(folder, RefuseExistingFolder, SparkException.ForUnusablePath);
         try
         {
-            rdd.OfAll("saveAsTextFile", (records, scope) => Write(records, Part(output.Finished, scope.Partition)));
+            rdd.RunOnAllPartitions(
+                "saveAsTextFile", (records, scope) => Write(records, PathOfPart(output.Finished, scope.Partition)));
             output.Publish();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -21,17 +22,19 @@ internal static class TextOutput
         }
     }
 
-    private static void RefuseExisting(string folder)
+    private static void RefuseExistingFolder(string folder)
     {
         if (Directory.Exists(folder))
             throw new SparkException($"The folder {folder} is there already, and is left as it is: name another one.");
     }
 
-    private static string Part(string folder, int partition) => Path.Combine(folder, $"part-{partition:00000}");
+    private static string PathOfPart(string folder, int partition) => Path.Combine(folder, $"part-{partition:00000}");
 
+    /// <returns>Always true, because a task must have a result.</returns>
     private static bool Write<T>(IEnumerable<T> records, string file)
     {
-        using var writer = new StreamWriter(file, append: false, new UTF8Encoding(false), bufferSize: 1 << 16);
+        var encoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
+        using var writer = new StreamWriter(file, append: false, encoding, bufferSize: 1 << 16);
         foreach (var record in records)
         {
             writer.Write(Convert.ToString(record, CultureInfo.InvariantCulture));

@@ -12,23 +12,24 @@ internal sealed class ClusterEngine : IEngine
 {
     private readonly SparkContext _context;
     private readonly SparkCluster _cluster;
-    private readonly Instant _zero;
+    private readonly Instant _contextStart;
     private SparkDriver _driver = null!;
-    private MapOutputTracker _tracker = null!;
-    private KeptBlocks _kept = null!;
+    private MapOutputTracker _outputTracker = null!;
+    private CacheTracker _cacheTracker = null!;
 
     public ClusterEngine(SparkContext context, SparkCluster cluster)
     {
-        (_context, _cluster) = (context, cluster);
-        cluster.Begin(BootDriver, context.Options);
-        _zero = cluster.Run.Now;
+        _context = context;
+        _cluster = cluster;
+        cluster.BootMachines(BootDriver, context.Options);
+        _contextStart = cluster.Run.Now;
     }
 
-    public int KeptPartitions(Rdd rdd) => _kept.Count(rdd);
+    public int CountCachedPartitions(Rdd rdd) => _cacheTracker.CountPartitions(rdd);
 
     public void Forget(Rdd rdd)
     {
-        _kept.Forget(rdd);
+        _cacheTracker.Forget(rdd);
         foreach (var worker in _cluster.Workers)
         {
             if (_cluster.Run[worker].IsUp) _cluster.Run.Process<SparkWorker>(worker).Forget(rdd);
@@ -40,21 +41,22 @@ internal sealed class ClusterEngine : IEngine
     public (IReadOnlyList<object?> Results, JobReport Report) Run(SparkJob job)
     {
         var cancel = _context.Options.Cancel;
-        var (run, driver, start) = (Begin(job), _driver, _cluster.Run.Now);
+        var clusterJob = BeginJob(job);
+        var driver = _driver;
+        var start = _cluster.Run.Now;
         try
         {
-            bool IsEnough() => run.IsOver || cancel.IsCancellationRequested || !IsUp(driver);
-            while (!_cluster.Run.RunUntil(IsEnough, 1.Hours()))
-            {
-            }
+            bool ShouldStop() => clusterJob.IsOver || cancel.IsCancellationRequested || !IsUp(driver);
+            var hasStopped = false;
+            while (!hasStopped) hasStopped = _cluster.Run.RunUntil(ShouldStop, 1.Hours());
 
             cancel.ThrowIfCancellationRequested();
-            if (!run.IsOver) throw Crashed(job);
-            return Result(run, start);
+            if (!clusterJob.IsOver) throw CreateDriverCrashError(job);
+            return GetResults(clusterJob, start);
         }
         finally
         {
-            End(run);
+            EndJob(clusterJob);
         }
     }
 
@@ -62,17 +64,18 @@ internal sealed class ClusterEngine : IEngine
     /// Runs a job for a process inside the simulation, which cannot advance time and so awaits the
     /// job. A crash of the driver ends the wait.
     /// </summary>
-    public async Task<(IReadOnlyList<object?> Results, JobReport Report)> RunInside(SparkJob job)
+    public async Task<(IReadOnlyList<object?> Results, JobReport Report)> RunInSimulation(SparkJob job)
     {
-        var (run, start) = (Begin(job), _cluster.Run.Now);
+        var clusterJob = BeginJob(job);
+        var start = _cluster.Run.Now;
         try
         {
-            await run.End;
-            return Result(run, start);
+            await clusterJob.Completion;
+            return GetResults(clusterJob, start);
         }
         finally
         {
-            End(run);
+            EndJob(clusterJob);
         }
     }
 
@@ -81,42 +84,44 @@ internal sealed class ClusterEngine : IEngine
     /// </summary>
     private SparkDriver BootDriver()
     {
-        (_tracker, _kept) = (new MapOutputTracker(), new KeptBlocks());
-        return _driver = new SparkDriver(_cluster.Machines, _tracker, _kept);
+        _outputTracker = new MapOutputTracker();
+        _cacheTracker = new CacheTracker();
+        _driver = new SparkDriver(_cluster.Machines, _outputTracker, _cacheTracker);
+        return _driver;
     }
 
     private bool IsUp(SparkDriver driver) => _cluster.Run[SparkMachines.Driver].Process == driver;
 
-    private ClusterJob Begin(SparkJob job)
+    private ClusterJob BeginJob(SparkJob job)
     {
-        if (!IsUp(_driver)) throw Crashed(job);
-        var board = new JobBoard(job, _tracker, _context.IsKept);
-        var run = new ClusterJob(board, _cluster.Options.MaxAttempts, _context.Options.Cancel);
-        _cluster.Begins(job.Number);
-        _driver.Begin(run);
-        return run;
+        if (!IsUp(_driver)) throw CreateDriverCrashError(job);
+        var board = new JobBoard(job, _outputTracker, _context.IsMaterialized);
+        var clusterJob = new ClusterJob(board, _cluster.Options.MaxAttempts, _context.Options.Cancel);
+        _cluster.ScheduleJobCrashes(job.Number);
+        _driver.BeginJob(clusterJob);
+        return clusterJob;
     }
 
-    private (IReadOnlyList<object?> Results, JobReport Report) Result(ClusterJob run, Instant start)
+    private (IReadOnlyList<object?> Results, JobReport Report) GetResults(ClusterJob clusterJob, Instant start)
     {
-        if (run.Failure is { } failure) ExceptionDispatchInfo.Throw(failure);
-        return ([.. run.Board.Results], run.Report(_zero, start, _cluster.Run.Now));
+        if (clusterJob.Failure is { } failure) ExceptionDispatchInfo.Throw(failure);
+        return ([.. clusterJob.Board.Results], clusterJob.CreateReport(_contextStart, start, _cluster.Run.Now));
     }
 
     /// <summary>
     /// Stops the job from starting more tasks. A worker drops the job's map outputs when it gets a
     /// task of a later job.
     /// </summary>
-    private void End(ClusterJob run)
+    private void EndJob(ClusterJob clusterJob)
     {
-        run.Fail(new OperationCanceledException("The job is over."));
-        foreach (var stage in run.Board.Stages)
+        clusterJob.Fail(new OperationCanceledException("The job is over."));
+        foreach (var stage in clusterJob.Board.Stages)
         {
-            if (stage.Shuffle is { } shuffle) _tracker.Forget(shuffle);
+            if (stage.Shuffle is { } shuffle) _outputTracker.Forget(shuffle);
         }
     }
 
-    private static SparkException Crashed(SparkJob job) => new(
+    private static SparkException CreateDriverCrashError(SparkJob job) => new(
         $"{job.Action} on {job.Rdd.Label} has no result: the driver crashed, and the program is in it. "
         + "Restart the driver, and call the action again.");
 }

@@ -9,10 +9,14 @@ namespace Workbook.Spark;
 /// </summary>
 internal sealed class RandomProgram(SparkContext spark, Rng random)
 {
-    private const int Steps = 16;
+    private const int StepCount = 16;
     private const int MaxRecords = 12;
+    private const int MaxCartesianPartitions = 9;
 
-    private Violation? _wrong;
+    /// <summary>An outer join uses this value for a key that the right side lacks.</summary>
+    private const int MissingValue = 9;
+
+    private Violation? _violation;
 
     /// <summary>A dataset, and the records that it must have in some order.</summary>
     private sealed record Dataset(Rdd<Pair> Rdd, IEnumerable<Pair> Model);
@@ -21,18 +25,21 @@ internal sealed class RandomProgram(SparkContext spark, Rng random)
     public Violation? FindWrongResult()
     {
         Dataset[] pool = [DrawSource(), DrawSource(), DrawSource()];
-        for (var step = 0; step < Steps && _wrong is null; step++)
+        for (var step = 0; step < StepCount && _violation is null; step++)
         {
             var (rdd, model) = DrawTransformation(random.Pick(pool), random.Pick(pool));
             Pair[] records = [.. model];
             if (random.Chance(0.5)) rdd.Unpersist().Persist(random.Pick(Enum.GetValues<StorageLevel>()));
             if (random.Chance(0.1)) rdd.Checkpoint();
             CheckAction(rdd, records);
-            Compare("Collect", rdd, rdd.Collect().Order(), records.Order());
-            pool[random.Next(pool.Length)] = records.Length is > 0 and <= MaxRecords ? new(rdd, records) : DrawSource();
+            CheckResult("Collect", rdd, rdd.Collect().Order(), records.Order());
+
+            var isReusable = records.Length is > 0 and <= MaxRecords;
+            var slot = random.Next(pool.Length);
+            pool[slot] = isReusable ? new(rdd, records) : DrawSource();
         }
 
-        return _wrong;
+        return _violation;
     }
 
     private Dataset DrawSource()
@@ -45,7 +52,7 @@ internal sealed class RandomProgram(SparkContext spark, Rng random)
             return new(numbers, Enumerable.Range(-1, count).Select(number => (number, 1)));
         }
 
-        Pair[] pairs = [.. Enumerable.Range(0, count).Select(_ => (random.Next(-1, 3), random.Next(3)))];
+        Pair[] pairs = [.. Enumerable.Range(0, count).Select(_ => (Key: random.Next(-1, 3), Value: random.Next(3)))];
         return new(spark.Parallelize(pairs, partitions), pairs);
     }
 
@@ -53,15 +60,19 @@ internal sealed class RandomProgram(SparkContext spark, Rng random)
     {
         var (rdd, model) = left;
         var partitions = random.Pick<int?>([null, null, 1, 2, 3]);
-        var ours = model.ToLookup(pair => pair.Key, pair => pair.Value);
-        var theirs = right.Model.ToLookup(pair => pair.Key, pair => pair.Value);
-        var sums = ours.Select(values => (values.Key, values.Sum()));
+        var leftValues = model.ToLookup(pair => pair.Key, pair => pair.Value);
+        var rightValues = right.Model.ToLookup(pair => pair.Key, pair => pair.Value);
+        var sums = leftValues.Select(values => (values.Key, values.Sum()));
+        var allKeys = leftValues.Concat(rightValues).Select(values => values.Key).Distinct();
+
         return random.Next(16) switch
         {
             0 => new(rdd.Map(Swap), model.Select(Swap)),
             1 => new(rdd.Filter(pair => pair.Value != 1), model.Where(pair => pair.Value != 1)),
-            2 => new(rdd.FlatMap(Repeat), model.SelectMany(Repeat)),
-            3 => new(rdd.FlatMap<Pair>((pair, emit) => Repeat(pair).ForEach(emit)), model.SelectMany(Repeat)),
+            2 => new(rdd.FlatMap(RepeatSwappedPair), model.SelectMany(RepeatSwappedPair)),
+            3 => new(
+                rdd.FlatMap<Pair>((pair, emit) => RepeatSwappedPair(pair).ForEach(emit)),
+                model.SelectMany(RepeatSwappedPair)),
             4 => new(rdd.MapValues(value => 1 - value), model.Select(pair => (pair.Key, 1 - pair.Value))),
             5 => new(rdd.Union(right.Rdd), model.Concat(right.Model)),
             6 => new(rdd.Distinct(partitions), model.Distinct()),
@@ -69,16 +80,16 @@ internal sealed class RandomProgram(SparkContext spark, Rng random)
             8 => new(rdd.ReduceByKey((a, b) => a + b, partitions), sums),
             9 => new(rdd.GroupByKey(partitions).MapValues(values => values.Sum()), sums),
             10 => new(
-                rdd.Join(right.Rdd, partitions).MapValues(both => both.Left - both.Right),
-                model.SelectMany(pair => theirs[pair.Key], Subtract)),
+                rdd.Join(right.Rdd, partitions).MapValues(sides => sides.Left - sides.Right),
+                model.SelectMany(pair => rightValues[pair.Key], Subtract)),
             11 => new(
-                rdd.LeftOuterJoin(right.Rdd, partitions).MapValues(both => both.Left - (both.Found ? both.Right : 9)),
-                model.SelectMany(pair => theirs[pair.Key].DefaultIfEmpty(9), Subtract)),
+                rdd.LeftOuterJoin(right.Rdd, partitions)
+                    .MapValues(sides => sides.Left - (sides.Found ? sides.Right : MissingValue)),
+                model.SelectMany(pair => rightValues[pair.Key].DefaultIfEmpty(MissingValue), Subtract)),
             12 => new(
-                rdd.CoGroup(right.Rdd, partitions).MapValues(both => both.Left.Sum() - both.Right.Sum()),
-                ours.Concat(theirs).Select(values => values.Key).Distinct()
-                    .Select(key => (key, ours[key].Sum() - theirs[key].Sum()))),
-            13 when rdd.Partitions * right.Rdd.Partitions < 10 => new(
+                rdd.CoGroup(right.Rdd, partitions).MapValues(sides => sides.Left.Sum() - sides.Right.Sum()),
+                allKeys.Select(key => (key, leftValues[key].Sum() - rightValues[key].Sum()))),
+            13 when rdd.Partitions * right.Rdd.Partitions <= MaxCartesianPartitions => new(
                 rdd.Keys().Cartesian(right.Rdd.Values()),
                 model.SelectMany(_ => right.Model, (first, second) => (first.Key, second.Value))),
             14 => DrawSample(left),
@@ -87,7 +98,7 @@ internal sealed class RandomProgram(SparkContext spark, Rng random)
 
         static Pair Swap(Pair pair) => (pair.Value, pair.Key);
         static Pair Subtract(Pair pair, int amount) => (pair.Key, pair.Value - amount);
-        static List<Pair> Repeat(Pair pair) => [.. Enumerable.Repeat(Swap(pair), Math.Abs(pair.Value) % 3)];
+        static List<Pair> RepeatSwappedPair(Pair pair) => [.. Enumerable.Repeat(Swap(pair), Math.Abs(pair.Value) % 3)];
     }
 
     private Dataset DrawSample(Dataset data)
@@ -102,7 +113,7 @@ internal sealed class RandomProgram(SparkContext spark, Rng random)
         var sorted = data.Rdd.SortByKey(isAscending, partitions);
         var keys = data.Model.Select(pair => pair.Key).OrderBy(key => isAscending ? key : -key);
         var count = random.Pick([1, 3, MaxRecords, MaxRecords]);
-        Compare($"Take({count})", sorted, sorted.Keys().Take(count), keys.Take(count));
+        CheckResult($"Take({count})", sorted, sorted.Keys().Take(count), keys.Take(count));
         return new(sorted, data.Model);
     }
 
@@ -113,29 +124,29 @@ internal sealed class RandomProgram(SparkContext spark, Rng random)
         switch (random.Next(6))
         {
             case 0:
-                Compare("Count", rdd, [rdd.Count()], [model.LongLength]);
+                CheckResult("Count", rdd, [rdd.Count()], [model.LongLength]);
                 break;
             case 1:
-                Compare("Sum", rdd, [rdd.Values().Sum()], [values.Sum()]);
+                CheckResult("Sum", rdd, [rdd.Values().Sum()], [values.Sum()]);
                 break;
             case 2 when model.Length > 0:
-                Compare("Reduce", rdd, [rdd.Values().Reduce(Math.Min)], [values.Min()]);
+                CheckResult("Reduce", rdd, [rdd.Values().Reduce(Math.Min)], [values.Min()]);
                 break;
             case 3:
-                Compare($"Take({number}).Length", rdd, [rdd.Take(number).Length], [Math.Min(number, model.Length)]);
+                CheckResult($"Take({number}).Length", rdd, [rdd.Take(number).Length], [Math.Min(number, model.Length)]);
                 break;
             default:
-                var found = model.Where(pair => pair.Key == number).Select(pair => pair.Value);
-                Compare($"Lookup({number})", rdd, rdd.Lookup(number).Order(), found.Order());
+                var expectedValues = model.Where(pair => pair.Key == number).Select(pair => pair.Value);
+                CheckResult($"Lookup({number})", rdd, rdd.Lookup(number).Order(), expectedValues.Order());
                 break;
         }
     }
 
-    private void Compare<T>(string action, Rdd rdd, IEnumerable<T> found, IEnumerable<T> right)
+    private void CheckResult<T>(string action, Rdd rdd, IEnumerable<T> actual, IEnumerable<T> expected)
     {
-        if (found.SequenceEqual(right)) return;
-        _wrong ??= new(
+        if (actual.SequenceEqual(expected)) return;
+        _violation ??= new(
             SparkProperties.FaultTolerance,
-            $"{action} on {rdd.Label} gives [{string.Join(", ", found)}] instead of [{string.Join(", ", right)}].");
+            $"{action} on {rdd.Label} gives [{string.Join(", ", actual)}] instead of [{string.Join(", ", expected)}].");
     }
 }

@@ -6,6 +6,11 @@ namespace Workbook.Spark.Cluster;
 /// <param name="Counter">An accumulator whose value is part of the answer, if any.</param>
 internal sealed record ShellQuestion(string Name, Rdd<string> Records, Accumulator<long>? Counter = null)
 {
+    // A line of the log has a level, and then these columns.
+    private const int SystemColumn = 1;
+    private const int TimeColumn = 2;
+    private const int TextColumn = 3;
+
     private static readonly string[] Log =
     [
         "INFO\tweb\t9:58\tstarted", "ERROR\tHDFS\t10:02\ta block is missing",
@@ -17,13 +22,22 @@ internal sealed record ShellQuestion(string Name, Rdd<string> Records, Accumulat
     ];
 
     /// <summary>The paper's two questions about the cached errors (§2.2.1).</summary>
-    public static IEnumerable<ShellQuestion> OfThePaper(SparkContext spark)
+    public static IEnumerable<ShellQuestion> CreatePaperQuestions(SparkContext spark)
     {
-        var errors = spark.Parallelize(Log).Filter(line => line.StartsWith("ERROR", StringComparison.Ordinal))
-            .Map(line => line.Split('\t')).Named("errors").Cache();
-        var counts = errors.Map(error => (System: error[1], Count: 1)).ReduceByKey((a, b) => a + b, 1);
+        var errors = spark.Parallelize(Log)
+            .Filter(line => line.StartsWith("ERROR", StringComparison.Ordinal))
+            .Map(line => line.Split('\t'))
+            .Named("errors")
+            .Cache();
+
+        var counts = errors
+            .Map(error => (System: error[SystemColumn], Count: 1))
+            .ReduceByKey((a, b) => a + b, partitions: 1);
         yield return new("count errors", counts.Map(sum => $"{sum.Key} {sum.Value}"));
-        var times = errors.Filter(error => error[1] == "HDFS").Map(error => $"{error[2]} {error[3]}");
+
+        var times = errors
+            .Filter(error => error[SystemColumn] == "HDFS")
+            .Map(error => $"{error[TimeColumn]} {error[TextColumn]}");
         yield return new("list HDFS errors", times);
     }
 
@@ -31,25 +45,29 @@ internal sealed record ShellQuestion(string Name, Rdd<string> Records, Accumulat
     /// The paper's questions, and more: with a cache after a shuffle, an accumulator, a join, and
     /// three shuffles in a row.
     /// </summary>
-    public static IEnumerable<ShellQuestion> All(SparkContext spark)
+    public static IEnumerable<ShellQuestion> CreateAllQuestions(SparkContext spark)
     {
-        var seen = spark.Accumulator(0L);
+        var lineCounter = spark.Accumulator(0L);
         var lines = spark.Parallelize(Log).Map(line =>
         {
-            seen.Add(1);
-            return (System: line.Split('\t')[1], Time: line.Split('\t')[2]);
+            lineCounter.Add(1);
+            var fields = line.Split('\t');
+            return (System: fields[SystemColumn], Time: fields[TimeColumn]);
         });
-        var counts = lines.MapValues(_ => 1).ReduceByKey((a, b) => a + b, 3).Cache();
-        var busy = counts.Join(lines).Map(line => (line.Value.Right, line.Value.Left)).ReduceByKey(Math.Max, 2);
+        var counts = lines.MapValues(_ => 1).ReduceByKey((a, b) => a + b, partitions: 3).Cache();
+        var maxCountByMinute = counts.Join(lines)
+            .Map(line => (Time: line.Value.Right, LinesOfSystem: line.Value.Left))
+            .ReduceByKey(Math.Max, partitions: 2);
         return
         [
-            .. OfThePaper(spark),
-            new("count lines", counts.Map(sum => $"{sum.Key} {sum.Value}"), seen),
-            new("find the busiest system of each minute", busy.Map(minute => $"{minute.Key} {minute.Value}"), seen),
+            .. CreatePaperQuestions(spark),
+            new("count lines", counts.Map(sum => $"{sum.Key} {sum.Value}"), lineCounter),
+            new("find the busiest system of each minute",
+                maxCountByMinute.Map(minute => $"{minute.Key} {minute.Value}"), lineCounter),
         ];
     }
 
     /// <summary>The answer in words, once the records have been collected.</summary>
-    public string Said(IEnumerable<string> records) =>
+    public string FormatAnswer(IEnumerable<string> records) =>
         string.Join(", ", Counter is null ? records : records.Append($"{Counter.Value} lines in all"));
 }

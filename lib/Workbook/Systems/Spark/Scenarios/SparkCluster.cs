@@ -17,13 +17,15 @@ namespace Workbook.Spark.Cluster;
 /// var numbers = spark.Range(0, 1_000_000).Cache();
 /// numbers.Count();
 /// numbers.Sum();   // w2 crashes, and its partitions are computed again
-/// spark.LastJob.ComputedPartitions(numbers)
+/// spark.LastJob.CountComputedPartitions(numbers)
 /// </code></example>
 [TypeFormatterSource]
 public sealed class SparkCluster : Cluster<SparkCluster>
 {
-    private readonly List<(int Job, TimeSpan After, string Worker)> _inJobs = [];
-    private bool _isTaken;
+    private const int DefaultTraceLength = 10_000;
+
+    private readonly List<JobCrash> _jobCrashes = [];
+    private bool _hasContext;
 
     /// <summary>
     /// Creates a cluster at virtual time 0. Nothing runs on it until a context is created for it.
@@ -35,13 +37,11 @@ public sealed class SparkCluster : Cluster<SparkCluster>
     /// <param name="options">The machines and their costs.</param>
     /// <exception cref="SparkException">A number is out of range.</exception>
     public SparkCluster(int workers, Schedule? seed = null, ClusterOptions? options = null)
-        : base(new Simulation(
-            (seed ?? 1UL) with { Trace = seed?.Trace ?? TraceLimit.Newest(10_000) },
-            (options ?? new ClusterOptions()).Network))
+        : base(CreateSimulation(seed, options ?? new ClusterOptions()))
     {
         Run.View = SparkDiagrams.View;
         Options = options ?? new ClusterOptions();
-        Options.Check(workers);
+        Options.Validate(workers);
         Workers = [.. Enumerable.Range(1, workers).Select(number => $"w{number}")];
         Machines = new SparkMachines(Workers, Options);
     }
@@ -58,7 +58,8 @@ public sealed class SparkCluster : Cluster<SparkCluster>
     internal SparkMachines Machines { get; }
 
     /// <inheritdoc/>
-    protected override Simulation BootedRun => _isTaken ? Run
+    protected override Simulation BootedRun => _hasContext
+        ? Run
         : throw new SparkException("Nothing runs on the cluster yet: make a SparkContext for it first.");
 
     /// <summary>
@@ -68,11 +69,11 @@ public sealed class SparkCluster : Cluster<SparkCluster>
     /// <param name="worker">The worker: <c>w2</c>.</param>
     /// <param name="at">The time since the start of the cluster.</param>
     /// <exception cref="SparkException">There is no such worker, or the time is past.</exception>
-    public SparkCluster CrashAt(string worker, TimeSpan at) => Plan(worker, at, () => Run.Crash(worker));
+    public SparkCluster CrashAt(string worker, TimeSpan at) => PlanFault(worker, at, () => Run.Crash(worker));
 
     /// <summary>Plans the restart of a worker, with nothing in its memory.</summary>
     /// <inheritdoc cref="CrashAt"/>
-    public SparkCluster RestartAt(string worker, TimeSpan at) => Plan(worker, at, () => Run.Restart(worker));
+    public SparkCluster RestartAt(string worker, TimeSpan at) => PlanFault(worker, at, () => Run.Restart(worker));
 
     /// <summary>Crashes a worker in the middle of a job.</summary>
     /// <param name="worker">The worker: <c>w2</c>.</param>
@@ -86,11 +87,11 @@ public sealed class SparkCluster : Cluster<SparkCluster>
     /// negative.</exception>
     public SparkCluster CrashInJob(string worker, int job, TimeSpan after)
     {
-        Check(worker);
+        CheckWorkerName(worker);
         if (job < 0 || after < TimeSpan.Zero)
             throw new SparkException(
                 "Jobs are counted from 0, and a worker crashes after a job has begun: give numbers of 0 or more.");
-        _inJobs.Add((job, after, worker));
+        _jobCrashes.Add(new(job, after, worker));
         return this;
     }
 
@@ -108,8 +109,11 @@ public sealed class SparkCluster : Cluster<SparkCluster>
     }
 
     /// <summary>The time, and the number of workers that are up.</summary>
-    public override string ToString() =>
-        $"{Run.Now}: {Workers.Count(worker => _isTaken && Run[worker].IsUp)} of {Workers.Count} workers up";
+    public override string ToString()
+    {
+        var upCount = _hasContext ? Workers.Count(worker => Run[worker].IsUp) : 0;
+        return $"{Run.Now}: {upCount} of {Workers.Count} workers up";
+    }
 
     /// <summary>
     /// A program that only loses its messages shows nothing, so shrinking a run removes only
@@ -118,47 +122,59 @@ public sealed class SparkCluster : Cluster<SparkCluster>
     protected override ScenarioRun WithFinalChecks(ScenarioRun played) => played with { IsSafety = false };
 
     /// <summary>Boots the machines, for a context.</summary>
-    internal void Begin(Func<SparkDriver> driver, SparkOptions spark)
+    internal void BootMachines(Func<SparkDriver> createDriver, SparkOptions sparkOptions)
     {
-        if (_isTaken) throw new SparkException("The cluster has a context already: make a cluster for each.");
-        _isTaken = true;
-        Run.Add(SparkMachines.Driver, driver);
-        foreach (var worker in Workers) Run.Add(worker, () => new SparkWorker(Machines, spark));
-        if (Options.MeanTimeBetweenCrashes is not { } mean) return;
+        if (_hasContext) throw new SparkException("The cluster has a context already: make a cluster for each.");
+        _hasContext = true;
+        Run.Add(SparkMachines.Driver, createDriver);
+        foreach (var worker in Workers) Run.Add(worker, () => new SparkWorker(Machines, sparkOptions));
+        if (Options.MeanTimeBetweenCrashes is not { } meanUptime) return;
         for (var number = 0; number < Workers.Count; number++)
-            PlanCrash(Workers[number], mean, Run.Random.Fork("crashes").Fork(number));
+            PlanRandomCrash(Workers[number], meanUptime, Run.Random.Fork("crashes").Fork(number));
     }
 
     /// <summary>Schedules the crashes that were planned for a job.</summary>
-    internal void Begins(int job)
+    internal void ScheduleJobCrashes(int job)
     {
-        foreach (var each in _inJobs.Where(each => each.Job == job)) CrashAt(each.Worker, Now + each.After);
+        foreach (var crash in _jobCrashes.Where(crash => crash.Job == job))
+            CrashAt(crash.Worker, Now + crash.After);
     }
 
-    private void PlanCrash(string worker, TimeSpan mean, Rng random)
+    private static Simulation CreateSimulation(Schedule? seed, ClusterOptions options)
     {
-        var at = Now + random.NextExponential(mean.TotalSeconds).Seconds();
-        var back = at + random.NextExponential(Options.MeanTimeToRestart.TotalSeconds).Seconds();
-        Run.At(at, () => Run.Crash(worker));
-        Run.At(back, () =>
+        var schedule = seed ?? 1UL;
+        var traceLimit = seed?.Trace ?? TraceLimit.Newest(DefaultTraceLength);
+        return new Simulation(schedule with { Trace = traceLimit }, options.Network);
+    }
+
+    private void PlanRandomCrash(string worker, TimeSpan meanUptime, Rng random)
+    {
+        var crashTime = Now + random.NextExponential(meanUptime.TotalSeconds).Seconds();
+        var restartTime = crashTime + random.NextExponential(Options.MeanTimeToRestart.TotalSeconds).Seconds();
+        Run.At(crashTime, () => Run.Crash(worker));
+        Run.At(restartTime, () =>
         {
             Run.Restart(worker);
-            PlanCrash(worker, mean, random);
+            PlanRandomCrash(worker, meanUptime, random);
         });
     }
 
-    private SparkCluster Plan(string worker, TimeSpan at, Action fault)
+    private SparkCluster PlanFault(string worker, TimeSpan at, Action fault)
     {
-        Check(worker);
+        CheckWorkerName(worker);
         if (at < Now) throw new SparkException($"It is {Now} on the cluster already; {at} is past. Give a later time.");
         Run.At(at, fault);
         return this;
     }
 
-    private void Check(string worker)
+    private void CheckWorkerName(string worker)
     {
-        if (!Workers.Contains(worker))
-            throw new SparkException(
-                $"There is no worker {worker}; the cluster has {(Workers.Count == 1 ? "w1" : $"w1 to {Workers[^1]}")}.");
+        if (Workers.Contains(worker)) return;
+
+        var names = Workers.Count == 1 ? "w1" : $"w1 to {Workers[^1]}";
+        throw new SparkException($"There is no worker {worker}; the cluster has {names}.");
     }
+
+    /// <summary>A worker's crash, planned for some time after the start of a job.</summary>
+    private sealed record JobCrash(int Job, TimeSpan After, string Worker);
 }

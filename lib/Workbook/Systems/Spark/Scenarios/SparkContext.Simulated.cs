@@ -25,15 +25,15 @@ public sealed partial class SparkContext
     /// Collects a dataset for a process inside the simulation, which must await the job instead of
     /// advancing time.
     /// </summary>
-    internal async Task<T[]> CollectInside<T>(Rdd<T> rdd)
+    internal async Task<T[]> CollectInSimulation<T>(Rdd<T> rdd)
     {
-        int[] all = [.. Enumerable.Range(0, rdd.Partitions)];
-        var job = new SparkJob<T, T[]>("collect", rdd, all, (records, _) => records.ToArray());
-        var (results, report) = await ((ClusterEngine)_engine).RunInside(job);
+        int[] partitions = [.. Enumerable.Range(0, rdd.Partitions)];
+        var job = new SparkJob<T, T[]>("collect", rdd, partitions, (records, _) => records.ToArray());
+        var (results, report) = await ((ClusterEngine)_engine).RunInSimulation(job);
         _jobs = _jobs.Add(report);
 
         // The job has read every partition, so it has written the dataset's whole checkpoint.
-        if (rdd.IsToBeCheckpointed) rdd.ForgetLineage();
+        if (rdd.IsMarkedForCheckpoint) rdd.ForgetLineage();
         return [.. results.SelectMany(part => (T[])part!)];
     }
 }

@@ -20,13 +20,16 @@ internal static class SparkDiagrams
         },
         Describes = record => record.Message switch
         {
-            LaunchTask task => $"the driver asks {record.Peer} for {Work(task)}",
-            TaskFinished report => $"{record.Node} finishes {Work(report.Launch)}",
+            LaunchTask task => $"the driver asks {record.Peer} for {DescribeTask(task)}",
+            TaskFinished report => $"{record.Node} finishes {DescribeTask(report.Launch)}",
             FetchFailed => $"{record.Node} can't fetch the input of its task",
             _ => record.Kind == TraceKind.Note ? $"the driver decides that {record.Text}" : null,
         },
     };
 
-    private static string Work(LaunchTask task) =>
-        $"partition {task.Partition} of {(task.Task.Stage.Rdd.Name is { } name ? $"“{name}”" : "a dataset")}";
+    private static string DescribeTask(LaunchTask launch)
+    {
+        var dataset = launch.Task.Stage.Rdd.Name is { } name ? $"“{name}”" : "a dataset";
+        return $"partition {launch.Partition} of {dataset}";
+    }
 }

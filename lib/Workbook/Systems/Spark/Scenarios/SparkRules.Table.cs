@@ -5,10 +5,14 @@ namespace Workbook.Spark;
 
 public sealed partial record SparkRules
 {
+    // The names of two rules for programs that have no property of their own.
+    internal const string DeterministicFunctions = "deterministic functions";
+    internal const string PeriodicCheckpoints = "a checkpoint every third round";
+
     /// <summary>Each rule with its scenario, including the rules for programs.</summary>
     public static RuleTable<SparkRules> Table { get; } = new("Spark", SparkScenarios.Ranks)
     {
-        { "deterministic functions", "§2.1",
+        { DeterministicFunctions, "§2.1",
             "a lost partition comes back with different records",
             SparkScenarios.NondeterministicMap },
         {
@@ -23,7 +27,7 @@ public sealed partial record SparkRules
             nameof(SkipNeedlessShuffles), "§5.1", "a join shuffles records that are already in the right partitions",
             (schedule, rules) => SparkScenarios.Loop(schedule, PageRankRules.Default, rules)
         },
-        { "a checkpoint every third round", "§5.4",
+        { PeriodicCheckpoints, "§5.4",
             "one lost worker makes all earlier rounds run again",
             SparkScenarios.LongLoop },
         { nameof(CountUpdatesOnce), "", "a task that runs twice adds to a counter twice", SparkScenarios.Counter },
@@ -31,10 +35,10 @@ public sealed partial record SparkRules
             "a dataset larger than memory evicts each partition just before it is needed",
             SparkScenarios.TooLarge },
         { nameof(PageRankRules.KeepAllMass), "", "rank leaks at pages without links", SparkScenarios.Mass },
-        new RuleExplanation("a checkpoint every third round", "recovery goes back only to the last checkpoint"),
+        new RuleExplanation(PeriodicCheckpoints, "recovery goes back only to the last checkpoint"),
         new RuleExplanation(nameof(PageRankRules.CoPartition), "the links keep their partitioner, and stay in place"),
         new RuleExplanation(nameof(CountUpdatesOnce), "the driver ignores this partition's second update"),
-        new RuleExplanation("deterministic functions", "the second run gives the same records"),
+        new RuleExplanation(DeterministicFunctions, "the second run gives the same records"),
         new RuleExplanation(nameof(PageRankRules.KeepAllMass), "the rank of such a page is shared among all pages"),
         new RuleExplanation(nameof(PageRankRules.PersistLinks), "the next round finds the links in memory"),
         new RuleExplanation(nameof(SkipNeedlessShuffles), "the join uses the partitions as they are"),

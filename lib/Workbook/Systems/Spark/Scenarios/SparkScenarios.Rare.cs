@@ -7,7 +7,7 @@ namespace Workbook.Spark;
 /// <summary>Situations that random faults rarely bring about.</summary>
 public static partial class SparkScenarios
 {
-    private const long Numbers = 120;
+    private const long NumberCount = 120;
 
     /// <summary>
     /// The driver reaches every worker, but no worker ever reaches another. The job must still
@@ -15,26 +15,29 @@ public static partial class SparkScenarios
     /// </summary>
     /// <inheritdoc cref="Counter" path="/param"/>
     public static ScenarioRun LonelyWorkers(Schedule schedule, SparkRules? rules = null) =>
-        Play(schedule, [], rules, (spark, cluster) =>
+        PlayProgram(schedule, faults: [], rules, (spark, cluster) =>
         {
             foreach (var worker in Workers)
             {
                 foreach (var other in Workers.Except([worker])) cluster.CutOneWay(worker, other);
             }
 
-            var sums = Sums(spark.Range(0, Numbers, 8).Cache());
-            return WrongTotal(sums) ?? WrongTotal(sums);
-        }, options: Slow with { GiveUpAfter = 1.Seconds() });
+            var sums = SumByLastDigit(spark.Range(0, NumberCount, partitions: 8).Cache());
+            if (CheckTotal(sums) is { } violation) return violation;
+
+            // The second job starts from the cached partitions.
+            return CheckTotal(sums);
+        }, options: SlowCluster with { GiveUpAfter = 1.Seconds() });
 
     /// <summary>A worker dies with its cached partitions, and never comes back.</summary>
     /// <inheritdoc cref="Counter" path="/param"/>
     public static ScenarioRun PermanentCrash(Schedule schedule, SparkRules? rules = null) =>
-        Play(schedule, [], rules, (spark, cluster) =>
+        PlayProgram(schedule, faults: [], rules, (spark, cluster) =>
         {
-            var sums = Sums(spark.Range(0, Numbers, 8).Cache());
-            if (WrongTotal(sums) is { } wrong) return wrong;
+            var sums = SumByLastDigit(spark.Range(0, NumberCount, partitions: 8).Cache());
+            if (CheckTotal(sums) is { } violation) return violation;
             _ = cluster.Crash("w1");
-            return WrongTotal(sums);
+            return CheckTotal(sums);
         });
 
     /// <summary>
@@ -43,20 +46,22 @@ public static partial class SparkScenarios
     /// </summary>
     /// <inheritdoc cref="Counter" path="/param"/>
     public static ScenarioRun SecondAttempt(Schedule schedule, SparkRules? rules = null) =>
-        Play(schedule, [], rules, (spark, cluster) =>
+        PlayProgram(schedule, faults: [], rules, (spark, cluster) =>
         {
             var isFixed = false;
-            var sums = Sums(spark.Range(0, Numbers, 4)
-                .Map(number => number > 0 || isFixed ? number : throw new FormatException("A bad record.")));
+            var numbers = spark.Range(0, NumberCount, partitions: 4)
+                .Map(number => number == 0 && !isFixed ? throw new FormatException("A bad record.") : number);
+            var sums = SumByLastDigit(numbers);
             _ = cluster.RunFor(1.Seconds());
             try
             {
-                return new(SparkProperties.FaultTolerance, $"A job throws, yet it counts {sums.Count()} records.");
+                var count = sums.Count();
+                return new(SparkProperties.FaultTolerance, $"A job throws, yet it counts {count} records.");
             }
             catch (SparkException failure) when (failure.InnerException is FormatException)
             {
                 isFixed = true;
-                return WrongTotal(sums);
+                return CheckTotal(sums);
             }
         });
 
@@ -66,22 +71,25 @@ public static partial class SparkScenarios
     /// <param name="schedule">Decides the run; a seed is one.</param>
     public static ScenarioRun NewDriver(Schedule schedule) => new SparkShell(schedule).Play(shell =>
     {
-        var (driver, network) = (SparkMachines.Driver, shell.Run.Network);
-        network.Hold(held => held.Message is TaskFinished);
+        var driver = SparkMachines.Driver;
+        var network = shell.Run.Network;
+        network.Hold(delivery => delivery.Message is TaskFinished);
         shell.RunFor(1.Seconds()).Ask(driver, "count errors").RunFor(200.Milliseconds());
-        var late = network.Held.ToList();
+        var lateReports = network.Held.ToList();
         shell.Crash(driver).Restart(driver).Ask(driver, "list HDFS errors").RunFor(2.Seconds());
         network.Hold(null);
-        late.ForEach(network.Release);
+        lateReports.ForEach(network.Release);
         shell.Quiesce();
     });
 
-    private static Rdd<(long Key, long Value)> Sums(Rdd<long> numbers) =>
-        numbers.Map(number => (Key: number % 10, Value: number)).ReduceByKey((a, b) => a + b, 6);
+    private static Rdd<(long Key, long Value)> SumByLastDigit(Rdd<long> numbers) =>
+        numbers.Map(number => (Key: number % 10, Value: number)).ReduceByKey((a, b) => a + b, partitions: 6);
 
-    private static Violation? WrongTotal(Rdd<(long Key, long Value)> sums)
+    private static Violation? CheckTotal(Rdd<(long Key, long Value)> sums)
     {
-        var (found, right) = (sums.Collect().Sum(sum => sum.Value), Numbers * (Numbers - 1) / 2);
-        return found == right ? null : new(SparkProperties.FaultTolerance, $"The total is {found}, and not {right}.");
+        var total = sums.Collect().Sum(sum => sum.Value);
+        var expectedTotal = NumberCount * (NumberCount - 1) / 2;
+        if (total == expectedTotal) return null;
+        return new(SparkProperties.FaultTolerance, $"The total is {total}, and not {expectedTotal}.");
     }
 }

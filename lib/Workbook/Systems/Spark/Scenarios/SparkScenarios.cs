@@ -13,11 +13,14 @@ namespace Workbook.Spark;
 /// </summary>
 public static partial class SparkScenarios
 {
+    private const double RoundingTolerance = 1e-9;
+
     private static readonly NodeId[] Workers = ["w1", "w2", "w3", "w4"];
 
     private static readonly TimeSpan Deadline = 5.Minutes();
 
-    private static readonly ClusterOptions Slow = new() { TaskStartup = 100.Milliseconds(), LostAfter = 1.Seconds() };
+    private static readonly ClusterOptions SlowCluster =
+        new() { TaskStartup = 100.Milliseconds(), LostAfter = 1.Seconds() };
 
     /// <summary>
     /// PageRank on links drawn from the seed, while workers crash, restart and are cut off. The run
@@ -25,32 +28,28 @@ public static partial class SparkScenarios
     /// </summary>
     /// <param name="schedule">Decides the links, the faults and the run; a seed is one.</param>
     /// <param name="rules">Spark's rules.</param>
-    public static ScenarioRun Ranks(Schedule schedule, SparkRules? rules = null) => Ranks(schedule, rules, false);
+    public static ScenarioRun Ranks(Schedule schedule, SparkRules? rules = null) =>
+        Ranks(schedule, rules, isExact: false);
 
     /// <summary>Our Spark also keeps the order and the last bit. The real one does not.</summary>
     internal static ScenarioRun Ranks(Schedule schedule, SparkRules? rules, bool isExact)
     {
-        var links = Links(schedule.Seed);
-        return Play(schedule, DrawFaults(schedule.Seed), rules, (spark, cluster) =>
+        var links = DrawLinks(schedule.Seed);
+        return PlayProgram(schedule, DrawFaults(schedule.Seed), rules, (spark, cluster) =>
         {
-            var expected =
-                Of(new SparkContext(new SparkOptions { Threads = 1, Partitions = spark.Options.Partitions }));
-            var found = Of(spark);
-            var wrong = found.Length != expected.Length
-                ? $"The cluster ranks {found.Length} pages, but one machine ranks {expected.Length}."
-                : found.Order().Zip(expected.Order())
-                    .Where(pair => pair.First.Key != pair.Second.Key
-                        || Math.Abs(pair.First.Value - pair.Second.Value) is not < 1e-9)
-                    .Select(pair => $"The cluster says {pair.First}, but one machine says {pair.Second}.")
-                    .FirstOrDefault();
-            if (isExact && !found.SequenceEqual(expected)) wrong ??= "The ranks differ in their order or rounding.";
-            return wrong is null ? null : new(SparkProperties.FaultTolerance, wrong);
+            var oneMachine = new SparkContext(new SparkOptions { Threads = 1, Partitions = spark.Options.Partitions });
+            var expected = ComputeRanks(oneMachine);
+            var actual = ComputeRanks(spark);
+            var difference = DescribeDifference(actual, expected, isExact);
+            return difference is null ? null : new(SparkProperties.FaultTolerance, difference);
         });
 
-        (int Key, double Value)[] Of(SparkContext spark) =>
-            PageRank.Run(
-                spark.Parallelize(links), 6, new() { KeepAllMass = false, CheckpointEvery = 3 }, eachIteration: true)
-                .Result.Collect();
+        (int Page, double Rank)[] ComputeRanks(SparkContext spark)
+        {
+            var programRules = new PageRankRules { KeepAllMass = false, CheckpointEvery = 3 };
+            var ranking = PageRank.Run(spark.Parallelize(links), iterations: 6, programRules, eachIteration: true);
+            return ranking.Result.Collect();
+        }
     }
 
     /// <summary>
@@ -62,24 +61,31 @@ public static partial class SparkScenarios
     /// If false, a record depends on how many were computed before it.
     /// </param>
     public static ScenarioRun NondeterministicMap(Schedule schedule, bool deterministic = true) =>
-        Play(schedule, DrawFaults(schedule.Seed), null, (spark, cluster) =>
+        PlayProgram(schedule, DrawFaults(schedule.Seed), rules: null, (spark, cluster) =>
         {
-            var drawn = 0L;
-            var lots = spark.Range(0, 24, 8)
-                .Map(number => deterministic ? number * 7919 % 100 : ++drawn)
-                .Named("lots")
-                .Cache();
-            var before = lots.Collect();
+            const int recordsPerPartition = 3;
+            const int scramblingPrime = 7919;
+            var callCount = 0L;
+            var randomNumbers = spark.Range(0, 8 * recordsPerPartition, partitions: 8).Map(number =>
+            {
+                callCount++;
+                return deterministic ? number * scramblingPrime % 100 : callCount;
+            }).Named("lots").Cache();
+
+            var before = randomNumbers.Collect();
             _ = cluster.RunFor(4.Seconds());
-            var after = lots.Collect();
-            var at = before.AsSpan().CommonPrefixLength(after);
-            if (at == before.Length) return null;
-            new SparkExplanation(cluster.Run).Repeated(
-                report => report.Launch.Partition == at / 3 && SparkExplanation.Computes(lots)(report),
-                report => $"computes partition {at / 3}, and draws {string.Join(", ", (long[])report.Result!)}",
+            var after = randomNumbers.Collect();
+            var changedIndex = before.AsSpan().CommonPrefixLength(after);
+            if (changedIndex == before.Length) return null;
+
+            var partition = changedIndex / recordsPerPartition;
+            new SparkExplanation(cluster.Run).ExplainRepeatedWork(
+                report => report.Launch.Partition == partition && report.HasComputed(randomNumbers),
+                report => $"computes partition {partition}, and draws {string.Join(", ", (long[])report.Result!)}",
                 "There is no copy of the partition, so the driver has the function run again.");
             return new(
-                SparkProperties.Immutability, $"The same record was {before[at]} before, and is {after[at]} now.");
+                SparkProperties.Immutability,
+                $"The same record was {before[changedIndex]} before, and is {after[changedIndex]} now.");
         });
 
     /// <summary>
@@ -89,25 +95,29 @@ public static partial class SparkScenarios
     /// <param name="schedule">Decides the faults and the run; a seed is one.</param>
     /// <param name="rules">Spark's rules.</param>
     public static ScenarioRun Counter(Schedule schedule, SparkRules? rules = null) =>
-        Play(schedule, DrawFaults(schedule.Seed), rules, (spark, cluster) =>
+        PlayProgram(schedule, DrawFaults(schedule.Seed), rules, (spark, cluster) =>
         {
             const int records = 240;
-            var seen = spark.Accumulator(0L);
-            var counted = spark.Range(0, records, 12).Map(number =>
+            const int partitions = 12;
+            var counter = spark.Accumulator(0L);
+            var pairs = spark.Range(0, records, partitions).Map(number =>
             {
-                seen.Add(1);
+                counter.Add(1);
                 return (Key: number % 10, Value: number);
             });
-            var sums = counted.ReduceByKey((a, b) => a + b).Cache();
+            var sums = pairs.ReduceByKey((a, b) => a + b).Cache();
             _ = sums.Count();
             _ = cluster.RunFor(4.Seconds());
             _ = sums.Count();
-            if (seen.Value == records) return null;
-            new SparkExplanation(cluster.Run).Repeated(
-                SparkExplanation.Computes(counted),
-                report => $"computes partition {report.Launch.Partition}, and adds {records / 12} to the counter",
+            if (counter.Value == records) return null;
+
+            new SparkExplanation(cluster.Run).ExplainRepeatedWork(
+                report => report.HasComputed(pairs),
+                report =>
+                    $"computes partition {report.Launch.Partition}, and adds {records / partitions} to the counter",
                 "The lost sums need input from every partition, so the driver runs that task again.");
-            return new(SparkProperties.CountedOnce, $"There are {records} records, but the counter says {seen.Value}.");
+            return new(
+                SparkProperties.CountedOnce, $"There are {records} records, but the counter says {counter.Value}.");
         });
 
     /// <summary>
@@ -117,30 +127,33 @@ public static partial class SparkScenarios
     /// <param name="schedule">Decides the faults and the run; a seed is one.</param>
     /// <param name="checkpoint">Whether every third round is checkpointed (§5.4).</param>
     public static ScenarioRun LongLoop(Schedule schedule, bool checkpoint = true) =>
-        Play(schedule, DrawFaults(schedule.Seed), null, (spark, cluster) =>
+        PlayProgram(schedule, DrawFaults(schedule.Seed), rules: null, (spark, cluster) =>
         {
-            const int most = 4;
-            var rounds = new List<Rdd<(long Key, long Value)>> { spark.Range(0, 120)
-                .Map(number => (Key: number % 40, Value: number)) };
+            const int maxRepeatedRounds = 4;
+            const int keyCount = 40;
+            var input = spark.Range(0, 120).Map(number => (Key: number % keyCount, Value: number));
+            var rounds = new List<Rdd<(long Key, long Value)>> { input };
             for (var round = 1; round <= 12; round++)
             {
-                var next = rounds[^1].Map(sum => (Key: sum.Key * 3 % 40, sum.Value))
+                var sums = rounds[^1].Map(sum => (Key: sum.Key * 3 % keyCount, sum.Value))
                     .ReduceByKey((a, b) => a + b)
                     .Named($"round {round}")
                     .Cache();
-                if (checkpoint && round % 3 == 0) next.Checkpoint();
-                rounds.Add(next);
-                _ = next.Count();
-                var oldest = Enumerable.Range(1, round)
-                    .First(each => spark.LastJob.ComputedPartitions(rounds[each]) > 0);
-                if (round - oldest <= most) continue;
-                new SparkExplanation(cluster.Run).Repeated(
-                    SparkExplanation.Computes(rounds[oldest]),
-                    report => $"computes partition {report.Launch.Partition} of round {oldest}",
+                if (checkpoint && round % 3 == 0) sums.Checkpoint();
+                rounds.Add(sums);
+                _ = sums.Count();
+
+                var oldestRound = Enumerable.Range(1, round)
+                    .First(number => spark.LastJob.CountComputedPartitions(rounds[number]) > 0);
+                if (round - oldestRound <= maxRepeatedRounds) continue;
+
+                new SparkExplanation(cluster.Run).ExplainRepeatedWork(
+                    report => report.HasComputed(rounds[oldestRound]),
+                    report => $"computes partition {report.Launch.Partition} of round {oldestRound}",
                     "A lost partition needs the whole round before it, which has lost partitions too, and so on.",
                     isNeedless: true);
                 return new(SparkProperties.ShortRecovery,
-                    $"To compute round {round}, all rounds back to round {oldest} ran again.");
+                    $"To compute round {round}, all rounds back to round {oldestRound} ran again.");
             }
 
             return null;
@@ -154,31 +167,34 @@ public static partial class SparkScenarios
     /// <param name="program">The rules for the notes' program, which lacks KeepAllMass.</param>
     /// <param name="rules">Spark's rules.</param>
     public static ScenarioRun Loop(Schedule schedule, PageRankRules? program = null, SparkRules? rules = null) =>
-        Play(schedule, [], rules, (spark, cluster) =>
+        PlayProgram(schedule, faults: [], rules, (spark, cluster) =>
         {
-            var links = Links(schedule.Seed);
-            var notes = (program ?? PageRankRules.Default) with { KeepAllMass = false };
-            foreach (var round in PageRank.Run(spark.Parallelize(links), 6, notes, eachIteration: true).Iterations
-                .Skip(1))
+            var links = DrawLinks(schedule.Seed);
+            var programRules = (program ?? PageRankRules.Default) with { KeepAllMass = false };
+            var ranking = PageRank.Run(spark.Parallelize(links), iterations: 6, programRules, eachIteration: true);
+            foreach (var round in ranking.Iterations.Skip(1))
             {
-                if (round.SourceBytes > 0) return ReadAgain(cluster, round);
-                var shuffles =
-                    round.Jobs.Sum(job => job.Stages.Count(stage => stage is { EndsInShuffle: true, Tasks: > 0 }));
+                if (round.SourceBytes > 0) return ExplainRepeatedRead(cluster, round);
+
+                var stages = round.Jobs.SelectMany(job => job.Stages);
+                var shuffles = stages.Count(stage => stage.EndsInShuffle && stage.Tasks > 0);
                 if (shuffles <= 1) continue;
-                new SparkExplanation(cluster.Run).Repeated(
+
+                var reason = program is { CoPartition: false }
+                    ? "A Map may have changed the keys, so the next join can't rely on where the links are."
+                    : "The links are already in the right partitions, but the next join doesn't check that.";
+                new SparkExplanation(cluster.Run).ExplainRepeatedWork(
                     report => report.Launch.Task.Stage is { Shuffle: not null, Rdd.Name: "links" },
                     report => $"sends partition {report.Launch.Partition} of the links through a shuffle",
-                    program is { CoPartition: false }
-                        ? "A Map may have changed the keys, so the next join can't rely on where the links are."
-                        : "The links are already in the right partitions, but the next join doesn't check that.",
+                    reason,
                     isNeedless: true);
                 return new(SparkProperties.ControlledPartitioning,
                     $"Round {round.Number} moves {round.ShuffledBytes} bytes "
                         + $"in {shuffles} shuffles, where one would do.");
             }
 
-            return spark.Jobs.All(job => job.Tasks.All(task => task.Succeeded)) ? null
-                : new(SparkProperties.NoWaste, "A task has to start again, although nothing has failed.");
+            if (!spark.Jobs.Any(HasFailedAttempt)) return null;
+            return new(SparkProperties.NoWaste, "A task has to start again, although nothing has failed.");
         });
 
     /// <summary>
@@ -188,15 +204,16 @@ public static partial class SparkScenarios
     /// <param name="schedule">Decides the run; a seed is one.</param>
     /// <param name="rules">Spark's rules.</param>
     public static ScenarioRun TooLarge(Schedule schedule, SparkRules? rules = null) =>
-        Play(schedule, [], rules, (spark, cluster) =>
+        PlayProgram(schedule, faults: [], rules, (spark, cluster) =>
         {
             const int partitions = 40;
             var numbers = spark.Range(0, 4_000, partitions).Cache();
             _ = numbers.Count();
             _ = numbers.Count();
-            if (spark.LastJob.ComputedPartitions(numbers) < partitions) return null;
-            new SparkExplanation(cluster.Run).Repeated(
-                SparkExplanation.Computes(numbers),
+            if (spark.LastJob.CountComputedPartitions(numbers) < partitions) return null;
+
+            new SparkExplanation(cluster.Run).ExplainRepeatedWork(
+                report => report.HasComputed(numbers),
                 report => $"computes partition {report.Launch.Partition}, and caches it",
                 "The second pass starts with the evicted partitions. Each will evict one that is needed soon.");
             return new(SparkProperties.Reuse, "Most partitions fit in memory, yet the second pass found none there.")
@@ -214,14 +231,16 @@ public static partial class SparkScenarios
     /// rank.</param>
     public static ScenarioRun Mass(Schedule schedule, bool keepAllMass = true)
     {
-        var links = Links(schedule.Seed);
+        var links = DrawLinks(schedule.Seed);
         var pages = links.SelectMany(link => new[] { link.From, link.To }).Distinct().Count();
-        return Play(schedule, DrawFaults(schedule.Seed), null, (spark, cluster) =>
+        return PlayProgram(schedule, DrawFaults(schedule.Seed), rules: null, (spark, cluster) =>
         {
-            var ranks = PageRank.Run(spark.Parallelize(links), 5, new() { KeepAllMass = keepAllMass }).Result;
+            var programRules = new PageRankRules { KeepAllMass = keepAllMass };
+            var ranks = PageRank.Run(spark.Parallelize(links), iterations: 5, programRules).Result;
             var sum = ranks.Values().Sum();
-            if (Math.Abs(sum - pages) < 1e-9 * pages) return null;
-            new SparkExplanation(cluster.Run).Leaks(ranks, links);
+            if (Math.Abs(sum - pages) < RoundingTolerance * pages) return null;
+
+            new SparkExplanation(cluster.Run).ExplainLeaks(ranks, links);
             return new(SparkProperties.RankIsConserved, $"The ranks of {pages} pages sum to {sum:0.###}, not {pages}.");
         });
     }
@@ -232,7 +251,7 @@ public static partial class SparkScenarios
     /// </summary>
     /// <inheritdoc cref="Counter"/>
     public static ScenarioRun AnyProgram(Schedule schedule, SparkRules? rules = null) =>
-        Play(schedule, DrawFaults(schedule.Seed), rules, (spark, _) =>
+        PlayProgram(schedule, DrawFaults(schedule.Seed), rules, (spark, _) =>
             new RandomProgram(spark, new Rng(schedule.Seed).Fork("program")).FindWrongResult());
 
     /// <summary>The <see cref="HardScenario"/>: a shell on one to five workers.</summary>
@@ -240,18 +259,39 @@ public static partial class SparkScenarios
     public static ScenarioRun Hard(Schedule schedule, SparkRules? rules = null)
     {
         var random = new Rng(schedule.Seed).Fork("cluster");
-        var options = Slow with { Cores = random.Next(1, 4), GiveUpAfter = random.Pick([3, 120]).Seconds() };
-        var shell = new SparkShell(
-            new SparkCluster(random.Next(1, 6), schedule, options),
-            new() { Partitions = random.Next(2, 5), Memory = 1L << random.Next(9, 14), Rules = rules ?? new() },
-            ShellQuestion.All);
+        var options = SlowCluster with { Cores = random.Next(1, 4), GiveUpAfter = random.Pick([3, 120]).Seconds() };
+        var cluster = new SparkCluster(workers: random.Next(1, 6), schedule, options);
+        var sparkOptions = new SparkOptions
+        {
+            Partitions = random.Next(2, 5),
+            Memory = 1L << random.Next(9, 14), // From 512 bytes to 8 KiB.
+            Rules = rules ?? new(),
+        };
+
+        var shell = new SparkShell(cluster, sparkOptions, ShellQuestion.CreateAllQuestions);
         ExpectLosses(shell.Run, () => shell.Jobs);
         return HardScenario.Play(shell, new Swarm(Request: 300.Milliseconds(), Timeout: 1.5.Seconds()));
     }
 
-    private static Violation ReadAgain(SparkCluster cluster, IterationReport round)
+    private static string? DescribeDifference(
+        (int Page, double Rank)[] actual, (int Page, double Rank)[] expected, bool isExact)
     {
-        new SparkExplanation(cluster.Run).Repeated(
+        if (actual.Length != expected.Length)
+            return $"The cluster ranks {actual.Length} pages, but one machine ranks {expected.Length}.";
+
+        foreach (var (actualRow, expectedRow) in actual.Order().Zip(expected.Order()))
+        {
+            var isClose = Math.Abs(actualRow.Rank - expectedRow.Rank) < RoundingTolerance;
+            if (actualRow.Page != expectedRow.Page || !isClose)
+                return $"The cluster says {actualRow}, but one machine says {expectedRow}.";
+        }
+
+        return isExact && !actual.SequenceEqual(expected) ? "The ranks differ in their order or rounding." : null;
+    }
+
+    private static Violation ExplainRepeatedRead(SparkCluster cluster, IterationReport round)
+    {
+        new SparkExplanation(cluster.Run).ExplainRepeatedWork(
             report => report.Context.Metrics.SourceBytes > 0,
             report => $"reads partition {report.Launch.Partition} of the input",
             "The next round needs the links, too. They were not cached, so the driver starts over from the input.",
@@ -259,7 +299,7 @@ public static partial class SparkScenarios
         return new(SparkProperties.Reuse, $"Round {round.Number} has to read the links again, and group them again.");
     }
 
-    private static ScenarioRun Play(
+    private static ScenarioRun PlayProgram(
         Schedule schedule,
         IReadOnlyList<PlannedFault> faults,
         SparkRules? rules,
@@ -267,18 +307,19 @@ public static partial class SparkScenarios
         long memory = 1 << 30,
         ClusterOptions? options = null)
     {
-        var cluster = new SparkCluster(Workers.Length, schedule, options ?? Slow);
+        var cluster = new SparkCluster(Workers.Length, schedule, options ?? SlowCluster);
         var spark = new SparkContext(
             cluster, new SparkOptions { Partitions = 6, Memory = memory, Rules = rules ?? SparkRules.All });
         cluster.Run.Plan(faults);
         if (faults.Count > 0) ExpectLosses(cluster.Run, () => spark.Jobs);
 
         // The deadline ends a program whose action never returns.
-        cluster.Run.Always(() => cluster.Now < Deadline ? null
+        cluster.Run.Always(() => cluster.Now < Deadline
+            ? null
             : new Violation(SparkProperties.Finishes, "The program has waited for minutes.") { IsLiveness = true });
-        return cluster.Play(_ => cluster.Run.Judge(Broken()));
+        return cluster.Play(_ => cluster.Run.Judge(RunProgram()));
 
-        Violation? Broken()
+        Violation? RunProgram()
         {
             try
             {
@@ -292,10 +333,15 @@ public static partial class SparkScenarios
     }
 
     private static void ExpectLosses(Simulation run, Func<IReadOnlyList<JobReport>> jobs) => run
-        .SometimesInTheEnd(
-            "an attempt that came to nothing", () => jobs().Any(job => job.Tasks.Any(task => !task.Succeeded)))
-        .SometimesInTheEnd("a task that was done, lost and done again", () => jobs().Any(job => job.Tasks
-            .Where(task => task.Succeeded).CountBy(task => (task.Stage, task.Partition)).Any(runs => runs.Value > 1)));
+        .SometimesInTheEnd("an attempt that came to nothing", () => jobs().Any(HasFailedAttempt))
+        .SometimesInTheEnd("a task that was done, lost and done again", () => jobs().Any(HasRepeatedTask));
+
+    private static bool HasFailedAttempt(JobReport job) => job.Tasks.Any(task => !task.Succeeded);
+
+    private static bool HasRepeatedTask(JobReport job) => job.Tasks
+        .Where(task => task.Succeeded)
+        .CountBy(task => (task.Stage, task.Partition))
+        .Any(runCount => runCount.Value > 1);
 
     private static IReadOnlyList<PlannedFault> DrawFaults(ulong seed) =>
         new FaultProfile
@@ -308,11 +354,11 @@ public static partial class SparkScenarios
         }.Draw(seed, Workers);
 
     /// <summary>Draws 10 to 24 pages, with two or three links each on average.</summary>
-    private static (int From, int To)[] Links(ulong seed)
+    private static (int From, int To)[] DrawLinks(ulong seed)
     {
         var random = new Rng(seed).Fork("links");
         var pages = random.Next(10, 25);
-        return [.. Enumerable.Range(0, random.Next(2 * pages, 3 * pages))
-            .Select(_ => (random.Next(pages), random.Next(pages)))];
+        var linkCount = random.Next(2 * pages, 3 * pages);
+        return [.. Enumerable.Range(0, linkCount).Select(_ => (random.Next(pages), random.Next(pages)))];
     }
 }

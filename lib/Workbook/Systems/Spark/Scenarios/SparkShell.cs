@@ -21,28 +21,25 @@ public sealed class SparkShell : Cluster<SparkShell>
     private readonly SparkContext _spark;
     private readonly Dictionary<string, string> _rightAnswers;
 
-    /// <summary>The replies of jobs that have failed. They are no wrong answers.</summary>
+    /// <summary>The replies of jobs that have failed. They don't count as wrong.</summary>
     private readonly HashSet<string> _failures = [];
 
     /// <summary>Boots the driver and the workers at virtual time 0.</summary>
     /// <param name="seed">Decides every draw of the run. 1 when left out.</param>
     public SparkShell(Schedule? seed = null)
-        : this(new SparkCluster(workers: 4, seed ?? 1UL), new() { Partitions = 6 }, ShellQuestion.OfThePaper)
+        : this(new SparkCluster(workers: 4, seed ?? 1UL), new() { Partitions = 6 }, ShellQuestion.CreatePaperQuestions)
     {
     }
 
     internal SparkShell(
-        SparkCluster cluster, SparkOptions options, Func<SparkContext, IEnumerable<ShellQuestion>> questions)
+        SparkCluster cluster, SparkOptions options, Func<SparkContext, IEnumerable<ShellQuestion>> createQuestions)
         : base(cluster.Run)
     {
         _spark = new SparkContext(cluster, options with { Threads = 1 });
-        _rightAnswers = questions(new SparkContext(new SparkOptions { Threads = 1, Partitions = options.Partitions }))
-            .ToDictionary(question => question.Name, question => question.Said(question.Records.Collect()));
-        Run.Operations =
-        [
-            .. questions(_spark).Select(question => new ClientOperation(SparkMachines.Driver, question.Name, driver =>
-                ((SparkDriver)driver).InTurn(() => Answer(question))) { IsRead = true }),
-        ];
+        var oneMachine = new SparkContext(new SparkOptions { Threads = 1, Partitions = options.Partitions });
+        _rightAnswers = createQuestions(oneMachine)
+            .ToDictionary(question => question.Name, question => question.FormatAnswer(question.Records.Collect()));
+        Run.Operations = [.. createQuestions(_spark).Select(CreateOperation)];
     }
 
     /// <summary>The reports of the jobs so far, oldest first.</summary>
@@ -59,9 +56,11 @@ public sealed class SparkShell : Cluster<SparkShell>
     /// </summary>
     public override SparkShell Quiesce()
     {
-        if (base.Quiesce().Run.IsTruncated) return this;
-        var failure = Run.Requests.TakeLast(Run.Operations.Count).Select(request => request.Answer)
-            .FirstOrDefault(answer => answer is not null && _failures.Contains(answer));
+        base.Quiesce();
+        if (Run.IsTruncated) return this;
+
+        var finalAnswers = Run.Requests.TakeLast(Run.Operations.Count).Select(request => request.Answer);
+        var failure = finalAnswers.FirstOrDefault(answer => answer is not null && _failures.Contains(answer));
         if (failure is not null) Run.Judge(new Violation(SparkProperties.Finishes, failure) { IsLiveness = true });
         return this;
     }
@@ -72,26 +71,40 @@ public sealed class SparkShell : Cluster<SparkShell>
     /// <summary>
     /// Checks that each answer matches a single machine's, whatever happened to the workers.
     /// </summary>
-    protected override ScenarioRun WithFinalChecks(ScenarioRun played) => played.WithViolation(
-        FirstWrong(Run.Requests.Where(request => request.Answer is { } answer && !_failures.Contains(answer))));
+    protected override ScenarioRun WithFinalChecks(ScenarioRun played) => played.WithViolation(FindWrongAnswer());
 
-    private Violation? FirstWrong(IEnumerable<ClientRequest> requests) => (
-        from request in requests
-        let name = request.Operation.Name
-        where !Records(request.Answer!).SequenceEqual(Records(_rightAnswers[name]))
-        select new Violation(
-            SparkProperties.FaultTolerance,
-            $"The answer to “{name}” was “{request.Answer}”; one machine says “{_rightAnswers[name]}”."))
-        .FirstOrDefault();
+    private Violation? FindWrongAnswer()
+    {
+        foreach (var request in Run.Requests)
+        {
+            if (request.Answer is not { } answer || _failures.Contains(answer)) continue;
+
+            var question = request.Operation.Name;
+            var rightAnswer = _rightAnswers[question];
+            if (SortRecords(answer).SequenceEqual(SortRecords(rightAnswer))) continue;
+            return new Violation(
+                SparkProperties.FaultTolerance,
+                $"The answer to “{question}” was “{answer}”; one machine says “{rightAnswer}”.");
+        }
+
+        return null;
+    }
+
+    private ClientOperation CreateOperation(ShellQuestion question)
+    {
+        return new(SparkMachines.Driver, question.Name, AskDriver) { IsRead = true };
+
+        Task<string> AskDriver(Process driver) => ((SparkDriver)driver).RunInTurn(() => AnswerQuestion(question));
+    }
 
     /// <summary>Spark promises no order of the records after a shuffle.</summary>
-    private static IEnumerable<string> Records(string answer) => answer.Split(", ").Order(StringComparer.Ordinal);
+    private static IEnumerable<string> SortRecords(string answer) => answer.Split(", ").Order(StringComparer.Ordinal);
 
-    private async Task<string> Answer(ShellQuestion question)
+    private async Task<string> AnswerQuestion(ShellQuestion question)
     {
         try
         {
-            return question.Said(await _spark.CollectInside(question.Records));
+            return question.FormatAnswer(await _spark.CollectInSimulation(question.Records));
         }
         catch (SparkException exception)
         {

@@ -6,16 +6,17 @@ namespace Workbook.Spark.Scheduling;
 /// </summary>
 internal sealed class MapOutputTracker
 {
-    private readonly Dictionary<WideDependency, string?[]> _holders = new(ReferenceEqualityComparer.Instance);
+    /// <summary>Each shuffle has one holder per map task, or null for a missing output.</summary>
+    private readonly Dictionary<WideDependency, string?[]> _holdersByShuffle = new(ReferenceEqualityComparer.Instance);
 
-    public void Register(WideDependency shuffle, int map, string holder) => Of(shuffle)[map] = holder;
+    public void Register(WideDependency shuffle, int map, string holder) => GetOrAddHolders(shuffle)[map] = holder;
 
-    public void Lost(WideDependency shuffle, int map) => Of(shuffle)[map] = null;
+    public void ForgetOutput(WideDependency shuffle, int map) => GetOrAddHolders(shuffle)[map] = null;
 
     /// <summary>Forgets one machine's outputs of a shuffle.</summary>
-    public void Lost(WideDependency shuffle, string holder)
+    public void ForgetOutputs(WideDependency shuffle, string holder)
     {
-        var holders = Of(shuffle);
+        var holders = GetOrAddHolders(shuffle);
         for (var map = 0; map < holders.Length; map++)
         {
             if (holders[map] == holder) holders[map] = null;
@@ -23,25 +24,25 @@ internal sealed class MapOutputTracker
     }
 
     /// <summary>Forgets all outputs of a lost machine.</summary>
-    public void Lost(string holder)
+    public void ForgetMachine(string holder)
     {
-        foreach (var shuffle in _holders.Keys) Lost(shuffle, holder);
+        foreach (var shuffle in _holdersByShuffle.Keys) ForgetOutputs(shuffle, holder);
     }
 
-    public string? Holder(WideDependency shuffle, int map) => _holders.GetValueOrDefault(shuffle)?[map];
+    public string? HolderOf(WideDependency shuffle, int map) => _holdersByShuffle.GetValueOrDefault(shuffle)?[map];
 
-    public bool IsWhole(WideDependency shuffle) =>
-        _holders.TryGetValue(shuffle, out var holders) && !holders.Contains(null);
+    public bool IsComplete(WideDependency shuffle) =>
+        _holdersByShuffle.TryGetValue(shuffle, out var holders) && !holders.Contains(null);
 
     /// <summary>The shuffles whose map outputs all exist.</summary>
-    public IEnumerable<WideDependency> Whole => _holders.Keys.Where(IsWhole);
+    public IEnumerable<WideDependency> CompleteShuffles => _holdersByShuffle.Keys.Where(IsComplete);
 
-    public void Forget(WideDependency shuffle) => _holders.Remove(shuffle);
+    public void Forget(WideDependency shuffle) => _holdersByShuffle.Remove(shuffle);
 
-    private string?[] Of(WideDependency shuffle)
+    private string?[] GetOrAddHolders(WideDependency shuffle)
     {
-        if (!_holders.TryGetValue(shuffle, out var holders))
-            _holders[shuffle] = holders = new string?[shuffle.Parent.Partitions];
-        return holders;
+        if (!_holdersByShuffle.ContainsKey(shuffle))
+            _holdersByShuffle[shuffle] = new string?[shuffle.Parent.Partitions];
+        return _holdersByShuffle[shuffle];
     }
 }

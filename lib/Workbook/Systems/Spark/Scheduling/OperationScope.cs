@@ -1,7 +1,7 @@
 namespace Workbook.Spark.Scheduling;
 
-/// <summary>The kind of work that a site does.</summary>
-internal enum Work
+/// <summary>The kind of work that a scope does.</summary>
+internal enum ScopeKind
 {
     /// <summary>A partition of a dataset is computed.</summary>
     Dataset,
@@ -14,10 +14,10 @@ internal enum Work
 }
 
 /// <summary>
-/// One operation's functions at work on one partition. A site counts their records and explains
-/// their failures. Accumulator updates are attributed to the site that is running.
+/// One operation's functions at work on one partition. A scope counts their records and explains
+/// their failures. Accumulator updates are attributed to the scope that is running.
 /// </summary>
-/// <param name="work">The kind of work.</param>
+/// <param name="kind">The kind of work.</param>
 /// <param name="number">The number of the dataset, shuffle or job.</param>
 /// <param name="operation">
 /// The operation's name: <c>map</c>, <c>reduceByKey</c>, <c>collect</c>.
@@ -27,51 +27,55 @@ internal enum Work
 /// </param>
 /// <param name="partition">The dataset's partition.</param>
 /// <param name="task">The task they run in.</param>
-internal sealed class OperationScope(Work work, int number, string operation, Rdd rdd, int partition, TaskContext task)
+internal sealed class OperationScope(
+    ScopeKind kind, int number, string operation, Rdd rdd, int partition, TaskContext task)
 {
+    private const int MaxQuoteLength = 80;
+
     /// <summary>Returns the record that is being processed. Null if there is none.</summary>
-    private Func<object?>? _current;
+    private Func<object?>? _getCurrentRecord;
 
     public Rdd Rdd => rdd;
 
     public int Partition => partition;
 
-    /// <summary>Identifies the site. Accumulators add up in the order of these keys.</summary>
-    public (Work Work, int Number, int Partition) Key => (work, number, partition);
+    /// <summary>Identifies the scope. Accumulators add up in the order of these keys.</summary>
+    public (ScopeKind Kind, int Number, int Partition) Key => (kind, number, partition);
 
     /// <summary>The number of records so far, including the one that is being processed.</summary>
-    public long Records { get; private set; }
+    public long RecordCount { get; private set; }
 
-    private string What => $"{operation} ({(work == Work.Dataset ? "" : "on ")}{rdd.Label})";
+    private string Description =>
+        kind == ScopeKind.Dataset ? $"{operation} ({rdd.Label})" : $"{operation} (on {rdd.Label})";
 
     /// <summary>The error for a function that returns null instead of a sequence.</summary>
-    public static InvalidOperationException NoSequence() =>
+    public static InvalidOperationException CreateNullSequenceError() =>
         new("it gave null instead of a sequence; for no records give an empty one, []");
 
-    /// <summary>Marks this site as running, and stops the task if it was canceled.</summary>
+    /// <summary>Marks this scope as running, and stops the task if it was canceled.</summary>
     public void Begin()
     {
-        task.Running = this;
+        task.RunningScope = this;
         task.Cancel.ThrowIfCancellationRequested();
     }
 
     /// <summary>
     /// Hands the operation its input. Earlier operations run whenever it asks for a record, so this
-    /// site begins again with each one.
+    /// scope begins again with each one.
     /// </summary>
     public IEnumerable<T> Consume<T>(IEnumerable<T> input)
     {
-        var current = default(T);
+        var currentRecord = default(T);
         foreach (var record in input)
         {
-            current = record;
-            _current ??= () => current;
-            Records++;
+            currentRecord = record;
+            _getCurrentRecord ??= () => currentRecord;
+            RecordCount++;
             Begin();
             yield return record;
         }
 
-        _current = null;
+        _getCurrentRecord = null;
         Begin();
         End();
     }
@@ -80,7 +84,7 @@ internal sealed class OperationScope(Work work, int number, string operation, Rd
     /// Surrounds a <c>yield</c>, during which later operations run. After it, more of a lazy
     /// function runs: its next step, or its <c>finally</c> blocks if the reader stops early.
     /// </summary>
-    public Resumption Yielding()
+    public Resumption Suspend()
     {
         task.Cancel.ThrowIfCancellationRequested();
         return new(task, this);
@@ -90,41 +94,45 @@ internal sealed class OperationScope(Work work, int number, string operation, Rd
     public IEnumerable<T> Produce<T>(Func<IEnumerable<T>> source)
     {
         Begin();
-        foreach (var record in source() ?? throw NoSequence())
+        var records = source() ?? throw CreateNullSequenceError();
+        foreach (var record in records)
         {
-            Records++;
-            using (Yielding()) yield return record;
+            RecordCount++;
+            using (Suspend()) yield return record;
         }
 
         End();
     }
 
     /// <summary>
-    /// Marks the end of the partition, so this site's accumulator updates are complete.
+    /// Marks the end of the partition, so this scope's accumulator updates are complete.
     /// </summary>
-    public void End() => task.Ended(this);
+    public void End() => task.EndScope(this);
 
     /// <summary>Says where a function has failed, and on which record if there is one.</summary>
-    public SparkException Failed(Exception exception)
+    public SparkException CreateFunctionError(Exception exception)
     {
-        var place = _current is null ? $"in partition {partition}" : $"at {Place(Records - 1)}, {Shown(_current())}";
-        return new($"The function of {What} failed {place}: {SparkException.Of(exception)}.", exception)
+        var place = _getCurrentRecord is null
+            ? $"in partition {partition}"
+            : $"at {DescribePlace(RecordCount - 1)}, {QuoteRecord(_getCurrentRecord())}";
+        return new($"The function of {Description} failed {place}: {SparkException.Describe(exception)}.", exception)
         {
             Partition = partition,
-            Record = _current is null ? null : Records - 1,
+            Record = _getCurrentRecord is null ? null : RecordCount - 1,
         };
     }
 
     /// <summary>Says which record's key has no partition.</summary>
-    public SparkException Unplaced(object? record, Exception exception)
+    public SparkException CreatePartitioningError(object? record, Exception exception)
     {
         var reason = exception is ArgumentNullException
             ? "its key is null; filter such records out, or give them a key"
-            : SparkException.Of(exception);
-        return new($"{What} has no place for {Place(Records - 1)}, {Shown(record)}: {reason}.", exception)
+            : SparkException.Describe(exception);
+        var place = DescribePlace(RecordCount - 1);
+        return new($"{Description} has no place for {place}, {QuoteRecord(record)}: {reason}.", exception)
         {
             Partition = partition,
-            Record = Records - 1,
+            Record = RecordCount - 1,
         };
     }
 
@@ -132,23 +140,29 @@ internal sealed class OperationScope(Work work, int number, string operation, Rd
     /// Whether the program's function threw the exception. Spark's own errors and cancellations
     /// need no explanation.
     /// </summary>
-    public bool IsOfTheFunction(Exception exception) => exception switch
+    public bool IsUserError(Exception exception) => exception switch
     {
         SparkException or FetchFailedException => false,
         OperationCanceledException => !task.Cancel.IsCancellationRequested,
         _ => true,
     };
 
-    private string Place(long record)
+    private string DescribePlace(long record)
     {
         var place = $"record {record} of partition {partition}";
-        if (work != Work.Dataset) return rdd.PlaceOf(partition, record) is { } its ? $"{its} ({place})" : place;
-        if (rdd.Dependencies is not [NarrowDependency narrow] || narrow.ParentsOf(partition) is not [var from])
-            return place;
-        return narrow.Parent.PlaceOf(from, record) is { } line ? $"{line} ({place})" : place;
+        return FindOrigin(record) is { } origin ? $"{origin} ({place})" : place;
     }
 
-    private static string Shown(object? record)
+    /// <summary>The file and line of an input record, if it comes straight from a file.</summary>
+    private string? FindOrigin(long record)
+    {
+        if (kind != ScopeKind.Dataset) return rdd.DescribeOrigin(partition, record);
+        if (rdd.Dependencies is not [NarrowDependency dependency]) return null;
+        if (dependency.ParentsOf(partition) is not [var parentPartition]) return null;
+        return dependency.Parent.DescribeOrigin(parentPartition, record);
+    }
+
+    private static string QuoteRecord(object? record)
     {
         string text;
         try
@@ -160,11 +174,12 @@ internal sealed class OperationScope(Work work, int number, string operation, Rd
             text = $"whose ToString throws {e.GetType().Name}";
         }
 
-        return text.Length > 80 ? $"'{text[..80]}…'" : $"'{text}'";
+        return text.Length > MaxQuoteLength ? $"'{text[..MaxQuoteLength]}…'" : $"'{text}'";
     }
 
+    /// <summary>Makes a scope the running one again when it is disposed.</summary>
     internal readonly struct Resumption(TaskContext task, OperationScope scope) : IDisposable
     {
-        public void Dispose() => task.Running = scope;
+        public void Dispose() => task.RunningScope = scope;
     }
 }

@@ -6,7 +6,7 @@ namespace Workbook.Spark.Scheduling;
 internal abstract class SparkJob(string action, Rdd rdd, IReadOnlyList<int> partitions)
 {
     /// <summary>The number of the job in its context, from 0.</summary>
-    public int Number { get; } = rdd.Context.NextJob();
+    public int Number { get; } = rdd.Context.AllocateJobNumber();
 
     public string Action => action;
 
@@ -28,9 +28,11 @@ internal sealed class SparkJob<T, TResult>(
     string action, Rdd<T> rdd, IReadOnlyList<int> partitions, Func<IEnumerable<T>, OperationScope, TResult> body)
     : SparkJob(action, rdd, partitions)
 {
+    private const int NullResultBytes = 64;
+
     public override object? Run(int partition, TaskContext task)
     {
-        var scope = task.At(Work.Action, Number, Action, rdd, partition);
+        var scope = task.BeginScope(ScopeKind.Action, Number, Action, rdd, partition);
         return body(scope.Consume(rdd.Read(partition, task)), scope);
     }
 
@@ -38,7 +40,7 @@ internal sealed class SparkJob<T, TResult>(
     {
         T[] records => RecordSize.Of<T>(records),
         TResult value => RecordSize.Of([value]),
-        _ => 64,
+        _ => NullResultBytes,
     };
 }
 
@@ -50,7 +52,7 @@ internal interface IEngine
     (IReadOnlyList<object?> Results, JobReport Report) Run(SparkJob job);
 
     /// <summary>The number of a dataset's partitions that are kept.</summary>
-    int KeptPartitions(Rdd rdd);
+    int CountCachedPartitions(Rdd rdd);
 
     /// <summary>Drops a dataset's kept partitions.</summary>
     void Forget(Rdd rdd);

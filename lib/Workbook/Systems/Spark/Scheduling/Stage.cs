@@ -11,14 +11,18 @@ internal sealed class Stage
     /// The shuffles that it needs, if none of its datasets is ever kept. That is true of most
     /// stages in a long loop.
     /// </summary>
-    private readonly IReadOnlyList<WideDependency>? _needs;
+    private readonly IReadOnlyList<WideDependency>? _fixedInputShuffles;
 
     private Stage(Rdd rdd, WideDependency? shuffle, IReadOnlyList<int> partitions)
     {
-        (Rdd, Shuffle, Partitions) = (rdd, shuffle, partitions);
-        MayNeed = [.. Needs(_ => false)];
-        if (!Pipeline(_ => false).Any(each => each.IsCheckpointed || each.StorageLevel != StorageLevel.None))
-            _needs = MayNeed;
+        Rdd = rdd;
+        Shuffle = shuffle;
+        Partitions = partitions;
+        AllInputShuffles = [.. FindInputShuffles(isMaterialized: _ => false)];
+
+        var datasets = WalkPipeline(isMaterialized: _ => false);
+        var mayKeepData = datasets.Any(dataset => dataset.IsCheckpointed || dataset.StorageLevel != StorageLevel.None);
+        if (!mayKeepData) _fixedInputShuffles = AllInputShuffles;
     }
 
     /// <summary>
@@ -39,55 +43,65 @@ internal sealed class Stage
     public IReadOnlyList<int> Partitions { get; }
 
     /// <summary>The shuffles that its tasks fetch from when nothing is kept.</summary>
-    public IReadOnlyList<WideDependency> MayNeed { get; }
+    public IReadOnlyList<WideDependency> AllInputShuffles { get; }
 
     /// <summary>The shuffles that its tasks fetch from.</summary>
-    /// <param name="isKept">Whether all partitions of a dataset are kept, so that nothing before it
-    /// is needed.</param>
-    public IEnumerable<WideDependency> Needs(Func<Rdd, bool> isKept) =>
-        _needs ?? Pipeline(isKept).Where(each => !isKept(each))
-            .SelectMany(each => each.Dependencies.OfType<WideDependency>());
+    /// <param name="isMaterialized">
+    /// Whether a whole dataset is cached or checkpointed, so that nothing before it is needed.
+    /// </param>
+    public IEnumerable<WideDependency> FindInputShuffles(Func<Rdd, bool> isMaterialized)
+    {
+        if (_fixedInputShuffles is not null) return _fixedInputShuffles;
+        return WalkPipeline(isMaterialized)
+            .Where(dataset => !isMaterialized(dataset))
+            .SelectMany(dataset => dataset.Dependencies.OfType<WideDependency>());
+    }
 
     /// <summary>
     /// The datasets that its tasks compute, the last one first; those that are kept end their
     /// branch.
     /// </summary>
-    public IEnumerable<Rdd> Pipeline(Func<Rdd, bool> isKept)
+    public IEnumerable<Rdd> WalkPipeline(Func<Rdd, bool> isMaterialized)
     {
-        var seen = new HashSet<Rdd> { Rdd };
-        var waiting = new Stack<Rdd>([Rdd]);
-        while (waiting.TryPop(out var next))
+        var visited = new HashSet<Rdd> { Rdd };
+        var toVisit = new Stack<Rdd>([Rdd]);
+        while (toVisit.TryPop(out var next))
         {
             yield return next;
-            if (isKept(next)) continue;
+            if (isMaterialized(next)) continue;
             foreach (var narrow in next.Dependencies.OfType<NarrowDependency>().Reverse())
             {
-                if (seen.Add(narrow.Parent)) waiting.Push(narrow.Parent);
+                if (visited.Add(narrow.Parent)) toVisit.Push(narrow.Parent);
             }
         }
     }
 
-    /// <summary>Cuts a job's lineage at its shuffles.</summary>
+    /// <summary>
+    /// Cuts a job's lineage at its shuffles. A depth-first search starts at the action, and numbers
+    /// a stage once all stages that feed it have their numbers.
+    /// </summary>
     /// <returns>All stages, each after those it depends on. The last is the action's.</returns>
-    public static IReadOnlyList<Stage> Of(SparkJob job)
+    public static IReadOnlyList<Stage> PlanStages(SparkJob job)
     {
         var stages = new List<Stage>();
-        var planned = new HashSet<WideDependency>(ReferenceEqualityComparer.Instance);
+        var plannedShuffles = new HashSet<WideDependency>(ReferenceEqualityComparer.Instance);
 
         // A loop of a thousand rounds has a thousand stages, which is too deep for recursion.
-        var waiting = new Stack<Stage>([new Stage(job.Rdd, null, [.. job.Partitions.Distinct()])]);
-        while (waiting.TryPeek(out var next))
+        var openStages = new Stack<Stage>();
+        openStages.Push(new Stage(job.Rdd, shuffle: null, [.. job.Partitions.Distinct()]));
+        while (openStages.TryPeek(out var stage))
         {
-            if (next.MayNeed.FirstOrDefault(shuffle => !planned.Contains(shuffle)) is { } missing)
+            if (stage.AllInputShuffles.FirstOrDefault(shuffle => !plannedShuffles.Contains(shuffle)) is { } input)
             {
-                waiting.Push(new Stage(missing.Parent, missing, [.. Enumerable.Range(0, missing.Parent.Partitions)]));
+                var partitions = Enumerable.Range(0, input.Parent.Partitions);
+                openStages.Push(new Stage(input.Parent, input, [.. partitions]));
                 continue;
             }
 
-            waiting.Pop();
-            if (next.Shuffle is { } shuffle) planned.Add(shuffle);
-            next.Number = stages.Count;
-            stages.Add(next);
+            openStages.Pop();
+            if (stage.Shuffle is { } shuffle) plannedShuffles.Add(shuffle);
+            stage.Number = stages.Count;
+            stages.Add(stage);
         }
 
         return stages;

@@ -12,11 +12,11 @@ internal sealed class TaskContext(IExecutor executor, CancellationToken cancel)
     [ThreadStatic]
     private static TaskContext? s_current;
 
-    private static readonly AsyncLocal<bool> Inside = new();
+    private static readonly AsyncLocal<bool> IsInTaskFlow = new();
 
-    private readonly List<OperationScope> _sites = [];
-    private readonly HashSet<OperationScope> _ended = [];
-    private readonly Dictionary<(Accumulator Accumulator, OperationScope Site), object> _told = [];
+    private readonly List<OperationScope> _scopes = [];
+    private readonly HashSet<OperationScope> _endedScopes = [];
+    private readonly Dictionary<(Accumulator Accumulator, OperationScope Scope), object> _updates = [];
 
     /// <summary>
     /// The task that this thread is running. Null outside tasks, where actions may be called.
@@ -26,7 +26,7 @@ internal sealed class TaskContext(IExecutor executor, CancellationToken cancel)
     /// <summary>
     /// Whether this code belongs to a task, even on a thread or continuation that the task started.
     /// </summary>
-    public static bool IsInside => Inside.Value;
+    public static bool IsInsideTask => IsInTaskFlow.Value;
 
     public IExecutor Executor => executor;
 
@@ -34,28 +34,28 @@ internal sealed class TaskContext(IExecutor executor, CancellationToken cancel)
 
     public TaskMetrics Metrics { get; } = new();
 
-    /// <summary>The site whose function is running.</summary>
-    public OperationScope Running { get; set; } = null!;
+    /// <summary>The scope whose function is running.</summary>
+    public OperationScope RunningScope { get; set; } = null!;
 
-    /// <summary>Creates the site that computes a partition of a dataset.</summary>
-    public OperationScope At(Rdd rdd, int partition)
+    /// <summary>Creates the scope that computes a partition of a dataset.</summary>
+    public OperationScope CreateScope(Rdd rdd, int partition)
     {
-        var scope = new OperationScope(Work.Dataset, rdd.Id, rdd.Operation, rdd, partition, this);
-        _sites.Add(scope);
+        var scope = new OperationScope(ScopeKind.Dataset, rdd.Id, rdd.Operation, rdd, partition, this);
+        _scopes.Add(scope);
         return scope;
     }
 
     /// <summary>
-    /// Creates and starts the site of a shuffle or an action, which consumes a partition.
+    /// Creates and starts the scope of a shuffle or an action, which consumes a partition.
     /// </summary>
-    public OperationScope At(Work work, int number, string operation, Rdd rdd, int partition)
+    public OperationScope BeginScope(ScopeKind kind, int number, string operation, Rdd rdd, int partition)
     {
-        var scope = new OperationScope(work, number, operation, rdd, partition, this);
+        var scope = new OperationScope(kind, number, operation, rdd, partition, this);
         scope.Begin();
         return scope;
     }
 
-    public void Ended(OperationScope scope) => _ended.Add(scope);
+    public void EndScope(OperationScope scope) => _endedScopes.Add(scope);
 
     /// <summary>
     /// Runs the task on this thread in the invariant culture, so that results are the same in every
@@ -63,37 +63,46 @@ internal sealed class TaskContext(IExecutor executor, CancellationToken cancel)
     /// </summary>
     public TResult Run<TResult>(Func<TaskContext, TResult> work)
     {
-        var before = (s_current, Inside.Value, CultureInfo.CurrentCulture);
-        (s_current, Inside.Value, CultureInfo.CurrentCulture) = (this, true, CultureInfo.InvariantCulture);
+        var previousTask = s_current;
+        var wasInside = IsInTaskFlow.Value;
+        var previousCulture = CultureInfo.CurrentCulture;
+
+        s_current = this;
+        IsInTaskFlow.Value = true;
+        CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
         try
         {
             var result = work(this);
-            Metrics.Records = _sites.Sum(scope => scope.Records);
+            Metrics.Records = _scopes.Sum(scope => scope.RecordCount);
             return result;
         }
-        catch (Exception e) when (Running is { } scope && scope.IsOfTheFunction(e))
+        catch (Exception e) when (RunningScope is { } scope && scope.IsUserError(e))
         {
-            throw scope.Failed(e);
+            throw scope.CreateFunctionError(e);
         }
         finally
         {
-            (s_current, Inside.Value, CultureInfo.CurrentCulture) = before;
+            s_current = previousTask;
+            IsInTaskFlow.Value = wasInside;
+            CultureInfo.CurrentCulture = previousCulture;
         }
     }
 
     /// <summary>The extra time that the functions declare for the simulated cluster.</summary>
-    public TimeSpan TimeOfFunctions() =>
-        _sites.Aggregate(TimeSpan.Zero, (sum, scope) => sum + (scope.Records * scope.Rdd.TimePerRecord));
+    public TimeSpan SumDeclaredCosts() =>
+        _scopes.Aggregate(TimeSpan.Zero, (sum, scope) => sum + (scope.RecordCount * scope.Rdd.TimePerRecord));
 
     /// <summary>The running function's updates to an accumulator so far.</summary>
-    public T? Told<T>(Accumulator accumulator) where T : class => _told.GetValueOrDefault((accumulator, Running)) as T;
+    public T? GetUpdate<T>(Accumulator accumulator)
+        where T : class => _updates.GetValueOrDefault((accumulator, RunningScope)) as T;
 
-    public void Tell(Accumulator accumulator, object sum) => _told[(accumulator, Running)] = sum;
+    public void SetUpdate(Accumulator accumulator, object sum) => _updates[(accumulator, RunningScope)] = sum;
 
     /// <summary>Commits the accumulator updates after the task has succeeded.</summary>
-    public void Commit()
+    public void CommitUpdates()
     {
-        foreach (var ((accumulator, scope), sum) in _told) accumulator.Commit(scope, sum, _ended.Contains(scope));
+        foreach (var ((accumulator, scope), sum) in _updates)
+            accumulator.Commit(scope, sum, isComplete: _endedScopes.Contains(scope));
     }
 }
 
@@ -106,21 +115,21 @@ internal interface IExecutor
     /// The outputs of a shuffle's map tasks, in the order of the parent's partitions.
     /// </summary>
     /// <exception cref="FetchFailedException">An output is missing.</exception>
-    IReadOnlyList<MapOutput> Fetch(WideDependency shuffle, int partition);
+    IReadOnlyList<MapOutput> FetchMapOutputs(WideDependency shuffle, int partition);
 
     /// <summary>A kept partition. Null if it was never kept, or was evicted.</summary>
-    Block? Cached(Rdd rdd, int partition);
+    Block? FindCachedBlock(Rdd rdd, int partition);
 
     /// <summary>Keeps a partition as the dataset's storage level says, if there is room.</summary>
-    void Keep(Rdd rdd, int partition, Block block);
+    void CacheBlock(Rdd rdd, int partition, Block block);
 
     /// <summary>A partition from the checkpoint.</summary>
-    Block Checkpointed(Rdd rdd, int partition);
+    Block ReadCheckpoint(Rdd rdd, int partition);
 
     bool HasCheckpoint(Rdd rdd, int partition);
 
     /// <summary>Writes a partition to stable storage.</summary>
-    void Checkpoint(Rdd rdd, int partition, Block block);
+    void WriteCheckpoint(Rdd rdd, int partition, Block block);
 }
 
 /// <summary>

@@ -32,10 +32,10 @@ public sealed record TaskMetrics
     /// <summary>
     /// The partitions that were computed, each with its dataset's <see cref="Rdd.Id"/>.
     /// </summary>
-    public IReadOnlyList<(int Rdd, int Partition)> Computed => Partitions;
+    public IReadOnlyList<(int Rdd, int Partition)> Computed => ComputedPartitions;
 
     /// <summary>The records that went through functions, counted once per function.</summary>
     public long Records { get; internal set; }
 
-    internal List<(int Rdd, int Partition)> Partitions { get; } = [];
+    internal List<(int Rdd, int Partition)> ComputedPartitions { get; } = [];
 }

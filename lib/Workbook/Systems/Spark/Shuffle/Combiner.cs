@@ -10,18 +10,21 @@ namespace Workbook.Spark.Shuffle;
 internal sealed class Combiner<TKey, TCombined>(int capacity = 0)
 {
 #pragma warning disable CS8714 // A dataset's key type may allow null. A null key is refused below.
-    private readonly Dictionary<TKey, TCombined> _values = new(capacity, ByAllFields.WhereNeeded);
+    private readonly Dictionary<TKey, TCombined> _values = new(capacity, AllFieldsComparer.InstanceIfNeeded);
 
     /// <summary>The place of a key's value. A new key starts with the type's default.</summary>
-    public ref TCombined At(TKey key, out bool isKnown) =>
-        ref CollectionsMarshal.GetValueRefOrAddDefault(_values, key ?? throw RecordHash.NullKey(), out isKnown)!;
+    public ref TCombined GetOrAddSlot(TKey key, out bool isKnown)
+    {
+        var validKey = key ?? throw RecordHash.NullKey();
+        return ref CollectionsMarshal.GetValueRefOrAddDefault(_values, validKey, out isKnown)!;
+    }
 #pragma warning restore CS8714
 
     /// <summary>Combines a value with the earlier values of its key.</summary>
     public void Add(TKey key, TCombined value, Func<TCombined, TCombined, TCombined> reduce)
     {
-        ref var combined = ref At(key, out var isKnown);
-        combined = isKnown ? reduce(combined, value) : value;
+        ref var slot = ref GetOrAddSlot(key, out var isKnown);
+        slot = isKnown ? reduce(slot, value) : value;
     }
 
     public bool TryGet(TKey key, out TCombined value) =>
@@ -29,8 +32,14 @@ internal sealed class Combiner<TKey, TCombined>(int capacity = 0)
 
     public (TKey Key, TCombined Value)[] ToArray()
     {
-        var (records, count) = (new (TKey, TCombined)[_values.Count], 0);
-        foreach (var (key, value) in _values) records[count++] = (key, value);
+        var records = new (TKey, TCombined)[_values.Count];
+        var count = 0;
+        foreach (var (key, value) in _values)
+        {
+            records[count] = (key, value);
+            count++;
+        }
+
         return records;
     }
 
@@ -38,9 +47,10 @@ internal sealed class Combiner<TKey, TCombined>(int capacity = 0)
     /// .NET hashes a plain struct by its first field only, and a long by the xor of its halves.
     /// Many keys would then collide.
     /// </summary>
-    private sealed class ByAllFields : IEqualityComparer<TKey>
+    private sealed class AllFieldsComparer : IEqualityComparer<TKey>
     {
-        public static readonly ByAllFields? WhereNeeded =
+        /// <summary>Null for the key types that the default comparer hashes well.</summary>
+        public static readonly AllFieldsComparer? InstanceIfNeeded =
             typeof(TKey) == typeof(int) || typeof(TKey) == typeof(string) ? null : new();
 
         public bool Equals(TKey? left, TKey? right) => EqualityComparer<TKey>.Default.Equals(left, right);

@@ -7,45 +7,54 @@ namespace Workbook.Spark.Shuffle;
 /// </summary>
 internal static class KeySample
 {
-    private const int KeysOfARange = 60;
+    private const int KeysPerRange = 60;
+    private const int MaxKeysPerPartition = 1_000_000;
+    private const ulong Seed = 6824;
 
     public static TKey[] Of<TKey, TValue>(Rdd<(TKey Key, TValue Value)> pairs, int ranges)
     {
-        var each = (int)Math.Clamp((long)KeysOfARange * ranges / pairs.Partitions, KeysOfARange, 1_000_000);
-        var all = Enumerable.Range(0, pairs.Partitions);
-        var samples = pairs.Context.Run(
-            "sample for sortByKey", pairs, all, (records, scope) => Reservoir(records, scope.Partition, each));
+        var wantedKeys = (long)KeysPerRange * ranges;
+        var keysPerPartition = (int)Math.Clamp(wantedKeys / pairs.Partitions, KeysPerRange, MaxKeysPerPartition);
+        var samples = pairs.RunOnAllPartitions(
+            "sample for sortByKey", (records, scope) => SamplePartition(records, scope.Partition, keysPerPartition));
 
         // Take more keys from a large partition than from a small one.
-        var most = samples.Max(sample => sample.Seen);
-        return
-        [
-            .. from sample in samples
-               where sample.Seen > 0
-               let wanted = (int)Math.Max(1, Math.Min(sample.Keys.Length, sample.Seen * each / most))
-               from at in Enumerable.Range(0, wanted)
-               select sample.Keys[(int)((long)at * sample.Keys.Length / wanted)],
-        ];
+        var maxRecordCount = samples.Max(sample => sample.RecordCount);
+        var chosenKeys = new List<TKey>();
+        foreach (var (keys, recordCount) in samples)
+        {
+            if (recordCount == 0) continue;
+            var share = Math.Clamp(recordCount * keysPerPartition / maxRecordCount, 1, keys.Length);
+            for (var index = 0L; index < share; index++) chosenKeys.Add(keys[index * keys.Length / share]);
+        }
+
+        return [.. chosenKeys];
     }
 
     /// <summary>
-    /// Draws up to <paramref name="places"/> keys, each record with the same probability (reservoir
-    /// sampling, Vitter's algorithm R).
+    /// Draws up to <paramref name="capacity"/> keys, each record with the same probability
+    /// (reservoir sampling, Vitter's algorithm R).
     /// </summary>
-    private static (TKey[] Keys, long Seen) Reservoir<TKey, TValue>(
-        IEnumerable<(TKey Key, TValue Value)> records, int partition, int places)
+    private static (TKey[] Keys, long RecordCount) SamplePartition<TKey, TValue>(
+        IEnumerable<(TKey Key, TValue Value)> records, int partition, int capacity)
     {
-        var random = new Rng(6824).Fork($"sample of partition {partition}");
+        var random = new Rng(Seed).Fork($"sample of partition {partition}");
         var keys = new List<TKey>();
-        var seen = 0L;
+        var recordCount = 0L;
         foreach (var (key, _) in records)
         {
-            seen++;
-            if (keys.Count < places) keys.Add(key);
-            else if ((long)(random.NextDouble() * seen) is var at && at < places) keys[(int)at] = key;
+            recordCount++;
+            if (keys.Count < capacity)
+            {
+                keys.Add(key);
+                continue;
+            }
+
+            var slot = (long)(random.NextDouble() * recordCount);
+            if (slot < capacity) keys[(int)slot] = key;
         }
 
-        return ([.. keys], seen);
+        return ([.. keys], recordCount);
     }
 }
 

@@ -35,18 +35,18 @@ internal sealed class Block<T> : Block
     public override Block ToFile(Func<Stream> create, Func<Stream> open, string name)
     {
         using (var file = create()) RecordFile.Write(file, Records);
-        var checksum = Checksum();
-        return new Block<T>(Read, Bytes);
+        var checksum = ComputeChecksum();
+        return new Block<T>(ReadRecords, Bytes);
 
-        byte[] Checksum()
+        byte[] ComputeChecksum()
         {
             using var file = open();
             return SHA256.HashData(file);
         }
 
-        T[] Read()
+        T[] ReadRecords()
         {
-            if (!Checksum().SequenceEqual(checksum))
+            if (!ComputeChecksum().SequenceEqual(checksum))
                 throw new SparkException(
                     $"{name} is damaged: remove it, and compute the dataset again in a new context.");
             using var file = open();

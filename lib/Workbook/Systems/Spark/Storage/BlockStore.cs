@@ -19,14 +19,16 @@ internal enum Placement
 /// Otherwise that dataset's partitions would evict each other in turn. Nothing is evicted if the
 /// new partition still would not fit.
 /// </summary>
-/// <param name="memory">The limit, in bytes.</param>
+/// <param name="memoryLimit">The limit, in bytes.</param>
 /// <param name="evictsOthers">
 /// Whether §5.3's rule is on. If not, the least recently used partition of any dataset is evicted.
 /// </param>
-/// <param name="toDisk">Puts a partition on the local disk.</param>
-internal sealed class BlockStore(long memory, bool evictsOthers, Func<Block, Block> toDisk)
+/// <param name="writeToDisk">Puts a partition on the local disk.</param>
+internal sealed class BlockStore(long memoryLimit, bool evictsOthers, Func<Block, Block> writeToDisk)
 {
-    private readonly Dictionary<Rdd, Shelf> _shelves = [];
+    private readonly Dictionary<Rdd, DatasetCache> _datasets = [];
+
+    /// <summary>A logical clock that ticks whenever a partition is used.</summary>
     private long _clock;
 
     /// <summary>The bytes in memory.</summary>
@@ -38,115 +40,140 @@ internal sealed class BlockStore(long memory, bool evictsOthers, Func<Block, Blo
     /// <summary>A kept partition and whether it is on disk; null when it is not there.</summary>
     public (Block Block, bool IsOnDisk)? Find(Rdd rdd, int partition)
     {
-        if (!_shelves.TryGetValue(rdd, out var shelf) || !shelf.Blocks.TryGetValue(partition, out var kept))
-            return null;
-        kept.Used = shelf.Used = ++_clock;
-        return (kept.Block, kept.IsOnDisk);
+        if (!_datasets.TryGetValue(rdd, out var dataset)) return null;
+        if (!dataset.Blocks.TryGetValue(partition, out var entry)) return null;
+
+        _clock++;
+        dataset.LastUse = _clock;
+        entry.LastUse = _clock;
+        return (entry.Block, entry.IsOnDisk);
     }
 
     /// <summary>Keeps a partition as its dataset's storage level says.</summary>
-    public Placement Keep(Rdd rdd, int partition, Block block)
+    public Placement Store(Rdd rdd, int partition, Block block)
     {
         if (rdd.StorageLevel == StorageLevel.None) return Placement.Nowhere;
-        if (!_shelves.TryGetValue(rdd, out var shelf)) _shelves[rdd] = shelf = new Shelf(rdd);
-        Remove(shelf, partition);
-        shelf.Used = ++_clock;
-        var isInMemory = rdd.StorageLevel != StorageLevel.DiskOnly && MakeRoom(shelf, block.Bytes);
-        if (!isInMemory && rdd.StorageLevel == StorageLevel.MemoryOnly) return Placement.Nowhere;
-        Put(shelf, partition, new Kept(isInMemory ? block : toDisk(block)) { IsOnDisk = !isInMemory, Used = _clock });
-        return isInMemory ? Placement.InMemory : Placement.OnDisk;
+
+        if (!_datasets.ContainsKey(rdd)) _datasets[rdd] = new DatasetCache(rdd);
+        var dataset = _datasets[rdd];
+        Remove(dataset, partition);
+        _clock++;
+        dataset.LastUse = _clock;
+
+        if (rdd.StorageLevel != StorageLevel.DiskOnly && TryMakeRoom(dataset, block.Bytes))
+        {
+            Put(dataset, partition, new CacheEntry(block) { LastUse = _clock });
+            return Placement.InMemory;
+        }
+
+        if (rdd.StorageLevel == StorageLevel.MemoryOnly) return Placement.Nowhere;
+        Put(dataset, partition, new CacheEntry(writeToDisk(block)) { IsOnDisk = true, LastUse = _clock });
+        return Placement.OnDisk;
     }
 
-    public int Count(Rdd rdd) => _shelves.TryGetValue(rdd, out var shelf) ? shelf.Blocks.Count : 0;
+    public int CountPartitions(Rdd rdd) => _datasets.TryGetValue(rdd, out var dataset) ? dataset.Blocks.Count : 0;
 
     /// <summary>The datasets of which something is, or was, kept.</summary>
-    public IEnumerable<Rdd> Datasets => _shelves.Keys;
+    public IEnumerable<Rdd> Datasets => _datasets.Keys;
 
-    public IEnumerable<int> Partitions(Rdd rdd) => _shelves.TryGetValue(rdd, out var shelf) ? shelf.Blocks.Keys : [];
+    public IEnumerable<int> PartitionsOf(Rdd rdd) =>
+        _datasets.TryGetValue(rdd, out var dataset) ? dataset.Blocks.Keys : [];
 
     /// <summary>Looks at a partition that is kept here. That does not count as using it.</summary>
-    public Block Peek(Rdd rdd, int partition) => _shelves[rdd].Blocks[partition].Block;
+    public Block Peek(Rdd rdd, int partition) => _datasets[rdd].Blocks[partition].Block;
 
     public void Forget(Rdd rdd)
     {
-        if (_shelves.Remove(rdd, out var shelf)) Bytes -= shelf.Bytes;
+        if (_datasets.Remove(rdd, out var dataset)) Bytes -= dataset.Bytes;
     }
 
-    private void Put(Shelf shelf, int partition, Kept kept)
+    private void Put(DatasetCache dataset, int partition, CacheEntry entry)
     {
-        shelf.Blocks[partition] = kept;
-        if (!kept.IsOnDisk) Charge(shelf, kept.Block.Bytes);
+        dataset.Blocks[partition] = entry;
+        if (!entry.IsOnDisk) AddBytes(dataset, entry.Block.Bytes);
     }
 
-    private void Remove(Shelf shelf, int partition)
+    private void Remove(DatasetCache dataset, int partition)
     {
-        if (shelf.Blocks.Remove(partition, out var kept) && !kept.IsOnDisk) Charge(shelf, -kept.Block.Bytes);
+        if (!dataset.Blocks.Remove(partition, out var entry)) return;
+        if (!entry.IsOnDisk) AddBytes(dataset, -entry.Block.Bytes);
     }
 
-    private void Charge(Shelf shelf, long bytes)
+    private void AddBytes(DatasetCache dataset, long bytes)
     {
-        shelf.Bytes += bytes;
+        dataset.Bytes += bytes;
         Bytes += bytes;
     }
 
-    private bool MakeRoom(Shelf wanting, long bytes)
+    private bool TryMakeRoom(DatasetCache requester, long bytes)
     {
-        if (bytes > memory - (evictsOthers ? wanting.Bytes : 0)) return false;
-        while (Bytes + bytes > memory) Evict(evictsOthers ? Others(wanting) : All());
+        var protectedBytes = evictsOthers ? requester.Bytes : 0;
+        if (bytes > memoryLimit - protectedBytes) return false;
+
+        while (Bytes + bytes > memoryLimit)
+        {
+            var (dataset, partition) = evictsOthers ? PickVictimOfOtherDataset(requester) : PickVictimOfAnyDataset();
+            Evict(dataset, partition);
+        }
+
         return true;
     }
 
     /// <summary>
     /// The least recently used partition of the least recently used other dataset.
     /// </summary>
-    private (Shelf Shelf, int Partition) Others(Shelf wanting)
+    private (DatasetCache Dataset, int Partition) PickVictimOfOtherDataset(DatasetCache requester)
     {
-        var shelf = _shelves.Values.Where(each => each != wanting && each.Bytes > 0).MinBy(each => each.Used)!;
-        return (shelf, shelf.InMemory.MinBy(each => each.Value.Used).Key);
+        var candidates = _datasets.Values.Where(dataset => dataset != requester && dataset.Bytes > 0);
+        var victim = candidates.MinBy(dataset => dataset.LastUse)!;
+        return (victim, victim.BlocksInMemory.MinBy(block => block.Value.LastUse).Key);
     }
 
-    private (Shelf Shelf, int Partition) All()
+    /// <summary>The least recently used partition of all.</summary>
+    private (DatasetCache Dataset, int Partition) PickVictimOfAnyDataset()
     {
-        var (shelf, block) = _shelves.Values.SelectMany(shelf => shelf.InMemory, (shelf, block) => (shelf, block))
-            .MinBy(each => each.block.Value.Used);
-        return (shelf, block.Key);
+        var candidates = from dataset in _datasets.Values
+                         from block in dataset.BlocksInMemory
+                         select (Dataset: dataset, Partition: block.Key, Time: block.Value.LastUse);
+        var victim = candidates.MinBy(candidate => candidate.Time);
+        return (victim.Dataset, victim.Partition);
     }
 
-    private void Evict((Shelf Shelf, int Partition) victim)
+    private void Evict(DatasetCache dataset, int partition)
     {
-        var (shelf, partition) = victim;
-        var kept = shelf.Blocks[partition];
-        var onDisk = shelf.Rdd.StorageLevel == StorageLevel.MemoryAndDisk ? toDisk(kept.Block) : null;
-        Remove(shelf, partition);
-        if (onDisk is not null) Put(shelf, partition, new Kept(onDisk) { IsOnDisk = true, Used = kept.Used });
+        var entry = dataset.Blocks[partition];
+        var diskBlock = dataset.Rdd.StorageLevel == StorageLevel.MemoryAndDisk ? writeToDisk(entry.Block) : null;
+        Remove(dataset, partition);
+        if (diskBlock is not null)
+            Put(dataset, partition, new CacheEntry(diskBlock) { IsOnDisk = true, LastUse = entry.LastUse });
         Evictions++;
     }
 
     /// <summary>The kept partitions of one dataset.</summary>
-    private sealed class Shelf(Rdd rdd)
+    private sealed class DatasetCache(Rdd rdd)
     {
         public Rdd Rdd => rdd;
 
-        public Dictionary<int, Kept> Blocks { get; } = [];
+        public Dictionary<int, CacheEntry> Blocks { get; } = [];
 
         /// <summary>
         /// The partitions that take memory. Evicting an empty one would free nothing.
         /// </summary>
-        public IEnumerable<KeyValuePair<int, Kept>> InMemory =>
-            Blocks.Where(each => !each.Value.IsOnDisk && each.Value.Block.Bytes > 0);
+        public IEnumerable<KeyValuePair<int, CacheEntry>> BlocksInMemory =>
+            Blocks.Where(pair => !pair.Value.IsOnDisk && pair.Value.Block.Bytes > 0);
 
         /// <summary>The dataset's bytes in memory.</summary>
         public long Bytes { get; set; }
 
-        public long Used { get; set; }
+        public long LastUse { get; set; }
     }
 
-    private sealed class Kept(Block block)
+    private sealed class CacheEntry(Block block)
     {
         public Block Block => block;
 
         public bool IsOnDisk { get; init; }
 
-        public long Used { get; set; }
+        public long LastUse { get; set; }
     }
 }

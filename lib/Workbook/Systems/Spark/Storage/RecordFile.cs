@@ -17,7 +17,7 @@ internal static class RecordFile
 {
     private static readonly JsonSerializerOptions Options = new()
     {
-        TypeInfoResolver = new AllFields(),
+        TypeInfoResolver = new AllFieldsResolver(),
         IncludeFields = true,
         NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
         MaxDepth = RecordType.MaxDepth,
@@ -25,12 +25,12 @@ internal static class RecordFile
         // The serializer would change some values of these types, or cannot write them.
         Converters =
         {
-            new WholeText(),
-            new Collections(),
-            new WrittenAs<char, int>(letter => letter, code => (char)code),
-            new WrittenAs<nint, long>(number => number, number => (nint)number),
-            new WrittenAs<nuint, ulong>(number => number, number => (nuint)number),
-            new WrittenAs<DateTime, (long Ticks, DateTimeKind Kind)>(
+            new LosslessStringConverter(),
+            new CollectionConverters(),
+            new MappingConverter<char, int>(letter => letter, code => (char)code),
+            new MappingConverter<nint, long>(number => number, number => (nint)number),
+            new MappingConverter<nuint, ulong>(number => number, number => (nuint)number),
+            new MappingConverter<DateTime, (long Ticks, DateTimeKind Kind)>(
                 time => (time.Ticks, time.Kind), time => new DateTime(time.Ticks, time.Kind)),
         },
     };
@@ -39,7 +39,8 @@ internal static class RecordFile
     /// <exception cref="SparkException">Some part of the type is not plain data.</exception>
     public static void CheckType<T>()
     {
-        if (RecordType.FirstObjection(typeof(T), RecordType.WhyNotPlain) is { } reason) throw Refusal<T>(reason);
+        if (RecordType.FirstObjection(typeof(T), RecordType.WhyNotPlain) is { } reason)
+            throw CreateWriteError<T>(reason);
     }
 
     /// <exception cref="SparkException">A record would not come back as it is.</exception>
@@ -51,41 +52,42 @@ internal static class RecordFile
         }
         catch (JsonException)
         {
-            throw Refusal<T>($"a record contains itself, or is nested more than {RecordType.MaxDepth} levels deep");
+            throw CreateWriteError<T>(
+                $"a record contains itself, or is nested more than {RecordType.MaxDepth} levels deep");
         }
         catch (Exception e) when (e is InvalidDataException or InvalidOperationException or ArgumentException)
         {
-            throw Refusal<T>(e.Message.TrimEnd('.'));
+            throw CreateWriteError<T>(e.Message.TrimEnd('.'));
         }
     }
 
     public static T[] Read<T>(Stream file) => JsonSerializer.Deserialize<T[]>(file, Options)!;
 
-    private static SparkException Refusal<T>(string reason) => new(
+    private static SparkException CreateWriteError<T>(string reason) => new(
         $"Values of type {TypeNames.Of(typeof(T))} cannot be written to disk: {reason}. "
             + "Map the dataset to plain data first: numbers, texts, tuples, records, and arrays of these.");
 
-    private static void CheckNotDerived(object value, Type declared)
+    private static void CheckNotDerived(object value, Type declaredType)
     {
-        if (value.GetType() == declared) return;
+        if (value.GetType() == declaredType) return;
         throw new InvalidDataException(
-            $"a {TypeNames.Of(value.GetType())} would come back as its base {TypeNames.Of(declared)}");
+            $"a {TypeNames.Of(value.GetType())} would come back as its base {TypeNames.Of(declaredType)}");
     }
 
     /// <summary>
     /// Writes every field of an object. By default the serializer silently skips private state.
     /// </summary>
-    private sealed class AllFields : IJsonTypeInfoResolver
+    private sealed class AllFieldsResolver : IJsonTypeInfoResolver
     {
-        private readonly DefaultJsonTypeInfoResolver _usual = new();
+        private readonly DefaultJsonTypeInfoResolver _defaultResolver = new();
 
         public JsonTypeInfo GetTypeInfo(Type type, JsonSerializerOptions options)
         {
             var contract = JsonTypeInfo.CreateJsonTypeInfo(type, options);
-            var isUsual = contract.Kind != JsonTypeInfoKind.Object
+            var hasDefaultContract = contract.Kind != JsonTypeInfoKind.Object
                 || RecordType.Is(type, typeof(Nullable<>))
                 || (type.IsValueType && RecordType.IsTuple(type));
-            if (isUsual) contract = _usual.GetTypeInfo(type, options);
+            if (hasDefaultContract) contract = _defaultResolver.GetTypeInfo(type, options);
             else AddFields(contract);
             if (!type.IsSealed && !type.IsInterface && contract.Kind != JsonTypeInfoKind.None)
                 contract.OnSerializing = value => CheckNotDerived(value, type);
@@ -98,47 +100,59 @@ internal static class RecordFile
             foreach (var field in RecordType.FieldsOf(contract.Type))
             {
                 var property = contract.CreateJsonPropertyInfo(field.FieldType, $"{contract.Properties.Count}");
-                (property.Get, property.Set) = (field.GetValue, field.SetValue);
+                property.Get = field.GetValue;
+                property.Set = field.SetValue;
                 contract.Properties.Add(property);
             }
         }
     }
 
     /// <summary>Writes dictionaries, sets and immutable arrays as plain arrays.</summary>
-    private sealed class Collections : JsonConverterFactory
+    private sealed class CollectionConverters : JsonConverterFactory
     {
-        public override bool CanConvert(Type type) => MethodFor(type) is not null;
+        public override bool CanConvert(Type type) => FactoryNameOf(type) is not null;
 
-        public override JsonConverter CreateConverter(Type type, JsonSerializerOptions options) =>
-            RecordType.Bind<Func<JsonConverter>>(typeof(Collections), MethodFor(type)!, type.GenericTypeArguments)();
+        public override JsonConverter CreateConverter(Type type, JsonSerializerOptions options)
+        {
+            var createConverter = RecordType.Bind<Func<JsonConverter>>(
+                typeof(CollectionConverters), FactoryNameOf(type)!, type.GenericTypeArguments);
+            return createConverter();
+        }
 
-        private static string? MethodFor(Type type) =>
-            RecordType.Is(type, typeof(Dictionary<,>)) ? nameof(Table)
-            : RecordType.Is(type, typeof(HashSet<>)) ? nameof(Set)
-            : RecordType.Is(type, typeof(ImmutableArray<>)) ? nameof(Immutable)
-            : null;
+        /// <summary>The name of the generic method below that makes a type's converter.</summary>
+        private static string? FactoryNameOf(Type type)
+        {
+            if (RecordType.Is(type, typeof(Dictionary<,>))) return nameof(ForDictionary);
+            if (RecordType.Is(type, typeof(HashSet<>))) return nameof(ForSet);
+            if (RecordType.Is(type, typeof(ImmutableArray<>))) return nameof(ForImmutableArray);
+            return null;
+        }
 
-        private static WrittenAs<Dictionary<TKey, TValue>, KeyValuePair<TKey, TValue>[]> Table<TKey, TValue>()
-            where TKey : notnull => new(table => [.. Checked(table, table.Comparer)], entries => new(entries));
+        private static MappingConverter<Dictionary<TKey, TValue>, KeyValuePair<TKey, TValue>[]>
+            ForDictionary<TKey, TValue>()
+            where TKey : notnull =>
+            new(write: table => [.. ValidateCollection(table, table.Comparer)], read: entries => new(entries));
 
-        private static WrittenAs<HashSet<T>, T[]> Set<T>() =>
-            new(set => [.. Checked(set, set.Comparer)], items => [.. items]);
+        private static MappingConverter<HashSet<T>, T[]> ForSet<T>() =>
+            new(write: set => [.. ValidateCollection(set, set.Comparer)], read: items => [.. items]);
 
-        private static WrittenAs<ImmutableArray<T>, T[]?> Immutable<T>() =>
+        private static MappingConverter<ImmutableArray<T>, T[]?> ForImmutableArray<T>() =>
             new(ImmutableCollectionsMarshal.AsArray, ImmutableCollectionsMarshal.AsImmutableArray);
 
-        private static TTable Checked<TTable, TKey>(TTable table, IEqualityComparer<TKey> comparer)
-            where TTable : class
+        private static TCollection ValidateCollection<TCollection, TKey>(
+            TCollection collection, IEqualityComparer<TKey> comparer)
+            where TCollection : class
         {
-            CheckNotDerived(table, typeof(TTable));
+            CheckNotDerived(collection, typeof(TCollection));
             return comparer.Equals(EqualityComparer<TKey>.Default) || comparer.Equals(StringComparer.Ordinal)
-                ? table
-                : throw new InvalidDataException($"a {TypeNames.Of(typeof(TTable))} would lose its comparer");
+                ? collection
+                : throw new InvalidDataException($"a {TypeNames.Of(typeof(TCollection))} would lose its comparer");
         }
     }
 
     /// <summary>Writes the values of one type as those of another.</summary>
-    private sealed class WrittenAs<T, TWritten>(Func<T, TWritten> write, Func<TWritten, T> read) : JsonConverter<T>
+    private sealed class MappingConverter<T, TWritten>(Func<T, TWritten> write, Func<TWritten, T> read)
+        : JsonConverter<T>
     {
         public override void Write(Utf8JsonWriter json, T value, JsonSerializerOptions options) =>
             JsonSerializer.Serialize(json, write(value), options);
@@ -150,7 +164,7 @@ internal static class RecordFile
     /// <summary>
     /// Writes a string with half a surrogate pair, which UTF-8 cannot hold, as an array of numbers.
     /// </summary>
-    private sealed class WholeText : JsonConverter<string>
+    private sealed class LosslessStringConverter : JsonConverter<string>
     {
         public override void Write(Utf8JsonWriter json, string text, JsonSerializerOptions options)
         {
