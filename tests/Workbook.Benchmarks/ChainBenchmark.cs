@@ -35,10 +35,10 @@ internal static class ChainBenchmark
         List<Contestant> contestants =
         [
             new("all checks", () => new BlockChain(Rules)),
-            new("scripts known from the memory pool", () => new BlockChain(Rules, known: known)),
+            new("scripts known from the memory pool", () => new BlockChain(Rules, scriptCache: known)),
             new("scripts taken on trust", () => new BlockChain(Rules with { ChecksScripts = false })),
         ];
-        CatchUp(new BlockChain(Rules, known: known), chain);
+        CatchUp(new BlockChain(Rules, scriptCache: known), chain);
         for (var run = 0; run < runs; run++)
         {
             foreach (var contestant in contestants) contestant.Seconds.Add(CatchUp(contestant.Chain(), chain));
@@ -106,7 +106,8 @@ internal static class ChainBenchmark
             }
 
             var miner = keys[height % keys.Length];
-            var template = signing.Template(parent, StandardOutput.ToHashOf(miner.PublicKey), parent.Header.Time + 600);
+            var template =
+                signing.CreateTemplate(parent, StandardOutput.ToHashOf(miner.PublicKey), parent.Header.Time + 600);
             var block = (template with { Transactions = paid, Fees = 100 * paid.Count })
                 .Mine(new MiningOptions { Threads = 1 });
             coins.Enqueue((WalletCoin.Of(block.Transactions[0], 0), miner));

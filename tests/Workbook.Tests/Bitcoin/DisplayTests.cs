@@ -8,11 +8,11 @@ public sealed class DisplayTests
     [Fact]
     public void Values_at_the_end_of_a_cell_show_themselves_as_text()
     {
-        var block = BitcoinData.Block(170);
+        var block = BitcoinData.LoadBlock(170);
         var payment = block.Transactions[1];
         object[] values =
         [
-            block, block.Header, block.Hash, block.Header.Bits, block.Proof(1), payment, payment.Inputs[0],
+            block, block.Header, block.Hash, block.Header.Bits, block.BuildProof(1), payment, payment.Inputs[0],
             payment.Inputs[0].Previous, payment.Inputs[0].Witness, payment.Outputs[0], payment.Outputs[0].ScriptPubKey,
             WalletCoin.Of(payment, 0), Payment.Spend(WalletCoin.Of(payment, 0)),
         ];
@@ -37,13 +37,13 @@ public sealed class DisplayTests
           nonce 1889418792
           coinbase b1fea52486ce0c62bb442b530a3f0132b826c74e473d1f2c220bfa78111c5082
           transaction f4184fc596403b9d638783cf57adfe4c75c605f6356fbc91338530e9831e9e16
-        """.ReplaceLineEndings("\n"), $"{BitcoinData.Block(170)}");
+        """.ReplaceLineEndings("\n"), $"{BitcoinData.LoadBlock(170)}");
 
     [Fact]
     public void A_verdict_shows_its_steps_with_long_items_shortened()
     {
         var verdict = ScriptCheck.Of(
-            BitcoinData.Block(170).Transactions[1], BitcoinData.Block(9).Transactions[0].Outputs[0]);
+            BitcoinData.LoadBlock(170).Transactions[1], BitcoinData.LoadBlock(9).Transactions[0].Outputs[0]);
 
         Assert.StartsWith("The output may be spent.", verdict.ToDisplayString("text/plain"));
         Assert.Contains("OP_CHECKSIG", verdict.ToDisplayString("text/html"));

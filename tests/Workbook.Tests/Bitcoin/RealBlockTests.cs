@@ -25,15 +25,15 @@ public sealed class RealBlockTests
     public void A_real_block_is_read_and_written_byte_for_byte_and_is_what_its_hash_says(
         int height, string hash, int transactions)
     {
-        var hex = BitcoinData.Hex(height).ReplaceLineEndings("");
-        var block = BitcoinData.Block(height);
+        var hex = BitcoinData.LoadHex(height).ReplaceLineEndings("");
+        var block = BitcoinData.LoadBlock(height);
 
         Assert.Equal(hex, block.ToHex());
         Assert.Equal(hash, $"{block.Hash}");
         Assert.Equal(transactions, block.Transactions.Count);
         Assert.Equal(block.Header.MerkleRoot, block.MerkleTree.Root);
         Assert.True(block.Header.HasProofOfWork);
-        Assert.Null(block.Fault());
+        Assert.Null(block.FindFault());
         Assert.Equal((hex.Length / 2, 4 * block.Size), (block.Size, block.Weight));
     }
 
@@ -46,27 +46,27 @@ public sealed class RealBlockTests
         {
             var file = File.ReadAllBytes(Repository.FullPath($"data/bitcoin/block-{height}.hex"));
             Assert.Contains(Convert.ToHexStringLower(SHA256.HashData(file)), guide);
-            Assert.Contains($"{BitcoinData.Block(height).Hash}", guide);
+            Assert.Contains($"{BitcoinData.LoadBlock(height).Hash}", guide);
         }
     }
 
     [Fact]
     public void Asking_for_a_block_that_is_not_embedded_is_refused() => Assert.Equal(
         "Block 3 is not among the blocks here; there are 0, 1, 2, 9, 170, 100000. (Parameter 'height')",
-        Assert.Throws<ArgumentException>(() => BitcoinData.Block(3)).Message);
+        Assert.Throws<ArgumentException>(() => BitcoinData.LoadBlock(3)).Message);
 
     [Fact]
     public void The_first_coinbase_holds_a_headline() =>
         Assert.Contains("The Times 03/Jan/2009 Chancellor on brink of second bailout for banks",
-            System.Text.Encoding.ASCII.GetString(BitcoinData.Block(0).Transactions[0].Inputs[0].ScriptSig.Span));
+            System.Text.Encoding.ASCII.GetString(BitcoinData.LoadBlock(0).Transactions[0].Inputs[0].ScriptSig.Span));
 
     [Fact]
     public void The_first_payment_is_signed_by_the_key_that_block_9_paid()
     {
-        var coinbase = BitcoinData.Block(9).Transactions[0];
-        var payment = BitcoinData.Block(170).Transactions[1];
+        var coinbase = BitcoinData.LoadBlock(9).Transactions[0];
+        var payment = BitcoinData.LoadBlock(170).Transactions[1];
 
-        Assert.Equal(coinbase.Output(0), payment.Inputs[0].Previous);
+        Assert.Equal(coinbase.OutPointAt(0), payment.Inputs[0].Previous);
         Assert.Equal((10.Bitcoins(), 40.Bitcoins()), (payment.Outputs[0].Amount, payment.Outputs[1].Amount));
         var verdict = ScriptCheck.Of(payment, coinbase.Outputs[0], ScriptRules.Policy);
         Assert.True(verdict.IsValid, verdict.Reason);
@@ -76,8 +76,8 @@ public sealed class RealBlockTests
     [Fact]
     public void The_first_payment_changed_by_a_satoshi_is_not_signed()
     {
-        var coinbase = BitcoinData.Block(9).Transactions[0];
-        var payment = BitcoinData.Block(170).Transactions[1];
+        var coinbase = BitcoinData.LoadBlock(9).Transactions[0];
+        var payment = BitcoinData.LoadBlock(170).Transactions[1];
         var changed = payment with
         {
             Outputs = [payment.Outputs[0] with { Amount = payment.Outputs[0].Amount + 1 }, payment.Outputs[1]],
@@ -93,10 +93,10 @@ public sealed class RealBlockTests
     [Fact]
     public void The_signatures_of_block_100000_are_by_the_keys_that_stand_beside_them()
     {
-        foreach (var payment in BitcoinData.Block(100_000).Transactions.Skip(1))
+        foreach (var payment in BitcoinData.LoadBlock(100_000).Transactions.Skip(1))
         {
             // The input brings the key, and the output's script follows from the key's hash.
-            var hash = Ripemd160.Hash160(payment.Inputs[0].ScriptSig.Pushes()![1]);
+            var hash = Ripemd160.Hash160(payment.Inputs[0].ScriptSig.GetPushedItems()![1]);
             var spent = new TxOutput(0, StandardOutput.ToKeyHash(hash));
 
             Assert.Null(ScriptCheck.Of(payment, spent).Error);
@@ -108,7 +108,7 @@ public sealed class RealBlockTests
     [MemberData(nameof(Known))]
     public void A_single_bit_flipped_is_refused_and_named(int height, string hash, int transactions)
     {
-        var bytes = BitcoinData.Block(height).ToBytes();
+        var bytes = BitcoinData.LoadBlock(height).ToBytes();
         var errors = new Dictionary<BitcoinError, int>();
         for (var bit = 0; bit < 8 * bytes.Length; bit++)
         {
@@ -136,7 +136,7 @@ public sealed class RealBlockTests
     {
         try
         {
-            return BitcoinBlock.Parse(bytes).Fault();
+            return BitcoinBlock.Parse(bytes).FindFault();
         }
         catch (BitcoinException refused)
         {

@@ -55,7 +55,7 @@ public sealed class PackageLoadingTests
         PublicKey.Recover(hash, signature, recoveryId).Verify(hash, signature);
         var coin = new WalletCoin(new TxOutPoint(Hash256.Zero, 0), new TxOutput(1, StandardOutput.To(key.PublicKey)));
         ScriptCheck.Of(Payment.Spend(coin).Pay(coin.Output.ScriptPubKey, 1).Sign(key), coin.Output);
-        BitcoinData.Block(170).ToNBitcoin().ToWorkbook();
+        BitcoinData.LoadBlock(170).ToNBitcoin().ToWorkbook();
     }
 
     private static void Hash() => Workbook.Ethereum.Keccak256.Hash("Alice");

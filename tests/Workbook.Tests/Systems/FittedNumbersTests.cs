@@ -15,7 +15,7 @@ public sealed class FittedNumbersTests
     [
         "CopsFigures.Figure9", "CraqFigures.Figure13", "Failures.Figure6", "FarmFigures.Figure4",
         "FrangipaniFigures.OneFile", "MemcacheFigures.ColdClusters", "Outage.Compare",
-        "RacePictures.PublishedChances", "RacePictures.PublishedWaits", "ReadCost.TestSpeed", "SpannerFigures.Figure5",
+        "RacePictures.CompareChances", "RacePictures.CompareWaits", "ReadCost.TestSpeed", "SpannerFigures.Figure5",
         "DynamoFigures.Figure8", "Throughput.Figure4",
     ];
 

@@ -15,11 +15,11 @@ public static class BitcoinData
 
     /// <summary>The block at a height.</summary>
     /// <exception cref="ArgumentException">That block is not embedded.</exception>
-    public static BitcoinBlock Block(int height) => BitcoinBlock.Parse(Hex(height));
+    public static BitcoinBlock LoadBlock(int height) => BitcoinBlock.Parse(LoadHex(height));
 
     /// <summary>The block at a height in hexadecimal.</summary>
     /// <exception cref="ArgumentException">That block is not embedded.</exception>
-    public static string Hex(int height)
+    public static string LoadHex(int height)
     {
         var name = string.Create(CultureInfo.InvariantCulture, $"block-{height}.hex");
         using var file = typeof(BitcoinData).Assembly.GetManifestResourceStream(name)

@@ -121,7 +121,7 @@ public sealed class BlockTests
     [Fact]
     public void A_coinbase_pays_the_subsidy_and_the_fees_and_not_a_satoshi_more()
     {
-        var template = _chain.Tree.Template(_chain.Tip, Chains.Anybody, Chains.Now) with
+        var template = _chain.Tree.CreateTemplate(_chain.Tip, Chains.Anybody, Chains.Now) with
         {
             Transactions = [Chains.Spend(700, 1, _chain.CoinOf(1))],
         };
@@ -134,7 +134,7 @@ public sealed class BlockTests
     public void A_coinbase_begins_with_its_height() =>
         Refused(
             BitcoinError.CoinbaseHeight,
-            (_chain.Tree.Template(_chain.Tip, Chains.Anybody, Chains.Now) with { Height = 7 }).Build());
+            (_chain.Tree.CreateTemplate(_chain.Tip, Chains.Anybody, Chains.Now) with { Height = 7 }).Build());
 
     [Fact]
     public void A_block_that_weighs_too_much_is_refused() =>
@@ -286,6 +286,6 @@ public sealed class BlockTests
         Assert.Equal(
             (tip, height, total, count, false),
             (_chain.Tip, _chain.Height, _chain.Unspent.Total, _chain.Unspent.Count, change.IsChanged));
-        Assert.True(_chain.Unspent.SameAs(_chain.Rebuilt()));
+        Assert.True(_chain.Unspent.HasSameOutputsAs(_chain.Rebuilt()));
     }
 }

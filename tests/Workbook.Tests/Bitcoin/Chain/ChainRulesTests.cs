@@ -23,7 +23,7 @@ public sealed class ChainRulesTests
     [InlineData(0x1b0c0000, 100, 0x1b300000)]
     [InlineData(0x1d00c000, 28, 0x1d00ffff)]
     public void The_target_follows_the_time_that_2016_blocks_took(uint last, long days, uint next) =>
-        Assert.Equal(new CompactTarget(next), ChainRules.Main.Retargeted(new CompactTarget(last), days * 86_400));
+        Assert.Equal(new CompactTarget(next), ChainRules.Main.AdjustTarget(new CompactTarget(last), days * 86_400));
 
     [Fact]
     public void Each_rule_for_scripts_holds_from_its_height_on()

@@ -7,7 +7,7 @@ public sealed class CheckpointTests
 {
     private const int RealStart = 822_528;
 
-    private static readonly BitcoinHeader Checkpoint = BitcoinData.Block(100_000).Header;
+    private static readonly BitcoinHeader Checkpoint = BitcoinData.LoadBlock(100_000).Header;
     private static readonly ChainRules WithoutWork = ChainRules.Main with { ProofOfWork = false };
 
     [Theory]
@@ -44,7 +44,7 @@ public sealed class CheckpointTests
         for (var known = 1; known <= 6; known++)
         {
             var early = Next(client) with { Time = Checkpoint.Time - 1 };
-            Assert.Equal(known < 6 ? null : BitcoinError.TimeTooOld, client.Tree.Fault(early)?.Error);
+            Assert.Equal(known < 6 ? null : BitcoinError.TimeTooOld, client.Tree.FindFault(early)?.Error);
             client.Add(Next(client));
         }
 

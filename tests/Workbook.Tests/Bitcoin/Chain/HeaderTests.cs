@@ -22,7 +22,10 @@ public sealed class HeaderTests
     [Fact]
     public void A_header_with_an_easier_target_than_the_chain_asks_for_is_refused() =>
         Refused(BitcoinError.WrongTarget, _chain.Finish(
-            _chain.Tree.Template(_chain.Tip, Chains.Anybody, Chains.Now) with { Target = CompactTarget.Easiest }));
+            _chain.Tree.CreateTemplate(_chain.Tip, Chains.Anybody, Chains.Now) with
+            {
+                Target = CompactTarget.Easiest,
+            }));
 
     [Fact]
     public void A_header_must_be_later_than_the_median_of_eleven()
@@ -54,7 +57,7 @@ public sealed class HeaderTests
         var chain = new BlockChain(Chains.Cheap with { CoinbaseHeightFrom = 2, ScriptRulesFrom = scripts });
         foreach (var lowest in (int[])[int.MinValue, 2, 3, 4, 4])
         {
-            var template = chain.Tree.Template(chain.Tip, Chains.Anybody, Chains.Now);
+            var template = chain.Tree.CreateTemplate(chain.Tip, Chains.Anybody, Chains.Now);
             foreach (var older in ((int[])[-1, 1, 2, 3]).Where(version => version < lowest))
                 Assert.Equal(
                     BitcoinError.OldVersion, chain.Add((template with { Version = older }).Build()).Fault?.Error);
@@ -78,7 +81,7 @@ public sealed class HeaderTests
     {
         var chain = new BlockChain(_chain.Rules, BitcoinRules.All with { Retarget = false });
         for (var i = 0; i < 8; i++)
-            chain.Add(chain.Finish(chain.Tree.Template(chain.Tip, Chains.Anybody, chain.Tip.Header.Time + 1)));
+            chain.Add(chain.Finish(chain.Tree.CreateTemplate(chain.Tip, Chains.Anybody, chain.Tip.Header.Time + 1)));
         Assert.Equal(8, chain.Height);
         Assert.Equal(chain[0].Header.Bits, chain.Tip.Header.Bits);
     }
@@ -90,7 +93,10 @@ public sealed class HeaderTests
     {
         var rules = _chain.Rules with { ProofOfWork = false };
         rules =
-            rules with { FirstBlock = BlockTemplate.First("hard", ChainRules.FirstTime, CompactTarget.ForWork(1024)) };
+            rules with
+            {
+                FirstBlock = BlockTemplate.MineFirstBlock("hard", ChainRules.FirstTime, CompactTarget.ForWork(1024)),
+            };
         var chain = new BlockChain(rules, BitcoinRules.All with { MostWorkWins = maxWork });
 
         // The honest branch keeps to the time; the other one claims that its first blocks took very
@@ -100,7 +106,7 @@ public sealed class HeaderTests
         var forged = chain.Tree.First;
         for (var i = 0; i < 14; i++)
         {
-            var template = chain.Tree.Template(forged, Chains.Anybody, forged.Header.Time + 10_000, "forged");
+            var template = chain.Tree.CreateTemplate(forged, Chains.Anybody, forged.Header.Time + 10_000, "forged");
             chain.Add(template.Build());
             forged = chain.Find(template.Build().Hash)!;
         }
@@ -128,17 +134,17 @@ public sealed class HeaderTests
         var chain = new BlockChain(_chain.Rules, maxWaiting: 2);
         foreach (var height in (int[])[5, 4, 3, 2])
             Assert.Equal(BlockOutcome.Waiting, chain.Add(far[height].Block!).Outcome);
-        Assert.Equal((2, true), (chain.WaitingCount, chain.Has(far[3].Hash)));
+        Assert.Equal((2, true), (chain.WaitingCount, chain.HasBlock(far[3].Hash)));
         Assert.Equal(BlockOutcome.Known, chain.Add(far[3].Block!).Outcome);
         chain.Add(far[1].Block!);
         Assert.Equal((3, 0), (chain.Height, chain.WaitingCount));
-        Assert.False(chain.Has(far[4].Hash));
+        Assert.False(chain.HasBlock(far[4].Hash));
     }
 
     private BitcoinBlock Next() => _chain.BlockOn(_chain.Tip);
 
     private BitcoinBlock At(uint time) =>
-        _chain.Finish(_chain.Tree.Template(_chain.Tip, Chains.Anybody, time) with { Time = time });
+        _chain.Finish(_chain.Tree.CreateTemplate(_chain.Tip, Chains.Anybody, time) with { Time = time });
 
     private void Refused(BitcoinError error, BitcoinBlock block, long? now = null)
     {

@@ -23,11 +23,11 @@ public sealed class LightClientTests
     public void A_payment_is_confirmed_by_its_proof_and_the_headers_on_it()
     {
         var shown = ProvedPayment.Of(_block, _payment.Txid);
-        Assert.Equal(1, _light.Confirmations(shown));
+        Assert.Equal(1, _light.CountConfirmations(shown));
         _chain.Grow(3);
         Assert.Null(_light.Add(_chain.Blocks.Select(block => block.Header)));
-        Assert.Equal((4, 10), (_light.Confirmations(shown), _light.Height));
-        Assert.Equal(_chain.Confirmations(_payment.Txid), _light.Confirmations(shown));
+        Assert.Equal((4, 10), (_light.CountConfirmations(shown), _light.Height));
+        Assert.Equal(_chain.Confirmations(_payment.Txid), _light.CountConfirmations(shown));
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class LightClientTests
         var shown = ProvedPayment.Of(_block, _payment.Txid);
         var forger = new BlockChain(_chain.Rules);
         foreach (var block in _chain.Blocks.Skip(1).Take(5)) forger.Add(block.Block!);
-        var idle = forger.Tree.Template(forger.Tip, Chains.Anybody, Chains.Now, "forged").Header();
+        var idle = forger.Tree.CreateTemplate(forger.Tip, Chains.Anybody, Chains.Now, "forged").BuildHeader();
         while (idle.HasProofOfWork) idle = idle with { Nonce = idle.Nonce + 1 };
         Assert.Equal(BitcoinError.ProofOfWork, _light.Add(idle)!.Error);
         Assert.Equal(
@@ -58,10 +58,10 @@ public sealed class LightClientTests
 
         forger.Grow(2, "forged");
         Assert.Null(_light.Add(forger.Blocks.Select(block => block.Header)));
-        Assert.Equal(1, _light.Confirmations(shown));
+        Assert.Equal(1, _light.CountConfirmations(shown));
         forger.Grow(1, "forged");
         Assert.Null(_light.Add(forger.Tip.Header));
-        Assert.Equal((0, forger.Tip.Hash), (_light.Confirmations(shown), _light.Tip.Hash));
+        Assert.Equal((0, forger.Tip.Hash), (_light.CountConfirmations(shown), _light.Tip.Hash));
     }
 
     [Fact]
@@ -70,17 +70,19 @@ public sealed class LightClientTests
         var bad = _chain.BlockOn(_chain.Tip, Chains.Spend(-100, 1, _chain.CoinOf(3)));
         Assert.Equal(BlockOutcome.Refused, _chain.Add(bad).Outcome);
         Assert.Null(_light.Add(bad.Header));
-        Assert.Equal(1, _light.Confirmations(ProvedPayment.Of(bad, bad.Transactions[1].Txid)));
+        Assert.Equal(1, _light.CountConfirmations(ProvedPayment.Of(bad, bad.Transactions[1].Txid)));
     }
 
     [Fact]
     public void Headers_of_the_main_network_link_up()
     {
         var light = new LightClient(ChainRules.Main);
-        Assert.Equal(BitcoinError.UnknownParent, light.Add(BitcoinData.Block(2).Header)!.Error);
-        Assert.Null(light.Add([BitcoinData.Block(1).Header, BitcoinData.Block(2).Header]));
+        Assert.Equal(BitcoinError.UnknownParent, light.Add(BitcoinData.LoadBlock(2).Header)!.Error);
+        Assert.Null(light.Add([BitcoinData.LoadBlock(1).Header, BitcoinData.LoadBlock(2).Header]));
         Assert.Equal(
-            2, light.Confirmations(ProvedPayment.Of(BitcoinData.Block(1), BitcoinData.Block(1).Transactions[0].Txid)));
+            2,
+            light.CountConfirmations(
+                ProvedPayment.Of(BitcoinData.LoadBlock(1), BitcoinData.LoadBlock(1).Transactions[0].Txid)));
     }
 
     [Fact]
@@ -89,12 +91,12 @@ public sealed class LightClientTests
         var other = new BlockChain(_chain.Rules);
         foreach (var block in _chain.Blocks.Skip(1).Take(4)) other.Add(block.Block!);
         other.Grow(8, "other");
-        Assert.Equal([5, 6, 7], _chain.After(other.Locator()).Select(block => block.Height));
-        Assert.Equal([5, 6], _chain.After(other.Locator(), most: 2).Select(block => block.Height));
-        Assert.Equal(_chain.Height, _chain.After([Hash256.Zero]).Count);
-        Assert.InRange(other.Grow(500).Locator().Count, 15, 21);
+        Assert.Equal([5, 6, 7], _chain.GetBlocksAfter(other.BuildLocator()).Select(block => block.Height));
+        Assert.Equal([5, 6], _chain.GetBlocksAfter(other.BuildLocator(), maxBlocks: 2).Select(block => block.Height));
+        Assert.Equal(_chain.Height, _chain.GetBlocksAfter([Hash256.Zero]).Count);
+        Assert.InRange(other.Grow(500).BuildLocator().Count, 15, 21);
     }
 
     private void Refused(BitcoinError error, ProvedPayment shown) =>
-        Assert.Equal(error, Assert.Throws<BitcoinException>(() => _light.Confirmations(shown)).Error);
+        Assert.Equal(error, Assert.Throws<BitcoinException>(() => _light.CountConfirmations(shown)).Error);
 }

@@ -28,7 +28,7 @@ public sealed class MemoryPoolTests
         var pool = new MemoryPool(chain);
         Assert.Null(pool.Add(Chains.Spend(1, 1, chain.CoinOf(1))));
         Assert.Null(pool.Add(Chains.Spend(2, 1, chain.CoinOf(1))));
-        pool.Follow(chain.Add(pool.Template(Chains.Anybody, chain.Tip.Header.Time + 1).Build()));
+        pool.ApplyChange(chain.Add(pool.CreateTemplate(Chains.Anybody, chain.Tip.Header.Time + 1).Build()));
         Assert.Equal((5, 0), (chain.Height, pool.Count));
         Assert.True(chain.Unspent.Total > 5 * 50.Bitcoins());
     }
@@ -88,7 +88,7 @@ public sealed class MemoryPoolTests
             Assert.Null(_pool.Add(transaction));
 
         var dropped =
-            _pool.Follow(_chain.Add(_chain.BlockOn(_chain.Tip, Chains.Spend(7, 1, _chain.CoinOf(1)), confirmed)));
+            _pool.ApplyChange(_chain.Add(_chain.BlockOn(_chain.Tip, Chains.Spend(7, 1, _chain.CoinOf(1)), confirmed)));
         Assert.Equal([parent, child], dropped);
         Assert.Equal([kept, after], _pool.Transactions.Select(pooled => pooled.Transaction));
         Assert.Empty(_pool.Find(after.Txid)!.Parents);
@@ -103,12 +103,12 @@ public sealed class MemoryPoolTests
         var third = Chains.Spend(1, 1, WalletCoin.Of(second, 0));
         var (lost, coin) = (Chains.Spend(1, 1, _chain.CoinOf(2)), _chain.CoinOf(2));
         var fork = _chain.Tip;
-        _pool.Follow(_chain.Add(_chain.BlockOn(_chain.Tip, "a", first, lost)));
-        _pool.Follow(_chain.Add(_chain.BlockOn(_chain.Tip, "a", second)));
+        _pool.ApplyChange(_chain.Add(_chain.BlockOn(_chain.Tip, "a", first, lost)));
+        _pool.ApplyChange(_chain.Add(_chain.BlockOn(_chain.Tip, "a", second)));
         Assert.Null(_pool.Add(third));
 
         _chain.AddOn(_chain.AddOn(fork, "b", Chains.Spend(9, 1, coin)), "b");
-        var dropped = _pool.Follow(_chain.Add(_chain.BlockOn(_chain.Tree.Blocks[^1], "b")));
+        var dropped = _pool.ApplyChange(_chain.Add(_chain.BlockOn(_chain.Tree.Blocks[^1], "b")));
         Assert.Equal([lost], dropped);
         Assert.Equal([first, second, third], _pool.Transactions.Select(pooled => pooled.Transaction));
     }

@@ -46,7 +46,7 @@ internal sealed class RandomForest
         for (var i = _random.Next(3); i > 0; i--) Send();
         var before = _pool.Count;
         var change = _random.Next(5) == 0 ? ExtendByPool() : Add(BlockOn(Parent()));
-        _pool.Follow(change);
+        _pool.ApplyChange(change);
         _expected.UnionWith(change.Disconnected.Concat(change.Connected)
             .SelectMany(block => block.Block!.Transactions.Skip(1)));
         if (change.Outcome == BlockOutcome.Reorganized) Reorganizations++;
@@ -102,7 +102,7 @@ internal sealed class RandomForest
     /// <summary>All that waits can stand in the next block.</summary>
     private ChainChange ExtendByPool()
     {
-        var template = _pool.Template(Chains.Anybody, Chain.Tip.Header.Time + 600, $"{_number++}");
+        var template = _pool.CreateTemplate(Chains.Anybody, Chain.Tip.Header.Time + 600, $"{_number++}");
         Assert.Equal(_pool.Count, template.Transactions.Count);
         var change = Add(template.Build());
         Assert.Equal(BlockOutcome.Extended, change.Outcome);
@@ -142,7 +142,7 @@ internal sealed class RandomForest
             fees += isGood ? inputs.Sum(input => input.Output.Amount) - transaction.TotalOut : 0;
         }
 
-        return (Chain.Tree.Template(parent, Chains.Anybody, parent.Header.Time + 600, $"{_number++}") with
+        return (Chain.Tree.CreateTemplate(parent, Chains.Anybody, parent.Header.Time + 600, $"{_number++}") with
         {
             Transactions = chosen,
             Fees = fees + (_random.Next(30) == 0 ? 1 : 0),
@@ -171,7 +171,7 @@ internal sealed class RandomForest
     private static IEnumerable<KeyValuePair<TxOutPoint, UnspentOutput>> Made(
         BitcoinTransaction transaction, int height) =>
         transaction.Outputs.Select((output, i) => KeyValuePair.Create(
-            transaction.Output(i), new UnspentOutput(output, height, transaction.IsCoinbase)));
+            transaction.OutPointAt(i), new UnspentOutput(output, height, transaction.IsCoinbase)));
 
     private static IEnumerable<WalletCoin> Coins(ImmutableDictionary<TxOutPoint, UnspentOutput> unspent) =>
         unspent.Select(pair => new WalletCoin(pair.Key, pair.Value.Output));

@@ -22,7 +22,7 @@ public sealed class ReorganizationTests
         Assert.Equal([b1, _chain.Tip], change.Connected);
         Assert.Equal((0, 2), (_chain.Confirmations(a1.Block!.Transactions[1].Txid),
             _chain.Confirmations(b1.Block!.Transactions[1].Txid)));
-        Assert.True(_chain.Unspent.SameAs(_chain.Rebuilt()));
+        Assert.True(_chain.Unspent.HasSameOutputsAs(_chain.Rebuilt()));
     }
 
     [Fact]
@@ -40,12 +40,12 @@ public sealed class ReorganizationTests
         Assert.Equal(BitcoinError.NotEnough, b2.Fault!.Error);
         Assert.True(b1.IsValid);
         Assert.Same(tip, _chain.Tip);
-        Assert.True(_chain.Unspent.SameAs(before));
+        Assert.True(_chain.Unspent.HasSameOutputsAs(before));
 
         // The part of the branch that is valid can still win.
         var end = _chain.AddOn(_chain.AddOn(b1, "c"), "c");
         Assert.Same(end, _chain.Tip);
-        Assert.True(_chain.Unspent.SameAs(_chain.Rebuilt()));
+        Assert.True(_chain.Unspent.HasSameOutputsAs(_chain.Rebuilt()));
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class ReorganizationTests
         {
             // The fourth block pays its miner too much.
             var template = (i < 3 ? _chain : other).Tree
-                .Template(other.Tip, Chains.Anybody, other.Tip.Header.Time + 600, "b");
+                .CreateTemplate(other.Tip, Chains.Anybody, other.Tip.Header.Time + 600, "b");
             other.Add(template.Build());
             return template.Build();
         }).ToList();
@@ -67,7 +67,7 @@ public sealed class ReorganizationTests
         Assert.Equal((BlockOutcome.Reorganized, branch[2].Hash), (change.Outcome, _chain.Tip.Hash));
         Assert.Equal((2, 3), (change.Disconnected.Count, change.Connected.Count));
         Assert.Equal(BitcoinError.CoinbaseAmount, _chain.Find(branch[3].Hash)!.Fault!.Error);
-        Assert.True(_chain.Unspent.SameAs(_chain.Rebuilt()));
+        Assert.True(_chain.Unspent.HasSameOutputsAs(_chain.Rebuilt()));
     }
 
     [Theory]
@@ -85,7 +85,7 @@ public sealed class ReorganizationTests
 
         Assert.InRange(forest.Reorganizations, 30, 1000);
         Assert.InRange(forest.Refused, 10, 1000);
-        Assert.True(forest.Chain.Unspent.SameAs(forest.Chain.Rebuilt()));
+        Assert.True(forest.Chain.Unspent.HasSameOutputsAs(forest.Chain.Rebuilt()));
     }
 
     [Theory]
@@ -117,10 +117,10 @@ public sealed class ReorganizationTests
             var payment = Chains.Spend(10, 1, chain.CoinOf(1));
             Assert.Null(pool.Add(payment));
             var fork = chain.Tip;
-            pool.Follow(chain.Add(pool.Template(Chains.Anybody, fork.Header.Time + 600, "a").Build()));
+            pool.ApplyChange(chain.Add(pool.CreateTemplate(Chains.Anybody, fork.Header.Time + 600, "a").Build()));
             Assert.Equal((1, 0), (chain.Confirmations(payment.Txid), pool.Count));
-            pool.Follow(chain.Add(chain.BlockOn(fork, "b")));
-            pool.Follow(chain.Add(chain.BlockOn(chain.Tree.Blocks[^1], "b")));
+            pool.ApplyChange(chain.Add(chain.BlockOn(fork, "b")));
+            pool.ApplyChange(chain.Add(chain.BlockOn(chain.Tree.Blocks[^1], "b")));
             return chain.Confirmations(payment.Txid) == 0 && pool.Find(payment.Txid) is null;
         }
     }

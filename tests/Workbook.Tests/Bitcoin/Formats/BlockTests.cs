@@ -11,7 +11,7 @@ public sealed class BlockTests
     [Fact]
     public void An_invalid_block_gets_the_right_error()
     {
-        var block = BitcoinData.Block(170);
+        var block = BitcoinData.LoadBlock(170);
         var (coinbase, payment) = (block.Transactions[0], block.Transactions[1]);
         var checks = new BitcoinScript([.. Enumerable.Repeat((byte)Opcode.OP_CHECKSIG, 20_000)]);
         (BitcoinBlock Block, BitcoinError Error)[] wrong =
@@ -26,13 +26,13 @@ public sealed class BlockTests
             (block with { Transactions = [] }, BitcoinError.Coinbase),
         ];
 
-        Assert.Null(Rooted(coinbase, payment).Fault(proofOfWork: false));
-        Assert.All(wrong, bad => Assert.Equal(bad.Error, bad.Block.Fault(proofOfWork: false)?.Error));
+        Assert.Null(Rooted(coinbase, payment).FindFault(checksProofOfWork: false));
+        Assert.All(wrong, bad => Assert.Equal(bad.Error, bad.Block.FindFault(checksProofOfWork: false)?.Error));
         Assert.Equal(
-            BitcoinError.ProofOfWork, (block with { Header = block.Header with { Nonce = 1 } }).Fault()?.Error);
+            BitcoinError.ProofOfWork, (block with { Header = block.Header with { Nonce = 1 } }).FindFault()?.Error);
         Assert.Equal(
             BitcoinError.BadTarget,
-            (block with { Header = block.Header with { Bits = new CompactTarget(0) } }).Fault()?.Error);
+            (block with { Header = block.Header with { Bits = new CompactTarget(0) } }).FindFault()?.Error);
     }
 
     [Fact]
@@ -45,16 +45,16 @@ public sealed class BlockTests
                     [new TxInput(TxOutPoint.Null, BitcoinScript.Of(height, 99))],
                     [new TxOutput(1, BitcoinScript.Empty)]));
 
-            Assert.Null(block.HeightError(height));
+            Assert.Null(block.FindHeightFault(height));
             Assert.Equal(height, block.CoinbaseHeight);
-            Assert.Equal(BitcoinError.CoinbaseHeight, block.HeightError(height + 1)?.Error);
+            Assert.Equal(BitcoinError.CoinbaseHeight, block.FindHeightFault(height + 1)?.Error);
         }
 
         // The first real one with its height: 227,931 is pushed as three bytes.
         Assert.Equal("035b7a03", BitcoinScript.Of(227_931).ToHex());
         Assert.EndsWith(
             "is at height 170, but its coinbase does not begin with 02aa00, which is that number as a script pushes it.",
-            BitcoinData.Block(170).HeightError(170)?.Message);
+            BitcoinData.LoadBlock(170).FindHeightFault(170)?.Message);
     }
 
     /// <summary>
@@ -82,22 +82,23 @@ public sealed class BlockTests
         var other =
             payment with { Inputs = [payment.Inputs[0] with { Witness = new Witness(new byte[1], new byte[33]) }] };
 
-        Assert.Null(good.Fault(proofOfWork: false));
+        Assert.Null(good.FindFault(checksProofOfWork: false));
         Assert.Equal(good.ToHex(), BitcoinBlock.Parse(good.ToHex()).ToHex());
         Assert.Equal(good, BitcoinBlock.Parse(good.ToHex()));
         Assert.Equal(good.Header.MerkleRoot, Rooted(coinbase, other).Header.MerkleRoot);
-        Assert.Equal(BitcoinError.WitnessCommitment, Rooted(coinbase, other).Fault(proofOfWork: false)?.Error);
-        Assert.Equal(BitcoinError.WitnessCommitment, Rooted(bare, payment).Fault(proofOfWork: false)?.Error);
+        Assert.Equal(
+            BitcoinError.WitnessCommitment, Rooted(coinbase, other).FindFault(checksProofOfWork: false)?.Error);
+        Assert.Equal(BitcoinError.WitnessCommitment, Rooted(bare, payment).FindFault(checksProofOfWork: false)?.Error);
         Assert.Equal(
             BitcoinError.WitnessCommitment,
-            Rooted(coinbase with { Inputs = bare.Inputs }, payment).Fault(proofOfWork: false)?.Error);
+            Rooted(coinbase with { Inputs = bare.Inputs }, payment).FindFault(checksProofOfWork: false)?.Error);
     }
 
     [Fact]
     public void Random_bytes_behind_a_header_are_refused_and_cost_little()
     {
         var random = new Rng(11);
-        var header = BitcoinData.Block(9).Header.ToBytes();
+        var header = BitcoinData.LoadBlock(9).Header.ToBytes();
         for (var round = 0; round < 3_000; round++)
         {
             byte[] bytes = [.. header, .. Enumerable.Range(0, random.Next(300))
@@ -123,5 +124,5 @@ public sealed class BlockTests
     }
 
     private static BitcoinBlock Rooted(params BitcoinTransaction[] transactions) =>
-        new(BitcoinData.Block(170).Header with { MerkleRoot = MerkleTree.Of(transactions).Root }, transactions);
+        new(BitcoinData.LoadBlock(170).Header with { MerkleRoot = MerkleTree.Of(transactions).Root }, transactions);
 }

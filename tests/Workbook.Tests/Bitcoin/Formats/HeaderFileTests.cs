@@ -7,7 +7,8 @@ namespace Workbook.Tests.Bitcoin.Formats;
 /// <summary>Files of headers. Python computed the answers for the real ones.</summary>
 public sealed class HeaderFileTests : IDisposable
 {
-    private static readonly BitcoinHeader[] Headers = [BitcoinData.Block(1).Header, BitcoinData.Block(2).Header];
+    private static readonly BitcoinHeader[] Headers =
+        [BitcoinData.LoadBlock(1).Header, BitcoinData.LoadBlock(2).Header];
 
     private readonly string _file = Path.GetTempFileName();
 
@@ -52,8 +53,8 @@ public sealed class HeaderFileTests : IDisposable
     {
         Refused([], "it is empty");
         Refused(Encoding.ASCII.GetBytes(Filled("{0}\n{1}00")), "line 2 is not a header");
-        Refused(BitcoinData.Block(1).ToBytes(), "its 215 bytes");
-        Refused(BitcoinData.Block(1).ToBytes()[..160], "header 2 has no proof of work");
+        Refused(BitcoinData.LoadBlock(1).ToBytes(), "its 215 bytes");
+        Refused(BitcoinData.LoadBlock(1).ToBytes()[..160], "header 2 has no proof of work");
 
         void Refused(byte[] bytes, string reason)
         {

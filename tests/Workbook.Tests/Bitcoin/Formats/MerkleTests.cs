@@ -7,16 +7,17 @@ public sealed class MerkleTests
     [Fact]
     public void Every_transaction_of_a_real_block_is_proved_by_two_hashes()
     {
-        var block = BitcoinData.Block(100_000);
+        var block = BitcoinData.LoadBlock(100_000);
 
         for (var index = 0; index < block.Transactions.Count; index++)
         {
-            var proof = block.Proof(index);
+            var proof = block.BuildProof(index);
             Assert.Equal(2, proof.Branch.Count);
-            Assert.Null(proof.Fault(block.Transactions[index], block.Header));
-            Assert.Null(proof.Fault(block.Transactions[index], block.Header, block.Transactions[0], block.Proof(0)));
+            Assert.Null(proof.FindFault(block.Transactions[index], block.Header));
+            Assert.Null(
+                proof.FindFault(block.Transactions[index], block.Header, block.Transactions[0], block.BuildProof(0)));
             Assert.False(proof.Proves(block.Transactions[(index + 1) % 4], block.Header));
-            Assert.False(proof.Proves(block.Transactions[index], BitcoinData.Block(170).Header));
+            Assert.False(proof.Proves(block.Transactions[index], BitcoinData.LoadBlock(170).Header));
         }
     }
 
@@ -31,8 +32,8 @@ public sealed class MerkleTests
             Assert.False(tree.HasDuplicates);
             for (var index = 0; index < count; index++)
             {
-                var proof = tree.Proof(index);
-                Assert.Null(proof.Fault(leaves[index], header));
+                var proof = tree.BuildProof(index);
+                Assert.Null(proof.FindFault(leaves[index], header));
                 for (var level = 0; level < proof.Branch.Count; level++)
                 {
                     var branch = proof.Branch.ToArray();
@@ -65,13 +66,13 @@ public sealed class MerkleTests
     [Fact]
     public void A_block_that_repeats_transactions_at_its_end_is_refused_though_its_root_fits()
     {
-        var block = BitcoinData.Block(100_000);
+        var block = BitcoinData.LoadBlock(100_000);
         var three = block with { Transactions = [.. block.Transactions.Take(3)] };
         var fitting = three with { Header = three.Header with { MerkleRoot = three.MerkleTree.Root } };
         var longer = fitting with { Transactions = [.. fitting.Transactions, fitting.Transactions[2]] };
 
-        Assert.Null(fitting.Fault(proofOfWork: false));
-        Assert.Equal(BitcoinError.MerkleDuplicate, longer.Fault(proofOfWork: false)?.Error);
+        Assert.Null(fitting.FindFault(checksProofOfWork: false));
+        Assert.Equal(BitcoinError.MerkleDuplicate, longer.FindFault(checksProofOfWork: false)?.Error);
     }
 
     /// <summary>
@@ -89,12 +90,12 @@ public sealed class MerkleTests
         var header = Header(tree.Root);
         var forged = new MerkleProof(3, 4, [new Hash256(bytes.AsSpan(0, 32)), coinbase.Txid]);
 
-        Assert.Equal(tree.Root, forged.RootWith(wished.Txid));
+        Assert.Equal(tree.Root, forged.ComputeRoot(wished.Txid));
         // The count is the word of whoever forged it; the coinbase's own proof gives it away.
         Assert.True(forged.Proves(wished, header));
         Assert.Equal("The proof has 2 hashes, and the coinbase's has 1; in one tree all leaves are equally deep.",
-            forged.Fault(wished, header, coinbase, tree.Proof(0))?.Message);
-        Assert.Equal(BitcoinError.MerkleProof, (forged with { Count = 2, Index = 1 }).Fault(wished, header)?.Error);
+            forged.FindFault(wished, header, coinbase, tree.BuildProof(0))?.Message);
+        Assert.Equal(BitcoinError.MerkleProof, (forged with { Count = 2, Index = 1 }).FindFault(wished, header)?.Error);
     }
 
     [Fact]
@@ -106,7 +107,7 @@ public sealed class MerkleTests
         Assert.Equal(64, small.StrippedSize);
         Assert.Equal(
             "The proof is of a transaction of 64 bytes, which could as well be a node of the tree.",
-            tree.Proof(0).Fault(small, Header(tree.Root))?.Message);
+            tree.BuildProof(0).FindFault(small, Header(tree.Root))?.Message);
     }
 
     [Theory]
@@ -117,11 +118,12 @@ public sealed class MerkleTests
     [InlineData(0, 5, "The proof has 2 hashes; over 5 transactions there are 3 levels.")]
     public void A_proof_of_a_wrong_shape_says_so(int index, int count, string why)
     {
-        var block = BitcoinData.Block(100_000);
+        var block = BitcoinData.LoadBlock(100_000);
 
         Assert.Equal(
             why,
-            (block.Proof(0) with { Index = index, Count = count }).Fault(block.Transactions[0], block.Header)?.Message);
+            (block.BuildProof(0) with { Index = index, Count = count })
+                .FindFault(block.Transactions[0], block.Header)?.Message);
     }
 
     private static List<BitcoinTransaction> Leaves(int count) => [.. Enumerable.Range(0, count).Select(number =>

@@ -6,7 +6,7 @@ namespace Workbook.Tests.Bitcoin.Formats;
 /// <summary>Each library writes its own bytes, so equal bytes show that nothing is lost.</summary>
 public sealed class NBitcoinConversionTests
 {
-    private static readonly BitcoinBlock Real = BitcoinData.Block(100_000);
+    private static readonly BitcoinBlock Real = BitcoinData.LoadBlock(100_000);
 
     [Fact]
     public void A_block_keeps_its_witnesses_and_odd_numbers_both_ways()

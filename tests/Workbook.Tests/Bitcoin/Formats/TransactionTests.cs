@@ -181,11 +181,11 @@ public sealed class TransactionTests
                 BitcoinError.Coinbase),
         ];
 
-        Assert.Null(good.Fault());
-        Assert.All(wrong, bad => Assert.Equal(bad.Error, bad.Transaction.Fault()?.Error));
+        Assert.Null(good.FindFault());
+        Assert.All(wrong, bad => Assert.Equal(bad.Error, bad.Transaction.FindFault()?.Error));
         Assert.Equal(
             $"Transaction {wrong[4].Transaction.Txid} pays -0.00000001 BTC in output 0; an amount is from 0 to 21,000,000 BTC.",
-            wrong[4].Transaction.Fault()?.Message);
+            wrong[4].Transaction.FindFault()?.Message);
     }
 
     private static BitcoinTransaction Random(Rng random)

@@ -16,7 +16,7 @@ public sealed class ChangedBlockTests
     {
         var chain = new BlockChain(Rules).Grow(100);
         var (tip, work) = (chain.Tip, Rules.FirstBlock.Header.Bits.Work);
-        var attempts = ChangedBlock.Try(chain, 40).Attempts;
+        var attempts = ChangedBlock.Forge(chain, 40).Attempts;
 
         Assert.Equal(
             [
@@ -33,16 +33,17 @@ public sealed class ChangedBlockTests
         Assert.Equal(
             [BitcoinError.MerkleProof, BitcoinError.ProofOfWork, null, null, null],
             attempts.Select(attempt => attempt.AtLightClient?.Error));
-        Assert.Equal([0 * work, 0 * work, work, 61 * work, 62 * work], attempts.Select(attempt => attempt.Expected));
+        Assert.Equal(
+            [0 * work, 0 * work, work, 61 * work, 62 * work], attempts.Select(attempt => attempt.ExpectedHashes));
         Assert.Equal([false, false, false, false, true], attempts.Select(attempt => attempt.Wins));
-        Assert.InRange(attempts[^1].Tried, 62 * 20, 62 * 200);
+        Assert.InRange(attempts[^1].ActualHashes, 62 * 20, 62 * 200);
         Assert.Equal((tip, 100), (chain.Tip, chain.Height));
     }
 
     [Fact]
     public void The_last_block_takes_two_blocks_work()
     {
-        var changed = ChangedBlock.Try(new BlockChain(Rules).Grow(5), 5);
+        var changed = ChangedBlock.Forge(new BlockChain(Rules).Grow(5), 5);
         Assert.Equal(2 * Rules.FirstBlock.Header.Bits.Work, changed.Cost);
         Assert.Contains("switches", $"{changed}", StringComparison.Ordinal);
         Assert.Contains("MerkleRoot", changed.ToMimeBundle().ToString(), StringComparison.Ordinal);
@@ -54,16 +55,16 @@ public sealed class ChangedBlockTests
         var chain = new BlockChain(Rules).Grow(2);
         Assert.Contains(
             "Heights 1 to 2",
-            Assert.Throws<ArgumentException>(() => ChangedBlock.Try(chain, 0)).Message,
+            Assert.Throws<ArgumentException>(() => ChangedBlock.Forge(chain, 0)).Message,
             StringComparison.Ordinal);
         Assert.Contains(
             "Heights 1 to 2",
-            Assert.Throws<ArgumentException>(() => ChangedBlock.Try(chain, 3)).Message,
+            Assert.Throws<ArgumentException>(() => ChangedBlock.Forge(chain, 3)).Message,
             StringComparison.Ordinal);
         var free = new BlockChain(Chains.Cheap).Grow(2);
         Assert.Contains(
             "at no cost",
-            Assert.Throws<ArgumentException>(() => ChangedBlock.Try(free, 1)).Message,
+            Assert.Throws<ArgumentException>(() => ChangedBlock.Forge(free, 1)).Message,
             StringComparison.Ordinal);
     }
 }

@@ -120,7 +120,8 @@ public sealed class DoubleSpendRaceTests
         var mean = z * q / (1 - q);
         foreach (var (law, variance) in new[] { (RaceLaw.Poisson, mean), (RaceLaw.NegativeBinomial, mean / (1 - q)) })
         {
-            var chances = Enumerable.Range(0, 200).Select(k => DoubleSpendRace.AttackerBlocks(q, z, k, law)).ToList();
+            var chances =
+                Enumerable.Range(0, 200).Select(k => DoubleSpendRace.ProbabilityOfBlocks(q, z, k, law)).ToList();
             Assert.Equal(1, chances.Sum(), 1e-12);
             Assert.Equal(mean, chances.Select((chance, k) => k * chance).Sum(), 1e-12);
             Assert.Equal(variance, chances.Select((chance, k) => (k - mean) * (k - mean) * chance).Sum(), 1e-10);
@@ -163,7 +164,7 @@ public sealed class DoubleSpendRaceTests
 
         // A fork must be ahead to win, not level, so one block more than in §11.
         var chance = Enumerable.Range(0, 60)
-            .Sum(k => DoubleSpendRace.AttackerBlocks(q, z, k, RaceLaw.NegativeBinomial) * (k > z ? 1
+            .Sum(k => DoubleSpendRace.ProbabilityOfBlocks(q, z, k, RaceLaw.NegativeBinomial) * (k > z ? 1
                 : Math.Pow(q / (1 - q), z - k + 1)));
         var deviation = Math.Sqrt(runs * chance * (1 - chance));
         Assert.InRange(undone, (runs * chance) - (3.5 * deviation), (runs * chance) + (3.5 * deviation));

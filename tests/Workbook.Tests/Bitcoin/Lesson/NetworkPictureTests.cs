@@ -12,12 +12,13 @@ public sealed class NetworkPictureTests
     {
         var cluster = new BitcoinCluster(seed: 32);
         cluster.Partition("p1", "p2").RunFor(cluster.Interval * 12).Heal().RunFor(cluster.Interval * 10);
-        var picture = cluster.BlockTree();
+        var picture = cluster.DrawBlockTree();
 
         var left = picture.Boxes.Where(box => box.Meaning == "stale: their work is lost").ToList();
         Assert.Equal(
-            cluster.Found.Count
-                - cluster.Found.Count(found => cluster["p1"].Chain.IsInChain(cluster["p1"].Chain.Find(found.Hash)!)),
+            cluster.FoundBlocks.Count
+                - cluster.FoundBlocks.Count(
+                    found => cluster["p1"].Chain.IsInChain(cluster["p1"].Chain.Find(found.Hash)!)),
             left.Count);
         Assert.Contains(left, box => box.Hint.Contains("left by p1, p2", StringComparison.Ordinal));
         Assert.All(left, box => Assert.True(box.Row > 0));
@@ -36,33 +37,33 @@ public sealed class NetworkPictureTests
         cluster["p3"].Submit(toP3);
         cluster.RunFor(cluster.Interval * 12).Heal().RunFor(cluster.Interval * 2);
 
-        var holders = cluster.BlockTree(("to p2", toP2), ("to p3", toP3)).Boxes
+        var holders = cluster.DrawBlockTree(("to p2", toP2), ("to p3", toP3)).Boxes
             .Where(box => box.Detail.StartsWith("to ", StringComparison.Ordinal));
         Assert.Equal(
             [("to p2", Accent.Pale), ("to p3", Accent.Strong)],
             holders.Select(box => (box.Detail, box.Accent)).Order());
 
-        var hands = BitcoinPictures.CoinHistory(("p2", toP2), ("p3", toP3));
+        var hands = BitcoinPictures.DrawCoinHistory(("p2", toP2), ("p3", toP3));
         Assert.All(hands.Boxes, box => Assert.Equal((Accent.Strong, "40 BTC"), (box.Accent, box.Detail)));
         Assert.Contains(
-            "Give one payment", Assert.Throws<ArgumentException>(() => BitcoinPictures.CoinHistory()).Message);
+            "Give one payment", Assert.Throws<ArgumentException>(() => BitcoinPictures.DrawCoinHistory()).Message);
     }
 
     [Fact]
     public void Where_nothing_forks_many_blocks_are_one_box()
     {
         var cluster = new BitcoinCluster(seed: 4);
-        var picture = cluster.RunFor(cluster.Interval * 30).BlockTree();
+        var picture = cluster.RunFor(cluster.Interval * 30).DrawBlockTree();
 
         Assert.Contains(picture.Boxes, box => box.Meaning == "no fork among these");
-        Assert.True(picture.Boxes.Count < cluster.Found.Count / 2);
+        Assert.True(picture.Boxes.Count < cluster.FoundBlocks.Count / 2);
         Assert.Equal(picture.Boxes.Count - 1, picture.Links.Count);
     }
 
     [Fact]
     public void A_proof_is_marked_in_the_tree_over_the_transactions_of_block_100000()
     {
-        var picture = BitcoinData.Block(100_000).MerklePicture(2);
+        var picture = BitcoinData.LoadBlock(100_000).DrawMerkleTree(2);
 
         Assert.Equal(["0.2", "0.3"], picture.Links.Where(link => link.To == "1.1").Select(link => link.From));
         Assert.Equal(7, picture.Boxes.Count);
@@ -71,7 +72,7 @@ public sealed class NetworkPictureTests
         Assert.Equal(["0.3", "1.0"], picture.Boxes.Where(box => box.Hue == 0).Select(box => box.Name));
         Assert.Contains(
             "there is no transaction 4",
-            Assert.Throws<ArgumentException>(() => BitcoinData.Block(100_000).MerklePicture(4)).Message);
+            Assert.Throws<ArgumentException>(() => BitcoinData.LoadBlock(100_000).DrawMerkleTree(4)).Message);
     }
 
     [Theory]
@@ -80,18 +81,18 @@ public sealed class NetworkPictureTests
     [InlineData(4001, 1234, 25)]
     public void A_large_block_shows_only_the_proof(int count, int? transaction, int boxes)
     {
-        var small = BitcoinData.Block(170);
+        var small = BitcoinData.LoadBlock(170);
         var payments = Enumerable.Range(0, count).Select(time => small.Transactions[1] with { LockTime = (uint)time });
         var block = small with { Transactions = [.. payments] };
 
-        var picture = block.MerklePicture(transaction);
+        var picture = block.DrawMerkleTree(transaction);
 
         var path = picture.Boxes.Where(box => box.Accent == Accent.Strong).Select(box => box.Hint).ToList();
         Assert.Equal((boxes, boxes - 1), (picture.Boxes.Count, picture.Links.Count));
         Assert.Equal($"{block.Transactions[transaction ?? 0].Txid}", path[0]);
         Assert.Equal($"{block.MerkleTree.Root}", path[^1]);
         Assert.Equal(
-            block.Proof(transaction ?? 0).Branch.Select(hash => $"{hash}").Except(path),
+            block.BuildProof(transaction ?? 0).Branch.Select(hash => $"{hash}").Except(path),
             picture.Boxes.Where(box => box.Hue == 0).Select(box => box.Hint));
     }
 
@@ -100,8 +101,8 @@ public sealed class NetworkPictureTests
     {
         var history = new MiningNetwork { Interval = 10.Seconds() }.Run(400);
 
-        Assert.Contains("interval", history.Intervals().Alt);
-        Assert.Contains("measured", BitcoinPictures.ForkRates([history]).Alt);
-        Assert.Contains("formula", BitcoinPictures.SelfishRevenue([0, 0.5], 1_000).Alt);
+        Assert.Contains("interval", history.PlotIntervals().Alt);
+        Assert.Contains("measured", BitcoinPictures.PlotForkRates([history]).Alt);
+        Assert.Contains("formula", BitcoinPictures.PlotSelfishRevenue([0, 0.5], 1_000).Alt);
     }
 }

@@ -8,7 +8,7 @@ public sealed class RacePictureTests
     [Fact]
     public void Each_attacker_has_one_color_and_the_legend_says_once_what_dots_and_dashes_are()
     {
-        var figure = RacePictures.Chances([0.1, 0.2], most: 4, races: 2000);
+        var figure = RacePictures.PlotChances([0.1, 0.2], most: 4, races: 2000);
         var traces = figure.ToJsonObject()["data"]!.AsArray();
         Assert.Equal(
             ["the paper's formula", "races that were run"],
@@ -27,18 +27,19 @@ public sealed class RacePictureTests
     [Fact]
     public void Both_laws_of_the_attackers_blocks_are_drawn() => Assert.Equal(
         ["Poisson (§11)", "negative binomial (exact)"],
-        RacePictures.AttackerBlocks(0.3, 6).ToJsonObject()["data"]!.AsArray().Select(trace => (string?)trace!["name"]));
+        RacePictures.PlotAttackerBlocks(0.3, 6).ToJsonObject()["data"]!.AsArray()
+            .Select(trace => (string?)trace!["name"]));
 
     [Fact]
     public void The_tables_have_a_row_for_each_number_that_is_printed()
     {
         Assert.Contains(
             "0.0002428  0.0002428  none  0.0005914",
-            RacePictures.PublishedChances().ToString(),
+            RacePictures.CompareChances().ToString(),
             StringComparison.Ordinal);
-        Assert.Equal((22, 8), (RacePictures.PublishedChances().Rows.Count, RacePictures.PublishedWaits().Rows.Count));
+        Assert.Equal((22, 8), (RacePictures.CompareChances().Rows.Count, RacePictures.CompareWaits().Rows.Count));
         Assert.All(
-            RacePictures.PublishedChances().Rows.Concat(RacePictures.PublishedWaits().Rows),
+            RacePictures.CompareChances().Rows.Concat(RacePictures.CompareWaits().Rows),
             row => Assert.Equal("none", row.Gap));
     }
 
@@ -57,23 +58,23 @@ public sealed class RacePictureTests
         Says("cannot have", () => DoubleSpendRace.ExactSuccess(q, 1));
         Says("cannot have", () => DoubleSpendRace.Run(q, 1, 10));
         Says("cannot have", () => DoubleSpendRace.ConfirmationsFor(q));
-        Says("above 0 and below 0.5", () => RacePictures.Chances([q]));
+        Says("above 0 and below 0.5", () => RacePictures.PlotChances([q]));
     }
 
     [Fact]
     public void Numbers_that_cannot_be_are_refused()
     {
         Says("-1 blocks", () => DoubleSpendRace.AttackerSuccess(0.1, -1));
-        Says("-1 blocks", () => DoubleSpendRace.AttackerBlocks(0.1, 1, -1, RaceLaw.Poisson));
+        Says("-1 blocks", () => DoubleSpendRace.ProbabilityOfBlocks(0.1, 1, -1, RaceLaw.Poisson));
         Says("at least one race", () => DoubleSpendRace.Run(0.1, 1, 0));
         Says("can last forever", () => DoubleSpendRace.Run(0.5, 1, 10));
         Says("catches up for certain", () => DoubleSpendRace.ConfirmationsFor(0.5));
         Says("a number above 0", () => DoubleSpendRace.ConfirmationsFor(0.1, 0));
-        Says("one attacker or more", () => RacePictures.Chances([]));
-        Says("1 to 500", () => RacePictures.Chances([0.1], 501));
-        Says("-1 races", () => RacePictures.Chances([0.1], 5, -1));
-        Says("below 0.5", () => RacePictures.AttackerBlocks(0.6, 6));
-        Says("1 to 500", () => RacePictures.AttackerBlocks(0.3, 0));
+        Says("one attacker or more", () => RacePictures.PlotChances([]));
+        Says("1 to 500", () => RacePictures.PlotChances([0.1], 501));
+        Says("-1 races", () => RacePictures.PlotChances([0.1], 5, -1));
+        Says("below 0.5", () => RacePictures.PlotAttackerBlocks(0.6, 6));
+        Says("1 to 500", () => RacePictures.PlotAttackerBlocks(0.3, 0));
     }
 
     private static void Says(string what, Func<object> call) =>

@@ -14,7 +14,7 @@ public sealed class HashingTests
     [Fact]
     public void Our_SHA256_agrees_with_that_of_NET()
     {
-        var state = Sha256.Initial.ToArray();
+        var state = Sha256.InitialState.ToArray();
         Sha256.Compress(state, [0x61626380, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 24]);
         Assert.Equal(
             "BA7816BF8F01CFEA414140DE5DAE2223B00361A396177A9CB410FF61F20015AD",
@@ -28,11 +28,11 @@ public sealed class HashingTests
         for (ulong seed = 0; seed < 50; seed++)
         {
             var header = MiningHeaders.Random(seed);
-            var work = new HeaderWork(header);
+            var work = new HeaderHasher(header);
             foreach (var nonce in new uint[] { 0, 1, 0x12345678, uint.MaxValue })
             {
                 BitConverter.TryWriteBytes(header.AsSpan(76), nonce);
-                work.Hash(nonce, hash);
+                work.ComputeHash(nonce, hash);
                 Assert.Equal(SHA256.HashData(SHA256.HashData(header)), hash);
             }
         }
@@ -45,7 +45,7 @@ public sealed class HashingTests
         for (ulong seed = 0; seed < 20; seed++)
         {
             var header = MiningHeaders.Random(seed);
-            var work = new HeaderWork(header);
+            var work = new HeaderHasher(header);
             for (var lane = 0; lane < MaxLanes; lane++)
             {
                 // The range's first vector holds the nonce in this lane; the target is its own
@@ -57,11 +57,12 @@ public sealed class HashingTests
                     var range = new NonceRange(nonce - lane, nonce + 1);
                     Assert.Equal(
                         MiningHeaders.First(header, target, range),
-                        NonceSearch.First(work, TargetWords.Of(target), range, path));
+                        NonceSearch.FindFirst(work, TargetWords.Of(target), range, path));
                 }
 
-                Assert.Equal((uint)nonce, NonceSearch.First(work, TargetWords.Of(own), new(nonce, nonce + 1), path));
-                Assert.Null(NonceSearch.First(work, TargetWords.Of(own - 1), new(nonce, nonce + 1), path));
+                Assert.Equal(
+                    (uint)nonce, NonceSearch.FindFirst(work, TargetWords.Of(own), new(nonce, nonce + 1), path));
+                Assert.Null(NonceSearch.FindFirst(work, TargetWords.Of(own - 1), new(nonce, nonce + 1), path));
             }
         }
     }
@@ -72,7 +73,7 @@ public sealed class HashingTests
     {
         var target = (BigInteger.One << 251) - 1;
         var header = MiningHeaders.Random(99);
-        var work = new HeaderWork(header);
+        var work = new HeaderHasher(header);
         for (var start = 0; start < 40; start++)
         {
             for (var count = 0; count < 40; count++)
@@ -80,7 +81,7 @@ public sealed class HashingTests
                 var range = new NonceRange(start, start + count);
                 Assert.Equal(
                     MiningHeaders.First(header, target, range),
-                    NonceSearch.First(work, TargetWords.Of(target), range, path));
+                    NonceSearch.FindFirst(work, TargetWords.Of(target), range, path));
             }
         }
     }
@@ -90,14 +91,14 @@ public sealed class HashingTests
     public void The_last_nonces_are_tried_and_none_after_them(MiningPath path)
     {
         var header = MiningHeaders.Random(7);
-        var work = new HeaderWork(header);
+        var work = new HeaderHasher(header);
         for (var count = 1; count <= 40; count++)
         {
             var range = new NonceRange((1L << 32) - count, 1L << 32);
             var own = MiningHeaders.Number(header, uint.MaxValue);
             Assert.Equal(
-                MiningHeaders.First(header, own, range), NonceSearch.First(work, TargetWords.Of(own), range, path));
-            Assert.Null(NonceSearch.First(work, TargetWords.LeadingZeroBits(200), range, path));
+                MiningHeaders.First(header, own, range), NonceSearch.FindFirst(work, TargetWords.Of(own), range, path));
+            Assert.Null(NonceSearch.FindFirst(work, TargetWords.ForLeadingZeroBits(200), range, path));
         }
     }
 
@@ -109,6 +110,6 @@ public sealed class HashingTests
         Assert.True(target.IsMetBy([0xffffffff, 0, 0, 0, 0, 0, 0, 0]));
         Assert.False(target.IsMetBy([0x03000000, 0x01000000, 0, 0, 0, 0, 0, 0]));
         Assert.False(target.IsMetBy([0, 0, 0, 0, 0, 0, 0, 0x01000000]));
-        Assert.Equal(Math.Pow(2, -20), TargetWords.LeadingZeroBits(20).Chance, 1e-12);
+        Assert.Equal(Math.Pow(2, -20), TargetWords.ForLeadingZeroBits(20).Chance, 1e-12);
     }
 }

@@ -22,7 +22,7 @@ public sealed class MiningBadInputTests
     [InlineData(79)]
     [InlineData(81)]
     public void A_header_that_is_not_80_bytes_is_refused(int bytes) =>
-        Says($"80 bytes, and this one {bytes}", () => new HeaderWork(new byte[bytes]));
+        Says($"80 bytes, and this one {bytes}", () => new HeaderHasher(new byte[bytes]));
 
     [Theory]
     [InlineData(0u)]

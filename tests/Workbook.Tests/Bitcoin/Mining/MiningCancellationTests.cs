@@ -14,9 +14,9 @@ public sealed class MiningCancellationTests
         using var cancel = new CancellationTokenSource();
         var options = new MiningOptions { Threads = threads };
         var run = new MiningRun(
-            new HeaderWork(MiningHeaders.FirstBlock.ToBytes()),
-            TargetWords.LeadingZeroBits(255),
-            options.Checked(),
+            new HeaderHasher(MiningHeaders.FirstBlock.ToBytes()),
+            TargetWords.ForLeadingZeroBits(255),
+            options.ValidateAndResolve(),
             cancel.Token);
         var canceler = new Thread(() =>
         {
@@ -24,7 +24,7 @@ public sealed class MiningCancellationTests
             cancel.Cancel();
         });
         canceler.Start();
-        var stopped = Assert.Throws<OperationCanceledException>(run.ToEnd);
+        var stopped = Assert.Throws<OperationCanceledException>(run.RunToEnd);
         canceler.Join();
         var hashes = run.Hashes;
 
@@ -37,10 +37,13 @@ public sealed class MiningCancellationTests
     [Fact]
     public void A_search_canceled_beforehand_hashes_nothing()
     {
-        var work = new HeaderWork(MiningHeaders.FirstBlock.ToBytes());
+        var work = new HeaderHasher(MiningHeaders.FirstBlock.ToBytes());
         var run = new MiningRun(
-            work, TargetWords.Of(BigInteger.One), new MiningOptions().Checked(), new CancellationToken(canceled: true));
-        Assert.Throws<OperationCanceledException>(run.ToEnd);
+            work,
+            TargetWords.Of(BigInteger.One),
+            new MiningOptions().ValidateAndResolve(),
+            new CancellationToken(canceled: true));
+        Assert.Throws<OperationCanceledException>(run.RunToEnd);
         Assert.Equal(0, run.Hashes);
     }
 }

@@ -11,7 +11,7 @@ internal static class MiningHeaders
     public const uint FirstBlockNonce = 2083236893;
 
     /// <summary>The header of the main network's first block.</summary>
-    public static BitcoinHeader FirstBlock { get; } = BitcoinData.Block(0).Header;
+    public static BitcoinHeader FirstBlock { get; } = BitcoinData.LoadBlock(0).Header;
 
     public static byte[] Random(ulong seed)
     {

@@ -11,9 +11,10 @@ public sealed class BitcoinAuditTests
     public void Missing_coins_are_reported_before_a_missed_deadline()
     {
         var chain = _cluster["p2"].Chain;
-        chain.Unspent.Undo(chain.Tip.Undo!);
+        chain.Unspent.Undo(chain.Tip.UndoRecords!);
 
-        var played = _cluster.Play(_ => _cluster.Run.Eventually(BitcoinProperties.OneChain, () => false, 1.Seconds()));
+        var played =
+            _cluster.Play(_ => _cluster.Run.Eventually(BitcoinProperties.Convergence, () => false, 1.Seconds()));
 
         Assert.Equal(BitcoinProperties.SpentOnce, played.Broken?.Property);
     }
@@ -27,6 +28,6 @@ public sealed class BitcoinAuditTests
 
         seller.Accept(payment.Txid, TimeSpan.Zero);
 
-        Assert.Equal(BitcoinProperties.TrueBooks, _cluster.FindDamage()?.Property);
+        Assert.Equal(BitcoinProperties.CorrectWallets, _cluster.FindDamage()?.Property);
     }
 }

@@ -57,8 +57,8 @@ public sealed class BitcoinClusterTests
 
         var first = cluster["p1"].Chain;
         Assert.All(first.Blocks, block => Assert.True(block.Header.HasProofOfWork));
-        Assert.All(cluster.Peers, peer => Assert.True(peer.Chain.Unspent.SameAs(first.Unspent)));
-        Assert.True(cluster.ShareOfChain("p1", "p2") is >= 0 and < 1);
+        Assert.All(cluster.Peers, peer => Assert.True(peer.Chain.Unspent.HasSameOutputsAs(first.Unspent)));
+        Assert.True(cluster.GetShareOfChain("p1", "p2") is >= 0 and < 1);
     }
 
     [Fact]
@@ -127,7 +127,7 @@ public sealed class BitcoinClusterTests
         foreach (var miner in cluster.Peers) miner.HashRate = 0;
         var (peer, payer) = (cluster["p1"], cluster["p2"]);
         var payment = payer.Wallet.Pay(BitcoinCluster.ScriptOf("p1"), 1.Bitcoins());
-        var empty = peer.Chain.Tree.Template(peer.Chain.Tip, BitcoinCluster.ScriptOf("p2"), peer.Clock);
+        var empty = peer.Chain.Tree.CreateTemplate(peer.Chain.Tip, BitcoinCluster.ScriptOf("p2"), peer.Clock);
         var block = (empty with { Transactions = [payment] }).Mine(new MiningOptions { Threads = 1 });
         var answers =
             new Queue<BitcoinBlock>([block with { Transactions = [.. block.Transactions.Select(Stripped)] }, block]);
@@ -160,7 +160,7 @@ public sealed class BitcoinClusterTests
     {
         Complains("give 2 to 500", () => new BitcoinCluster(1, new BitcoinClusterOptions { Peers = 1 }));
         Complains("below 1", () => new BitcoinCluster(1, new BitcoinClusterOptions { AttackerShare = 1 }));
-        Complains("Give a factor above 0", () => new BitcoinCluster(1).Speed(0));
+        Complains("Give a factor above 0", () => new BitcoinCluster(1).MultiplyHashRate(0));
         Assert.Contains("hold 50 BTC", Assert.Throws<BitcoinException>(
             () => new BitcoinCluster(1)["p1"].Pay(BitcoinCluster.ScriptOf("p2"), 1000.Bitcoins())).Message);
 

@@ -25,11 +25,11 @@ public sealed class PaymentTests
             .Change(StandardOutput.ToHashOf(Y.PublicKey), fee: 1000)
             .Sign(Y);
 
-        Assert.Equal(T6.Output(0), t7.Inputs[0].Previous);
+        Assert.Equal(T6.OutPointAt(0), t7.Inputs[0].Previous);
         Assert.True(ScriptCheck.Of(t7, T6.Outputs[0], ScriptRules.Policy).IsValid);
         Assert.True(ScriptCheck.Of(t8, t7.Outputs[0], ScriptRules.Policy).IsValid);
         Assert.Equal([10.Bitcoins(), 40.Bitcoins() - 1000], t8.Outputs.Select(output => output.Amount));
-        Assert.Null(t8.Fault());
+        Assert.Null(t8.FindFault());
         Assert.Equal(t8, BitcoinTransaction.Parse(t8.ToHex()));
 
         // A double spend looks just as good: signatures do not stop it.
@@ -47,7 +47,7 @@ public sealed class PaymentTests
         {
             Inputs = [t7.Inputs[0] with
             {
-                ScriptSig = BitcoinScript.Of(t7.Inputs[0].ScriptSig.Pushes()![0], Q.PublicKey.ToBytes()),
+                ScriptSig = BitcoinScript.Of(t7.Inputs[0].ScriptSig.GetPushedItems()![0], Q.PublicKey.ToBytes()),
             }],
         };
 
@@ -59,7 +59,7 @@ public sealed class PaymentTests
         var refused = Assert.Throws<BitcoinException>(
             () => Payment.Spend(WalletCoin.Of(T6, 0)).Pay(StandardOutput.ToHashOf(Q.PublicKey), 1).Sign(Q));
         Assert.Equal(
-            $"None of the 1 keys given is that of the coin 50 BTC in {T6.Output(0)}; give its owner's key to Sign.",
+            $"None of the 1 keys given is that of the coin 50 BTC in {T6.OutPointAt(0)}; give its owner's key to Sign.",
             refused.Message);
     }
 

@@ -7,20 +7,24 @@ namespace Workbook.Bitcoin;
 /// </summary>
 public sealed class BlockChain
 {
-    private readonly WaitingBlocks<BitcoinBlock> _waiting;
+    private readonly WaitingBlocks<BitcoinBlock> _waitingBlocks;
+
+    // The best valid branch. A block's index is its height.
     private readonly List<KnownBlock> _chain = [];
-    private readonly Dictionary<Hash256, KnownBlock> _blockOf = [];
+
+    // Covers exactly the transactions in _chain.
+    private readonly Dictionary<Hash256, KnownBlock> _blockByTxid = [];
 
     // Every output that any block on any branch has created. Used only without the rule
     // SpendOnlyUnspentOnThisBranch.
-    private readonly Dictionary<Hash256, (BitcoinTransaction Transaction, int Height)> _everMade = [];
+    private readonly Dictionary<Hash256, (BitcoinTransaction Transaction, int Height)> _everSeenByTxid = [];
 
     /// <summary>Creates a chain that holds only the network's first block.</summary>
     /// <param name="rules">The network's constants.</param>
     /// <param name="rulesInForce">
     /// The rules that are switched on. The default is all of them.
     /// </param>
-    /// <param name="known">
+    /// <param name="scriptCache">
     /// A cache of transactions whose scripts are already checked. By default, the chain has its
     /// own.
     /// </param>
@@ -28,12 +32,13 @@ public sealed class BlockChain
     /// The maximum number of blocks that may wait for an unknown parent, 0 or more.
     /// </param>
     public BlockChain(
-        ChainRules rules, BitcoinRules? rulesInForce = null, CheckedScripts? known = null, int maxWaiting = 1000)
+        ChainRules rules, BitcoinRules? rulesInForce = null, CheckedScripts? scriptCache = null, int maxWaiting = 1000)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(maxWaiting);
         Tree = new BlockTree(rules, rulesInForce);
-        (Checked, _waiting) = (known ?? new CheckedScripts(), new WaitingBlocks<BitcoinBlock>(maxWaiting));
-        Enter(Tree.First);
+        ScriptCache = scriptCache ?? new CheckedScripts();
+        _waitingBlocks = new WaitingBlocks<BitcoinBlock>(maxWaiting);
+        AppendToChain(Tree.First);
     }
 
     /// <summary>The network's constants.</summary>
@@ -58,10 +63,10 @@ public sealed class BlockChain
     public UtxoSet Unspent { get; } = new();
 
     /// <summary>The number of blocks that wait for their parent.</summary>
-    public int WaitingCount => _waiting.Count;
+    public int WaitingCount => _waitingBlocks.Count;
 
     /// <summary>Transactions whose scripts need not be checked again.</summary>
-    public CheckedScripts Checked { get; }
+    public CheckedScripts ScriptCache { get; }
 
     /// <summary>Adds a block, followed by any blocks that were waiting for it.</summary>
     /// <param name="now">
@@ -73,105 +78,125 @@ public sealed class BlockChain
     public ChainChange Add(BitcoinBlock block, long? now = null)
     {
         ArgumentNullException.ThrowIfNull(block);
-        var (hash, before) = (block.Hash, Tip);
-        if (Tree.Find(hash) is { } known)
+        var hash = block.Hash;
+        var oldTip = Tip;
+        if (Tree.Find(hash) is { } knownBlock)
         {
-            return known.Fault is { } reason
-                ? Unchanged(hash, BlockOutcome.Refused, reason)
-                : Unchanged(hash, BlockOutcome.Known);
+            return knownBlock.Fault is { } reason
+                ? ReportNoChange(hash, BlockOutcome.Refused, reason)
+                : ReportNoChange(hash, BlockOutcome.Known);
         }
 
-        if (_waiting.Contains(hash)) return Unchanged(hash, BlockOutcome.Known);
-        if (Place(block, now) is { } fault)
+        if (_waitingBlocks.Contains(hash)) return ReportNoChange(hash, BlockOutcome.Known);
+
+        var fault = AddToTree(block, now);
+        if (fault is not null)
         {
-            if (fault.Error != BitcoinError.UnknownParent) return Unchanged(hash, BlockOutcome.Refused, fault);
+            if (fault.Error != BitcoinError.UnknownParent) return ReportNoChange(hash, BlockOutcome.Refused, fault);
 
             // The block's height is not known yet, so use the height that its coinbase states (BIP
             // 34).
-            if (block.Fault(Rules.ProofOfWork, HasWitnesses(block.CoinbaseHeight ?? 0)) is { } bad)
-                return Unchanged(hash, BlockOutcome.Refused, bad);
-            _waiting.Add(hash, block.Header.Previous, block);
-            return Unchanged(hash, BlockOutcome.Waiting);
+            var allowsWitnesses = HasWitnesses(block.CoinbaseHeight ?? 0);
+            if (block.FindFault(Rules.ProofOfWork, allowsWitnesses) is { } blockFault)
+                return ReportNoChange(hash, BlockOutcome.Refused, blockFault);
+
+            _waitingBlocks.Add(hash, block.Header.Previous, block);
+            return ReportNoChange(hash, BlockOutcome.Waiting);
         }
 
-        var placed = Tree.Find(hash)!;
-        if (placed.IsValid) PlaceWaiting(hash, now);
-        GoToBest();
-        return Change(placed, before);
+        var addedBlock = Tree.Find(hash)!;
+        if (addedBlock.IsValid) AddWaitingDescendants(hash, now);
+        SwitchToBestBranch();
+        return DescribeChange(addedBlock, oldTip);
     }
 
     /// <summary>
     /// Runs the checks that need no unspent outputs, and adds the block to the tree. Returns the
     /// error if it can't be added.
     /// </summary>
-    private BitcoinException? Place(BitcoinBlock block, long? now)
+    private BitcoinException? AddToTree(BitcoinBlock block, long? now)
     {
-        if (Tree.Fault(block.Header, now) is { } wrong) return wrong;
+        if (Tree.FindFault(block.Header, now) is { } headerFault) return headerFault;
         var height = Tree.Find(block.Header.Previous)!.Height + 1;
 
         // Anybody can attach wrong transactions or witnesses to a valid header. So the hash is not
         // marked invalid, because the real block may still arrive.
-        if (block.BodyFault(HasWitnesses(height)) is { } changed) return changed;
-        var fault = block.ContentFault() ?? (height >= Rules.CoinbaseHeightFrom ? block.HeightError(height) : null);
-        var placed = Tree.Add(block.Header, now);
-        placed.Block = block;
-        foreach (var transaction in RulesInForce.SpendOnlyUnspentOnThisBranch ? [] : block.Transactions)
-            _everMade[transaction.Txid] = (transaction, height);
-        if (fault is not null) Tree.MarkInvalid(placed, fault);
+        if (block.FindBodyFault(HasWitnesses(height)) is { } bodyFault) return bodyFault;
+
+        var fault = block.FindContentFault();
+        if (height >= Rules.CoinbaseHeightFrom) fault ??= block.FindHeightFault(height);
+
+        var addedBlock = Tree.Add(block.Header, now);
+        addedBlock.Block = block;
+        if (!RulesInForce.SpendOnlyUnspentOnThisBranch)
+        {
+            foreach (var transaction in block.Transactions) _everSeenByTxid[transaction.Txid] = (transaction, height);
+        }
+
+        if (fault is not null) Tree.MarkInvalid(addedBlock, fault);
         return null;
     }
 
     private bool HasWitnesses(int height) => Rules.ScriptRulesAt(height).HasFlag(ScriptRules.Witness);
 
-    private void PlaceWaiting(Hash256 parent, long? now)
+    private void AddWaitingDescendants(Hash256 parent, long? now)
     {
-        var placed = new Queue<Hash256>([parent]);
-        while (placed.TryDequeue(out var next))
+        var parents = new Queue<Hash256>([parent]);
+        while (parents.TryDequeue(out var nextParent))
         {
-            foreach (var child in _waiting.TakeChildrenOf(next))
+            foreach (var child in _waitingBlocks.TakeChildrenOf(nextParent))
             {
-                if (Place(child, now) is null) placed.Enqueue(child.Hash);
+                var fault = AddToTree(child, now);
+                if (fault is null) parents.Enqueue(child.Hash);
             }
         }
     }
 
-    private ChainChange Change(KnownBlock placed, KnownBlock before)
+    private ChainChange DescribeChange(KnownBlock addedBlock, KnownBlock oldTip)
     {
-        var fork = Tip.ForkWith(before);
-        var (gone, come) = (before.After(fork), Tip.After(fork));
-        var outcome = !placed.IsValid ? BlockOutcome.Refused
-            : gone.Count > 0 ? BlockOutcome.Reorganized
-            : come.Count > 0 ? BlockOutcome.Extended
-            : BlockOutcome.OnAnotherBranch;
-        return new ChainChange(placed.Hash, outcome, placed.Fault, [.. gone.Reverse()], come);
+        var fork = Tip.FindForkWith(oldTip);
+        var disconnected = oldTip.After(fork);
+        var connected = Tip.After(fork);
+        return new ChainChange(addedBlock.Hash, GetOutcome(), addedBlock.Fault, [.. disconnected.Reverse()], connected);
+
+        BlockOutcome GetOutcome()
+        {
+            if (!addedBlock.IsValid) return BlockOutcome.Refused;
+            if (disconnected.Count > 0) return BlockOutcome.Reorganized;
+            return connected.Count > 0 ? BlockOutcome.Extended : BlockOutcome.OnAnotherBranch;
+        }
     }
 
-    private static ChainChange Unchanged(Hash256 hash, BlockOutcome outcome, BitcoinException? fault = null) =>
-        new(hash, outcome, fault, [], []);
+    private static ChainChange ReportNoChange(Hash256 hash, BlockOutcome outcome, BitcoinException? fault = null) =>
+        new(hash, outcome, fault, Disconnected: [], Connected: []);
 
     // To switch to the best branch, the chain disconnects blocks down to the fork, and connects the
     // new ones. If one is invalid, it restores the old branch.
 
-    private void GoToBest()
+    private void SwitchToBestBranch()
     {
         while (Tree.Best != Tip)
         {
-            if (GoTo(Tree.Best) is var (block, fault)) Tree.MarkInvalid(block, fault);
+            var failure = SwitchToBranch(Tree.Best);
+            if (failure is not null) Tree.MarkInvalid(failure.Value.Block, failure.Value.Fault);
         }
     }
 
     /// <summary>
     /// Switches to a branch. If one of its blocks is invalid, switches back and returns that block.
     /// </summary>
-    private (KnownBlock Block, BitcoinException Fault)? GoTo(KnownBlock end)
+    private (KnownBlock Block, BitcoinException Fault)? SwitchToBranch(KnownBlock newTip)
     {
-        var (before, fork) = (Tip, Tip.ForkWith(end));
-        while (Tip != fork) Disconnect();
-        foreach (var block in end.After(fork))
+        var oldTip = Tip;
+        var fork = Tip.FindForkWith(newTip);
+        while (Tip != fork) DisconnectTip();
+        foreach (var block in newTip.After(fork))
         {
-            if (Connect(block) is not { } fault) continue;
-            while (Tip != fork) Disconnect();
-            foreach (var old in before.After(fork)) Reconnect(old);
+            var fault = Connect(block);
+            if (fault is null) continue;
+
+            while (Tip != fork) DisconnectTip();
+            foreach (var oldBlock in oldTip.After(fork)) Reconnect(oldBlock);
             return (block, fault);
         }
 
@@ -182,105 +207,118 @@ public sealed class BlockChain
     /// Checks a block's spending, and appends it to the chain. On an error, it changes nothing and
     /// returns the error.
     /// </summary>
-    private BitcoinException? Connect(KnownBlock known)
+    private BitcoinException? Connect(KnownBlock knownBlock)
     {
-        var (block, changes) = (known.Block!, new List<UtxoChange>());
-        var check = new SpendCheck(Rules, Tip, block.Header.Time, Rules.ScriptRulesAt(known.Height), Checked);
-        if (Connect(block, check, changes) is { } fault)
+        var block = knownBlock.Block!;
+        var changes = new List<UtxoChange>();
+        var check = new SpendCheck(Rules, Tip, block.Header.Time, Rules.ScriptRulesAt(knownBlock.Height), ScriptCache);
+        var fault = ApplyTransactions(block, check, changes);
+        if (fault is not null)
         {
             Unspent.Undo(changes);
             return fault;
         }
 
-        known.Undo = [.. changes];
-        Enter(known);
+        knownBlock.UndoRecords = [.. changes];
+        AppendToChain(knownBlock);
         return null;
     }
 
-    private BitcoinException? Connect(BitcoinBlock block, SpendCheck check, List<UtxoChange> changes)
+    private BitcoinException? ApplyTransactions(BitcoinBlock block, SpendCheck check, List<UtxoChange> changes)
     {
-        var (fees, checks) = (0L, 0L);
+        var fees = 0L;
+        var signatureChecks = 0L;
         foreach (var transaction in block.Transactions)
         {
             if (transaction.IsCoinbase)
             {
-                if (check.WaitFault(transaction) is { } early) return early;
-                checks += SignatureCheckCost.Of(transaction);
+                if (check.FindLockTimeFault(transaction) is { } lockTimeFault) return lockTimeFault;
+                signatureChecks += SignatureCheckCost.Of(transaction);
             }
             else
             {
-                if (check.Fault(transaction, Spendable, out var spent, out var fee) is { } fault) return fault;
+                var fault = check.FindFault(transaction, FindSpendableOutput, out var spentCoins, out var fee);
+                if (fault is not null) return fault;
                 fees += fee;
-                checks += SignatureCheckCost.Of(transaction, [.. spent.Select(coin => coin.Output)]);
+                signatureChecks += SignatureCheckCost.Of(transaction, [.. spentCoins.Select(coin => coin.Output)]);
             }
 
-            if (RulesInForce.SpendOnlyUnspentOnThisBranch && MakesAgain(transaction) is { } again)
+            if (RulesInForce.SpendOnlyUnspentOnThisBranch && FindDuplicateOutput(transaction) is { } duplicate)
                 return new BitcoinException(BitcoinError.DuplicateTransaction,
-                    $"Transaction {transaction.Txid} makes the output {again}, which is there already, unspent.");
+                    $"Transaction {transaction.Txid} makes the output {duplicate}, which is there already, unspent.");
             Unspent.Apply(transaction, check.Height, changes);
         }
 
-        if (checks > BitcoinBlock.MaxSignatureChecks)
+        if (signatureChecks > BitcoinBlock.MaxSignatureChecks)
             return new BitcoinException(BitcoinError.SignatureChecks,
-                $"Block {block.Hash} asks for signature checks that count {checks}; {BitcoinBlock.MaxSignatureChecks} is the most.");
-        var (paid, most) = (block.Transactions[0].TotalOut, Rules.SubsidyAt(check.Height) + fees);
-        return paid <= most ? null : new BitcoinException(BitcoinError.CoinbaseAmount,
-            $"Block {block.Hash} pays its miner {Satoshis.Text(paid)}; the subsidy at height {check.Height} and the fees are {Satoshis.Text(most)}.");
+                $"Block {block.Hash} asks for signature checks that count {signatureChecks}; "
+                    + $"{BitcoinBlock.MaxSignatureChecks} is the most.");
+
+        var reward = block.Transactions[0].TotalOut;
+        var maxReward = Rules.SubsidyAt(check.Height) + fees;
+        if (reward <= maxReward) return null;
+        return new BitcoinException(BitcoinError.CoinbaseAmount,
+            $"Block {block.Hash} pays its miner {Satoshis.Text(reward)}; "
+                + $"the subsidy at height {check.Height} and the fees are {Satoshis.Text(maxReward)}.");
     }
 
-    internal UnspentOutput? Spendable(TxOutPoint place)
+    internal UnspentOutput? FindSpendableOutput(TxOutPoint outPoint)
     {
-        if (Unspent.Find(place) is { } unspent) return unspent;
-        return !RulesInForce.SpendOnlyUnspentOnThisBranch
-            && _everMade.TryGetValue(place.Txid, out var made)
-            && place.Index < made.Transaction.Outputs.Count
-            ? new UnspentOutput(made.Transaction.Outputs[(int)place.Index], made.Height, made.Transaction.IsCoinbase)
-            : null;
+        if (Unspent.Find(outPoint) is { } unspent) return unspent;
+        if (RulesInForce.SpendOnlyUnspentOnThisBranch) return null;
+
+        // Without the rule, any output that was ever created will do.
+        if (!_everSeenByTxid.TryGetValue(outPoint.Txid, out var origin)) return null;
+        var outputs = origin.Transaction.Outputs;
+        if (outPoint.Index >= outputs.Count) return null;
+        return new UnspentOutput(outputs[(int)outPoint.Index], origin.Height, origin.Transaction.IsCoinbase);
     }
 
-    private TxOutPoint? MakesAgain(BitcoinTransaction transaction)
+    private TxOutPoint? FindDuplicateOutput(BitcoinTransaction transaction)
     {
         for (var index = 0u; index < transaction.Outputs.Count; index++)
         {
-            var place = new TxOutPoint(transaction.Txid, index);
-            if (Unspent.Find(place) is not null) return place;
+            var outPoint = new TxOutPoint(transaction.Txid, index);
+            if (Unspent.Find(outPoint) is not null) return outPoint;
         }
 
         return null;
     }
 
     /// <summary>Reconnects a block that was validated before.</summary>
-    private void Reconnect(KnownBlock known)
+    private void Reconnect(KnownBlock knownBlock)
     {
         var changes = new List<UtxoChange>();
-        foreach (var transaction in known.Block!.Transactions) Unspent.Apply(transaction, known.Height, changes);
-        known.Undo = [.. changes];
-        Enter(known);
+        foreach (var transaction in knownBlock.Block!.Transactions)
+            Unspent.Apply(transaction, knownBlock.Height, changes);
+        knownBlock.UndoRecords = [.. changes];
+        AppendToChain(knownBlock);
     }
 
-    private void Disconnect()
+    private void DisconnectTip()
     {
-        var known = Tip;
-        Unspent.Undo(known.Undo!);
-        known.Undo = null;
+        var knownBlock = Tip;
+        Unspent.Undo(knownBlock.UndoRecords!);
+        knownBlock.UndoRecords = null;
         _chain.RemoveAt(_chain.Count - 1);
-        foreach (var transaction in known.Block!.Transactions)
+        foreach (var transaction in knownBlock.Block!.Transactions)
         {
-            if (_blockOf.GetValueOrDefault(transaction.Txid) == known) _blockOf.Remove(transaction.Txid);
+            if (_blockByTxid.GetValueOrDefault(transaction.Txid) == knownBlock) _blockByTxid.Remove(transaction.Txid);
         }
     }
 
-    private void Enter(KnownBlock known)
+    private void AppendToChain(KnownBlock knownBlock)
     {
-        _chain.Add(known);
-        foreach (var transaction in known.Block!.Transactions) _blockOf.TryAdd(transaction.Txid, known);
+        _chain.Add(knownBlock);
+        foreach (var transaction in knownBlock.Block!.Transactions) _blockByTxid.TryAdd(transaction.Txid, knownBlock);
     }
 
     // Queries from wallets, miners and other peers.
 
     /// <summary>The block at a height of the chain.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The chain has no such height.</exception>
-    public KnownBlock this[int height] => height >= 0 && height <= Height ? _chain[height]
+    public KnownBlock this[int height] => height >= 0 && height <= Height
+        ? _chain[height]
         : throw new ArgumentOutOfRangeException(
             nameof(height), $"The chain has heights 0 to {Height}; there is no height {height}.");
 
@@ -290,14 +328,17 @@ public sealed class BlockChain
     public KnownBlock? Find(Hash256 hash) => Tree.Find(hash);
 
     /// <summary>Whether a block is known, or waits for its parent.</summary>
-    public bool Has(Hash256 hash) => Tree.Find(hash) is not null || _waiting.Contains(hash);
+    public bool HasBlock(Hash256 hash) => Tree.Find(hash) is not null || _waitingBlocks.Contains(hash);
 
     /// <summary>
     /// The next block to fetch for this one: itself, or the ancestor that it waits for. Null if
     /// none is missing.
     /// </summary>
-    internal Hash256? Missing(Hash256 hash) =>
-        _waiting.Awaited(hash) is var awaited && Tree.Find(awaited) is null ? awaited : null;
+    internal Hash256? FindMissingBlock(Hash256 hash)
+    {
+        var awaitedHash = _waitingBlocks.FindAwaitedAncestor(hash);
+        return Tree.Find(awaitedHash) is null ? awaitedHash : null;
+    }
 
     /// <summary>Whether a block is in the chain.</summary>
     public bool IsInChain(KnownBlock block)
@@ -309,7 +350,7 @@ public sealed class BlockChain
     /// <summary>
     /// The block of the chain that contains a transaction, or null if there is none.
     /// </summary>
-    public KnownBlock? BlockOf(Hash256 txid) => _blockOf.GetValueOrDefault(txid);
+    public KnownBlock? BlockOf(Hash256 txid) => _blockByTxid.GetValueOrDefault(txid);
 
     /// <summary>
     /// The number of blocks in the chain that confirm a transaction: 1 if it is in the last block,
@@ -321,7 +362,7 @@ public sealed class BlockChain
     /// Hashes that let another peer find the last common block: the chain's last ten, then at
     /// doubling distances, and finally the first block.
     /// </summary>
-    public IReadOnlyList<Hash256> Locator()
+    public IReadOnlyList<Hash256> BuildLocator()
     {
         var hashes = new List<Hash256>();
         var step = 1;
@@ -337,13 +378,13 @@ public sealed class BlockChain
     /// <summary>
     /// The chain's blocks after the first locator hash that is in the chain, lowest first.
     /// </summary>
-    /// <param name="locator">Another peer's <see cref="Locator"/>.</param>
-    /// <param name="most">The maximum number of blocks.</param>
-    public IReadOnlyList<KnownBlock> After(IReadOnlyList<Hash256> locator, int most = 2000)
+    /// <param name="locator">Another peer's <see cref="BuildLocator"/>.</param>
+    /// <param name="maxBlocks">The maximum number of blocks.</param>
+    public IReadOnlyList<KnownBlock> GetBlocksAfter(IReadOnlyList<Hash256> locator, int maxBlocks = 2000)
     {
         ArgumentNullException.ThrowIfNull(locator);
-        var common = locator.Select(Tree.Find).FirstOrDefault(block => block is not null && IsInChain(block))
-            ?? _chain[0];
-        return [.. _chain.Skip(common.Height + 1).Take(most)];
+        var knownBlocks = locator.Select(Tree.Find).OfType<KnownBlock>();
+        var commonBlock = knownBlocks.FirstOrDefault(IsInChain) ?? _chain[0];
+        return [.. _chain.Skip(commonBlock.Height + 1).Take(maxBlocks)];
     }
 }

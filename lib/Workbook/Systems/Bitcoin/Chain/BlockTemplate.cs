@@ -18,13 +18,22 @@ public sealed record BlockTemplate : IDisplay
     // OP_RETURN, a push of 36 bytes, and four bytes that say what they are (BIP 141).
     private static readonly byte[] CommitmentStart = [0x6a, 0x24, 0xaa, 0x21, 0xa9, 0xed];
 
-    private MerkleProof? _beside;
+    private MerkleProof? _coinbaseProof;
 
     // A copy does not inherit the cached proof, because it may have other transactions.
-    private BlockTemplate(BlockTemplate original) =>
-        (Previous, Height, Target, Time, Reward, Subsidy, Tag, Transactions, Fees, Version) = (
-            original.Previous, original.Height, original.Target, original.Time, original.Reward, original.Subsidy,
-            original.Tag, original.Transactions, original.Fees, original.Version);
+    private BlockTemplate(BlockTemplate original)
+    {
+        Previous = original.Previous;
+        Height = original.Height;
+        Target = original.Target;
+        Time = original.Time;
+        Reward = original.Reward;
+        Subsidy = original.Subsidy;
+        Tag = original.Tag;
+        Transactions = original.Transactions;
+        Fees = original.Fees;
+        Version = original.Version;
+    }
 
     /// <summary>The hash of the block before.</summary>
     public required Hash256 Previous { get; init; }
@@ -48,7 +57,8 @@ public sealed record BlockTemplate : IDisplay
     public string Tag
     {
         get;
-        init => field = Encoding.UTF8.GetByteCount(value) <= MaxTagLength ? value
+        init => field = Encoding.UTF8.GetByteCount(value) <= MaxTagLength
+            ? value
             : throw new ArgumentException($"A coinbase can say at most {MaxTagLength} letters; “{value}” is longer.");
     } = "";
 
@@ -60,12 +70,20 @@ public sealed record BlockTemplate : IDisplay
     /// <summary>The total fees of the transactions, in satoshis.</summary>
     public long Fees { get; init; }
 
-    /// <summary>The header's version.</summary>
+    /// <summary>The header's version. The default signals no new rule (BIP 9).</summary>
     public int Version { get; init; } = 0x20000000;
 
     /// <summary>The most that header, coinbase and the number of transactions can weigh.</summary>
-    internal int MaxOwnWeight =>
-        (4 * (BitcoinHeader.Size + 5)) + Coinbase(0, [.. CommitmentStart, .. new byte[Hash256.Size]]).Weight;
+    internal int ReservedWeight
+    {
+        get
+        {
+            const int maxCountSize = 5;
+            byte[] dummyCommitment = [.. CommitmentStart, .. new byte[Hash256.Size]];
+            var coinbase = BuildCoinbase(extraNonce: 0, dummyCommitment);
+            return (BitcoinBlock.WitnessScaleFactor * (BitcoinHeader.Size + maxCountSize)) + coinbase.Weight;
+        }
+    }
 
     /// <summary>
     /// Mines a network's first block. Its coinbase carries a message, and pays nobody.
@@ -74,7 +92,7 @@ public sealed record BlockTemplate : IDisplay
     /// day.</param>
     /// <param name="time">Seconds since 1970.</param>
     /// <param name="target">The target that the block's hash must not exceed.</param>
-    public static BitcoinBlock First(string message, uint time, CompactTarget target) => new BlockTemplate
+    public static BitcoinBlock MineFirstBlock(string message, uint time, CompactTarget target) => new BlockTemplate
     {
         Previous = Hash256.Zero,
         Height = 0,
@@ -90,24 +108,25 @@ public sealed record BlockTemplate : IDisplay
     /// root.
     /// </summary>
     /// <param name="extraNonce">Any number.</param>
-    public BitcoinTransaction Coinbase(long extraNonce) => Coinbase(extraNonce, Commitment());
+    public BitcoinTransaction BuildCoinbase(long extraNonce) => BuildCoinbase(extraNonce, BuildWitnessCommitment());
 
     /// <summary>
     /// The header to be mined, with an extra nonce in the coinbase: only the tree's left edge is
     /// hashed anew.
     /// </summary>
     /// <param name="extraNonce">Any number.</param>
-    public BitcoinHeader Header(long extraNonce = 0)
+    public BitcoinHeader BuildHeader(long extraNonce = 0)
     {
-        _beside ??= new MerkleTree([Hash256.Zero, .. Transactions.Select(transaction => transaction.Txid)]).Proof(0);
-        return new BitcoinHeader(Version, Previous, _beside.RootWith(Coinbase(extraNonce).Txid), Time, Target, 0);
+        _coinbaseProof ??= BuildTreeWithBlankCoinbase(transaction => transaction.Txid).BuildProof(0);
+        var merkleRoot = _coinbaseProof.ComputeRoot(BuildCoinbase(extraNonce).Txid);
+        return new BitcoinHeader(Version, Previous, merkleRoot, Time, Target, Nonce: 0);
     }
 
     /// <summary>The whole block, whether its hash is small enough or not.</summary>
     /// <param name="extraNonce">The number in the coinbase.</param>
     /// <param name="nonce">The number in the header.</param>
     public BitcoinBlock Build(long extraNonce = 0, uint nonce = 0) =>
-        new(Header(extraNonce) with { Nonce = nonce }, [Coinbase(extraNonce), .. Transactions]);
+        new(BuildHeader(extraNonce) with { Nonce = nonce }, [BuildCoinbase(extraNonce), .. Transactions]);
 
     /// <summary>The block with its proof of work (§4).</summary>
     /// <param name="options">
@@ -117,23 +136,24 @@ public sealed record BlockTemplate : IDisplay
     /// <exception cref="OperationCanceledException">The search was canceled.</exception>
     public BitcoinBlock Mine(MiningOptions? options = null, CancellationToken cancellation = default)
     {
-        var mined = Miner.Mine(Header, options, cancellation);
-        return Build(mined.ExtraNonce, mined.Nonce!.Value);
+        var result = Miner.Mine(BuildHeader, options, cancellation);
+        return Build(result.ExtraNonce, result.Nonce!.Value);
     }
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
-    /// <summary>The place, how much is in it, and what the coinbase pays.</summary>
+    /// <summary>The height, the parent, the number of transactions, and the reward.</summary>
     public override string ToString() =>
         $"height {Height} on {Previous}: {Transactions.Count} transactions and a coinbase of {Satoshis.Text(Subsidy + Fees)}, target {Target}";
 
-    private BitcoinTransaction Coinbase(long extraNonce, byte[]? commitment)
+    private BitcoinTransaction BuildCoinbase(long extraNonce, byte[]? commitment)
     {
-        var extra = new byte[8];
-        BinaryPrimitives.WriteInt64LittleEndian(extra, extraNonce);
-        List<ScriptItem> script = [Height, extra];
+        var extraNonceBytes = new byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64LittleEndian(extraNonceBytes, extraNonce);
+        List<ScriptItem> script = [Height, extraNonceBytes];
         if (Tag.Length > 0) script.Add(Encoding.UTF8.GetBytes(Tag));
+
         var input = new TxInput(TxOutPoint.Null, BitcoinScript.Of([.. script]));
         List<TxOutput> outputs = [new TxOutput(Subsidy + Fees, Reward)];
         if (commitment is not null)
@@ -149,10 +169,13 @@ public sealed record BlockTemplate : IDisplay
     /// If there are witnesses, the coinbase commits to them (BIP 141). Its own id counts as zero,
     /// so the commitment does not depend on the extra nonce.
     /// </summary>
-    private byte[]? Commitment()
+    private byte[]? BuildWitnessCommitment()
     {
         if (!Transactions.Any(transaction => transaction.HasWitness)) return null;
-        var root = new MerkleTree([Hash256.Zero, .. Transactions.Select(transaction => transaction.Wtxid)]).Root;
+        var root = BuildTreeWithBlankCoinbase(transaction => transaction.Wtxid).Root;
         return [.. CommitmentStart, .. Hash256.DoubleSha256(root, Hash256.Zero).ToBytes()];
     }
+
+    private MerkleTree BuildTreeWithBlankCoinbase(Func<BitcoinTransaction, Hash256> idOf) =>
+        new([Hash256.Zero, .. Transactions.Select(idOf)]);
 }

@@ -9,7 +9,7 @@ public sealed class BlockTree
     /// <summary>The maximum time by which a header may be ahead of the clock, in seconds.</summary>
     public const int MaxSecondsAhead = 2 * 60 * 60;
 
-    private readonly Dictionary<Hash256, KnownBlock> _byHash = [];
+    private readonly Dictionary<Hash256, KnownBlock> _blockByHash = [];
     private readonly List<KnownBlock> _blocks = [];
 
     /// <summary>Creates a tree that holds only the network's first block.</summary>
@@ -20,8 +20,10 @@ public sealed class BlockTree
     public BlockTree(ChainRules rules, BitcoinRules? rulesInForce = null)
     {
         ArgumentNullException.ThrowIfNull(rules);
-        (Rules, RulesInForce) = (rules.Checked(), rulesInForce ?? BitcoinRules.All);
-        First = Best = Enter(rules.FirstBlock.Header, null, 0);
+        Rules = rules.Validate();
+        RulesInForce = rulesInForce ?? BitcoinRules.All;
+        First = InsertBlock(rules.FirstBlock.Header, parent: null, height: 0);
+        Best = First;
         First.Block = rules.FirstBlock;
     }
 
@@ -31,10 +33,14 @@ public sealed class BlockTree
         ArgumentNullException.ThrowIfNull(rules);
         ArgumentNullException.ThrowIfNull(checkpoint);
         ArgumentOutOfRangeException.ThrowIfNegative(height);
-        (Rules, RulesInForce) = (rules.Checked(), BitcoinRules.All);
+        Rules = rules.Validate();
+        RulesInForce = BitcoinRules.All;
         if (rules.ProofOfWork && !checkpoint.HasProofOfWork)
-            throw Wrong(BitcoinError.ProofOfWork, checkpoint, "has no proof of work, so it can't be a checkpoint");
-        First = Best = Enter(checkpoint, null, height);
+            throw CreateFault(
+                BitcoinError.ProofOfWork, checkpoint, "has no proof of work, so it can't be a checkpoint");
+
+        First = InsertBlock(checkpoint, parent: null, height);
+        Best = First;
     }
 
     /// <summary>The network's constants.</summary>
@@ -50,9 +56,15 @@ public sealed class BlockTree
     public KnownBlock Best { get; private set; }
 
     /// <summary>The height whose new target depends on a time before the checkpoint.</summary>
-    internal int? UnknownRetarget => Rules.RetargetInterval is > 0 and var interval && First.Height % interval != 0
-        ? ((First.Height / interval) + 1) * interval
-        : null;
+    internal int? UnverifiableRetargetHeight
+    {
+        get
+        {
+            var interval = Rules.RetargetInterval;
+            if (interval <= 0 || First.Height % interval == 0) return null;
+            return ((First.Height / interval) + 1) * interval;
+        }
+    }
 
     /// <summary>All blocks in the order in which they came.</summary>
     public IReadOnlyList<KnownBlock> Blocks => _blocks;
@@ -63,7 +75,7 @@ public sealed class BlockTree
     public IEnumerable<KnownBlock> Ends => _blocks.Where(block => block.Children.Count == 0);
 
     /// <summary>The block of a hash; null if it is not known.</summary>
-    public KnownBlock? Find(Hash256 hash) => _byHash.GetValueOrDefault(hash);
+    public KnownBlock? Find(Hash256 hash) => _blockByHash.GetValueOrDefault(hash);
 
     /// <summary>Adds a header whose parent is known.</summary>
     /// <param name="now">
@@ -72,15 +84,16 @@ public sealed class BlockTree
     /// <returns>
     /// The new block in the tree, or the existing one if the header was already known.
     /// </returns>
-    /// <exception cref="BitcoinException">See <see cref="Fault"/>. The tree is as
+    /// <exception cref="BitcoinException">See <see cref="FindFault"/>. The tree is as
     /// before.</exception>
     public KnownBlock Add(BitcoinHeader header, long? now = null)
     {
         ArgumentNullException.ThrowIfNull(header);
         if (Find(header.Hash) is { } known) return known;
-        if (Fault(header, now) is { } fault) throw fault;
-        var parent = _byHash[header.Previous];
-        var block = Enter(header, parent, parent.Height + 1);
+        if (FindFault(header, now) is { } fault) throw fault;
+
+        var parent = _blockByHash[header.Previous];
+        var block = InsertBlock(header, parent, parent.Height + 1);
         if (IsBetter(block, Best)) Best = block;
         return block;
     }
@@ -98,11 +111,12 @@ public sealed class BlockTree
         if (block == First || Find(block.Hash) != block)
             throw new ArgumentException(
                 "Only a block of this tree that is not its first can be found to be invalid.", nameof(block));
-        var left = new Stack<KnownBlock>([block]);
-        while (left.TryPop(out var next))
+
+        var toVisit = new Stack<KnownBlock>([block]);
+        while (toVisit.TryPop(out var next))
         {
-            next.Fault ??= next == block ? reason : InvalidParent(next.Header, block, reason);
-            next.Children.ForEach(left.Push);
+            next.Fault ??= next == block ? reason : CreateInvalidParentFault(next.Header, block, reason);
+            foreach (var child in next.Children) toVisit.Push(child);
         }
 
         if (Best.IsValid) return;
@@ -113,10 +127,10 @@ public sealed class BlockTree
         }
     }
 
-    private KnownBlock Enter(BitcoinHeader header, KnownBlock? parent, int height)
+    private KnownBlock InsertBlock(BitcoinHeader header, KnownBlock? parent, int height)
     {
         var block = new KnownBlock(header, header.Hash, parent, height, _blocks.Count);
-        _byHash.Add(block.Hash, block);
+        _blockByHash.Add(block.Hash, block);
         _blocks.Add(block);
         parent?.Children.Add(block);
         return block;
@@ -124,21 +138,26 @@ public sealed class BlockTree
 
     private bool IsBetter(KnownBlock block, KnownBlock other)
     {
-        var more = RulesInForce.MostWorkWins ? block.Work.CompareTo(other.Work) : block.Height.CompareTo(other.Height);
-        return more > 0 || (more == 0 && block.Order < other.Order);
+        var comparison = RulesInForce.MostWorkWins
+            ? block.Work.CompareTo(other.Work)
+            : block.Height.CompareTo(other.Height);
+        return comparison > 0 || (comparison == 0 && block.Order < other.Order);
     }
 
     // The checks that a header must pass to enter the tree.
 
     /// <summary>The target that a block on this one must state (§4).</summary>
     /// <exception cref="ArgumentException">It depends on a block before the checkpoint.</exception>
-    public CompactTarget NextTarget(KnownBlock parent)
+    public CompactTarget GetNextTarget(KnownBlock parent)
     {
         ArgumentNullException.ThrowIfNull(parent);
         var interval = Rules.RetargetInterval;
-        if (!RulesInForce.Retarget || interval == 0 || (parent.Height + 1) % interval != 0) return parent.Header.Bits;
-        var first = parent.At(parent.Height - (interval - 1));
-        return Rules.Retargeted(parent.Header.Bits, (long)parent.Header.Time - first.Header.Time);
+        var startsInterval = interval != 0 && (parent.Height + 1) % interval == 0;
+        if (!RulesInForce.Retarget || !startsInterval) return parent.Header.Bits;
+
+        var firstOfInterval = parent.At(parent.Height - (interval - 1));
+        var elapsedSeconds = (long)parent.Header.Time - firstOfInterval.Header.Time;
+        return Rules.AdjustTarget(parent.Header.Bits, elapsedSeconds);
     }
 
     /// <summary>
@@ -149,27 +168,33 @@ public sealed class BlockTree
     /// <param name="now">
     /// The clock, in seconds since 1970. Without it, future times are not checked.
     /// </param>
-    public BitcoinException? Fault(BitcoinHeader header, long? now = null)
+    public BitcoinException? FindFault(BitcoinHeader header, long? now = null)
     {
         ArgumentNullException.ThrowIfNull(header);
         if (!header.Bits.IsValid)
-            return Wrong(BitcoinError.BadTarget, header, $"has the bits {header.Bits}, which are no target");
+            return CreateFault(BitcoinError.BadTarget, header, $"has the bits {header.Bits}, which are no target");
         if (Rules.ProofOfWork && !header.HasProofOfWork)
-            return Wrong(BitcoinError.ProofOfWork, header, $"has a hash above the target of its bits {header.Bits}");
+            return CreateFault(
+                BitcoinError.ProofOfWork, header, $"has a hash above the target of its bits {header.Bits}");
+
         if (Find(header.Previous) is not { } parent)
-            return Wrong(BitcoinError.UnknownParent, header, $"stands on {header.Previous}, which is not known");
-        if (parent.Fault is { } fault) return InvalidParent(header, parent, fault);
-        if (TargetFault(header, parent) is { } wrongTarget) return wrongTarget;
-        var version = Rules.LowestVersionAt(parent.Height + 1);
-        if (header.Version < version)
-            return Wrong(BitcoinError.OldVersion, header,
-                $"has version {header.Version}; at height {parent.Height + 1} it must be {version} or more");
+            return CreateFault(BitcoinError.UnknownParent, header, $"stands on {header.Previous}, which is not known");
+        if (parent.Fault is { } fault) return CreateInvalidParentFault(header, parent, fault);
+        if (FindTargetFault(header, parent) is { } wrongTarget) return wrongTarget;
+
+        var minVersion = Rules.LowestVersionAt(parent.Height + 1);
+        if (header.Version < minVersion)
+            return CreateFault(BitcoinError.OldVersion, header,
+                $"has version {header.Version}; at height {parent.Height + 1} it must be {minVersion} or more");
+
         if (header.Time <= parent.MedianTime)
-            return Wrong(BitcoinError.TimeTooOld, header,
-                $"is of {Date(header.Time)}; it must be after {Date(parent.MedianTime)}, the median of the blocks before it");
-        return header.Time <= now + MaxSecondsAhead || now is null ? null
-            : Wrong(BitcoinError.TimeTooNew, header,
-                $"is of {Date(header.Time)}, more than two hours after the clock's {Date(now.Value)}");
+            return CreateFault(BitcoinError.TimeTooOld, header,
+                $"is of {FormatDate(header.Time)}; it must be after {FormatDate(parent.MedianTime)}, "
+                    + "the median of the blocks before it");
+        if (now is not null && header.Time > now + MaxSecondsAhead)
+            return CreateFault(BitcoinError.TimeTooNew, header,
+                $"is of {FormatDate(header.Time)}, more than two hours after the clock's {FormatDate(now.Value)}");
+        return null;
     }
 
     /// <summary>
@@ -182,7 +207,7 @@ public sealed class BlockTree
     /// branch's median time.
     /// </param>
     /// <param name="tag">The text in the coinbase, at most 80 bytes.</param>
-    public BlockTemplate Template(KnownBlock parent, BitcoinScript reward, long now, string tag = "")
+    public BlockTemplate CreateTemplate(KnownBlock parent, BitcoinScript reward, long now, string tag = "")
     {
         ArgumentNullException.ThrowIfNull(parent);
         ArgumentNullException.ThrowIfNull(reward);
@@ -191,7 +216,7 @@ public sealed class BlockTree
         {
             Previous = parent.Hash,
             Height = parent.Height + 1,
-            Target = NextTarget(parent),
+            Target = GetNextTarget(parent),
             Time = (uint)Math.Clamp(now, parent.MedianTime + 1L, uint.MaxValue),
             Reward = reward,
             Subsidy = Rules.SubsidyAt(parent.Height + 1),
@@ -199,32 +224,37 @@ public sealed class BlockTree
         };
     }
 
-    private BitcoinException? TargetFault(BitcoinHeader header, KnownBlock parent)
+    private BitcoinException? FindTargetFault(BitcoinHeader header, KnownBlock parent)
     {
-        var (height, last) = (parent.Height + 1, parent.Header.Bits);
-        if (height != UnknownRetarget)
+        var height = parent.Height + 1;
+        var parentTarget = parent.Header.Bits;
+        if (height != UnverifiableRetargetHeight)
         {
-            var target = NextTarget(parent);
-            return header.Bits == target ? null : MustBe($"{target}");
+            var target = GetNextTarget(parent);
+            return header.Bits == target ? null : CreateTargetFault($"{target}");
         }
 
         // The interval may have taken any time, but a target changes by at most a factor of 4.
-        var (hardest, easiest) = (Rules.Retargeted(last, 0), Rules.Retargeted(last, long.MaxValue));
-        return hardest.Target <= header.Bits.Target && header.Bits.Target <= easiest.Target ? null
-            : MustBe($"between {hardest} and {easiest}");
+        var hardest = Rules.AdjustTarget(parentTarget, seconds: 0);
+        var easiest = Rules.AdjustTarget(parentTarget, seconds: long.MaxValue);
+        var isInRange = hardest.Target <= header.Bits.Target && header.Bits.Target <= easiest.Target;
+        return isInRange ? null : CreateTargetFault($"between {hardest} and {easiest}");
 
-        BitcoinException MustBe(string target) => Wrong(BitcoinError.WrongTarget, header,
+        BitcoinException CreateTargetFault(string target) => CreateFault(BitcoinError.WrongTarget, header,
             $"states the target {header.Bits}, but at height {height} of its branch it must be {target}");
     }
 
-    private static string Date(long seconds) =>
+    private static string FormatDate(long seconds) =>
         $"{DateTimeOffset.FromUnixTimeSeconds(seconds).UtcDateTime:yyyy-MM-dd HH:mm:ss}";
 
-    private static BitcoinException InvalidParent(BitcoinHeader header, KnownBlock parent, BitcoinException reason) =>
-        reason.Error == BitcoinError.InvalidParent ? reason
-        : Wrong(BitcoinError.InvalidParent, header,
+    private static BitcoinException CreateInvalidParentFault(
+        BitcoinHeader header, KnownBlock parent, BitcoinException reason)
+    {
+        if (reason.Error == BitcoinError.InvalidParent) return reason;
+        return CreateFault(BitcoinError.InvalidParent, header,
             $"stands on block {parent.Hash}, which is not valid: {reason.Message.TrimEnd('.')}");
+    }
 
-    private static BitcoinException Wrong(BitcoinError error, BitcoinHeader header, string what) =>
-        new(error, $"Block {header.Hash} {what}.");
+    private static BitcoinException CreateFault(BitcoinError error, BitcoinHeader header, string problem) =>
+        new(error, $"Block {header.Hash} {problem}.");
 }

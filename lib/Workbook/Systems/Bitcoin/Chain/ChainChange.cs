@@ -56,7 +56,13 @@ public sealed record ChainChange(
     /// <summary>
     /// The outcome, and how many blocks came and went; or why the block was refused.
     /// </summary>
-    public override string ToString() =>
-        Fault is not null ? Fault.Message
-        : $"{Outcome}: block {Hash}{(Disconnected.Count > 0 ? $"; {Disconnected.Count} out" : "")}{(Connected.Count > 0 ? $"; {Connected.Count} in" : "")}";
+    public override string ToString()
+    {
+        if (Fault is not null) return Fault.Message;
+
+        var text = $"{Outcome}: block {Hash}";
+        if (Disconnected.Count > 0) text += $"; {Disconnected.Count} out";
+        if (Connected.Count > 0) text += $"; {Connected.Count} in";
+        return text;
+    }
 }

@@ -6,6 +6,9 @@ public sealed record ChainRules
     /// <summary>The number of halvings after which the subsidy is zero.</summary>
     private const int MaxHalvings = 64;
 
+    /// <summary>The largest factor by which the target may change at once.</summary>
+    private const int MaxRetargetFactor = 4;
+
     /// <summary>
     /// The time of the first block on the main network and the small networks, in seconds since
     /// 1970: 3 January 2009.
@@ -85,9 +88,16 @@ public sealed record ChainRules
     }
 
     /// <summary>The rules for scripts of a block at a height.</summary>
-    public ScriptRules ScriptRulesAt(int height) =>
-        ScriptRulesFrom.Where(added => added.Height <= height)
-            .Aggregate(ScriptRules.None, (rules, added) => rules | added.Rules);
+    public ScriptRules ScriptRulesAt(int height)
+    {
+        var rules = ScriptRules.None;
+        foreach (var activation in ScriptRulesFrom)
+        {
+            if (activation.Height <= height) rules |= activation.Rules;
+        }
+
+        return rules;
+    }
 
     /// <summary>
     /// The lowest header version allowed at a height. Miners used the version to signal new rules:
@@ -96,26 +106,27 @@ public sealed record ChainRules
     /// </summary>
     public int LowestVersionAt(int height)
     {
-        var scripts = ScriptRulesAt(height);
-        return scripts.HasFlag(ScriptRules.CheckLockTime) ? 4
-            : scripts.HasFlag(ScriptRules.StrictDer) ? 3
-            : height >= CoinbaseHeightFrom ? 2
-            : int.MinValue;
+        var scriptRules = ScriptRulesAt(height);
+        if (scriptRules.HasFlag(ScriptRules.CheckLockTime)) return 4;
+        if (scriptRules.HasFlag(ScriptRules.StrictDer)) return 3;
+        if (height >= CoinbaseHeightFrom) return 2;
+        return int.MinValue;
     }
 
     /// <summary>
     /// The next target (§4): the last target × the interval's actual time / its intended time. It
     /// changes by at most a factor of 4, and is never easier than the easiest target.
     /// </summary>
-    /// <param name="last">The target of the interval that ends.</param>
+    /// <param name="lastTarget">The target of the interval that ends.</param>
     /// <param name="seconds">
     /// The time from the interval's first block to its last. This is one block short, as in
     /// Bitcoin.
     /// </param>
-    public CompactTarget Retargeted(CompactTarget last, long seconds)
+    public CompactTarget AdjustTarget(CompactTarget lastTarget, long seconds)
     {
-        var bounded = Math.Clamp(seconds, RetargetSeconds / 4, RetargetSeconds * 4);
-        var target = last.Target * bounded / RetargetSeconds;
+        var clampedSeconds =
+            Math.Clamp(seconds, RetargetSeconds / MaxRetargetFactor, RetargetSeconds * MaxRetargetFactor);
+        var target = lastTarget.Target * clampedSeconds / RetargetSeconds;
         return target > EasiestTarget.Target
             ? EasiestTarget
             : CompactTarget.Of(System.Numerics.BigInteger.Max(1, target));
@@ -125,20 +136,27 @@ public sealed record ChainRules
     /// <exception cref="ArgumentException">
     /// A value is out of range. The message says which.
     /// </exception>
-    internal ChainRules Checked() =>
-        RetargetInterval is < 0 or 1 ? throw new ArgumentException(
-            $"The target cannot change every {RetargetInterval} blocks; give 2 or more, or 0 for never.")
-        : BlockSeconds < 1 || (RetargetInterval > 0 && RetargetSeconds < 4) ? throw new ArgumentException(
-            $"A block cannot take {BlockSeconds} seconds; give 1 or more, and 4 or more for an interval.")
-        : HalvingInterval < 1 ? throw new ArgumentException(
-            $"The subsidy cannot be halved every {HalvingInterval} blocks; give 1 or more.")
-        : CoinbaseMaturity < 1 ? throw new ArgumentException(
-            $"A coinbase cannot be spent after {CoinbaseMaturity} blocks; give 1 or more.")
-        : !Satoshis.IsPossible(Subsidy) ? throw new ArgumentException(
-            $"A block cannot make {Satoshis.Text(Subsidy)}; give 0 to {Satoshis.Text(Satoshis.MaxValue)}.")
-        : TemplateWeight is < 4000 or > BitcoinBlock.MaxWeight ? throw new ArgumentException(
-            $"A block cannot be kept to a weight of {TemplateWeight}; give 4,000 to {BitcoinBlock.MaxWeight}.")
-        : this;
+    internal ChainRules Validate()
+    {
+        if (RetargetInterval is < 0 or 1)
+            throw new ArgumentException(
+                $"The target cannot change every {RetargetInterval} blocks; give 2 or more, or 0 for never.");
+        if (BlockSeconds < 1 || (RetargetInterval > 0 && RetargetSeconds < MaxRetargetFactor))
+            throw new ArgumentException(
+                $"A block cannot take {BlockSeconds} seconds; give 1 or more, and 4 or more for an interval.");
+        if (HalvingInterval < 1)
+            throw new ArgumentException(
+                $"The subsidy cannot be halved every {HalvingInterval} blocks; give 1 or more.");
+        if (CoinbaseMaturity < 1)
+            throw new ArgumentException($"A coinbase cannot be spent after {CoinbaseMaturity} blocks; give 1 or more.");
+        if (!Satoshis.IsInRange(Subsidy))
+            throw new ArgumentException(
+                $"A block cannot make {Satoshis.Text(Subsidy)}; give 0 to {Satoshis.Text(Satoshis.MaxValue)}.");
+        if (TemplateWeight is < 4000 or > BitcoinBlock.MaxWeight)
+            throw new ArgumentException(
+                $"A block cannot be kept to a weight of {TemplateWeight}; give 4,000 to {BitcoinBlock.MaxWeight}.");
+        return this;
+    }
 
     // The main network, and small ones for tests and notebooks.
 
@@ -149,7 +167,7 @@ public sealed record ChainRules
     /// </summary>
     public static ChainRules Main { get; } = new()
     {
-        FirstBlock = BitcoinData.Block(0),
+        FirstBlock = BitcoinData.LoadBlock(0),
         CoinbaseHeightFrom = 227_931,
         ScriptRulesFrom =
         [
@@ -173,10 +191,10 @@ public sealed record ChainRules
     /// 0 for no change ever.</param>
     public static ChainRules OfTarget(CompactTarget target, int retargetInterval = 0) => new ChainRules
     {
-        FirstBlock = BlockTemplate.First("Workbook 3/Jan/2009", FirstTime, target),
+        FirstBlock = BlockTemplate.MineFirstBlock("Workbook 3/Jan/2009", FirstTime, target),
         EasiestTarget = target,
         RetargetInterval = retargetInterval,
         HalvingInterval = 150,
         CoinbaseMaturity = 2,
-    }.Checked();
+    }.Validate();
 }

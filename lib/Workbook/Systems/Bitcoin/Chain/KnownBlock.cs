@@ -9,13 +9,17 @@ namespace Workbook.Bitcoin;
 public sealed class KnownBlock : IDisplay
 {
     /// <summary>The number of blocks in the median time.</summary>
-    internal const int MedianOf = 11;
+    internal const int MedianBlockCount = 11;
 
     internal KnownBlock(BitcoinHeader header, Hash256 hash, KnownBlock? parent, int height, int order)
     {
-        (Header, Hash, Parent, Height, Order) = (header, hash, parent, height, order);
+        Header = header;
+        Hash = hash;
+        Parent = parent;
+        Height = height;
+        Order = order;
         Work = (parent?.Work ?? 0) + header.Bits.Work;
-        MedianTime = Median();
+        MedianTime = ComputeMedianTime();
     }
 
     /// <summary>The block's 80-byte header.</summary>
@@ -61,7 +65,7 @@ public sealed class KnownBlock : IDisplay
     /// <summary>
     /// The changes that connecting it made to the unspent outputs, or null if it is not connected.
     /// </summary>
-    internal UtxoChange[]? Undo { get; set; }
+    internal UtxoChange[]? UndoRecords { get; set; }
 
     /// <summary>The block at a height on this one's branch; itself at its own.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The height is below zero, before the
@@ -79,20 +83,32 @@ public sealed class KnownBlock : IDisplay
     }
 
     /// <summary>The last block that this one's branch and another's have in common.</summary>
-    public KnownBlock ForkWith(KnownBlock other)
+    public KnownBlock FindForkWith(KnownBlock other)
     {
         ArgumentNullException.ThrowIfNull(other);
-        var (a, b) = (At(Math.Min(Height, other.Height)), other.At(Math.Min(Height, other.Height)));
-        while (a != b) (a, b) = (a.Parent!, b.Parent!);
-        return a;
+        var commonHeight = Math.Min(Height, other.Height);
+        var ourBlock = At(commonHeight);
+        var theirBlock = other.At(commonHeight);
+        while (ourBlock != theirBlock)
+        {
+            ourBlock = ourBlock.Parent!;
+            theirBlock = theirBlock.Parent!;
+        }
+
+        return ourBlock;
     }
 
     /// <summary>The blocks after an ancestor, up to and including this one, lowest first.</summary>
     internal IReadOnlyList<KnownBlock> After(KnownBlock ancestor)
     {
         var path = new KnownBlock[Height - ancestor.Height];
-        for (var (block, index) = (this, path.Length - 1); index >= 0; index--, block = block.Parent!)
+        var block = this;
+        for (var index = path.Length - 1; index >= 0; index--)
+        {
             path[index] = block;
+            block = block.Parent!;
+        }
+
         return path;
     }
 
@@ -100,15 +116,22 @@ public sealed class KnownBlock : IDisplay
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary><c>height 170: 00000000d114…, work 734446391467</c></summary>
-    public override string ToString() => string.Create(CultureInfo.InvariantCulture,
-        $"height {Height}: {Hash}, work {Work}{(IsValid ? "" : $"; not valid: {Fault!.Message}")}");
-
-    private uint Median()
+    public override string ToString()
     {
-        Span<uint> times = stackalloc uint[Math.Min(MedianOf, Height + 1)];
+        var faultText = IsValid ? "" : $"; not valid: {Fault!.Message}";
+        return string.Create(CultureInfo.InvariantCulture, $"height {Height}: {Hash}, work {Work}{faultText}");
+    }
+
+    private uint ComputeMedianTime()
+    {
+        Span<uint> times = stackalloc uint[Math.Min(MedianBlockCount, Height + 1)];
         var count = 0;
-        for (var block = this; block is not null && count < MedianOf; block = block.Parent)
-            times[count++] = block.Header.Time;
+        for (var block = this; block is not null && count < MedianBlockCount; block = block.Parent)
+        {
+            times[count] = block.Header.Time;
+            count++;
+        }
+
         times.Sort();
         return times[times.Length / 2];
     }

@@ -36,14 +36,14 @@ public sealed class LightClient : IDisplay
     {
         get
         {
-            var start = Tree.First.Height;
-            if (start > 0 && Height > start)
+            var checkpointHeight = Tree.First.Height;
+            if (checkpointHeight > 0 && Height > checkpointHeight)
             {
-                var last = Math.Min(Height, start + KnownBlock.MedianOf - 1);
-                yield return $"Times up to height {last:N0} were not compared with times before the checkpoint.";
+                var lastHeight = Math.Min(Height, checkpointHeight + KnownBlock.MedianBlockCount - 1);
+                yield return $"Times up to height {lastHeight:N0} were not compared with times before the checkpoint.";
             }
 
-            if (Tree.UnknownRetarget is { } height && height <= Height)
+            if (Tree.UnverifiableRetargetHeight is { } height && height <= Height)
                 yield return $"The new target at height {height:N0} was checked only for a change of at most 4 times; "
                     + $"for an exact check, start at height {height - Tree.Rules.RetargetInterval:N0}.";
         }
@@ -61,7 +61,7 @@ public sealed class LightClient : IDisplay
     {
         ArgumentNullException.ThrowIfNull(header);
         if (Tree.Find(header.Hash) is not null) return null;
-        if (Tree.Fault(header, now) is { } fault) return fault;
+        if (Tree.FindFault(header, now) is { } fault) return fault;
         Tree.Add(header, now);
         return null;
     }
@@ -71,7 +71,13 @@ public sealed class LightClient : IDisplay
     public BitcoinException? Add(IEnumerable<BitcoinHeader> headers, long? now = null)
     {
         ArgumentNullException.ThrowIfNull(headers);
-        return headers.Select(header => Add(header, now)).FirstOrDefault(fault => fault is not null);
+        foreach (var header in headers)
+        {
+            var fault = Add(header, now);
+            if (fault is not null) return fault;
+        }
+
+        return null;
     }
 
     /// <summary>
@@ -83,27 +89,30 @@ public sealed class LightClient : IDisplay
     /// </returns>
     /// <exception cref="BitcoinException">The proof does not show that the transaction is in the
     /// block, or the block is not known.</exception>
-    public int Confirmations(ProvedPayment payment)
+    public int CountConfirmations(ProvedPayment payment)
     {
         ArgumentNullException.ThrowIfNull(payment);
         if (Tree.Find(payment.Block) is not { } block)
             throw new BitcoinException(
                 BitcoinError.UnknownParent, $"Block {payment.Block} is not known; ask for its header first.");
-        if (payment.Proof.Fault(
-            payment.Transaction, block.Header, payment.Coinbase, payment.CoinbaseProof) is { } fault)
-        {
-            throw fault;
-        }
 
-        return block.Height <= Height && Tip.At(block.Height) == block ? Height - block.Height + 1 : 0;
+        var fault =
+            payment.Proof.FindFault(payment.Transaction, block.Header, payment.Coinbase, payment.CoinbaseProof);
+        if (fault is not null) throw fault;
+
+        var isOnBestBranch = block.Height <= Height && Tip.At(block.Height) == block;
+        return isOnBestBranch ? Height - block.Height + 1 : 0;
     }
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>The best branch, and the checks that were incomplete.</summary>
-    public override string ToString() => string.Join('\n', Unchecked.Prepend(
-        $"The chain runs from height {Tree.First.Height:N0} to {Height:N0}, and ends with {Tip.Hash}."));
+    public override string ToString()
+    {
+        var summary = $"The chain runs from height {Tree.First.Height:N0} to {Height:N0}, and ends with {Tip.Hash}.";
+        return string.Join('\n', Unchecked.Prepend(summary));
+    }
 }
 
 /// <summary>
@@ -124,11 +133,11 @@ public sealed record ProvedPayment(
     public static ProvedPayment Of(BitcoinBlock block, Hash256 txid)
     {
         ArgumentNullException.ThrowIfNull(block);
-        var index = block.Transactions.TakeWhile(transaction => transaction.Txid != txid).Count();
-        if (index == block.Transactions.Count)
+        var index = block.Transactions.ToList().FindIndex(transaction => transaction.Txid == txid);
+        if (index < 0)
             throw new ArgumentException($"Block {block.Hash} does not hold transaction {txid}.", nameof(txid));
         var tree = block.MerkleTree;
         return new ProvedPayment(
-            block.Hash, block.Transactions[index], tree.Proof(index), block.Transactions[0], tree.Proof(0));
+            block.Hash, block.Transactions[index], tree.BuildProof(index), block.Transactions[0], tree.BuildProof(0));
     }
 }

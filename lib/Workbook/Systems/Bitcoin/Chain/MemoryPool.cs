@@ -7,14 +7,14 @@ namespace Workbook.Bitcoin;
 public sealed class MemoryPool
 {
     private readonly BlockChain _chain;
-    private readonly int _most;
-    private readonly Dictionary<Hash256, PooledTransaction> _byId = [];
-    private readonly Dictionary<TxOutPoint, PooledTransaction> _spender = [];
-    private int _order;
+    private readonly int _capacity;
+    private readonly Dictionary<Hash256, PooledTransaction> _entryByTxid = [];
+    private readonly Dictionary<TxOutPoint, PooledTransaction> _spenderByOutPoint = [];
+    private int _nextOrder;
 
     /// <summary>Creates an empty pool for transactions that are waiting to enter a chain.</summary>
     /// <param name="chain">The chain; tell the pool of its changes with
-    /// <see cref="Follow"/>.</param>
+    /// <see cref="ApplyChange"/>.</param>
     /// <param name="most">
     /// The capacity, in transactions. Those that return from orphaned blocks are always accepted.
     /// </param>
@@ -22,22 +22,23 @@ public sealed class MemoryPool
     {
         ArgumentNullException.ThrowIfNull(chain);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(most);
-        (_chain, _most) = (chain, most);
+        _chain = chain;
+        _capacity = most;
     }
 
     /// <summary>The number of waiting transactions.</summary>
-    public int Count => _byId.Count;
+    public int Count => _entryByTxid.Count;
 
     /// <summary>
     /// The waiting transactions in order of arrival, so parents come before their children.
     /// </summary>
-    public IReadOnlyList<PooledTransaction> Transactions => [.. _byId.Values.OrderBy(pooled => pooled.Order)];
+    public IReadOnlyList<PooledTransaction> Transactions => [.. _entryByTxid.Values.OrderBy(entry => entry.Order)];
 
     /// <summary>The transaction of an id; null if it is not in the pool.</summary>
-    public PooledTransaction? Find(Hash256 txid) => _byId.GetValueOrDefault(txid);
+    public PooledTransaction? Find(Hash256 txid) => _entryByTxid.GetValueOrDefault(txid);
 
     /// <summary>The transaction of the pool that spends an output; null if none does.</summary>
-    public PooledTransaction? SpenderOf(TxOutPoint output) => _spender.GetValueOrDefault(output);
+    public PooledTransaction? SpenderOf(TxOutPoint output) => _spenderByOutPoint.GetValueOrDefault(output);
 
     /// <summary>
     /// Adds a transaction, if it is valid in the next block together with those in the pool.
@@ -49,22 +50,24 @@ public sealed class MemoryPool
     public BitcoinException? Add(BitcoinTransaction transaction)
     {
         ArgumentNullException.ThrowIfNull(transaction);
-        return Count < _most ? Take(transaction)
-            : Wrong(BitcoinError.PoolFull, transaction,
-                $"finds no room: the memory pool holds {Count} transactions, which is the most");
+        if (Count < _capacity) return ValidateAndAdd(transaction);
+        return CreateFault(BitcoinError.PoolFull, transaction,
+            $"finds no room: the memory pool holds {Count} transactions, which is the most");
     }
 
     /// <summary>
     /// Finds an output that is unspent in the chain or created in the pool, even if the pool spends
     /// it. Returns null if there is none.
     /// </summary>
-    public UnspentOutput? FindOutput(TxOutPoint place)
+    public UnspentOutput? FindOutput(TxOutPoint outPoint)
     {
-        if (_chain.Spendable(place) is { } confirmed) return confirmed;
-        return Find(place.Txid) is { } parent && place.Index < parent.Transaction.Outputs.Count
-            && parent.Transaction.Outputs[(int)place.Index] is var output && !output.ScriptPubKey.IsUnspendable
-            ? new UnspentOutput(output, _chain.Height + 1, false)
-            : null;
+        if (_chain.FindSpendableOutput(outPoint) is { } confirmed) return confirmed;
+        if (Find(outPoint.Txid) is not { } parent) return null;
+        if (outPoint.Index >= parent.Transaction.Outputs.Count) return null;
+
+        var output = parent.Transaction.Outputs[(int)outPoint.Index];
+        if (output.ScriptPubKey.IsUnspendable) return null;
+        return new UnspentOutput(output, _chain.Height + 1, IsCoinbase: false);
     }
 
     /// <summary>
@@ -76,35 +79,42 @@ public sealed class MemoryPool
     /// chain's median time.
     /// </param>
     /// <param name="tag">The text in the coinbase, at most 80 bytes.</param>
-    public BlockTemplate Template(BitcoinScript reward, long now, string tag = "")
+    public BlockTemplate CreateTemplate(BitcoinScript reward, long now, string tag = "")
     {
-        var empty = _chain.Tree.Template(_chain.Tip, reward, now, tag);
-        var chosen = BlockPacking.Choose(Transactions, _chain.Rules.TemplateWeight - empty.MaxOwnWeight);
-        return empty with
+        var emptyTemplate = _chain.Tree.CreateTemplate(_chain.Tip, reward, now, tag);
+        var freeWeight = _chain.Rules.TemplateWeight - emptyTemplate.ReservedWeight;
+        var chosenEntries = BlockPacking.ChooseTransactions(Transactions, freeWeight);
+        return emptyTemplate with
         {
-            Transactions = [.. chosen.Select(pooled => pooled.Transaction)],
-            Fees = chosen.Sum(pooled => pooled.Fee),
+            Transactions = [.. chosenEntries.Select(entry => entry.Transaction)],
+            Fees = chosenEntries.Sum(entry => entry.Fee),
         };
     }
 
-    private BitcoinException? Take(BitcoinTransaction transaction)
+    private BitcoinException? ValidateAndAdd(BitcoinTransaction transaction)
     {
-        if (_byId.ContainsKey(transaction.Txid))
-            return Wrong(BitcoinError.AlreadyKnown, transaction, "is in the memory pool already");
-        if (transaction.Fault() is { } fault) return fault;
+        if (_entryByTxid.ContainsKey(transaction.Txid))
+            return CreateFault(BitcoinError.AlreadyKnown, transaction, "is in the memory pool already");
+        if (transaction.FindFault() is { } fault) return fault;
         if (transaction.IsCoinbase)
-            return Wrong(BitcoinError.Coinbase, transaction,
+            return CreateFault(BitcoinError.Coinbase, transaction,
                 "is a coinbase, which can only be the first transaction of a block");
-        if (Conflict(transaction) is { } conflict) return conflict;
+        if (FindConflict(transaction) is { } conflict) return conflict;
+
         var height = _chain.Height + 1;
-        var scripts = _chain.Rules.ScriptRulesAt(height);
-        if (transaction.HasWitness && !scripts.HasFlag(ScriptRules.Witness))
-            return Wrong(BitcoinError.WitnessCommitment, transaction,
+        var scriptRules = _chain.Rules.ScriptRulesAt(height);
+        if (transaction.HasWitness && !scriptRules.HasFlag(ScriptRules.Witness))
+            return CreateFault(BitcoinError.WitnessCommitment, transaction,
                 $"has a witness, to which no block at height {height} can commit");
-        var check = new SpendCheck(
-            _chain.Rules, _chain.Tip, _chain.Tip.MedianTime + 1, scripts | _chain.Rules.PoolScripts, _chain.Checked);
-        if (check.Fault(transaction, FindOutput, out var spent, out var fee) is { } wrong) return wrong;
-        Enter(transaction, fee, SignatureCheckCost.Of(transaction, [.. spent.Select(coin => coin.Output)]));
+
+        var earliestBlockTime = _chain.Tip.MedianTime + 1;
+        var poolScriptRules = scriptRules | _chain.Rules.PoolScripts;
+        var check = new SpendCheck(_chain.Rules, _chain.Tip, earliestBlockTime, poolScriptRules, _chain.ScriptCache);
+        var spendFault = check.FindFault(transaction, FindOutput, out var spentCoins, out var fee);
+        if (spendFault is not null) return spendFault;
+
+        var signatureChecks = SignatureCheckCost.Of(transaction, [.. spentCoins.Select(coin => coin.Output)]);
+        AddEntry(transaction, fee, signatureChecks);
         return null;
     }
 
@@ -112,32 +122,34 @@ public sealed class MemoryPool
     /// The first transaction to spend an output wins (§5; the notes: "accept first they see, ignore
     /// second").
     /// </summary>
-    private BitcoinException? Conflict(BitcoinTransaction transaction)
+    private BitcoinException? FindConflict(BitcoinTransaction transaction)
     {
         if (!_chain.RulesInForce.SpendOnlyUnspentOnThisBranch) return null;
         foreach (var input in transaction.Inputs)
         {
-            if (SpenderOf(input.Previous) is { } first)
-                return Wrong(BitcoinError.Conflict, transaction,
-                    $"spends {input.Previous}, which {first.Transaction.Txid} of the memory pool spends already; the first one stays");
+            if (SpenderOf(input.Previous) is { } firstSpender)
+                return CreateFault(BitcoinError.Conflict, transaction,
+                    $"spends {input.Previous}, which {firstSpender.Transaction.Txid} "
+                        + "of the memory pool spends already; the first one stays");
         }
 
-        return _chain.BlockOf(transaction.Txid) is null ? null
-            : Wrong(BitcoinError.AlreadyKnown, transaction, "stands in the chain already");
+        if (_chain.BlockOf(transaction.Txid) is null) return null;
+        return CreateFault(BitcoinError.AlreadyKnown, transaction, "stands in the chain already");
     }
 
-    private void Enter(BitcoinTransaction transaction, long fee, long signatureChecks)
+    private void AddEntry(BitcoinTransaction transaction, long fee, long signatureChecks)
     {
         var parents = transaction.Inputs.Select(input => Find(input.Previous.Txid))
             .OfType<PooledTransaction>()
             .Distinct();
-        var pooled = new PooledTransaction(transaction, fee, signatureChecks, _order++, parents);
-        _byId.Add(transaction.Txid, pooled);
-        foreach (var input in transaction.Inputs) _spender.TryAdd(input.Previous, pooled);
+        var entry = new PooledTransaction(transaction, fee, signatureChecks, _nextOrder, parents);
+        _nextOrder++;
+        _entryByTxid.Add(transaction.Txid, entry);
+        foreach (var input in transaction.Inputs) _spenderByOutPoint.TryAdd(input.Previous, entry);
     }
 
-    private static BitcoinException Wrong(BitcoinError error, BitcoinTransaction transaction, string what) =>
-        new(error, $"Transaction {transaction.Txid} {what}.");
+    private static BitcoinException CreateFault(BitcoinError error, BitcoinTransaction transaction, string problem) =>
+        new(error, $"Transaction {transaction.Txid} {problem}.");
 
     /// <summary>
     /// Follows a change of the chain. Transactions that new blocks contain, or conflict with, leave
@@ -149,14 +161,16 @@ public sealed class MemoryPool
     /// The transactions that were dropped, because their inputs are spent by others or no longer
     /// exist.
     /// </returns>
-    public IReadOnlyList<BitcoinTransaction> Follow(ChainChange change)
+    public IReadOnlyList<BitcoinTransaction> ApplyChange(ChainChange change)
     {
         ArgumentNullException.ThrowIfNull(change);
         if (!change.IsChanged) return [];
-        return change.Disconnected.Count == 0 ? Forward(change.Connected) : Rebuild(change.Disconnected);
+        return change.Disconnected.Count == 0
+            ? RemoveConfirmedAndConflicting(change.Connected)
+            : RebuildAfterReorganization(change.Disconnected);
     }
 
-    private List<BitcoinTransaction> Forward(IReadOnlyList<KnownBlock> connected)
+    private List<BitcoinTransaction> RemoveConfirmedAndConflicting(IReadOnlyList<KnownBlock> connected)
     {
         var dropped = new List<BitcoinTransaction>();
         foreach (var transaction in connected.SelectMany(block => block.Block!.Transactions))
@@ -166,35 +180,49 @@ public sealed class MemoryPool
             foreach (var input in transaction.Inputs)
             {
                 if (SpenderOf(input.Previous) is not { } loser) continue;
-                var lost = PooledTransaction.Closure(loser, pooled => pooled.Children);
-                dropped.AddRange(lost.Select(pooled => pooled.Transaction));
-                foreach (var pooled in lost) Remove(pooled);
+                var evictedEntries = loser.GetSelfAndDescendants();
+                dropped.AddRange(evictedEntries.Select(entry => entry.Transaction));
+                foreach (var entry in evictedEntries) Remove(entry);
             }
         }
 
         return dropped;
     }
 
-    private List<BitcoinTransaction> Rebuild(IReadOnlyList<KnownBlock> disconnected)
+    private List<BitcoinTransaction> RebuildAfterReorganization(IReadOnlyList<KnownBlock> disconnected)
     {
-        List<BitcoinTransaction> returned = _chain.RulesInForce.ReturnOrphanedTransactions
-            ? [.. disconnected.Reverse().SelectMany(block => block.Block!.Transactions.Skip(1))] : [];
-        List<BitcoinTransaction> candidates = [.. returned, .. Transactions.Select(pooled => pooled.Transaction)];
-        _byId.Clear();
-        _spender.Clear();
-        return [.. candidates.Where(transaction => _chain.BlockOf(transaction.Txid) is null
-            && Take(transaction) is { Error: not BitcoinError.AlreadyKnown })];
-    }
-
-    private void Remove(PooledTransaction pooled)
-    {
-        _byId.Remove(pooled.Transaction.Txid);
-        foreach (var input in pooled.Transaction.Inputs)
+        var candidates = new List<BitcoinTransaction>();
+        if (_chain.RulesInForce.ReturnOrphanedTransactions)
         {
-            if (_spender.GetValueOrDefault(input.Previous) == pooled) _spender.Remove(input.Previous);
+            // The first transaction is the coinbase, which vanishes with its block.
+            foreach (var block in disconnected.Reverse()) candidates.AddRange(block.Block!.Transactions.Skip(1));
         }
 
-        foreach (var parent in pooled.Parents) parent.ChildList.Remove(pooled);
-        foreach (var child in pooled.Children) child.ParentList.Remove(pooled);
+        candidates.AddRange(Transactions.Select(entry => entry.Transaction));
+        _entryByTxid.Clear();
+        _spenderByOutPoint.Clear();
+
+        var dropped = new List<BitcoinTransaction>();
+        foreach (var transaction in candidates)
+        {
+            if (_chain.BlockOf(transaction.Txid) is not null) continue;
+            var fault = ValidateAndAdd(transaction);
+            if (fault is not null && fault.Error != BitcoinError.AlreadyKnown) dropped.Add(transaction);
+        }
+
+        return dropped;
+    }
+
+    private void Remove(PooledTransaction entry)
+    {
+        _entryByTxid.Remove(entry.Transaction.Txid);
+        foreach (var input in entry.Transaction.Inputs)
+        {
+            if (_spenderByOutPoint.GetValueOrDefault(input.Previous) == entry)
+                _spenderByOutPoint.Remove(input.Previous);
+        }
+
+        foreach (var parent in entry.Parents) parent.ChildList.Remove(entry);
+        foreach (var child in entry.Children) child.ParentList.Remove(entry);
     }
 }

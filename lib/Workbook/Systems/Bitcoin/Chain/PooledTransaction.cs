@@ -10,8 +10,12 @@ public sealed class PooledTransaction : IDisplay
         BitcoinTransaction transaction, long fee, long signatureChecks, int order,
         IEnumerable<PooledTransaction> parents)
     {
-        (Transaction, Fee, SignatureChecks, Order, ParentList, Weight) =
-            (transaction, fee, signatureChecks, order, [.. parents], transaction.Weight);
+        Transaction = transaction;
+        Fee = fee;
+        SignatureChecks = signatureChecks;
+        Order = order;
+        ParentList = [.. parents];
+        Weight = transaction.Weight;
         foreach (var parent in ParentList) parent.ChildList.Add(this);
     }
 
@@ -48,22 +52,25 @@ public sealed class PooledTransaction : IDisplay
     /// <summary>The id and the fee.</summary>
     public override string ToString() => $"{Transaction.Txid}: fee {Satoshis.Text(Fee)}, weight {Weight}";
 
-    /// <summary>
-    /// The transaction and all its ancestors, or all its descendants, in order of arrival.
-    /// </summary>
-    internal static IReadOnlyList<PooledTransaction> Closure(
-        PooledTransaction start, Func<PooledTransaction, IReadOnlyList<PooledTransaction>> next)
+    /// <summary>The transaction and all its ancestors, in order of arrival.</summary>
+    internal IReadOnlyList<PooledTransaction> GetSelfAndAncestors() => FindReachable(entry => entry.Parents);
+
+    /// <summary>The transaction and all its descendants, in order of arrival.</summary>
+    internal IReadOnlyList<PooledTransaction> GetSelfAndDescendants() => FindReachable(entry => entry.Children);
+
+    private IReadOnlyList<PooledTransaction> FindReachable(
+        Func<PooledTransaction, IReadOnlyList<PooledTransaction>> neighborsOf)
     {
-        var found = new HashSet<PooledTransaction> { start };
-        var left = new Stack<PooledTransaction>([start]);
-        while (left.TryPop(out var pooled))
+        var visited = new HashSet<PooledTransaction> { this };
+        var toVisit = new Stack<PooledTransaction>([this]);
+        while (toVisit.TryPop(out var entry))
         {
-            foreach (var other in next(pooled))
+            foreach (var neighbor in neighborsOf(entry))
             {
-                if (found.Add(other)) left.Push(other);
+                if (visited.Add(neighbor)) toVisit.Push(neighbor);
             }
         }
 
-        return [.. found.OrderBy(pooled => pooled.Order)];
+        return [.. visited.OrderBy(entry => entry.Order)];
     }
 }

@@ -6,35 +6,40 @@ namespace Workbook.Bitcoin;
 /// scripts.
 /// </summary>
 internal sealed class SpendCheck(
-    ChainRules rules, KnownBlock parent, uint time, ScriptRules scripts, CheckedScripts known)
+    ChainRules rules, KnownBlock parent, uint blockTime, ScriptRules scriptRules, CheckedScripts scriptCache)
 {
     /// <summary>Lock times from here on are seconds since 1970, those below are heights.</summary>
-    private const uint FirstLockTime = 500_000_000;
+    private const uint LockTimeThreshold = 500_000_000;
 
-    private const uint SequenceOff = 1u << 31;
-    private const uint SequenceIsTime = 1u << 22;
+    // The parts of a sequence number that holds a relative lock time (BIP 68).
+    private const uint SequenceDisableFlag = 1u << 31;
+    private const uint SequenceTimeFlag = 1u << 22;
     private const uint SequenceMask = 0xffff;
-    private const int SequenceSeconds = 512;
+    private const int SecondsPerLockUnit = 512;
 
     /// <summary>The height of the block that would contain the transaction.</summary>
     public int Height { get; } = parent.Height + 1;
 
-    private bool HasWaitingTimes => scripts.HasFlag(ScriptRules.CheckSequence);
+    private bool HasRelativeLockTimes => scriptRules.HasFlag(ScriptRules.CheckSequence);
 
     /// <summary>
     /// The error in a well-formed transaction other than a coinbase, or null if it is valid.
     /// </summary>
-    /// <param name="find">The unspent outputs.</param>
-    /// <param name="spent">The outputs that it spends, in the order of its inputs.</param>
+    /// <param name="findOutput">Looks up an unspent output.</param>
+    /// <param name="spentCoins">The outputs that it spends, in the order of its inputs.</param>
     /// <param name="fee">The miner's fee, in satoshis.</param>
-    public BitcoinException? Fault(
-        BitcoinTransaction transaction, Func<TxOutPoint, UnspentOutput?> find, out UnspentOutput[] spent, out long fee)
+    public BitcoinException? FindFault(
+        BitcoinTransaction transaction,
+        Func<TxOutPoint, UnspentOutput?> findOutput,
+        out UnspentOutput[] spentCoins,
+        out long fee)
     {
-        (spent, fee) = (new UnspentOutput[transaction.Inputs.Count], 0);
-        return WaitFault(transaction)
-            ?? InputFault(transaction, find, spent, out fee)
-            ?? SequenceFault(transaction, spent)
-            ?? ScriptFault(transaction, spent);
+        spentCoins = new UnspentOutput[transaction.Inputs.Count];
+        fee = 0;
+        return FindLockTimeFault(transaction)
+            ?? FindInputFault(transaction, findOutput, spentCoins, out fee)
+            ?? FindSequenceFault(transaction, spentCoins)
+            ?? FindScriptFault(transaction, spentCoins);
     }
 
     /// <summary>
@@ -42,91 +47,113 @@ internal sealed class SpendCheck(
     /// height or a time, unless all inputs are final; since BIP 113 the time is the median of the
     /// blocks before.
     /// </summary>
-    public BitcoinException? WaitFault(BitcoinTransaction transaction)
+    public BitcoinException? FindLockTimeFault(BitcoinTransaction transaction)
     {
         var lockTime = transaction.LockTime;
         if (lockTime == 0) return null;
-        var reached = lockTime < FirstLockTime ? (uint)Height : HasWaitingTimes ? parent.MedianTime : time;
-        return lockTime < reached || transaction.Inputs.All(input => input.Sequence == TxInput.Final) ? null
-            : Wrong(BitcoinError.NotFinal, transaction,
-                $"is locked until {Lock(lockTime)} is past; its block would be at {Lock(reached)}");
+
+        var currentTime = HasRelativeLockTimes ? parent.MedianTime : blockTime;
+        var currentHeightOrTime = lockTime < LockTimeThreshold ? (uint)Height : currentTime;
+        if (lockTime < currentHeightOrTime) return null;
+        if (transaction.Inputs.All(input => input.Sequence == TxInput.Final)) return null;
+        return CreateFault(BitcoinError.NotFinal, transaction,
+            $"is locked until {FormatLockTime(lockTime)} is past; "
+                + $"its block would be at {FormatLockTime(currentHeightOrTime)}");
     }
 
-    private BitcoinException? InputFault(
-        BitcoinTransaction transaction, Func<TxOutPoint, UnspentOutput?> find, UnspentOutput[] spent, out long fee)
+    private BitcoinException? FindInputFault(
+        BitcoinTransaction transaction,
+        Func<TxOutPoint, UnspentOutput?> findOutput,
+        UnspentOutput[] spentCoins,
+        out long fee)
     {
-        var held = fee = 0L;
-        for (var index = 0; index < spent.Length; index++)
+        fee = 0;
+        var totalIn = 0L;
+        for (var index = 0; index < spentCoins.Length; index++)
         {
             var previous = transaction.Inputs[index].Previous;
-            if (find(previous) is not { } output)
-                return Wrong(BitcoinError.NotUnspent, transaction,
+            if (findOutput(previous) is not { } coin)
+                return CreateFault(BitcoinError.NotUnspent, transaction,
                     $"spends {previous}, which is no unspent output on this branch: it was never made, or is spent already");
-            if (output.IsCoinbase && Height - output.Height < rules.CoinbaseMaturity)
-                return Wrong(BitcoinError.Immature, transaction,
-                    $"spends {previous} of the coinbase at height {output.Height} at height {Height}; it can be spent from height {output.Height + rules.CoinbaseMaturity} on");
+            if (coin.IsCoinbase && Height - coin.Height < rules.CoinbaseMaturity)
+                return CreateFault(BitcoinError.Immature, transaction,
+                    $"spends {previous} of the coinbase at height {coin.Height} at height {Height}; "
+                        + $"it can be spent from height {coin.Height + rules.CoinbaseMaturity} on");
 
-            held += output.Output.Amount;
-            if (!Satoshis.IsPossible(output.Output.Amount) || !Satoshis.IsPossible(held))
-                return Wrong(BitcoinError.Amount, transaction,
+            totalIn += coin.Output.Amount;
+            if (!Satoshis.IsInRange(coin.Output.Amount) || !Satoshis.IsInRange(totalIn))
+                return CreateFault(BitcoinError.Amount, transaction,
                     $"spends more than the {Satoshis.Text(Satoshis.MaxValue)} that there will be");
-            spent[index] = output;
+            spentCoins[index] = coin;
         }
 
-        fee = held - transaction.TotalOut;
-        return fee >= 0 ? null : Wrong(BitcoinError.NotEnough, transaction,
-            $"pays {Satoshis.Text(transaction.TotalOut)}, and the outputs that it spends hold {Satoshis.Text(held)}");
+        fee = totalIn - transaction.TotalOut;
+        if (fee >= 0) return null;
+        return CreateFault(BitcoinError.NotEnough, transaction,
+            $"pays {Satoshis.Text(transaction.TotalOut)}, "
+                + $"and the outputs that it spends hold {Satoshis.Text(totalIn)}");
     }
 
     /// <summary>
     /// From version 2 on a sequence number can be a time to wait since the output was made, in
     /// blocks or in 512 seconds (BIP 68).
     /// </summary>
-    private BitcoinException? SequenceFault(BitcoinTransaction transaction, UnspentOutput[] spent)
+    private BitcoinException? FindSequenceFault(BitcoinTransaction transaction, UnspentOutput[] spentCoins)
     {
-        if (!HasWaitingTimes || (uint)transaction.Version < 2) return null;
-        for (var index = 0; index < spent.Length; index++)
+        if (!HasRelativeLockTimes || (uint)transaction.Version < 2) return null;
+        for (var index = 0; index < spentCoins.Length; index++)
         {
-            var (sequence, made) = (transaction.Inputs[index].Sequence, spent[index].Height);
-            if ((sequence & SequenceOff) != 0) continue;
-            var wait = (long)(sequence & SequenceMask);
-            if ((sequence & SequenceIsTime) == 0
-                ? made + wait > Height
-                : Since(made) + (wait * SequenceSeconds) > parent.MedianTime)
+            var sequence = transaction.Inputs[index].Sequence;
+            var coinHeight = spentCoins[index].Height;
+            if ((sequence & SequenceDisableFlag) != 0) continue;
+
+            var lockUnits = (long)(sequence & SequenceMask);
+            var lockSeconds = lockUnits * SecondsPerLockUnit;
+            var isInBlocks = (sequence & SequenceTimeFlag) == 0;
+            var isLocked = isInBlocks
+                ? coinHeight + lockUnits > Height
+                : MedianTimeBefore(coinHeight) + lockSeconds > parent.MedianTime;
+            if (isLocked)
             {
-                return Wrong(BitcoinError.NotFinal, transaction,
-                    $"waits {((sequence & SequenceIsTime) == 0 ? $"{wait} blocks" : $"{wait * SequenceSeconds} seconds")} after the output of height {made} that its input {index} spends; height {Height} is too early");
+                var duration = isInBlocks ? $"{lockUnits} blocks" : $"{lockSeconds} seconds";
+                return CreateFault(BitcoinError.NotFinal, transaction,
+                    $"waits {duration} after the output of height {coinHeight} that its input {index} spends; "
+                        + $"height {Height} is too early");
             }
         }
 
         return null;
     }
 
-    private BitcoinException? ScriptFault(BitcoinTransaction transaction, UnspentOutput[] spent)
+    private BitcoinException? FindScriptFault(BitcoinTransaction transaction, UnspentOutput[] spentCoins)
     {
-        if (!rules.ChecksScripts || known.Has(transaction, scripts)) return null;
-        var verdicts = ScriptCheck.OfInputs(transaction, [.. spent.Select(coin => coin.Output)], scripts);
+        if (!rules.ChecksScripts || scriptCache.HasPassed(transaction, scriptRules)) return null;
+        var verdicts = ScriptCheck.OfInputs(transaction, [.. spentCoins.Select(coin => coin.Output)], scriptRules);
         foreach (var (index, verdict) in verdicts.Index())
         {
             if (!verdict.IsValid)
-                return Wrong(BitcoinError.Script, transaction,
+                return CreateFault(BitcoinError.Script, transaction,
                     $"may not spend {transaction.Inputs[index].Previous}: {verdict.Reason.TrimEnd('.')}");
         }
 
-        known.Add(transaction, scripts);
+        scriptCache.Add(transaction, scriptRules);
         return null;
     }
 
     /// <summary>
     /// Waiting by time begins with the median before the block that made the output.
     /// </summary>
-    private long Since(int made) => parent.At(Math.Clamp(made - 1, 0, parent.Height)).MedianTime;
+    private long MedianTimeBefore(int coinHeight)
+    {
+        var previousHeight = Math.Clamp(coinHeight - 1, 0, parent.Height);
+        return parent.At(previousHeight).MedianTime;
+    }
 
-    private static string Lock(uint lockTime) =>
-        lockTime < FirstLockTime
+    private static string FormatLockTime(uint lockTime) =>
+        lockTime < LockTimeThreshold
             ? $"height {lockTime}"
             : $"{DateTimeOffset.FromUnixTimeSeconds(lockTime).UtcDateTime:yyyy-MM-dd HH:mm:ss}";
 
-    private static BitcoinException Wrong(BitcoinError error, BitcoinTransaction transaction, string what) =>
-        new(error, $"Transaction {transaction.Txid} {what}.");
+    private static BitcoinException CreateFault(BitcoinError error, BitcoinTransaction transaction, string problem) =>
+        new(error, $"Transaction {transaction.Txid} {problem}.");
 }

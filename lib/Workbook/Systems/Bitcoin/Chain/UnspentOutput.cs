@@ -8,6 +8,6 @@ namespace Workbook.Bitcoin;
 public readonly record struct UnspentOutput(TxOutput Output, int Height, bool IsCoinbase);
 
 /// <summary>An undo record for one change to the unspent outputs.</summary>
-/// <param name="OutPoint">The place.</param>
+/// <param name="OutPoint">The output that has changed.</param>
 /// <param name="Before">The output before the change, or null if there was none.</param>
 internal readonly record struct UtxoChange(TxOutPoint OutPoint, UnspentOutput? Before);

@@ -19,8 +19,8 @@ public sealed class UtxoSet : IDisplay
     /// <summary>Their total amount, in satoshis.</summary>
     public long Total { get; private set; }
 
-    /// <summary>The output at a place; null when none is unspent there.</summary>
-    public UnspentOutput? Find(TxOutPoint place) => _outputs.TryGetValue(place, out var output) ? output : null;
+    /// <summary>Looks up an output. Returns null if it is spent or was never created.</summary>
+    public UnspentOutput? Find(TxOutPoint outPoint) => _outputs.TryGetValue(outPoint, out var output) ? output : null;
 
     /// <summary>
     /// The coins that are locked by this script, such as those of one wallet key.
@@ -28,17 +28,18 @@ public sealed class UtxoSet : IDisplay
     public IReadOnlyList<WalletCoin> CoinsOf(BitcoinScript scriptPubKey)
     {
         ArgumentNullException.ThrowIfNull(scriptPubKey);
-        return [.. _outputs.Where(pair => pair.Value.Output.ScriptPubKey.Equals(scriptPubKey))
-            .OrderBy(pair => pair.Key.Txid).ThenBy(pair => pair.Key.Index)
-            .Select(pair => new WalletCoin(pair.Key, pair.Value.Output))];
+        var coins = _outputs
+            .Where(pair => pair.Value.Output.ScriptPubKey.Equals(scriptPubKey))
+            .Select(pair => new WalletCoin(pair.Key, pair.Value.Output));
+        return [.. coins.OrderBy(coin => coin.OutPoint.Txid).ThenBy(coin => coin.OutPoint.Index)];
     }
 
     /// <summary>Whether two sets hold the same outputs, of the same origin.</summary>
-    public bool SameAs(UtxoSet other)
+    public bool HasSameOutputsAs(UtxoSet other)
     {
         ArgumentNullException.ThrowIfNull(other);
         return Count == other.Count
-            && _outputs.All(pair => other._outputs.TryGetValue(pair.Key, out var theirs) && theirs == pair.Value);
+            && _outputs.All(pair => other.Find(pair.Key) == pair.Value);
     }
 
     /// <inheritdoc/>
@@ -59,7 +60,7 @@ public sealed class UtxoSet : IDisplay
         var isCoinbase = transaction.IsCoinbase;
         if (!isCoinbase)
         {
-            foreach (var input in transaction.Inputs) Put(input.Previous, null, changes);
+            foreach (var input in transaction.Inputs) SetOutput(input.Previous, newOutput: null, changes);
         }
 
         var txid = transaction.Txid;
@@ -67,7 +68,7 @@ public sealed class UtxoSet : IDisplay
         {
             var output = transaction.Outputs[index];
             if (!output.ScriptPubKey.IsUnspendable)
-                Put(new TxOutPoint(txid, (uint)index), new UnspentOutput(output, height, isCoinbase), changes);
+                SetOutput(new TxOutPoint(txid, (uint)index), new UnspentOutput(output, height, isCoinbase), changes);
         }
     }
 
@@ -75,16 +76,17 @@ public sealed class UtxoSet : IDisplay
     internal void Undo(IReadOnlyList<UtxoChange> changes)
     {
         for (var index = changes.Count - 1; index >= 0; index--)
-            Put(changes[index].OutPoint, changes[index].Before, null);
+            SetOutput(changes[index].OutPoint, changes[index].Before, changes: null);
     }
 
-    private void Put(TxOutPoint place, UnspentOutput? after, List<UtxoChange>? changes)
+    /// <summary>Stores an output, or removes it if <paramref name="newOutput"/> is null.</summary>
+    private void SetOutput(TxOutPoint outPoint, UnspentOutput? newOutput, List<UtxoChange>? changes)
     {
-        var before = Find(place);
-        if (before is null && after is null) return;
-        changes?.Add(new UtxoChange(place, before));
-        Total += (after?.Output.Amount ?? 0) - (before?.Output.Amount ?? 0);
-        if (after is { } output) _outputs[place] = output;
-        else _outputs.Remove(place);
+        var oldOutput = Find(outPoint);
+        if (oldOutput is null && newOutput is null) return;
+        changes?.Add(new UtxoChange(outPoint, oldOutput));
+        Total += (newOutput?.Output.Amount ?? 0) - (oldOutput?.Output.Amount ?? 0);
+        if (newOutput is { } output) _outputs[outPoint] = output;
+        else _outputs.Remove(outPoint);
     }
 }

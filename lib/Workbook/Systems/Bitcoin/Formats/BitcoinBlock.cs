@@ -22,26 +22,29 @@ public sealed record BitcoinBlock(BitcoinHeader Header, IReadOnlyList<BitcoinTra
     /// </summary>
     public const int MaxSignatureChecks = 80_000;
 
-    // Transactions that are listed by their ids.
-    private const int Shown = 10;
+    /// <summary>Data outside of witnesses counts this many times toward a block's limits.</summary>
+    internal const int WitnessScaleFactor = 4;
+
+    // ToString lists at most this many transactions.
+    private const int MaxListedTransactions = 10;
 
     /// <summary>The hash that names the block.</summary>
     public Hash256 Hash => Header.Hash;
 
     /// <summary>The size in bytes.</summary>
     public int Size => BitcoinHeader.Size
-        + CompactSize.Length((ulong)Transactions.Count)
+        + CompactSize.LengthOf((ulong)Transactions.Count)
         + Transactions.Sum(transaction => transaction.Size);
 
     /// <summary>The size in bytes without witnesses.</summary>
     public int StrippedSize => BitcoinHeader.Size
-        + CompactSize.Length((ulong)Transactions.Count)
+        + CompactSize.LengthOf((ulong)Transactions.Count)
         + Transactions.Sum(transaction => transaction.StrippedSize);
 
     /// <summary>
     /// Four for each byte outside of witnesses and one for each byte of them (BIP 141).
     /// </summary>
-    public int Weight => (3 * StrippedSize) + Size;
+    public int Weight => ((WitnessScaleFactor - 1) * StrippedSize) + Size;
 
     /// <summary>The tree of the transactions.</summary>
     public MerkleTree MerkleTree => MerkleTree.Of(Transactions);
@@ -54,11 +57,11 @@ public sealed record BitcoinBlock(BitcoinHeader Header, IReadOnlyList<BitcoinTra
     {
         var reader = new ByteReader(bytes);
         var header = BitcoinHeader.Read(ref reader);
-        var transactions =
-            new BitcoinTransaction[reader.Count(BitcoinTransaction.Smallest, "the block's transactions")];
+        var count = reader.ReadCount(BitcoinTransaction.MinSize, "the block's transactions");
+        var transactions = new BitcoinTransaction[count];
         for (var index = 0; index < transactions.Length; index++)
             transactions[index] = BitcoinTransaction.Read(ref reader);
-        reader.End("the block");
+        reader.ExpectEnd("the block");
         return new BitcoinBlock(header, transactions);
     }
 
@@ -73,7 +76,7 @@ public sealed record BitcoinBlock(BitcoinHeader Header, IReadOnlyList<BitcoinTra
         var writer = new ByteWriter(bytes);
         Header.CopyTo(bytes);
         writer.Skip(BitcoinHeader.Size);
-        writer.Count(Transactions.Count);
+        writer.WriteCount(Transactions.Count);
         foreach (var transaction in Transactions) transaction.Write(ref writer);
         return bytes;
     }
@@ -85,7 +88,7 @@ public sealed record BitcoinBlock(BitcoinHeader Header, IReadOnlyList<BitcoinTra
     /// The Merkle proof that one of the transactions is in the block (§8).
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">There is no such transaction.</exception>
-    public MerkleProof Proof(int index) => MerkleTree.Proof(index);
+    public MerkleProof BuildProof(int index) => MerkleTree.BuildProof(index);
 
     /// <summary>Whether all bytes are the same.</summary>
     public bool Equals(BitcoinBlock? other) =>
@@ -100,13 +103,17 @@ public sealed record BitcoinBlock(BitcoinHeader Header, IReadOnlyList<BitcoinTra
     /// <summary>The header, the block's size, and the ids of its first transactions.</summary>
     public override string ToString()
     {
-        var text = new StringBuilder().Append(CultureInfo.InvariantCulture,
-            $"block of {Transactions.Count} transaction{(Transactions.Count == 1 ? "" : "s")}, {Size:N0} bytes\n{Header}");
-        foreach (var transaction in Transactions.Take(Shown))
-            text.Append(CultureInfo.InvariantCulture,
-                $"\n  {(transaction.IsCoinbase ? "coinbase" : "transaction")} {transaction.Txid}");
-        if (Transactions.Count > Shown)
-            text.Append(CultureInfo.InvariantCulture, $"\n  and {Transactions.Count - Shown} more");
+        var noun = Transactions.Count == 1 ? "transaction" : "transactions";
+        var text = new StringBuilder();
+        text.Append(CultureInfo.InvariantCulture, $"block of {Transactions.Count} {noun}, {Size:N0} bytes\n{Header}");
+        foreach (var transaction in Transactions.Take(MaxListedTransactions))
+        {
+            var kind = transaction.IsCoinbase ? "coinbase" : "transaction";
+            text.Append(CultureInfo.InvariantCulture, $"\n  {kind} {transaction.Txid}");
+        }
+
+        if (Transactions.Count > MaxListedTransactions)
+            text.Append(CultureInfo.InvariantCulture, $"\n  and {Transactions.Count - MaxListedTransactions} more");
         return text.ToString();
     }
 
@@ -117,12 +124,19 @@ public sealed record BitcoinBlock(BitcoinHeader Header, IReadOnlyList<BitcoinTra
 
     /// <summary>
     /// The height that the coinbase's script begins with (BIP 34); null when it begins with no
-    /// number, as before block 227,931 it need not.
+    /// number, which was allowed before block 227,931.
     /// </summary>
-    public int? CoinbaseHeight =>
-        Transactions.Count > 0
-        && Transactions[0].IsCoinbase
-        && Transactions[0].Inputs[0].ScriptSig.FirstNumber() is { } height and >= 0 ? (int)height : null;
+    public int? CoinbaseHeight
+    {
+        get
+        {
+            var height = CoinbaseScript?.ReadFirstNumber();
+            return height >= 0 ? (int)height : null;
+        }
+    }
+
+    private BitcoinScript? CoinbaseScript =>
+        Transactions.Count > 0 && Transactions[0].IsCoinbase ? Transactions[0].Inputs[0].ScriptSig : null;
 
     /// <summary>
     /// The error found by checking the block on its own, or null if there is none. The checks cover
@@ -130,94 +144,105 @@ public sealed record BitcoinBlock(BitcoinHeader Header, IReadOnlyList<BitcoinTra
     /// the first transaction is a coinbase, the weight, each transaction on its own, and signature
     /// checks.
     /// </summary>
-    /// <param name="proofOfWork">Whether the hash must not exceed the header's own target.</param>
-    /// <param name="witnesses">
+    /// <param name="checksProofOfWork">Whether the hash must meet the header's target.</param>
+    /// <param name="allowsWitnesses">
     /// Whether blocks have witnesses at its height (BIP 141), as the main network's have from
     /// 481,824 on. Before that, what looks like a commitment to them means nothing.
     /// </param>
-    public BitcoinException? Fault(bool proofOfWork = true, bool witnesses = true) =>
-        (proofOfWork ? ProofOfWorkFault() : null) ?? BodyFault(witnesses) ?? ContentFault();
+    public BitcoinException? FindFault(bool checksProofOfWork = true, bool allowsWitnesses = true)
+    {
+        if (checksProofOfWork && FindProofOfWorkFault() is { } fault) return fault;
+        return FindBodyFault(allowsWitnesses) ?? FindContentFault();
+    }
 
     /// <summary>
     /// The reason why the transactions and witnesses may not be the miner's, or null if they match
     /// the header. Anybody can attach others to a valid header, so this error says nothing about
     /// the real block with that hash.
     /// </summary>
-    internal BitcoinException? BodyFault(bool witnesses) =>
-        MerkleFault() ?? (Transactions[0].IsCoinbase ? WitnessFault(witnesses) : NodeFault());
+    internal BitcoinException? FindBodyFault(bool allowsWitnesses)
+    {
+        if (FindMerkleFault() is { } fault) return fault;
+        return Transactions[0].IsCoinbase ? FindWitnessFault(allowsWitnesses) : FindInnerNodeFault();
+    }
 
     /// <summary>
-    /// The error in the block's contents, once <see cref="BodyFault"/> has found none.
+    /// The error in the block's contents, once <see cref="FindBodyFault"/> has found none.
     /// </summary>
-    internal BitcoinException? ContentFault() => CoinbaseFault() ?? TransactionFault();
+    internal BitcoinException? FindContentFault() => FindCoinbaseFault() ?? FindTransactionFault();
 
     /// <summary>
     /// The error in the coinbase's height, or null if it is correct. The height makes every
     /// coinbase unique (BIP 34).
     /// </summary>
     /// <param name="height">The block's height in its chain.</param>
-    public BitcoinException? HeightError(int height)
+    public BitcoinException? FindHeightFault(int height)
     {
-        var wanted = BitcoinScript.Of(height).Span;
-        return Transactions.Count > 0
-            && Transactions[0].IsCoinbase
-            && Transactions[0].Inputs[0].ScriptSig.Span.StartsWith(wanted) ? null
-            : Wrong(BitcoinError.CoinbaseHeight,
-                $"is at height {height}, but its coinbase does not begin with {Hex.Of(wanted)}, which is that number as a script pushes it");
+        var expectedPrefix = BitcoinScript.Of(height).Span;
+        if (CoinbaseScript is { } script && script.Span.StartsWith(expectedPrefix)) return null;
+        return CreateFault(BitcoinError.CoinbaseHeight,
+            $"is at height {height}, but its coinbase does not begin with {Hex.Of(expectedPrefix)}, "
+                + "which is that number as a script pushes it");
     }
 
-    private BitcoinException? ProofOfWorkFault()
+    private BitcoinException? FindProofOfWorkFault()
     {
         if (!Header.Bits.IsValid)
-            return Wrong(BitcoinError.BadTarget, $"has the bits {Header.Bits}, which are no target");
-        return Header.HasProofOfWork ? null
-            : Wrong(BitcoinError.ProofOfWork, $"has a hash above the target of its bits {Header.Bits}");
+            return CreateFault(BitcoinError.BadTarget, $"has the bits {Header.Bits}, which are no target");
+        if (Header.HasProofOfWork) return null;
+        return CreateFault(BitcoinError.ProofOfWork, $"has a hash above the target of its bits {Header.Bits}");
     }
 
-    private BitcoinException? MerkleFault()
+    private BitcoinException? FindMerkleFault()
     {
         if (Transactions.Count == 0)
-            return Wrong(BitcoinError.Coinbase, "has no transactions; it needs at least a coinbase");
+            return CreateFault(BitcoinError.Coinbase, "has no transactions; it needs at least a coinbase");
         var tree = MerkleTree;
         if (tree.Root != Header.MerkleRoot)
-            return Wrong(BitcoinError.MerkleRoot,
+            return CreateFault(BitcoinError.MerkleRoot,
                 $"has the Merkle root {Header.MerkleRoot} in its header, but its transactions have {tree.Root}");
-        return !tree.HasDuplicates ? null
-            : Wrong(BitcoinError.MerkleDuplicate,
+        if (tree.HasDuplicates)
+            return CreateFault(BitcoinError.MerkleDuplicate,
                 "repeats transactions at its end, which its Merkle root does not show; the same block without them may be a good one");
+        return null;
     }
 
     /// <summary>
     /// A level of inner nodes has the same root as the transactions below it, so it could pose as a
     /// block's body. But nobody can make a node that is also a coinbase.
     /// </summary>
-    private BitcoinException? NodeFault() =>
-        Transactions.All(transaction => transaction.StrippedSize != MerkleProof.NodeSize) ? null
-            : Wrong(BitcoinError.Coinbase,
-                $"does not begin with a coinbase, and has a transaction of {MerkleProof.NodeSize} bytes, which could as well be a node of its Merkle tree");
-
-    private BitcoinException? CoinbaseFault()
+    private BitcoinException? FindInnerNodeFault()
     {
-        if (!Transactions[0].IsCoinbase) return Wrong(BitcoinError.Coinbase, "does not begin with a coinbase");
-        var second = Enumerable.Range(1, Transactions.Count - 1)
-            .FirstOrDefault(index => Transactions[index].IsCoinbase);
-        return second == 0 ? null : Wrong(BitcoinError.Coinbase, $"has a second coinbase, transaction {second}");
+        if (Transactions.All(transaction => transaction.StrippedSize != MerkleProof.NodeSize)) return null;
+        return CreateFault(BitcoinError.Coinbase,
+            $"does not begin with a coinbase, and has a transaction of {MerkleProof.NodeSize} bytes, which could as well be a node of its Merkle tree");
     }
 
-    private BitcoinException? TransactionFault()
+    private BitcoinException? FindCoinbaseFault()
     {
-        if (Weight > MaxWeight) return Wrong(BitcoinError.Weight, $"weighs {Weight}; {MaxWeight} is the most");
+        if (!Transactions[0].IsCoinbase) return CreateFault(BitcoinError.Coinbase, "does not begin with a coinbase");
+        for (var index = 1; index < Transactions.Count; index++)
+        {
+            if (Transactions[index].IsCoinbase)
+                return CreateFault(BitcoinError.Coinbase, $"has a second coinbase, transaction {index}");
+        }
+
+        return null;
+    }
+
+    private BitcoinException? FindTransactionFault()
+    {
+        if (Weight > MaxWeight) return CreateFault(BitcoinError.Weight, $"weighs {Weight}; {MaxWeight} is the most");
         var checks = 0L;
         foreach (var transaction in Transactions)
         {
-            if (transaction.Fault() is { } fault) return fault;
-            checks += 4L * (transaction.Inputs.Sum(input => (long)input.ScriptSig.SignatureChecks(exact: false))
-                + transaction.Outputs.Sum(output => (long)output.ScriptPubKey.SignatureChecks(exact: false)));
+            if (transaction.FindFault() is { } fault) return fault;
+            checks += SignatureCheckCost.CountLegacyCost(transaction);
         }
 
-        return checks <= MaxSignatureChecks ? null
-            : Wrong(BitcoinError.SignatureChecks,
-                $"asks for signature checks that count {checks}; {MaxSignatureChecks} is the most");
+        if (checks <= MaxSignatureChecks) return null;
+        return CreateFault(BitcoinError.SignatureChecks,
+            $"asks for signature checks that count {checks}; {MaxSignatureChecks} is the most");
     }
 
     /// <summary>
@@ -225,31 +250,35 @@ public sealed record BitcoinBlock(BitcoinHeader Header, IReadOnlyList<BitcoinTra
     /// hashed together with a value that its own witness holds. Without it nothing in the block
     /// would say what the witnesses are, so there must be none.
     /// </summary>
-    private BitcoinException? WitnessFault(bool witnesses)
+    private BitcoinException? FindWitnessFault(bool allowsWitnesses)
     {
         var coinbase = Transactions[0];
-        var commitment = !witnesses ? null
-            : coinbase.Outputs.LastOrDefault(
-                output => output.ScriptPubKey.Length >= 38 && output.ScriptPubKey.Span.StartsWith(CommitmentStart));
+        var commitment = allowsWitnesses ? coinbase.Outputs.LastOrDefault(IsWitnessCommitment) : null;
         if (commitment is null)
         {
-            return !Transactions.Any(transaction => transaction.HasWitness) ? null
-                : Wrong(
-                    BitcoinError.WitnessCommitment,
-                    witnesses
-                        ? "has witnesses, but its coinbase does not commit to them"
-                        : "has witnesses, before there are any");
+            if (!Transactions.Any(transaction => transaction.HasWitness)) return null;
+            var problem = allowsWitnesses
+                ? "has witnesses, but its coinbase does not commit to them"
+                : "has witnesses, before there are any";
+            return CreateFault(BitcoinError.WitnessCommitment, problem);
         }
 
-        if (coinbase.Inputs[0].Witness is not { Count: 1 } reserved || reserved[0].Length != Hash256.Size)
-            return Wrong(
+        var coinbaseWitness = coinbase.Inputs[0].Witness;
+        if (coinbaseWitness is not { Count: 1 } || coinbaseWitness[0].Length != Hash256.Size)
+            return CreateFault(
                 BitcoinError.WitnessCommitment, "must have in its coinbase's witness just one item of 32 bytes");
-        var root =
-            new MerkleTree([Hash256.Zero, .. Transactions.Skip(1).Select(transaction => transaction.Wtxid)]).Root;
-        var wanted = Hash256.DoubleSha256(root, new Hash256(reserved[0].Span));
-        return new Hash256(commitment.ScriptPubKey.Span.Slice(CommitmentStart.Length, Hash256.Size)) == wanted ? null
-            : Wrong(BitcoinError.WitnessCommitment, "has other witnesses than its coinbase commits to");
+
+        var wtxids = Transactions.Skip(1).Select(transaction => transaction.Wtxid);
+        var witnessRoot = new MerkleTree([Hash256.Zero, .. wtxids]).Root;
+        var expectedHash = Hash256.DoubleSha256(witnessRoot, new Hash256(coinbaseWitness[0].Span));
+        var committedHash = new Hash256(commitment.ScriptPubKey.Span.Slice(CommitmentStart.Length, Hash256.Size));
+        if (committedHash == expectedHash) return null;
+        return CreateFault(BitcoinError.WitnessCommitment, "has other witnesses than its coinbase commits to");
     }
 
-    private BitcoinException Wrong(BitcoinError error, string what) => new(error, $"Block {Hash} {what}.");
+    private static bool IsWitnessCommitment(TxOutput output) =>
+        output.ScriptPubKey.Length >= CommitmentStart.Length + Hash256.Size
+        && output.ScriptPubKey.Span.StartsWith(CommitmentStart);
+
+    private BitcoinException CreateFault(BitcoinError error, string problem) => new(error, $"Block {Hash} {problem}.");
 }

@@ -46,7 +46,7 @@ public sealed record BitcoinHeader(
     {
         var reader = new ByteReader(bytes);
         var header = Read(ref reader);
-        reader.End("the header");
+        reader.ExpectEnd("the header");
         return header;
     }
 
@@ -62,12 +62,12 @@ public sealed record BitcoinHeader(
     public void CopyTo(Span<byte> bytes)
     {
         var writer = new ByteWriter(bytes);
-        writer.Int32(Version);
-        writer.Hash(Previous);
-        writer.Hash(MerkleRoot);
-        writer.UInt32(Time);
-        writer.UInt32(Bits.Bits);
-        writer.UInt32(Nonce);
+        writer.WriteInt32(Version);
+        writer.WriteHash(Previous);
+        writer.WriteHash(MerkleRoot);
+        writer.WriteUInt32(Time);
+        writer.WriteUInt32(Bits.Bits);
+        writer.WriteUInt32(Nonce);
     }
 
     /// <inheritdoc/>
@@ -85,8 +85,14 @@ public sealed record BitcoinHeader(
           nonce {Nonce}
         """).ReplaceLineEndings("\n");
 
-    internal static BitcoinHeader Read(ref ByteReader reader) => new(
-        reader.Int32("the header's version"), reader.Hash("the header's previous block"),
-        reader.Hash("the header's Merkle root"), reader.UInt32("the header's time"),
-        new CompactTarget(reader.UInt32("the header's bits")), reader.UInt32("the header's nonce"));
+    internal static BitcoinHeader Read(ref ByteReader reader)
+    {
+        var version = reader.ReadInt32("the header's version");
+        var previous = reader.ReadHash("the header's previous block");
+        var merkleRoot = reader.ReadHash("the header's Merkle root");
+        var time = reader.ReadUInt32("the header's time");
+        var bits = reader.ReadUInt32("the header's bits");
+        var nonce = reader.ReadUInt32("the header's nonce");
+        return new BitcoinHeader(version, previous, merkleRoot, time, new CompactTarget(bits), nonce);
+    }
 }

@@ -10,14 +10,17 @@ namespace Workbook.Bitcoin;
 [TypeFormatterSource]
 public sealed record BitcoinTransaction : IDisplay
 {
-    /// <summary>The fewest bytes that a transaction takes.</summary>
-    internal const int Smallest = 4 + 1 + 1 + 4;
+    /// <summary>The smallest size in bytes: a version, two counts and a lock time.</summary>
+    internal const int MinSize = VersionSize + 1 + 1 + LockTimeSize;
 
-    private const int ShortestCoinbaseScript = 2;
-    private const int LongestCoinbaseScript = 100;
+    private const int VersionSize = 4;
+    private const int LockTimeSize = 4;
+    private const int MarkerAndFlagSize = 2;
+    private const int MinCoinbaseScriptLength = 2;
+    private const int MaxCoinbaseScriptLength = 100;
 
     // The ids are computed on first use. A copy computes its own, because it may differ.
-    private Named? _named;
+    private TransactionIds? _ids;
 
     /// <summary>Creates a transaction from its parts.</summary>
     /// <param name="inputs">The outputs that it spends.</param>
@@ -26,13 +29,23 @@ public sealed record BitcoinTransaction : IDisplay
     /// <param name="lockTime">The height (below 500,000,000) or time up to which it must wait, if
     /// some input is not final.</param>
     public BitcoinTransaction(
-        IReadOnlyList<TxInput> inputs, IReadOnlyList<TxOutput> outputs, int version = 1, uint lockTime = 0) =>
-        (Version, Inputs, Outputs, LockTime) = (version, inputs, outputs, lockTime);
+        IReadOnlyList<TxInput> inputs, IReadOnlyList<TxOutput> outputs, int version = 1, uint lockTime = 0)
+    {
+        Version = version;
+        Inputs = inputs;
+        Outputs = outputs;
+        LockTime = lockTime;
+    }
 
-    private BitcoinTransaction(BitcoinTransaction original) =>
-        (Version, Inputs, Outputs, LockTime) = (original.Version, original.Inputs, original.Outputs, original.LockTime);
+    private BitcoinTransaction(BitcoinTransaction original)
+    {
+        Version = original.Version;
+        Inputs = original.Inputs;
+        Outputs = original.Outputs;
+        LockTime = original.LockTime;
+    }
 
-    private sealed record Named(Hash256 Txid, Hash256 Wtxid);
+    private sealed record TransactionIds(Hash256 Txid, Hash256 Wtxid);
 
     /// <summary>1, or 2 where sequence numbers can be waiting times (BIP 68).</summary>
     public int Version { get; init; }
@@ -52,13 +65,13 @@ public sealed record BitcoinTransaction : IDisplay
     /// <summary>
     /// The hash that identifies the transaction, computed from its bytes without witnesses.
     /// </summary>
-    public Hash256 Txid => Names.Txid;
+    public Hash256 Txid => Ids.Txid;
 
     /// <summary>
     /// The hash of all its bytes, witnesses and all; the same as <see cref="Txid"/> where there are
     /// none.
     /// </summary>
-    public Hash256 Wtxid => Names.Wtxid;
+    public Hash256 Wtxid => Ids.Wtxid;
 
     /// <summary>
     /// Whether any input has a witness, so that the bytes have the witness form (BIP 144).
@@ -72,23 +85,22 @@ public sealed record BitcoinTransaction : IDisplay
     public bool IsCoinbase => Inputs.Count == 1 && Inputs[0].Previous.IsNull;
 
     /// <summary>The sum of the outputs, in satoshis.</summary>
-    /// <exception cref="OverflowException">The sum is beyond 64 bits; <see cref="Fault"/> then
+    /// <exception cref="OverflowException">The sum is beyond 64 bits; <see cref="FindFault"/> then
     /// names the amount.</exception>
     public long TotalOut => Outputs.Sum(output => output.Amount);
 
-    private Named Names
+    private TransactionIds Ids => _ids ??= ComputeIds();
+
+    private TransactionIds ComputeIds()
     {
-        get
-        {
-            if (_named is { } known) return known;
-            var txid = Hash256.DoubleSha256(ToBytes(withWitness: false));
-            return _named = new Named(txid, HasWitness ? Hash256.DoubleSha256(ToBytes()) : txid);
-        }
+        var txid = Hash256.DoubleSha256(ToBytes(withWitness: false));
+        var wtxid = HasWitness ? Hash256.DoubleSha256(ToBytes()) : txid;
+        return new TransactionIds(txid, wtxid);
     }
 
     /// <summary>The identity of one of the outputs.</summary>
     /// <exception cref="ArgumentOutOfRangeException">There is no such output.</exception>
-    public TxOutPoint Output(int index) => index >= 0 && index < Outputs.Count
+    public TxOutPoint OutPointAt(int index) => index >= 0 && index < Outputs.Count
         ? new TxOutPoint(Txid, (uint)index)
         : throw new ArgumentOutOfRangeException(
             nameof(index), $"The transaction has {Outputs.Count} outputs; there is no output {index}.");
@@ -106,9 +118,11 @@ public sealed record BitcoinTransaction : IDisplay
     public override string ToString()
     {
         var text = new StringBuilder($"transaction {Txid}");
-        foreach (var input in Inputs) text.Append($"\n  {(IsCoinbase ? "coinbase" : "spends")} {input}");
+        var inputLabel = IsCoinbase ? "coinbase" : "spends";
+        foreach (var input in Inputs) text.Append($"\n  {inputLabel} {input}");
         foreach (var output in Outputs) text.Append($"\n  pays {output}");
-        return (LockTime == 0 ? text : text.Append($"\n  locked until {LockTime}")).ToString();
+        if (LockTime != 0) text.Append($"\n  locked until {LockTime}");
+        return text.ToString();
     }
 
     // The bytes of a transaction, in its first form and in the witness form of BIP 144.
@@ -119,16 +133,20 @@ public sealed record BitcoinTransaction : IDisplay
 
     /// <summary>The size in bytes without witnesses.</summary>
     public int StrippedSize =>
-        8 + CompactSize.Length((ulong)Inputs.Count) + Inputs.Sum(input => input.Size)
-        + CompactSize.Length((ulong)Outputs.Count) + Outputs.Sum(output => output.Size);
+        VersionSize
+        + CompactSize.LengthOf((ulong)Inputs.Count) + Inputs.Sum(input => input.Size)
+        + CompactSize.LengthOf((ulong)Outputs.Count) + Outputs.Sum(output => output.Size)
+        + LockTimeSize;
 
     /// <summary>The size in bytes.</summary>
-    public int Size => StrippedSize + (HasWitness ? 2 + Inputs.Sum(input => input.Witness.Size) : 0);
+    public int Size => StrippedSize + WitnessSize;
+
+    private int WitnessSize => HasWitness ? MarkerAndFlagSize + Inputs.Sum(input => input.Witness.Size) : 0;
 
     /// <summary>
     /// Four for each byte outside of witnesses and one for each byte of them (BIP 141).
     /// </summary>
-    public int Weight => (3 * StrippedSize) + Size;
+    public int Weight => ((BitcoinBlock.WitnessScaleFactor - 1) * StrippedSize) + Size;
 
     /// <summary>Parses the bytes of a transaction, in either form.</summary>
     /// <exception cref="BitcoinException">
@@ -138,7 +156,7 @@ public sealed record BitcoinTransaction : IDisplay
     {
         var reader = new ByteReader(bytes);
         var transaction = Read(ref reader);
-        reader.End("the transaction");
+        reader.ExpectEnd("the transaction");
         return transaction;
     }
 
@@ -162,60 +180,65 @@ public sealed record BitcoinTransaction : IDisplay
 
     internal static BitcoinTransaction Read(ref ByteReader reader)
     {
-        var version = reader.Int32("the transaction's version");
+        var version = reader.ReadInt32("the transaction's version");
         var hasWitness = reader.Peek() == Marker && reader.Peek(1) > 0;
         if (hasWitness)
         {
-            reader.Byte("the marker of the witness form");
+            reader.ReadByte("the marker of the witness form");
             if (reader.Peek() != WitnessFlag)
-                throw reader.Wrong(BitcoinError.WitnessForm,
+                throw reader.CreateFault(BitcoinError.WitnessForm,
                     $"expected the flag 1 of the witness form; the flag {reader.Peek()} has no meaning yet");
-            reader.Byte("the flag of the witness form");
+            reader.ReadByte("the flag of the witness form");
         }
 
-        var inputs = new TxInput[reader.Count(TxInput.Smallest, "the transaction's inputs")];
+        var inputCount = reader.ReadCount(TxInput.MinSize, "the transaction's inputs");
+        var inputs = new TxInput[inputCount];
         for (var index = 0; index < inputs.Length; index++) inputs[index] = TxInput.Read(ref reader);
-        var outputs = new TxOutput[reader.Count(TxOutput.Smallest, "the transaction's outputs")];
+
+        var outputCount = reader.ReadCount(TxOutput.MinSize, "the transaction's outputs");
+        var outputs = new TxOutput[outputCount];
         for (var index = 0; index < outputs.Length; index++) outputs[index] = TxOutput.Read(ref reader);
+
         if (hasWitness) ReadWitnesses(ref reader, inputs);
-        return new BitcoinTransaction(inputs, outputs, version, reader.UInt32("the transaction's lock time"));
+        var lockTime = reader.ReadUInt32("the transaction's lock time");
+        return new BitcoinTransaction(inputs, outputs, version, lockTime);
     }
 
     internal void Write(ref ByteWriter writer, bool withWitness = true)
     {
         withWitness &= HasWitness;
-        writer.Int32(Version);
+        writer.WriteInt32(Version);
         if (withWitness)
         {
-            writer.Byte(Marker);
-            writer.Byte(WitnessFlag);
+            writer.WriteByte(Marker);
+            writer.WriteByte(WitnessFlag);
         }
 
-        writer.Count(Inputs.Count);
+        writer.WriteCount(Inputs.Count);
         foreach (var input in Inputs) input.Write(ref writer);
-        writer.Count(Outputs.Count);
+        writer.WriteCount(Outputs.Count);
         foreach (var output in Outputs) output.Write(ref writer);
         if (withWitness)
         {
             foreach (var input in Inputs) input.Witness.Write(ref writer);
         }
 
-        writer.UInt32(LockTime);
+        writer.WriteUInt32(LockTime);
     }
 
     private static void ReadWitnesses(ref ByteReader reader, TxInput[] inputs)
     {
-        var any = false;
+        var hasAnyWitness = false;
         for (var index = 0; index < inputs.Length; index++)
         {
             var witness = Witness.Read(ref reader);
             if (witness.Count == 0) continue;
             inputs[index] = inputs[index] with { Witness = witness };
-            any = true;
+            hasAnyWitness = true;
         }
 
-        if (!any)
-            throw reader.Wrong(BitcoinError.WitnessForm,
+        if (!hasAnyWitness)
+            throw reader.CreateFault(BitcoinError.WitnessForm,
                 "the transaction has the witness form, but no input has a witness; then the other form is the only one allowed");
     }
 
@@ -224,40 +247,42 @@ public sealed record BitcoinTransaction : IDisplay
     /// <summary>
     /// The error found by checking the transaction on its own, or null if there is none.
     /// </summary>
-    public BitcoinException? Fault()
+    public BitcoinException? FindFault()
     {
-        if (Inputs.Count == 0) return Wrong(BitcoinError.NoInputs, "has no inputs; it must spend something");
-        if (Outputs.Count == 0) return Wrong(BitcoinError.NoOutputs, "has no outputs; it must pay somebody");
-        if (4L * StrippedSize > BitcoinBlock.MaxWeight)
-            return Wrong(BitcoinError.Weight, "is larger than a block can be");
-        return AmountFault() ?? InputFault();
+        if (Inputs.Count == 0) return CreateFault(BitcoinError.NoInputs, "has no inputs; it must spend something");
+        if (Outputs.Count == 0) return CreateFault(BitcoinError.NoOutputs, "has no outputs; it must pay somebody");
+        if ((long)BitcoinBlock.WitnessScaleFactor * StrippedSize > BitcoinBlock.MaxWeight)
+            return CreateFault(BitcoinError.Weight, "is larger than a block can be");
+        return FindAmountFault() ?? FindInputFault();
     }
 
-    private BitcoinException? AmountFault()
+    private BitcoinException? FindAmountFault()
     {
         var total = 0L;
         for (var index = 0; index < Outputs.Count; index++)
         {
             var amount = Outputs[index].Amount;
-            if (!Satoshis.IsPossible(amount))
-                return Wrong(BitcoinError.Amount,
+            if (!Satoshis.IsInRange(amount))
+                return CreateFault(BitcoinError.Amount,
                     $"pays {Satoshis.Text(amount)} in output {index}; an amount is from 0 to {Satoshis.Text(Satoshis.MaxValue)}");
             total += amount;
-            if (!Satoshis.IsPossible(total))
-                return Wrong(BitcoinError.Amount,
+            if (!Satoshis.IsInRange(total))
+                return CreateFault(BitcoinError.Amount,
                     $"pays more in its outputs than the {Satoshis.Text(Satoshis.MaxValue)} that there will be");
         }
 
         return null;
     }
 
-    private BitcoinException? InputFault()
+    private BitcoinException? FindInputFault()
     {
         if (IsCoinbase)
         {
-            return Inputs[0].ScriptSig.Length is >= ShortestCoinbaseScript and <= LongestCoinbaseScript ? null
-                : Wrong(BitcoinError.Coinbase,
-                    $"is a coinbase with a script of {Inputs[0].ScriptSig.Length} bytes; it must have {ShortestCoinbaseScript} to {LongestCoinbaseScript}");
+            var scriptLength = Inputs[0].ScriptSig.Length;
+            if (scriptLength is >= MinCoinbaseScriptLength and <= MaxCoinbaseScriptLength) return null;
+            return CreateFault(BitcoinError.Coinbase,
+                $"is a coinbase with a script of {scriptLength} bytes; "
+                    + $"it must have {MinCoinbaseScriptLength} to {MaxCoinbaseScriptLength}");
         }
 
         var spent = new HashSet<TxOutPoint>(Inputs.Count);
@@ -265,13 +290,14 @@ public sealed record BitcoinTransaction : IDisplay
         {
             var previous = Inputs[index].Previous;
             if (previous.IsNull)
-                return Wrong(BitcoinError.NullOutPoint,
+                return CreateFault(BitcoinError.NullOutPoint,
                     $"spends nothing in input {index}; only a coinbase, whose one input this is, may do so");
-            if (!spent.Add(previous)) return Wrong(BitcoinError.DuplicateInput, $"spends {previous} twice");
+            if (!spent.Add(previous)) return CreateFault(BitcoinError.DuplicateInput, $"spends {previous} twice");
         }
 
         return null;
     }
 
-    private BitcoinException Wrong(BitcoinError error, string what) => new(error, $"Transaction {Txid} {what}.");
+    private BitcoinException CreateFault(BitcoinError error, string problem) =>
+        new(error, $"Transaction {Txid} {problem}.");
 }

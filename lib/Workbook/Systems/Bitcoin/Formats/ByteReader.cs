@@ -14,75 +14,99 @@ internal ref struct ByteReader(ReadOnlySpan<byte> bytes)
     public int Position { get; private set; }
 
     /// <summary>The number of bytes not yet read.</summary>
-    public readonly int Left => _bytes.Length - Position;
+    public readonly int BytesLeft => _bytes.Length - Position;
 
     /// <summary>Returns a coming byte without consuming it, or -1 past the end.</summary>
-    public readonly int Peek(int ahead = 0) => Left > ahead ? _bytes[Position + ahead] : -1;
+    public readonly int Peek(int ahead = 0) => BytesLeft > ahead ? _bytes[Position + ahead] : -1;
 
-    public byte Byte(string what) => Bytes(1, what)[0];
+    public byte ReadByte(string fieldName) => ReadBytes(1, fieldName)[0];
 
-    public int Int32(string what) => BinaryPrimitives.ReadInt32LittleEndian(Bytes(4, what));
+    public int ReadInt32(string fieldName) => BinaryPrimitives.ReadInt32LittleEndian(ReadBytes(4, fieldName));
 
-    public uint UInt32(string what) => BinaryPrimitives.ReadUInt32LittleEndian(Bytes(4, what));
+    public uint ReadUInt32(string fieldName) => BinaryPrimitives.ReadUInt32LittleEndian(ReadBytes(4, fieldName));
 
-    public long Int64(string what) => BinaryPrimitives.ReadInt64LittleEndian(Bytes(8, what));
+    public long ReadInt64(string fieldName) => BinaryPrimitives.ReadInt64LittleEndian(ReadBytes(8, fieldName));
 
-    public Hash256 Hash(string what) => new(Bytes(Hash256.Size, what));
+    public Hash256 ReadHash(string fieldName) => new(ReadBytes(Hash256.Size, fieldName));
 
     /// <summary>Reads this many bytes, without copying them.</summary>
-    public ReadOnlySpan<byte> Bytes(int count, string what)
+    public ReadOnlySpan<byte> ReadBytes(int count, string fieldName)
     {
-        if (count > Left)
-            throw Wrong(BitcoinError.Truncated,
-                $"expected {what}, {count} byte{(count == 1 ? "" : "s")}; {(Left == 0 ? "the bytes end here" : $"only {Left} {(Left == 1 ? "is" : "are")} left")}");
+        if (count > BytesLeft)
+        {
+            var unit = count == 1 ? "byte" : "bytes";
+            var shortage = BytesLeft switch
+            {
+                0 => "the bytes end here",
+                1 => "only 1 is left",
+                _ => $"only {BytesLeft} are left",
+            };
+            throw CreateFault(BitcoinError.Truncated, $"expected {fieldName}, {count} {unit}; {shortage}");
+        }
 
-        var read = _bytes.Slice(Position, count);
+        var slice = _bytes.Slice(Position, count);
         Position += count;
-        return read;
+        return slice;
     }
 
     /// <summary>Reads a length, and then that many bytes.</summary>
-    public ReadOnlySpan<byte> Sized(string what) => Bytes(Count(1, what), what);
+    public ReadOnlySpan<byte> ReadLengthPrefixed(string fieldName)
+    {
+        var length = ReadCount(minItemSize: 1, fieldName);
+        return ReadBytes(length, fieldName);
+    }
 
     /// <summary>
-    /// Reads a <see cref="CompactSize"/> that counts items of at least <paramref name="smallest"/>
-    /// bytes each. Refuses a count that the remaining bytes can't hold.
+    /// Reads a <see cref="CompactSize"/> that counts items of at least the given size. Refuses a
+    /// count that the remaining bytes can't hold.
     /// </summary>
-    public int Count(int smallest, string what)
+    public int ReadCount(int minItemSize, string fieldName)
     {
         var start = Position;
-        var first = Byte($"the size of {what}");
-        ulong value = first;
-        if (first >= 0xfd)
-        {
-            var width = 1 << (first - 0xfc);
-            var digits = Bytes(width, $"the size of {what}");
-            value = 0;
-            for (var index = width - 1; index >= 0; index--) value = (value << 8) | digits[index];
-            if (CompactSize.Length(value) != 1 + width)
-            {
-                Position = start;
-                throw Wrong(BitcoinError.NotMinimal,
-                    $"the size of {what}, {value}, is written in {1 + width} bytes; {CompactSize.Length(value)} {(value < 0xfd ? "is" : "are")} enough, and only the shortest form is allowed");
-            }
-        }
+        var count = ReadCompactSize(fieldName);
+        if (count <= (ulong)(BytesLeft / minItemSize)) return (int)count;
 
-        if (value <= (ulong)(Left / smallest)) return (int)value;
-        var most = Left;
+        var bytesThatFollow = BytesLeft == 1 ? "1 byte follows" : $"{BytesLeft} bytes follow";
+        var error = minItemSize == 1 ? BitcoinError.Truncated : BitcoinError.CountTooLarge;
         Position = start;
-        throw Wrong(smallest == 1 ? BitcoinError.Truncated : BitcoinError.CountTooLarge,
-            $"the size of {what} is {value}, but only {most} byte{(most == 1 ? "" : "s")} follow{(most == 1 ? "s" : "")}");
+        throw CreateFault(error, $"the size of {fieldName} is {count}, but only {bytesThatFollow}");
+    }
+
+    private ulong ReadCompactSize(string fieldName)
+    {
+        var start = Position;
+        var prefix = ReadByte($"the size of {fieldName}");
+        if (prefix < CompactSize.UInt16Prefix) return prefix;
+
+        var width = prefix switch
+        {
+            CompactSize.UInt16Prefix => sizeof(ushort),
+            CompactSize.UInt32Prefix => sizeof(uint),
+            _ => sizeof(ulong),
+        };
+        var valueBytes = ReadBytes(width, $"the size of {fieldName}");
+        var value = 0UL;
+        for (var index = width - 1; index >= 0; index--) value = (value << 8) | valueBytes[index];
+
+        var shortestLength = CompactSize.LengthOf(value);
+        if (shortestLength == 1 + width) return value;
+
+        var verb = shortestLength == 1 ? "is" : "are";
+        Position = start;
+        throw CreateFault(BitcoinError.NotMinimal,
+            $"the size of {fieldName}, {value}, is written in {1 + width} bytes; "
+                + $"{shortestLength} {verb} enough, and only the shortest form is allowed");
     }
 
     /// <summary>Throws if any bytes are left.</summary>
-    public readonly void End(string what)
+    public readonly void ExpectEnd(string fieldName)
     {
-        if (Left > 0)
-            throw Wrong(BitcoinError.Overlong,
-                $"expected the end of {what}; {Left} more byte{(Left == 1 ? " follows" : "s follow")}");
+        if (BytesLeft == 0) return;
+        var surplus = BytesLeft == 1 ? "1 more byte follows" : $"{BytesLeft} more bytes follow";
+        throw CreateFault(BitcoinError.Overlong, $"expected the end of {fieldName}; {surplus}");
     }
 
-    /// <summary>An error at the place that has been reached.</summary>
-    public readonly BitcoinException Wrong(BitcoinError error, string what) =>
-        new(error, $"Byte {Position}: {what}.") { Position = Position };
+    /// <summary>Creates an error at the current position.</summary>
+    public readonly BitcoinException CreateFault(BitcoinError error, string problem) =>
+        new(error, $"Byte {Position}: {problem}.") { Position = Position };
 }

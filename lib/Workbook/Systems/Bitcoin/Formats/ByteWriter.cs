@@ -10,53 +10,57 @@ internal ref struct ByteWriter(Span<byte> bytes)
     /// <summary>The number of bytes written.</summary>
     public int Position { get; private set; }
 
-    public void Byte(byte value) => Room(1)[0] = value;
+    public void WriteByte(byte value) => ReserveBytes(1)[0] = value;
 
-    public void Int32(int value) => BinaryPrimitives.WriteInt32LittleEndian(Room(4), value);
+    public void WriteInt32(int value) => BinaryPrimitives.WriteInt32LittleEndian(ReserveBytes(4), value);
 
-    public void UInt32(uint value) => BinaryPrimitives.WriteUInt32LittleEndian(Room(4), value);
+    public void WriteUInt32(uint value) => BinaryPrimitives.WriteUInt32LittleEndian(ReserveBytes(4), value);
 
-    public void Int64(long value) => BinaryPrimitives.WriteInt64LittleEndian(Room(8), value);
+    public void WriteInt64(long value) => BinaryPrimitives.WriteInt64LittleEndian(ReserveBytes(8), value);
 
-    public void Hash(Hash256 value) => value.CopyTo(Room(Hash256.Size));
+    public void WriteHash(Hash256 value) => value.CopyTo(ReserveBytes(Hash256.Size));
 
-    public void OutPoint(TxOutPoint value)
+    public void WriteOutPoint(TxOutPoint value)
     {
-        Hash(value.Txid);
-        UInt32(value.Index);
+        WriteHash(value.Txid);
+        WriteUInt32(value.Index);
     }
 
-    public void Bytes(ReadOnlySpan<byte> value) => value.CopyTo(Room(value.Length));
+    public void WriteBytes(ReadOnlySpan<byte> value) => value.CopyTo(ReserveBytes(value.Length));
 
     /// <summary>Goes past bytes that were written already.</summary>
-    public void Skip(int count) => Room(count);
+    public void Skip(int count) => ReserveBytes(count);
 
-    /// <summary>A length and the bytes.</summary>
-    public void Sized(ReadOnlySpan<byte> value)
+    /// <summary>Writes a length, and then the bytes.</summary>
+    public void WriteLengthPrefixed(ReadOnlySpan<byte> value)
     {
-        Count(value.Length);
-        Bytes(value);
+        WriteCount(value.Length);
+        WriteBytes(value);
     }
 
-    /// <summary>A CompactSize in its shortest form.</summary>
-    public void Count(int value)
+    /// <summary>Writes a <see cref="CompactSize"/> in its shortest form.</summary>
+    public void WriteCount(int value)
     {
-        var length = CompactSize.Length((ulong)value);
-        if (length == 1)
+        switch (CompactSize.LengthOf((ulong)value))
         {
-            Byte((byte)value);
-            return;
+            case 1:
+                WriteByte((byte)value);
+                break;
+            case 1 + sizeof(ushort):
+                WriteByte(CompactSize.UInt16Prefix);
+                BinaryPrimitives.WriteUInt16LittleEndian(ReserveBytes(2), (ushort)value);
+                break;
+            default:
+                WriteByte(CompactSize.UInt32Prefix);
+                WriteUInt32((uint)value);
+                break;
         }
-
-        Byte(length == 3 ? (byte)0xfd : (byte)0xfe);
-        if (length == 3) BinaryPrimitives.WriteUInt16LittleEndian(Room(2), (ushort)value);
-        else UInt32((uint)value);
     }
 
-    private Span<byte> Room(int count)
+    private Span<byte> ReserveBytes(int count)
     {
-        var room = _bytes.Slice(Position, count);
+        var slice = _bytes.Slice(Position, count);
         Position += count;
-        return room;
+        return slice;
     }
 }

@@ -6,10 +6,18 @@ namespace Workbook.Bitcoin;
 /// </summary>
 public static class CompactSize
 {
+    internal const byte UInt16Prefix = 253;
+    internal const byte UInt32Prefix = 254;
+
     /// <summary>The size of an encoded number: 1, 3, 5 or 9 bytes.</summary>
-    public static int Length(ulong value) =>
-        value < 0xfd ? 1 : value <= ushort.MaxValue ? 3 : value <= uint.MaxValue ? 5 : 9;
+    public static int LengthOf(ulong value) => value switch
+    {
+        < UInt16Prefix => 1,
+        <= ushort.MaxValue => 1 + sizeof(ushort),
+        <= uint.MaxValue => 1 + sizeof(uint),
+        _ => 1 + sizeof(ulong),
+    };
 
     /// <summary>The size of an encoded length plus that many bytes.</summary>
-    internal static int Sized(int length) => Length((ulong)length) + length;
+    internal static int AddPrefixLength(int length) => LengthOf((ulong)length) + length;
 }

@@ -12,7 +12,14 @@ namespace Workbook.Bitcoin;
 [TypeFormatterSource]
 public readonly record struct CompactTarget(uint Bits) : IDisplay
 {
-    private static readonly BigInteger AllHashes = BigInteger.One << 256;
+    private const int MantissaBytes = 3;
+    private const uint MantissaMask = 0x7fffff;
+    private const uint SignBit = 0x800000;
+
+    /// <summary>About 2^255 hashes.</summary>
+    private const double MaxWork = 5.8e76;
+
+    private static readonly BigInteger PossibleHashCount = BigInteger.One << 256;
 
     /// <summary>
     /// The easiest target of the main network, that of the first block: its difficulty is 1.
@@ -34,27 +41,48 @@ public readonly record struct CompactTarget(uint Bits) : IDisplay
         {
             if (Fault is { } fault)
                 throw new BitcoinException(BitcoinError.BadTarget, $"{this} is no target: it stands for {fault}.");
-            return Length <= 3 ? Digits : (BigInteger)Digits << (8 * (Length - 3));
+            if (Exponent <= MantissaBytes) return Mantissa;
+            return (BigInteger)Mantissa << (8 * (Exponent - MantissaBytes));
         }
     }
 
     /// <summary>The expected number of hashes to meet the target: 2^256 / (target + 1).</summary>
     /// <exception cref="BitcoinException">The target is not valid.</exception>
-    public BigInteger Work => AllHashes / (Target + 1);
+    public BigInteger Work => PossibleHashCount / (Target + 1);
 
     /// <summary>How many times harder this target is than that of Bitcoin's first block.</summary>
     /// <exception cref="BitcoinException">The target is not valid.</exception>
     public double Difficulty => (double)One.Target / (double)Target;
 
-    private int Length => (int)(Bits >> 24);
+    private int Exponent => (int)(Bits >> 24);
 
-    private uint Digits => Length >= 3 ? Bits & 0x7fffff : (Bits & 0x7fffff) >> (8 * (3 - Length));
+    /// <summary>The leading digits. A target of fewer than three bytes loses the others.</summary>
+    private uint Mantissa
+    {
+        get
+        {
+            var droppedBytes = Math.Max(0, MantissaBytes - Exponent);
+            return (Bits & MantissaMask) >> (8 * droppedBytes);
+        }
+    }
 
-    private string? Fault =>
-        Digits == 0 ? "zero"
-        : (Bits & 0x800000) != 0 ? "a negative number"
-        : Length > 34 || (Digits > 0xff && Length > 33) || (Digits > 0xffff && Length > 32) ? "a number beyond 256 bits"
-        : null;
+    /// <summary>The invalid value that the bits stand for, in words; null for a target.</summary>
+    private string? Fault
+    {
+        get
+        {
+            if (Mantissa == 0) return "zero";
+            if ((Bits & SignBit) != 0) return "a negative number";
+
+            var leadingZeroBytes = Mantissa switch
+            {
+                <= 0xff => 2,
+                <= 0xffff => 1,
+                _ => 0,
+            };
+            return Exponent - leadingZeroBytes > Hash256.Size ? "a number beyond 256 bits" : null;
+        }
+    }
 
     /// <summary>
     /// The four bytes of a target. Only its three highest bytes fit, so what is read back may be a
@@ -63,23 +91,34 @@ public readonly record struct CompactTarget(uint Bits) : IDisplay
     /// <exception cref="BitcoinException">The target is not above zero and below 2^256.</exception>
     public static CompactTarget Of(BigInteger target)
     {
-        if (target.Sign <= 0 || target >= AllHashes)
+        if (target.Sign <= 0 || target >= PossibleHashCount)
             throw new BitcoinException(BitcoinError.BadTarget, "A target is above zero and below 2^256.");
-        var length = target.GetByteCount(isUnsigned: true);
-        var digits = length <= 3 ? (uint)target << (8 * (3 - length)) : (uint)(target >> (8 * (length - 3)));
+        var exponent = target.GetByteCount(isUnsigned: true);
+        var mantissa = exponent <= MantissaBytes
+            ? (uint)target << (8 * (MantissaBytes - exponent))
+            : (uint)(target >> (8 * (exponent - MantissaBytes)));
 
-        // The highest bit of the digits is a sign; where it is needed the number moves up by a
-        // byte.
-        if ((digits & 0x800000) != 0) (digits, length) = (digits >> 8, length + 1);
-        return new CompactTarget(((uint)length << 24) | digits);
+        // The highest bit would be read as a minus sign, so put a zero byte in front of it.
+        if ((mantissa & SignBit) != 0)
+        {
+            mantissa >>= 8;
+            exponent++;
+        }
+
+        return new CompactTarget(((uint)exponent << 24) | mantissa);
     }
 
     /// <summary>The target that takes this many hashes on average.</summary>
     /// <param name="hashes">Hashes for one block, 1 to 2^255.</param>
-    public static CompactTarget ForWork(double hashes) => hashes is >= 1 and <= 5.8e76
-        ? Of(BigInteger.Min(AllHashes - 1, BigInteger.Max(1, (BigInteger)(Math.ScaleB(1, 256) / hashes) - 1)))
-        : throw new ArgumentException(
-            $"A block cannot need {hashes} hashes; give a number from 1 to 2^255.", nameof(hashes));
+    public static CompactTarget ForWork(double hashes)
+    {
+        if (hashes is not (>= 1 and <= MaxWork))
+            throw new ArgumentException(
+                $"A block cannot need {hashes} hashes; give a number from 1 to 2^255.", nameof(hashes));
+
+        var winningHashes = (BigInteger)((double)PossibleHashCount / hashes);
+        return Of(BigInteger.Clamp(winningHashes - 1, min: 1, max: PossibleHashCount - 1));
+    }
 
     /// <summary>
     /// Whether a block with this hash has its proof of work; never when this is no target.

@@ -16,7 +16,11 @@ public readonly record struct Hash256 : IComparable<Hash256>, IDisplay
     /// <summary>The size of a hash in bytes.</summary>
     public const int Size = 32;
 
-    private readonly ulong _a, _b, _c, _d;
+    // The number's four words, from the lowest to the highest.
+    private readonly ulong _word0;
+    private readonly ulong _word1;
+    private readonly ulong _word2;
+    private readonly ulong _word3;
 
     /// <summary>A hash of 32 bytes in the order in which they are sent and hashed.</summary>
     /// <exception cref="ArgumentException">There are not 32 bytes.</exception>
@@ -24,10 +28,10 @@ public readonly record struct Hash256 : IComparable<Hash256>, IDisplay
     {
         if (bytes.Length != Size)
             throw new ArgumentException($"A hash has 32 bytes; these are {bytes.Length}.", nameof(bytes));
-        _a = BinaryPrimitives.ReadUInt64LittleEndian(bytes);
-        _b = BinaryPrimitives.ReadUInt64LittleEndian(bytes[8..]);
-        _c = BinaryPrimitives.ReadUInt64LittleEndian(bytes[16..]);
-        _d = BinaryPrimitives.ReadUInt64LittleEndian(bytes[24..]);
+        _word0 = BinaryPrimitives.ReadUInt64LittleEndian(bytes);
+        _word1 = BinaryPrimitives.ReadUInt64LittleEndian(bytes[8..]);
+        _word2 = BinaryPrimitives.ReadUInt64LittleEndian(bytes[16..]);
+        _word3 = BinaryPrimitives.ReadUInt64LittleEndian(bytes[24..]);
     }
 
     /// <summary>All zeros: what the first block names as the block before it.</summary>
@@ -66,10 +70,10 @@ public readonly record struct Hash256 : IComparable<Hash256>, IDisplay
     /// <summary>Writes the 32 bytes in the order in which they are sent and hashed.</summary>
     public void CopyTo(Span<byte> bytes)
     {
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes, _a);
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes[8..], _b);
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes[16..], _c);
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes[24..], _d);
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes, _word0);
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes[8..], _word1);
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes[16..], _word2);
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes[24..], _word3);
     }
 
     /// <summary>The 32 bytes in the order in which they are sent and hashed.</summary>
@@ -84,20 +88,22 @@ public readonly record struct Hash256 : IComparable<Hash256>, IDisplay
     public BigInteger ToNumber() => new(ToBytes(), isUnsigned: true);
 
     /// <summary>Compares as numbers.</summary>
-    public int CompareTo(Hash256 other) =>
-        _d != other._d ? _d.CompareTo(other._d)
-        : _c != other._c ? _c.CompareTo(other._c)
-        : _b != other._b ? _b.CompareTo(other._b)
-        : _a.CompareTo(other._a);
+    public int CompareTo(Hash256 other)
+    {
+        if (_word3 != other._word3) return _word3.CompareTo(other._word3);
+        if (_word2 != other._word2) return _word2.CompareTo(other._word2);
+        if (_word1 != other._word1) return _word1.CompareTo(other._word1);
+        return _word0.CompareTo(other._word0);
+    }
 
     /// <summary>
     /// The low bits, which are as good as any: proof of work makes zeros only at the other end.
     /// </summary>
-    public override int GetHashCode() => (int)_a ^ (int)(_a >> 32);
+    public override int GetHashCode() => (int)_word0 ^ (int)(_word0 >> 32);
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>64 hexadecimal digits, highest byte first.</summary>
-    public override string ToString() => $"{_d:x16}{_c:x16}{_b:x16}{_a:x16}";
+    public override string ToString() => $"{_word3:x16}{_word2:x16}{_word1:x16}{_word0:x16}";
 }

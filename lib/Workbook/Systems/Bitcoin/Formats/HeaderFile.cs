@@ -19,21 +19,25 @@ public static partial class HeaderFile
 
     /// <summary>The headers, in the file's order.</summary>
     /// <exception cref="IOException">The file is missing, or holds anything else.</exception>
-    public static IReadOnlyList<BitcoinHeader> Read(string path) => Rows(path).ConvertAll(row => row.Header);
+    public static IReadOnlyList<BitcoinHeader> Read(string path) => ReadRows(path).ConvertAll(row => row.Header);
 
     /// <summary>The headers of a text file whose lines begin with heights.</summary>
     /// <exception cref="IOException">The file is missing, or holds anything else.</exception>
     public static IReadOnlyList<(int Height, BitcoinHeader Header)> ReadWithHeights(string path) =>
-        Rows(path).ConvertAll(row => row.Height is { } height ? (height, row.Header)
+        ReadRows(path).ConvertAll(row => row.Height is { } height
+            ? (height, row.Header)
             : throw new IOException($"The file {path} has a header without a height; use HeaderFile.Read."));
 
-    private static List<(int? Height, BitcoinHeader Header)> Rows(string path)
+    private static List<(int? Height, BitcoinHeader Header)> ReadRows(string path)
     {
-        if (!File.Exists(path)) throw Refusal(path, Directory.Exists(path) ? "it is a folder" : "it does not exist");
+        if (Directory.Exists(path)) throw CreateReadError(path, "it is a folder");
+        if (!File.Exists(path)) throw CreateReadError(path, "it does not exist");
 
-        // The zeros of a hash give a binary file away.
+        // A binary file is recognized by the zero bytes in its hashes.
         return Input.ReadBinaryOrText(
-            path, bytes => Parse([(null, bytes)], path), lines => Parse(HexLines(lines, path), path));
+            path,
+            bytes => Parse([(Height: null, Bytes: bytes)], path),
+            lines => Parse(ReadHexLines(lines, path), path));
     }
 
     private static List<(int? Height, BitcoinHeader Header)> Parse(
@@ -43,34 +47,39 @@ public static partial class HeaderFile
         foreach (var (height, bytes) in pieces)
         {
             if (bytes.Length % BitcoinHeader.Size != 0)
-                throw Refusal(path, $"its {bytes.Length} bytes are not a whole number of headers");
+                throw CreateReadError(path, $"its {bytes.Length} bytes are not a whole number of headers");
             foreach (var (index, chunk) in bytes.Chunk(BitcoinHeader.Size).Index())
             {
                 var header = BitcoinHeader.Parse(chunk);
-                if (!header.HasProofOfWork) throw Refusal(path, $"header {rows.Count + 1} has no proof of work");
+                if (!header.HasProofOfWork)
+                    throw CreateReadError(path, $"header {rows.Count + 1} has no proof of work");
                 rows.Add((height + index, header));
             }
         }
 
-        return rows.Count > 0 ? rows : throw Refusal(path, "it is empty");
+        return rows.Count > 0 ? rows : throw CreateReadError(path, "it is empty");
     }
 
-    private static IEnumerable<(int? Height, byte[] Bytes)> HexLines(LineReader lines, string path)
+    private static IEnumerable<(int? Height, byte[] Bytes)> ReadHexLines(LineReader lines, string path)
     {
         while (lines.MoveNext())
         {
             var line = lines.Current.ToString().Trim();
-            if (line is "" or ['#', ..]) continue;
-            if (HexLine().Match(line) is not { Success: true, Groups: [_, var height, var digits] })
-                throw Refusal(path, $"line {lines.LineNumber()} is not a header");
-            yield return (
-                height.Success ? int.Parse(height.Value, CultureInfo.InvariantCulture) : null, Hex.Parse(digits.Value));
+            if (line.Length == 0 || line.StartsWith('#')) continue;
+
+            var match = HexLinePattern().Match(line);
+            if (!match.Success)
+                throw CreateReadError(path, $"line {lines.LineNumber()} is not a header");
+
+            var heightGroup = match.Groups["height"];
+            int? height = heightGroup.Success ? int.Parse(heightGroup.Value, CultureInfo.InvariantCulture) : null;
+            yield return (height, Hex.Parse(match.Groups["headers"].Value));
         }
     }
 
-    private static IOException Refusal(string path, string reason) => new(
+    private static IOException CreateReadError(string path, string reason) => new(
         $"Headers can't be read from {path}, because {reason}; give a plain or gzip file with 80 bytes per header, or with lines of an optional height and 160 hexadecimal digits.");
 
-    [GeneratedRegex(@"^(?:([0-9]{1,9})[\s,:]+)?((?:[0-9a-fA-F]{160})+)$")]
-    private static partial Regex HexLine();
+    [GeneratedRegex(@"^(?:(?<height>[0-9]{1,9})[\s,:]+)?(?<headers>(?:[0-9a-fA-F]{160})+)$")]
+    private static partial Regex HexLinePattern();
 }

@@ -14,30 +14,36 @@ public static class Hex
     {
         ArgumentNullException.ThrowIfNull(text);
         var bytes = new byte[text.Length / 2];
-        var (digits, value) = (0, 0);
+        var digitCount = 0;
+        var highNibble = 0;
         for (var index = 0; index < text.Length; index++)
         {
-            var letter = text[index];
-            if (char.IsWhiteSpace(letter)) continue;
-            if (!char.IsAsciiHexDigit(letter))
+            var character = text[index];
+            if (char.IsWhiteSpace(character)) continue;
+            if (!char.IsAsciiHexDigit(character))
             {
                 throw new BitcoinException(BitcoinError.NotHex,
-                    $"Character {index} is “{letter}”; expected a hexadecimal digit, 0 to 9 or a to f.")
+                    $"Character {index} is “{character}”; expected a hexadecimal digit, 0 to 9 or a to f.")
                 {
                     Position = index,
                 };
             }
 
-            value = (value << 4) | (char.IsAsciiDigit(letter) ? letter - '0' : (letter | 0x20) - 'a' + 10);
-            if ((++digits & 1) == 0) bytes[(digits >> 1) - 1] = (byte)value;
+            var nibble = ParseDigit(character);
+            if (digitCount % 2 == 0) highNibble = nibble;
+            else bytes[digitCount / 2] = (byte)((highNibble << 4) | nibble);
+            digitCount++;
         }
 
-        return (digits & 1) == 0
-            ? bytes.AsSpan(0, digits >> 1).ToArray()
-            : throw new BitcoinException(BitcoinError.NotHex,
-                $"There are {digits} hexadecimal digits; a byte has two of them, so the number must be even.");
+        if (digitCount % 2 != 0)
+            throw new BitcoinException(BitcoinError.NotHex,
+                $"There are {digitCount} hexadecimal digits; a byte has two of them, so the number must be even.");
+        return bytes.AsSpan(0, digitCount / 2).ToArray();
     }
 
     /// <summary>Two lower-case digits per byte.</summary>
     public static string Of(ReadOnlySpan<byte> bytes) => Convert.ToHexStringLower(bytes);
+
+    private static int ParseDigit(char digit) =>
+        char.IsAsciiDigit(digit) ? digit - '0' : char.ToLowerInvariant(digit) - 'a' + 10;
 }

@@ -16,7 +16,7 @@ namespace Workbook.Bitcoin;
 /// Two checks prevent this. A 64-byte transaction is never accepted, and the path must have the
 /// length that the count implies. The prover supplies that count, so a careful client also asks for
 /// the coinbase's proof
-/// (<see cref="Fault(BitcoinTransaction, BitcoinHeader, BitcoinTransaction, MerkleProof)"/>):
+/// (<see cref="FindFault(BitcoinTransaction, BitcoinHeader, BitcoinTransaction, MerkleProof)"/>):
 /// nobody can make 64 bytes that are both a coinbase and two hashes.
 /// </remarks>
 [TypeFormatterSource]
@@ -25,19 +25,20 @@ public sealed record MerkleProof(int Index, int Count, IReadOnlyList<Hash256> Br
     /// <summary>The number of bytes that an inner node hashes.</summary>
     internal const int NodeSize = 2 * Hash256.Size;
 
-    /// <summary>
-    /// A block holds no more transactions: each weighs at least 240 of 4,000,000.
-    /// </summary>
-    internal const int MaxTransactions = BitcoinBlock.MaxWeight / (4 * 60);
+    /// <summary>The most transactions that fit into a block.</summary>
+    internal const int MaxTransactions = BitcoinBlock.MaxWeight / MinTransactionWeight;
+
+    private const int MinTransactionWeight = 240;
 
     /// <summary>The root that a tree with this leaf at this place has.</summary>
-    public Hash256 RootWith(Hash256 leaf)
+    public Hash256 ComputeRoot(Hash256 leaf)
     {
-        var (node, place) = (leaf, Index);
-        foreach (var beside in Branch)
+        var node = leaf;
+        var nodeIndex = Index;
+        foreach (var sibling in Branch)
         {
-            node = (place & 1) == 0 ? Hash256.DoubleSha256(node, beside) : Hash256.DoubleSha256(beside, node);
-            place >>= 1;
+            node = HashWithSibling(node, nodeIndex, sibling);
+            nodeIndex >>= 1;
         }
 
         return node;
@@ -47,55 +48,58 @@ public sealed record MerkleProof(int Index, int Count, IReadOnlyList<Hash256> Br
     /// Whether the proof shows that the transaction is in the block with this header, assuming that
     /// the transaction count is correct.
     /// </summary>
-    public bool Proves(BitcoinTransaction transaction, BitcoinHeader header) => Fault(transaction, header) is null;
+    public bool Proves(BitcoinTransaction transaction, BitcoinHeader header) => FindFault(transaction, header) is null;
 
     /// <summary>
     /// Why the proof does not show that the transaction is in the block, taking the count on trust;
     /// null when it does.
     /// </summary>
-    public BitcoinException? Fault(BitcoinTransaction transaction, BitcoinHeader header)
+    public BitcoinException? FindFault(BitcoinTransaction transaction, BitcoinHeader header)
     {
         ArgumentNullException.ThrowIfNull(transaction);
         ArgumentNullException.ThrowIfNull(header);
         if (Count < 1 || Count > MaxTransactions)
-            return Wrong($"is of a block of {Count} transactions; a block has 1 to {MaxTransactions}");
+            return CreateFault($"is of a block of {Count} transactions; a block has 1 to {MaxTransactions}");
         if (Index < 0 || Index >= Count)
-            return Wrong($"is of transaction {Index}; the block has only {Count}, numbered from 0");
-        var depth = MerkleTree.Depth(Count);
+            return CreateFault($"is of transaction {Index}; the block has only {Count}, numbered from 0");
+        var depth = MerkleTree.ComputeDepth(Count);
         if (Branch.Count != depth)
-            return Wrong($"has {Branch.Count} hashes; over {Count} transactions there are {depth} levels");
+            return CreateFault($"has {Branch.Count} hashes; over {Count} transactions there are {depth} levels");
         if (transaction.StrippedSize == NodeSize)
-            return Wrong($"is of a transaction of {NodeSize} bytes, which could as well be a node of the tree");
+            return CreateFault($"is of a transaction of {NodeSize} bytes, which could as well be a node of the tree");
         if (HasDuplicates(transaction.Txid))
-            return Wrong("has the same hash on both sides of a node where there are two");
-        return RootWith(transaction.Txid) == header.MerkleRoot ? null
-            : Wrong($"leads to the root {RootWith(transaction.Txid)}; the header has {header.MerkleRoot}");
+            return CreateFault("has the same hash on both sides of a node where there are two");
+
+        var root = ComputeRoot(transaction.Txid);
+        if (root == header.MerkleRoot) return null;
+        return CreateFault($"leads to the root {root}; the header has {header.MerkleRoot}");
     }
 
     /// <summary>
-    /// As <see cref="Fault(BitcoinTransaction, BitcoinHeader)"/>, with nothing taken on trust:
+    /// As <see cref="FindFault(BitcoinTransaction, BitcoinHeader)"/>, with nothing taken on trust:
     /// the coinbase shows how deep the tree is.
     /// </summary>
     /// <param name="transaction">The transaction to be shown.</param>
     /// <param name="header">The block's header.</param>
     /// <param name="coinbase">The block's first transaction.</param>
     /// <param name="coinbaseProof">The proof that it is there.</param>
-    public BitcoinException? Fault(
+    public BitcoinException? FindFault(
         BitcoinTransaction transaction, BitcoinHeader header, BitcoinTransaction coinbase, MerkleProof coinbaseProof)
     {
         ArgumentNullException.ThrowIfNull(coinbase);
         ArgumentNullException.ThrowIfNull(coinbaseProof);
-        if (coinbaseProof.Fault(coinbase, header) is { } fault) return fault;
+        if (coinbaseProof.FindFault(coinbase, header) is { } fault) return fault;
         if (!coinbase.IsCoinbase || coinbaseProof.Index != 0)
-            return Wrong("comes with one that is not of the block's coinbase");
-        return coinbaseProof.Branch.Count == Branch.Count ? Fault(transaction, header)
-            : Wrong(
+            return CreateFault("comes with one that is not of the block's coinbase");
+        if (coinbaseProof.Branch.Count != Branch.Count)
+            return CreateFault(
                 $"has {Branch.Count} hashes, and the coinbase's has {coinbaseProof.Branch.Count}; in one tree all leaves are equally deep");
+        return FindFault(transaction, header);
     }
 
     /// <summary>The transaction's index, the count, and the sibling hashes.</summary>
     public override string ToString() =>
-        $"proof of transaction {Index} of {Count}{string.Concat(Branch.Select(hash => $"\n  {hash}"))}";
+        $"proof of transaction {Index} of {Count}" + string.Concat(Branch.Select(hash => $"\n  {hash}"));
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
@@ -105,17 +109,27 @@ public sealed record MerkleProof(int Index, int Count, IReadOnlyList<Hash256> Br
     /// </summary>
     private bool HasDuplicates(Hash256 leaf)
     {
-        var (node, place, width) = (leaf, Index, Count);
-        foreach (var beside in Branch)
+        var node = leaf;
+        var nodeIndex = Index;
+        var levelWidth = Count;
+        foreach (var sibling in Branch)
         {
-            var isAlone = (place ^ 1) >= width;
-            if (node == beside != isAlone) return true;
-            node = (place & 1) == 0 ? Hash256.DoubleSha256(node, beside) : Hash256.DoubleSha256(beside, node);
-            (place, width) = (place >> 1, (width + 1) / 2);
+            var isPairedWithItself = MerkleTree.SiblingIndexOf(nodeIndex) >= levelWidth;
+            var equalsSibling = node == sibling;
+            if (equalsSibling != isPairedWithItself) return true;
+
+            node = HashWithSibling(node, nodeIndex, sibling);
+            nodeIndex >>= 1;
+            levelWidth = (levelWidth + 1) / 2;
         }
 
         return false;
     }
 
-    private static BitcoinException Wrong(string what) => new(BitcoinError.MerkleProof, $"The proof {what}.");
+    /// <summary>Computes a node's parent. A node with an even index is the left child.</summary>
+    private static Hash256 HashWithSibling(Hash256 node, int nodeIndex, Hash256 sibling) =>
+        nodeIndex % 2 == 0 ? Hash256.DoubleSha256(node, sibling) : Hash256.DoubleSha256(sibling, node);
+
+    private static BitcoinException CreateFault(string problem) =>
+        new(BitcoinError.MerkleProof, $"The proof {problem}.");
 }

@@ -17,16 +17,18 @@ public sealed class MerkleTree
         var levels = new List<IReadOnlyList<Hash256>> { leaves };
         while (levels[^1].Count > 1)
         {
-            var below = levels[^1];
-            var above = new Hash256[(below.Count + 1) / 2];
-            for (var index = 0; index < above.Length; index++)
+            var children = levels[^1];
+            var parents = new Hash256[(children.Count + 1) / 2];
+            for (var index = 0; index < parents.Length; index++)
             {
-                var (left, right) = (below[2 * index], below[Math.Min((2 * index) + 1, below.Count - 1)]);
-                HasDuplicates |= left == right && (2 * index) + 1 < below.Count;
-                above[index] = Hash256.DoubleSha256(left, right);
+                var left = children[2 * index];
+                var hasRightChild = (2 * index) + 1 < children.Count;
+                var right = hasRightChild ? children[(2 * index) + 1] : left;
+                if (hasRightChild && left == right) HasDuplicates = true;
+                parents[index] = Hash256.DoubleSha256(left, right);
             }
 
-            levels.Add(above);
+            levels.Add(parents);
         }
 
         Levels = levels;
@@ -51,16 +53,19 @@ public sealed class MerkleTree
     /// <summary>
     /// The number of levels above this many leaves, including the root: 0 for one leaf.
     /// </summary>
-    internal static int Depth(int leaves)
+    internal static int ComputeDepth(int leafCount)
     {
         var depth = 0;
-        for (; leaves > 1; leaves = (leaves + 1) / 2) depth++;
+        for (var width = leafCount; width > 1; width = (width + 1) / 2) depth++;
         return depth;
     }
 
+    /// <summary>The siblings in a level are nodes 0 and 1, nodes 2 and 3, and so on.</summary>
+    internal static int SiblingIndexOf(int index) => index ^ 1;
+
     /// <summary>The proof for a light client that a leaf is in the tree (§8).</summary>
     /// <exception cref="ArgumentOutOfRangeException">There is no such leaf.</exception>
-    public MerkleProof Proof(int index)
+    public MerkleProof BuildProof(int index)
     {
         var count = Levels[0].Count;
         if (index < 0 || index >= count)
@@ -68,7 +73,13 @@ public sealed class MerkleTree
                 nameof(index), $"The tree has {count} leaves; there is no leaf {index}.");
         var branch = new Hash256[Levels.Count - 1];
         for (var level = 0; level < branch.Length; level++)
-            branch[level] = Levels[level][Math.Min((index >> level) ^ 1, Levels[level].Count - 1)];
+        {
+            var nodes = Levels[level];
+            var ancestorIndex = index >> level;
+            var siblingIndex = Math.Min(SiblingIndexOf(ancestorIndex), nodes.Count - 1);
+            branch[level] = nodes[siblingIndex];
+        }
+
         return new MerkleProof(index, count, branch);
     }
 }

@@ -52,10 +52,12 @@ public static class NBitcoinConversions
     {
         // This copies fields, because the bytes of a draft without inputs look like a witness form.
         var copy = new ConsensusFactory().CreateTransaction();
-        (copy.Version, copy.LockTime) = ((uint)transaction.Version, transaction.LockTime);
+        copy.Version = (uint)transaction.Version;
+        copy.LockTime = transaction.LockTime;
         foreach (var input in transaction.Inputs)
         {
-            copy.Inputs.Add(new TxIn(new OutPoint(input.Previous.Txid.ToNBitcoin(), input.Previous.Index))
+            var previous = new OutPoint(input.Previous.Txid.ToNBitcoin(), input.Previous.Index);
+            copy.Inputs.Add(new TxIn(previous)
             {
                 ScriptSig = new Script(input.ScriptSig.ToBytes()),
                 Sequence = input.Sequence,
@@ -70,14 +72,14 @@ public static class NBitcoinConversions
     /// <summary>The same transaction with its witnesses, for this library.</summary>
     public static BitcoinTransaction ToWorkbook(this Transaction transaction)
     {
-        var (inputs, outputs) = (new List<TxInput>(), new List<TxOutput>());
+        var inputs = new List<TxInput>();
+        var outputs = new List<TxOutput>();
         foreach (var input in transaction.Inputs)
         {
             var previous = new TxOutPoint(input.PrevOut.Hash.ToWorkbook(), input.PrevOut.N);
-            inputs.Add(new(previous, new BitcoinScript(input.ScriptSig.ToBytes()), input.Sequence)
-            {
-                Witness = new(input.WitScript.Pushes.Select(item => (ReadOnlyMemory<byte>)item.ToArray())),
-            });
+            var scriptSig = new BitcoinScript(input.ScriptSig.ToBytes());
+            var witnessItems = input.WitScript.Pushes.Select(item => (ReadOnlyMemory<byte>)item.ToArray());
+            inputs.Add(new TxInput(previous, scriptSig, input.Sequence) { Witness = new Witness(witnessItems) });
         }
 
         foreach (var output in transaction.Outputs) outputs.Add(output.ToWorkbook());

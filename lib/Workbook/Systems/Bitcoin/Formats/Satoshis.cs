@@ -24,5 +24,5 @@ public static class Satoshis
         string.Create(CultureInfo.InvariantCulture, $"{(decimal)satoshis / PerBitcoin:#,0.########} BTC");
 
     /// <summary>Whether an amount is from 0 to <see cref="MaxValue"/>.</summary>
-    public static bool IsPossible(long satoshis) => satoshis is >= 0 and <= MaxValue;
+    public static bool IsInRange(long satoshis) => satoshis is >= 0 and <= MaxValue;
 }

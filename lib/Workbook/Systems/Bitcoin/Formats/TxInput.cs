@@ -18,33 +18,44 @@ public sealed record TxInput(TxOutPoint Previous, BitcoinScript ScriptSig, uint 
     /// <summary>The sequence number of an input that waits for nothing.</summary>
     public const uint Final = uint.MaxValue;
 
-    /// <summary>The fewest bytes that an input takes.</summary>
-    internal const int Smallest = TxOutPoint.Size + 1 + 4;
+    /// <summary>The smallest size in bytes. An empty script takes one, for its length.</summary>
+    internal const int MinSize = TxOutPoint.Size + 1 + SequenceSize;
+
+    private const int SequenceSize = 4;
 
     /// <summary>The data that unlocks a witness program. It is empty for other outputs.</summary>
     public Witness Witness { get; init; } = Witness.Empty;
 
     /// <summary>The size in bytes, without the witness.</summary>
-    internal int Size => TxOutPoint.Size + CompactSize.Sized(ScriptSig.Length) + 4;
+    internal int Size => TxOutPoint.Size + CompactSize.AddPrefixLength(ScriptSig.Length) + SequenceSize;
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>The output that is spent and the script.</summary>
-    public override string ToString() =>
-        $"{Previous} {ScriptSig}{(Sequence == Final ? "" : $" sequence {Sequence:x8}")}{(Witness.Count == 0 ? "" : $" witness {Witness}")}"
-            .Replace("  ", " ", StringComparison.Ordinal);
+    public override string ToString()
+    {
+        var text = $"{Previous} {ScriptSig}";
+        if (Sequence != Final) text += $" sequence {Sequence:x8}";
+        if (Witness.Count > 0) text += $" witness {Witness}";
 
-    internal static TxInput Read(ref ByteReader reader) => new(
-        new TxOutPoint(
-            reader.Hash("the transaction that an input spends from"),
-            reader.UInt32("the number of the output that an input spends")),
-        new BitcoinScript(reader.Sized("an input's script")), reader.UInt32("an input's sequence number"));
+        // An empty script leaves two spaces.
+        return text.Replace("  ", " ", StringComparison.Ordinal);
+    }
+
+    internal static TxInput Read(ref ByteReader reader)
+    {
+        var txid = reader.ReadHash("the transaction that an input spends from");
+        var outputIndex = reader.ReadUInt32("the number of the output that an input spends");
+        var scriptSig = new BitcoinScript(reader.ReadLengthPrefixed("an input's script"));
+        var sequence = reader.ReadUInt32("an input's sequence number");
+        return new TxInput(new TxOutPoint(txid, outputIndex), scriptSig, sequence);
+    }
 
     internal void Write(ref ByteWriter writer)
     {
-        writer.OutPoint(Previous);
-        writer.Sized(ScriptSig.Span);
-        writer.UInt32(Sequence);
+        writer.WriteOutPoint(Previous);
+        writer.WriteLengthPrefixed(ScriptSig.Span);
+        writer.WriteUInt32(Sequence);
     }
 }

@@ -10,7 +10,10 @@ namespace Workbook.Bitcoin;
 public readonly record struct TxOutPoint(Hash256 Txid, uint Index) : IDisplay
 {
     /// <summary>The size in bytes.</summary>
-    public const int Size = Hash256.Size + 4;
+    public const int Size = Hash256.Size + sizeof(uint);
+
+    /// <summary>A large prime that spreads small indexes over all bits of a hash code.</summary>
+    private const uint HashMultiplier = 0x9E3779B1;
 
     /// <summary>A reference to no output, used by the input of a coinbase.</summary>
     public static TxOutPoint Null { get; } = new(Hash256.Zero, uint.MaxValue);
@@ -19,7 +22,7 @@ public readonly record struct TxOutPoint(Hash256 Txid, uint Index) : IDisplay
     public bool IsNull => this == Null;
 
     /// <inheritdoc/>
-    public override int GetHashCode() => Txid.GetHashCode() ^ (int)(Index * 0x9E3779B1);
+    public override int GetHashCode() => Txid.GetHashCode() ^ (int)(Index * HashMultiplier);
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());

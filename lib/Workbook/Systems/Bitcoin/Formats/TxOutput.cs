@@ -10,11 +10,13 @@ namespace Workbook.Bitcoin;
 [TypeFormatterSource]
 public sealed record TxOutput(long Amount, BitcoinScript ScriptPubKey) : IDisplay
 {
-    /// <summary>The fewest bytes that an output takes.</summary>
-    internal const int Smallest = 8 + 1;
+    /// <summary>The smallest size in bytes. An empty script takes one, for its length.</summary>
+    internal const int MinSize = AmountSize + 1;
+
+    private const int AmountSize = 8;
 
     /// <summary>The size in bytes.</summary>
-    internal int Size => 8 + CompactSize.Sized(ScriptPubKey.Length);
+    internal int Size => AmountSize + CompactSize.AddPrefixLength(ScriptPubKey.Length);
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
@@ -22,12 +24,16 @@ public sealed record TxOutput(long Amount, BitcoinScript ScriptPubKey) : IDispla
     /// <summary>The amount and the script.</summary>
     public override string ToString() => $"{Satoshis.Text(Amount)} to {ScriptPubKey}";
 
-    internal static TxOutput Read(ref ByteReader reader) =>
-        new(reader.Int64("an output's amount"), new BitcoinScript(reader.Sized("an output's script")));
+    internal static TxOutput Read(ref ByteReader reader)
+    {
+        var amount = reader.ReadInt64("an output's amount");
+        var scriptPubKey = new BitcoinScript(reader.ReadLengthPrefixed("an output's script"));
+        return new TxOutput(amount, scriptPubKey);
+    }
 
     internal void Write(ref ByteWriter writer)
     {
-        writer.Int64(Amount);
-        writer.Sized(ScriptPubKey.Span);
+        writer.WriteInt64(Amount);
+        writer.WriteLengthPrefixed(ScriptPubKey.Span);
     }
 }

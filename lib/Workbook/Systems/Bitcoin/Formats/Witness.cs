@@ -24,7 +24,8 @@ public sealed class Witness : IReadOnlyList<ReadOnlyMemory<byte>>, IEquatable<Wi
     public int Count => _items.Length;
 
     /// <summary>The size in a transaction, in bytes.</summary>
-    internal int Size => CompactSize.Length((ulong)_items.Length) + _items.Sum(item => CompactSize.Sized(item.Length));
+    internal int Size =>
+        CompactSize.LengthOf((ulong)_items.Length) + _items.Sum(item => CompactSize.AddPrefixLength(item.Length));
 
     /// <summary>The item with a number, from 0 at the bottom.</summary>
     public ReadOnlyMemory<byte> this[int index] => _items[index];
@@ -55,16 +56,17 @@ public sealed class Witness : IReadOnlyList<ReadOnlyMemory<byte>>, IEquatable<Wi
 
     internal static Witness Read(ref ByteReader reader)
     {
-        var count = reader.Count(1, "a witness");
+        var count = reader.ReadCount(minItemSize: 1, "a witness");
         if (count == 0) return Empty;
         var items = new ReadOnlyMemory<byte>[count];
-        for (var index = 0; index < count; index++) items[index] = reader.Sized("an item of a witness").ToArray();
+        for (var index = 0; index < count; index++)
+            items[index] = reader.ReadLengthPrefixed("an item of a witness").ToArray();
         return new Witness(items);
     }
 
     internal void Write(ref ByteWriter writer)
     {
-        writer.Count(_items.Length);
-        foreach (var item in _items) writer.Sized(item.Span);
+        writer.WriteCount(_items.Length);
+        foreach (var item in _items) writer.WriteLengthPrefixed(item.Span);
     }
 }

@@ -5,9 +5,11 @@ using static Workbook.Bitcoin.BitcoinStage;
 namespace Workbook.Bitcoin;
 
 /// <summary>Says what the peers on the stage do with blocks and with eve's payments.</summary>
-internal sealed class BitcoinCaptions(BitcoinCluster cluster, CoinLedger coin)
+internal sealed class BitcoinCaptions(BitcoinCluster cluster, CoinLedger ledger)
 {
-    private readonly HashSet<string> _said = [];
+    private const int LetterCount = 26;
+
+    private readonly HashSet<string> _shownCaptions = [];
 
     /// <summary>Whether a payment from an abandoned block waits for a block again.</summary>
     public bool HasReturnedPayment { get; private set; }
@@ -16,79 +18,119 @@ internal sealed class BitcoinCaptions(BitcoinCluster cluster, CoinLedger coin)
     public string? Explain(TraceRecord record)
     {
         if (record.Node.Name is null || cluster.Run[record.Node].Process is not BitcoinPeer peer) return null;
-        if (record.Event is BlockMined) return Found(peer, cluster.Found[^1]);
+        if (record.Event is BlockMined) return DescribeMinedBlock(peer, cluster.FoundBlocks[^1]);
         if (record.Event is BranchRevealed)
             return "Now eve's chain is the longest that she knows, so she publishes it.";
         if (peer is DoubleSpender) return null;
-        if (record.Event is BranchAbandoned) return Switched(peer, peer.Switches[^1]) + $" {Sale(peer)}".TrimEnd();
-        return Sale(peer) ?? record switch
+        if (record.Event is BranchAbandoned)
         {
-            { Kind: TraceKind.Delivered, Message: TransactionMessage sent } =>
-                record.Peer.Name == Eve && coin.Receiver(sent.Txid) == peer.Self.Name
-                    ? Refusal(peer, peer.Self.Name) ?? Offered(peer)
-                    : Once(Refusal(peer, coin.Receiver(sent.Txid))),
-            { Kind: TraceKind.Delivered, Message: BlockMessage sent } when record.Peer.Name != Eve =>
-                Once(Fork(peer, sent.Hash)),
-            _ => null,
-        };
+            var switchCaption = DescribeSwitch(peer, peer.Switches[^1]);
+            var saleCaption = RecordAndDescribeSale(peer);
+            return saleCaption is null ? switchCaption : $"{switchCaption} {saleCaption}";
+        }
+
+        return RecordAndDescribeSale(peer) ?? DescribeDelivery(peer, record);
+    }
+
+    private string? DescribeDelivery(BitcoinPeer peer, TraceRecord record)
+    {
+        if (record.Kind != TraceKind.Delivered) return null;
+
+        var isFromEve = record.Peer.Name == Eve;
+        if (record.Message is BlockMessage block && !isFromEve) return SayOnce(DescribeFork(peer, block.Hash));
+        if (record.Message is not TransactionMessage payment) return null;
+
+        var receiver = ledger.ReceiverOf(payment.Txid);
+        var refusal = DescribeRefusal(peer, receiver);
+        if (isFromEve && receiver == peer.Self.Name) return refusal ?? DescribeOffer(peer);
+        return SayOnce(refusal);
     }
 
     /// <summary>A block's name: A to Z, then A2 to Z2, and so on. An earlier block is 0.</summary>
-    public string Letter(Hash256 hash)
+    public string LetterOf(Hash256 hash)
     {
-        var before = cluster.Found.TakeWhile(found => found.Hash != hash).Count();
-        if (before == cluster.Found.Count) return "0";
-        var (round, place) = Math.DivRem(before, 26);
-        return $"{(char)('A' + place)}{(round == 0 ? "" : round + 1)}";
+        var earlierBlocks = cluster.FoundBlocks.TakeWhile(foundBlock => foundBlock.Hash != hash).Count();
+        if (earlierBlocks == cluster.FoundBlocks.Count) return "0";
+
+        var letter = (char)('A' + (earlierBlocks % LetterCount));
+        var round = earlierBlocks / LetterCount;
+        return round == 0 ? $"{letter}" : $"{letter}{round + 1}";
     }
 
-    private string Found(BitcoinPeer peer, FoundBlock found)
+    private string DescribeMinedBlock(BitcoinPeer peer, FoundBlock foundBlock)
     {
-        var contents = coin.Receiver(found.Block) is { } to
-            ? $", in which eve pays {(to == Eve ? "herself" : to)}"
-            : "";
-        var news = $"{peer.Self} finds block {Letter(found.Hash)}{contents}.";
-        if (peer is not DoubleSpender { Branch: { } secret })
-            return news + Once(" A block needs a rare hash, which is hard to find but easy to check: proof of work.");
-        return secret.Height > peer.Chain.Height
-            ? $"{news} Her chain is ahead, but she hides it until a seller has delivered."
-            : $"{news} She hides it, because peers switch only to a longer chain.";
+        var contents = ledger.ReceiverOf(foundBlock.Block) switch
+        {
+            null => "",
+            Eve => ", in which eve pays herself",
+            string seller => $", in which eve pays {seller}",
+        };
+        var caption = $"{peer.Self} finds block {LetterOf(foundBlock.Hash)}{contents}.";
+        if (peer is not DoubleSpender { Branch: { } secretBranch })
+            return caption
+                + SayOnce(" A block needs a rare hash, which is hard to find but easy to check: proof of work.");
+        return secretBranch.Height > peer.Chain.Height
+            ? $"{caption} Her chain is ahead, but she hides it until a seller has delivered."
+            : $"{caption} She hides it, because peers switch only to a longer chain.";
     }
 
-    private string Switched(BitcoinPeer seller, ChainSwitch change)
+    private string DescribeSwitch(BitcoinPeer seller, ChainSwitch change)
     {
-        var left = change.From.After(change.From.ForkWith(change.To));
-        HasReturnedPayment |= left.Any(block => coin.Waiting(seller).Contains(coin.Receiver(block.Block!)));
-        var letters = left.Select(block => Letter(block.Hash));
+        var fork = change.From.FindForkWith(change.To);
+        var abandonedBlocks = change.From.After(fork);
+        var abandonedReceivers = abandonedBlocks.Select(block => ledger.ReceiverOf(block.Block!));
+        var pendingReceivers = ledger.ListPendingReceivers(seller);
+        if (abandonedReceivers.Intersect(pendingReceivers).Any()) HasReturnedPayment = true;
+
+        var letters = abandonedBlocks.Select(block => LetterOf(block.Hash));
         return $"{change.Peer} sees a longer chain, so it switches and abandons {Words.List(letters)}.";
     }
 
-    private string? Fork(BitcoinPeer peer, Hash256 hash) =>
-        peer.Chain.Find(hash) is { } block && block != peer.Chain.Tip && block.Height == peer.Chain.Height
-            ? "Two branches are equally long: the chain has a fork. Each peer stays on the branch that it saw first."
-            : null;
+    private string? DescribeFork(BitcoinPeer peer, Hash256 hash)
+    {
+        var block = peer.Chain.Find(hash);
+        var rivalsTip = block is not null && block != peer.Chain.Tip && block.Height == peer.Chain.Height;
+        if (!rivalsTip) return null;
+        return "Two branches are equally long: the chain has a fork. Each peer stays on the branch that it saw first.";
+    }
 
-    private string Offered(BitcoinPeer seller) =>
-        coin.Sales.Contains(seller.Self.Name) || !coin.Waiting(seller).Any()
-            ? $"{seller.Self} knows this payment already."
-            : $"{seller.Self} checks eve's signature and passes the payment on. "
-                + "It does not deliver yet, because eve may have given the same coin to somebody else.";
+    private string DescribeOffer(BitcoinPeer seller)
+    {
+        var hasDelivered = ledger.SellersWhoDelivered.Contains(seller.Self.Name);
+        if (hasDelivered || !ledger.ListPendingReceivers(seller).Any())
+            return $"{seller.Self} knows this payment already.";
+        return $"{seller.Self} checks eve's signature and passes the payment on. "
+            + "It does not deliver yet, because eve may have given the same coin to somebody else.";
+    }
 
     /// <summary>Says why a peer rejects the payment to this receiver, if it does.</summary>
-    public string? Refusal(BitcoinPeer peer, string to) =>
-        coin.Paid(peer).Concat(coin.Waiting(peer)).ToList() is [var first] && first != to
-            ? $"{peer.Self} rejects “eve pays {to}”. The signature is good, but "
-                + (coin.Paid(peer).Any() ? "its chain says" : "it heard first") + $" that this coin went to {first}."
-            : null;
-
-    private string? Sale(BitcoinPeer seller)
+    public string? DescribeRefusal(BitcoinPeer peer, string receiver)
     {
-        if (seller.Wallet.Accepted is not [var sale, ..] || !coin.Sales.Add(seller.Self.Name)) return null;
+        var knownReceivers = ledger.ListConfirmedReceivers(peer).Concat(ledger.ListPendingReceivers(peer)).ToList();
+        if (knownReceivers.Count != 1 || knownReceivers[0] == receiver) return null;
+
+        var evidence = ledger.ListConfirmedReceivers(peer).Any() ? "its chain says" : "it heard first";
+        return $"{peer.Self} rejects “eve pays {receiver}”. "
+            + $"The signature is good, but {evidence} that this coin went to {knownReceivers[0]}.";
+    }
+
+    private string? RecordAndDescribeSale(BitcoinPeer seller)
+    {
+        if (seller.Wallet.Accepted.Count == 0) return null;
+        var isNewSale = ledger.SellersWhoDelivered.Add(seller.Self.Name);
+        if (!isNewSale) return null;
+
+        var sale = seller.Wallet.Accepted[0];
         return sale.Confirmations == 0
             ? $"{seller.Self} sees a good signature and delivers at once."
             : $"The payment to {seller.Self} is {sale.Confirmations} blocks deep, so {seller.Self} delivers. "
                 + "Careful sellers wait for six such confirmations.";
     }
 
-    private string? Once(string? sentence) => sentence is not null && _said.Add(sentence) ? sentence : null;
+    private string? SayOnce(string? sentence)
+    {
+        if (sentence is null) return null;
+        var isNew = _shownCaptions.Add(sentence);
+        return isNew ? sentence : null;
+    }
 }

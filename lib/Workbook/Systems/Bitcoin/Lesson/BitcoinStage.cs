@@ -8,12 +8,14 @@ namespace Workbook.Bitcoin;
 /// <summary>Lecture 19's stage: one coin and two sellers. The reader decides who mines.</summary>
 public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(BitcoinRules.Table)
 {
-    internal const string Eve = "eve", Cafe = "cafe", Shop = "shop";
+    internal const string Eve = "eve";
+    internal const string Cafe = "cafe";
+    internal const string Shop = "shop";
 
     private static readonly string[] Names = [Cafe, Shop, Eve];
 
-    private CoinLedger _coin = null!;
-    private BitcoinCaptions _explanation = null!;
+    private CoinLedger _ledger = null!;
+    private BitcoinCaptions _captions = null!;
     private BitcoinStagePicture _picture = null!;
 
     protected internal override string Title => "Can one coin be spent twice?";
@@ -26,9 +28,9 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
 
     protected internal override IEnumerable<StageScenario> Scenarios => BitcoinStageScenarios.All;
 
-    protected internal override Scoreboard Score => _picture.Score(Broken);
+    protected internal override Scoreboard Score => _picture.DrawScoreboard(Broken);
 
-    protected internal override StageView Picture => _picture.Current(Broken);
+    protected internal override StageView Picture => _picture.GetView(Broken);
 
     protected internal override string VisibleMachines => "eve cafe shop";
 
@@ -41,8 +43,11 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
     [
-        Pay(Cafe), Pay(Shop), Button(Eve, "mine in secret", eve => MineInSecret((DoubleSpender)eve)),
-        Button(Cafe, "mine", peer => peer.Mine()), Button(Shop, "mine", peer => peer.Mine()),
+        CreatePayButton(Cafe),
+        CreatePayButton(Shop),
+        CreateButton(Eve, "mine in secret", eve => MineInSecret((DoubleSpender)eve)),
+        CreateButton(Cafe, "mine", peer => peer.Mine()),
+        CreateButton(Shop, "mine", peer => peer.Mine()),
     ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
@@ -58,10 +63,10 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
                 20000ms shop mine — Does the second payment get into a block?
                 """,
             Stopped = record => record is { Kind: TraceKind.Delivered, Message: TransactionMessage sent }
-                ? _explanation.Refusal(Cluster[record.Node], _coin.Receiver(sent.Txid))
+                ? _captions.DescribeRefusal(Cluster[record.Node], _ledger.ReceiverOf(sent.Txid))
                 : null,
         },
-        new("make a mined payment wait for a block again", () => _explanation.HasReturnedPayment)
+        new("make a mined payment wait for a block again", () => _captions.HasReturnedPayment)
         {
             Hint = "A peer that has never heard of the payment can mine, too.",
             Lesson = "The payment's block lost a fork. But the coin is unspent on the winning branch, so the payment "
@@ -76,7 +81,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
                 10000ms shop mine — Break the tie.
                 """,
         },
-        new("buy from both sellers, although they wait", () => Without == "" && Broken?.Property == OneSale)
+        new("buy from both sellers, although they wait", () => AreAllRulesOn && Broken?.Property == OneSalePerCoin)
         {
             Hint = "A seller counts the blocks of the longest chain that it knows. What if it knows too little?",
             Lesson = "Confirmations protect only a seller who hears from most of the miners. A seller who is cut off "
@@ -92,7 +97,7 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
                 10000ms shop mine — One more.
                 """,
         },
-        new("take the coin back after cafe has delivered", () => Broken?.Property == Final)
+        new("take the coin back after cafe has delivered", () => Broken?.Property == PaymentFinality)
         {
             Hint = "Peers follow the longest chain, whoever has mined it and however late it appears.",
             Lesson = "You let one side win the lottery again and again. To count on that, eve needs more computing "
@@ -119,16 +124,19 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
         Network = new NetworkOptions { Delay = Delay.Constant(1.Seconds()) },
     };
 
+    private bool AreAllRulesOn => Without == "";
+
     internal static int HueOf(string name) => Array.IndexOf(Names, name);
 
     protected override BitcoinCluster Boot(Schedule schedule, BitcoinRules rules)
     {
         var options = MinedByHand with { Peers = 2, Attacker = PeerStrategy.DoubleSpend, AttackerShare = 0.3 };
         var cluster = new BitcoinCluster(schedule, options with { Names = Names, Rules = rules });
-        _coin = new(cluster);
-        _explanation = new(cluster, _coin);
-        cluster.RunFor(2.Seconds()).Run.Always(_coin.Fraud);
-        _picture = new(cluster, _coin, _explanation.Letter);
+        _ledger = new(cluster);
+        _captions = new(cluster, _ledger);
+        cluster.RunFor(2.Seconds());
+        cluster.Run.Always(_ledger.FindFraud);
+        _picture = new(cluster, _ledger, _captions.LetterOf);
         return cluster;
     }
 
@@ -138,43 +146,54 @@ public sealed class BitcoinStage() : SystemStage<BitcoinCluster, BitcoinRules>(B
 
     protected internal override Shape ShapeOf(NodeId machine) => machine.Name == Eve ? Shape.Person : Shape.Server;
 
-    protected internal override MachineAppearance AppearanceOf(Process process) => (BitcoinPeer)process switch
+    protected internal override MachineAppearance AppearanceOf(Process process)
     {
-        DoubleSpender { Branch: not null } => new("hides blocks", Emphasis.Alarm),
-        var peer => new($"at block {_explanation.Letter(peer.Chain.Tip.Hash)}"),
-    };
+        var peer = (BitcoinPeer)process;
+        if (peer is DoubleSpender { Branch: not null }) return new("hides blocks", Emphasis.Alarm);
+        return new($"at block {_captions.LetterOf(peer.Chain.Tip.Hash)}");
+    }
 
     protected internal override string? Label(Message message) => message switch
     {
-        TransactionMessage sent => $"eve pays {_coin.Receiver(sent.Txid)}",
-        BlockMessage sent => $"block {_explanation.Letter(sent.Hash)}",
+        TransactionMessage sent => $"eve pays {_ledger.ReceiverOf(sent.Txid)}",
+        BlockMessage sent => $"block {_captions.LetterOf(sent.Hash)}",
         Inventory => "",
         _ => null,
     };
 
     protected internal override string? Explain(TraceRecord record)
     {
-        _picture.Follow(record);
-        return _explanation.Explain(record);
+        _picture.OnEvent(record);
+        return _captions.Explain(record);
     }
 
-    private static ClientOperation Button(string peer, string name, Action<BitcoinPeer> act) =>
+    private static ClientOperation CreateButton(string peer, string name, Action<BitcoinPeer> action) =>
         new(peer, name, process =>
         {
-            act((BitcoinPeer)process);
+            action((BitcoinPeer)process);
             return Task.FromResult("");
         });
 
     /// <summary>eve bypasses her own peer, which would refuse a second payment.</summary>
-    private ClientOperation Pay(string seller) =>
-        Button(Eve, $"pay {seller}", eve => eve.OwnHost.Send(seller, new TransactionMessage(_coin.PaymentTo(seller))));
+    private ClientOperation CreatePayButton(string seller) => CreateButton(Eve, $"pay {seller}", eve =>
+    {
+        var payment = _ledger.GetPaymentTo(seller);
+        eve.OwnHost.Send(seller, new TransactionMessage(payment));
+    });
 
     private void MineInSecret(DoubleSpender eve)
     {
-        var paidAt = _coin.Paid(eve).Where(to => to != Eve)
-            .Min(to => eve.Chain.BlockOf(_coin.Payments[to].Txid)?.Height);
         if (eve.Branch is null)
-            eve.Rewrite(paidAt ?? eve.Chain.Height + 1, _coin.PaymentTo(Eve), () => _coin.Sales.Count > 0);
+        {
+            // The secret branch replaces the first block that pays a seller, if there is one.
+            var paidSellers = _ledger.ListConfirmedReceivers(eve).Where(receiver => receiver != Eve);
+            var paymentHeight =
+                paidSellers.Min(seller => eve.Chain.BlockOf(_ledger.PaymentByReceiver[seller].Txid)?.Height);
+            var forkHeight = paymentHeight ?? (eve.Chain.Height + 1);
+            eve.RewriteHistory(
+                forkHeight, _ledger.GetPaymentTo(Eve), isDelivered: () => _ledger.SellersWhoDelivered.Count > 0);
+        }
+
         eve.Mine();
     }
 }

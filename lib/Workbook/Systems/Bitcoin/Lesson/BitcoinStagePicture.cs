@@ -10,106 +10,131 @@ namespace Workbook.Bitcoin;
 /// eve's payments in it.
 /// </summary>
 /// <param name="cluster">The stage's peers.</param>
-/// <param name="coin">The payments and the sales.</param>
+/// <param name="ledger">The payments and the sales.</param>
 /// <param name="nameOf">Gives a block its letter.</param>
-internal sealed class BitcoinStagePicture(BitcoinCluster cluster, CoinLedger coin, Func<Hash256, string> nameOf)
+internal sealed class BitcoinStagePicture(BitcoinCluster cluster, CoinLedger ledger, Func<Hash256, string> nameOf)
 {
     private static readonly string[] Sellers = [Cafe, Shop];
 
     private readonly BranchLanes _lanes = new(cluster);
-    private StackView? _latest;
+    private StackView? _cachedView;
 
     /// <summary>Notes what an event has changed.</summary>
-    public void Follow(TraceRecord record)
+    public void OnEvent(TraceRecord record)
     {
-        if (_lanes.Follow(record)) _latest = null;
+        var mayHaveChanged = _lanes.Follow(record);
+        if (mayHaveChanged) _cachedView = null;
     }
 
-    /// <param name="broken">The violation that has ended the run, if any.</param>
-    public Scoreboard Score(Violation? broken)
+    /// <param name="violation">The violation that has ended the run, if any.</param>
+    public Scoreboard DrawScoreboard(Violation? violation)
     {
-        var sales = ($"{coin.Sales.Count}", coin.Sales.Count == 1 ? "sale" : "sales");
-        if (broken?.Property == SpentOnce)
-            return new("A chain spends a coin only once.", false, ("1", "coin"), ("2", "payments"));
-        if (broken?.Property == Final)
-            return new("A seller who has delivered keeps the coin.", false, sales, ("1", "unpaid"));
-        return broken is null || broken.Property == OneSale
-            ? new("One coin buys only one thing.", broken is null, ("1", "coin"), sales)
-            : new(broken.Property.Definition, false);
+        var sales = ($"{ledger.SellersWhoDelivered.Count}", ledger.SellersWhoDelivered.Count == 1 ? "sale" : "sales");
+        if (violation?.Property == SpentOnce)
+            return new("A chain spends a coin only once.", Holds: false, ("1", "coin"), ("2", "payments"));
+        if (violation?.Property == PaymentFinality)
+            return new("A seller who has delivered keeps the coin.", Holds: false, sales, ("1", "unpaid"));
+        if (violation is null || violation.Property == OneSalePerCoin)
+            return new("One coin buys only one thing.", Holds: violation is null, ("1", "coin"), sales);
+        return new(violation.Property.Definition, Holds: false);
     }
 
-    /// <param name="broken">The violation that has ended the run, if any.</param>
-    public StageView Current(Violation? broken) => broken is null ? _latest ??= Draw(null) : Draw(broken.Property);
-
-    private static TileView Payment(string to, Finality finality, bool isRinged) =>
-        new($"to {to}", finality) { Note = "eve’s coin", Hue = HueOf(to), IsRinged = isRinged };
-
-    private StackView Draw(Property? broken)
+    /// <param name="violation">The violation that has ended the run, if any.</param>
+    public StageView GetView(Violation? violation)
     {
-        var peers = StackView.Row(Peer(Cafe), Peer(Eve) with { Weight = 1.5 }, Peer(Shop));
+        if (violation is not null) return Draw(violation.Property);
+        _cachedView ??= Draw(brokenProperty: null);
+        return _cachedView;
+    }
+
+    private static TileView DrawPayment(string receiver, Finality finality, bool isRinged) =>
+        new($"to {receiver}", finality) { Note = "eve’s coin", Hue = HueOf(receiver), IsRinged = isRinged };
+
+    private StackView Draw(Property? brokenProperty)
+    {
+        var peers = StackView.Row(DrawPeer(Cafe), DrawPeer(Eve) with { Weight = 1.5 }, DrawPeer(Shop));
         var sales = StackView.Row(
-            Sale(Cafe, broken) with { Hue = HueOf(Cafe) },
+            DrawSale(Cafe, brokenProperty) with { Hue = HueOf(Cafe) },
             StackView.Row() with { Weight = 1.2 },
-            Sale(Shop, broken) with { Hue = HueOf(Shop) });
-        var lanes = _lanes.Draw((block, finality) => Card(block, finality, broken));
-        foreach (var seller in Sellers.Where(seller => Waiting(seller) is not null).DistinctBy(Waiting))
-            AddNext(lanes, seller, broken);
+            DrawSale(Shop, brokenProperty) with { Hue = HueOf(Shop) });
+
+        var lanes = _lanes.Draw((block, finality) => DrawBlock(block, finality, brokenProperty));
+        var sellersWithPayment = Sellers.Where(seller => FindPendingReceiver(seller) is not null);
+        foreach (var seller in sellersWithPayment.DistinctBy(FindPendingReceiver))
+            AddNextBlock(lanes, seller, brokenProperty);
+
         return StackView.Column(sales, peers, new ChainView(lanes));
 
-        static MachineView Peer(string name) => new(name) { Size = 48, IsQuiet = true };
+        static MachineView DrawPeer(string name) => new(name) { Size = 48, IsQuiet = true };
     }
 
     /// <summary>Draws the block that a seller would mine next, if there is room.</summary>
-    private void AddNext(List<ChainLane> lanes, string seller, Property? broken)
+    private void AddNextBlock(List<ChainLane> lanes, string seller, Property? brokenProperty)
     {
-        var (tip, to) = (_lanes.TipOf(seller), Waiting(seller)!);
-        var isRinged = broken == OneSale && coin.Sales.Contains(to);
-        var next = BranchLanes.Next(tip, to, [Payment(to, Finality.Tentative, isRinged)]);
-        var place = lanes.FindIndex(lane => lane.Blocks[^1].Key == tip.Key);
-        if (place >= 0) lanes[place] = lanes[place] with { Blocks = [.. lanes[place].Blocks, next] };
-        else if (lanes.Count == 1 && tip == _lanes.Longest) lanes.Add(new($"What {seller} would mine", [next]));
+        var tip = _lanes.TipOf(seller);
+        var receiver = FindPendingReceiver(seller)!;
+        var isRinged = brokenProperty == OneSalePerCoin && ledger.SellersWhoDelivered.Contains(receiver);
+        var paymentTile = DrawPayment(receiver, Finality.Tentative, isRinged);
+        var nextBlock = BranchLanes.DrawUnminedBlock(tip, receiver, [paymentTile]);
+        var laneIndex = lanes.FindIndex(lane => lane.Blocks[^1].Key == tip.Key);
+        if (laneIndex >= 0)
+        {
+            var lane = lanes[laneIndex];
+            lanes[laneIndex] = lane with { Blocks = [.. lane.Blocks, nextBlock] };
+        }
+        else if (lanes.Count == 1 && tip == _lanes.LongestTip)
+        {
+            lanes.Add(new ChainLane($"What {seller} would mine", [nextBlock]));
+        }
     }
 
     /// <summary>The receiver of the payment that waits at a seller, if any.</summary>
-    private string? Waiting(string seller) =>
-        cluster.Run[seller].Process is BitcoinPeer peer ? coin.Waiting(peer).FirstOrDefault() : null;
+    private string? FindPendingReceiver(string seller) =>
+        cluster.Run[seller].Process is BitcoinPeer peer ? ledger.ListPendingReceivers(peer).FirstOrDefault() : null;
 
     /// <summary>How far a seller's own payment has come, as that seller sees it.</summary>
-    private TileView Sale(string seller, Property? broken)
+    private TileView DrawSale(string seller, Property? brokenProperty)
     {
         var tip = _lanes.TipOf(seller);
-        var paid = tip.Chain.FirstOrDefault(block => Receivers(block).Contains(seller));
-        if (coin.Sales.Contains(seller))
+        var paymentBlock = tip.Chain.FirstOrDefault(block => ReceiversOf(block).Contains(seller));
+        if (ledger.SellersWhoDelivered.Contains(seller))
         {
+            var isUndone = brokenProperty == PaymentFinality && paymentBlock is null;
             return new("delivered", Finality.Final)
             {
-                Note = paid is null ? "not paid" : $"paid in block {nameOf(paid.Found!.Hash)}",
-                IsRinged = broken == OneSale || (broken == Final && paid is null),
+                Note = paymentBlock is null ? "not paid" : $"paid in block {nameOf(paymentBlock.Found!.Hash)}",
+                IsRinged = brokenProperty == OneSalePerCoin || isUndone,
             };
         }
 
-        var waiting = Waiting(seller);
-        if (paid is not null || waiting == seller)
+        var pendingReceiver = FindPendingReceiver(seller);
+        if (paymentBlock is not null || pendingReceiver == seller)
         {
-            var depth = paid is null ? 0 : tip.Number - paid.Number + 1;
+            var depth = paymentBlock is null ? 0 : tip.Number - paymentBlock.Number + 1;
             return new("waits", Finality.Tentative) { Note = $"{depth} of {MinedByHand.Confirmations} blocks" };
         }
 
-        var owner = tip.Chain.SelectMany(Receivers).FirstOrDefault();
-        return new("no sale")
-        {
-            Note = owner is not null ? $"paid to {owner}" : waiting is null ? "no payment" : $"eve pays {waiting}",
-        };
+        var owner = tip.Chain.SelectMany(ReceiversOf).FirstOrDefault();
+        if (owner is not null) return new("no sale") { Note = $"paid to {owner}" };
+        return new("no sale") { Note = pendingReceiver is null ? "no payment" : $"eve pays {pendingReceiver}" };
     }
 
-    private IEnumerable<string> Receivers(StageBlock block) => block.Payments.Select(paid => coin.Receiver(paid.Txid));
+    private IEnumerable<string> ReceiversOf(StageBlock block) =>
+        block.Payments.Select(payment => ledger.ReceiverOf(payment.Txid));
 
-    private BlockView Card(StageBlock block, Finality finality, Property? broken)
+    private BlockView DrawBlock(StageBlock block, Finality finality, Property? brokenProperty)
     {
         if (block.Found is not { } found)
-            return new(0, [new("1 coin", Finality.Final) { Note = "for eve", Hue = Hue.Gold }]);
-        var isRinged = block.Payments.Any() && (broken == Final || (broken is not null && finality == Finality.Final));
-        var tiles = Receivers(block).Select(to => Payment(to, finality, isRinged));
+        {
+            var coinTile = new TileView("1 coin", Finality.Final) { Note = "for eve", Hue = Hue.Gold };
+            return new BlockView(0, [coinTile]);
+        }
+
+        // An undone payment is in an abandoned block. Other violations show in the peers' chains.
+        var isInSomeChain = finality == Finality.Final;
+        var showsViolation = brokenProperty == PaymentFinality || (brokenProperty is not null && isInSomeChain);
+        var isRinged = block.Payments.Any() && showsViolation;
+        var tiles = ReceiversOf(block).Select(receiver => DrawPayment(receiver, finality, isRinged));
         return new(block.Number, [.. tiles])
         {
             Name = nameOf(found.Hash),

@@ -32,41 +32,49 @@ internal sealed class StageBlock(FoundBlock? found, StageBlock? parent)
 
 /// <summary>
 /// The tree of all blocks on a stage, with one lane per branch. The longest public chain is on top,
-/// and a branch that nobody follows is a ghost.
+/// and a branch that nobody follows is drawn as lost.
 /// </summary>
 internal sealed class BranchLanes
 {
     private const int MaxLanes = 3;
 
     /// <summary>A long lane shows only its newest blocks, and its newest marked ones.</summary>
-    private const int NewestBlocks = 6, MarkedBlocks = 4;
+    private const int MaxNewestBlocks = 6;
+    private const int MaxMarkedBlocks = 4;
+
+    // When room is short, the picture keeps the blocks of the highest interest.
+    private const int TipInterest = 2;
+    private const int MarkedInterest = 3;
+    private const int RingedInterest = 4;
 
     private readonly BitcoinCluster _cluster;
-    private readonly OrderedDictionary<Hash256, StageBlock> _blocks = [];
+    private readonly OrderedDictionary<Hash256, StageBlock> _blockByHash = [];
 
     /// <summary>A crashed peer keeps its chain on disk, so its entry stays.</summary>
-    private readonly OrderedDictionary<string, StageBlock> _tips = [];
-    private (NodeId Miner, StageBlock Tip)? _secret;
-    private int _read;
+    private readonly OrderedDictionary<string, StageBlock> _tipByPeer = [];
+    private (NodeId Miner, StageBlock Tip)? _secretBranch;
+    private int _processedBlockCount;
 
     /// <param name="cluster">Peers that all have the same chain, and have not mined yet.</param>
     public BranchLanes(BitcoinCluster cluster)
     {
         _cluster = cluster;
-        _blocks[cluster.Peers.First().Chain.Tip.Hash] = new(null, null);
-        Update();
+        var startHash = cluster.Peers.First().Chain.Tip.Hash;
+        _blockByHash[startHash] = new StageBlock(found: null, parent: null);
+        ReadPeers();
     }
 
     /// <summary>The end of the longest public chain, which is drawn on top.</summary>
-    public StageBlock Longest => Followed.First();
+    public StageBlock LongestTip => TipsLongestFirst.First();
 
-    private IEnumerable<StageBlock> Followed => _tips.Values.OrderByDescending(tip => tip.Number).ThenBy(Age);
+    private IEnumerable<StageBlock> TipsLongestFirst =>
+        _tipByPeer.Values.OrderByDescending(tip => tip.Number).ThenBy(MiningOrderOf);
 
     /// <summary>A block that is not mined yet, with the transactions that wait for it.</summary>
     /// <param name="tip">The block before it.</param>
     /// <param name="key">A word that no other such block has.</param>
     /// <param name="tiles">The transactions.</param>
-    public static BlockView Next(StageBlock tip, string key, TileView[] tiles) => new(tip.Number + 1, tiles)
+    public static BlockView DrawUnminedBlock(StageBlock tip, string key, TileView[] tiles) => new(tip.Number + 1, tiles)
     {
         Key = $"next block {key}",
         Name = "?",
@@ -74,44 +82,44 @@ internal sealed class BranchLanes
         Note = "not mined",
         Finality = Finality.Tentative,
         Hue = Hue.Gray,
-        Interest = 3,
+        Interest = MarkedInterest,
     };
 
     /// <summary>The last block of a peer's public chain.</summary>
-    public StageBlock TipOf(string peer) => _tips[peer];
+    public StageBlock TipOf(string peer) => _tipByPeer[peer];
 
     /// <summary>Looks at the peers again, and says whether the picture may change.</summary>
     public bool Follow(TraceRecord record)
     {
-        if (record.Kind == TraceKind.Timer || record.Message is not (null or TransactionMessage or BlockMessage))
-            return false;
-        Update();
+        if (record.Kind == TraceKind.Timer) return false;
+        var carriesData = record.Message is TransactionMessage or BlockMessage;
+        if (record.Message is not null && !carriesData) return false;
+
+        ReadPeers();
         return true;
     }
 
-    /// <param name="card">Draws a block with its contents and its finality.</param>
-    public List<ChainLane> Draw(Func<StageBlock, Finality, BlockView> card)
+    /// <param name="drawContents">Draws a block with its contents and its finality.</param>
+    public List<ChainLane> Draw(Func<StageBlock, Finality, BlockView> drawContents)
     {
-        var drawn = new HashSet<StageBlock>();
-        var followed = Followed.ToList();
-        var isForked = followed.Exists(tip => !followed[0].Chain.Contains(tip));
-        var ends = followed.Select(tip => (Tip: tip, Name: isForked ? BranchOf(tip) : "The chain", Finality.Final));
-        if (_secret is var (miner, end)) ends = ends.Append((end, $"{miner}’s secret branch", Finality.Tentative));
-        ends = ends.Concat(Ghosts().Select(block => (block, "An abandoned branch", Finality.Lost)));
-        return [.. ends.Where(lane => !drawn.Contains(lane.Tip)).Take(MaxLanes).Select(Lane)];
-
-        ChainLane Lane((StageBlock Tip, string Name, Finality Finality) lane)
+        var lanes = new List<ChainLane>();
+        var drawnBlocks = new HashSet<StageBlock>();
+        foreach (var branch in ListBranches())
         {
-            List<BlockView> own = [.. lane.Tip.Chain.TakeWhile(drawn.Add).Select(block => Card(block, lane.Finality))];
-            own[0] = own[0] with { Interest = Math.Max(own[0].Interest, 2) };
-            var shown = own.Take(NewestBlocks).Concat(own.Skip(NewestBlocks).Where(block => block.IsMarked)
-                .OrderByDescending(block => block.IsRinged).Take(MarkedBlocks));
-            return new(lane.Name, [.. shown.OrderBy(block => block.Height)]);
+            if (lanes.Count == MaxLanes) break;
+            if (drawnBlocks.Contains(branch.Tip)) continue;
+
+            var ownBlocks = branch.Tip.Chain.TakeWhile(block => !drawnBlocks.Contains(block)).ToList();
+            drawnBlocks.UnionWith(ownBlocks);
+            var cards = ownBlocks.ConvertAll(block => DrawCard(block, branch.Finality));
+            lanes.Add(DrawLane(branch.Name, cards));
         }
 
-        BlockView Card(StageBlock block, Finality finality)
+        return lanes;
+
+        BlockView DrawCard(StageBlock block, Finality finality)
         {
-            var view = card(block, finality);
+            var view = drawContents(block, finality);
             return view with
             {
                 Key = block.Key,
@@ -120,37 +128,80 @@ internal sealed class BranchLanes
                 Note = block.Found is { } found ? $"by {found.Miner}" : "earlier",
                 Finality = finality,
                 Hue = Hue.Gray,
-                Interest = view.IsRinged ? 4 : view.IsMarked ? 3 : 0,
+                Interest = InterestOf(view),
             };
         }
     }
 
-    private int Age(StageBlock block) => block.Found is { } found ? _blocks.IndexOf(found.Hash) : 0;
+    /// <param name="cards">The branch's own blocks, the newest first.</param>
+    private static ChainLane DrawLane(string name, List<BlockView> cards)
+    {
+        cards[0] = cards[0] with { Interest = Math.Max(cards[0].Interest, TipInterest) };
+        var olderMarkedCards = cards.Skip(MaxNewestBlocks)
+            .Where(block => block.IsMarked)
+            .OrderByDescending(block => block.IsRinged)
+            .Take(MaxMarkedBlocks);
+        var visibleCards = cards.Take(MaxNewestBlocks).Concat(olderMarkedCards);
+        return new ChainLane(name, [.. visibleCards.OrderBy(block => block.Height)]);
+    }
 
-    private string BranchOf(StageBlock tip) =>
-        $"The chain of {Words.List(_tips.Where(peer => peer.Value == tip).Select(peer => peer.Key))}";
+    private static int InterestOf(BlockView block)
+    {
+        if (block.IsRinged) return RingedInterest;
+        return block.IsMarked ? MarkedInterest : 0;
+    }
+
+    /// <summary>Lists the branches from the top lane down. A tip may repeat.</summary>
+    private IEnumerable<Branch> ListBranches()
+    {
+        var longestChain = LongestTip.Chain;
+        var isForked = TipsLongestFirst.Any(tip => !longestChain.Contains(tip));
+        foreach (var tip in TipsLongestFirst)
+            yield return new Branch(tip, isForked ? NameBranch(tip) : "The chain", Finality.Final);
+
+        if (_secretBranch is { } secret)
+            yield return new Branch(secret.Tip, $"{secret.Miner}’s secret branch", Finality.Tentative);
+
+        foreach (var tip in ListAllTips()) yield return new Branch(tip, "An abandoned branch", Finality.Lost);
+    }
+
+    private int MiningOrderOf(StageBlock block) => block.Found is { } found ? _blockByHash.IndexOf(found.Hash) : 0;
+
+    private string NameBranch(StageBlock tip)
+    {
+        var followers = _tipByPeer.Keys.Where(peer => _tipByPeer[peer] == tip);
+        return $"The chain of {Words.List(followers)}";
+    }
 
     /// <summary>The ends of all branches: first those with payments, then the newest.</summary>
-    private IEnumerable<StageBlock> Ghosts()
+    private IEnumerable<StageBlock> ListAllTips()
     {
-        var followed = _tips.Values.SelectMany(tip => tip.Chain).ToHashSet();
-        return _blocks.Values.Reverse().Except(_blocks.Values.Select(block => block.Parent!))
-            .OrderByDescending(end => end.Chain.Except(followed).Any(block => block.Payments.Any()));
+        var followedBlocks = _tipByPeer.Values.SelectMany(tip => tip.Chain).ToHashSet();
+        var parents = _blockByHash.Values.Select(block => block.Parent!);
+        var tipsNewestFirst = _blockByHash.Values.Reverse().Except(parents);
+        return tipsNewestFirst.OrderByDescending(HasAbandonedPayment);
+
+        bool HasAbandonedPayment(StageBlock tip) => tip.Chain.Except(followedBlocks).Any(block => block.Payments.Any());
     }
 
-    private void Update()
+    private void ReadPeers()
     {
-        for (; _read < _cluster.Found.Count; _read++)
+        while (_processedBlockCount < _cluster.FoundBlocks.Count)
         {
-            var found = _cluster.Found[_read];
-            _blocks.TryAdd(found.Hash, new(found, _blocks[found.Block.Header.Previous]));
+            var found = _cluster.FoundBlocks[_processedBlockCount];
+            var parent = _blockByHash[found.Block.Header.Previous];
+            _blockByHash.TryAdd(found.Hash, new StageBlock(found, parent));
+            _processedBlockCount++;
         }
 
-        _secret = null;
+        _secretBranch = null;
         foreach (var peer in _cluster.Peers)
         {
-            _tips[peer.Self.Name] = _blocks[peer.Chain.Tip.Hash];
-            if (peer is PrivateBranchPeer { Branch: { } branch }) _secret = (peer.Self, _blocks[branch.Tip.Hash]);
+            _tipByPeer[peer.Self.Name] = _blockByHash[peer.Chain.Tip.Hash];
+            if (peer is PrivateBranchPeer { Branch: { } branch })
+                _secretBranch = (peer.Self, _blockByHash[branch.Tip.Hash]);
         }
     }
+
+    private sealed record Branch(StageBlock Tip, string Name, Finality Finality);
 }

@@ -10,95 +10,126 @@ internal sealed record ForkBlock(
 /// Lays out a tree of blocks: the chain in the first row, and each other branch in its own row
 /// below. A long stretch without forks becomes one box.
 /// </summary>
-internal static class ForkLayout
+internal sealed class ForkLayout
 {
     private const int MaxColumns = 60;
-    private const int Shortest = 3;
+    private const int MinCollapsedHeights = 3;
+    private const int ChainRow = 0;
 
-    /// <summary>The boxes, their arrows, and the number of heights that did not fit.</summary>
-    public static (List<DiagramBox> Boxes, List<DiagramLink> Links, int LeftOut) Place(IReadOnlyList<ForkBlock> blocks)
+    private readonly ILookup<int, ForkBlock> _blocksByHeight;
+    private readonly Dictionary<string, (string Box, int Row)> _placeByBlockName = [];
+    private readonly Dictionary<int, int> _lastColumnOfRow = [];
+    private readonly int _firstHeight;
+    private readonly int _lastHeight;
+
+    public ForkLayout(IReadOnlyList<ForkBlock> blocks)
     {
-        var heights = blocks.GroupBy(block => block.Height).ToDictionary(group => group.Key, group => group.ToList());
-        var (first, last) = (heights.Keys.Min(), heights.Keys.Max());
-        var isForked = heights.Where(pair => pair.Value.Count > 1 || !pair.Value[0].IsInChain)
-            .Select(pair => pair.Key)
-            .ToHashSet();
-        var (boxes, drawnAt, rows) =
-            (new List<DiagramBox>(), new Dictionary<string, (string Box, int Row)>(), new Dictionary<int, int>());
-        var links = new List<DiagramLink>();
-        var column = 0;
-        for (var height = first; height <= last; column++)
+        _blocksByHeight = blocks.ToLookup(block => block.Height);
+        _firstHeight = blocks.Min(block => block.Height);
+        _lastHeight = blocks.Max(block => block.Height);
+
+        var height = _firstHeight;
+        for (var column = 0; column < MaxColumns && height <= _lastHeight; column++)
         {
-            if (column >= MaxColumns) return (boxes, links, last - height + 1);
-            var run = 0;
-            while (height + run <= last && !Near(height + run)) run++;
-            if (run >= Shortest)
+            var stretchLength = CountCollapsibleHeights(height);
+            if (stretchLength >= MinCollapsedHeights)
             {
-                var hidden = Enumerable.Range(height, run).SelectMany(at => heights.GetValueOrDefault(at, [])).ToList();
-                var name = $"heights {height} to {height + run - 1}";
-                boxes.Add(new DiagramBox(name, column, 0)
-                {
-                    Label = $"{run} blocks",
-                    Hint = name,
-                    Hue = 0,
-                    Accent = Accent.Pale,
-                    Meaning = "no fork among these",
-                });
-                if (hidden.Count > 0) Link(hidden[0], name);
-                foreach (var block in hidden) drawnAt[block.Name] = (name, 0);
-                height += run;
-                continue;
+                AddCollapsedStretch(height, stretchLength, column);
+                height += stretchLength;
             }
-
-            foreach (var block in heights.GetValueOrDefault(height, []).OrderByDescending(block => block.IsInChain))
-                Add(block);
-            height++;
-        }
-
-        return (boxes, links, 0);
-
-        bool Near(int height) =>
-            height == first || height == last
-            || isForked.Contains(height) || isForked.Contains(height - 1) || isForked.Contains(height + 1);
-
-        void Link(ForkBlock block, string box)
-        {
-            if (block.Parent is { } parent && drawnAt.TryGetValue(parent, out var from))
-                links.Add(new(from.Box, box));
-        }
-
-        void Add(ForkBlock block)
-        {
-            var row = block.IsInChain ? 0 : RowOf(block);
-            rows[row] = column;
-            drawnAt[block.Name] = (block.Name, row);
-            boxes.Add(new DiagramBox(block.Name, column, row)
+            else
             {
-                Label = block.Label,
-                Detail = block.Detail,
-                Hint = block.Hint,
-                Hue = block.IsInChain ? 0 : null,
-                Accent = block.IsInChain ? Accent.Normal : Accent.Pale,
-                Meaning = block.IsInChain ? "in the chain" : "stale: their work is lost",
-            });
-            Link(block, block.Name);
-        }
-
-        // A branch continues in its row. A new branch takes the first row that has been free for a
-        // column.
-        int RowOf(ForkBlock block)
-        {
-            if (block.Parent is { } parent
-                && drawnAt.TryGetValue(parent, out var place)
-                && place.Row > 0
-                && rows[place.Row] < column)
-            {
-                return place.Row;
+                foreach (var block in _blocksByHeight[height].OrderByDescending(block => block.IsInChain))
+                    AddBlock(block, column);
+                height++;
             }
-
-            var row = 1;
-            while (rows.TryGetValue(row, out var used) && used >= column - 1) row++;
-            return row;
         }
+
+        OmittedHeights = _lastHeight - height + 1;
+    }
+
+    public List<DiagramBox> Boxes { get; } = [];
+
+    public List<DiagramLink> Links { get; } = [];
+
+    /// <summary>The number of heights at the end that did not fit.</summary>
+    public int OmittedHeights { get; }
+
+    private int CountCollapsibleHeights(int startHeight)
+    {
+        var count = 0;
+        while (CanCollapse(startHeight + count)) count++;
+        return count;
+    }
+
+    /// <summary>The chain's ends, its forks and their neighbors stay visible.</summary>
+    private bool CanCollapse(int height)
+    {
+        if (height == _firstHeight || height == _lastHeight) return false;
+        return !HasFork(height - 1) && !HasFork(height) && !HasFork(height + 1);
+    }
+
+    private bool HasFork(int height)
+    {
+        var blocks = _blocksByHeight[height];
+        return blocks.Count() > 1 || blocks.Any(block => !block.IsInChain);
+    }
+
+    private void AddCollapsedStretch(int startHeight, int length, int column)
+    {
+        var name = $"heights {startHeight} to {startHeight + length - 1}";
+        Boxes.Add(new DiagramBox(name, column, ChainRow)
+        {
+            Label = $"{length} blocks",
+            Hint = name,
+            Hue = 0,
+            Accent = Accent.Pale,
+            Meaning = "no fork among these",
+        });
+
+        var hiddenBlocks = Enumerable.Range(startHeight, length).SelectMany(height => _blocksByHeight[height]).ToList();
+        if (hiddenBlocks.Count > 0) AddLinkFromParent(hiddenBlocks[0], name);
+        foreach (var block in hiddenBlocks) _placeByBlockName[block.Name] = (name, ChainRow);
+    }
+
+    private void AddBlock(ForkBlock block, int column)
+    {
+        var row = block.IsInChain ? ChainRow : ChooseBranchRow(block, column);
+        _lastColumnOfRow[row] = column;
+        _placeByBlockName[block.Name] = (block.Name, row);
+
+        Boxes.Add(new DiagramBox(block.Name, column, row)
+        {
+            Label = block.Label,
+            Detail = block.Detail,
+            Hint = block.Hint,
+            Hue = block.IsInChain ? 0 : null,
+            Accent = block.IsInChain ? Accent.Normal : Accent.Pale,
+            Meaning = block.IsInChain ? "in the chain" : "stale: their work is lost",
+        });
+        AddLinkFromParent(block, block.Name);
+    }
+
+    private void AddLinkFromParent(ForkBlock block, string boxName)
+    {
+        if (block.Parent is not null && _placeByBlockName.TryGetValue(block.Parent, out var parentPlace))
+            Links.Add(new DiagramLink(parentPlace.Box, boxName));
+    }
+
+    /// <summary>
+    /// A branch continues in its row. A new branch takes the first row that has been free for a
+    /// column.
+    /// </summary>
+    private int ChooseBranchRow(ForkBlock block, int column)
+    {
+        if (block.Parent is not null && _placeByBlockName.TryGetValue(block.Parent, out var parentPlace))
+        {
+            var continuesBranch = parentPlace.Row != ChainRow && _lastColumnOfRow[parentPlace.Row] < column;
+            if (continuesBranch) return parentPlace.Row;
+        }
+
+        var row = ChainRow + 1;
+        while (_lastColumnOfRow.TryGetValue(row, out var lastColumn) && lastColumn >= column - 1) row++;
+        return row;
     }
 }

@@ -11,8 +11,9 @@ public sealed record MiningNetwork
 {
     private const int RetargetInterval = 2016;
 
-    /// <summary>The most intervals per block, and the most stale blocks per height.</summary>
-    private const int Extreme = 100_000;
+    // These limits stop a run that would take too long.
+    private const int MaxIntervalsPerBlock = 100_000;
+    private const int MaxStaleBlocksPerHeight = 100_000;
 
     /// <summary>The time until the other miners have a new block.</summary>
     public TimeSpan Delay { get; init; } = TimeSpan.FromSeconds(1.25);
@@ -33,47 +34,59 @@ public sealed record MiningNetwork
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(blocks);
         ArgumentOutOfRangeException.ThrowIfLessThan(Delay, TimeSpan.Zero);
         if (Delay >= Interval)
-            throw OutOfRange(nameof(Interval), "A chain can't grow faster than blocks travel: raise the Interval.");
+            throw CreateRangeError(
+                nameof(Interval), "A chain can't grow faster than blocks travel: raise the Interval.");
+
         var random = new Rng(seed);
-        List<TimeSpan> chain = [TimeSpan.Zero];
-        var (now, stale) = (TimeSpan.Zero, 0);
+        List<TimeSpan> blockTimes = [TimeSpan.Zero];
+        var now = TimeSpan.Zero;
+        var staleCount = 0;
 
         // The difficulty is the mean number of seconds in which a power of 1 finds a block.
         var difficulty = (Interval - Delay).TotalSeconds;
-        while (chain.Count <= blocks)
+        while (blockTimes.Count <= blocks)
         {
-            if (Power(now) * Delay.TotalSeconds > Extreme * difficulty)
-                throw OutOfRange(nameof(Power), "Nearly all blocks are stale: let the Power grow more slowly.");
-            now = WhenDone(difficulty * random.NextExponential(1), now);
-            if (now < chain[^1] + Delay)
+            var workDuringDelay = Power(now) * Delay.TotalSeconds;
+            if (workDuringDelay > MaxStaleBlocksPerHeight * difficulty)
+                throw CreateRangeError(nameof(Power), "Nearly all blocks are stale: let the Power grow more slowly.");
+
+            var work = difficulty * random.NextExponential(1);
+            now = ComputeFinishTime(work, now);
+            if (now < blockTimes[^1] + Delay)
             {
                 // This miner has not heard of the newest block, and has built on its parent.
-                stale++;
+                staleCount++;
                 continue;
             }
 
-            chain.Add(now);
-            if ((chain.Count - 1) % RetargetInterval != 0) continue;
-            var took = now - chain[^(RetargetInterval + 1)];
-            difficulty *= Math.Clamp(Interval * RetargetInterval / took, 0.25, 4);
+            blockTimes.Add(now);
+            var height = blockTimes.Count - 1;
+            if (height % RetargetInterval != 0) continue;
+
+            var intendedTime = Interval * RetargetInterval;
+            var actualTime = now - blockTimes[height - RetargetInterval];
+            difficulty *= Math.Clamp(intendedTime / actualTime, min: 0.25, max: 4);
         }
 
-        return new MiningHistory(this, chain, stale);
+        return new MiningHistory(this, blockTimes, staleCount);
     }
 
     /// <summary>The power may change during the work, so it is read once per interval.</summary>
-    private TimeSpan WhenDone(double work, TimeSpan now)
+    private TimeSpan ComputeFinishTime(double work, TimeSpan now)
     {
-        for (var step = 0; step < Extreme; step++, now += Interval)
+        for (var step = 0; step < MaxIntervalsPerBlock; step++)
         {
             var power = Power(now);
             ArgumentOutOfRangeException.ThrowIfNegative(power);
             if (work < power * Interval.TotalSeconds) return now + TimeSpan.FromSeconds(work / power);
             work -= power * Interval.TotalSeconds;
+            now += Interval;
         }
 
-        throw OutOfRange(nameof(Power), $"No block is found in {Extreme:N0} intervals: give the miners more Power.");
+        throw CreateRangeError(
+            nameof(Power), $"No block is found in {MaxIntervalsPerBlock:N0} intervals: give the miners more Power.");
     }
 
-    private static ArgumentOutOfRangeException OutOfRange(string setting, string sentence) => new(setting, sentence);
+    private static ArgumentOutOfRangeException CreateRangeError(string setting, string sentence) =>
+        new(setting, sentence);
 }

@@ -13,12 +13,16 @@ public static class SelfishMining
     /// <param name="power">α, its share of the hashing, 0 to below 0.5.</param>
     /// <param name="gamma">γ, 0 to 1.</param>
     /// <exception cref="ArgumentException">A number is out of range.</exception>
-    public static double Revenue(double power, double gamma)
+    public static double ComputeRevenue(double power, double gamma)
     {
-        Check(power, gamma);
-        var rest = 1 - power;
-        var gained = (power * rest * rest * ((4 * power) + (gamma * (1 - (2 * power))))) - (power * power * power);
-        return gained / (1 - (power * (1 + ((2 - power) * power))));
+        ValidateShares(power, gamma);
+
+        // (α(1 − α)²(4α + γ(1 − 2α)) − α³) / (1 − α(1 + (2 − α)α))
+        var honestPower = 1 - power;
+        var gammaFactor = (4 * power) + (gamma * (1 - (2 * power)));
+        var numerator = (power * honestPower * honestPower * gammaFactor) - (power * power * power);
+        var denominator = 1 - (power * (1 + ((2 - power) * power)));
+        return numerator / denominator;
     }
 
     /// <summary>
@@ -32,50 +36,60 @@ public static class SelfishMining
     /// <exception cref="ArgumentException">A number is out of range.</exception>
     public static double Run(double power, double gamma, int blocks = 1_000_000, ulong seed = 1)
     {
-        Check(power, gamma);
+        ValidateShares(power, gamma);
         if (blocks < 1) throw new ArgumentException($"Find at least one block, not {blocks}.", nameof(blocks));
+
         var random = new Rng(seed);
-        var (own, others) = (0L, 0L);
-        var (lead, isRace) = (0, false);
+        var selfishBlocks = 0L;
+        var honestBlocks = 0L;
+        var lead = 0;
+        var isTie = false;
         for (var block = 0; block < blocks; block++)
         {
             if (random.Chance(power))
             {
-                if (isRace) (own, isRace) = (own + 2, false);
+                // The selfish miner finds a block. In a tie, it publishes, and wins both blocks.
+                if (isTie) selfishBlocks += 2;
                 else lead++;
+                isTie = false;
                 continue;
             }
 
+            // An honest miner finds a block.
             switch (lead)
             {
-                case 0 when isRace:
-                    // Others find the next block on top of the miner's with probability γ, on their
-                    // own otherwise.
-                    if (random.Chance(gamma)) (own, others) = (own + 1, others + 1);
-                    else others += 2;
-                    isRace = false;
+                case 0 when isTie:
+                    // The block breaks the tie. With probability γ, its parent is the selfish one.
+                    if (random.Chance(gamma)) selfishBlocks++;
+                    else honestBlocks++;
+                    honestBlocks++;
+                    isTie = false;
                     break;
                 case 0:
-                    others++;
+                    honestBlocks++;
                     break;
                 case 1:
-                    (lead, isRace) = (0, true);
+                    lead = 0;
+                    isTie = true;
                     break;
                 case 2:
-                    (own, lead) = (own + 2, 0);
+                    selfishBlocks += 2;
+                    lead = 0;
                     break;
                 default:
                     // One of its blocks is sent, and nobody can pass it any more.
-                    (own, lead) = (own + 1, lead - 1);
+                    selfishBlocks++;
+                    lead--;
                     break;
             }
         }
 
-        own += lead;
-        return own + others == 0 ? 0 : own / (double)(own + others);
+        selfishBlocks += lead;
+        var chainLength = selfishBlocks + honestBlocks;
+        return chainLength == 0 ? 0 : selfishBlocks / (double)chainLength;
     }
 
-    private static void Check(double power, double gamma)
+    private static void ValidateShares(double power, double gamma)
     {
         if (power is not (>= 0 and < 0.5))
             throw new ArgumentException(

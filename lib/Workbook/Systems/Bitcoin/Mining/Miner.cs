@@ -41,7 +41,7 @@ public static class Miner
         CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(header);
-        return Mine(header, TargetWords.LeadingZeroBits(leadingZeroBits), options, cancellation);
+        return Mine(header, TargetWords.ForLeadingZeroBits(leadingZeroBits), options, cancellation);
     }
 
     /// <summary>
@@ -69,26 +69,31 @@ public static class Miner
             throw new ArgumentException(
                 "With an empty range of nonces no header can be mined, whatever its extra nonce; give a range with nonces in it.",
                 nameof(options));
-        var (attempts, hashes, elapsed) = (0L, 0L, TimeSpan.Zero);
-        for (var extra = 0L; ; extra++)
+        var attempts = 0L;
+        var hashes = 0L;
+        var elapsed = TimeSpan.Zero;
+        for (var extraNonce = 0L; ; extraNonce++)
         {
-            var mined = Mine(template(extra), options, cancellation);
-            (attempts, hashes, elapsed) = (attempts + mined.Attempts, hashes + mined.Hashes, elapsed + mined.Elapsed);
-            if (mined.Nonce is not null)
-                return mined with { ExtraNonce = extra, Attempts = attempts, Hashes = hashes, Elapsed = elapsed };
+            var result = Mine(template(extraNonce), options, cancellation);
+            attempts += result.Attempts;
+            hashes += result.Hashes;
+            elapsed += result.Elapsed;
+            if (result.Nonce is not null)
+                return result with { ExtraNonce = extraNonce, Attempts = attempts, Hashes = hashes, Elapsed = elapsed };
         }
     }
 
     private static MiningResult Mine(
         BitcoinHeader header, TargetWords target, MiningOptions? options, CancellationToken cancellation)
     {
-        options = (options ?? new MiningOptions()).Checked();
-        var run = new MiningRun(new HeaderWork(header.ToBytes()), target, options, cancellation).ToEnd();
+        options = (options ?? new MiningOptions()).ValidateAndResolve();
+        var hasher = new HeaderHasher(header.ToBytes());
+        var run = new MiningRun(hasher, target, options, cancellation).RunToEnd();
         return new MiningResult
         {
             Header = run.Nonce is { } nonce ? header with { Nonce = nonce } : header,
             Nonce = run.Nonce,
-            Attempts = run.Nonce - options.Range.Start + 1 ?? options.Range.Count,
+            Attempts = options.Range.CountAttempts(run.Nonce),
             Hashes = run.Hashes,
             Elapsed = run.Elapsed,
             Chance = target.Chance,

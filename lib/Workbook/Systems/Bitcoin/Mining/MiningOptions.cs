@@ -16,8 +16,11 @@ public sealed record MiningOptions
     /// <summary>The vector width for hashing. The result does not depend on it.</summary>
     public MiningPath Path { get; init; } = MiningPath.Widest;
 
-    internal MiningOptions Checked() => Threads is < 1
-        ? throw new ArgumentException(
-            $"A miner cannot work on {Threads} cores; give 1 or more, or nothing for all of them.")
-        : this with { Path = MiningPaths.Resolve(Path) };
+    internal MiningOptions ValidateAndResolve()
+    {
+        if (Threads is < 1)
+            throw new ArgumentException(
+                $"A miner cannot work on {Threads} cores; give 1 or more, or nothing for all of them.");
+        return this with { Path = MiningPaths.Resolve(Path) };
+    }
 }

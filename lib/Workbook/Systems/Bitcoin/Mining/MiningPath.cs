@@ -5,7 +5,7 @@ namespace Workbook.Bitcoin;
 /// <summary>The number of headers hashed at once. Every choice gives the same result.</summary>
 public enum MiningPath
 {
-    /// <summary>The widest way that this processor has in its hardware.</summary>
+    /// <summary>The widest vectors that this processor has in its hardware.</summary>
     Widest,
 
     /// <summary>One header after the other; on every processor.</summary>
@@ -24,17 +24,20 @@ public enum MiningPath
 /// <summary>The vector widths that this processor supports.</summary>
 public static class MiningPaths
 {
-    /// <summary>Those that the hardware has, the narrowest first.</summary>
+    /// <summary>The widths that the hardware has, the narrowest first.</summary>
     public static IReadOnlyList<MiningPath> Supported { get; } =
         [.. Enum.GetValues<MiningPath>().Where(path => path != MiningPath.Widest && IsSupported(path))];
 
-    /// <summary>The way itself, or the widest one if that was asked for.</summary>
+    /// <summary>Replaces <see cref="MiningPath.Widest"/> with an actual width.</summary>
     /// <exception cref="ArgumentException">This processor does not have it.</exception>
-    internal static MiningPath Resolve(MiningPath path) => path == MiningPath.Widest ? Supported[^1]
-        : Supported.Contains(path) ? path
-        : throw new ArgumentException(
+    internal static MiningPath Resolve(MiningPath path)
+    {
+        if (path == MiningPath.Widest) return Supported[^1];
+        if (Supported.Contains(path)) return path;
+        throw new ArgumentException(
             $"This processor does not have {path}; take one of {string.Join(", ", Supported)}, or {MiningPath.Widest}.",
             nameof(path));
+    }
 
     private static bool IsSupported(MiningPath path) => path switch
     {

@@ -49,14 +49,26 @@ public sealed record MiningResult : IDisplay
     /// <c>nonce 1085914: 0000073e55b8… after 1,085,915 attempts, where 1,048,576 are the mean; 37
     /// ms, 31.0 million hashes a second</c>
     /// </summary>
-    public override string ToString() => string.Create(
-        CultureInfo.InvariantCulture,
-        $"{(Nonce is { } nonce ? $"nonce {nonce}: {Hash} after" : "no nonce in")} {Attempts:N0} attempts "
-            + $"({Mean} on average); {Time}, {Rate / 1e6:0.0} million hashes a second");
+    public override string ToString()
+    {
+        var outcome = Nonce is { } nonce ? $"nonce {nonce}: {Hash} after" : "no nonce in";
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"{outcome} {Attempts:N0} attempts ({MeanAttemptsText} on average); "
+                + $"{ElapsedText}, {Rate / 1e6:0.0} million hashes a second");
+    }
 
-    private string Mean => (1 / Chance).ToString(Chance > 1e-15 ? "N0" : "0.0e0", CultureInfo.InvariantCulture);
+    private string MeanAttemptsText
+    {
+        get
+        {
+            var meanAttempts = 1 / Chance;
+            var isShortNumber = Chance > 1e-15;
+            return meanAttempts.ToString(isShortNumber ? "N0" : "0.0e0", CultureInfo.InvariantCulture);
+        }
+    }
 
-    private string Time => Elapsed.TotalSeconds < 1
+    private string ElapsedText => Elapsed.TotalSeconds < 1
         ? string.Create(CultureInfo.InvariantCulture, $"{Elapsed.TotalMilliseconds:0.#} ms")
         : string.Create(CultureInfo.InvariantCulture, $"{Elapsed.TotalSeconds:0.#} s");
 }

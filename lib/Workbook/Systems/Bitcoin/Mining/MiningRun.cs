@@ -4,25 +4,25 @@ namespace Workbook.Bitcoin;
 
 /// <summary>
 /// One search on this machine's cores, and the only mining code that reads real time. Cores take
-/// pieces of the range in order, and earlier pieces are finished even after a nonce is found. So
+/// batches of nonces in order, and earlier batches are finished even after a nonce is found. So
 /// the smallest nonce wins, with any number of cores.
 /// </summary>
 internal sealed class MiningRun(
-    HeaderWork work, TargetWords target, MiningOptions options, CancellationToken cancellation)
+    HeaderHasher hasher, TargetWords target, MiningOptions options, CancellationToken cancellation)
 {
     /// <summary>
-    /// The nonces per piece: a few milliseconds of work, so that canceling takes effect quickly.
+    /// The nonces per batch: a few milliseconds of work, so that canceling takes effect quickly.
     /// </summary>
-    private const int Piece = 1 << 16;
+    private const int BatchSize = 1 << 16;
 
-    private readonly long _start = Stopwatch.GetTimestamp();
-    private long _next = options.Range.Start;
+    private readonly long _startTimestamp = Stopwatch.GetTimestamp();
+    private long _nextBatchStart = options.Range.Start;
     private long _hashes;
-    private long _best = long.MaxValue;
-    private volatile bool _isCut;
+    private long _smallestNonce = long.MaxValue;
+    private volatile bool _isCanceled;
 
     /// <summary>The smallest nonce that meets the target.</summary>
-    public uint? Nonce => _best == long.MaxValue ? null : (uint)_best;
+    public uint? Nonce => _smallestNonce == long.MaxValue ? null : (uint)_smallestNonce;
 
     /// <summary>Headers hashed.</summary>
     public long Hashes => Interlocked.Read(ref _hashes);
@@ -33,39 +33,57 @@ internal sealed class MiningRun(
     /// <summary>Searches, and returns when all cores have stopped.</summary>
     /// <exception cref="OperationCanceledException">The search was canceled before its
     /// end.</exception>
-    public MiningRun ToEnd()
+    public MiningRun RunToEnd()
     {
-        var pieces = (options.Range.Count + Piece - 1) / Piece;
-        var threads = (int)Math.Min(options.Threads ?? Environment.ProcessorCount, pieces);
-        if (threads == 1) Search();
+        var batchCount = (options.Range.Count + BatchSize - 1) / BatchSize;
+        var threads = (int)Math.Min(options.Threads ?? Environment.ProcessorCount, batchCount);
+        if (threads == 1) SearchBatches();
         if (threads > 1)
-            Parallel.For(0, threads, new ParallelOptions { MaxDegreeOfParallelism = threads }, _ => Search());
-        if (_isCut) throw new OperationCanceledException(cancellation);
-        Elapsed = Stopwatch.GetElapsedTime(_start);
+            Parallel.For(0, threads, new ParallelOptions { MaxDegreeOfParallelism = threads }, _ => SearchBatches());
+        if (_isCanceled) throw new OperationCanceledException(cancellation);
+        Elapsed = Stopwatch.GetElapsedTime(_startTimestamp);
         return this;
     }
 
-    private void Search()
+    private void SearchBatches()
     {
-        for (long start;
-            (start = Interlocked.Add(ref _next, Piece) - Piece)
-                < Math.Min(options.Range.End, Interlocked.Read(ref _best));)
+        while (TryClaimBatch(out var batch))
         {
-            if (_isCut |= cancellation.IsCancellationRequested) return;
-            var piece = new NonceRange(start, Math.Min(options.Range.End, start + Piece));
-            var found = NonceSearch.First(work, target, piece, options.Path);
-            if (found is { } nonce) Lower(nonce);
-            Interlocked.Add(ref _hashes, found - start + 1 ?? piece.Count);
+            if (cancellation.IsCancellationRequested)
+            {
+                _isCanceled = true;
+                return;
+            }
+
+            var winningNonce = NonceSearch.FindFirst(hasher, target, batch, options.Path);
+            if (winningNonce is { } nonce) KeepSmallestNonce(nonce);
+            Interlocked.Add(ref _hashes, batch.CountAttempts(winningNonce));
         }
     }
 
-    private void Lower(long nonce)
+    /// <summary>Fails when the range is used up, or when a smaller nonce has won already.</summary>
+    private bool TryClaimBatch(out NonceRange batch)
     {
-        for (var best = Interlocked.Read(ref _best); nonce < best;)
+        var end = Interlocked.Add(ref _nextBatchStart, BatchSize);
+        var start = end - BatchSize;
+        if (start >= options.Range.End || start >= Interlocked.Read(ref _smallestNonce))
         {
-            var seen = Interlocked.CompareExchange(ref _best, nonce, best);
-            if (seen == best) return;
-            best = seen;
+            batch = default;
+            return false;
+        }
+
+        batch = new NonceRange(start, Math.Min(options.Range.End, end));
+        return true;
+    }
+
+    private void KeepSmallestNonce(long nonce)
+    {
+        var expectedNonce = Interlocked.Read(ref _smallestNonce);
+        while (nonce < expectedNonce)
+        {
+            var actualNonce = Interlocked.CompareExchange(ref _smallestNonce, nonce, expectedNonce);
+            if (actualNonce == expectedNonce) return;
+            expectedNonce = actualNonce;
         }
     }
 }

@@ -20,7 +20,8 @@ public readonly record struct NonceRange
         if (end < start)
             throw new ArgumentException(
                 $"A range of nonces cannot end at {end}, before it starts at {start}; give the smaller number first.");
-        (Start, End) = (start, end);
+        Start = start;
+        End = end;
     }
 
     /// <summary>All 2^32 nonces.</summary>
@@ -34,6 +35,9 @@ public readonly record struct NonceRange
 
     /// <summary>The number of nonces.</summary>
     public long Count => End - Start;
+
+    /// <summary>Counts the nonces up to the winning one, or all of them if none wins.</summary>
+    internal long CountAttempts(uint? winningNonce) => winningNonce is { } nonce ? nonce - Start + 1 : Count;
 
     /// <summary><c>0 to 4294967295</c></summary>
     public override string ToString() =>

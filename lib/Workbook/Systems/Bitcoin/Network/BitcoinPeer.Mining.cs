@@ -12,9 +12,12 @@ public partial class BitcoinPeer
     /// </summary>
     private static readonly MiningOptions OneCore = new() { Threads = 1 };
 
+    /// <summary>About thirty years. A much longer wait would overflow a TimeSpan.</summary>
+    private const double MaxWaitSeconds = 1e9;
+
     private double _hashRate;
-    private TimerHandle? _clock;
-    private NonceByNonce? _search;
+    private TimerHandle? _miningTimer;
+    private StepwiseMiner? _search;
 
     /// <summary>The hashes per second of virtual time, or 0 if the peer does not mine.</summary>
     public double HashRate
@@ -24,7 +27,7 @@ public partial class BitcoinPeer
         {
             ArgumentOutOfRangeException.ThrowIfNegative(value);
             _hashRate = value;
-            StartClock();
+            RestartMiningTimer();
         }
     }
 
@@ -35,13 +38,14 @@ public partial class BitcoinPeer
     internal virtual BlockChain MiningChain => Chain;
 
     /// <summary>The block that it mines.</summary>
-    private protected virtual BlockTemplate MiningTemplate() => Pool.Template(Wallet.Script, Clock, Self.Name);
+    private protected virtual BlockTemplate CreateMiningTemplate() =>
+        Pool.CreateTemplate(Wallet.Script, Clock, Self.Name);
 
     /// <summary>Handles a block that this peer has found.</summary>
-    private protected virtual void Found(BitcoinBlock block) => Take(block, null);
+    private protected virtual void OnBlockFound(BitcoinBlock block) => ProcessBlock(block, from: null);
 
     /// <summary>Handles a valid block from another peer.</summary>
-    private protected virtual void Heard(KnownBlock block)
+    private protected virtual void OnBlockReceived(KnownBlock block)
     {
     }
 
@@ -49,38 +53,40 @@ public partial class BitcoinPeer
     /// Draws the time until the next block is found. Mining is memoryless, so the timer keeps
     /// running when the tip changes. It restarts only when the target or the hash rate changes.
     /// </summary>
-    private protected void StartClock()
+    private protected void RestartMiningTimer()
     {
         if (_hashRate <= 0)
         {
-            _clock?.Cancel();
+            _miningTimer?.Cancel();
             return;
         }
 
-        var target = MiningChain.Tree.NextTarget(MiningChain.Tip);
-        var wait = TimeSpan.FromSeconds(Math.Min(1e9, Random.NextExponential((double)target.Work / _hashRate)));
-        if (_clock is null) _clock = After(wait, Mine);
-        else _clock.Restart(wait);
+        var target = MiningChain.Tree.GetNextTarget(MiningChain.Tip);
+        var meanSeconds = (double)target.Work / _hashRate;
+        var waitSeconds = Random.NextExponential(meanSeconds);
+        var wait = TimeSpan.FromSeconds(Math.Min(MaxWaitSeconds, waitSeconds));
+        if (_miningTimer is null) _miningTimer = After(wait, Mine);
+        else _miningTimer.Restart(wait);
     }
 
     /// <summary>Finds a block now, as if it were lucky.</summary>
-    internal void Mine() => Win(MiningTemplate().Mine(OneCore));
+    internal void Mine() => CompleteMining(CreateMiningTemplate().Mine(OneCore));
 
     /// <summary>Hashes its next block with one more nonce, and keeps a block that wins.</summary>
     internal MiningAttempt TryNonce()
     {
         if (_search is null || _search.Previous != MiningChain.Tip.Hash)
-            _search = new NonceByNonce(Self, MiningTemplate(), extraNonce: Random.Next(int.MaxValue));
+            _search = new StepwiseMiner(Self, CreateMiningTemplate(), extraNonce: Random.Next(int.MaxValue));
         var attempt = _search.TryNext();
-        if (attempt.Wins) Win(_search.Block());
+        if (attempt.Wins) CompleteMining(_search.BuildBlock());
         return attempt;
     }
 
-    private protected void Win(BitcoinBlock block)
+    private protected void CompleteMining(BitcoinBlock block)
     {
         Note(new BlockMined(MiningChain.Height + 1));
         _settings.OnFound?.Invoke(Self, block);
-        Found(block);
-        StartClock();
+        OnBlockFound(block);
+        RestartMiningTimer();
     }
 }

@@ -8,36 +8,46 @@ namespace Workbook.Bitcoin;
 /// </summary>
 public partial class BitcoinPeer
 {
-    private readonly Dictionary<TxOutPoint, Hash256> _first = [];
-    private readonly Dictionary<TxOutPoint, (HashSet<NodeId> Asked, Dictionary<NodeId, Hash256?> Votes)> _polls = [];
+    private readonly Dictionary<TxOutPoint, Hash256> _firstSpenderByCoin = [];
+    private readonly Dictionary<TxOutPoint, OpenPoll> _pollByCoin = [];
 
     /// <summary>
     /// Asks all identities that it knows of which payment of a coin came first, and accepts what
     /// most of them say.
     /// </summary>
-    internal void Poll(TxOutPoint coin, IReadOnlyList<NodeId> identities)
+    internal void StartPoll(TxOutPoint coin, IReadOnlyList<NodeId> identities)
     {
-        _polls[coin] = ([.. identities], []);
+        _pollByCoin[coin] = new OpenPoll(Voters: [.. identities], Votes: []);
         foreach (var identity in identities) Send(identity, new WhichFirst(coin));
     }
 
-    private void ReceiveVote(Message message, Sender from)
+    private void OnWhichFirst(WhichFirst question, Sender from)
     {
-        switch (message)
+        Hash256? firstSpender = _firstSpenderByCoin.TryGetValue(question.Coin, out var txid) ? txid : null;
+        Send(from, new Vote(question.Coin, firstSpender));
+    }
+
+    private void OnVote(Vote vote, Sender from)
+    {
+        if (!_pollByCoin.TryGetValue(vote.Coin, out var poll) || !poll.Voters.Contains(from.Node)) return;
+
+        poll.Votes[from.Node] = vote.Transaction;
+        if (poll.FindWinner() is { } winner && !_settings.Rules.CountWorkNotIdentities)
+            Wallet.Accept(winner, Now.SinceStart);
+    }
+
+    private sealed record OpenPoll(HashSet<NodeId> Voters, Dictionary<NodeId, Hash256?> Votes)
+    {
+        /// <summary>The payment that a majority of all voters has named, if there is one.</summary>
+        public Hash256? FindWinner()
         {
-            case WhichFirst asked:
-                Send(from, new Vote(asked.Coin, _first.TryGetValue(asked.Coin, out var txid) ? txid : null));
-                break;
-            case Vote vote when _polls.TryGetValue(vote.Coin, out var poll) && poll.Asked.Contains(from.Node):
-                poll.Votes[from.Node] = vote.Transaction;
-                var winner = poll.Votes.Values.OfType<Hash256>()
-                    .CountBy(choice => choice)
-                    .Where(tally => 2 * tally.Value > poll.Asked.Count)
-                    .Select(tally => (Hash256?)tally.Key)
-                    .FirstOrDefault();
-                if (winner is { } accepted && !_settings.Rules.CountWorkNotIdentities)
-                    Wallet.Accept(accepted, Now.SinceStart);
-                break;
+            var tally = Votes.Values.OfType<Hash256>().CountBy(txid => txid);
+            foreach (var (txid, voteCount) in tally)
+            {
+                if (2 * voteCount > Voters.Count) return txid;
+            }
+
+            return null;
         }
     }
 }

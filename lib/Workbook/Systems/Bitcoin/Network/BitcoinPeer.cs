@@ -16,7 +16,7 @@ namespace Workbook.Bitcoin;
 public partial class BitcoinPeer : Process
 {
     /// <summary>The timeout after which a request is repeated.</summary>
-    private static readonly TimeSpan AskAgain = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(30);
 
     /// <summary>
     /// The number of retries for a block. After that, the peer waits for a new announcement of that
@@ -29,18 +29,19 @@ public partial class BitcoinPeer : Process
     private readonly PeerSettings _settings;
     private readonly bool _hasAllRules;
     private readonly List<NodeId> _neighbors;
-    private readonly HashSet<Hash256> _announced = [];
-    private readonly HashSet<Hash256> _refused = [];
+    private readonly HashSet<Hash256> _announcedBlocks = [];
+    private readonly HashSet<Hash256> _refusedTxids = [];
     private readonly List<ChainSwitch> _switches = [];
-    private readonly Dictionary<Hash256, Instant> _asked = [];
-    private readonly List<BitcoinTransaction> _payments = [];
+    private readonly Dictionary<Hash256, Instant> _requestTimeByHash = [];
+    private readonly List<BitcoinTransaction> _ownPayments = [];
 
     internal BitcoinPeer(PeerSettings settings)
     {
-        (_settings, _hasAllRules) = (settings, settings.Rules == BitcoinRules.All);
+        _settings = settings;
+        _hasAllRules = settings.Rules == BitcoinRules.All;
         _neighbors = [.. settings.Neighbors];
         _hashRate = settings.HashRate;
-        Chain = new BlockChain(settings.Chain, settings.Rules, settings.Checked);
+        Chain = new BlockChain(settings.Chain, settings.Rules, settings.ScriptCache);
         Pool = new MemoryPool(Chain);
         Wallet = new BitcoinWallet(settings.Name.Name, settings.Script, settings.Confirmations, Chain, Pool);
     }
@@ -68,12 +69,16 @@ public partial class BitcoinPeer : Process
 
     private protected PeerSettings Settings => _settings;
 
+    private Journal<KeptBytes> BlockJournal => new(Disk);
+
+    private Journal<KeptBytes> PaymentJournal => new(Disk, PaymentsFile);
+
     /// <summary>Connects it to another peer; the other must be told too.</summary>
     internal void Connect(NodeId other)
     {
         if (_neighbors.Contains(other)) return;
         _neighbors.Add(other);
-        Send(other, new GetBlocks(Chain.Locator()));
+        Send(other, new GetBlocks(Chain.BuildLocator()));
     }
 
     /// <summary>Ends the connection to another peer.</summary>
@@ -83,12 +88,12 @@ public partial class BitcoinPeer : Process
     protected override void Start()
     {
         foreach (var block in _settings.History) Chain.Add(block, Clock);
-        Remember();
+        RecoverFromDisk();
 
         // Its neighbors may be about to boot, too.
-        After(TimeSpan.Zero, () => Tell(new GetBlocks(Chain.Locator()), null));
-        StartClock();
-        Remind();
+        After(TimeSpan.Zero, () => Broadcast(new GetBlocks(Chain.BuildLocator()), except: null));
+        RestartMiningTimer();
+        ScheduleReminder();
     }
 
     /// <inheritdoc/>
@@ -97,147 +102,171 @@ public partial class BitcoinPeer : Process
         switch (message)
         {
             case Inventory inventory:
-                AskFor(inventory, from);
+                RequestMissing(inventory, from);
                 break;
-            case GetData wanted:
-                foreach (var hash in wanted.Blocks)
-                {
-                    if (!IsSecret(hash) && Chain.Find(hash)?.Block is { } block) Send(from, new BlockMessage(block));
-                }
-
-                foreach (var txid in wanted.Transactions)
-                {
-                    if (Pool.Find(txid) is { } pooled) Send(from, new TransactionMessage(pooled.Transaction));
-                }
-
+            case GetData request:
+                OnGetData(request, from);
                 break;
-            case GetBlocks asked:
-                Hash256[] after = [.. Chain.After(asked.Locator)
-                    .Select(block => block.Hash)
-                    .Where(hash => !IsSecret(hash))];
-                if (after.Length > 0) Send(from, new Inventory(after, []));
+            case GetBlocks request:
+                OnGetBlocks(request, from);
                 break;
             case BlockMessage block:
-                Take(block.Block, from.Node);
+                ProcessBlock(block.Block, from.Node);
                 break;
             case TransactionMessage transaction:
-                Take(transaction.Transaction, from.Node);
+                ProcessTransaction(transaction.Transaction, from.Node);
                 break;
-            case WhichFirst or Vote:
-                ReceiveVote(message, from);
+            case WhichFirst question:
+                OnWhichFirst(question, from);
+                break;
+            case Vote vote:
+                OnVote(vote, from);
                 break;
         }
     }
 
-    /// <summary>Handles a block that has arrived, or that this peer has found.</summary>
-    private protected void Take(BitcoinBlock block, NodeId? from)
+    private void OnGetData(GetData request, Sender from)
     {
-        var (before, target) = (Chain.Tip, Chain.Tree.NextTarget(Chain.Tip));
+        foreach (var hash in request.Blocks)
+        {
+            if (!IsSecret(hash) && Chain.Find(hash)?.Block is { } block) Send(from, new BlockMessage(block));
+        }
+
+        foreach (var txid in request.Transactions)
+        {
+            if (Pool.Find(txid) is { } entry) Send(from, new TransactionMessage(entry.Transaction));
+        }
+    }
+
+    private void OnGetBlocks(GetBlocks request, Sender from)
+    {
+        var hashes = Chain.GetBlocksAfter(request.Locator)
+            .Select(block => block.Hash)
+            .Where(hash => !IsSecret(hash))
+            .ToArray();
+        if (hashes.Length > 0) Send(from, new Inventory(hashes, Transactions: []));
+    }
+
+    /// <summary>Handles a block that has arrived, or that this peer has found.</summary>
+    private protected void ProcessBlock(BitcoinBlock block, NodeId? from)
+    {
+        var oldTip = Chain.Tip;
+        var oldTarget = Chain.Tree.GetNextTarget(Chain.Tip);
         var change = Chain.Add(block, Clock);
-        if (_hasAllRules) AssertChain(change, before);
+        if (_hasAllRules) AssertChain(change, oldTip);
 
         // A valid header may arrive with a forged body. Then the peer keeps waiting for the real
         // block.
-        if (Chain.Has(change.Hash)) _asked.Remove(change.Hash);
+        if (Chain.HasBlock(change.Hash)) _requestTimeByHash.Remove(change.Hash);
         switch (change.Outcome)
         {
             case BlockOutcome.Known:
                 return;
             case BlockOutcome.Waiting:
-                Keep(block);
-                if (from is { } sender) AskFor(new Inventory([block.Hash], []), sender);
+                PersistBlock(block);
+
+                // This requests the ancestor that the block waits for.
+                if (from is { } sender) RequestMissing(new Inventory([block.Hash], Transactions: []), sender);
                 return;
             case BlockOutcome.Refused:
                 Note(new BlockRefused(change.Fault!.Message));
                 return;
         }
 
-        Keep(block);
-        if (change.IsChanged) Follow(change, before);
-        Announce([change.Hash, .. change.Connected.Select(known => known.Hash)], from);
-        if (Chain.Tree.NextTarget(Chain.Tip) != target) StartClock();
+        PersistBlock(block);
+        if (change.IsChanged) OnChainChanged(change, oldTip);
+        AnnounceBlocks([change.Hash, .. change.Connected.Select(known => known.Hash)], except: from);
+        if (Chain.Tree.GetNextTarget(Chain.Tip) != oldTarget) RestartMiningTimer();
         if (from is null) return;
-        foreach (var heard in change.Connected.Prepend(Chain.Find(change.Hash)!).Distinct()) Heard(heard);
+
+        // The received block counts even if it is on another branch.
+        var receivedBlock = Chain.Find(change.Hash)!;
+        var newBlocks = change.Connected.Prepend(receivedBlock).Distinct();
+        foreach (var newBlock in newBlocks) OnBlockReceived(newBlock);
     }
 
-    private void AssertChain(ChainChange change, KnownBlock before)
+    private void AssertChain(ChainChange change, KnownBlock oldTip)
     {
         // §5: a peer follows the valid branch with the most work, and does not switch on a tie.
         Assert(Chain.Tip == Chain.Tree.Best && Chain.Tip.IsValid);
-        Assert(Chain.Tip == before || Chain.Tip.Work > before.Work);
-        Assert(Chain.Tip == before || change.Outcome is BlockOutcome.Extended or BlockOutcome.Reorganized);
+        Assert(Chain.Tip == oldTip || Chain.Tip.Work > oldTip.Work);
+        Assert(Chain.Tip == oldTip || change.Outcome is BlockOutcome.Extended or BlockOutcome.Reorganized);
 
         // §6: only subsidies create money.
         Assert(Chain.Unspent.Total <= Chain.Height * Chain.Rules.Subsidy);
     }
 
-    private void Follow(ChainChange change, KnownBlock before)
+    private void OnChainChanged(ChainChange change, KnownBlock oldTip)
     {
-        _refused.Clear();
-        Pool.Follow(change);
+        _refusedTxids.Clear();
+        Pool.ApplyChange(change);
         RenewPayments();
         RecordEvent($"height {Chain.Height}");
         if (change.Disconnected.Count > 0)
         {
-            _switches.Add(new ChainSwitch(Now.SinceStart, Self, before, Chain.Tip, change.Disconnected.Count));
+            _switches.Add(new ChainSwitch(Now.SinceStart, Self, oldTip, Chain.Tip, change.Disconnected.Count));
             Note(new BranchAbandoned(change.Disconnected.Count));
 
             // Announce the transactions that returned to the pool, because others may not know
             // them.
-            Hash256[] back = [.. change.Disconnected.SelectMany(block => block.Block!.Transactions)
+            var returnedTxids = change.Disconnected
+                .SelectMany(block => block.Block!.Transactions)
                 .Select(transaction => transaction.Txid)
-                .Where(txid => Pool.Find(txid) is not null)];
-            if (back.Length > 0) Tell(new Inventory([], back), null);
+                .Where(txid => Pool.Find(txid) is not null)
+                .ToArray();
+            if (returnedTxids.Length > 0) Broadcast(new Inventory(Blocks: [], returnedTxids), except: null);
         }
 
         foreach (var transaction in change.Connected.SelectMany(block => block.Block!.Transactions))
         {
             if (_hasAllRules) Assert(Pool.Find(transaction.Txid) is null);
-            Wallet.Hear(transaction);
+            Wallet.TrackPayment(transaction);
         }
 
-        Look();
+        AcceptConfirmedPayments();
     }
 
-    private BitcoinException? Take(BitcoinTransaction transaction, NodeId? from)
+    private BitcoinException? ProcessTransaction(BitcoinTransaction transaction, NodeId? from)
     {
-        _asked.Remove(transaction.Txid);
-        if (Pool.Add(transaction) is { } fault)
+        _requestTimeByHash.Remove(transaction.Txid);
+        var fault = Pool.Add(transaction);
+        if (fault is not null)
         {
             // The id does not cover the witnesses, so a script error may mean that a relay changed
             // them.
-            if (fault.Error != BitcoinError.Script) _refused.Add(transaction.Txid);
+            if (fault.Error != BitcoinError.Script) _refusedTxids.Add(transaction.Txid);
             Note($"refuses a transaction: {fault.Message}");
             return fault;
         }
 
-        foreach (var input in transaction.Inputs) _first.TryAdd(input.Previous, transaction.Txid);
+        foreach (var input in transaction.Inputs) _firstSpenderByCoin.TryAdd(input.Previous, transaction.Txid);
         RenewPayments();
-        Wallet.Hear(transaction);
-        Look();
-        Tell(new Inventory([], [transaction.Txid]), from);
+        Wallet.TrackPayment(transaction);
+        AcceptConfirmedPayments();
+        Broadcast(new Inventory(Blocks: [], [transaction.Txid]), except: from);
         return null;
     }
 
     /// <summary>
-    /// Without proof of work, payments are accepted by votes (<see cref="Poll"/>).
+    /// Without proof of work, payments are accepted by votes (<see cref="StartPoll"/>).
     /// </summary>
-    private void Look()
+    private void AcceptConfirmedPayments()
     {
-        if (_settings.Rules.CountWorkNotIdentities) Wallet.Look(Now.SinceStart);
+        if (_settings.Rules.CountWorkNotIdentities) Wallet.AcceptConfirmedPayments(Now.SinceStart);
     }
 
     /// <summary>Tells all neighbors of blocks that were kept from them.</summary>
-    private protected void Reveal(IEnumerable<BitcoinBlock> blocks) =>
-        Announce(blocks.Select(block => block.Hash), null);
+    private protected void RevealBlocks(IEnumerable<BitcoinBlock> blocks) =>
+        AnnounceBlocks(blocks.Select(block => block.Hash), except: null);
 
-    private void Announce(IEnumerable<Hash256> blocks, NodeId? except)
+    private void AnnounceBlocks(IEnumerable<Hash256> blocks, NodeId? except)
     {
-        Hash256[] told = [.. blocks.Where(hash => !IsSecret(hash) && _announced.Add(hash))];
-        if (told.Length > 0) Tell(new Inventory(told, []), except);
+        var newHashes = blocks.Where(hash => !IsSecret(hash) && !_announcedBlocks.Contains(hash)).Distinct().ToArray();
+        _announcedBlocks.UnionWith(newHashes);
+        if (newHashes.Length > 0) Broadcast(new Inventory(newHashes, Transactions: []), except);
     }
 
-    private void Tell(Message message, NodeId? except)
+    private void Broadcast(Message message, NodeId? except)
     {
         foreach (var neighbor in _neighbors)
         {
@@ -249,44 +278,51 @@ public partial class BitcoinPeer : Process
     /// Announces the tip and the pool about once per block interval, so that peers catch up after
     /// lost messages.
     /// </summary>
-    private void Remind()
+    private void ScheduleReminder()
     {
-        After(TimeSpan.FromSeconds(_settings.Chain.BlockSeconds * (0.75 + (Random.NextDouble() / 2))), () =>
+        var jitterFactor = 0.75 + (Random.NextDouble() / 2);
+        After(TimeSpan.FromSeconds(_settings.Chain.BlockSeconds * jitterFactor), () =>
         {
             Hash256[] tip = IsSecret(Chain.Tip.Hash) ? [] : [Chain.Tip.Hash];
-            Tell(new Inventory(tip, [.. Pool.Transactions.Select(pooled => pooled.Transaction.Txid)]), null);
-            Remind();
+            var txids = Pool.Transactions.Select(entry => entry.Transaction.Txid);
+            Broadcast(new Inventory(tip, [.. txids]), except: null);
+            ScheduleReminder();
         });
     }
 
     // Requests for the blocks and transactions that the peer has heard of (§5).
 
-    private void AskFor(Inventory inventory, NodeId from)
+    private void RequestMissing(Inventory inventory, NodeId from)
     {
-        Hash256[] blocks = [.. inventory.Blocks.Select(Chain.Missing).OfType<Hash256>().Distinct().Where(IsToAsk)];
-        Hash256[] transactions = [.. inventory.Transactions
-            .Where(txid =>
-                Pool.Find(txid) is null && Chain.BlockOf(txid) is null && !_refused.Contains(txid) && IsToAsk(txid))];
+        var missingBlocks = inventory.Blocks.Select(Chain.FindMissingBlock).OfType<Hash256>().Distinct();
+        var blocks = missingBlocks.Where(IsRequestDue).ToArray();
+        var transactions = inventory.Transactions.Where(IsNewTransaction).Where(IsRequestDue).ToArray();
         if (blocks.Length + transactions.Length == 0) return;
-        foreach (var txid in transactions) _asked[txid] = Now;
-        foreach (var hash in blocks) Expect(hash, from);
+
+        foreach (var txid in transactions) _requestTimeByHash[txid] = Now;
+        foreach (var hash in blocks) ScheduleRetry(hash, from);
         Send(from, new GetData(blocks, transactions));
     }
 
-    private bool IsToAsk(Hash256 hash) => !_asked.TryGetValue(hash, out var at) || Now - at > AskAgain;
+    private bool IsNewTransaction(Hash256 txid) =>
+        Pool.Find(txid) is null && Chain.BlockOf(txid) is null && !_refusedTxids.Contains(txid);
+
+    private bool IsRequestDue(Hash256 hash) =>
+        !_requestTimeByHash.TryGetValue(hash, out var requestTime) || Now - requestTime > RetryInterval;
 
     /// <summary>
     /// Retries a request for a block, alternating between the first peer and a random neighbor.
     /// </summary>
-    private void Expect(Hash256 hash, NodeId from, int attempts = 0)
+    private void ScheduleRetry(Hash256 hash, NodeId from, int attempts = 0)
     {
-        _asked[hash] = Now;
-        After(AskAgain, () =>
+        _requestTimeByHash[hash] = Now;
+        After(RetryInterval, () =>
         {
-            if (attempts >= MaxAttempts || Chain.Has(hash)) return;
-            var next = attempts % 2 == 0 || _neighbors.Count == 0 ? from : Random.Pick(_neighbors);
-            Expect(hash, from, attempts + 1);
-            Send(next, new GetData([hash], []));
+            if (attempts >= MaxAttempts || Chain.HasBlock(hash)) return;
+            var asksFirstPeer = attempts % 2 == 0 || _neighbors.Count == 0;
+            var peerToAsk = asksFirstPeer ? from : Random.Pick(_neighbors);
+            ScheduleRetry(hash, from, attempts + 1);
+            Send(peerToAsk, new GetData([hash], Transactions: []));
         });
     }
 
@@ -299,7 +335,9 @@ public partial class BitcoinPeer : Process
     public BitcoinTransaction Pay(BitcoinScript to, long amount)
     {
         var transaction = Wallet.Pay(to, amount);
-        return Submit(transaction) is { } fault ? throw fault : transaction;
+        var fault = Submit(transaction);
+        if (fault is not null) throw fault;
+        return transaction;
     }
 
     /// <summary>
@@ -323,7 +361,7 @@ public partial class BitcoinPeer : Process
     /// <summary>Polls until a condition holds.</summary>
     internal async Task Until(Func<bool> hasHappened)
     {
-        while (!hasHappened()) await Sleep(AskAgain);
+        while (!hasHappened()) await Sleep(RetryInterval);
     }
 
     /// <summary>Submits a transaction to the peer, as its own user would.</summary>
@@ -331,9 +369,11 @@ public partial class BitcoinPeer : Process
     public BitcoinException? Submit(BitcoinTransaction transaction)
     {
         ArgumentNullException.ThrowIfNull(transaction);
-        if (Take(transaction, null) is { } fault) return fault;
-        new Journal<KeptBytes>(Disk, PaymentsFile).Append([new(transaction.ToHex())]);
-        _payments.Add(transaction);
+        var fault = ProcessTransaction(transaction, from: null);
+        if (fault is not null) return fault;
+
+        PaymentJournal.Append([new(transaction.ToHex())]);
+        _ownPayments.Add(transaction);
         return null;
     }
 
@@ -344,23 +384,23 @@ public partial class BitcoinPeer : Process
     private void RenewPayments()
     {
         if (!_settings.Rules.ReturnOrphanedTransactions) return;
-        foreach (var payment in _payments.Where(payment => IsLost(payment.Txid))) Pool.Add(payment);
+        foreach (var payment in _ownPayments.Where(payment => IsLost(payment.Txid))) Pool.Add(payment);
     }
 
-    private void Keep(BitcoinBlock block) => new Journal<KeptBytes>(Disk).Append([new(block.ToHex())]);
+    private void PersistBlock(BitcoinBlock block) => BlockJournal.Append([new(block.ToHex())]);
 
     /// <summary>Recovers the peer's blocks and its unconfirmed payments from disk.</summary>
-    private void Remember()
+    private void RecoverFromDisk()
     {
-        foreach (var block in new Journal<KeptBytes>(Disk).Read()) Chain.Add(BitcoinBlock.Parse(block.Hex), Clock);
-        _payments.AddRange(
-            new Journal<KeptBytes>(Disk, PaymentsFile).Read().Select(own => BitcoinTransaction.Parse(own.Hex)));
-        foreach (var payment in _payments) Pool.Add(payment);
+        foreach (var block in BlockJournal.Read()) Chain.Add(BitcoinBlock.Parse(block.Hex), Clock);
+        foreach (var payment in PaymentJournal.Read()) _ownPayments.Add(BitcoinTransaction.Parse(payment.Hex));
+        foreach (var payment in _ownPayments) Pool.Add(payment);
+
         for (var height = _settings.History.Count + 1; height <= Chain.Height; height++)
         {
-            foreach (var transaction in Chain[height].Block!.Transactions) Wallet.Hear(transaction);
+            foreach (var transaction in Chain[height].Block!.Transactions) Wallet.TrackPayment(transaction);
         }
 
-        Look();
+        AcceptConfirmedPayments();
     }
 }

@@ -19,14 +19,20 @@ public sealed class BitcoinWallet
     /// <summary>The default fee, in satoshis.</summary>
     internal const long UsualFee = 1000;
 
-    private readonly Dictionary<Hash256, long> _pending = [];
-    private readonly List<Acceptance> _accepted = [];
+    private readonly Dictionary<Hash256, long> _pendingAmountByTxid = [];
+    private readonly List<Acceptance> _acceptances = [];
     private readonly string _name;
     private readonly BlockChain _chain;
     private readonly MemoryPool _pool;
 
-    internal BitcoinWallet(string name, BitcoinScript script, int confirmations, BlockChain chain, MemoryPool pool) =>
-        (_name, Script, Confirmations, _chain, _pool) = (name, script, confirmations, chain, pool);
+    internal BitcoinWallet(string name, BitcoinScript script, int confirmations, BlockChain chain, MemoryPool pool)
+    {
+        _name = name;
+        Script = script;
+        Confirmations = confirmations;
+        _chain = chain;
+        _pool = pool;
+    }
 
     /// <summary>The key that signs. It is derived on first use, because that is slow.</summary>
     public PrivateKey Key => field ??= PrivateKey.FromText(_name);
@@ -40,7 +46,7 @@ public sealed class BitcoinWallet
     public int Confirmations { get; }
 
     /// <summary>The payments that were accepted, in that order.</summary>
-    public IReadOnlyList<Acceptance> Accepted => _accepted;
+    public IReadOnlyList<Acceptance> Accepted => _acceptances;
 
     /// <summary>
     /// The coins that can be spent in the next block and that nothing in the memory pool spends.
@@ -66,9 +72,10 @@ public sealed class BitcoinWallet
             coins.Add(coin);
         }
 
-        return coins.Count > 0 ? Pay(coins, to, amount, fee)
-            : throw new BitcoinException(BitcoinError.NotEnough,
+        if (coins.Count == 0)
+            throw new BitcoinException(BitcoinError.NotEnough,
                 "The wallet has no coin that it can spend now; let it mine, or wait until what it mined is mature.");
+        return Pay(coins, to, amount, fee);
     }
 
     /// <summary>
@@ -78,36 +85,42 @@ public sealed class BitcoinWallet
         Payment.Spend(coins).Pay(to, amount).Change(Script, fee).Sign(Key);
 
     /// <summary>Notes a transaction that the peer has received, alone or in a new block.</summary>
-    internal void Hear(BitcoinTransaction transaction)
+    internal void TrackPayment(BitcoinTransaction transaction)
     {
-        if (transaction.IsCoinbase || _accepted.Exists(accepted => accepted.Txid == transaction.Txid)) return;
+        if (transaction.IsCoinbase || _acceptances.Exists(accepted => accepted.Txid == transaction.Txid)) return;
         var amount = transaction.Outputs.Where(output => output.ScriptPubKey.Equals(Script))
             .Sum(output => output.Amount);
-        if (amount > 0 && !transaction.Inputs.Any(IsOwn)) _pending[transaction.Txid] = amount;
+        if (amount > 0 && !transaction.Inputs.Any(IsOwn)) _pendingAmountByTxid[transaction.Txid] = amount;
     }
 
     /// <summary>Accepts the payments that have enough confirmations.</summary>
-    internal void Look(TimeSpan now)
+    internal void AcceptConfirmedPayments(TimeSpan now)
     {
-        foreach (var txid in _pending.Keys.ToList())
+        foreach (var txid in _pendingAmountByTxid.Keys.ToList())
         {
-            var confirmed = _chain.Confirmations(txid);
-            if (confirmed >= Confirmations && (confirmed > 0 || _pool.Find(txid) is not null)) Accept(txid, now);
+            var depth = _chain.Confirmations(txid);
+            var isInChainOrPool = depth > 0 || _pool.Find(txid) is not null;
+            if (depth >= Confirmations && isInChainOrPool) Accept(txid, now);
         }
     }
 
     /// <summary>Accepts a payment as final.</summary>
     internal void Accept(Hash256 txid, TimeSpan now)
     {
-        if (_pending.Remove(txid, out var amount))
-            _accepted.Add(new Acceptance(txid, amount, _chain.Confirmations(txid), now));
+        if (_pendingAmountByTxid.Remove(txid, out var amount))
+            _acceptances.Add(new Acceptance(txid, amount, _chain.Confirmations(txid), now));
     }
 
-    private bool IsMature(WalletCoin coin) => _chain.Unspent.Find(coin.OutPoint) is not { IsCoinbase: true } output
-        || _chain.Height + 1 - output.Height >= _chain.Rules.CoinbaseMaturity;
+    private bool IsMature(WalletCoin coin)
+    {
+        if (_chain.Unspent.Find(coin.OutPoint) is not { IsCoinbase: true } reward) return true;
+        var ageInNextBlock = _chain.Height + 1 - reward.Height;
+        return ageInNextBlock >= _chain.Rules.CoinbaseMaturity;
+    }
 
     /// <summary>
-    /// Whether this wallet signed the input, so that an output to the wallet is only change.
+    /// Whether this wallet signed the input, so that an output to the wallet is only change. The
+    /// wallet's witnesses have two items: the signature and the public key.
     /// </summary>
     private bool IsOwn(TxInput input) =>
         input.Witness.Count == 2 && input.Witness[1].Span.SequenceEqual(Key.PublicKey.ToBytes());

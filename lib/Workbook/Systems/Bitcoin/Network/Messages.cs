@@ -29,7 +29,8 @@ public sealed record BlockMessage : Message
     public BlockMessage(BitcoinBlock block)
     {
         ArgumentNullException.ThrowIfNull(block);
-        (Hash, Block) = (block.Hash, block);
+        Hash = block.Hash;
+        Block = block;
     }
 
     /// <summary>The block's hash.</summary>
@@ -48,7 +49,8 @@ public sealed record TransactionMessage : Message
     public TransactionMessage(BitcoinTransaction transaction)
     {
         ArgumentNullException.ThrowIfNull(transaction);
-        (Txid, Transaction) = (transaction.Txid, transaction);
+        Txid = transaction.Txid;
+        Transaction = transaction;
     }
 
     /// <summary>The transaction's id.</summary>
@@ -63,7 +65,7 @@ public sealed record TransactionMessage : Message
 /// <summary>
 /// Asks for the blocks after the last one that both have; the answer is an <see cref="Inventory"/>.
 /// </summary>
-/// <param name="Locator">See <see cref="BlockChain.Locator"/>.</param>
+/// <param name="Locator">See <see cref="BlockChain.BuildLocator"/>.</param>
 [InProcess]
 public sealed record GetBlocks(IReadOnlyList<Hash256> Locator) : Message;
 

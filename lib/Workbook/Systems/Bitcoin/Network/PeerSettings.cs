@@ -4,7 +4,7 @@ namespace Workbook.Bitcoin;
 
 /// <summary>A peer's configuration.</summary>
 internal sealed record PeerSettings(
-    NodeId Name, BitcoinScript Script, ChainRules Chain, BitcoinRules Rules, CheckedScripts Checked)
+    NodeId Name, BitcoinScript Script, ChainRules Chain, BitcoinRules Rules, CheckedScripts ScriptCache)
 {
     /// <summary>Its initial neighbors.</summary>
     public IReadOnlyList<NodeId> Neighbors { get; init; } = [];
@@ -37,7 +37,11 @@ internal sealed record KeptBytes(string Hex);
 public sealed record ChainSwitch(TimeSpan Time, NodeId Peer, KnownBlock From, KnownBlock To, int Depth)
 {
     /// <summary>Says which peer switched, when, and how many blocks it dropped.</summary>
-    public override string ToString() => string.Create(System.Globalization.CultureInfo.InvariantCulture,
-        $"After {Time.TotalMinutes:0.0} minutes, {Peer} dropped {Depth} block{(Depth == 1 ? "" : "s")} "
-            + $"and switched to a branch that ends at block {To.Height}");
+    public override string ToString()
+    {
+        var noun = Depth == 1 ? "block" : "blocks";
+        return string.Create(System.Globalization.CultureInfo.InvariantCulture,
+            $"After {Time.TotalMinutes:0.0} minutes, {Peer} dropped {Depth} {noun} "
+                + $"and switched to a branch that ends at block {To.Height}");
+    }
 }

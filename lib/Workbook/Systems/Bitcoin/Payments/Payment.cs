@@ -30,7 +30,11 @@ public sealed record Payment : IDisplay
     public IReadOnlyList<TxOutput> Outputs { get; private init; } = [];
 
     /// <summary>The miner's fee, in satoshis: the coins' total minus the outputs' total.</summary>
-    public long Fee => Coins.Sum(coin => coin.Amount) - Outputs.Sum(output => output.Amount);
+    public long Fee => TotalIn - TotalOut;
+
+    private long TotalIn => Coins.Sum(coin => coin.Amount);
+
+    private long TotalOut => Outputs.Sum(output => output.Amount);
 
     /// <summary>
     /// The transaction without signatures. Signing changes its id, unless all inputs use witnesses.
@@ -57,12 +61,16 @@ public sealed record Payment : IDisplay
     public Payment Pay(BitcoinScript scriptPubKey, long amount)
     {
         ArgumentNullException.ThrowIfNull(scriptPubKey);
-        if (!Satoshis.IsPossible(amount) || (amount == 0 && !scriptPubKey.IsUnspendable))
+        if (!Satoshis.IsInRange(amount) || (amount == 0 && !scriptPubKey.IsUnspendable))
             throw new BitcoinException(BitcoinError.Amount,
                 $"{Satoshis.Text(amount)} cannot be paid; an amount is above zero and at most {Satoshis.Text(Satoshis.MaxValue)}.");
-        var paid = this with { Outputs = [.. Outputs, new TxOutput(amount, scriptPubKey)] };
-        return paid.Fee >= 0 ? paid : throw new BitcoinException(BitcoinError.NotEnough,
-            $"The coins hold {Satoshis.Text(Coins.Sum(coin => coin.Amount))}, and {Satoshis.Text(paid.Outputs.Sum(output => output.Amount))} are to be paid; spend more coins or pay less.");
+
+        var payment = this with { Outputs = [.. Outputs, new TxOutput(amount, scriptPubKey)] };
+        if (payment.Fee < 0)
+            throw new BitcoinException(BitcoinError.NotEnough,
+                $"The coins hold {Satoshis.Text(TotalIn)}, and {Satoshis.Text(payment.TotalOut)} are to be paid; "
+                    + "spend more coins or pay less.");
+        return payment;
     }
 
     /// <summary>
@@ -76,10 +84,16 @@ public sealed record Payment : IDisplay
     {
         ArgumentNullException.ThrowIfNull(scriptPubKey);
         ArgumentOutOfRangeException.ThrowIfNegative(fee);
-        if (Fee < fee)
+
+        // So far, all that is not paid out would go to the miner.
+        var remainder = Fee;
+        if (remainder < fee)
             throw new BitcoinException(BitcoinError.NotEnough,
-                $"{Satoshis.Text(Math.Max(0, Fee))} are left, and the fee is {Satoshis.Text(fee)}; spend more coins or pay less.");
-        return Fee - fee < Dust ? this : Pay(scriptPubKey, Fee - fee);
+                $"{Satoshis.Text(Math.Max(0, remainder))} are left, and the fee is {Satoshis.Text(fee)}; "
+                    + "spend more coins or pay less.");
+
+        var change = remainder - fee;
+        return change < Dust ? this : Pay(scriptPubKey, change);
     }
 
     /// <summary>
@@ -97,13 +111,18 @@ public sealed record Payment : IDisplay
         if (Outputs.Count == 0)
             throw new BitcoinException(BitcoinError.NoOutputs, "The payment pays nobody; call Pay before Sign.");
         var signer = new PaymentSigner(Unsigned, keys);
-        return signer.Transaction with { Inputs = [.. Coins.Select((coin, index) => signer.Sign(index, coin))] };
+        var signedInputs = Coins.Select((coin, index) => signer.Sign(index, coin));
+        return signer.Transaction with { Inputs = [.. signedInputs] };
     }
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>The coins, the outputs and the fee.</summary>
-    public override string ToString() =>
-        $"spends {string.Join(" and ", Coins)}; {string.Concat(Outputs.Select(output => $"pays {output}; "))}fee {Satoshis.Text(Fee)}";
+    public override string ToString()
+    {
+        var coins = string.Join(" and ", Coins);
+        var outputs = string.Concat(Outputs.Select(output => $"pays {output}; "));
+        return $"spends {coins}; {outputs}fee {Satoshis.Text(Fee)}";
+    }
 }

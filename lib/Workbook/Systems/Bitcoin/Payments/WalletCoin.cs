@@ -13,7 +13,7 @@ public sealed record WalletCoin(TxOutPoint OutPoint, TxOutput Output) : IDisplay
     public static WalletCoin Of(BitcoinTransaction transaction, int index)
     {
         ArgumentNullException.ThrowIfNull(transaction);
-        return new WalletCoin(transaction.Output(index), transaction.Outputs[index]);
+        return new WalletCoin(transaction.OutPointAt(index), transaction.Outputs[index]);
     }
 
     /// <summary>The amount in satoshis.</summary>

@@ -11,18 +11,21 @@ internal sealed class BitcoinAudit
     /// The witness ids of the payments that a liar has altered. Signatures are slow to check, so
     /// the audit checks only these.
     /// </summary>
-    public HashSet<Hash256> Altered { get; } = [];
+    public HashSet<Hash256> AlteredWtxids { get; } = [];
 
     public Violation? Check(IEnumerable<BitcoinPeer> peers)
     {
-        foreach (var agreeing in peers.GroupBy(peer => peer.Chain.Tip.Hash))
+        foreach (var peersWithSameTip in peers.GroupBy(peer => peer.Chain.Tip.Hash))
         {
             var coins = new Dictionary<TxOutPoint, UnspentOutput>();
-            if ((FindDoubleSpend(agreeing.First()) ?? ReplayChain(agreeing.First().Chain, coins)) is { } flaw)
-                return flaw;
-            foreach (var peer in agreeing)
+            var firstPeer = peersWithSameTip.First();
+            var chainViolation = FindDoubleSpend(firstPeer) ?? ReplayChain(firstPeer.Chain, coins);
+            if (chainViolation is not null) return chainViolation;
+
+            foreach (var peer in peersWithSameTip)
             {
-                if ((CheckCoins(peer, coins) ?? CheckWork(peer) ?? CheckWallet(peer)) is { } wrong) return wrong;
+                var peerViolation = CheckCoins(peer, coins) ?? CheckWork(peer) ?? CheckWallet(peer);
+                if (peerViolation is not null) return peerViolation;
             }
         }
 
@@ -31,20 +34,24 @@ internal sealed class BitcoinAudit
 
     private static Violation? FindDoubleSpend(BitcoinPeer peer)
     {
-        var twice = TransactionsIn(peer.Chain.Blocks)
+        var spendCounts = TransactionsIn(peer.Chain.Blocks)
             .Where(transaction => !transaction.IsCoinbase)
             .SelectMany(transaction => transaction.Inputs)
-            .CountBy(input => input.Previous)
-            .FirstOrDefault(spent => spent.Value > 1);
-        return twice.Value > 1 ? new(SpentOnce, $"In {peer.Self}'s chain, a coin is spent {twice.Value} times.") : null;
+            .CountBy(input => input.Previous);
+        foreach (var (_, count) in spendCounts)
+        {
+            if (count > 1) return new(SpentOnce, $"In {peer.Self}'s chain, a coin is spent {count} times.");
+        }
+
+        return null;
     }
 
     private Violation? ReplayChain(BlockChain chain, Dictionary<TxOutPoint, UnspentOutput> coins)
     {
-        foreach (var known in chain.Blocks.Skip(1))
+        foreach (var knownBlock in chain.Blocks.Skip(1))
         {
-            if (ReplayBlock(known.Block!, known.Height, chain.Rules, coins) is { } flaw)
-                return new(ValidBlocks, $"Block {known.Height} of the chain {flaw}.");
+            var flaw = ReplayBlock(knownBlock.Block!, knownBlock.Height, chain.Rules, coins);
+            if (flaw is not null) return new(ValidBlocks, $"Block {knownBlock.Height} of the chain {flaw}.");
         }
 
         return null;
@@ -53,90 +60,103 @@ internal sealed class BitcoinAudit
     private string? ReplayBlock(
         BitcoinBlock block, int height, ChainRules rules, Dictionary<TxOutPoint, UnspentOutput> coins)
     {
-        if (Altered.Count > 0 && !HasRightRoot(block)) return "has other contents than its header says";
-        var money = rules.SubsidyAt(height);
-        foreach (var (place, payment) in block.Transactions.Index())
+        if (AlteredWtxids.Count > 0 && !HasRightRoot(block)) return "has other contents than its header says";
+        var unclaimedAmount = rules.SubsidyAt(height);
+        foreach (var (position, payment) in block.Transactions.Index())
         {
-            if (place > 0)
+            var isCoinbase = position == 0;
+            if (!isCoinbase)
             {
-                List<TxOutput> spent = [];
+                List<TxOutput> spentOutputs = [];
                 foreach (var input in payment.Inputs)
                 {
                     if (!coins.Remove(input.Previous, out var coin)) return "spends a coin that is not there";
                     if (coin.IsCoinbase && height - coin.Height < rules.CoinbaseMaturity)
                         return "spends a reward that is too young";
-                    spent.Add(coin.Output);
+                    spentOutputs.Add(coin.Output);
                 }
 
-                if (Altered.Contains(payment.Wtxid) && !IsSigned(payment, spent))
+                if (AlteredWtxids.Contains(payment.Wtxid) && !IsSigned(payment, spentOutputs))
                     return "has a payment that the coin's owner has not signed";
-                money += spent.Sum(coin => coin.Amount);
+                unclaimedAmount += spentOutputs.Sum(coin => coin.Amount);
             }
 
             if (payment.Outputs.Any(output => output.Amount < 0)) return "pays a negative amount";
-            money -= payment.Outputs.Sum(output => output.Amount);
+            unclaimedAmount -= payment.Outputs.Sum(output => output.Amount);
             foreach (var (index, output) in payment.Outputs.Index())
-                coins[payment.Output(index)] = new(output, height, place == 0);
+                coins[payment.OutPointAt(index)] = new(output, height, isCoinbase);
         }
 
-        return money < 0 ? "creates more money than its subsidy" : null;
+        return unclaimedAmount < 0 ? "creates more money than its subsidy" : null;
     }
 
     /// <summary>Looks at all branches, because an abandoned block must leave no coin.</summary>
     private static Violation? CheckCoins(BitcoinPeer peer, Dictionary<TxOutPoint, UnspentOutput> coins)
     {
-        var places = TransactionsIn(peer.Chain.Tree.Blocks).SelectMany(payment => payment.Outputs.Index()
-            .Where(output => !output.Item.ScriptPubKey.IsUnspendable).Select(output => payment.Output(output.Index)));
-        return places.All(place => peer.Chain.Unspent.Find(place) == FindCoin(place))
-            ? null
-            : new(SpentOnce, $"{peer.Self}'s coins do not follow from its chain.");
+        foreach (var transaction in TransactionsIn(peer.Chain.Tree.Blocks))
+        {
+            foreach (var (index, output) in transaction.Outputs.Index())
+            {
+                if (output.ScriptPubKey.IsUnspendable) continue;
+                var outPoint = transaction.OutPointAt(index);
+                UnspentOutput? expectedCoin = coins.TryGetValue(outPoint, out var coin) ? coin : null;
+                if (peer.Chain.Unspent.Find(outPoint) != expectedCoin)
+                    return new(SpentOnce, $"{peer.Self}'s coins do not follow from its chain.");
+            }
+        }
 
-        UnspentOutput? FindCoin(TxOutPoint place) => coins.TryGetValue(place, out var coin) ? coin : null;
+        return null;
     }
 
     private static Violation? CheckWork(BitcoinPeer peer) =>
-        peer.Chain.Tree.Blocks.Any(known => known.IsValid && known.Work > peer.Chain.Tip.Work)
-            ? new(MaxWork, $"{peer.Self} knows a valid branch that has more of the work than its chain.")
+        peer.Chain.Tree.Blocks.Any(knownBlock => knownBlock.IsValid && knownBlock.Work > peer.Chain.Tip.Work)
+            ? new(FollowsMostWork, $"{peer.Self} knows a valid branch that has more of the work than its chain.")
             : null;
 
     private static Violation? CheckWallet(BitcoinPeer peer)
     {
         var wallet = peer.Wallet;
-        var accepted = wallet.Accepted.ToLookup(income => income.Txid);
-        if (accepted.Count < wallet.Accepted.Count) return Blame("accepts one payment twice");
+        var acceptancesByTxid = wallet.Accepted.ToLookup(income => income.Txid);
+        if (acceptancesByTxid.Count < wallet.Accepted.Count) return BlameWallet("accepts one payment twice");
         var isEarly = wallet.Accepted.Any(income => income.Confirmations < wallet.Confirmations);
-        if (isEarly && peer.Chain.RulesInForce.CountWorkNotIdentities) return Blame("accepts a payment too early");
-        var depths = peer.Chain.Blocks
-            .SelectMany(known => known.Block!.Transactions, (known, payment) => (payment.Txid, known.Height))
-            .ToLookup(mined => mined.Txid, mined => peer.Chain.Blocks.Count - mined.Height);
+        if (isEarly && peer.Chain.RulesInForce.CountWorkNotIdentities)
+            return BlameWallet("accepts a payment too early");
+
+        var depthByTxid = new Dictionary<Hash256, int>();
+        foreach (var knownBlock in peer.Chain.Blocks)
+        {
+            var depth = peer.Chain.Blocks.Count - knownBlock.Height;
+            foreach (var transaction in knownBlock.Block!.Transactions) depthByTxid.TryAdd(transaction.Txid, depth);
+        }
+
         foreach (var payment in TransactionsIn(peer.Chain.Tree.Blocks).Where(payment => !payment.IsCoinbase))
         {
-            if (peer.Chain.Confirmations(payment.Txid) > depths[payment.Txid].FirstOrDefault())
-                return Blame("counts confirmations that its chain does not have");
-            var own = payment.Outputs.Where(output => output.ScriptPubKey.Equals(wallet.Script));
-            if (accepted[payment.Txid].Any(income => income.Amount != own.Sum(output => output.Amount)))
-                return Blame("accepts another amount than it was paid");
+            if (peer.Chain.Confirmations(payment.Txid) > depthByTxid.GetValueOrDefault(payment.Txid))
+                return BlameWallet("counts confirmations that its chain does not have");
+            var ownOutputs = payment.Outputs.Where(output => output.ScriptPubKey.Equals(wallet.Script));
+            if (acceptancesByTxid[payment.Txid].Any(income => income.Amount != ownOutputs.Sum(output => output.Amount)))
+                return BlameWallet("accepts another amount than it was paid");
         }
 
         return null;
 
-        Violation Blame(string flaw) => new(TrueBooks, $"{peer.Self} {flaw}.");
+        Violation BlameWallet(string flaw) => new(CorrectWallets, $"{peer.Self} {flaw}.");
     }
 
     private static IEnumerable<BitcoinTransaction> TransactionsIn(IEnumerable<KnownBlock> blocks) =>
-        blocks.SelectMany(known => known.Block?.Transactions ?? []);
+        blocks.SelectMany(knownBlock => knownBlock.Block?.Transactions ?? []);
 
     /// <summary>This loads NBitcoin, which a run without payments does not need.</summary>
     private static bool HasRightRoot(BitcoinBlock block) => block.ToNBitcoin().CheckMerkleRoot();
 
-    private static bool IsSigned(BitcoinTransaction payment, List<TxOutput> spent)
+    private static bool IsSigned(BitcoinTransaction payment, List<TxOutput> spentOutputs)
     {
         // A lambda over NBitcoin's types would make reflection load that package.
         List<TxOut> coins = [];
-        foreach (var coin in spent) coins.Add(coin.ToNBitcoin());
+        foreach (var coin in spentOutputs) coins.Add(coin.ToNBitcoin());
         var validator = payment.ToNBitcoin().CreateValidator(coins.ToArray());
         validator.ScriptVerify = (ScriptVerify)ScriptRules.Consensus;
-        for (var input = 0; input < spent.Count; input++)
+        for (var input = 0; input < spentOutputs.Count; input++)
         {
             if (validator.ValidateInput(input).Error is not null) return false;
         }

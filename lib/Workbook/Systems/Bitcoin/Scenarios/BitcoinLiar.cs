@@ -9,44 +9,46 @@ namespace Workbook.Bitcoin;
 /// </summary>
 internal sealed class BitcoinLiar
 {
-    private const int LiesAtOnce = 5, MaxNonces = 1000;
+    private const int LiesAtOnce = 5;
+    private const int MaxNonces = 1000;
+    private const double SkipRepairChance = 0.3;
 
     private readonly Rng _random;
-    private readonly Tamperer _requests, _contents;
-    private readonly HashSet<Hash256> _altered;
+    private readonly Tamperer _requestTamperer;
+    private readonly Tamperer _blockTamperer;
+    private readonly HashSet<Hash256> _alteredWtxids;
 
     public BitcoinLiar(BitcoinCluster cluster, Rng random)
     {
-        _altered = cluster.Audit.Altered;
-        (_random, _requests, _contents) = (random, new(random), new(random));
+        _alteredWtxids = cluster.Audit.AlteredWtxids;
+        _random = random;
+        _requestTamperer = new Tamperer(random);
+        _blockTamperer = new Tamperer(random);
         cluster.Run.Network.Sending += sent =>
         {
-            if (sent.Message is Inventory or GetData or GetBlocks) _requests.Remember(sent.Message);
+            if (sent.Message is Inventory or GetData or GetBlocks) _requestTamperer.Remember(sent.Message);
         };
     }
 
     public Task<string> Cheat(BitcoinPeer peer)
     {
-        var next = peer.Pool.Template(peer.Wallet.Script, peer.Clock, "cheat");
-        if (peer.Wallet.Coins is [_, ..] own)
-            next = next with { Transactions = [.. next.Transactions, Spend(_random.Pick(own))] };
-        var foreign = peer.Chain.Unspent.CoinsOf(BitcoinCluster.ScriptOf(peer.Neighbors[0]))
-            .MinBy(coin => peer.Chain.Unspent.Find(coin.OutPoint)?.Height);
-        _contents.Remember(peer.Chain.Tip.Block!);
-        _contents.Remember(next);
-        if (foreign is not null) _contents.Remember(Spend(foreign));
-        _contents.Seal = changed => Sealed(changed, peer);
+        var template = peer.Pool.CreateTemplate(peer.Wallet.Script, peer.Clock, "cheat");
+        var ownCoins = peer.Wallet.Coins;
+        if (ownCoins.Count > 0)
+        {
+            var payment = Spend(_random.Pick(ownCoins));
+            template = template with { Transactions = [.. template.Transactions, payment] };
+        }
+
+        var neighborsCoin = FindNeighborsOldestCoin(peer);
+        _blockTamperer.Remember(peer.Chain.Tip.Block!);
+        _blockTamperer.Remember(template);
+        if (neighborsCoin is not null) _blockTamperer.Remember(Spend(neighborsCoin));
+        _blockTamperer.Seal = alteredValue => RepairProofs(alteredValue, peer);
+
         for (var count = 0; count < LiesAtOnce; count++)
         {
-            var lie = _random.Next(15) switch
-            {
-                0 when _requests.Recall<Message>() is { } request => _requests.Alter(request),
-                1 => new BlockMessage(_contents.Alter(peer.Chain.Tip.Block!)),
-                2 or 3 => new BlockMessage(_contents.Alter(Mined(next.Build()))),
-                4 or 5 or 6 => new BlockMessage(WithAlteredReward(next.Build())),
-                > 8 when next.Transactions is [.., var last] => new TransactionMessage(_contents.Alter(last)),
-                _ => new BlockMessage(Mined(_contents.Alter(next).Build())),
-            };
+            var lie = InventLie(peer, template);
             foreach (var neighbor in peer.Neighbors) peer.OwnHost.Send(neighbor, lie);
         }
 
@@ -55,47 +57,89 @@ internal sealed class BitcoinLiar
         BitcoinTransaction Spend(WalletCoin coin)
         {
             var half = new TxOutput(coin.Amount / 2, peer.Wallet.Script);
-            return Signed(new([new(coin.OutPoint, BitcoinScript.Empty)], [half, half]), peer);
+            var input = new TxInput(coin.OutPoint, BitcoinScript.Empty);
+            return SignInputs(new BitcoinTransaction([input], [half, half]), peer);
         }
+    }
+
+    /// <summary>Finds a coin to steal. The oldest one is the most likely to be mature.</summary>
+    public static WalletCoin? FindNeighborsOldestCoin(BitcoinPeer peer)
+    {
+        var unspent = peer.Chain.Unspent;
+        var coins = unspent.CoinsOf(BitcoinCluster.ScriptOf(peer.Neighbors[0]));
+        return coins.MinBy(coin => unspent.Find(coin.OutPoint)?.Height);
+    }
+
+    /// <summary>Rolls a die to choose what to alter, so that some lies are more common.</summary>
+    private Message InventLie(BitcoinPeer peer, BlockTemplate template)
+    {
+        var roll = _random.Next(15);
+        if (roll == 0)
+        {
+            var request = _requestTamperer.Recall<Message>();
+            if (request is not null) return _requestTamperer.Alter(request);
+        }
+
+        if (roll == 1) return new BlockMessage(_blockTamperer.Alter(peer.Chain.Tip.Block!));
+        if (roll is 2 or 3)
+        {
+            var minedBlock = MineBlock(template.Build());
+            return new BlockMessage(_blockTamperer.Alter(minedBlock));
+        }
+
+        if (roll is 4 or 5 or 6) return new BlockMessage(WithAlteredReward(template.Build()));
+        if (roll > 8 && template.Transactions.Count > 0)
+            return new TransactionMessage(_blockTamperer.Alter(template.Transactions[^1]));
+
+        var alteredTemplate = _blockTamperer.Alter(template);
+        return new BlockMessage(MineBlock(alteredTemplate.Build()));
     }
 
     /// <summary>The reward is a small part of a block, but its miner needs no signature.</summary>
     private BitcoinBlock WithAlteredReward(BitcoinBlock block)
     {
-        var coinbase = block.Transactions[0] with { Outputs = _contents.Alter(block.Transactions[0].Outputs) };
-        return MinedAgain(block with { Transactions = [coinbase, .. block.Transactions.Skip(1)] });
+        var alteredOutputs = _blockTamperer.Alter(block.Transactions[0].Outputs);
+        var coinbase = block.Transactions[0] with { Outputs = alteredOutputs };
+        return MineAgain(block with { Transactions = [coinbase, .. block.Transactions.Skip(1)] });
     }
 
-    private object Sealed(object changed, BitcoinPeer peer)
+    /// <summary>Usually signs or mines an altered value again, so that deeper checks run.</summary>
+    private object RepairProofs(object alteredValue, BitcoinPeer peer)
     {
-        if (changed is BitcoinTransaction altered) _altered.Add(altered.Wtxid);
-        return _random.Chance(0.3) ? changed : changed switch
+        if (alteredValue is BitcoinTransaction altered) _alteredWtxids.Add(altered.Wtxid);
+        if (_random.Chance(SkipRepairChance)) return alteredValue;
+        return alteredValue switch
         {
-            BitcoinTransaction { IsCoinbase: false } payment => Signed(payment, peer),
-            BitcoinBlock { Transactions.Count: > 0 } block => MinedAgain(block),
-            _ => changed,
+            BitcoinTransaction { IsCoinbase: false } payment => SignInputs(payment, peer),
+            BitcoinBlock { Transactions.Count: > 0 } block => MineAgain(block),
+            _ => alteredValue,
         };
     }
 
     /// <summary>Signs each input as if its coin were the peer's own.</summary>
-    private BitcoinTransaction Signed(BitcoinTransaction payment, BitcoinPeer peer)
+    private BitcoinTransaction SignInputs(BitcoinTransaction payment, BitcoinPeer peer)
     {
         var signer = new PaymentSigner(payment, [peer.Wallet.Key]);
-        var inputs = payment.Inputs.Select((input, place) => peer.Pool.FindOutput(input.Previous) is { } coin
-            ? signer.Sign(place, new(input.Previous, coin.Output with { ScriptPubKey = peer.Wallet.Script }))
-            : input);
-        var signed = payment with { Inputs = [.. inputs] };
-        _altered.Add(signed.Wtxid);
-        return signed;
+        var signedPayment = payment with { Inputs = [.. payment.Inputs.Select(SignInput)] };
+        _alteredWtxids.Add(signedPayment.Wtxid);
+        return signedPayment;
+
+        TxInput SignInput(TxInput input, int index)
+        {
+            if (peer.Pool.FindOutput(input.Previous) is not { } coin) return input;
+            var claimedOutput = coin.Output with { ScriptPubKey = peer.Wallet.Script };
+            return signer.Sign(index, new WalletCoin(input.Previous, claimedOutput));
+        }
     }
 
-    private static BitcoinBlock MinedAgain(BitcoinBlock block) =>
-        Mined(block with { Header = block.Header with { MerkleRoot = block.MerkleTree.Root } });
+    private static BitcoinBlock MineAgain(BitcoinBlock block) =>
+        MineBlock(block with { Header = block.Header with { MerkleRoot = block.MerkleTree.Root } });
 
     /// <summary>Gives up soon, because an altered target may be out of reach.</summary>
-    private static BitcoinBlock Mined(BitcoinBlock block) => block with
+    private static BitcoinBlock MineBlock(BitcoinBlock block)
     {
-        Header = Enumerable.Range(0, MaxNonces).Select(nonce => block.Header with { Nonce = (uint)nonce })
-            .FirstOrDefault(header => header.HasProofOfWork, block.Header),
-    };
+        var candidates = Enumerable.Range(0, MaxNonces).Select(nonce => block.Header with { Nonce = (uint)nonce });
+        var minedHeader = candidates.FirstOrDefault(header => header.HasProofOfWork);
+        return block with { Header = minedHeader ?? block.Header };
+    }
 }

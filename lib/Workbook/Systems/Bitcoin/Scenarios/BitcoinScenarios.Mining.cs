@@ -8,7 +8,8 @@ namespace Workbook.Bitcoin;
 /// <summary>Scenarios about work, targets and miners.</summary>
 public static partial class BitcoinScenarios
 {
-    private static readonly ChainRules Retargeting = ChainRules.OfTarget(CompactTarget.Easiest, retargetInterval: 10);
+    private static readonly ChainRules RetargetingChain =
+        ChainRules.OfTarget(CompactTarget.Easiest, retargetInterval: 10);
 
     /// <summary>
     /// The network has grown a lot since its first block. An attacker with a tenth of the power
@@ -21,7 +22,7 @@ public static partial class BitcoinScenarios
         {
             Peers = 4,
             Rules = rules ?? BitcoinRules.All,
-            Chain = Retargeting,
+            Chain = RetargetingChain,
             Attacker = PeerStrategy.TimeWarp,
             AttackerShare = 0.1,
             Power = 64,
@@ -31,23 +32,33 @@ public static partial class BitcoinScenarios
         return cluster.Play(_ =>
         {
             cluster.RunUntilBlocks(30);
-            var (attacker, honest) = (cluster.Attacker<TimeWarper>(), cluster["p1"].Chain);
-            attacker.Attack();
-            var (branch, rows) = (attacker.Branch!, new NodeId[] { "p1", attacker.Self });
-            Step(cluster, "An attacker with a tenth of the power starts a secret branch at the first block.", rows);
-            if (Reaches(cluster, 70, () => branch.Height >= honest.Height))
+            var attacker = cluster.GetAttacker<TimeWarper>();
+            var honestChain = cluster["p1"].Chain;
+            attacker.StartAttack();
+            var branch = attacker.Branch!;
+            var shownPeers = new NodeId[] { "p1", attacker.Self };
+            AddFrame(
+                cluster,
+                "An attacker with a tenth of the power starts a secret branch at the first block.",
+                shownPeers);
+
+            if (TryRunUntil(cluster, maxBlocks: 70, () => branch.Height >= honestChain.Height))
             {
-                Step(cluster, "It fakes timestamps to keep its difficulty low, so its branch catches up.", rows);
-                cluster.Frame("Those easy blocks took much less work.", ChainStrips.Bars(
-                    "Hashes in each chain", ("p1", (double)honest.Tip.Work), ("attacker", (double)branch.Tip.Work)));
+                AddFrame(
+                    cluster, "It fakes timestamps to keep its difficulty low, so its branch catches up.", shownPeers);
+                var workChart = ChainStrips.DrawBars(
+                    "Hashes in each chain",
+                    ("p1", (double)honestChain.Tip.Work),
+                    ("attacker", (double)branch.Tip.Work));
+                cluster.Frame("Those easy blocks took much less work.", workChart);
             }
 
             cluster.RunUntilBlocks(70);
-            var left = cluster.HonestPeers.SelectMany(peer => peer.Switches)
+            var switchToLessWork = cluster.HonestPeers.SelectMany(peer => peer.Switches)
                 .FirstOrDefault(change => change.To.Work < change.From.Work);
-            Step(cluster, $"The honest peers {(left is null ? "keep their chain" : "switch branches")}.", rows);
-            cluster.Run.Judge(MaxWork, left is null ? null
-                : $"{left.Peer} dropped {left.Depth} blocks for a chain with {Times(left.From, left.To)} of the work.");
+            var reaction = switchToLessWork is null ? "keep their chain" : "switch branches";
+            AddFrame(cluster, $"The honest peers {reaction}.", shownPeers);
+            cluster.Run.Judge(FollowsMostWork, switchToLessWork is null ? null : DescribeLossOfWork(switchToLessWork));
         });
     }
 
@@ -65,24 +76,30 @@ public static partial class BitcoinScenarios
         });
         return cluster.Play(_ =>
         {
-            var means = new List<(string Blocks, double Seconds)>();
+            var meanIntervals = new List<(string Blocks, double Seconds)>();
             var chain = cluster["p1"].Chain;
-            Measure(0, 20, "The network aims for a block every 600 seconds.");
-            cluster.Speed(8);
-            Measure(20, 40, "The miners buy eight times as much hardware.");
+            MeasureBlocks(0, 20, "The network aims for a block every 600 seconds.");
+            cluster.MultiplyHashRate(8);
+            MeasureBlocks(20, 40, "The miners buy eight times as much hardware.");
             cluster.RunUntilBlocks(80);
             var isHarder = chain.Tip.Header.Bits != CompactTarget.Easiest;
-            Measure(40, 80, isHarder ? "The difficulty rises." : "The difficulty stays the same.");
-            Measure(80, 120, "The miners find forty more blocks.");
-            cluster.Run.Judge(Pace, means[^1].Seconds >= 0.4 * cluster.Interval.TotalSeconds ? null
-                : $"A block now takes {means[^1].Seconds:0} seconds instead of {cluster.Interval.TotalSeconds:0}.");
+            MeasureBlocks(40, 80, isHarder ? "The difficulty rises." : "The difficulty stays the same.");
+            MeasureBlocks(80, 120, "The miners find forty more blocks.");
 
-            void Measure(int from, int to, string sentence)
+            var actualSeconds = meanIntervals[^1].Seconds;
+            var intendedSeconds = cluster.Interval.TotalSeconds;
+            var isSlowEnough = actualSeconds >= 0.4 * intendedSeconds;
+            var problem = $"A block now takes {actualSeconds:0} seconds instead of {intendedSeconds:0}.";
+            cluster.Run.Judge(SteadyBlockRate, isSlowEnough ? null : problem);
+
+            void MeasureBlocks(int from, int to, string sentence)
             {
                 cluster.RunUntilBlocks(to);
-                double seconds = chain.Tip.Header.Time - chain[chain.Height - (to - from)].Header.Time;
-                means.Add(($"blocks {from + 1}–{to}", seconds / (to - from)));
-                cluster.Frame(sentence, ChainStrips.Bars("Seconds per block", means));
+                var blockCount = to - from;
+                var startBlock = chain[chain.Height - blockCount];
+                double seconds = chain.Tip.Header.Time - startBlock.Header.Time;
+                meanIntervals.Add(($"blocks {from + 1}–{to}", seconds / blockCount));
+                cluster.Frame(sentence, ChainStrips.DrawBars("Seconds per block", meanIntervals));
             }
         });
     }
@@ -93,26 +110,35 @@ public static partial class BitcoinScenarios
     /// </summary>
     public static ScenarioRun ShortInterval(Schedule schedule, BitcoinRules? rules = null)
     {
-        var all = rules ?? BitcoinRules.All;
-        var chain = ChainRules.Small with { BlockSeconds = all.BlocksFarApart ? 600 : 2 };
-        var cluster = new BitcoinCluster(schedule, new BitcoinClusterOptions { Rules = all, Chain = chain });
+        var rulesInForce = rules ?? BitcoinRules.All;
+        var chain = ChainRules.Small with { BlockSeconds = rulesInForce.BlocksFarApart ? 600 : 2 };
+        var cluster = new BitcoinCluster(schedule, new BitcoinClusterOptions { Rules = rulesInForce, Chain = chain });
         return cluster.Play(_ =>
         {
-            var (ours, theirs) = (cluster["p1"].Chain, cluster["p5"].Chain);
-            Step(cluster, $"Miners find a block about every {chain.BlockSeconds} seconds.", "p1", "p5");
-            if (Reaches(cluster, 60, () => ours.Height == theirs.Height && ours.Tip.Hash != theirs.Tip.Hash))
+            var p1Chain = cluster["p1"].Chain;
+            var p5Chain = cluster["p5"].Chain;
+            AddFrame(cluster, $"Miners find a block about every {chain.BlockSeconds} seconds.", "p1", "p5");
+            if (TryRunUntil(cluster, maxBlocks: 60, IsForked))
             {
-                Step(cluster, "Two miners find blocks before they hear of each other's. The chain forks.", "p1", "p5");
-                if (Reaches(cluster, 60, () => ours.Tip.Hash == theirs.Tip.Hash))
-                    Step(cluster, "One branch wins, and the work in the other branch is lost.", "p1", "p5");
+                AddFrame(
+                    cluster, "Two miners find blocks before they hear of each other's. The chain forks.", "p1", "p5");
+                if (TryRunUntil(cluster, maxBlocks: 60, HaveSameTip))
+                    AddFrame(cluster, "One branch wins, and the work in the other branch is lost.", "p1", "p5");
             }
 
             cluster.RunUntilBlocks(60);
-            var (stale, found) = (cluster.StaleShare("p1"), cluster.Found.Count);
-            cluster.Frame(
-                "The miners go on until the chain has 60 new blocks.",
-                ChainStrips.Bars("Blocks found", ("in the chain", found * (1 - stale)), ("stale", found * stale)));
-            cluster.Run.Judge(Useful, stale <= 0.1 ? null : $"{100 * stale:0} % of all {found} blocks were wasted.");
+            var staleShare = cluster.GetStaleShare("p1");
+            var blockCount = cluster.FoundBlocks.Count;
+            var chart = ChainStrips.DrawBars(
+                "Blocks found", ("in the chain", blockCount * (1 - staleShare)), ("stale", blockCount * staleShare));
+            cluster.Frame("The miners go on until the chain has 60 new blocks.", chart);
+
+            var problem = $"{100 * staleShare:0} % of all {blockCount} blocks were wasted.";
+            cluster.Run.Judge(RareForks, staleShare <= 0.1 ? null : problem);
+
+            bool HaveSameTip() => p1Chain.Tip.Hash == p5Chain.Tip.Hash;
+
+            bool IsForked() => p1Chain.Height == p5Chain.Height && !HaveSameTip();
         });
     }
 
@@ -126,34 +152,48 @@ public static partial class BitcoinScenarios
     /// <param name="attacker">Its share of all hashing, above 0 and below 1.</param>
     public static ScenarioRun SelfishMiner(Schedule schedule, BitcoinRules? rules = null, double attacker = 0.4)
     {
-        var all = rules ?? BitcoinRules.All;
+        var rulesInForce = rules ?? BitcoinRules.All;
         var cluster = new BitcoinCluster(schedule, new BitcoinClusterOptions
         {
             Peers = 4,
-            Rules = all,
-            Attacker = all.MineHonestly ? PeerStrategy.Honest : PeerStrategy.Selfish,
+            Rules = rulesInForce,
+            Attacker = rulesInForce.MineHonestly ? PeerStrategy.Honest : PeerStrategy.Selfish,
             AttackerShare = attacker,
         });
         return cluster.Play(_ =>
         {
-            var (name, honest) = (BitcoinCluster.AttackerName, cluster["p1"]);
-            var plan = all.MineHonestly ? "publishes its blocks at once" : "keeps its blocks secret";
-            Step(cluster, $"A miner with {100 * attacker:0} % of the power {plan}.", "p1", name);
-            if (Reaches(cluster, 150, () => cluster[name].Chain.Height >= honest.Chain.Height + 2))
+            var minerName = BitcoinCluster.AttackerName;
+            var honestPeer = cluster["p1"];
+            var plan = rulesInForce.MineHonestly ? "publishes its blocks at once" : "keeps its blocks secret";
+            AddFrame(cluster, $"A miner with {100 * attacker:0} % of the power {plan}.", "p1", minerName);
+            if (TryRunUntil(cluster, maxBlocks: 150, IsTwoBlocksAhead))
             {
-                Step(cluster, "It gets two blocks ahead. The others still build on an older block.", "p1", name);
-                var switches = honest.Switches.Count;
-                if (Reaches(cluster, 150, () => honest.Switches.Count > switches))
-                    Step(cluster, "When they close in, it publishes. p1 has to drop the honest branch.", "p1", name);
+                AddFrame(
+                    cluster, "It gets two blocks ahead. The others still build on an older block.", "p1", minerName);
+                var earlierSwitches = honestPeer.Switches.Count;
+                if (TryRunUntil(cluster, maxBlocks: 150, () => honestPeer.Switches.Count > earlierSwitches))
+                    AddFrame(
+                        cluster,
+                        "When they close in, it publishes. p1 has to drop the honest branch.",
+                        "p1",
+                        minerName);
             }
 
             cluster.RunUntilBlocks(150);
-            var (gained, found) = (cluster.ShareOfChain(name, "p1"),
-                cluster.Found.Count(block => block.Miner == name) / (double)cluster.Found.Count);
-            cluster.Frame("The miner keeps this up for 150 blocks.", ChainStrips.Bars(
-                "The miner's share, in %", ("of all blocks", 100 * found), ("of the chain", 100 * gained)));
-            cluster.Run.Judge(Fair, gained <= found + 0.02 ? null
-                : $"The selfish miner found {100 * found:0} % of all blocks, but has {100 * gained:0} % of the chain.");
+            var chainShare = cluster.GetShareOfChain(minerName, "p1");
+            var foundShare =
+                cluster.FoundBlocks.Count(block => block.Miner == minerName) / (double)cluster.FoundBlocks.Count;
+            var chart = ChainStrips.DrawBars(
+                "The miner's share, in %", ("of all blocks", 100 * foundShare), ("of the chain", 100 * chainShare));
+            cluster.Frame("The miner keeps this up for 150 blocks.", chart);
+
+            const double tolerance = 0.02;
+            var isFair = chainShare <= foundShare + tolerance;
+            var problem = $"The selfish miner found {100 * foundShare:0} % of all blocks, "
+                + $"but has {100 * chainShare:0} % of the chain.";
+            cluster.Run.Judge(FairRewards, isFair ? null : problem);
+
+            bool IsTwoBlocksAhead() => cluster[minerName].Chain.Height >= honestPeer.Chain.Height + 2;
         });
     }
 
@@ -164,8 +204,12 @@ public static partial class BitcoinScenarios
     /// <param name="schedule">The seed or schedule of the run.</param>
     /// <param name="attacker">Its share of all hashing, above 0 and below 1.</param>
     public static ScenarioRun Majority(Schedule schedule, double attacker = 0.65) =>
-        PrivateFork(schedule, null, attacker);
+        PrivateFork(schedule, rules: null, attacker);
 
-    private static string Times(KnownBlock from, KnownBlock to) =>
-        ((double)to.Work / (double)from.Work).ToString("P0", CultureInfo.InvariantCulture);
+    private static string DescribeLossOfWork(ChainSwitch change)
+    {
+        var workRatio = (double)change.To.Work / (double)change.From.Work;
+        var percentage = workRatio.ToString("P0", CultureInfo.InvariantCulture);
+        return $"{change.Peer} dropped {change.Depth} blocks for a chain with {percentage} of the work.";
+    }
 }

@@ -22,27 +22,34 @@ public static partial class BitcoinScenarios
     {
         var cluster = new BitcoinCluster(schedule, new BitcoinClusterOptions { Rules = rules ?? BitcoinRules.All });
         var payments = new List<BitcoinTransaction>();
-        var isBack = false;
-        NodeId[] rows = ["p1", "p2", "p3"];
-        cluster.Run.Sometimes("a payment was in a block that was left", () => isBack);
+        var wasPaymentOrphaned = false;
+        NodeId[] shownPeers = ["p1", "p2", "p3"];
+        cluster.Run.Sometimes("a payment was in a block that was left", () => wasPaymentOrphaned);
         return cluster.Play(_ =>
         {
             cluster.Partition("p1", "p2");
             payments.Add(cluster["p1"].Pay(BitcoinCluster.ScriptOf("p3"), 10.Bitcoins()));
             cluster.RunFor(cluster.Interval);
             payments.Add(cluster["p2"].Pay(BitcoinCluster.ScriptOf("p4"), 20.Bitcoins()));
-            Step(cluster, "p1 and p2 are cut off from the other six peers. They pay p3 and p4.", rows);
-            Step(cluster.RunFor(cluster.Interval * 12), "Both sides keep mining for two hours.", rows);
-            var confirmed = payments.Where(payment => cluster["p1"].Chain.Confirmations(payment.Txid) > 0).ToList();
+            AddFrame(cluster, "p1 and p2 are cut off from the other six peers. They pay p3 and p4.", shownPeers);
+
+            cluster.RunFor(cluster.Interval * 12);
+            AddFrame(cluster, "Both sides keep mining for two hours.", shownPeers);
+
+            var confirmedPayments =
+                payments.Where(payment => cluster["p1"].Chain.Confirmations(payment.Txid) > 0).ToList();
             cluster.Heal().RunFor(cluster.Interval * 3);
-            isBack = confirmed.Count > 0 && cluster["p1"].Switches.Count > 0;
-            Step(cluster, "The network heals, and each peer takes the longest branch that it hears of.", rows);
+            wasPaymentOrphaned = confirmedPayments.Count > 0 && cluster["p1"].Switches.Count > 0;
+            AddFrame(
+                cluster, "The network heals, and each peer takes the longest branch that it hears of.", shownPeers);
+
             cluster.RunFor(cluster.Interval * 15);
-            var mined = payments.Count(payment => cluster["p1"].Chain.Confirmations(payment.Txid) > 0);
-            Step(cluster, $"Hours later, the chain contains {mined} of the 2 payments.", rows);
-            cluster.Run.Judge(
-                Kept, confirmed.Select(payment => Lost(cluster, payment)).FirstOrDefault(lost => lost is not null));
-            cluster.Run.Judge(OneChain, Apart(cluster));
+            var minedCount = payments.Count(payment => cluster["p1"].Chain.Confirmations(payment.Txid) > 0);
+            AddFrame(cluster, $"Hours later, the chain contains {minedCount} of the 2 payments.", shownPeers);
+
+            var losses = confirmedPayments.Select(payment => DescribeIfLost(cluster, payment));
+            cluster.Run.Judge(NoLostPayments, losses.FirstOrDefault(loss => loss is not null));
+            cluster.Run.Judge(Convergence, FindDivergence(cluster));
         });
     }
 
@@ -53,29 +60,38 @@ public static partial class BitcoinScenarios
     public static ScenarioRun TwoSellers(Schedule schedule, BitcoinRules? rules = null)
     {
         var cluster = new BitcoinCluster(schedule, new BitcoinClusterOptions { Rules = rules ?? BitcoinRules.All });
-        var conflict = false;
-        cluster.Run.Sometimes("peers heard of different payments first", () => conflict);
+        var doPoolsConflict = false;
+        cluster.Run.Sometimes("peers heard of different payments first", () => doPoolsConflict);
         return cluster.Play(_ =>
         {
             var buyer = cluster["p1"].Wallet;
-            WalletCoin[] coin = [buyer.Coins[0]];
-            var toFirst = buyer.Pay(coin, BitcoinCluster.ScriptOf("p3"), 40.Bitcoins(), 1000);
-            var toSecond = buyer.Pay(coin, BitcoinCluster.ScriptOf("p6"), 40.Bitcoins(), 1000);
+            WalletCoin[] coins = [buyer.Coins[0]];
+            var toFirst = buyer.Pay(coins, BitcoinCluster.ScriptOf("p3"), 40.Bitcoins(), fee: 1000);
+            var toSecond = buyer.Pay(coins, BitcoinCluster.ScriptOf("p6"), 40.Bitcoins(), fee: 1000);
             cluster["p3"].Submit(toFirst);
             cluster["p6"].Submit(toSecond);
-            Step(cluster, "p1 signs two payments with the same coin. It gives one to p3 and one to p6.", "p3", "p6");
+            AddFrame(
+                cluster, "p1 signs two payments with the same coin. It gives one to p3 and one to p6.", "p3", "p6");
+
             cluster.RunFor(30.Seconds());
-            Step(cluster, $"The payments spread. {Delivered(cluster)}", "p3", "p6");
-            conflict = new[] { toFirst, toSecond }
-                .All(payment => cluster.Peers.Any(peer => peer.Pool.Find(payment.Txid) is not null));
+            AddFrame(cluster, $"The payments spread. {DescribeDeliveries(cluster)}", "p3", "p6");
+            BitcoinTransaction[] payments = [toFirst, toSecond];
+            doPoolsConflict = payments.All(IsInSomePool);
+
             cluster.RunUntilBlocks(1, "p3");
-            var mined = new[] { toFirst, toSecond }.Count(paid => cluster["p3"].Chain.Confirmations(paid.Txid) > 0);
-            Step(cluster, $"p3 accepts a block that contains {mined} of the 2 payments.", "p3", "p6");
+            var minedCount = payments.Count(payment => cluster["p3"].Chain.Confirmations(payment.Txid) > 0);
+            AddFrame(cluster, $"p3 accepts a block that contains {minedCount} of the 2 payments.", "p3", "p6");
+
             cluster.RunFor(cluster.Interval * 20);
-            Step(cluster, $"The chain grows. {Delivered(cluster)}", "p3", "p6");
-            cluster.Run.Judge(Final, Undone(cluster))
-                .Judge(Ignored(cluster["p3"], toFirst) ?? Ignored(cluster["p6"], toSecond));
+            AddFrame(cluster, $"The chain grows. {DescribeDeliveries(cluster)}", "p3", "p6");
+
+            cluster.Run.Judge(PaymentFinality, FindUndonePayment(cluster));
+            var ignoredPayment = CheckAcceptance(cluster["p3"], toFirst) ?? CheckAcceptance(cluster["p6"], toSecond);
+            cluster.Run.Judge(ignoredPayment);
         });
+
+        bool IsInSomePool(BitcoinTransaction payment) =>
+            cluster.Peers.Any(peer => peer.Pool.Find(payment.Txid) is not null);
     }
 
     /// <summary>
@@ -106,19 +122,28 @@ public static partial class BitcoinScenarios
             // The attack starts right after a new block, so that both branches begin level.
             cluster.RunUntilBlocks(1, BitcoinCluster.AttackerName);
             var seller = cluster["p1"];
-            cluster.Attacker<DoubleSpender>()
-                .Attack(BitcoinCluster.ScriptOf("p1"), 30.Bitcoins(), () => seller.Wallet.Accepted.Count > 0);
-            NodeId[] rows = ["p1", BitcoinCluster.AttackerName];
-            var last = 30 + (3 * confirmations);
+            cluster.GetAttacker<DoubleSpender>()
+                .StartAttack(BitcoinCluster.ScriptOf("p1"), 30.Bitcoins(), () => seller.Wallet.Accepted.Count > 0);
+            NodeId[] shownPeers = ["p1", BitcoinCluster.AttackerName];
+            var maxBlocks = 30 + (3 * confirmations);
             cluster.RunFor(10.Seconds());
-            Step(cluster, "The attacker pays p1, and starts a secret branch in which it pays itself instead.", rows);
-            if (Reaches(cluster, last, () => seller.Wallet.Accepted.Count > 0))
-                Step(cluster, $"Both branches grow. {Delivered(cluster)}", rows);
-            if (Reaches(cluster, last, () => Undone(cluster) is not null))
-                Step(cluster.RunFor(10.Seconds()), "The attacker publishes its longer branch. p1 switches.", rows);
-            cluster.RunUntilBlocks(last);
-            Step(cluster, "The miners keep extending the longest branch.", rows);
-            cluster.Run.Judge(Final, Undone(cluster));
+            AddFrame(
+                cluster,
+                "The attacker pays p1, and starts a secret branch in which it pays itself instead.",
+                shownPeers);
+
+            if (TryRunUntil(cluster, maxBlocks, () => seller.Wallet.Accepted.Count > 0))
+                AddFrame(cluster, $"Both branches grow. {DescribeDeliveries(cluster)}", shownPeers);
+            if (TryRunUntil(cluster, maxBlocks, () => FindUndonePayment(cluster) is not null))
+            {
+                cluster.RunFor(10.Seconds());
+                AddFrame(cluster, "The attacker publishes its longer branch. p1 switches.", shownPeers);
+            }
+
+            cluster.RunUntilBlocks(maxBlocks);
+            AddFrame(cluster, "The miners keep extending the longest branch.", shownPeers);
+
+            cluster.Run.Judge(PaymentFinality, FindUndonePayment(cluster));
         });
     }
 
@@ -129,52 +154,81 @@ public static partial class BitcoinScenarios
     /// </summary>
     public static ScenarioRun Sybil(Schedule schedule, BitcoinRules? rules = null)
     {
-        const int identities = 40;
+        const int sybilCount = 40;
         var cluster = new BitcoinCluster(schedule, new BitcoinClusterOptions { Rules = rules ?? BitcoinRules.All });
         return cluster.Play(_ =>
         {
-            var (z, q, attacker) = (cluster["p2"], cluster["p5"], cluster["p1"].Wallet);
-            WalletCoin[] coin = [attacker.Coins[0]];
-            var (toZ, toQ) = (attacker.Pay(coin, z.Wallet.Script, 40.Bitcoins(), 1000),
-                attacker.Pay(coin, q.Wallet.Script, 40.Bitcoins(), 1000));
-            var lies = new Dictionary<NodeId, Hash256> { [z.Self] = toZ.Txid, [q.Self] = toQ.Txid };
-            var names = Enumerable.Range(1, identities).Select(number => new NodeId($"y{number}")).ToList();
-            foreach (var name in names) cluster.Run.Add(name, () => new SybilIdentity(lies));
-            z.Submit(toZ);
-            q.Submit(toQ);
-            Step(cluster.RunFor(20.Seconds()), "The attacker pays both p2 and p5 with the same coin.", "p2", "p5");
+            var firstSeller = cluster["p2"];
+            var secondSeller = cluster["p5"];
+            var attacker = cluster["p1"].Wallet;
+            WalletCoin[] coins = [attacker.Coins[0]];
+            var toFirst = attacker.Pay(coins, firstSeller.Wallet.Script, 40.Bitcoins(), fee: 1000);
+            var toSecond = attacker.Pay(coins, secondSeller.Wallet.Script, 40.Bitcoins(), fee: 1000);
+            var txidBySeller = new Dictionary<NodeId, Hash256>
+            {
+                [firstSeller.Self] = toFirst.Txid,
+                [secondSeller.Self] = toSecond.Txid,
+            };
+            var sybilNames = Enumerable.Range(1, sybilCount).Select(number => new NodeId($"y{number}")).ToList();
+            foreach (var name in sybilNames) cluster.Run.Add(name, () => new SybilIdentity(txidBySeller));
+
+            firstSeller.Submit(toFirst);
+            secondSeller.Submit(toSecond);
+            cluster.RunFor(20.Seconds());
+            AddFrame(cluster, "The attacker pays both p2 and p5 with the same coin.", "p2", "p5");
             cluster.Frame(
-                $"It invents {identities} peers. They will tell each seller that its own payment came first.",
-                ChainStrips.Bars("Voters", ("real", cluster.Names.Count), ("made up", names.Count)));
-            foreach (var seller in new[] { z, q }) seller.Poll(coin[0].OutPoint, [.. cluster.Names, .. names]);
-            Step(cluster.RunFor(10.Seconds()), $"The votes come in. {Delivered(cluster)}", "p2", "p5");
-            Step(cluster.RunFor(cluster.Interval * 20), "Only one of the sellers can get the coin.", "p2", "p5");
-            cluster.Run.Judge(OneSale, z.Wallet.Accepted.Count > 0 && q.Wallet.Accepted.Count > 0
-                ? $"p2 and p5 both delivered, because {identities} made-up identities outvoted the real peers."
-                : null);
+                $"It invents {sybilCount} peers. They will tell each seller that its own payment came first.",
+                ChainStrips.DrawBars("Voters", ("real", cluster.Names.Count), ("made up", sybilNames.Count)));
+
+            NodeId[] voters = [.. cluster.Names, .. sybilNames];
+            firstSeller.StartPoll(coins[0].OutPoint, voters);
+            secondSeller.StartPoll(coins[0].OutPoint, voters);
+            cluster.RunFor(10.Seconds());
+            AddFrame(cluster, $"The votes come in. {DescribeDeliveries(cluster)}", "p2", "p5");
+
+            cluster.RunFor(cluster.Interval * 20);
+            AddFrame(cluster, "Only one of the sellers can get the coin.", "p2", "p5");
+
+            var haveBothDelivered = firstSeller.Wallet.Accepted.Count > 0 && secondSeller.Wallet.Accepted.Count > 0;
+            var problem =
+                $"p2 and p5 both delivered, because {sybilCount} made-up identities outvoted the real peers.";
+            cluster.Run.Judge(OneSalePerCoin, haveBothDelivered ? problem : null);
         });
     }
 
     /// <summary>
     /// Adds a frame with the chains of some peers, and names each payment's payee.
     /// </summary>
-    private static void Step(BitcoinCluster cluster, string sentence, params NodeId[] peers) =>
-        cluster.Frame(sentence, cluster.Chains(peers, payment => payment.IsCoinbase ? null
-            : $"pay {cluster.Peers.First(peer => peer.Wallet.Script.Equals(payment.Outputs[0].ScriptPubKey)).Self}"));
-
-    /// <summary>Runs until something happens, or p1's chain has that many new blocks.</summary>
-    private static bool Reaches(BitcoinCluster cluster, int blocks, Func<bool> happens)
+    private static void AddFrame(BitcoinCluster cluster, string sentence, params NodeId[] peers)
     {
-        var (chain, end) = (cluster["p1"].Chain, cluster.HistoryLength - 1 + blocks);
-        cluster.Run.RunUntil(() => happens() || chain.Height >= end, cluster.Interval * 10 * blocks);
-        return happens();
+        cluster.Frame(sentence, cluster.Chains(peers, LabelPayment));
+
+        string? LabelPayment(BitcoinTransaction payment)
+        {
+            if (payment.IsCoinbase) return null;
+            var payee = cluster.Peers.First(peer => peer.Wallet.Script.Equals(payment.Outputs[0].ScriptPubKey));
+            return $"pay {payee.Self}";
+        }
     }
 
-    private static string Delivered(BitcoinCluster cluster)
+    /// <summary>Runs until something happens, or p1's chain has that many new blocks.</summary>
+    private static bool TryRunUntil(BitcoinCluster cluster, int maxBlocks, Func<bool> condition)
+    {
+        var chain = cluster["p1"].Chain;
+        var maxHeight = cluster.HistoryLength - 1 + maxBlocks;
+        var timeout = cluster.Interval * 10 * maxBlocks;
+        cluster.Run.RunUntil(() => condition() || chain.Height >= maxHeight, timeout);
+        return condition();
+    }
+
+    private static string DescribeDeliveries(BitcoinCluster cluster)
     {
         var sellers = cluster.HonestPeers.Where(peer => peer.Wallet.Accepted.Count > 0)
-            .Select(peer => peer.Self.Name).DefaultIfEmpty("Nobody").ToList();
-        return $"{Words.List(sellers)} {(sellers.Count == 1 ? "has" : "have")} handed over the goods.";
+            .Select(peer => peer.Self.Name)
+            .DefaultIfEmpty("Nobody")
+            .ToList();
+        var verb = sellers.Count == 1 ? "has" : "have";
+        return $"{Words.List(sellers)} {verb} handed over the goods.";
     }
 
     // Scenarios about the connections between peers, and the checks that all scenarios share.
@@ -191,7 +245,8 @@ public static partial class BitcoinScenarios
     {
         var cluster = new BitcoinCluster(
             schedule, new BitcoinClusterOptions { AttackerShare = 0.2, Confirmations = confirmations });
-        NodeId seller = "p8", attacker = BitcoinCluster.AttackerName;
+        NodeId seller = "p8";
+        var attacker = BitcoinCluster.AttackerName;
         return cluster.Play(_ =>
         {
             // The attacker is cut off from the others, so it builds only on its own blocks. Its
@@ -202,15 +257,15 @@ public static partial class BitcoinScenarios
                 cluster.Cut(attacker, other);
 
             var wallet = cluster[attacker].Wallet;
-            WalletCoin[] coin = [wallet.Coins[0]];
-            var (shown, hidden) = (wallet.Pay(coin, BitcoinCluster.ScriptOf(seller), 40.Bitcoins(), 1000),
-                wallet.Pay(coin, wallet.Script, 40.Bitcoins(), 1000));
-            cluster["p3"].Submit(hidden);
+            WalletCoin[] coins = [wallet.Coins[0]];
+            var payment = wallet.Pay(coins, BitcoinCluster.ScriptOf(seller), 40.Bitcoins(), fee: 1000);
+            var refund = wallet.Pay(coins, wallet.Script, 40.Bitcoins(), fee: 1000);
+            cluster["p3"].Submit(refund);
             cluster.RunFor(20.Seconds());
-            cluster[attacker].Submit(shown);
+            cluster[attacker].Submit(payment);
             cluster.RunFor(cluster.Interval * 40);
             cluster.Rewire(seller, "p1", "p2").RunFor(cluster.Interval * 2);
-            cluster.Run.Judge(Final, Undone(cluster));
+            cluster.Run.Judge(PaymentFinality, FindUndonePayment(cluster));
         });
     }
 
@@ -234,10 +289,12 @@ public static partial class BitcoinScenarios
             cluster.RunFor(60.Seconds());
             var newcomer = cluster.AddNewcomer("new", "p8", "p1");
             cluster.RunFor(cluster.Interval);
-            cluster.Run.Judge(
-                MaxWork,
-                newcomer.Chain.Tip.Hash == cluster["p1"].Chain.Tip.Hash ? null
-                    : $"The newcomer has a chain of height {newcomer.Chain.Height}; the one with most work has height {cluster["p1"].Chain.Height}.");
+
+            var bestChain = cluster["p1"].Chain;
+            var hasBestChain = newcomer.Chain.Tip.Hash == bestChain.Tip.Hash;
+            var problem = $"The newcomer has a chain of height {newcomer.Chain.Height}; "
+                + $"the one with most work has height {bestChain.Height}.";
+            cluster.Run.Judge(FollowsMostWork, hasBestChain ? null : problem);
             cluster.Run.Require(
                 newcomer.Chain.Find(cluster["p8"].Chain.Tip.Hash) is not null,
                 "The newcomer has not been told of the chain with less work, so it has refused nothing.");
@@ -245,28 +302,34 @@ public static partial class BitcoinScenarios
     }
 
     /// <summary>A payment that is in nobody's chain and nobody's pool any more.</summary>
-    private static string? Lost(BitcoinCluster cluster, BitcoinTransaction payment) =>
-        cluster.Peers.Any(
-            peer => peer.Chain.Confirmations(payment.Txid) > 0 || peer.Pool.Find(payment.Txid) is not null) ? null
-        : $"A block that paid {Satoshis.Text(payment.Outputs[0].Amount)} was dropped, and nobody kept the payment.";
+    private static string? DescribeIfLost(BitcoinCluster cluster, BitcoinTransaction payment)
+    {
+        if (cluster.Peers.Any(peer => IsInChainOrPool(peer, payment.Txid))) return null;
+        var amount = Satoshis.Text(payment.Outputs[0].Amount);
+        return $"A block that paid {amount} was dropped, and nobody kept the payment.";
+    }
+
+    private static bool IsInChainOrPool(BitcoinPeer peer, Hash256 txid) =>
+        peer.Chain.Confirmations(txid) > 0 || peer.Pool.Find(txid) is not null;
 
     /// <summary>A confirmed payment that its payee has not accepted.</summary>
-    private static Violation? Ignored(BitcoinPeer seller, BitcoinTransaction payment) =>
-        seller.Chain.Confirmations(payment.Txid) <= seller.Wallet.Confirmations || seller.Wallet.Accepted.Count > 0
-            ? null
-            : new(Delivers, $"{seller.Self} has been paid, but does not deliver.") { IsLiveness = true };
+    private static Violation? CheckAcceptance(BitcoinPeer seller, BitcoinTransaction payment)
+    {
+        if (seller.Chain.Confirmations(payment.Txid) <= seller.Wallet.Confirmations) return null;
+        if (seller.Wallet.Accepted.Count > 0) return null;
+        return new(EventualAcceptance, $"{seller.Self} has been paid, but does not deliver.") { IsLiveness = true };
+    }
 
     /// <summary>
     /// A payment that its payee has accepted and that its own chain does not have any more.
     /// </summary>
-    private static string? Undone(BitcoinCluster cluster)
+    private static string? FindUndonePayment(BitcoinCluster cluster)
     {
         foreach (var peer in cluster.HonestPeers)
         {
-            var undone = peer.Wallet.Accepted.FirstOrDefault(
-                accepted => peer.Chain.Confirmations(accepted.Txid) == 0 && peer.Pool.Find(accepted.Txid) is null);
-            if (undone is not null)
-                return $"{peer.Self} delivered after {Words.Count(undone.Confirmations, "confirmation")}, "
+            var undoneSale = peer.Wallet.Accepted.FirstOrDefault(sale => !IsInChainOrPool(peer, sale.Txid));
+            if (undoneSale is not null)
+                return $"{peer.Self} delivered after {Words.Count(undoneSale.Confirmations, "confirmation")}, "
                     + "but the coin has gone elsewhere.";
         }
 
@@ -274,15 +337,20 @@ public static partial class BitcoinScenarios
     }
 
     /// <summary>Peers whose chains differ in more than their last blocks.</summary>
-    private static string? Apart(BitcoinCluster cluster)
+    private static string? FindDivergence(BitcoinCluster cluster)
     {
-        const int last = 6;
-        var first = cluster["p1"].Chain;
-        var apart = cluster.Peers.FirstOrDefault(peer => Shared(first, peer.Chain).Height < first.Height - last);
-        return apart is null ? null : $"{apart.Self} and p1 have different chains.";
+        const int maxForkDepth = 6;
+        var chain = cluster["p1"].Chain;
+        foreach (var peer in cluster.Peers)
+        {
+            var forkDepth = chain.Height - FindLastCommonBlock(chain, peer.Chain).Height;
+            if (forkDepth > maxForkDepth) return $"{peer.Self} and p1 have different chains.";
+        }
+
+        return null;
     }
 
-    private static KnownBlock Shared(BlockChain chain, BlockChain other) =>
+    private static KnownBlock FindLastCommonBlock(BlockChain chain, BlockChain other) =>
         other.Blocks.Last(block => chain.Find(block.Hash) is { } known && chain.IsInChain(known));
 
     // The hard scenario.
@@ -307,10 +375,14 @@ public static partial class BitcoinScenarios
         });
         var liar = new BitcoinLiar(cluster, random);
         var workload = new BitcoinWorkload(cluster, random.Fork("workload"));
-        cluster.Run.Always(() => workload.Broken).Operations = [.. workload.Operations, .. cluster.HonestPeers.Select(
-            peer => new ClientOperation(peer.Self, "cheat", process => liar.Cheat((BitcoinPeer)process)))];
-        cluster.Run.SometimesInTheEnd(
-            "a peer leaves six blocks", () => cluster.Peers.Any(peer => peer.Switches.Any(left => left.Depth >= 6)));
+        cluster.Run.Always(() => workload.FirstViolation);
+        cluster.Run.Operations = [.. workload.Operations, .. cluster.HonestPeers.Select(CreateCheatOperation)];
+        cluster.Run.SometimesInTheEnd("a peer leaves six blocks", () => cluster.Peers.Any(HasAbandonedSixBlocks));
         return HardScenario.Play(cluster, new Swarm(Request: 10.Seconds(), Timeout: 2 * cluster.Interval));
+
+        ClientOperation CreateCheatOperation(BitcoinPeer peer) =>
+            new(peer.Self, "cheat", process => liar.Cheat((BitcoinPeer)process));
+
+        static bool HasAbandonedSixBlocks(BitcoinPeer peer) => peer.Switches.Any(change => change.Depth >= 6);
     }
 }

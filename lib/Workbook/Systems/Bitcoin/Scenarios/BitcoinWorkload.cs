@@ -11,37 +11,50 @@ internal sealed class BitcoinWorkload(BitcoinCluster cluster, Rng random)
     private readonly BitcoinScript[] _payees = [.. cluster.HonestPeers.Take(3).Select(peer => peer.Wallet.Script)];
 
     /// <summary>The first payment that differs from its request.</summary>
-    public Violation? Broken { get; private set; }
+    public Violation? FirstViolation { get; private set; }
 
     public IEnumerable<ClientOperation> Operations =>
     [
-        .. cluster.HonestPeers.Select(
-            peer => new ClientOperation(peer.Self, $"pay from {peer.Self}", process => Pay((BitcoinPeer)process))),
-        .. cluster.Run.Operations.Where(operation => operation.IsRead || operation.Name == BitcoinCluster.FindBlock),
+        .. cluster.HonestPeers.Select(CreatePayOperation),
+        .. cluster.Run.Operations.Where(IsReadOrMining),
     ];
+
+    private static bool IsReadOrMining(ClientOperation operation) =>
+        operation.IsRead || operation.Name == BitcoinCluster.FindBlock;
+
+    private ClientOperation CreatePayOperation(BitcoinPeer peer) =>
+        new(peer.Self, $"pay from {peer.Self}", process => Pay((BitcoinPeer)process));
 
     /// <summary>Pays an amount that leaves change, leaves none, or needs a second coin.</summary>
     private async Task<string> Pay(BitcoinPeer peer)
     {
         var coins = peer.Wallet.Coins;
         if (coins.Count == 0) return "refused: no coin";
-        var amount = random.Pick([1.Bitcoins(), (coins[0].Amount - Fee) / 2, coins[0].Amount - Fee, coins[0].Amount]);
+
+        var coinAfterFee = coins[0].Amount - Fee;
+        var amount = random.Pick([1.Bitcoins(), coinAfterFee / 2, coinAfterFee, coins[0].Amount]);
         if (amount < Payment.Dust || amount + Fee >= coins.Sum(coin => coin.Amount)) return "refused: too little money";
-        var wanted = new TxOutput(amount, random.Pick(_payees));
-        var payment = await peer.PayAndWait(wanted.ScriptPubKey, amount);
-        var spent = coins.IntersectBy(payment.Inputs.Select(input => input.Previous), coin => coin.OutPoint);
-        if (FindFlaw(peer.Wallet, payment, wanted, spent.Sum(coin => coin.Amount)) is { } flaw)
-            Broken ??= new(TrueBooks, $"{peer.Self} is asked to pay {Satoshis.Text(amount)}, but {flaw}.");
+
+        var requestedOutput = new TxOutput(amount, random.Pick(_payees));
+        var payment = await peer.PayAndWait(requestedOutput.ScriptPubKey, amount);
+
+        var spentOutPoints = payment.Inputs.Select(input => input.Previous).ToHashSet();
+        var spentAmount = coins.Where(coin => spentOutPoints.Contains(coin.OutPoint)).Sum(coin => coin.Amount);
+        if (FindFlaw(peer.Wallet, payment, requestedOutput, spentAmount) is { } flaw)
+            FirstViolation ??= new(CorrectWallets, $"{peer.Self} is asked to pay {Satoshis.Text(amount)}, but {flaw}.");
         return cluster.RecordPayment(peer, payment);
     }
 
-    private static string? FindFlaw(BitcoinWallet wallet, BitcoinTransaction payment, TxOutput wanted, long spent)
+    private static string? FindFlaw(
+        BitcoinWallet wallet, BitcoinTransaction payment, TxOutput requestedOutput, long spentAmount)
     {
         var outputs = payment.Outputs.ToList();
-        if (!outputs.Remove(wanted)) return "the payee does not get that";
+        if (!outputs.Contains(requestedOutput)) return "the payee does not get that";
+
+        outputs.Remove(requestedOutput);
         var change = outputs.Where(output => output.ScriptPubKey.Equals(wallet.Script)).Sum(output => output.Amount);
-        var cost = spent - change;
-        if (cost > wanted.Amount + Fee + Payment.Dust) return $"gives away {Satoshis.Text(cost)}";
+        var cost = spentAmount - change;
+        if (cost > requestedOutput.Amount + Fee + Payment.Dust) return $"gives away {Satoshis.Text(cost)}";
         return wallet.Accepted.Any(income => income.Txid == payment.Txid) ? "counts its own money as income" : null;
     }
 }

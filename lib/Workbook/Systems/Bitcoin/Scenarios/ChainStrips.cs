@@ -6,6 +6,9 @@ namespace Workbook.Bitcoin;
 /// <summary>The pictures in stories about a chain.</summary>
 internal static class ChainStrips
 {
+    private const double PlainCellWidth = 1;
+    private const double LabeledCellWidth = 1.7;
+
     /// <summary>
     /// One row per peer: its chain, and then its pool. Blocks that all rows share have no color.
     /// </summary>
@@ -15,47 +18,70 @@ internal static class ChainStrips
     public static StripDiagram Chains(
         this BitcoinCluster cluster, NodeId[] peers, Func<BitcoinTransaction, string?>? label = null)
     {
-        var chains = peers.Select(peer => (cluster[peer] as PrivateBranchPeer)?.Branch ?? cluster[peer].Chain).ToList();
-        var shared = Enumerable.Range(0, chains.Min(chain => chain.Height) + 1)
-            .Last(height => chains.DistinctBy(chain => chain[height].Hash).Count() == 1);
-        return new("Each peer's chain", peers.Select((peer, row) =>
+        var chains = peers.Select(peer => cluster[peer].MiningChain).ToList();
+        var sharedHeight = FindLastSharedHeight(chains);
+        return new StripDiagram("Each peer's chain", peers.Select(DrawRow));
+
+        Strip DrawRow(NodeId peer, int row)
         {
-            var (cells, plain) = (new List<StripCell>(), 0);
+            var cells = new List<StripCell>();
+            var plainBlockCount = 0;
             foreach (var block in chains[row].Blocks)
             {
                 // Peers on the same branch share its color.
                 var branch = chains.FindIndex(
                     chain => chain.Height >= block.Height && chain[block.Height].Hash.Equals(block.Hash));
-                var (names, hue) = (Names(block.Block!.Transactions), block.Height > shared ? branch : (int?)null);
-                plain = names.Length > 0 ? 0 : block.Height == shared + 1 ? 1 : plain + 1;
+                var labels = JoinLabels(block.Block!.Transactions);
+                int? hue = block.Height > sharedHeight ? branch : null;
+                if (labels.Length > 0)
+                {
+                    AddCell(LabeledCellWidth, labels, hue, Accent.Strong);
+                    plainBlockCount = 0;
+                    continue;
+                }
 
-                // Consecutive blocks without a named transaction share one cell.
-                if (plain > 1) cells[^1] = cells[^1] with { Label = $"{plain} blocks" };
-                else if (plain == 1) Add(1, "1 block", hue, Accent.Normal);
-                else Add(1.7, names, hue, Accent.Strong);
+                // Consecutive blocks without a named transaction share one cell, up to the fork.
+                var startsBranch = block.Height == sharedHeight + 1;
+                plainBlockCount = startsBranch ? 1 : plainBlockCount + 1;
+                if (plainBlockCount == 1) AddCell(PlainCellWidth, "1 block", hue, Accent.Normal);
+                else cells[^1] = cells[^1] with { Label = $"{plainBlockCount} blocks" };
             }
 
             var pool = (cluster[peer] as PrivateBranchPeer)?.BranchPool ?? cluster[peer].Pool;
-            var waiting = Names(pool.Transactions.Select(pooled => pooled.Transaction));
-            if (waiting.Length > 0) Add(1.7, $"waiting: {waiting}", null, Accent.Pale);
+            var pendingLabels = JoinLabels(pool.Transactions.Select(pooled => pooled.Transaction));
+            if (pendingLabels.Length > 0)
+                AddCell(LabeledCellWidth, $"waiting: {pendingLabels}", hue: null, Accent.Pale);
             return new Strip(peer.Name, cells);
 
-            void Add(double width, string text, int? hue, Accent accent)
+            void AddCell(double width, string text, int? hue, Accent accent)
             {
                 var from = cells.LastOrDefault()?.To ?? 0;
                 cells.Add(new(from, from + width, text, hue, accent));
             }
-        }));
+        }
 
-        string Names(IEnumerable<BitcoinTransaction> transactions) =>
+        string JoinLabels(IEnumerable<BitcoinTransaction> transactions) =>
             label is null ? "" : string.Join(", ", transactions.Select(label).OfType<string>());
     }
 
     /// <summary>A bar chart. A bar is never too short for its number.</summary>
-    public static StripDiagram Bars(string title, params IReadOnlyList<(string Name, double Value)> bars)
+    public static StripDiagram DrawBars(string title, params IReadOnlyList<(string Name, double Value)> bars)
     {
-        var shortest = Math.Max(1, bars.Max(bar => bar.Value)) / 10;
-        return new(title, bars.Select(bar =>
-            new Strip(bar.Name, [new(0, Math.Max(shortest, bar.Value), Words.Number(Math.Round(bar.Value)))])));
+        var minLength = Math.Max(1, bars.Max(bar => bar.Value)) / 10;
+        return new StripDiagram(title, bars.Select(DrawBar));
+
+        Strip DrawBar((string Name, double Value) bar)
+        {
+            var length = Math.Max(minLength, bar.Value);
+            var label = Words.Number(Math.Round(bar.Value));
+            return new Strip(bar.Name, [new StripCell(0, length, label)]);
+        }
+    }
+
+    private static int FindLastSharedHeight(List<BlockChain> chains)
+    {
+        var height = chains.Min(chain => chain.Height);
+        while (chains.Exists(chain => chain[height].Hash != chains[0][height].Hash)) height--;
+        return height;
     }
 }

@@ -18,63 +18,72 @@ internal abstract class PrivateBranchPeer(PeerSettings settings) : BitcoinPeer(s
     public MemoryPool? BranchPool { get; private set; }
 
     /// <summary>Whether the other peers would prefer the private chain.</summary>
-    protected bool IsAhead => Branch is not null
-        && (Settings.Rules.MostWorkWins ? Branch.Tip.Work > Chain.Tip.Work : Branch.Height > Chain.Height);
+    protected bool IsAhead
+    {
+        get
+        {
+            if (Branch is null) return false;
+            return Settings.Rules.MostWorkWins ? Branch.Tip.Work > Chain.Tip.Work : Branch.Height > Chain.Height;
+        }
+    }
 
     internal override BlockChain MiningChain => Branch ?? Chain;
 
     /// <summary>Begins a private chain with the blocks given, which all know.</summary>
-    protected void Begin(IEnumerable<BitcoinBlock> known)
+    protected void StartBranch(IEnumerable<BitcoinBlock> sharedBlocks)
     {
-        Branch = new BlockChain(Settings.Chain, Settings.Rules, Settings.Checked);
-        foreach (var block in known) Branch.Add(block);
+        Branch = new BlockChain(Settings.Chain, Settings.Rules, Settings.ScriptCache);
+        foreach (var block in sharedBlocks) Branch.Add(block);
         BranchPool = new MemoryPool(Branch);
-        StartClock();
+        RestartMiningTimer();
     }
 
     /// <summary>Shows everybody the private chain, and mines with the others again.</summary>
-    protected void ShowBranch()
+    protected void PublishBranch()
     {
-        var shown = Branch!.Blocks.Where(block => Chain.Find(block.Hash) is null)
+        var secretBlocks = Branch!.Blocks.Where(block => Chain.Find(block.Hash) is null)
             .Select(block => block.Block!)
             .ToList();
-        Note(new BranchRevealed(shown.Count));
-        End();
-        foreach (var block in shown) Take(block, null);
+        Note(new BranchRevealed(secretBlocks.Count));
+        EndBranch();
+        foreach (var block in secretBlocks) ProcessBlock(block, from: null);
     }
 
     /// <summary>Mines with the others again.</summary>
-    protected void End()
+    protected void EndBranch()
     {
-        (Branch, BranchPool) = (null, null);
-        StartClock();
+        Branch = null;
+        BranchPool = null;
+        RestartMiningTimer();
     }
 
-    private protected override BlockTemplate MiningTemplate() =>
-        Branch is null ? base.MiningTemplate() : BranchPool!.Template(Wallet.Script, BranchTime(), Self.Name);
+    private protected override BlockTemplate CreateMiningTemplate() => Branch is null
+        ? base.CreateMiningTemplate()
+        : BranchPool!.CreateTemplate(Wallet.Script, GetNextBlockTime(), Self.Name);
 
     /// <summary>The time that its next private block claims, in seconds since 1970.</summary>
-    protected virtual long BranchTime() => Clock;
+    protected virtual long GetNextBlockTime() => Clock;
 
-    private protected override void Found(BitcoinBlock block)
+    private protected override void OnBlockFound(BitcoinBlock block)
     {
         if (Branch is null)
         {
-            base.Found(block);
+            base.OnBlockFound(block);
             return;
         }
 
-        BranchPool!.Follow(Branch.Add(block));
-        Consider();
+        var change = Branch.Add(block);
+        BranchPool!.ApplyChange(change);
+        DecideNextMove();
     }
 
-    private protected override void Heard(KnownBlock block)
+    private protected override void OnBlockReceived(KnownBlock block)
     {
-        if (Branch is not null) Consider();
+        if (Branch is not null) DecideNextMove();
     }
 
     /// <summary>Decides whether to go on, to give up, or to show what it has.</summary>
-    protected abstract void Consider();
+    protected abstract void DecideNextMove();
 }
 
 /// <summary>
@@ -84,7 +93,7 @@ internal abstract class PrivateBranchPeer(PeerSettings settings) : BitcoinPeer(s
 internal sealed class DoubleSpender(PeerSettings settings) : PrivateBranchPeer(settings)
 {
     /// <summary>The attacker gives up when it is more than this many blocks behind.</summary>
-    private const int Hopeless = 10;
+    private const int MaxBlocksBehind = 10;
 
     private Func<bool> _isDelivered = () => false;
 
@@ -92,35 +101,32 @@ internal sealed class DoubleSpender(PeerSettings settings) : PrivateBranchPeer(s
     /// <param name="seller">The seller's output script.</param>
     /// <param name="amount">Satoshis.</param>
     /// <param name="isDelivered">Whether the seller has accepted.</param>
-    /// <returns>The payment, and the one that is to take its place.</returns>
-    public (BitcoinTransaction Paid, BitcoinTransaction Kept) Attack(
-        BitcoinScript seller, long amount, Func<bool> isDelivered)
+    public void StartAttack(BitcoinScript seller, long amount, Func<bool> isDelivered)
     {
         _isDelivered = isDelivered;
         WalletCoin[] coins = [Wallet.Coins[0]];
-        var (paid, kept) =
-            (Wallet.Pay(coins, seller, amount, fee: 1000), Wallet.Pay(coins, Wallet.Script, amount, fee: 2000));
-        Begin(Chain.Blocks.Select(block => block.Block!));
-        BranchPool!.Add(kept);
-        Submit(paid);
-        return (paid, kept);
+        var payment = Wallet.Pay(coins, seller, amount, fee: 1000);
+        var refund = Wallet.Pay(coins, Wallet.Script, amount, fee: 2000);
+        StartBranch(Chain.Blocks.Select(block => block.Block!));
+        BranchPool!.Add(refund);
+        Submit(payment);
     }
 
     /// <summary>Begins a private chain at any time, also long after the payment.</summary>
     /// <param name="height">The first height at which the private chain differs.</param>
-    /// <param name="kept">The transaction that is to replace the payment.</param>
+    /// <param name="refund">The transaction that is to replace the payment.</param>
     /// <param name="isDelivered">Whether the seller has handed over the goods.</param>
-    public void Rewrite(int height, BitcoinTransaction kept, Func<bool> isDelivered)
+    public void RewriteHistory(int height, BitcoinTransaction refund, Func<bool> isDelivered)
     {
         _isDelivered = isDelivered;
-        Begin(Chain.Blocks.Take(height).Select(block => block.Block!));
-        BranchPool!.Add(kept);
+        StartBranch(Chain.Blocks.Take(height).Select(block => block.Block!));
+        BranchPool!.Add(refund);
     }
 
-    protected override void Consider()
+    protected override void DecideNextMove()
     {
-        if (_isDelivered() && IsAhead) ShowBranch();
-        else if (Chain.Height - Branch!.Height > Hopeless) End();
+        if (_isDelivered() && IsAhead) PublishBranch();
+        else if (Chain.Height - Branch!.Height > MaxBlocksBehind) EndBranch();
     }
 }
 
@@ -137,59 +143,63 @@ internal sealed record BlockEdited(int Height) : TraceEvent
 internal sealed class Forger(PeerSettings settings) : PrivateBranchPeer(settings)
 {
     /// <summary>The edited block, and the blocks that followed it at that time.</summary>
-    public IReadOnlyList<BitcoinBlock> Copy { get; private set; } = [];
+    public IReadOnlyList<BitcoinBlock> EditedBranch { get; private set; } = [];
 
     /// <summary>Replaces the payments of an old block, and offers the result to all.</summary>
     /// <param name="height">The block's height.</param>
     /// <param name="payment">The payment that takes their place. Its fee must be the same.</param>
-    public void Edit(int height, BitcoinTransaction payment)
+    public void EditBlock(int height, BitcoinTransaction payment)
     {
         List<BitcoinBlock> blocks = [.. Chain.Blocks.Select(known => known.Block!)];
-        BitcoinTransaction[] contents = [blocks[height].Transactions[0], payment];
-        var edited =
-            new BitcoinBlock(blocks[height].Header with { MerkleRoot = MerkleTree.Of(contents).Root }, contents);
-        Copy = [edited, .. blocks.Skip(height + 1)];
-        Begin(blocks.Take(height));
+        var coinbase = blocks[height].Transactions[0];
+        BitcoinTransaction[] contents = [coinbase, payment];
+        var header = blocks[height].Header with { MerkleRoot = MerkleTree.Of(contents).Root };
+        var editedBlock = new BitcoinBlock(header, contents);
+        EditedBranch = [editedBlock, .. blocks.Skip(height + 1)];
+
+        StartBranch(blocks.Take(height));
         BranchPool!.Add(payment);
         Note(new BlockEdited(height));
-        foreach (var neighbor in Neighbors) Send(neighbor, new BlockMessage(edited));
+        foreach (var neighbor in Neighbors) Send(neighbor, new BlockMessage(editedBlock));
 
         // The new hash may meet the target by luck. And if nobody checks, any hash will do.
-        if (Branch!.Tree.Fault(edited.Header) is null) Win(edited);
+        if (Branch!.Tree.FindFault(editedBlock.Header) is null) CompleteMining(editedBlock);
         if (Settings.Chain.ProofOfWork) return;
-        while (Branch is not null) Win(MiningTemplate().Build());
+
+        // The branch is published, and so becomes null, as soon as it is ahead.
+        while (Branch is not null) CompleteMining(CreateMiningTemplate().Build());
 
         // One more block is free, too, and beats an honest block that is still on its way.
-        Win(MiningTemplate().Build());
+        CompleteMining(CreateMiningTemplate().Build());
     }
 
-    protected override void Consider()
+    protected override void DecideNextMove()
     {
-        if (IsAhead) ShowBranch();
+        if (IsAhead) PublishBranch();
     }
 }
 
 /// <summary>
-/// Mines a chain from the first block on, as cheaply as the rules for times let it: all blocks
-/// claim to be early, and the last of each period two hours after the clock, so that each period
-/// seems to have taken all the time there was and the difficulty stays as low as it can be.
+/// The time warp attack, on a chain of its own from the first block. All blocks claim an early
+/// time, but the last of each period claims two hours after the clock. So each period seems very
+/// long, and the difficulty stays at its minimum.
 /// </summary>
 internal sealed class TimeWarper(PeerSettings settings) : PrivateBranchPeer(settings)
 {
     /// <summary>Begins to mine in private.</summary>
-    public void Attack() => Begin([]);
+    public void StartAttack() => StartBranch([]);
 
-    protected override long BranchTime()
+    protected override long GetNextBlockTime()
     {
-        var (height, period) = (Branch!.Height + 1, Settings.Chain.RetargetInterval);
-        return period > 0 && (height + 1) % period == 0
-            ? Clock + BlockTree.MaxSecondsAhead
-            : ChainRules.FirstTime + height;
+        var height = Branch!.Height + 1;
+        var period = Settings.Chain.RetargetInterval;
+        var isLastOfPeriod = period > 0 && (height + 1) % period == 0;
+        return isLastOfPeriod ? Clock + BlockTree.MaxSecondsAhead : ChainRules.FirstTime + height;
     }
 
-    protected override void Consider()
+    protected override void DecideNextMove()
     {
         // It tries its luck with any longer branch, so the honest peers must refuse it themselves.
-        if (Branch!.Height > Chain.Height) ShowBranch();
+        if (Branch!.Height > Chain.Height) PublishBranch();
     }
 }

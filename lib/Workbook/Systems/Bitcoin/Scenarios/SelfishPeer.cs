@@ -6,9 +6,14 @@ namespace Workbook.Bitcoin;
 /// </summary>
 internal sealed class SelfishPeer(PeerSettings settings) : BitcoinPeer(settings)
 {
-    private readonly List<BitcoinBlock> _kept = [];
-    private int _length;
-    private int? _publicHeight, _ownHeight;
+    private readonly List<BitcoinBlock> _secretBlocks = [];
+
+    // The paper's privateBranchLen: its own blocks since the fork, whether published or not.
+    private int _privateBranchLength;
+
+    // Both start at the chain's height, which is known only after the peer has booted.
+    private int? _publicHeight;
+    private int? _ownHeight;
 
     private int PublicHeight
     {
@@ -22,20 +27,21 @@ internal sealed class SelfishPeer(PeerSettings settings) : BitcoinPeer(settings)
         set => _ownHeight = value;
     }
 
-    private protected override bool IsSecret(Hash256 hash) => _kept.Exists(block => block.Hash == hash);
+    private protected override bool IsSecret(Hash256 hash) => _secretBlocks.Exists(block => block.Hash == hash);
 
-    private protected override void Found(BitcoinBlock block)
+    private protected override void OnBlockFound(BitcoinBlock block)
     {
-        var wasLevel = OwnHeight == PublicHeight;
-        _kept.Add(block);
-        Take(block, null);
-        (OwnHeight, _length) = (Chain.Height, _length + 1);
+        var wasTied = OwnHeight == PublicHeight;
+        _secretBlocks.Add(block);
+        ProcessBlock(block, from: null);
+        OwnHeight = Chain.Height;
+        _privateBranchLength++;
 
         // Two branches of one block each, and now one more: the race is won.
-        if (wasLevel && _length == 2) PublishAll();
+        if (wasTied && _privateBranchLength == 2) PublishAll();
     }
 
-    private protected override void Heard(KnownBlock block)
+    private protected override void OnBlockReceived(KnownBlock block)
     {
         if (block.Height <= PublicHeight) return;
         var lead = OwnHeight - PublicHeight;
@@ -43,31 +49,34 @@ internal sealed class SelfishPeer(PeerSettings settings) : BitcoinPeer(settings)
         switch (lead)
         {
             case <= 0:
-                _kept.Clear();
-                (OwnHeight, _length) = (block.Height, 0);
+                // The others have won, so start again on their chain.
+                _secretBlocks.Clear();
+                OwnHeight = block.Height;
+                _privateBranchLength = 0;
                 break;
             case 2:
+                // The lead has shrunk to one block, so take the win now.
                 PublishAll();
                 break;
             default:
                 // Publish as many blocks as the others have. With a lead of one, this starts a
                 // race.
-                Publish(block.Height);
+                PublishUpTo(block.Height);
                 break;
         }
     }
 
     private void PublishAll()
     {
-        Publish(OwnHeight);
+        PublishUpTo(OwnHeight);
         PublicHeight = OwnHeight;
-        _length = 0;
+        _privateBranchLength = 0;
     }
 
-    private void Publish(int height)
+    private void PublishUpTo(int height)
     {
-        BitcoinBlock[] told = [.. _kept.Where(block => Chain.Find(block.Hash)!.Height <= height)];
-        _kept.RemoveAll(told.Contains);
-        Reveal(told);
+        BitcoinBlock[] blocksToPublish = [.. _secretBlocks.Where(block => Chain.Find(block.Hash)!.Height <= height)];
+        _secretBlocks.RemoveAll(blocksToPublish.Contains);
+        RevealBlocks(blocksToPublish);
     }
 }

@@ -6,11 +6,12 @@ namespace Workbook.Bitcoin;
 /// One of the many identities of an attacker (a Sybil): it tells each asker what the attacker wants
 /// it to believe.
 /// </summary>
-internal sealed class SybilIdentity(IReadOnlyDictionary<NodeId, Hash256> lies) : Process
+internal sealed class SybilIdentity(IReadOnlyDictionary<NodeId, Hash256> answerByAsker) : Process
 {
     protected override void Receive(Message message, Sender from)
     {
-        if (message is WhichFirst asked)
-            Send(from, new Vote(asked.Coin, lies.TryGetValue(from.Node, out var lie) ? lie : null));
+        if (message is not WhichFirst question) return;
+        Hash256? answer = answerByAsker.TryGetValue(from.Node, out var txid) ? txid : null;
+        Send(from, new Vote(question.Coin, answer));
     }
 }

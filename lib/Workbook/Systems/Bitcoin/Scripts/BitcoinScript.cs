@@ -25,7 +25,7 @@ public sealed class BitcoinScript(ReadOnlySpan<byte> bytes) : IEquatable<Bitcoin
     public ReadOnlySpan<byte> Span => _bytes;
 
     /// <summary>Whether no input can ever spend it, so that nobody need remember it.</summary>
-    public bool IsUnspendable => _bytes is [(byte)Opcode.OP_RETURN, ..] or { Length: > MaxBytes };
+    public bool IsUnspendable => Span.StartsWith((byte)Opcode.OP_RETURN) || Length > MaxBytes;
 
     /// <summary>
     /// Builds a script from instructions, bytes and numbers:
@@ -42,7 +42,7 @@ public sealed class BitcoinScript(ReadOnlySpan<byte> bytes) : IEquatable<Bitcoin
 
     /// <summary>The maximum number of signature checks that it can cause.</summary>
     /// <param name="exact">False counts 20 keys for each OP_CHECKMULTISIG.</param>
-    public int SignatureChecks(bool exact) => (int)new NBitcoin.Script(_bytes).GetSigOpCount(exact);
+    public int CountSignatureChecks(bool exact) => (int)new NBitcoin.Script(_bytes).GetSigOpCount(exact);
 
     /// <summary>Whether the bytes are the same.</summary>
     public bool Equals(BitcoinScript? other) => other is not null && Span.SequenceEqual(other.Span);
@@ -61,12 +61,16 @@ public sealed class BitcoinScript(ReadOnlySpan<byte> bytes) : IEquatable<Bitcoin
     {
         var words = new List<string>();
         foreach (var operation in new NBitcoin.Script(_bytes).ToOps())
-            words.Add(operation is { IsInvalid: true, PushData: not null } ? "[cut off]" : $"{operation}");
+        {
+            var isTruncatedPush = operation.IsInvalid && operation.PushData is not null;
+            words.Add(isTruncatedPush ? "[cut off]" : $"{operation}");
+        }
+
         return string.Join(' ', words);
     }
 
     /// <summary>The items that the script pushes, or null if it does anything else.</summary>
-    internal List<byte[]>? Pushes()
+    internal List<byte[]>? GetPushedItems()
     {
         var items = new List<byte[]>();
         foreach (var operation in new NBitcoin.Script(_bytes).ToOps())
@@ -79,8 +83,10 @@ public sealed class BitcoinScript(ReadOnlySpan<byte> bytes) : IEquatable<Bitcoin
     }
 
     /// <summary>The number of at most four bytes that the script pushes first, or null.</summary>
-    internal long? FirstNumber() =>
-        new NBitcoin.ScriptReader(_bytes).Read() is { IsInvalid: false, PushData.Length: <= 4 } first
-            ? first.GetLong()
-            : null;
+    internal long? ReadFirstNumber()
+    {
+        var operation = new NBitcoin.ScriptReader(_bytes).Read();
+        if (operation is null || operation.IsInvalid) return null;
+        return operation.PushData?.Length <= sizeof(int) ? operation.GetLong() : null;
+    }
 }

@@ -9,8 +9,6 @@ namespace Workbook.Bitcoin;
 /// </summary>
 public static class SignatureCheckCost
 {
-    private const int OutsideOfWitness = 4;
-
     /// <summary>
     /// A transaction's cost. A block's limit is <see cref="BitcoinBlock.MaxSignatureChecks"/>.
     /// </summary>
@@ -21,31 +19,53 @@ public static class SignatureCheckCost
     {
         ArgumentNullException.ThrowIfNull(transaction);
         ArgumentNullException.ThrowIfNull(spent);
-        var cost = OutsideOfWitness
-            * (transaction.Inputs.Sum(input => (long)input.ScriptSig.SignatureChecks(exact: false))
-                + transaction.Outputs.Sum(output => (long)output.ScriptPubKey.SignatureChecks(exact: false)));
+        var cost = CountLegacyCost(transaction);
         if (transaction.IsCoinbase) return cost;
         if (spent.Count != transaction.Inputs.Count)
             throw new ArgumentException(
                 $"The transaction spends {transaction.Inputs.Count} outputs; these are {spent.Count}.", nameof(spent));
         for (var index = 0; index < spent.Count; index++)
-            cost += OfInput(transaction.Inputs[index], spent[index].ScriptPubKey);
+            cost += CountInputCost(transaction.Inputs[index], spent[index].ScriptPubKey);
         return cost;
     }
 
-    private static long OfInput(TxInput input, BitcoinScript script)
+    /// <summary>Counts only the checks in the transaction's own input and output scripts.</summary>
+    internal static long CountLegacyCost(BitcoinTransaction transaction)
     {
-        if (!new NBitcoin.Script(script.ToBytes()).IsScriptType(ScriptType.P2SH)) return OfWitness(input, script);
-        if (input.ScriptSig.Pushes() is not [.., var push]) return 0;
-        var redeem = new BitcoinScript(push);
-        return (OutsideOfWitness * (long)redeem.SignatureChecks(exact: true)) + OfWitness(input, redeem);
+        var inputChecks = transaction.Inputs.Sum(input => (long)input.ScriptSig.CountSignatureChecks(exact: false));
+        var outputChecks =
+            transaction.Outputs.Sum(output => (long)output.ScriptPubKey.CountSignatureChecks(exact: false));
+        return BitcoinBlock.WitnessScaleFactor * (inputChecks + outputChecks);
+    }
+
+    private static long CountInputCost(TxInput input, BitcoinScript script)
+    {
+        var paysToScriptHash = new NBitcoin.Script(script.ToBytes()).IsScriptType(ScriptType.P2SH);
+        if (!paysToScriptHash) return CountWitnessCost(input, script);
+
+        var pushedItems = input.ScriptSig.GetPushedItems();
+        if (pushedItems is null || pushedItems.Count == 0) return 0;
+
+        var redeemScript = new BitcoinScript(pushedItems[^1]);
+        long redeemChecks = redeemScript.CountSignatureChecks(exact: true);
+        return (BitcoinBlock.WitnessScaleFactor * redeemChecks) + CountWitnessCost(input, redeemScript);
     }
 
     /// <summary>Only programs of version 0 count. Taproot has a limit of its own.</summary>
-    private static int OfWitness(TxInput input, BitcoinScript program) =>
-        program.Span is not [0, var size, ..] || size + 2 != program.Length ? 0
-            : size == Ripemd160.Size ? 1
-            : size == Hash256.Size && input.Witness.Count > 0
-                ? new BitcoinScript(input.Witness[^1].Span).SignatureChecks(exact: true)
-            : 0;
+    private static int CountWitnessCost(TxInput input, BitcoinScript program)
+    {
+        // A program consists of a version byte, a size byte, and a hash of that size.
+        const int prefixSize = 2;
+        if (program.Length < prefixSize) return 0;
+        var version = program.Span[0];
+        var hashSize = program.Span[1];
+        if (version != 0 || program.Length != prefixSize + hashSize) return 0;
+
+        var paysToKeyHash = hashSize == Ripemd160.Size;
+        if (paysToKeyHash) return 1;
+        if (hashSize != Hash256.Size || input.Witness.Count == 0) return 0;
+
+        var witnessScript = new BitcoinScript(input.Witness[^1].Span);
+        return witnessScript.CountSignatureChecks(exact: true);
+    }
 }

@@ -15,119 +15,162 @@ internal sealed class MinedBlocks
     /// <summary>A long lane shows this many blocks at each of its ends.</summary>
     private const int BlocksPerEnd = 10;
 
+    // When room is short, the picture keeps the blocks of the highest interest.
+    private const int TipInterest = 1;
+    private const int NextToMineInterest = 2;
+    private const int PaymentInterest = 3;
+
     private readonly BitcoinCluster _cluster;
     private readonly BlockTree _tree;
-    private readonly KnownBlock _paid;
-    private readonly HashSet<KnownBlock> _forged = [];
-    private readonly Dictionary<KnownBlock, NodeId> _miners = [];
+    private readonly KnownBlock _paymentBlock;
+    private readonly HashSet<KnownBlock> _forgedBlocks = [];
+    private readonly Dictionary<KnownBlock, NodeId> _minerByBlock = [];
 
     /// <summary>The block that each miner builds on. An honest one has it on disk.</summary>
-    private readonly Dictionary<NodeId, KnownBlock> _tips = [];
+    private readonly Dictionary<NodeId, KnownBlock> _tipByMiner = [];
 
-    private IReadOnlyList<BitcoinBlock> _copy = [];
-    private KnownBlock? _longestForged;
-    private NodeId? _deceived;
+    private IReadOnlyList<BitcoinBlock> _evesCopy = [];
+    private KnownBlock? _longestForgedTip;
+    private NodeId? _deceivedPeer;
     private StageView? _view;
-    private int _read;
+    private int _processedBlockCount;
 
     public MinedBlocks(BitcoinCluster cluster, ChainRules rules, ShopPayment payment)
     {
-        (_cluster, _tree) = (cluster, new BlockTree(rules));
-        foreach (var found in payment.History) Add(found);
-        _paid = Honest = _tree.Best;
-        Update(null);
+        _cluster = cluster;
+        _tree = new BlockTree(rules);
+        foreach (var foundBlock in payment.History) Add(foundBlock);
+        _paymentBlock = _tree.Best;
+        HonestTip = _tree.Best;
+        Update(deceivedPeer: null);
     }
 
     /// <summary>The picture. It is drawn when somebody asks for it.</summary>
     public StageView View => _view ??= Draw();
 
     /// <summary>The end of the longest branch in which eve pays the shop.</summary>
-    public KnownBlock Honest { get; private set; }
+    public KnownBlock HonestTip { get; private set; }
 
     /// <summary>The end of eve's own branch; null until she has edited a block.</summary>
-    public KnownBlock? Forged => _copy.Count > 0 ? _tips[Eve] : _longestForged;
+    public KnownBlock? ForgedTip => _evesCopy.Count > 0 ? _tipByMiner[Eve] : _longestForgedTip;
 
     /// <summary>Looks at the peers again.</summary>
-    /// <param name="deceived">The honest peer that has switched to eve's branch, if any.</param>
-    public void Update(NodeId? deceived)
+    /// <param name="deceivedPeer">The honest peer that follows eve's branch, if any.</param>
+    public void Update(NodeId? deceivedPeer)
     {
-        while (_read < _cluster.Found.Count) Sort(Add(_cluster.Found[_read++]));
-        foreach (var peer in _cluster.Peers) _tips[peer.Self] = _tree.Find(peer.MiningChain.Tip.Hash)!;
+        while (_processedBlockCount < _cluster.FoundBlocks.Count)
+        {
+            var block = Add(_cluster.FoundBlocks[_processedBlockCount]);
+            ClassifyBlock(block);
+            _processedBlockCount++;
+        }
+
+        foreach (var peer in _cluster.Peers) _tipByMiner[peer.Self] = _tree.Find(peer.MiningChain.Tip.Hash)!;
         var eve = _cluster.Run[Eve].Process as Forger;
-        if (eve is null) _tips.Remove(Eve);
-        (_copy, _deceived, _view) = (eve is { Branch: not null } ? eve.Copy : [], deceived, null);
+        if (eve is null) _tipByMiner.Remove(Eve);
+        _evesCopy = eve is { Branch: not null } ? eve.EditedBranch : [];
+        _deceivedPeer = deceivedPeer;
+        _view = null;
     }
 
-    private static string Digits(Hash256 hash) => $"{hash}"[..8];
+    private static string ShortenHash(Hash256 hash) => $"{hash}"[..8];
 
-    private static BlockView Next(KnownBlock tip) => new(tip.Height + 1, Digits(tip.Hash), "not mined yet", "?", "?")
+    private static BlockView DrawNextBlock(KnownBlock tip) => new(
+        tip.Height + 1, ShortenHash(tip.Hash), "not mined yet", Nonce: "?", Hash: "?")
     {
-        Key = $"after {Digits(tip.Hash)}",
-        Parent = Digits(tip.Hash),
+        Key = $"after {ShortenHash(tip.Hash)}",
+        Parent = ShortenHash(tip.Hash),
         Note = "next",
         Finality = Finality.Tentative,
         Hue = Hue.Gray,
     };
 
-    private KnownBlock Add(FoundBlock found)
+    private KnownBlock Add(FoundBlock foundBlock)
     {
-        var known = _tree.Add(found.Block.Header);
-        known.Block = found.Block;
-        _miners.TryAdd(known, found.Miner);
-        return known;
+        var knownBlock = _tree.Add(foundBlock.Block.Header);
+        knownBlock.Block = foundBlock.Block;
+        _minerByBlock.TryAdd(knownBlock, foundBlock.Miner);
+        return knownBlock;
     }
 
     /// <summary>A forged block replaces the payment's block, or follows a forged one.</summary>
-    private void Sort(KnownBlock block)
+    private void ClassifyBlock(KnownBlock block)
     {
-        if (block.Height == _paid.Height || _forged.Contains(block.Parent!))
+        if (block.Height == _paymentBlock.Height || _forgedBlocks.Contains(block.Parent!))
         {
-            _forged.Add(block);
-            if (block.Height > (_longestForged?.Height ?? 0)) _longestForged = block;
+            _forgedBlocks.Add(block);
+            if (block.Height > (_longestForgedTip?.Height ?? 0)) _longestForgedTip = block;
         }
-        else if (block.Height > Honest.Height)
+        else if (block.Height > HonestTip.Height)
         {
-            Honest = block;
+            HonestTip = block;
         }
     }
 
-    /// <summary>The miners whose chain has a block. A deceived one counts alone.</summary>
-    private IEnumerable<NodeId> Holders(KnownBlock block) => Miners.Where(miner =>
-        (_deceived ?? miner) == miner
-        && _tips.TryGetValue(miner, out var tip) && tip.Height >= block.Height && tip.At(block.Height) == block);
+    /// <summary>
+    /// Whether a miner's chain has a block. Once a miner is deceived, only its chain counts.
+    /// </summary>
+    private bool IsInSomeChain(KnownBlock block)
+    {
+        if (_deceivedPeer is { } victim) return IsInChainOf(victim, block);
+        return Miners.Any(miner => IsInChainOf(miner, block));
+    }
+
+    private bool IsInChainOf(NodeId miner, KnownBlock block)
+    {
+        if (!_tipByMiner.TryGetValue(miner, out var tip)) return false;
+        return tip.Height >= block.Height && tip.At(block.Height) == block;
+    }
 
     private ChainView Draw()
     {
-        var drawn = new HashSet<KnownBlock> { _tree.First };
-        List<ChainLane> lanes = [Lane(Honest, "The honest chain", _deceived is null ? [Next(Honest)] : [])];
-        if (Forged is not null) lanes.Add(Lane(Forged, "eve’s copy", StillToMine()) with { Hue = HueOf(Eve) });
-        var forks = _tree.Ends.Reverse().Where(end => !drawn.Contains(end)).Take(MaxLanes - lanes.Count).ToList();
-        lanes.AddRange(forks.Select(end => Lane(end, Holders(end).Any() ? "A rival branch" : "A lost branch", [])));
+        var drawnBlocks = new HashSet<KnownBlock> { _tree.First };
+        BlockView[] nextHonestBlocks = _deceivedPeer is null ? [DrawNextBlock(HonestTip)] : [];
+        List<ChainLane> lanes = [DrawLane(HonestTip, "The honest chain", nextHonestBlocks)];
+        if (ForgedTip is not null)
+            lanes.Add(DrawLane(ForgedTip, "eve’s copy", DrawUnminedCopies()) with { Hue = HueOf(Eve) });
+
+        var otherTips = _tree.Ends.Reverse().Where(tip => !drawnBlocks.Contains(tip)).ToList();
+        foreach (var tip in otherTips.Take(MaxLanes - lanes.Count))
+        {
+            var name = IsInSomeChain(tip) ? "A rival branch" : "A lost branch";
+            lanes.Add(DrawLane(tip, name, unminedCards: []));
+        }
+
         return new ChainView(lanes);
 
-        ChainLane Lane(KnownBlock end, string name, IEnumerable<BlockView> more)
+        ChainLane DrawLane(KnownBlock tip, string name, IEnumerable<BlockView> unminedCards)
         {
-            var own = new List<KnownBlock>();
-            for (var block = end; drawn.Add(block); block = block.Parent!) own.Insert(0, block);
-            var shown = own.Where((_, place) => place < BlocksPerEnd || place >= own.Count - BlocksPerEnd);
-            return new(name, [.. shown.Select(block => Mined(block, isEnd: block == end)), .. more]);
+            var ownBlocks = new List<KnownBlock>();
+            for (var block = tip; !drawnBlocks.Contains(block); block = block.Parent!) ownBlocks.Insert(0, block);
+            drawnBlocks.UnionWith(ownBlocks);
+
+            var hiddenCount = ownBlocks.Count - (2 * BlocksPerEnd);
+            if (hiddenCount > 0) ownBlocks.RemoveRange(BlocksPerEnd, hiddenCount);
+            var minedCards = ownBlocks.Select(block => DrawMinedBlock(block, isTip: block == tip));
+            return new ChainLane(name, [.. minedCards, .. unminedCards]);
         }
     }
 
-    private BlockView Mined(KnownBlock known, bool isEnd)
+    private BlockView DrawMinedBlock(KnownBlock knownBlock, bool isTip)
     {
-        var (miner, isLost) = (_miners[known], !Holders(known).Any());
-        var card = Card(known.Block!, known.Hash, known.Height, miner, isOriginal: known == _paid);
+        var miner = _minerByBlock[knownBlock];
+        var isLost = !IsInSomeChain(knownBlock);
+        var isOriginal = knownBlock == _paymentBlock;
+        var card = DrawCard(knownBlock.Block!, knownBlock.Hash, knownBlock.Height, miner, isOriginal);
+        var workNote = card.HasBadHash ? "no work" : $"by {miner}";
+        var positionInterest = isTip ? TipInterest : 0;
+        var isEditable = isOriginal && ForgedTip is null;
         return card with
         {
             Key = card.Hash,
             Parent = card.Previous,
-            Note = isLost ? "lost" : card.HasBadHash ? "no work" : $"by {miner}",
+            Note = isLost ? "lost" : workNote,
             Finality = isLost ? Finality.Lost : Finality.Final,
             Hue = isLost ? Hue.Gray : HueOf(miner),
-            IsRinged = card.IsMarked && _deceived is not null,
-            Interest = card.IsMarked ? 3 : isEnd ? 1 : 0,
-            Move = known == _paid && Forged is null ? $"{Eve} {EditMove}" : null,
+            IsRinged = card.IsMarked && _deceivedPeer is not null,
+            Interest = card.IsMarked ? PaymentInterest : positionInterest,
+            Move = isEditable ? $"{Eve} {EditMove}" : null,
         };
     }
 
@@ -135,35 +178,40 @@ internal sealed class MinedBlocks
     /// The blocks of eve's copy that she has not mined again. The first has lost its proof of work
     /// or its link, and so the others are worthless, too.
     /// </summary>
-    private IEnumerable<BlockView> StillToMine()
+    private IEnumerable<BlockView> DrawUnminedCopies()
     {
-        if (_copy.Count == 0) yield break;
-        var left = _copy.Skip(Forged!.Height + 1 - ShopPayment.Height).Take(BlocksPerEnd).ToList();
-        if (left.Count == 0) yield return Next(Forged);
-        var parent = Digits(Forged.Hash);
-        foreach (var (place, block) in left.Index())
+        if (_evesCopy.Count == 0) yield break;
+
+        var minedCount = ForgedTip!.Height + 1 - ShopPayment.Height;
+        var unminedBlocks = _evesCopy.Skip(minedCount).Take(BlocksPerEnd).ToList();
+        if (unminedBlocks.Count == 0) yield return DrawNextBlock(ForgedTip);
+        var parentKey = ShortenHash(ForgedTip.Hash);
+        foreach (var (index, block) in unminedBlocks.Index())
         {
-            var (hash, height) = (block.Hash, Forged.Height + 1 + place);
-            var card = Card(block, hash, height, _tree.Find(hash) is { } old ? _miners[old] : Eve, isOriginal: false);
+            var hash = block.Hash;
+            var height = ForgedTip.Height + 1 + index;
+            var miner = _tree.Find(hash) is { } original ? _minerByBlock[original] : Eve;
+            var card = DrawCard(block, hash, height, miner, isOriginal: false);
+            var honestBlock = HonestTip.At(Math.Min(height, HonestTip.Height));
+            var positionInterest = index <= 1 ? NextToMineInterest : 0;
             yield return card with
             {
                 Key = $"copy {height}",
-                From = Digits(Honest.At(Math.Min(height, Honest.Height)).Hash),
-                Parent = parent,
+                From = ShortenHash(honestBlock.Hash),
+                Parent = parentKey,
                 Note = "invalid",
                 Hue = Hue.Bad,
-                Interest = card.IsMarked ? 3 : place <= 1 ? 2 : 0,
+                Interest = card.IsMarked ? PaymentInterest : positionInterest,
             };
-            parent = $"copy {height}";
+            parentKey = $"copy {height}";
         }
     }
 
-    private static BlockView Card(BitcoinBlock block, Hash256 hash, int height, NodeId miner, bool isOriginal)
+    private static BlockView DrawCard(BitcoinBlock block, Hash256 hash, int height, NodeId miner, bool isOriginal)
     {
-        var contents = height != ShopPayment.Height ? $"{miner} earns a coin"
-            : isOriginal ? "eve pays shop"
-            : "eve pays eve";
-        return new(height, Digits(block.Header.Previous), contents, $"{block.Header.Nonce}", Digits(hash))
+        var payment = isOriginal ? "eve pays shop" : "eve pays eve";
+        var contents = height == ShopPayment.Height ? payment : $"{miner} earns a coin";
+        return new(height, ShortenHash(block.Header.Previous), contents, $"{block.Header.Nonce}", ShortenHash(hash))
         {
             HasBadHash = !block.Header.Bits.IsMetBy(hash),
             IsMarked = height == ShopPayment.Height,

@@ -17,17 +17,20 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
     internal static readonly NodeId[] Miners = ["ann", "bob", Eve];
 
     /// <summary>The hidden machine whose buttons start all miners.</summary>
-    private const string Everybody = "miners";
+    private const string AllMinersNode = "miners";
 
     /// <summary>The name of <see cref="ChainRules.ProofOfWork"/> as a rule.</summary>
     private const string CheckProofOfWork = nameof(CheckProofOfWork);
 
+    /// <summary>The scale has one position for each value of a hash's first three digits.</summary>
+    private const int ScaleLength = 0x1000;
+
     private ShopPayment _payment = null!;
     private StageView _sliders = null!;
-    private int _zeros;
+    private int _zeroBits;
     private int _evesPercent;
     private bool _hasAnybodyCrashed;
-    private int _mostAbandoned;
+    private int _maxAbandonedBlocks;
 
     internal MiningLottery Lottery { get; private set; } = null!;
 
@@ -56,8 +59,10 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
 
     protected internal override IEnumerable<ClientOperation> PictureMoves =>
     [
-        Start("try one nonce", Lottery.TryOneNonce), Start("mine a block", () => Lottery.Mine(1)),
-        Start("mine ten blocks", () => Lottery.Mine(10)), Button<Forger>(Eve, EditMove, Edit),
+        CreateMiningButton("try one nonce", Lottery.TryOneNonce),
+        CreateMiningButton("mine a block", () => Lottery.Mine(1)),
+        CreateMiningButton("mine ten blocks", () => Lottery.Mine(10)),
+        Button<Forger>(Eve, EditMove, EditPaymentBlock),
     ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
@@ -71,11 +76,11 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
                 seed 220 until 5s; without CheckProofOfWork
                 1ms eve edit block 2 — Nobody compares hashes with the target now. Let eve edit her block.
                 """,
-            Stopped = record => Refuses(record)
+            Stopped = record => IsHonestRefusal(record)
                 ? $"{record.Node} hashes the edited block once, and refuses it: the hash is above the target."
                 : null,
         },
-        new("make an honest miner drop two blocks", () => _mostAbandoned >= 2 && Broken is null)
+        new("make an honest miner drop two blocks", () => _maxAbandonedBlocks >= 2 && Broken is null)
         {
             Hint = "A miner builds on the longest chain that it has heard of. What if it hears nothing for a while?",
             Lesson = "Nobody cheated. Two groups built on the same block, and the longer branch won. "
@@ -121,60 +126,72 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
 
     protected internal override Scoreboard Score => new(
         "A payment stays in the chain.",
-        Broken is null,
-        ($"{Blocks.Honest.Height}", Blocks.Forged is null ? "blocks" : "honest blocks"),
-        (Blocks.Honest.Height - Blocks.Forged?.Height) switch
-        {
-            null => ($"{Lottery.Attempts}", Lottery.Attempts == 1 ? "attempt" : "attempts"),
-            < 0 and var lead => ($"{-lead}", "behind eve"),
-            var lead => ($"{lead}", "ahead of eve"),
-        });
+        Holds: Broken is null,
+        ($"{Blocks.HonestTip.Height}", Blocks.ForgedTip is null ? "blocks" : "honest blocks"),
+        DescribeProgress());
 
-    protected internal override StageView Picture => StackView.Column(Scale with { Weight = 1 }, Blocks.View);
+    protected internal override StageView Picture => StackView.Column(DrawScale() with { Weight = 1 }, Blocks.View);
 
     protected internal override StageView Controls => StackView.Column(
         StackView.Row(
-            new ButtonView("Mine a block") { Move = $"{Everybody} mine a block", IsPrimary = true },
-            new ButtonView("Try a nonce") { Move = $"{Everybody} try one nonce" }),
+            new ButtonView("Mine a block") { Move = $"{AllMinersNode} mine a block", IsPrimary = true },
+            new ButtonView("Try a nonce") { Move = $"{AllMinersNode} try one nonce" }),
         StackView.Row(
-            new ButtonView("Mine ten") { Move = $"{Everybody} mine ten blocks" },
-            new ButtonView("Edit block 2") { Move = MayEdit ? $"{Eve} {EditMove}" : null }),
+            new ButtonView("Mine ten") { Move = $"{AllMinersNode} mine ten blocks" },
+            new ButtonView("Edit block 2") { Move = CanEdit ? $"{Eve} {EditMove}" : null }),
         _sliders);
 
-    private bool IsWonByMinority => Broken is not null && Without == "" && _evesPercent < 50;
+    private bool AreAllRulesOn => Without == "";
 
-    private bool MayEdit =>
+    private bool IsWonByMinority => Broken is not null && AreAllRulesOn && _evesPercent < 50;
+
+    private bool CanEdit =>
         Run[Eve].Process is Forger { Branch: null } eve && !_payment.IsUndoneIn(eve.Chain);
 
-    private ScaleView Scale => new(
-        0x1000,
-        0x1000 >> _zeros,
-        ["0000…", "4000…", "8000…", "c000…", "ffff…"],
-        [.. Miners.Select(miner => new MachineView(miner.Name, Side.Above) { Hue = HueOf(miner), Size = 60 })],
-        [.. Lottery.Rounds.Select(round => new ScaleShower([.. round.Select(OnScale)]))])
+    /// <summary>The honest miners' lead over eve, or the attempts while there is no race.</summary>
+    private (string Number, string Meaning) DescribeProgress()
     {
-        Flag = "target",
-        Note = $"A hash left of this line wins: 1 in {1 << _zeros}.",
-        Series = Lottery.Search,
-        Reading = Spelled(Lottery.Last!),
-    };
+        if (Blocks.ForgedTip is null) return ($"{Lottery.Attempts}", Lottery.Attempts == 1 ? "attempt" : "attempts");
+        var lead = Blocks.HonestTip.Height - Blocks.ForgedTip.Height;
+        return lead < 0 ? ($"{-lead}", "behind eve") : ($"{lead}", "ahead of eve");
+    }
+
+    private ScaleView DrawScale()
+    {
+        var targetPosition = ScaleLength >> _zeroBits;
+        IReadOnlyList<string> ticks = ["0000…", "4000…", "8000…", "c000…", "ffff…"];
+        var miners = Miners.Select(miner => new MachineView(miner.Name, Side.Above) { Hue = HueOf(miner), Size = 60 });
+        var rounds = Lottery.Rounds.Select(round => new ScaleShower([.. round.Select(PlaceOnScale)]));
+        return new ScaleView(ScaleLength, targetPosition, ticks, [.. miners], [.. rounds])
+        {
+            Flag = "target",
+            Note = $"A hash left of this line wins: 1 in {1 << _zeroBits}.",
+            Series = Lottery.SearchNumber,
+            Reading = DescribeAttempt(Lottery.LastAttempt!),
+        };
+    }
 
     internal static int HueOf(NodeId miner) => Array.IndexOf(Miners, miner);
 
     protected override BitcoinCluster Boot(Schedule schedule, BitcoinRules rules)
     {
-        var difficulty = Slider("difficulty", "The network’s difficulty", 6, 2, 8, zeros => $"1 in {1 << zeros} wins");
-        var power = Slider("power", "eve’s power", 3, 1, 9, tenths => $"{10 * tenths}% of all attempts");
-        (_zeros, _evesPercent, _sliders) = (difficulty.Value, 10 * power.Value, StackView.Column(difficulty, power));
+        var difficulty = CreateSlider(
+            "difficulty", "The network’s difficulty", defaultValue: 6, min: 2, max: 8,
+            zeroBits => $"1 in {1 << zeroBits} wins");
+        var power = CreateSlider(
+            "power", "eve’s power", defaultValue: 3, min: 1, max: 9, tenths => $"{10 * tenths}% of all attempts");
+        _zeroBits = difficulty.Value;
+        _evesPercent = 10 * power.Value;
+        _sliders = StackView.Column(difficulty, power);
 
         // The short interval makes the peers compare their chains soon after a link is healed.
-        var chain = ChainRules.OfTarget(CompactTarget.ForWork(1 << _zeros)) with
+        var chain = ChainRules.OfTarget(CompactTarget.ForWork(1 << _zeroBits)) with
         {
             BlockSeconds = 12,
             CoinbaseMaturity = 1,
             ProofOfWork = Without != CheckProofOfWork,
         };
-        _payment = new ShopPayment(chain, Eve, Miners[1]);
+        _payment = new ShopPayment(chain, buyer: Eve, miner: Miners[1]);
         var cluster = new BitcoinCluster(schedule, BitcoinStage.MinedByHand with
         {
             Peers = 2,
@@ -186,14 +203,19 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
             ScriptOf = ShopPayment.ScriptOf,
             Network = new NetworkOptions { Delay = Delay.Constant(MiningLottery.RoundTime / 10) },
         });
-        cluster.Run.Add(Everybody, () => new Starter());
+        cluster.Run.Add(AllMinersNode, () => new ButtonOwner());
         Lottery = new MiningLottery(cluster.Run, Miners.Select(miner => (miner, PercentOf(miner))));
+
+        // The stage opens with one freshly mined block, which has reached all peers.
         cluster.RunFor(MiningLottery.RoundTime);
         Lottery.Mine(1);
         while (Lottery.IsRunning) cluster.RunFor(MiningLottery.RoundTime);
-        Blocks = new MinedBlocks(cluster.RunFor(MiningLottery.RoundTime), chain, _payment);
-        cluster.Run.Always(() => Deceived(cluster) is { } victim
-            ? new Violation(BitcoinProperties.Final, $"{victim}’s chain now says that eve never paid the shop.")
+        cluster.RunFor(MiningLottery.RoundTime);
+
+        Blocks = new MinedBlocks(cluster, chain, _payment);
+        cluster.Run.Always(() => FindDeceivedPeer(cluster) is { } victim
+            ? new Violation(
+                BitcoinProperties.PaymentFinality, $"{victim}’s chain now says that eve never paid the shop.")
             : null);
         return cluster;
     }
@@ -204,77 +226,96 @@ public sealed class MiningStage() : SystemStage<BitcoinCluster, BitcoinRules>(Bi
         new($"{PercentOf(process.Self)}%", Emphasis.Active, HueOf(process.Self));
 
     /// <summary>While the miners race, a block is a small dot that doesn't hold them up.</summary>
-    protected internal override string? Label(Message message) => message is BlockMessage sent
-        ? Lottery.IsRunning ? "" : $"block {sent.Block.CoinbaseHeight}"
-        : null;
+    protected internal override string? Label(Message message)
+    {
+        if (message is not BlockMessage blockMessage) return null;
+        return Lottery.IsRunning ? "" : $"block {blockMessage.Block.CoinbaseHeight}";
+    }
 
     protected internal override string? Explain(TraceRecord record)
     {
-        _hasAnybodyCrashed |= Cluster.Peers.Count() < Miners.Length;
+        if (Cluster.Peers.Count() < Miners.Length) _hasAnybodyCrashed = true;
         if (record.Kind is not (TraceKind.Sent or TraceKind.Delivered or TraceKind.Dropped))
-            Blocks.Update(Deceived(Cluster));
-        if (Refuses(record))
+            Blocks.Update(FindDeceivedPeer(Cluster));
+        if (IsHonestRefusal(record))
             return Once("The others refuse it, because its new hash is above the target. eve must mine it again.");
+
         switch (record.Event)
         {
             case BlockEdited when Without == CheckProofOfWork:
                 return "eve edits block 2. Nobody checks her work, so she rebuilds the chain with any nonces at all.";
             case BlockEdited:
                 return "eve edits her copy of block 2, so that she keeps her coin. She offers it to the others.";
-            case BlockMined when Cluster[record.Node] is Forger { Copy: [var edited, ..] }
-                && Lottery.Last is { Wins: true } lucky && lucky.Hash == edited.Hash:
+            case BlockMined when HasLuckyEdit(Cluster[record.Node]):
                 return "By luck, its new hash is below the target. But block 3 still names the old hash.";
-            case BlockMined mined when Lottery.Last is { Wins: true } last && last.Height == mined.Height:
+            case BlockMined mined when Lottery.LastAttempt is { Wins: true } last && last.Height == mined.Height:
                 return $"{last.Miner} finds block {last.Height} after {Words.Count(Lottery.Attempts, "attempt")}.";
             case BranchRevealed:
                 return "Now eve’s copy is the longest chain that she knows, so she publishes it.";
             case BranchAbandoned abandoned when record.Node != Eve:
-                _mostAbandoned = Math.Max(_mostAbandoned, abandoned.Blocks);
+                _maxAbandonedBlocks = Math.Max(_maxAbandonedBlocks, abandoned.Blocks);
                 return $"{record.Node} switches to a longer chain, and drops {Words.Count(abandoned.Blocks, "block")}.";
             default:
                 return null;
         }
     }
 
-    private static ScaleReading Spelled(MiningAttempt attempt) => new(
+    /// <summary>Whether this peer's edited block has just met the target by luck.</summary>
+    private bool HasLuckyEdit(BitcoinPeer peer)
+    {
+        if (peer is not Forger forger || forger.EditedBranch.Count == 0) return false;
+        return Lottery.LastAttempt is { Wins: true } attempt && attempt.Hash == forger.EditedBranch[0].Hash;
+    }
+
+    private static ScaleReading DescribeAttempt(MiningAttempt attempt) => new(
         $"{attempt.Miner} tries nonce **{attempt.Nonce}** in block {attempt.Height}",
         $"{attempt.Hash}",
         attempt.Wins ? "Below the target: it wins." : "Above the target: it loses.",
         attempt.Wins);
 
     /// <summary>A hash's place on the scale is given by its first three digits.</summary>
-    private static (int Value, int Source) OnScale(MiningAttempt attempt) =>
-        (BinaryPrimitives.ReadUInt16LittleEndian(attempt.Hash.ToBytes().AsSpan(^2)) >> 4, HueOf(attempt.Miner));
-
-    private ClientOperation Start(string name, Action start) => Button<Starter>(Everybody, name, _ =>
+    private static (int Value, int Source) PlaceOnScale(MiningAttempt attempt)
     {
-        start();
-        return Cluster.Peers.Any() ? null : "All miners are down. Click one to restart it.";
-    });
+        var firstFourDigits = BinaryPrimitives.ReadUInt16LittleEndian(attempt.Hash.ToBytes().AsSpan(^2));
+        var firstThreeDigits = firstFourDigits >> 4;
+        return (firstThreeDigits, HueOf(attempt.Miner));
+    }
 
-    private SliderView Slider(string input, string label, int usual, int least, int most, Func<int, string> words) =>
-        new(input, label, Input(input, usual, least, most), least,
-            [.. Enumerable.Range(least, most - least + 1).Select(words)]);
+    private ClientOperation CreateMiningButton(string name, Action start) =>
+        Button<ButtonOwner>(AllMinersNode, name, _ =>
+        {
+            start();
+            return Cluster.Peers.Any() ? null : "All miners are down. Click one to restart it.";
+        });
+
+    private SliderView CreateSlider(
+        string input, string label, int defaultValue, int min, int max, Func<int, string> describeValue)
+    {
+        var value = Input(input, defaultValue, min, max);
+        var choices = Enumerable.Range(min, max - min + 1).Select(describeValue);
+        return new SliderView(input, label, value, min, [.. choices]);
+    }
 
     private int PercentOf(NodeId miner) => miner == Eve ? _evesPercent : (100 - _evesPercent) / 2;
 
-    private NodeId? Deceived(BitcoinCluster cluster) =>
+    private NodeId? FindDeceivedPeer(BitcoinCluster cluster) =>
         cluster.HonestPeers.FirstOrDefault(peer => _payment.IsUndoneIn(peer.Chain))?.Self;
 
     /// <summary>Whether an honest peer has just refused a block.</summary>
-    private static bool Refuses(TraceRecord record) => record.Event is BlockRefused && record.Node != Eve;
+    private static bool IsHonestRefusal(TraceRecord record) => record.Event is BlockRefused && record.Node != Eve;
 
-    private string? Edit(Forger eve)
+    private string? EditPaymentBlock(Forger eve)
     {
-        if (!MayEdit) return "eve has edited block 2 already.";
-        eve.Edit(ShopPayment.Height, _payment.Refund);
-        var edited = eve.Copy[0].Header;
-        Lottery.StartWith(new(Eve, ShopPayment.Height, edited.Nonce, edited.Hash, edited.HasProofOfWork));
+        if (!CanEdit) return "eve has edited block 2 already.";
+        eve.EditBlock(ShopPayment.Height, _payment.Refund);
+        var editedHeader = eve.EditedBranch[0].Header;
+        Lottery.StartWith(
+            new(Eve, ShopPayment.Height, editedHeader.Nonce, editedHeader.Hash, editedHeader.HasProofOfWork));
         return null;
     }
 
     /// <summary>A button needs a machine, and this one has nothing else to do.</summary>
-    private sealed class Starter : Process
+    private sealed class ButtonOwner : Process
     {
         protected override void Receive(Message message, Sender from)
         {

@@ -19,17 +19,24 @@ internal sealed class ShopPayment
     public ShopPayment(ChainRules rules, NodeId buyer, NodeId miner)
     {
         var tree = new BlockTree(rules);
-        var earned = Mine(tree.First, buyer, []);
-        var coin = new TxInput(new TxOutPoint(earned.Transactions[0].Txid, 0), BitcoinScript.Of(NameOf(buyer)));
+        var rewardBlock = MineBlock(tree.First, buyer, payments: []);
+        var reward = new TxOutPoint(rewardBlock.Transactions[0].Txid, Index: 0);
+        var coin = new TxInput(reward, BitcoinScript.Of(EncodeName(buyer)));
+
         var payment = new BitcoinTransaction([coin], [new TxOutput(rules.Subsidy, ScriptOf("shop"))]);
         Refund = new BitcoinTransaction([coin], [new TxOutput(rules.Subsidy, ScriptOf(buyer))]);
         RefundId = Refund.Txid;
-        History = [new(earned, buyer, default), new(Mine(tree.Add(earned.Header), miner, [payment]), miner, default)];
 
-        BitcoinBlock Mine(KnownBlock parent, NodeId by, BitcoinTransaction[] payments)
+        var tip = tree.Add(rewardBlock.Header);
+        var paymentBlock = MineBlock(tip, miner, [payment]);
+        History = [new(rewardBlock, buyer, TimeSpan.Zero), new(paymentBlock, miner, TimeSpan.Zero)];
+
+        BitcoinBlock MineBlock(KnownBlock parent, NodeId blockMiner, BitcoinTransaction[] payments)
         {
-            var empty = tree.Template(parent, ScriptOf(by), parent.Header.Time + rules.BlockSeconds, by.Name);
-            return (empty with { Transactions = payments }).Mine(new MiningOptions { Threads = 1 });
+            var time = parent.Header.Time + rules.BlockSeconds;
+            var emptyTemplate = tree.CreateTemplate(parent, ScriptOf(blockMiner), time, blockMiner.Name);
+            var template = emptyTemplate with { Transactions = payments };
+            return template.Mine(new MiningOptions { Threads = 1 });
         }
     }
 
@@ -42,10 +49,10 @@ internal sealed class ShopPayment
     public Hash256 RefundId { get; }
 
     /// <summary>The output script that pays somebody.</summary>
-    public static BitcoinScript ScriptOf(NodeId owner) => BitcoinScript.Of(NameOf(owner), Opcode.OP_EQUAL);
+    public static BitcoinScript ScriptOf(NodeId owner) => BitcoinScript.Of(EncodeName(owner), Opcode.OP_EQUAL);
 
     /// <summary>Whether a chain says that eve has kept her coin.</summary>
     public bool IsUndoneIn(BlockChain chain) => chain.Confirmations(RefundId) > 0;
 
-    private static byte[] NameOf(NodeId owner) => Encoding.UTF8.GetBytes(owner.Name);
+    private static byte[] EncodeName(NodeId owner) => Encoding.UTF8.GetBytes(owner.Name);
 }

@@ -14,6 +14,9 @@ public static class DoubleSpendRace
     /// <summary>The search for confirmations stops at this number.</summary>
     private const int MaxConfirmations = 1_000_000;
 
+    /// <summary>A term that is this small a fraction of the sum no longer changes it.</summary>
+    private const double NegligibleFraction = 1e-18;
+
     /// <summary>
     /// The attacker's chance of success, by the paper's formula. While the others mine z blocks,
     /// the attacker's block count follows a Poisson distribution with mean z q/p; from there the
@@ -24,7 +27,7 @@ public static class DoubleSpendRace
     /// <param name="confirmations">z, the blocks that the payee waits for, 0 or more.</param>
     /// <exception cref="ArgumentException">The share or the number is out of range.</exception>
     public static double AttackerSuccess(double attacker, int confirmations) =>
-        Success(attacker, confirmations, RaceLaw.Poisson);
+        ComputeSuccessChance(attacker, confirmations, RaceLaw.Poisson);
 
     /// <summary>
     /// The attacker's chance of success without the approximation: its block count follows a
@@ -33,7 +36,7 @@ public static class DoubleSpendRace
     /// </summary>
     /// <inheritdoc cref="AttackerSuccess"/>
     public static double ExactSuccess(double attacker, int confirmations) =>
-        Success(attacker, confirmations, RaceLaw.NegativeBinomial);
+        ComputeSuccessChance(attacker, confirmations, RaceLaw.NegativeBinomial);
 
     /// <summary>
     /// The probability that the attacker has mined exactly this many blocks when the others have
@@ -45,18 +48,18 @@ public static class DoubleSpendRace
     /// <param name="blocks">The attacker's blocks, 0 or more.</param>
     /// <param name="law">The paper's law, or the exact one.</param>
     /// <exception cref="ArgumentException">The share or a number is out of range.</exception>
-    public static double AttackerBlocks(double attacker, int confirmations, int blocks, RaceLaw law)
+    public static double ProbabilityOfBlocks(double attacker, int confirmations, int blocks, RaceLaw law)
     {
-        Check(attacker, confirmations);
+        ValidateArguments(attacker, confirmations);
         if (blocks < 0)
             throw new ArgumentException(
                 $"An attacker cannot have mined {blocks} blocks; give 0 or more.", nameof(blocks));
         if (attacker == 0 || confirmations == 0) return blocks == 0 ? 1 : 0;
-        var log = law == RaceLaw.Poisson
-            ? -confirmations * attacker / (1 - attacker)
-            : confirmations * Math.Log(1 - attacker);
-        for (var k = 1; k <= blocks; k++) log += Math.Log(Growth(attacker, confirmations, k, law));
-        return Math.Exp(log);
+
+        var logProbability = ComputeLogChanceOfNoBlocks(attacker, confirmations, law);
+        for (var k = 1; k <= blocks; k++)
+            logProbability += Math.Log(ComputeProbabilityRatio(attacker, confirmations, k, law));
+        return Math.Exp(logProbability);
     }
 
     /// <summary>
@@ -71,7 +74,7 @@ public static class DoubleSpendRace
     /// or a million confirmations are not enough.</exception>
     public static int ConfirmationsFor(double attacker, double risk = 0.001, RaceLaw law = RaceLaw.Poisson)
     {
-        Check(attacker, 0);
+        ValidateArguments(attacker, blocks: 0);
         if (risk is not (> 0 and <= 1))
             throw new ArgumentException(
                 $"A risk of {risk} cannot be had; give a number above 0, at most 1.", nameof(risk));
@@ -80,20 +83,23 @@ public static class DoubleSpendRace
                 $"With {attacker} of the hashing the attacker catches up for certain, however long the payee waits; give less than 0.5.",
                 nameof(attacker));
 
-        var (few, enough) = (-1, 1);
-        for (; Success(attacker, enough, law) >= risk; enough *= 2)
+        // Double the number until it is enough, and then bisect.
+        var tooFew = -1;
+        var enough = 1;
+        while (ComputeSuccessChance(attacker, enough, law) >= risk)
         {
             if (enough > MaxConfirmations)
                 throw new ArgumentException(
                     $"A million confirmations do not bring the risk below {risk}; allow more risk.", nameof(risk));
-            few = enough;
+            tooFew = enough;
+            enough *= 2;
         }
 
-        while (enough - few > 1)
+        while (enough - tooFew > 1)
         {
-            var middle = few + ((enough - few) / 2);
-            if (Success(attacker, middle, law) < risk) enough = middle;
-            else few = middle;
+            var middle = tooFew + ((enough - tooFew) / 2);
+            if (ComputeSuccessChance(attacker, middle, law) < risk) enough = middle;
+            else tooFew = middle;
         }
 
         return enough;
@@ -107,42 +113,53 @@ public static class DoubleSpendRace
     /// <exception cref="ArgumentException">The share or a number is out of range.</exception>
     public static RaceSample Run(double attacker, int confirmations, int races = 1_000_000, ulong seed = 0)
     {
-        Check(attacker, confirmations);
+        ValidateArguments(attacker, confirmations);
         if (races < 1) throw new ArgumentException($"Run at least one race, not {races}.", nameof(races));
-        return attacker <= RaceSample.StrongestAttacker
-            ? RaceSample.Of(attacker, confirmations, races, seed)
-            : throw new ArgumentException(
-                $"With {attacker} of the hashing a race can last forever; give at most {RaceSample.StrongestAttacker}.",
+        if (attacker > RaceSample.MaxAttackerShare)
+            throw new ArgumentException(
+                $"With {attacker} of the hashing a race can last forever; give at most {RaceSample.MaxAttackerShare}.",
                 nameof(attacker));
+        return RaceSample.Of(attacker, confirmations, races, seed);
     }
 
     /// <summary>
     /// The paper's sum. It is written there as one minus the races that are lost; here the ones
     /// that are won are added, so that small chances keep their digits.
     /// </summary>
-    private static double Success(double attacker, int confirmations, RaceLaw law)
+    private static double ComputeSuccessChance(double attacker, int confirmations, RaceLaw law)
     {
-        Check(attacker, confirmations);
+        ValidateArguments(attacker, confirmations);
         if (attacker >= 0.5 || confirmations == 0) return 1;
         if (attacker == 0) return 0;
-        var (z, ratio) = (confirmations, Math.Log(attacker / (1 - attacker)));
-        var log = law == RaceLaw.Poisson ? -z * attacker / (1 - attacker) : z * Math.Log(1 - attacker);
-        var sum = Math.Exp(log + (z * ratio));
+
+        // Term k is the chance that the attacker has k blocks, times its chance (q/p)^(z − k) to
+        // catch up from there. Logarithms keep both factors from underflowing.
+        var z = confirmations;
+        var logOdds = Math.Log(attacker / (1 - attacker));
+        var logProbability = ComputeLogChanceOfNoBlocks(attacker, z, law);
+        var sum = Math.Exp(logProbability + (z * logOdds));
         for (var k = 1; ; k++)
         {
-            log += Math.Log(Growth(attacker, z, k, law));
-            var term = Math.Exp(log + (Math.Max(0, z - k) * ratio));
+            logProbability += Math.Log(ComputeProbabilityRatio(attacker, z, k, law));
+            var blocksBehind = Math.Max(0, z - k);
+            var term = Math.Exp(logProbability + (blocksBehind * logOdds));
             sum += term;
-            if (k > z && term <= sum * 1e-18) return Math.Min(1, sum);
+            if (k > z && term <= sum * NegligibleFraction) return Math.Min(1, sum);
         }
     }
 
-    /// <summary>The probability of k blocks divided by that of k − 1.</summary>
-    private static double Growth(double attacker, int confirmations, int k, RaceLaw law) => law == RaceLaw.Poisson
-        ? confirmations * attacker / (1 - attacker) / k
-        : attacker * (confirmations + k - 1) / k;
+    private static double ComputeLogChanceOfNoBlocks(double attacker, int confirmations, RaceLaw law) =>
+        law == RaceLaw.Poisson
+            ? -confirmations * attacker / (1 - attacker)
+            : confirmations * Math.Log(1 - attacker);
 
-    private static void Check(double attacker, int blocks)
+    /// <summary>The probability of k blocks divided by that of k − 1.</summary>
+    private static double ComputeProbabilityRatio(double attacker, int confirmations, int k, RaceLaw law) =>
+        law == RaceLaw.Poisson
+            ? confirmations * attacker / (1 - attacker) / k
+            : attacker * (confirmations + k - 1) / k;
+
+    private static void ValidateArguments(double attacker, int blocks)
     {
         if (attacker is not (>= 0 and < 1))
             throw new ArgumentException(

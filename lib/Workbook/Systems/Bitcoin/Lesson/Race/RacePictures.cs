@@ -22,7 +22,7 @@ public static class RacePictures
     /// <exception cref="ArgumentException">
     /// There is no attacker, or a number is out of range.
     /// </exception>
-    public static Figure Chances(IReadOnlyList<double> attackers, int most = 10, int races = 0)
+    public static Figure PlotChances(IReadOnlyList<double> attackers, int most = 10, int races = 0)
     {
         ArgumentNullException.ThrowIfNull(attackers);
         if (attackers.Count == 0 || attackers.Any(attacker => attacker is not (> 0 and < 0.5)))
@@ -34,21 +34,29 @@ public static class RacePictures
         if (races < 0)
             throw new ArgumentException(
                 $"There cannot be {races} races; give 1 or more, or 0 for none.", nameof(races));
+
         var figure = new Figure(ChancesTitle);
-        var all = Enumerable.Range(0, most + 1).ToList();
-        for (var at = 0; at < attackers.Count; at++)
+        var confirmations = Enumerable.Range(0, most + 1).ToList();
+        foreach (var (index, attacker) in attackers.Index())
         {
             // Each attacker gets a color. The legend explains the dotted lines only once.
-            var (q, color, isFirst) = (attackers[at], Palette.Color(at), at == 0);
-            figure = figure.Line(
-                all,
-                all.Select(z => DoubleSpendRace.ExactSuccess(q, z)),
-                string.Create(CultureInfo.InvariantCulture, $"{100 * q:0.#} % of the power"))
-                .Trace("line.color", color);
-            figure = figure.Line(all, all.Select(z => DoubleSpendRace.AttackerSuccess(q, z)), "the paper's formula")
-                .Trace("line.dash", "dot").Trace("line.color", color).Trace("showlegend", isFirst);
+            var color = Palette.Color(index);
+            var isFirst = index == 0;
+            var label = string.Create(CultureInfo.InvariantCulture, $"{100 * attacker:0.#} % of the power");
+            var exactChances = confirmations.Select(count => DoubleSpendRace.ExactSuccess(attacker, count));
+            var paperChances = confirmations.Select(count => DoubleSpendRace.AttackerSuccess(attacker, count));
+
+            figure = figure.Line(confirmations, exactChances, label).Trace("line.color", color);
+            figure = figure.Line(confirmations, paperChances, "the paper's formula")
+                .Trace("line.dash", "dot")
+                .Trace("line.color", color)
+                .Trace("showlegend", isFirst);
             if (races > 0)
-                figure = WithRaces(figure, q, all, races).Trace("marker.color", color).Trace("showlegend", isFirst);
+            {
+                figure = WithRaces(figure, attacker, confirmations, races)
+                    .Trace("marker.color", color)
+                    .Trace("showlegend", isFirst);
+            }
         }
 
         return figure.XAxis("confirmations").YAxis("chance", log: true).Layout("yaxis.exponentformat", "power");
@@ -62,58 +70,75 @@ public static class RacePictures
     /// 0.5.</param>
     /// <param name="confirmations">z, 1 to 500.</param>
     /// <exception cref="ArgumentException">A number is out of range.</exception>
-    public static Figure AttackerBlocks(double attacker, int confirmations)
+    public static Figure PlotAttackerBlocks(double attacker, int confirmations)
     {
         if (attacker is not (> 0 and < 0.5))
             throw new ArgumentException(
                 $"Draw an attacker with a share above 0 and below 0.5, not {attacker}.", nameof(attacker));
         if (confirmations is < 1 or > 500)
             throw new ArgumentException($"Draw 1 to 500 confirmations, not {confirmations}.", nameof(confirmations));
+
+        // The axis reaches a little further than five standard deviations above the mean.
         var mean = confirmations * attacker / (1 - attacker);
-        var all = Enumerable.Range(0, (int)(mean + (5 * Math.Sqrt(mean / (1 - attacker)))) + 3).ToList();
+        var standardDeviation = Math.Sqrt(mean / (1 - attacker));
+        var maxBlocks = (int)(mean + (5 * standardDeviation)) + 2;
+        var blockCounts = Enumerable.Range(0, maxBlocks + 1).ToList();
+
         var title = string.Create(
             CultureInfo.InvariantCulture, $"The attacker's blocks after {confirmations} of the others, q = {attacker}");
         return new Figure(title)
-            .Line(
-                all,
-                all.Select(k => DoubleSpendRace.AttackerBlocks(attacker, confirmations, k, RaceLaw.Poisson)),
-                "Poisson (§11)")
+            .Line(blockCounts, ComputeProbabilities(RaceLaw.Poisson), "Poisson (§11)")
             .Trace("line.dash", "dot")
-            .Line(
-                all,
-                all.Select(k => DoubleSpendRace.AttackerBlocks(attacker, confirmations, k, RaceLaw.NegativeBinomial)),
-                "negative binomial (exact)")
+            .Line(blockCounts, ComputeProbabilities(RaceLaw.NegativeBinomial), "negative binomial (exact)")
             .XAxis("attacker's blocks")
             .YAxis("probability", log: true)
             .Layout("yaxis.exponentformat", "power")
             .VerticalLine(confirmations, "level");
+
+        IEnumerable<double> ComputeProbabilities(RaceLaw law) =>
+            blockCounts.Select(blocks => DoubleSpendRace.ProbabilityOfBlocks(attacker, confirmations, blocks, law));
     }
 
     /// <summary>
     /// Compares the chances listed in §11 with our results from its formula, and with the exact
     /// values.
     /// </summary>
-    public static Comparison PublishedChances() => PublishedRace.Chances.Aggregate(
-            new Comparison(Paper, "§11", "the attacker's chance, by the paper's formula") { Decimals = 7 },
-            (all, chance) => all.Row(
-                string.Create(CultureInfo.InvariantCulture, $"q = {chance.Attacker}, z = {chance.Confirmations}"),
-                chance.Paper,
-                chance.Formula))
-        .Because(
-            "The formula is the paper's, to its digits. The race itself has a longer tail, since the time for z blocks varies too: that is the exact chance.")
-        .DrawnAs(ChancesTitle)
-        .Beside("exact", "", PublishedRace.Chances.Select(chance => chance.Exact));
+    public static Comparison CompareChances()
+    {
+        var comparison =
+            new Comparison(Paper, "§11", "the attacker's chance, by the paper's formula") { Decimals = 7 };
+        foreach (var chance in PublishedRace.Chances)
+        {
+            var label =
+                string.Create(CultureInfo.InvariantCulture, $"q = {chance.Attacker}, z = {chance.Confirmations}");
+            comparison = comparison.Row(label, chance.Paper, chance.Formula);
+        }
+
+        return comparison
+            .Because("The formula is the paper's, to its digits. The race itself has a longer tail, "
+                + "since the time for z blocks varies too: that is the exact chance.")
+            .DrawnAs(ChancesTitle)
+            .Beside("exact", "", PublishedRace.Chances.Select(chance => chance.Exact));
+    }
 
     /// <summary>
     /// Compares the confirmations listed in §11 for a chance below 0.1 % with our results from its
     /// formula, and with the exact values.
     /// </summary>
-    public static Comparison PublishedWaits() => PublishedRace.Waits.Aggregate(
-            new Comparison(Paper, "§11, last table", "confirmations for a chance below 0.1 %, by the paper's formula"),
-            (all, wait) => all.Row(
-                string.Create(CultureInfo.InvariantCulture, $"q = {wait.Attacker}"), wait.Paper, wait.Formula))
-        .Because("The formula is the paper's. By the exact law of the race a seller must wait longer.")
-        .Beside("exact", "", PublishedRace.Waits.Select(wait => (double)wait.Exact));
+    public static Comparison CompareWaits()
+    {
+        var comparison = new Comparison(
+            Paper, "§11, last table", "confirmations for a chance below 0.1 %, by the paper's formula");
+        foreach (var wait in PublishedRace.Waits)
+        {
+            var label = string.Create(CultureInfo.InvariantCulture, $"q = {wait.Attacker}");
+            comparison = comparison.Row(label, wait.Paper, wait.Formula);
+        }
+
+        return comparison
+            .Because("The formula is the paper's. By the exact law of the race a seller must wait longer.")
+            .Beside("exact", "", PublishedRace.Waits.Select(wait => (double)wait.Exact));
+    }
 
     /// <summary>
     /// A point for each number of confirmations at which the attacker has won a race, with its
@@ -121,13 +146,15 @@ public static class RacePictures
     /// </summary>
     private static Figure WithRaces(Figure figure, double attacker, List<int> confirmations, int races)
     {
-        var run = confirmations.Select(z => DoubleSpendRace.Run(attacker, z, races, (ulong)z))
+        var samples = confirmations.Select(count => DoubleSpendRace.Run(attacker, count, races, seed: (ulong)count))
             .Where(sample => sample.Wins > 0)
             .ToList();
-        return figure.Scatter(
-            run.Select(sample => sample.Confirmations), run.Select(sample => sample.Share), "races that were run")
-            .Trace("error_y.type", "data").Trace("error_y.symmetric", false)
-            .Trace("error_y.array", run.Select(sample => sample.Interval.High - sample.Share))
-            .Trace("error_y.arrayminus", run.Select(sample => sample.Share - sample.Interval.Low));
+        var sampledConfirmations = samples.Select(sample => sample.Confirmations);
+        var winShares = samples.Select(sample => sample.Share);
+        return figure.Scatter(sampledConfirmations, winShares, "races that were run")
+            .Trace("error_y.type", "data")
+            .Trace("error_y.symmetric", false)
+            .Trace("error_y.array", samples.Select(sample => sample.Interval.High - sample.Share))
+            .Trace("error_y.arrayminus", samples.Select(sample => sample.Share - sample.Interval.Low));
     }
 }

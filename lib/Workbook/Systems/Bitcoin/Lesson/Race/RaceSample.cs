@@ -18,19 +18,19 @@ public sealed record RaceSample(double Attacker, int Confirmations, int Races, i
     /// <summary>
     /// With more of the hashing, a race that the attacker loses takes too long to call.
     /// </summary>
-    internal const double StrongestAttacker = 0.49;
+    internal const double MaxAttackerShare = 0.49;
 
     /// <summary>
     /// An attacker gives up when it would catch up with less than this probability; the share of
     /// wins is too small by no more than that.
     /// </summary>
-    private const double Hopeless = 1e-9;
+    private const double GiveUpProbability = 1e-9;
 
     /// <summary>
-    /// The number of races per random stream. Fixed lots make the result independent of the number
-    /// of cores.
+    /// The number of races per random stream. Fixed batches make the result independent of the
+    /// number of cores.
     /// </summary>
-    private const int Lot = 10_000;
+    private const int BatchSize = 10_000;
 
     /// <summary>The quantile of the normal law for 99 %.</summary>
     private const double Quantile = 2.5758293035489;
@@ -43,10 +43,11 @@ public sealed record RaceSample(double Attacker, int Confirmations, int Races, i
     {
         get
         {
-            var square = Quantile * Quantile;
-            var middle = (Wins + (square / 2)) / (Races + square);
-            var half = Quantile / (Races + square) * Math.Sqrt((Wins * (1 - Share)) + (square / 4));
-            return (Math.Max(0, middle - half), Math.Min(1, middle + half));
+            var quantileSquared = Quantile * Quantile;
+            var middle = (Wins + (quantileSquared / 2)) / (Races + quantileSquared);
+            var halfWidth =
+                Quantile / (Races + quantileSquared) * Math.Sqrt((Wins * (1 - Share)) + (quantileSquared / 4));
+            return (Math.Max(0, middle - halfWidth), Math.Min(1, middle + halfWidth));
         }
     }
 
@@ -63,36 +64,51 @@ public sealed record RaceSample(double Attacker, int Confirmations, int Races, i
     internal static RaceSample Of(double attacker, int confirmations, int races, ulong seed)
     {
         var rng = new Rng(seed);
-        return new RaceSample(attacker, confirmations, races, Explore.Measure((races + Lot - 1) / Lot, WinsOf).Sum());
+        var giveUpDeficit = ComputeGiveUpDeficit(attacker);
+        var batchCount = (races + BatchSize - 1) / BatchSize;
+        var winsPerBatch = Explore.Measure(batchCount, CountWins);
+        return new RaceSample(attacker, confirmations, races, winsPerBatch.Sum());
 
-        int WinsOf(int lot)
+        int CountWins(int batch)
         {
-            var (own, giveUp) = (rng.Fork(lot), GiveUp(attacker));
-            return Enumerable.Range(0, Math.Min(Lot, races - (lot * Lot)))
-                .Count(_ => IsWon(own, attacker, confirmations, giveUp));
+            var batchRng = rng.Fork(batch);
+            var racesInBatch = Math.Min(BatchSize, races - (batch * BatchSize));
+            var wins = 0;
+            for (var race = 0; race < racesInBatch; race++)
+            {
+                if (TryToCatchUp(batchRng, attacker, confirmations, giveUpDeficit)) wins++;
+            }
+
+            return wins;
         }
     }
 
-    private static int GiveUp(double attacker) =>
-        attacker == 0 ? 1 : (int)Math.Ceiling(Math.Log(Hopeless) / Math.Log(attacker / (1 - attacker)));
-
-    private static bool IsWon(Rng rng, double attacker, int confirmations, int giveUp)
+    /// <summary>An attacker that is n blocks behind catches up with probability (q/p)^n.</summary>
+    private static int ComputeGiveUpDeficit(double attacker)
     {
-        var behind = 0;
-        for (var honest = 0; honest < confirmations;)
+        if (attacker == 0) return 1;
+        var odds = attacker / (1 - attacker);
+        return (int)Math.Ceiling(Math.Log(GiveUpProbability) / Math.Log(odds));
+    }
+
+    private static bool TryToCatchUp(Rng rng, double attacker, int confirmations, int giveUpDeficit)
+    {
+        var deficit = 0;
+        var honestBlocks = 0;
+        while (honestBlocks < confirmations)
         {
             if (rng.Chance(attacker))
             {
-                behind--;
+                deficit--;
             }
             else
             {
-                behind++;
-                honest++;
+                deficit++;
+                honestBlocks++;
             }
         }
 
-        while (behind > 0 && behind < giveUp) behind += rng.Chance(attacker) ? -1 : 1;
-        return behind <= 0;
+        while (deficit > 0 && deficit < giveUpDeficit) deficit += rng.Chance(attacker) ? -1 : 1;
+        return deficit <= 0;
     }
 }

@@ -8,10 +8,10 @@ internal interface ILanes<TVector> where TVector : unmanaged
     static abstract int Count { get; }
 
     /// <summary>The same word in all lanes.</summary>
-    static abstract TVector All(uint word);
+    static abstract TVector Broadcast(uint word);
 
     /// <summary>The word in the first lane, and in each further lane one more.</summary>
-    static abstract TVector Ascending(uint word);
+    static abstract TVector CreateSequence(uint word);
 
     static abstract TVector Add(TVector x, TVector y);
 
@@ -37,10 +37,18 @@ internal interface ILanes<TVector> where TVector : unmanaged
     static abstract TVector Majority(TVector x, TVector y, TVector z);
 
     /// <summary>Each word with its bytes in the other order.</summary>
-    static abstract TVector Reverse(TVector x);
+    static abstract TVector ReverseBytes(TVector x);
 
     /// <summary>
     /// A bit for each lane, the lowest for the first: whether its word is not above the limit.
     /// </summary>
-    static abstract uint AtMost(TVector x, uint limit);
+    static abstract uint FindLanesAtMost(TVector x, uint limit);
+}
+
+/// <summary>Functions of three bits, as AVX-512's ternary logic instruction takes them.</summary>
+internal static class TruthTables
+{
+    public const byte Choose = 0xCA;
+    public const byte Majority = 0xE8;
+    public const byte Xor = 0x96;
 }

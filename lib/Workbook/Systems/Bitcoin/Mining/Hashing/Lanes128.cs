@@ -11,10 +11,10 @@ internal readonly struct Lanes128 : ILanes<Vector128<uint>>
     public static int Count => Vector128<uint>.Count;
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static Vector128<uint> All(uint word) => Vector128.Create(word);
+    public static Vector128<uint> Broadcast(uint word) => Vector128.Create(word);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static Vector128<uint> Ascending(uint word) => Vector128.Create(word) + Vector128<uint>.Indices;
+    public static Vector128<uint> CreateSequence(uint word) => Vector128.Create(word) + Vector128<uint>.Indices;
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Vector128<uint> Add(Vector128<uint> x, Vector128<uint> y) => x + y;
@@ -33,18 +33,22 @@ internal readonly struct Lanes128 : ILanes<Vector128<uint>>
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Vector128<uint> Choose(Vector128<uint> x, Vector128<uint> y, Vector128<uint> z) =>
-        Avx512F.VL.IsSupported ? Avx512F.VL.TernaryLogic(x, y, z, 0xCA) : z ^ (x & (y ^ z));
+        Avx512F.VL.IsSupported ? Avx512F.VL.TernaryLogic(x, y, z, TruthTables.Choose) : z ^ (x & (y ^ z));
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Vector128<uint> Majority(Vector128<uint> x, Vector128<uint> y, Vector128<uint> z) =>
-        Avx512F.VL.IsSupported ? Avx512F.VL.TernaryLogic(x, y, z, 0xE8) : (x & y) | (z & (x | y));
+        Avx512F.VL.IsSupported ? Avx512F.VL.TernaryLogic(x, y, z, TruthTables.Majority) : (x & y) | (z & (x | y));
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static Vector128<uint> Reverse(Vector128<uint> x) =>
-        (Rotate(x, 8) & Vector128.Create(0xFF00FF00)) | (Rotate(x, 24) & Vector128.Create(0x00FF00FFu));
+    public static Vector128<uint> ReverseBytes(Vector128<uint> x)
+    {
+        var oddBytes = Rotate(x, 8) & Vector128.Create(0xFF00FF00);
+        var evenBytes = Rotate(x, 24) & Vector128.Create(0x00FF00FFu);
+        return oddBytes | evenBytes;
+    }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static uint AtMost(Vector128<uint> x, uint limit) =>
+    public static uint FindLanesAtMost(Vector128<uint> x, uint limit) =>
         (uint)Vector128.ExtractMostSignificantBits(Vector128.LessThanOrEqual(x, Vector128.Create(limit)));
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -53,5 +57,5 @@ internal readonly struct Lanes128 : ILanes<Vector128<uint>>
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector128<uint> Xor(Vector128<uint> x, Vector128<uint> y, Vector128<uint> z) =>
-        Avx512F.VL.IsSupported ? Avx512F.VL.TernaryLogic(x, y, z, 0x96) : x ^ y ^ z;
+        Avx512F.VL.IsSupported ? Avx512F.VL.TernaryLogic(x, y, z, TruthTables.Xor) : x ^ y ^ z;
 }

@@ -11,10 +11,10 @@ internal readonly struct Lanes256 : ILanes<Vector256<uint>>
     public static int Count => Vector256<uint>.Count;
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static Vector256<uint> All(uint word) => Vector256.Create(word);
+    public static Vector256<uint> Broadcast(uint word) => Vector256.Create(word);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static Vector256<uint> Ascending(uint word) => Vector256.Create(word) + Vector256<uint>.Indices;
+    public static Vector256<uint> CreateSequence(uint word) => Vector256.Create(word) + Vector256<uint>.Indices;
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Vector256<uint> Add(Vector256<uint> x, Vector256<uint> y) => x + y;
@@ -33,18 +33,22 @@ internal readonly struct Lanes256 : ILanes<Vector256<uint>>
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Vector256<uint> Choose(Vector256<uint> x, Vector256<uint> y, Vector256<uint> z) =>
-        Avx512F.VL.IsSupported ? Avx512F.VL.TernaryLogic(x, y, z, 0xCA) : z ^ (x & (y ^ z));
+        Avx512F.VL.IsSupported ? Avx512F.VL.TernaryLogic(x, y, z, TruthTables.Choose) : z ^ (x & (y ^ z));
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Vector256<uint> Majority(Vector256<uint> x, Vector256<uint> y, Vector256<uint> z) =>
-        Avx512F.VL.IsSupported ? Avx512F.VL.TernaryLogic(x, y, z, 0xE8) : (x & y) | (z & (x | y));
+        Avx512F.VL.IsSupported ? Avx512F.VL.TernaryLogic(x, y, z, TruthTables.Majority) : (x & y) | (z & (x | y));
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static Vector256<uint> Reverse(Vector256<uint> x) =>
-        (Rotate(x, 8) & Vector256.Create(0xFF00FF00)) | (Rotate(x, 24) & Vector256.Create(0x00FF00FFu));
+    public static Vector256<uint> ReverseBytes(Vector256<uint> x)
+    {
+        var oddBytes = Rotate(x, 8) & Vector256.Create(0xFF00FF00);
+        var evenBytes = Rotate(x, 24) & Vector256.Create(0x00FF00FFu);
+        return oddBytes | evenBytes;
+    }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static uint AtMost(Vector256<uint> x, uint limit) =>
+    public static uint FindLanesAtMost(Vector256<uint> x, uint limit) =>
         (uint)Vector256.ExtractMostSignificantBits(Vector256.LessThanOrEqual(x, Vector256.Create(limit)));
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -53,5 +57,5 @@ internal readonly struct Lanes256 : ILanes<Vector256<uint>>
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector256<uint> Xor(Vector256<uint> x, Vector256<uint> y, Vector256<uint> z) =>
-        Avx512F.VL.IsSupported ? Avx512F.VL.TernaryLogic(x, y, z, 0x96) : x ^ y ^ z;
+        Avx512F.VL.IsSupported ? Avx512F.VL.TernaryLogic(x, y, z, TruthTables.Xor) : x ^ y ^ z;
 }

@@ -11,10 +11,10 @@ internal readonly struct Lanes512 : ILanes<Vector512<uint>>
     public static int Count => Vector512<uint>.Count;
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static Vector512<uint> All(uint word) => Vector512.Create(word);
+    public static Vector512<uint> Broadcast(uint word) => Vector512.Create(word);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static Vector512<uint> Ascending(uint word) => Vector512.Create(word) + Vector512<uint>.Indices;
+    public static Vector512<uint> CreateSequence(uint word) => Vector512.Create(word) + Vector512<uint>.Indices;
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Vector512<uint> Add(Vector512<uint> x, Vector512<uint> y) => x + y;
@@ -33,18 +33,22 @@ internal readonly struct Lanes512 : ILanes<Vector512<uint>>
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Vector512<uint> Choose(Vector512<uint> x, Vector512<uint> y, Vector512<uint> z) =>
-        Avx512F.IsSupported ? Avx512F.TernaryLogic(x, y, z, 0xCA) : z ^ (x & (y ^ z));
+        Avx512F.IsSupported ? Avx512F.TernaryLogic(x, y, z, TruthTables.Choose) : z ^ (x & (y ^ z));
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Vector512<uint> Majority(Vector512<uint> x, Vector512<uint> y, Vector512<uint> z) =>
-        Avx512F.IsSupported ? Avx512F.TernaryLogic(x, y, z, 0xE8) : (x & y) | (z & (x | y));
+        Avx512F.IsSupported ? Avx512F.TernaryLogic(x, y, z, TruthTables.Majority) : (x & y) | (z & (x | y));
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static Vector512<uint> Reverse(Vector512<uint> x) =>
-        (Rotate(x, 8) & Vector512.Create(0xFF00FF00)) | (Rotate(x, 24) & Vector512.Create(0x00FF00FFu));
+    public static Vector512<uint> ReverseBytes(Vector512<uint> x)
+    {
+        var oddBytes = Rotate(x, 8) & Vector512.Create(0xFF00FF00);
+        var evenBytes = Rotate(x, 24) & Vector512.Create(0x00FF00FFu);
+        return oddBytes | evenBytes;
+    }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static uint AtMost(Vector512<uint> x, uint limit) =>
+    public static uint FindLanesAtMost(Vector512<uint> x, uint limit) =>
         (uint)Vector512.ExtractMostSignificantBits(Vector512.LessThanOrEqual(x, Vector512.Create(limit)));
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -53,5 +57,5 @@ internal readonly struct Lanes512 : ILanes<Vector512<uint>>
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector512<uint> Xor(Vector512<uint> x, Vector512<uint> y, Vector512<uint> z) =>
-        Avx512F.IsSupported ? Avx512F.TernaryLogic(x, y, z, 0x96) : x ^ y ^ z;
+        Avx512F.IsSupported ? Avx512F.TernaryLogic(x, y, z, TruthTables.Xor) : x ^ y ^ z;
 }

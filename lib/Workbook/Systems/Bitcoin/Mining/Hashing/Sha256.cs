@@ -5,15 +5,23 @@ namespace Workbook.Bitcoin;
 
 /// <summary>
 /// SHA-256 (FIPS 180-4) word by word, so that a miner can keep what does not change from one nonce
-/// to the next.
+/// to the next. The short names are the standard's: <c>a</c> to <c>h</c> are the working
+/// variables, <c>t</c> is the round, and <c>t1</c> and <c>t2</c> are its temporary words.
 /// </summary>
 internal static class Sha256
 {
     /// <summary>Rounds of one compression, and words of the message schedule.</summary>
     public const int Rounds = 64;
 
+    public const int BlockWords = 16;
+    public const int DigestWords = 8;
+    public const uint DigestBits = 256;
+
+    /// <summary>The padding is a 1 bit, zeros, and the message's length in bits.</summary>
+    public const uint PaddingStart = 0x80000000;
+
     /// <summary>FIPS 180-4 §5.3.3: the initial hash value.</summary>
-    public static ReadOnlySpan<uint> Initial =>
+    public static ReadOnlySpan<uint> InitialState =>
     [
         0x6a09e667, 0xbb67ae85, 0x3c6ef372, 0xa54ff53a, 0x510e527f, 0x9b05688c, 0x1f83d9ab, 0x5be0cd19,
     ];
@@ -35,39 +43,63 @@ internal static class Sha256
     public static void Compress(Span<uint> state, ReadOnlySpan<uint> block)
     {
         Span<uint> words = stackalloc uint[Rounds];
-        block[..16].CopyTo(words);
-        for (var t = 16; t < Rounds; t++)
+        block[..BlockWords].CopyTo(words);
+        for (var t = BlockWords; t < Rounds; t++)
             words[t] = SmallSigma1(words[t - 2]) + words[t - 7] + SmallSigma0(words[t - 15]) + words[t - 16];
-        var (a, b, c, d, e, f, g, h) = (state[0], state[1], state[2], state[3], state[4], state[5], state[6], state[7]);
+
+        var a = state[0];
+        var b = state[1];
+        var c = state[2];
+        var d = state[3];
+        var e = state[4];
+        var f = state[5];
+        var g = state[6];
+        var h = state[7];
         for (var t = 0; t < Rounds; t++)
         {
-            var first = h + BigSigma1(e) + (g ^ (e & (f ^ g))) + K[t] + words[t];
-            var second = BigSigma0(a) + ((a & b) | (c & (a | b)));
-            (a, b, c, d, e, f, g, h) = (first + second, a, b, c, d + first, e, f, g);
+            var t1 = h + BigSigma1(e) + Choose(e, f, g) + K[t] + words[t];
+            var t2 = BigSigma0(a) + Majority(a, b, c);
+            h = g;
+            g = f;
+            f = e;
+            e = d + t1;
+            d = c;
+            c = b;
+            b = a;
+            a = t1 + t2;
         }
 
-        ReadOnlySpan<uint> made = [a, b, c, d, e, f, g, h];
-        for (var at = 0; at < 8; at++) state[at] += made[at];
+        ReadOnlySpan<uint> workingVariables = [a, b, c, d, e, f, g, h];
+        for (var index = 0; index < DigestWords; index++) state[index] += workingVariables[index];
     }
 
     /// <summary>
     /// One round: the working variables <c>a</c> to <c>h</c> move on by one place.
     /// </summary>
-    /// <param name="s">The working variables.</param>
+    /// <param name="state">The working variables.</param>
     /// <param name="word">The round's constant and word, added.</param>
-    public static void Round(Span<uint> s, uint word)
+    public static void RunRound(Span<uint> state, uint word)
     {
-        var (a, b, c, d, e, f, g, h) = (s[0], s[1], s[2], s[3], s[4], s[5], s[6], s[7]);
-        var first = h + BigSigma1(e) + (g ^ (e & (f ^ g))) + word;
-        var second = BigSigma0(a) + ((a & b) | (c & (a | b)));
-        (s[0], s[1], s[2], s[3], s[4], s[5], s[6], s[7]) = (first + second, a, b, c, d + first, e, f, g);
+        var a = state[0];
+        var b = state[1];
+        var c = state[2];
+        var d = state[3];
+        var e = state[4];
+        var f = state[5];
+        var g = state[6];
+        var h = state[7];
+
+        var t1 = h + BigSigma1(e) + Choose(e, f, g) + word;
+        var t2 = BigSigma0(a) + Majority(a, b, c);
+        ReadOnlySpan<uint> nextState = [t1 + t2, a, b, c, d + t1, e, f, g];
+        nextState.CopyTo(state);
     }
 
     /// <summary>Words as SHA-256 reads them from bytes: the first byte is the highest.</summary>
     public static void ReadWords(ReadOnlySpan<byte> bytes, Span<uint> words)
     {
-        for (var at = 0; at < bytes.Length / 4; at++)
-            words[at] = BinaryPrimitives.ReadUInt32BigEndian(bytes[(4 * at)..]);
+        for (var index = 0; index < bytes.Length / 4; index++)
+            words[index] = BinaryPrimitives.ReadUInt32BigEndian(bytes[(4 * index)..]);
     }
 
     public static uint SmallSigma0(uint x) =>
@@ -75,6 +107,12 @@ internal static class Sha256
 
     public static uint SmallSigma1(uint x) =>
         BitOperations.RotateRight(x, 17) ^ BitOperations.RotateRight(x, 19) ^ (x >> 10);
+
+    /// <summary>Ch: each bit of x chooses y's bit if it is 1, and otherwise z's.</summary>
+    private static uint Choose(uint x, uint y, uint z) => z ^ (x & (y ^ z));
+
+    /// <summary>Maj: the bit that at least two of the three have.</summary>
+    private static uint Majority(uint x, uint y, uint z) => (x & y) | (z & (x | y));
 
     private static uint BigSigma0(uint x) =>
         BitOperations.RotateRight(x, 2) ^ BitOperations.RotateRight(x, 13) ^ BitOperations.RotateRight(x, 22);

@@ -9,7 +9,7 @@ namespace Workbook.Bitcoin;
 /// </summary>
 internal sealed class TargetWords
 {
-    private readonly uint[] _words = new uint[8];
+    private readonly uint[] _words = new uint[Sha256.DigestWords];
 
     private TargetWords()
     {
@@ -19,7 +19,7 @@ internal sealed class TargetWords
     /// The highest word. A hash whose own highest word is above it need not be looked at any
     /// further.
     /// </summary>
-    public uint Highest => _words[0];
+    public uint HighestWord => _words[0];
 
     /// <summary>The probability that one hash meets the target.</summary>
     public double Chance { get; private init; }
@@ -38,16 +38,19 @@ internal sealed class TargetWords
         Span<byte> bytes = stackalloc byte[32];
         var start = 32 - target.GetByteCount(isUnsigned: true);
         target.TryWriteBytes(bytes[start..], out _, isUnsigned: true, isBigEndian: true);
-        var made = new TargetWords { Chance = Math.Exp(BigInteger.Log(target + 1) - (256 * Math.Log(2))) };
-        for (var at = 0; at < 8; at++) made._words[at] = BinaryPrimitives.ReadUInt32BigEndian(bytes[(4 * at)..]);
-        return made;
+
+        // The chance is (target + 1) / 2^256.
+        var logChance = BigInteger.Log(target + 1) - (256 * Math.Log(2));
+        var result = new TargetWords { Chance = Math.Exp(logChance) };
+        Sha256.ReadWords(bytes, result._words);
+        return result;
     }
 
     /// <summary>
     /// The target of hashes that begin, as block explorers print them, with so many bits of zero.
     /// </summary>
     /// <exception cref="ArgumentException">There are not 0 to 255 bits.</exception>
-    public static TargetWords LeadingZeroBits(int bits) => bits is >= 0 and <= 255
+    public static TargetWords ForLeadingZeroBits(int bits) => bits is >= 0 and <= 255
         ? Of((BigInteger.One << (256 - bits)) - 1)
         : throw new ArgumentException(
             $"A hash of 256 bits cannot be asked to begin with {bits} bits of zero; ask for 0 to 255.", nameof(bits));
@@ -57,10 +60,10 @@ internal sealed class TargetWords
     /// </summary>
     public bool IsMetBy(ReadOnlySpan<uint> hash)
     {
-        for (var at = 0; at < 8; at++)
+        for (var index = 0; index < Sha256.DigestWords; index++)
         {
-            var word = BinaryPrimitives.ReverseEndianness(hash[7 - at]);
-            if (word != _words[at]) return word < _words[at];
+            var word = BinaryPrimitives.ReverseEndianness(hash[7 - index]);
+            if (word != _words[index]) return word < _words[index];
         }
 
         return true;

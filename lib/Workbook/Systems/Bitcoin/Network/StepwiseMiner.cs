@@ -14,9 +14,9 @@ internal sealed record MiningAttempt(NodeId Miner, int Height, uint Nonce, Hash2
 /// The search for a proof of work (§4), one nonce at a time, so that a reader can watch it.
 /// <see cref="Miner"/> does the same at full speed.
 /// </summary>
-internal sealed class NonceByNonce(NodeId miner, BlockTemplate template, long extraNonce)
+internal sealed class StepwiseMiner(NodeId miner, BlockTemplate template, long extraNonce)
 {
-    private readonly HeaderWork _header = new(template.Header(extraNonce).ToBytes());
+    private readonly HeaderHasher _hasher = new(template.BuildHeader(extraNonce).ToBytes());
     private uint _nonce;
 
     /// <summary>The hash of the block that this one is to follow.</summary>
@@ -26,11 +26,12 @@ internal sealed class NonceByNonce(NodeId miner, BlockTemplate template, long ex
     public MiningAttempt TryNext()
     {
         Span<byte> bytes = stackalloc byte[Hash256.Size];
-        _header.Hash(++_nonce, bytes);
+        _nonce++;
+        _hasher.ComputeHash(_nonce, bytes);
         var hash = new Hash256(bytes);
         return new(miner, template.Height, _nonce, hash, template.Target.IsMetBy(hash));
     }
 
     /// <summary>The whole block, with the nonce that was tried last.</summary>
-    public BitcoinBlock Block() => template.Build(extraNonce, _nonce);
+    public BitcoinBlock BuildBlock() => template.Build(extraNonce, _nonce);
 }
