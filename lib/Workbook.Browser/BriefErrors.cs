@@ -28,7 +28,7 @@ internal static partial class BriefErrors
     {
         if (MissingUsing.Hint(cell, error) is { Length: > 0 } hint) return hint;
         if (error.Location.SourceTree is not { } tree) return "";
-        var meant = new CellOffers(cell.GetSemanticModel(tree)).At(error.Location.SourceSpan.Start)
+        var meant = new Completions(cell.GetSemanticModel(tree)).At(error.Location.SourceSpan.Start)
             .Where(offer => offer.Symbol is not null && offer.Name != name && IsLike(offer.Name, name))
             .OrderBy(offer => Math.Abs(offer.Name.Length - name.Length))
             .FirstOrDefault();

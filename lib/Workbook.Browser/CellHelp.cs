@@ -22,7 +22,7 @@ internal sealed class CellHelp(CellEngine engine)
     private readonly Dictionary<string, string> _summaries = [];
     private (CSharpCompilation? Last, string Source, SemanticModel Model)? _now;
     private CellPlan? _plan;
-    private List<Offer> _offered = [];
+    private List<Completion> _offered = [];
 
     private CSharpCompilation? Last => _before.LastOrDefault(earlier => earlier.Cell is not null).Cell;
 
@@ -84,9 +84,9 @@ internal sealed class CellHelp(CellEngine engine)
 
     private JsonObject Offers(SemanticModel model, int position)
     {
-        var (text, offers, start) = (model.SyntaxTree.GetText(), new CellOffers(model), position);
-        while (start > 0 && SyntaxFacts.IsIdentifierPartCharacter(text[start - 1])) start--;
-        var heads = offers.Overrides(start);
+        var offers = new Completions(model);
+        var start = offers.FindWordStart(position);
+        var heads = offers.ListOverrides(start);
         _offered = [.. heads ?? (offers.IsFreeText(position) ? [] : offers.At(start))];
         return new JsonObject
         {
@@ -110,12 +110,12 @@ internal sealed class CellHelp(CellEngine engine)
     /// <summary>The signatures of the call around a position.</summary>
     private JsonObject? Call(SemanticModel model, int position)
     {
-        var offers = new CellOffers(model);
-        var arguments = offers.Before(position).Parent?.AncestorsAndSelf().OfType<ArgumentListSyntax>()
+        var offers = new Completions(model);
+        var arguments = offers.TokenBefore(position).Parent?.AncestorsAndSelf().OfType<ArgumentListSyntax>()
             .FirstOrDefault(list => list.CloseParenToken.IsMissing || position <= list.CloseParenToken.SpanStart);
         if (arguments?.Parent is not { } call) return null;
         var place = arguments.Arguments.GetSeparators().Count(comma => comma.SpanStart < position && !comma.IsMissing);
-        var methods = offers.Callees(call)
+        var methods = offers.FindOverloads(call)
             .Where(method => place == 0 || place < method.Parameters.Length
                 || method.Parameters is [.., { IsParams: true }])
             .OrderBy(method => method.Parameters.Length).Take(MaxSignatures).ToList();
