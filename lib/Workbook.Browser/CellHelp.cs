@@ -16,15 +16,17 @@ internal sealed class CellHelp(CellEngine engine)
     private const int MaxSignatures = 3;
 
     /// <summary>A call that nobody awaits, and code that is never reached.</summary>
-    private static readonly string[] Warnings = ["CS4014", "CS0162"];
+    private static readonly string[] ShownWarningIds = ["CS4014", "CS0162"];
 
-    private readonly List<(string Source, CSharpCompilation? Cell)> _before = [];
-    private readonly Dictionary<string, string> _summaries = [];
-    private (CSharpCompilation? Last, string Source, SemanticModel Model)? _now;
+    /// <summary>The cells that the edited one needs. One with errors has no compilation.</summary>
+    private readonly List<(string Source, CSharpCompilation? Cell)> _earlierCells = [];
+    private readonly Dictionary<string, string> _summariesByLibrary = [];
+    private EditedCell? _editedCell;
     private CellPlan? _plan;
-    private List<Completion> _offered = [];
+    private List<Completion> _lastCompletions = [];
 
-    private CSharpCompilation? Last => _before.LastOrDefault(earlier => earlier.Cell is not null).Cell;
+    private CSharpCompilation? LastValidCell =>
+        _earlierCells.LastOrDefault(earlier => earlier.Cell is not null).Cell;
 
     /// <summary>Answers with JSON.</summary>
     /// <param name="json">
@@ -37,135 +39,168 @@ internal sealed class CellHelp(CellEngine engine)
         var position = (int)question["position"]!;
         JsonNode? answer = (string?)question["want"] switch
         {
-            "needs" => new JsonArray([.. Needs(Sources()).Select(cell => (JsonNode)cell)]),
-            "check" => Check(Model()),
-            "offers" => Offers(Model(), position),
-            "offer" => About(_offered.ElementAtOrDefault(position)?.Symbol),
-            "name" => Name(Model(), position),
-            "call" => Call(Model(), position),
+            "needs" => new JsonArray([.. FindNeededCells(ReadSources()).Select(cell => (JsonNode)cell)]),
+            "check" => CheckCell(GetModel()),
+            "offers" => ListCompletions(GetModel(), position),
+            "offer" => DescribeSymbol(_lastCompletions.ElementAtOrDefault(position)?.Symbol),
+            "name" => DescribeNameAt(GetModel(), position),
+            "call" => DescribeCallAt(GetModel(), position),
             var other => throw new ArgumentException($"The editor can't ask for '{other}'."),
         };
         return answer?.ToJsonString() ?? "null";
 
-        SemanticModel Model() => Read(Sources());
+        SemanticModel GetModel() => CompileLastCell(ReadSources());
 
-        List<string> Sources() => [.. question["sources"]!.AsArray().Select(source => (string)source!)];
+        List<string> ReadSources() => [.. question["sources"]!.AsArray().Select(source => (string)source!)];
     }
 
     /// <summary>The numbers of the earlier cells that the last cell needs.</summary>
-    private IReadOnlyList<int> Needs(IReadOnlyList<string> sources)
+    private IReadOnlyList<int> FindNeededCells(IReadOnlyList<string> sources)
     {
         _plan = new CellPlan(sources, _plan);
         return _plan.For(sources.Count - 1).Before;
     }
 
-    private JsonObject Check(SemanticModel model)
+    private JsonObject CheckCell(SemanticModel model)
     {
         // The names of an earlier cell with errors are unknown, which is not this cell's fault.
-        var isWhole = _before.All(earlier => earlier.Cell is not null);
+        var areAllNamesKnown = _earlierCells.All(earlier => earlier.Cell is not null);
         var problems = model.GetDiagnostics()
-            .Where(problem => problem.Severity == DiagnosticSeverity.Error || Warnings.Contains(problem.Id))
-            .Where(problem => isWhole || problem.Id is not ("CS0103" or "CS0246"))
+            .Where(problem => problem.Severity == DiagnosticSeverity.Error || ShownWarningIds.Contains(problem.Id))
+            .Where(problem => areAllNamesKnown || !CompilerErrors.IsUnknownName(problem))
             .OrderByDescending(problem => problem.Severity).ThenBy(problem => problem.Location.SourceSpan.Start)
             .DistinctBy(problem => problem.Location.SourceSpan.Start).Take(MaxProblems);
+        var colors = CodeColors.Of(model).Select(part => new JsonArray(part.Span.Start, part.Span.End, part.Color));
         return new JsonObject
         {
-            ["colors"] = new JsonArray(
-                [.. CodeColors.Of(model).Select(part => new JsonArray(part.Span.Start, part.Span.End, part.Color))]),
-            ["problems"] = new JsonArray([.. problems.Select(problem => new JsonObject
-            {
-                ["from"] = problem.Location.SourceSpan.Start,
-                ["to"] = problem.Location.SourceSpan.End,
-                ["isDoubt"] = problem.Severity != DiagnosticSeverity.Error,
-                ["words"] = BriefErrors.Of(model.Compilation, problem),
-            })]),
+            ["colors"] = new JsonArray([.. colors]),
+            ["problems"] = new JsonArray([.. problems.Select(problem => DescribeProblem(model, problem))]),
         };
     }
 
-    private JsonObject Offers(SemanticModel model, int position)
+    private static JsonObject DescribeProblem(SemanticModel model, Diagnostic problem) => new()
     {
-        var offers = new Completions(model);
-        var start = offers.FindWordStart(position);
-        var heads = offers.ListOverrides(start);
-        _offered = [.. heads ?? (offers.IsFreeText(position) ? [] : offers.At(start))];
+        ["from"] = problem.Location.SourceSpan.Start,
+        ["to"] = problem.Location.SourceSpan.End,
+        ["isDoubt"] = problem.Severity != DiagnosticSeverity.Error,
+        ["words"] = BriefErrors.Of(model.Compilation, problem),
+    };
+
+    private JsonObject ListCompletions(SemanticModel model, int position)
+    {
+        var completions = new Completions(model);
+        var start = completions.FindWordStart(position);
+        var overrides = completions.ListOverrides(start);
+        if (overrides is not null) _lastCompletions = [.. overrides];
+        else if (completions.IsFreeText(position)) _lastCompletions = [];
+        else _lastCompletions = [.. completions.At(start)];
+
         return new JsonObject
         {
-            ["areHeads"] = heads is not null,
-            ["names"] = string.Join('\n', _offered.Select(offer => offer.Name)),
-            ["colors"] = string.Concat(
-                _offered.Select(offer => offer.Symbol is null ? "k" : CodeColors.Of(offer.Symbol) ?? "v")),
+            ["areHeads"] = overrides is not null,
+            ["names"] = string.Join('\n', _lastCompletions.Select(completion => completion.Name)),
+            ["colors"] = string.Concat(_lastCompletions.Select(ColorOf)),
         };
     }
 
-    private JsonObject? Name(SemanticModel model, int position)
+    private static string ColorOf(Completion completion)
+    {
+        if (completion.Symbol is null) return CodeColors.Keyword;
+        return CodeColors.Of(completion.Symbol) ?? CodeColors.Variable;
+    }
+
+    private JsonObject? DescribeNameAt(SemanticModel model, int position)
     {
         var token = model.SyntaxTree.GetRoot().FindToken(position);
-        return token.Span.Contains(position) ? About(CodeColors.SymbolOf(token, model)) : null;
+        return token.Span.Contains(position) ? DescribeSymbol(CodeColors.SymbolOf(token, model)) : null;
     }
 
-    private JsonObject? About(ISymbol? symbol) => symbol is null || SymbolText.Of(symbol) is not { } head
-        ? null
-        : new JsonObject { ["heads"] = new JsonArray(new JsonArray((JsonNode)head)), ["summary"] = Summary(symbol) };
+    private JsonObject? DescribeSymbol(ISymbol? symbol)
+    {
+        if (symbol is null || SymbolText.Of(symbol) is not { } declaration) return null;
+        var parts = new JsonArray((JsonNode)declaration);
+        return new JsonObject { ["heads"] = new JsonArray(parts), ["summary"] = FindSummary(symbol) };
+    }
 
     /// <summary>The signatures of the call around a position.</summary>
-    private JsonObject? Call(SemanticModel model, int position)
+    private JsonObject? DescribeCallAt(SemanticModel model, int position)
     {
-        var offers = new Completions(model);
-        var arguments = offers.TokenBefore(position).Parent?.AncestorsAndSelf().OfType<ArgumentListSyntax>()
+        var completions = new Completions(model);
+        var arguments = completions.TokenBefore(position).Parent?.AncestorsAndSelf().OfType<ArgumentListSyntax>()
             .FirstOrDefault(list => list.CloseParenToken.IsMissing || position <= list.CloseParenToken.SpanStart);
         if (arguments?.Parent is not { } call) return null;
-        var place = arguments.Arguments.GetSeparators().Count(comma => comma.SpanStart < position && !comma.IsMissing);
-        var methods = offers.FindOverloads(call)
-            .Where(method => place == 0 || place < method.Parameters.Length
-                || method.Parameters is [.., { IsParams: true }])
+        var argumentIndex = arguments.Arguments.GetSeparators()
+            .Count(comma => comma.SpanStart < position && !comma.IsMissing);
+        var methods = completions.FindOverloads(call)
+            .Where(method => CanTakeArgument(method, argumentIndex))
             .OrderBy(method => method.Parameters.Length).Take(MaxSignatures).ToList();
-        return methods.Count == 0 ? null : new JsonObject
+        if (methods.Count == 0) return null;
+
+        return new JsonObject
         {
-            ["heads"] = new JsonArray([.. methods.Select(method => Signature(method, place))]),
-            ["summary"] = Summary(methods[0]),
+            ["heads"] = new JsonArray([.. methods.Select(method => SplitSignature(method, argumentIndex))]),
+            ["summary"] = FindSummary(methods[0]),
         };
     }
 
+    private static bool CanTakeArgument(IMethodSymbol method, int argumentIndex) =>
+        argumentIndex == 0 || argumentIndex < method.Parameters.Length || method.Parameters is [.., { IsParams: true }];
+
     /// <summary>The text before the current parameter's name, that name, and the rest.</summary>
-    private static JsonArray Signature(IMethodSymbol method, int place)
+    private static JsonArray SplitSignature(IMethodSymbol method, int argumentIndex)
     {
         var text = SymbolText.Of(method) ?? method.Name;
-        var name = method.Parameters.ElementAtOrDefault(Math.Min(place, method.Parameters.Length - 1))?.Name;
-        var start = ((string[])[",", ")", " ="])
-            .Max(end => text.LastIndexOf($" {name}{end}", StringComparison.Ordinal)) + 1;
-        return name is null || start == 0
-            ? new JsonArray((JsonNode)text)
-            : new JsonArray(text[..start], name, text[(start + name.Length)..]);
+        if (method.Parameters.IsEmpty) return new JsonArray((JsonNode)text);
+
+        var name = method.Parameters[Math.Min(argumentIndex, method.Parameters.Length - 1)].Name;
+        string[] endings = [",", ")", " ="];
+        var spaceBeforeName = endings.Max(ending => text.LastIndexOf($" {name}{ending}", StringComparison.Ordinal));
+        if (spaceBeforeName < 0) return new JsonArray((JsonNode)text);
+
+        var start = spaceBeforeName + 1;
+        return new JsonArray(text[..start], name, text[(start + name.Length)..]);
     }
 
-    private string? Summary(ISymbol symbol)
+    private string? FindSummary(ISymbol symbol)
     {
         if (symbol.ContainingAssembly?.Name is not { } library) return null;
         var file = Path.Combine(PageRun.Folder, "..", SummaryLines.FileOf(library));
-        if (!_summaries.TryGetValue(library, out var lines) && File.Exists(file))
-            _summaries[library] = lines = File.ReadAllText(file);
+        if (!_summariesByLibrary.TryGetValue(library, out var lines) && File.Exists(file))
+        {
+            lines = File.ReadAllText(file);
+            _summariesByLibrary[library] = lines;
+        }
+
         return lines is null ? null : SummaryLines.Find(lines, symbol);
     }
 
     /// <summary>Reads the last cell. Cells that have not changed are read only once.</summary>
-    private SemanticModel Read(IReadOnlyList<string> sources)
+    private SemanticModel CompileLastCell(IReadOnlyList<string> sources)
     {
-        var needed = Needs(sources).Select(cell => sources[cell]).ToList();
-        var same = _before.Zip(needed).TakeWhile(pair => pair.First.Source == pair.Second).Count();
-        _before.RemoveRange(same, _before.Count - same);
-        foreach (var source in needed.Skip(same))
+        var neededSources = FindNeededCells(sources).Select(cell => sources[cell]).ToList();
+        var unchangedCount = _earlierCells.Zip(neededSources)
+            .TakeWhile(pair => pair.First.Source == pair.Second)
+            .Count();
+        _earlierCells.RemoveRange(unchangedCount, _earlierCells.Count - unchangedCount);
+        foreach (var source in neededSources.Skip(unchangedCount))
         {
             // Roslyn refuses to continue from a cell with errors.
-            var earlier = engine.Compile("", source, Last);
-            var isWrong = earlier.GetDiagnostics().Any(problem => problem.Severity == DiagnosticSeverity.Error);
-            _before.Add((source, isWrong ? null : earlier));
+            var earlier = engine.Compile("", source, LastValidCell);
+            var hasErrors = earlier.GetDiagnostics().Any(problem => problem.Severity == DiagnosticSeverity.Error);
+            _earlierCells.Add((source, hasErrors ? null : earlier));
         }
 
-        var known = _now is { } now && now.Last == Last ? now.Model : null;
-        if (known is not null && _now?.Source == sources[^1]) return known;
-        var cell = known?.Compilation.ReplaceSyntaxTree(known.SyntaxTree, CellEngine.Parse("", sources[^1]))
-            ?? engine.Compile("", sources[^1], Last);
-        _now = (Last, sources[^1], cell.GetSemanticModel(cell.SyntaxTrees.Single()));
-        return _now.Value.Model;
+        var editedSource = sources[^1];
+        var cached = _editedCell?.Previous == LastValidCell ? _editedCell : null;
+        if (cached is not null && cached.Source == editedSource) return cached.Model;
+
+        var compilation = cached is null
+            ? engine.Compile("", editedSource, LastValidCell)
+            : cached.Model.Compilation.ReplaceSyntaxTree(cached.Model.SyntaxTree, CellEngine.Parse("", editedSource));
+        var model = compilation.GetSemanticModel(compilation.SyntaxTrees.Single());
+        _editedCell = new EditedCell(LastValidCell, editedSource, model);
+        return model;
     }
+
+    private sealed record EditedCell(CSharpCompilation? Previous, string Source, SemanticModel Model);
 }

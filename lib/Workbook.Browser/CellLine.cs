@@ -17,33 +17,35 @@ public static partial class CellLine
     private const string PlaceKey = "Workbook.Place";
 
     /// <summary>The interpreter ends the program when its stack of 1 MB is full.</summary>
-    private const int MaxStack = 400_000;
+    private const int MaxStackBytes = 400_000;
 
     /// <summary>
     /// A full stack takes a second to unwind, and a lab meets the same recursion in every run. So
     /// after the first one, the rest of the cell gets a smaller stack.
     /// </summary>
-    private const int MaxStackAfterRecursion = 40_000;
+    private const int MaxStackBytesAfterRecursion = 40_000;
 
-    /// <summary>A loop looks at the clock once in so many turns.</summary>
-    private const int TurnsPerLook = 256;
+    /// <summary>A loop reads the clock once in so many iterations.</summary>
+    private const int IterationsPerClockCheck = 256;
 
-    /// <summary>A busy or sleeping machine alone makes no loop endless.</summary>
-    private const int FewestLooks = 40;
+    /// <summary>Time alone proves nothing, because the machine may be busy or asleep.</summary>
+    private const int MinClockChecks = 40;
 
-    private const string Endless = "This loop does not end, and virtual time stands still meanwhile. "
+    private const string EndlessLoopMessage = "This loop does not end, and virtual time stands still meanwhile. "
         + "A loop that waits for something needs an await, such as await Sleep(…).";
 
-    private const string TooDeep = "The calls go too deep. Does this method call itself forever?";
+    private const string TooDeepMessage = "The calls go too deep. Does this method call itself forever?";
 
-    private static readonly TimeSpan LongestEvent = TimeSpan.FromSeconds(2);
-    private static readonly HashSet<(int Cell, int Line)> Callers = [];
-    private static readonly Dictionary<string, Thrown> Seen = [];
-    private static readonly HashSet<(int Cell, int Line)> Watched = [];
-    private static nint _bottom;
-    private static int _mostStack;
-    private static int _turns;
-    private static (object? Event, long Since, int Looks) _looped;
+    private static readonly TimeSpan EventTimeout = TimeSpan.FromSeconds(2);
+    private static readonly HashSet<(int Cell, int Line)> LinesOnFullStack = [];
+    private static readonly Dictionary<string, ThrownException> ExceptionsByPlace = [];
+    private static readonly HashSet<(int Cell, int Line)> ExecutedLines = [];
+    private static nint _stackBottom;
+    private static int _stackLimit;
+    private static int _iterations;
+    private static object? _loopingEvent;
+    private static long _loopingSince;
+    private static int _clockChecks;
 
     /// <summary>
     /// Whether a replay wants to know the lines that run. Each statement asks, so it is a field.
@@ -53,59 +55,71 @@ public static partial class CellLine
 #pragma warning restore CA2211
 
     /// <summary>The line of the cell's own statement that runs, from 1 on.</summary>
-    internal static int Now { get; private set; }
+    internal static int CurrentLine { get; private set; }
 
     /// <summary>Each of a cell's own statements calls this first.</summary>
-    public static void At(int line) => Now = line;
+    public static void SetLine(int line) => CurrentLine = line;
 
     /// <summary>A line of a function runs while <see cref="IsWatched"/> is set.</summary>
-    public static void Runs(int cell, int line) => Watched.Add((cell, line));
+    public static void RecordLine(int cell, int line) => ExecutedLines.Add((cell, line));
 
     /// <summary>
-    /// Each turn of a function's loop calls this. It throws if one event of a lab's run does not
-    /// end (<c>Labs/Harness/LabRunner.cs</c>).
+    /// Each iteration of a function's loop calls this. It throws if one event of a lab's run does
+    /// not end (<c>Labs/Harness/LabRunner.cs</c>).
     /// </summary>
-    public static void Turn()
+    public static void CheckLoop()
     {
-        CellLoops.Turn();
-        if (++_turns % TurnsPerLook != 0) return;
-        var now = (AppContext.GetData("Workbook.CurrentEvent") as Func<object?>)?.Invoke();
-        if (now is null || !now.Equals(_looped.Event)) _looped = (now, Stopwatch.GetTimestamp(), 0);
-        else if (++_looped.Looks > FewestLooks && Stopwatch.GetElapsedTime(_looped.Since) > LongestEvent)
-            throw new TimeoutException(Endless) { Source = "endless loop" };
+        CellLoops.CountIteration();
+        _iterations++;
+        if (_iterations % IterationsPerClockCheck != 0) return;
+
+        var getCurrentEvent = AppContext.GetData("Workbook.CurrentEvent") as Func<object?>;
+        var currentEvent = getCurrentEvent?.Invoke();
+        if (currentEvent is null || !currentEvent.Equals(_loopingEvent))
+        {
+            _loopingEvent = currentEvent;
+            _loopingSince = Stopwatch.GetTimestamp();
+            _clockChecks = 0;
+            return;
+        }
+
+        _clockChecks++;
+        if (_clockChecks > MinClockChecks && Stopwatch.GetElapsedTime(_loopingSince) > EventTimeout)
+            throw new TimeoutException(EndlessLoopMessage) { Source = "endless loop" };
     }
 
     /// <summary>Each function calls this first. It throws before the stack is full.</summary>
-    public static void Enter()
+    public static void CheckStack()
     {
-        if (Math.Abs(StackTop() - _bottom) <= _mostStack) return;
-        Callers.Clear();
-        throw new InsufficientExecutionStackException(TooDeep);
+        if (Math.Abs(GetStackTop() - _stackBottom) <= _stackLimit) return;
+        LinesOnFullStack.Clear();
+        throw new InsufficientExecutionStackException(TooDeepMessage);
     }
 
     /// <summary>An exception leaves a function. The innermost function names the place.</summary>
     /// <returns>Whether this line is part of an endless recursion: the stack is full, and has the
     /// line twice. The innermost function may be an innocent one.</returns>
-    public static bool Passes(Exception exception, int cell, int line)
+    public static bool FilterException(Exception exception, int cell, int line)
     {
         if (exception.Data.Contains(PlaceKey)) return false;
-        if (exception is InsufficientExecutionStackException) return !Callers.Add((cell, line));
-        Note(exception, cell, line);
+        if (exception is InsufficientExecutionStackException) return !LinesOnFullStack.Add((cell, line));
+        RecordPlace(exception, cell, line);
         return false;
     }
 
     /// <summary>The exception that a line of an endless recursion throws.</summary>
-    public static Exception Recursion(int cell, int line)
+    public static Exception CreateRecursionException(int cell, int line)
     {
-        _mostStack = MaxStackAfterRecursion;
-        return Note(new InsufficientExecutionStackException(TooDeep), cell, line);
+        _stackLimit = MaxStackBytesAfterRecursion;
+        return RecordPlace(new InsufficientExecutionStackException(TooDeepMessage), cell, line);
     }
 
     /// <summary>A cell begins to run.</summary>
-    internal static void Begin()
+    internal static void BeginCell()
     {
-        (_bottom, _mostStack) = (StackTop(), MaxStack);
-        Seen.Clear();
+        _stackBottom = GetStackTop();
+        _stackLimit = MaxStackBytes;
+        ExceptionsByPlace.Clear();
         TakeLines(watch: false);
     }
 
@@ -114,47 +128,58 @@ public static partial class CellLine
     internal static string TakeLines(bool watch)
     {
         IsWatched = watch;
-        if (Watched.Count == 0) return "";
-        var cells = from ran in Watched
-                    orderby ran.Cell, ran.Line
-                    group ran.Line by ran.Cell into lines
-                    select $"{PageRun.Name(lines.Key)}, line{(lines.Count() > 1 ? "s" : "")} {string.Join(", ", lines)}";
+        if (ExecutedLines.Count == 0) return "";
+        var cells = ExecutedLines.Order().GroupBy(place => place.Cell, place => place.Line).Select(DescribeLines);
         var text = string.Join("; ", cells);
-        Watched.Clear();
+        ExecutedLines.Clear();
         return text;
     }
 
     /// <summary>
     /// The place where an exception or its cause was thrown; null if that was outside any function.
     /// </summary>
-    internal static string? PlaceOf(Exception? exception) =>
-        exception is null ? null : PlaceOf(exception.InnerException) ?? exception.Data[PlaceKey] as string;
+    internal static string? PlaceOf(Exception? exception)
+    {
+        if (exception is null) return null;
+        return PlaceOf(exception.InnerException) ?? exception.Data[PlaceKey] as string;
+    }
 
     /// <summary>
     /// The exceptions whose places appear in an output. The others were caught, so they do not
     /// matter.
     /// </summary>
-    internal static IEnumerable<Thrown> NamedIn(string output) => Seen.Count == 0
-        ? []
-        : Place().Matches(output).Select(place => Seen.GetValueOrDefault(place.Value)).OfType<Thrown>().Distinct();
-
-    private static Exception Note(Exception exception, int cell, int line)
+    internal static IEnumerable<ThrownException> FindExceptionsIn(string output)
     {
-        var place = $"{PageRun.Name(cell)}, line {line}";
+        if (ExceptionsByPlace.Count == 0) return [];
+        return PlacePattern().Matches(output)
+            .Select(place => ExceptionsByPlace.GetValueOrDefault(place.Value))
+            .OfType<ThrownException>()
+            .Distinct();
+    }
+
+    private static string DescribeLines(IGrouping<int, int> linesOfCell)
+    {
+        var noun = linesOfCell.Count() > 1 ? "lines" : "line";
+        return $"{PageRun.NameOf(linesOfCell.Key)}, {noun} {string.Join(", ", linesOfCell)}";
+    }
+
+    private static Exception RecordPlace(Exception exception, int cell, int line)
+    {
+        var place = $"{PageRun.NameOf(cell)}, line {line}";
         exception.Data[PlaceKey] = place;
-        Seen[place] = new Thrown(cell, line, exception);
+        ExceptionsByPlace[place] = new ThrownException(cell, line, exception);
         return exception;
     }
 
-    private static unsafe nint StackTop()
+    private static unsafe nint GetStackTop()
     {
         var local = 0;
         return (nint)(&local);
     }
 
     [GeneratedRegex(@"cell \d+, line \d+")]
-    private static partial Regex Place();
+    private static partial Regex PlacePattern();
 
     /// <summary>An exception, with its cell (from 0 on) and its line (from 1 on).</summary>
-    internal sealed record Thrown(int Cell, int Line, Exception Exception);
+    internal sealed record ThrownException(int Cell, int Line, Exception Exception);
 }

@@ -11,21 +11,21 @@ namespace Workbook.Browser;
 /// </summary>
 internal sealed class CellSink : ICellSink
 {
-    private const int MaxText = 1 << 20;
+    private const int MaxTextLength = 1 << 20;
     private const int MaxValues = 1000;
-    private const int MaxOfValues = 64 << 20;
-    private const int LeftOut = -1;
+    private const int MaxTotalValueLength = 64 << 20;
+    private const int OmittedValueId = -1;
     private static readonly TimeSpan SendInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly OutputReader _reader;
-    private readonly bool _isSeen;
+    private readonly bool _isVisible;
     private readonly StringBuilder _text = new();
     private bool _textIsError;
-    private long _textSent;
-    private int _printed;
-    private int _places;
-    private int _values;
-    private long _ofValues;
+    private long _lastFlushTimestamp;
+    private int _printedLength;
+    private int _outputCount;
+    private int _valueCount;
+    private long _totalValueLength;
     private bool _isFull;
 
     /// <param name="cell">
@@ -34,9 +34,9 @@ internal sealed class CellSink : ICellSink
     /// </param>
     internal CellSink(string? cell)
     {
-        _isSeen = cell is not null;
+        _isVisible = cell is not null;
         _reader = new OutputReader(new PageIds($"run of {cell}"), text => $"<pre>{WebUtility.HtmlEncode(text)}</pre>");
-        CurrentSink.Begin(this);
+        CurrentSink.BeginCell(this);
     }
 
     /// <summary>Pictures use the plain text as their description.</summary>
@@ -50,49 +50,49 @@ internal sealed class CellSink : ICellSink
 
     public void Print(bool isError, ReadOnlySpan<char> text)
     {
-        if (_printed >= MaxText) return;
+        if (_printedLength >= MaxTextLength) return;
         if (isError != _textIsError) EndText();
         _textIsError = isError;
-        _text.Append(text[..Math.Min(text.Length, MaxText - _printed)]);
-        _printed += text.Length;
-        if (_printed >= MaxText) _text.Append("\n… the rest of the output is not shown.\n");
+        _text.Append(text[..Math.Min(text.Length, MaxTextLength - _printedLength)]);
+        _printedLength += text.Length;
+        if (_printedLength >= MaxTextLength) _text.Append("\n… the rest of the output is not shown.\n");
 
         // Flush now and then. An endless cell still shows its output, and a cell that prints a lot
         // is not slowed down.
-        if (Stopwatch.GetElapsedTime(_textSent) > SendInterval) Flush();
+        if (Stopwatch.GetElapsedTime(_lastFlushTimestamp) > SendInterval) Flush();
     }
 
     public long Show(Dictionary<string, string> data)
     {
         EndText();
-        _ofValues += data.Values.Sum(text => (long)text.Length);
-        if (_values++ >= MaxValues || _ofValues > MaxOfValues)
+        _totalValueLength += data.Values.Sum(text => (long)text.Length);
+        _valueCount++;
+        if (_valueCount > MaxValues || _totalValueLength > MaxTotalValueLength)
         {
-            if (!_isFull) Send(_places++, new StreamOutput(true, "… further values are not shown.\n"));
+            if (!_isFull) AppendOutput(new StreamOutput(IsError: true, "… further values are not shown.\n"));
             _isFull = true;
-            return LeftOut;
+            return OmittedValueId;
         }
 
-        Send(_places, new DisplayOutput(data));
-        return _places++;
+        return AppendOutput(new DisplayOutput(data));
     }
 
-    public void ShowAgain(long id, Dictionary<string, string> data)
+    public void UpdateValue(long id, Dictionary<string, string> data)
     {
-        if (id != LeftOut) Send((int)id, new DisplayOutput(data));
+        if (id != OmittedValueId) Send((int)id, new DisplayOutput(data));
     }
 
     /// <summary>Shows what went wrong.</summary>
-    internal void Fail(ErrorOutput error)
+    internal void ShowError(ErrorOutput error)
     {
         EndText();
-        Send(_places++, error);
+        AppendOutput(error);
     }
 
     public void Flush()
     {
-        if (_text.Length > 0) Send(_places, new StreamOutput(_textIsError, _text.ToString()));
-        _textSent = Stopwatch.GetTimestamp();
+        if (_text.Length > 0) Send(_outputCount, new StreamOutput(_textIsError, _text.ToString()));
+        _lastFlushTimestamp = Stopwatch.GetTimestamp();
     }
 
     /// <summary>Ends the current text, so that the next output is a separate one.</summary>
@@ -101,31 +101,40 @@ internal sealed class CellSink : ICellSink
         if (_text.Length == 0) return;
         Flush();
         _text.Clear();
-        _places++;
+        _outputCount++;
     }
 
     /// <summary>Shows a lab's rows so far (<c>Labs/Reports/LabReport.cs</c>).</summary>
     internal static void ShowProgress(string html)
     {
-        if (CurrentSink.Latest is not CellSink { _isSeen: true } sink) return;
+        if (CurrentSink.Latest is not CellSink { _isVisible: true } sink) return;
         sink.EndText();
-        Program.Progress(html);
-        MarkThrown(html);
+        Program.ShowProgress(html);
+        MarkExceptionLines(html);
     }
 
     /// <summary>Marks the lines of exceptions that a text names, as a lab's report does.</summary>
-    internal static void MarkThrown(string text)
+    internal static void MarkExceptionLines(string text)
     {
-        foreach (var (cell, line, exception) in CellLine.NamedIn(text))
-            Program.Mark(cell, line, $"{exception.GetType().Name}: {exception.Message}");
+        foreach (var (cell, line, exception) in CellLine.FindExceptionsIn(text))
+            Program.MarkLine(cell, line, $"{exception.GetType().Name}: {exception.Message}");
     }
 
-    private void Send(int place, CellOutput output)
+    /// <returns>The index of the new output.</returns>
+    private int AppendOutput(CellOutput output)
+    {
+        var index = _outputCount;
+        _outputCount++;
+        Send(index, output);
+        return index;
+    }
+
+    private void Send(int index, CellOutput output)
     {
         // The page puts all output under the running cell, so late output of another is dropped.
-        if (!_isSeen || CurrentSink.Latest != this) return;
+        if (!_isVisible || CurrentSink.Latest != this) return;
         var html = OutputHtml.Of(_reader.Read(output));
-        Program.Show(place, html);
-        MarkThrown(html);
+        Program.ShowOutput(index, html);
+        MarkExceptionLines(html);
     }
 }

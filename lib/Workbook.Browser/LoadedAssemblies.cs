@@ -10,40 +10,41 @@ namespace Workbook.Browser;
 internal sealed class LoadedAssemblies
 {
     private readonly AssemblyLoadContext _context = new("cells");
-    private readonly Dictionary<string, Assembly> _loaded = new(StringComparer.OrdinalIgnoreCase);
+    private readonly Dictionary<string, Assembly> _assembliesByName = new(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The parts of this program that have arrived, but are not in use yet.</summary>
-    private readonly Dictionary<string, byte[]> _arrived = new(StringComparer.OrdinalIgnoreCase);
+    private readonly Dictionary<string, byte[]> _pendingImagesByName = new(StringComparer.OrdinalIgnoreCase);
 
-    private bool _isOnlyLooking;
+    private bool _isCompilerLookup;
 
     internal LoadedAssemblies()
     {
-        _context.Resolving += (_, name) => Find(name.Name!) ?? Arrived(name.Name!);
-        AssemblyLoadContext.Default.Resolving += (_, name) => Arrived(name.Name!);
+        _context.Resolving += (_, name) => Find(name.Name!) ?? LoadPendingImage(name.Name!);
+        AssemblyLoadContext.Default.Resolving += (_, name) => LoadPendingImage(name.Name!);
     }
 
     /// <summary>The number of parts of this program that have arrived so far.</summary>
-    internal int Arrivals { get; private set; }
+    internal int ArrivalCount { get; private set; }
 
     /// <summary>
     /// Keeps a part of this program until it is used. By then, the rest of its pack is here, too.
     /// </summary>
     internal void Add(string name, byte[] image)
     {
-        _arrived[name] = image;
-        Arrivals++;
+        _pendingImagesByName[name] = image;
+        ArrivalCount++;
     }
 
     /// <summary>Loads a library or a compiled cell.</summary>
     internal Assembly Load(byte[] image)
     {
         var assembly = _context.LoadFromStream(new MemoryStream(image));
-        return _loaded[assembly.GetName().Name!] = assembly;
+        _assembliesByName[assembly.GetName().Name!] = assembly;
+        return assembly;
     }
 
     /// <summary>A library or a compiled cell.</summary>
-    internal Assembly? Find(string name) => _loaded.GetValueOrDefault(name);
+    internal Assembly? Find(string name) => _assembliesByName.GetValueOrDefault(name);
 
     /// <summary>
     /// Any assembly that is here. The compiler asks for all that the library refers to, which is no
@@ -52,7 +53,7 @@ internal sealed class LoadedAssemblies
     /// <returns>Null if its pack has not arrived, or the trimmer has removed it.</returns>
     internal Assembly? FindForCompiler(string name)
     {
-        _isOnlyLooking = true;
+        _isCompilerLookup = true;
         try
         {
             return Find(name) ?? Assembly.Load(name);
@@ -63,15 +64,15 @@ internal sealed class LoadedAssemblies
         }
         finally
         {
-            _isOnlyLooking = false;
+            _isCompilerLookup = false;
         }
     }
 
-    private Assembly? Arrived(string name)
+    private Assembly? LoadPendingImage(string name)
     {
-        if (_arrived.Remove(name, out var image))
+        if (_pendingImagesByName.Remove(name, out var image))
             return AssemblyLoadContext.Default.LoadFromStream(new MemoryStream(image));
-        if (!_isOnlyLooking) Program.Miss(name);
+        if (!_isCompilerLookup) Program.ReportMissingAssembly(name);
         return null;
     }
 }

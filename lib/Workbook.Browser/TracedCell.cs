@@ -12,44 +12,49 @@ namespace Workbook.Browser;
 /// </summary>
 internal sealed class TracedCell
 {
-    private const string Line = "__line";
+    private const string LineVariable = "__line";
     private static readonly string Tracer = $"global::{typeof(CellLine).FullName}";
+    private static readonly string CheckStackCall = $"{Tracer}.{nameof(CellLine.CheckStack)}();";
+    private static readonly string CheckLoopCall = $"{Tracer}.{nameof(CellLine.CheckLoop)}();";
 
     private readonly SemanticModel _model;
     private readonly string _source;
-    private readonly int _number;
-    private readonly string _ending;
-    private readonly StringBuilder _traced = new();
-    private int _copied;
+    private readonly int _cellNumber;
+    private readonly string _epilogue;
+    private readonly StringBuilder _output = new();
+    private int _copiedLength;
 
     private TracedCell(Compilation cell, int number)
     {
         _model = cell.GetSemanticModel(cell.SyntaxTrees.Single());
         _source = _model.SyntaxTree.ToString();
-        _number = number;
-        _ending = $"}}catch(global::System.Exception __thrown)when({Tracer}.Passes(__thrown,{number},{Line}))"
-            + $"{{throw {Tracer}.Recursion({number},{Line});}}}}";
+        _cellNumber = number;
+        var filter = $"{Tracer}.{nameof(CellLine.FilterException)}(__thrown,{number},{LineVariable})";
+        var handler = $"throw {Tracer}.{nameof(CellLine.CreateRecursionException)}({number},{LineVariable});";
+        _epilogue = "}catch(global::System.Exception __thrown)when(" + filter + "){" + handler + "}}";
     }
 
     /// <summary>Tells a replay that the current line runs.</summary>
-    private string Watch => $"if({Tracer}.IsWatched){Tracer}.Runs({_number},{Line});";
+    private string RecordLineCall =>
+        $"if({Tracer}.{nameof(CellLine.IsWatched)})"
+        + $"{Tracer}.{nameof(CellLine.RecordLine)}({_cellNumber},{LineVariable});";
 
     /// <summary>The rewritten text of the cell with this number, from 0 on.</summary>
     internal static string Of(Compilation cell, int number)
     {
-        var traced = new TracedCell(cell, number);
-        foreach (var member in traced._model.SyntaxTree.GetCompilationUnitRoot().Members)
+        var rewriter = new TracedCell(cell, number);
+        foreach (var member in rewriter._model.SyntaxTree.GetCompilationUnitRoot().Members)
         {
             if (member is GlobalStatementSyntax or FieldDeclarationSyntax)
-                traced.Put(member.SpanStart, $"{Tracer}.At({LineOf(member)});");
-            traced.Visit(member, hasLine: false);
+                rewriter.Insert(member.SpanStart, $"{Tracer}.{nameof(CellLine.SetLine)}({LineOf(member)});");
+            rewriter.Visit(member, tracksLine: false);
         }
 
-        traced.Put(traced._source.Length, "");
-        return traced._traced.ToString();
+        rewriter.Insert(rewriter._source.Length, "");
+        return rewriter._output.ToString();
     }
 
-    private void Visit(SyntaxNode node, bool hasLine)
+    private void Visit(SyntaxNode node, bool tracksLine)
     {
         switch (node)
         {
@@ -60,64 +65,65 @@ internal sealed class TracedCell
                 VisitArrow(arrow);
                 break;
             case ParenthesizedLambdaExpressionSyntax { ExpressionBody: { } body } lambda
-                when FindResult(lambda) is { } hasValue:
-                Put(body.SpanStart, Opening(body));
+                when ReturnsValue(lambda) is { } hasValue:
+                Insert(body.SpanStart, BuildPrologue(body));
                 VisitResult(body, hasValue);
-                Put(body.Span.End, ";" + _ending);
+                Insert(body.Span.End, ";" + _epilogue);
                 break;
-            case StatementSyntax statement when hasLine:
+            case StatementSyntax statement when tracksLine:
                 VisitStatement(statement);
                 break;
             default:
-                VisitChildren(node, hasLine);
+                VisitChildren(node, tracksLine);
                 break;
         }
     }
 
-    private void VisitChildren(SyntaxNode node, bool hasLine)
+    private void VisitChildren(SyntaxNode node, bool tracksLine)
     {
-        foreach (var child in node.ChildNodes()) Visit(child, hasLine);
+        foreach (var child in node.ChildNodes()) Visit(child, tracksLine);
     }
 
     private void VisitBody(BlockSyntax body)
     {
         // C# allows no `yield` inside a `try` that has a `catch`. The caller's line is named.
         var canCatch = !body.DescendantNodes(node => !IsFunction(node)).OfType<YieldStatementSyntax>().Any();
-        Put(body.SpanStart, canCatch ? Opening(body.Parent!) : $"{{{Tracer}.Enter();");
+        Insert(body.SpanStart, canCatch ? BuildPrologue(body.Parent!) : "{" + CheckStackCall);
         VisitChildren(body, canCatch);
-        Put(body.Span.End, canCatch ? _ending : "}");
+        Insert(body.Span.End, canCatch ? _epilogue : "}");
     }
 
     private void VisitArrow(ArrowExpressionClauseSyntax arrow)
     {
-        var (start, end) = ArrowBody.ToBlock(arrow, Opening(arrow.Expression), _ending);
-        Put(start.Span.Start, start.NewText!, start.Span.Length);
-        Visit(arrow.Expression, hasLine: true);
-        Put(end.Span.Start, end.NewText!, end.Span.Length);
+        var (start, end) = ArrowBody.ToBlock(arrow, BuildPrologue(arrow.Expression), _epilogue);
+        Insert(start.Span.Start, start.NewText!, start.Span.Length);
+        Visit(arrow.Expression, tracksLine: true);
+        Insert(end.Span.Start, end.NewText!, end.Span.Length);
     }
 
     private void VisitResult(ExpressionSyntax result, bool hasValue)
     {
-        if (hasValue && result is not ThrowExpressionSyntax) Put(result.SpanStart, "return ");
-        Visit(result, hasLine: true);
+        if (hasValue && result is not ThrowExpressionSyntax) Insert(result.SpanStart, "return ");
+        Visit(result, tracksLine: true);
     }
 
     private void VisitStatement(StatementSyntax statement)
     {
-        var loop = statement.Parent switch
+        var loopHead = statement.Parent switch
         {
-            DoStatementSyntax repeated => repeated.Condition,
+            DoStatementSyntax doLoop => doLoop.Condition,
             WhileStatementSyntax or ForStatementSyntax or CommonForEachStatementSyntax => statement.Parent,
             _ => null,
         };
-        var isListed = statement.Parent is BlockSyntax or SwitchSectionSyntax or LabeledStatementSyntax;
-        var needsBraces = loop is not null || (!isListed && statement is not BlockSyntax);
-        if (needsBraces) Put(statement.SpanStart, loop is null ? "{" : $"{{{Tracer}.Turn();");
-        if (statement is not BlockSyntax) Put(statement.SpanStart, $"{Line}={LineOf(statement)};{Watch}");
-        VisitChildren(statement, hasLine: true);
+        var isInStatementList = statement.Parent is BlockSyntax or SwitchSectionSyntax or LabeledStatementSyntax;
+        var needsBraces = loopHead is not null || (!isInStatementList && statement is not BlockSyntax);
+        if (needsBraces) Insert(statement.SpanStart, loopHead is null ? "{" : "{" + CheckLoopCall);
+        if (statement is not BlockSyntax)
+            Insert(statement.SpanStart, $"{LineVariable}={LineOf(statement)};{RecordLineCall}");
+        VisitChildren(statement, tracksLine: true);
 
         // After a loop's body, its head runs again.
-        if (needsBraces) Put(statement.Span.End, loop is null ? "}" : $"{Line}={LineOf(loop)};}}");
+        if (needsBraces) Insert(statement.Span.End, loopHead is null ? "}" : $"{LineVariable}={LineOf(loopHead)};}}");
     }
 
     /// <summary>
@@ -125,16 +131,18 @@ internal sealed class TracedCell
     /// knows their lines. Other short lambdas are left alone, because asking for types takes time.
     /// </summary>
     /// <returns>Whether the lambda returns a value; null if it is left alone.</returns>
-    private bool? FindResult(ParenthesizedLambdaExpressionSyntax lambda)
+    private bool? ReturnsValue(ParenthesizedLambdaExpressionSyntax lambda)
     {
         if (lambda.ParameterList.Parameters.Count > 0) return null;
-        var method = GetCalledMember(lambda.Parent?.Parent?.Parent)?.Name.Identifier.Text;
+        var argumentList = lambda.Parent?.Parent;
+        var method = GetCalledMember(argumentList?.Parent)?.Name.Identifier.Text;
         var isProperty = method is "Always" or "Eventually" or "Sometimes" or "WaitFor" or "RunUntil";
         if (isProperty && lambda.Ancestors().Any(IsExploration)) return true;
         var isInClass = lambda.FirstAncestorOrSelf<TypeDeclarationSyntax>() is not null;
         if (!isInClass && method is not ("At" or "When" or "Always" or "Eventually")) return null;
         if (_model.GetSymbolInfo(lambda).Symbol is not IMethodSymbol action) return null;
-        return !action.ReturnsVoid && !(action.IsAsync && action.ReturnType is INamedTypeSymbol { Arity: 0 });
+        var returnsPlainTask = action.IsAsync && action.ReturnType is INamedTypeSymbol { Arity: 0 };
+        return !action.ReturnsVoid && !returnsPlainTask;
     }
 
     private static bool IsExploration(SyntaxNode node) =>
@@ -146,13 +154,15 @@ internal sealed class TracedCell
     private static bool IsFunction(SyntaxNode? node) => node is BaseMethodDeclarationSyntax
         or AccessorDeclarationSyntax or LocalFunctionStatementSyntax or AnonymousFunctionExpressionSyntax;
 
-    private string Opening(SyntaxNode start) => $"{{{Tracer}.Enter();int {Line}={LineOf(start)};{Watch}try{{";
+    private string BuildPrologue(SyntaxNode start) =>
+        "{" + CheckStackCall + $"int {LineVariable}={LineOf(start)};" + RecordLineCall + "try{";
 
     private static int LineOf(SyntaxNode node) => node.SyntaxTree.GetLineSpan(node.Span).StartLinePosition.Line + 1;
 
-    private void Put(int position, string text, int replaced = 0)
+    /// <summary>Copies the source up to a position, and adds text. Positions only grow.</summary>
+    private void Insert(int position, string text, int replacedLength = 0)
     {
-        _traced.Append(_source, _copied, position - _copied).Append(text);
-        _copied = position + replaced;
+        _output.Append(_source, _copiedLength, position - _copiedLength).Append(text);
+        _copiedLength = position + replacedLength;
     }
 }

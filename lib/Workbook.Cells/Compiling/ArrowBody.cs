@@ -20,8 +20,15 @@ internal static class ArrowBody
     {
         var owner = arrow.Parent!;
         if (HasValue(owner) && arrow.Expression is not ThrowExpressionSyntax) opening += "return ";
-        if (owner is BasePropertyDeclarationSyntax) (opening, ending) = ("{get" + opening, ending + "}");
-        return (new(arrow.ArrowToken.Span, opening), new(owner.GetLastToken().Span, ";" + ending));
+        if (owner is BasePropertyDeclarationSyntax)
+        {
+            opening = "{get" + opening;
+            ending += "}";
+        }
+
+        var start = new TextChange(arrow.ArrowToken.Span, opening);
+        var end = new TextChange(owner.GetLastToken().Span, ";" + ending);
+        return (start, end);
     }
 
     private static bool HasValue(SyntaxNode function) => function switch
@@ -32,6 +39,7 @@ internal static class ArrowBody
         _ => function is not (ConstructorDeclarationSyntax or DestructorDeclarationSyntax),
     };
 
+    /// <summary>An async function has a value only if its task type is generic.</summary>
     private static bool HasValue(TypeSyntax result, SyntaxTokenList modifiers) =>
         modifiers.Any(SyntaxKind.AsyncKeyword)
             ? result.GetLastToken().IsKind(SyntaxKind.GreaterThanToken)

@@ -12,55 +12,76 @@ namespace Workbook.Cells;
 internal sealed class CellPlan
 {
     /// <summary>Both chart packages begin every chart with a class of this name.</summary>
-    private const string Chart = "Chart";
+    private const string ChartClassName = "Chart";
 
-    private static readonly CSharpParseOptions Script = new(LanguageVersion.Latest, kind: SourceCodeKind.Script);
+    private static readonly CSharpParseOptions ParseOptions = new(LanguageVersion.Latest, kind: SourceCodeKind.Script);
 
     private readonly List<CompilationUnitSyntax> _cells;
-    private readonly List<HashSet<string>> _names;
+    private readonly List<HashSet<string>> _namesByCell;
 
     /// <param name="sources">The code of all cells, in order.</param>
     /// <param name="earlier">A plan whose unchanged cells need not be parsed again.</param>
     internal CellPlan(IEnumerable<string> sources, CellPlan? earlier = null)
     {
-        _cells = [.. sources.Select(source => earlier?._cells.Find(cell => cell.SyntaxTree.ToString() == source)
-            ?? CSharpSyntaxTree.ParseText(source, Script).GetCompilationUnitRoot())];
-        var declared = _cells.SelectMany(Declared).ToHashSet();
+        _cells = [.. sources.Select(ParseOrReuse)];
+        var declaredNames = _cells.SelectMany(ListDeclaredNames).ToHashSet();
         var extensions = _cells.SelectMany(cell => cell.Members).OfType<MethodDeclarationSyntax>()
-            .Where(method => method.ParameterList.Parameters.Any(first => first.Modifiers.Any(SyntaxKind.ThisKeyword)))
+            .Where(IsExtension)
             .Select(method => method.Identifier.ValueText).ToHashSet();
+
+        _namesByCell = _cells.ConvertAll(FindSharedNames);
+
+        CompilationUnitSyntax ParseOrReuse(string source) =>
+            earlier?._cells.Find(cell => cell.SyntaxTree.ToString() == source)
+            ?? CSharpSyntaxTree.ParseText(source, ParseOptions).GetCompilationUnitRoot();
 
         // A cell with a package counts only with the names that it declares. So only the cells that
         // use its results depend on the package.
-        _names = [.. _cells.Select(cell => Declared(cell).Concat(AsksForPackage(cell) ? [] : Used(cell)).ToHashSet())];
+        HashSet<string> FindSharedNames(CompilationUnitSyntax cell)
+        {
+            var names = ListDeclaredNames(cell).ToHashSet();
+            if (!AsksForPackage(cell)) names.UnionWith(ListUsedNames(cell));
+            return names;
+        }
 
-        IEnumerable<string> Used(CompilationUnitSyntax cell) =>
+        IEnumerable<string> ListUsedNames(CompilationUnitSyntax cell) =>
             from name in cell.DescendantNodes().OfType<SimpleNameSyntax>()
             let text = name.Identifier.ValueText
-            where extensions.Contains(text) || (declared.Contains(text) && !LocalNames.Has(name))
+            where extensions.Contains(text) || (declaredNames.Contains(text) && !LocalNames.IsLocal(name))
             select text;
     }
 
     /// <summary>The shared names that a cell itself uses.</summary>
-    internal IReadOnlySet<string> NamesIn(int number) => _names[number];
+    internal IReadOnlySet<string> NamesIn(int number) => _namesByCell[number];
 
     /// <summary>
     /// The cells that must run before a cell, in order, and all names that they and the cell use.
     /// </summary>
     internal (IReadOnlyList<int> Before, IReadOnlySet<string> Names) For(int number)
     {
-        var before = new SortedSet<int>(Enumerable.Range(0, number).Where(cell => IsForAll(_cells[cell])));
-        var names = new HashSet<string>(before.Append(number).SelectMany(cell => _names[cell]));
-        var usings = before.Append(number).SelectMany(ChartUsingsFor).ToHashSet();
-        while (Enumerable.Range(0, number).Except(before)
-            .FirstOrDefault(cell => usings.Contains(cell) || _names[cell].Overlaps(names), -1) is >= 0 and var next)
+        var before = new SortedSet<int>(Enumerable.Range(0, number).Where(cell => IsNeededByAll(_cells[cell])));
+        var names = new HashSet<string>(before.Append(number).SelectMany(cell => _namesByCell[cell]));
+        var cellsWithUsings = before.Append(number).SelectMany(FindCellsWithChartUsings).ToHashSet();
+
+        // Each needed cell brings more names, which may make further cells needed.
+        while (FindNextNeededCell() is { } next)
         {
             before.Add(next);
-            names.UnionWith(_names[next]);
-            usings.UnionWith(ChartUsingsFor(next));
+            names.UnionWith(_namesByCell[next]);
+            cellsWithUsings.UnionWith(FindCellsWithChartUsings(next));
         }
 
         return ([.. before], names);
+
+        int? FindNextNeededCell()
+        {
+            foreach (var cell in Enumerable.Range(0, number).Except(before))
+            {
+                if (cellsWithUsings.Contains(cell) || _namesByCell[cell].Overlaps(names)) return cell;
+            }
+
+            return null;
+        }
     }
 
     /// <summary>
@@ -70,14 +91,18 @@ internal sealed class CellPlan
     {
         var all = cells.ToList();
         var plan = new CellPlan(all.Select(cell => cell.Source));
-        return [.. all.Where((_, number) => !plan.For(number).Before
-            .Append(number)
-            .Any(cell => AsksForPackage(plan._cells[cell]))).Select(cell => cell.Id)];
+        return [.. all.Where((_, number) => !plan.NeedsPackage(number)).Select(cell => cell.Id)];
     }
+
+    private bool NeedsPackage(int number) =>
+        For(number).Before.Append(number).Any(cell => AsksForPackage(_cells[cell]));
+
+    private static bool IsExtension(MethodDeclarationSyntax method) =>
+        method.ParameterList.Parameters.Any(parameter => parameter.Modifiers.Any(SyntaxKind.ThisKeyword));
 
     /// <summary>A magic command counts, too: a page lacks .NET Interactive's kernel.</summary>
     private static bool AsksForPackage(CompilationUnitSyntax cell) =>
-        cell.GetFirstDirective(line => $"{line}" is ['#', '!', ..]) is not null
+        cell.GetFirstDirective(line => line.ToString().StartsWith("#!", StringComparison.Ordinal)) is not null
         || cell.GetReferenceDirectives()
             .Any(directive => directive.File.ValueText.StartsWith("nuget:", StringComparison.OrdinalIgnoreCase));
 
@@ -85,26 +110,37 @@ internal sealed class CellPlan
     /// Whether every later cell needs this one, because it names libraries or namespaces. A cell
     /// with a package is needed only by cells that use its names.
     /// </summary>
-    private static bool IsForAll(CompilationUnitSyntax cell) =>
-        (!cell.Usings.All(IsForCharts) || cell.GetReferenceDirectives().Count > 0) && !AsksForPackage(cell);
+    private static bool IsNeededByAll(CompilationUnitSyntax cell)
+    {
+        if (AsksForPackage(cell)) return false;
+        return cell.Usings.Any(line => !IsForCharts(line)) || cell.GetReferenceDirectives().Count > 0;
+    }
 
     /// <summary>
     /// The chart packages are a large download, so only a cell that draws needs their usings. For
     /// each such line that it lacks, it needs the first cell that has the line.
     /// </summary>
-    private IEnumerable<int> ChartUsingsFor(int number) =>
-        from cell in Enumerable.Range(0, number)
-        from line in _cells[cell].Usings
-        where IsForCharts(line) && !AsksForPackage(_cells[cell])
-        where Identifiers(_cells[number]).Contains(line.Alias?.Name.Identifier.ValueText ?? Chart)
-        where !_cells[number].Usings.Any(own => $"{own}" == $"{line}")
-        group cell by $"{line}" into cells
-        select cells.First();
+    private IEnumerable<int> FindCellsWithChartUsings(int number)
+    {
+        var knownLines = _cells[number].Usings.Select(line => line.ToString()).ToHashSet();
+        for (var earlier = 0; earlier < number; earlier++)
+        {
+            foreach (var line in _cells[earlier].Usings.Where(IsForCharts))
+            {
+                if (AsksForPackage(_cells[earlier])) continue;
+                var importedName = line.Alias?.Name.Identifier.ValueText ?? ChartClassName;
+                if (!ListIdentifiers(_cells[number]).Contains(importedName)) continue;
+
+                var isNew = knownLines.Add(line.ToString());
+                if (isNew) yield return earlier;
+            }
+        }
+    }
 
     private static bool IsForCharts(UsingDirectiveSyntax line) =>
         line.StaticKeyword.IsKind(SyntaxKind.None) && $"{line.NamespaceOrType}".Split('.')[0] is "Plotly" or "XPlot";
 
-    private static IEnumerable<string> Identifiers(CompilationUnitSyntax cell) =>
+    private static IEnumerable<string> ListIdentifiers(CompilationUnitSyntax cell) =>
         cell.DescendantTokens()
             .Where(token => token.IsKind(SyntaxKind.IdentifierToken))
             .Select(token => token.ValueText);
@@ -112,7 +148,7 @@ internal sealed class CellPlan
     /// <summary>
     /// The names that later cells can use. A lambda's variables are not among them.
     /// </summary>
-    private static IEnumerable<string> Declared(CompilationUnitSyntax cell) =>
+    private static IEnumerable<string> ListDeclaredNames(CompilationUnitSyntax cell) =>
         cell.Members.SelectMany(member => member switch
         {
             FieldDeclarationSyntax field =>

@@ -9,45 +9,47 @@ namespace Workbook.Cells;
 /// </summary>
 internal static class LocalNames
 {
-    public static bool Has(SimpleNameSyntax name) => name.Parent switch
+    public static bool IsLocal(SimpleNameSyntax name) => name.Parent switch
     {
         MemberAccessExpressionSyntax access when access.Name == name => true,
         QualifiedNameSyntax qualified when qualified.Right == name => true,
         MemberBindingExpressionSyntax or NameColonSyntax => true,
         // Types begin with a capital letter, and a variable or a member does not always hide one.
         _ when name.IsMissing || char.IsUpper(name.Identifier.ValueText[0]) => false,
-        _ => name.AncestorsAndSelf().SelectMany(DeclaredFor).Any(local => local.ValueText == name.Identifier.ValueText),
+        _ => name.AncestorsAndSelf().SelectMany(ListVariablesInScope)
+            .Any(local => local.ValueText == name.Identifier.ValueText),
     };
 
     /// <summary>The variables that a node's parent declares for it.</summary>
-    private static IEnumerable<SyntaxToken> DeclaredFor(SyntaxNode node) => node.Parent switch
+    private static IEnumerable<SyntaxToken> ListVariablesInScope(SyntaxNode node) => node.Parent switch
     {
         SimpleLambdaExpressionSyntax lambda => [lambda.Parameter.Identifier],
-        ParenthesizedLambdaExpressionSyntax lambda => Of(lambda.ParameterList),
-        BaseMethodDeclarationSyntax method => Of(method.ParameterList),
-        LocalFunctionStatementSyntax function => Of(function.ParameterList),
-        TypeDeclarationSyntax type => Of(type.ParameterList)
-            .Concat(type.Members.OfType<FieldDeclarationSyntax>().SelectMany(field => Of(field.Declaration))),
-        ForStatementSyntax loop => Of(loop.Declaration),
+        ParenthesizedLambdaExpressionSyntax lambda => NamesOf(lambda.ParameterList),
+        BaseMethodDeclarationSyntax method => NamesOf(method.ParameterList),
+        LocalFunctionStatementSyntax function => NamesOf(function.ParameterList),
+        TypeDeclarationSyntax type => NamesOf(type.ParameterList)
+            .Concat(type.Members.OfType<FieldDeclarationSyntax>().SelectMany(field => NamesOf(field.Declaration))),
+        ForStatementSyntax loop => NamesOf(loop.Declaration),
         ForEachStatementSyntax loop when node == loop.Statement => [loop.Identifier],
-        ForEachVariableStatementSyntax loop when node == loop.Statement => Designated(loop.Variable),
+        ForEachVariableStatementSyntax loop when node == loop.Statement => ListInlineVariables(loop.Variable),
         BlockSyntax block => block.Statements.SelectMany(statement => statement switch
         {
-            LocalDeclarationStatementSyntax local => Of(local.Declaration),
-            ExpressionStatementSyntax simple => Designated(simple.Expression),
-            IfStatementSyntax branch => Designated(branch.Condition),
+            LocalDeclarationStatementSyntax local => NamesOf(local.Declaration),
+            ExpressionStatementSyntax simple => ListInlineVariables(simple.Expression),
+            IfStatementSyntax branch => ListInlineVariables(branch.Condition),
             _ => [],
         }),
         _ => [],
     };
 
-    private static IEnumerable<SyntaxToken> Of(ParameterListSyntax? list) =>
+    private static IEnumerable<SyntaxToken> NamesOf(ParameterListSyntax? list) =>
         list?.Parameters.Select(parameter => parameter.Identifier) ?? [];
 
-    private static IEnumerable<SyntaxToken> Of(VariableDeclarationSyntax? declaration) =>
+    private static IEnumerable<SyntaxToken> NamesOf(VariableDeclarationSyntax? declaration) =>
         declaration?.Variables.Select(variable => variable.Identifier) ?? [];
 
-    private static IEnumerable<SyntaxToken> Designated(ExpressionSyntax expression) => expression
+    /// <summary>The variables of patterns, deconstructions and <c>out var</c>.</summary>
+    private static IEnumerable<SyntaxToken> ListInlineVariables(ExpressionSyntax expression) => expression
         .DescendantNodes(node =>
             node is not (AnonymousFunctionExpressionSyntax or SwitchExpressionArmSyntax or QueryExpressionSyntax))
         .OfType<SingleVariableDesignationSyntax>().Select(variable => variable.Identifier);

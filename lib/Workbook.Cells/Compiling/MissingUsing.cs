@@ -7,36 +7,37 @@ namespace Workbook.Cells;
 /// </summary>
 internal static class MissingUsing
 {
-    private const int Told = 2;
+    private const int MaxSuggestions = 2;
 
     /// <summary>A hint to append to the error; empty when there is none.</summary>
-    internal static string Hint(Compilation cell, Diagnostic error)
+    internal static string SuggestUsing(Compilation cell, Diagnostic error)
     {
-        if (error.Id is not ("CS0103" or "CS0246") || error.Location.SourceTree is not { } tree) return "";
+        if (!CompilerErrors.IsUnknownName(error) || error.Location.SourceTree is not { } tree) return "";
         var name = tree.GetRoot().FindToken(error.Location.SourceSpan.Start).ValueText;
-        var spaces = NamespacesWith(cell.GlobalNamespace, name, cell.Assembly);
+        var namespaces = FindNamespaces(cell.GlobalNamespace, name, cell.Assembly);
         // The packages beside the library have many of its names, but a reader rarely means those.
-        var hints = spaces.OrderBy(space => !space.StartsWith("Workbook.", StringComparison.Ordinal))
-            .ThenBy(space => space.Length)
-            .ThenBy(space => space, StringComparer.Ordinal)
-            .Take(Told)
-            .Select(space => $"`using {space};`")
+        var hints = namespaces
+            .OrderByDescending(candidate => candidate.StartsWith("Workbook.", StringComparison.Ordinal))
+            .ThenBy(candidate => candidate.Length)
+            .ThenBy(candidate => candidate, StringComparer.Ordinal)
+            .Take(MaxSuggestions)
+            .Select(candidate => $"`using {candidate};`")
             .ToList();
         return hints.Count == 0 ? "" : $" Is {string.Join(" or ", hints)} missing?";
     }
 
-    private static IEnumerable<string> NamespacesWith(INamespaceSymbol space, string name, IAssemblySymbol cell)
+    private static IEnumerable<string> FindNamespaces(INamespaceSymbol parent, string name, IAssemblySymbol cell)
     {
-        if (!space.IsGlobalNamespace && space.GetTypeMembers(name).Any(type => IsOffered(type, cell)))
-            yield return space.ToDisplayString();
-        foreach (var found in space.GetNamespaceMembers().SelectMany(inner => NamespacesWith(inner, name, cell)))
+        if (!parent.IsGlobalNamespace && parent.GetTypeMembers(name).Any(type => CanSuggest(type, cell)))
+            yield return parent.ToDisplayString();
+        foreach (var found in parent.GetNamespaceMembers().SelectMany(inner => FindNamespaces(inner, name, cell)))
             yield return found;
     }
 
     /// <summary>
     /// A cell can reach this program's own types here, but not in another kernel.
     /// </summary>
-    private static bool IsOffered(INamedTypeSymbol type, IAssemblySymbol cell) =>
+    private static bool CanSuggest(INamedTypeSymbol type, IAssemblySymbol cell) =>
         type.DeclaredAccessibility == Accessibility.Public
         && !SymbolEqualityComparer.Default.Equals(type.ContainingAssembly, cell)
         && type.ContainingAssembly.Name is not ("Workbook.Cells" or "Workbook.Browser");

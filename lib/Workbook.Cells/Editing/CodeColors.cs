@@ -7,32 +7,45 @@ using Microsoft.CodeAnalysis.Text;
 namespace Workbook.Cells;
 
 /// <summary>
-/// The colors of C#, on pages and in their editor. A color is the first letter of its kind:
-/// keyword, string, escape, number, comment, directive, type, method or property.
+/// The colors of C#, on pages and in their editor. A color is one letter, which the page's
+/// style sheet knows as a class.
 /// </summary>
 /// <remarks>
 /// Roslyn's own classifier is too large to send to a browser, and takes seconds to start.
 /// </remarks>
 internal static partial class CodeColors
 {
+    internal const string Keyword = "k";
+    internal const string Variable = "v";
+    private const string Text = "s";
+    private const string Escape = "e";
+    private const string Number = "n";
+    private const string Comment = "c";
+    private const string Directive = "d";
+    private const string Type = "t";
+    private const string Method = "m";
+    private const string Property = "p";
+
     /// <summary>The colored parts of some code, in order. The compiler binds each name.</summary>
     internal static IEnumerable<(TextSpan Span, string Color)> Of(SemanticModel model) =>
         Of(model.SyntaxTree.GetRoot(), name => Of(SymbolOf(name, model)));
 
     /// <summary>The same, with a function that colors the names.</summary>
     internal static IEnumerable<(TextSpan Span, string Color)> Of(
-        SyntaxNode code, Func<SyntaxToken, string?> ofName) =>
+        SyntaxNode code, Func<SyntaxToken, string?> colorOfName) =>
         from token in code.DescendantTokens()
-        from part in Of(token.LeadingTrivia).Concat(Parts(token, ofName)).Concat(Of(token.TrailingTrivia))
+        from part in ColorTriviaList(token.LeadingTrivia)
+            .Concat(ColorToken(token, colorOfName))
+            .Concat(ColorTriviaList(token.TrailingTrivia))
         where !part.Span.IsEmpty
         select part;
 
     /// <summary>Fields get no color, because a script's variables are fields.</summary>
     internal static string? Of(ISymbol? symbol) => symbol switch
     {
-        IMethodSymbol { MethodKind: MethodKind.Constructor } or ITypeSymbol => "t",
-        IMethodSymbol => "m",
-        IPropertySymbol or IEventSymbol or IFieldSymbol { IsConst: true } => "p",
+        IMethodSymbol { MethodKind: MethodKind.Constructor } or ITypeSymbol => Type,
+        IMethodSymbol => Method,
+        IPropertySymbol or IEventSymbol or IFieldSymbol { IsConst: true } => Property,
         _ => null,
     };
 
@@ -61,25 +74,34 @@ internal static partial class CodeColors
         or SyntaxKind.Utf8StringLiteralToken;
 
     [GeneratedRegex(@"\\(u[0-9a-fA-F]{4}|\p{Cs}{2}|.)")]
-    private static partial Regex Escapes();
+    private static partial Regex EscapePattern();
 
-    private static IEnumerable<(TextSpan Span, string Color)> Of(SyntaxTriviaList around) =>
-        around.SelectMany(trivia =>
-            IsComment(trivia) ? [(new(trivia.FullSpan.Start, trivia.ToFullString().TrimEnd().Length), "c")]
-            // Directives, and code that the parser has skipped, such as a late `using`.
-            : trivia.GetStructure() is { } inner ? Of(inner, _ => null)
-            : []);
+    private static IEnumerable<(TextSpan Span, string Color)> ColorTriviaList(SyntaxTriviaList triviaList) =>
+        triviaList.SelectMany(ColorTrivia);
 
-    private static IEnumerable<(TextSpan Span, string Color)> Parts(
-        SyntaxToken token, Func<SyntaxToken, string?> ofName)
+    private static IEnumerable<(TextSpan Span, string Color)> ColorTrivia(SyntaxTrivia trivia)
     {
-        if (Of(token, ofName) is not { } color) yield break;
+        if (IsComment(trivia))
+        {
+            var length = trivia.ToFullString().TrimEnd().Length;
+            return [(new TextSpan(trivia.FullSpan.Start, length), Comment)];
+        }
+
+        // Directives, and code that the parser has skipped, such as a late `using`.
+        return trivia.GetStructure() is { } structure ? Of(structure, colorOfName: _ => null) : [];
+    }
+
+    private static IEnumerable<(TextSpan Span, string Color)> ColorToken(
+        SyntaxToken token, Func<SyntaxToken, string?> colorOfName)
+    {
+        if (ColorOf(token, colorOfName) is not { } color) yield break;
         var start = token.SpanStart;
-        foreach (var escape in HasEscapes(token) ? Escapes().Matches(token.Text) : Enumerable.Empty<Match>())
+        var escapes = HasEscapes(token) ? EscapePattern().Matches(token.Text) : Enumerable.Empty<Match>();
+        foreach (var escape in escapes)
         {
             var span = new TextSpan(token.SpanStart + escape.Index, escape.Length);
             yield return (TextSpan.FromBounds(start, span.Start), color);
-            yield return (span, "e");
+            yield return (span, Escape);
             start = span.End;
         }
 
@@ -88,20 +110,20 @@ internal static partial class CodeColors
 
     private static bool HasEscapes(SyntaxToken token) => token.Parent switch
     {
-        InterpolatedStringTextSyntax { Parent: InterpolatedStringExpressionSyntax whole } =>
-            whole.StringStartToken.IsKind(SyntaxKind.InterpolatedStringStartToken),
+        InterpolatedStringTextSyntax { Parent: InterpolatedStringExpressionSyntax literal } =>
+            literal.StringStartToken.IsKind(SyntaxKind.InterpolatedStringStartToken),
         LiteralExpressionSyntax => !token.IsVerbatimStringLiteral()
             && token.Kind() is SyntaxKind.StringLiteralToken or SyntaxKind.CharacterLiteralToken,
         _ => false,
     };
 
-    private static string? Of(SyntaxToken token, Func<SyntaxToken, string?> ofName) => token switch
+    private static string? ColorOf(SyntaxToken token, Func<SyntaxToken, string?> colorOfName) => token switch
     {
-        _ when IsText(token) => "s",
-        { Parent: DirectiveTriviaSyntax } => "d",
-        { Parent: IdentifierNameSyntax, Text: "var" or "nameof" } => "k",
-        _ when token.IsKeyword() => "k",
-        _ when token.IsKind(SyntaxKind.NumericLiteralToken) => "n",
-        _ => token.IsKind(SyntaxKind.IdentifierToken) ? ofName(token) : null,
+        _ when IsText(token) => Text,
+        { Parent: DirectiveTriviaSyntax } => Directive,
+        { Parent: IdentifierNameSyntax, Text: "var" or "nameof" } => Keyword,
+        _ when token.IsKeyword() => Keyword,
+        _ when token.IsKind(SyntaxKind.NumericLiteralToken) => Number,
+        _ => token.IsKind(SyntaxKind.IdentifierToken) ? colorOfName(token) : null,
     };
 }

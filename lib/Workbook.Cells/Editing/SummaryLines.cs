@@ -20,9 +20,12 @@ internal static class SummaryLines
         foreach (var (member, parameter) in Places(symbol))
         {
             var key = Line(member, parameter, "");
-            if (lines.IndexOf(key, StringComparison.Ordinal) is not (>= 0 and var start)) continue;
+            var start = lines.IndexOf(key, StringComparison.Ordinal);
+            if (start < 0) continue;
+
             var end = lines.IndexOf('\n', start + 1);
-            return lines[(start + key.Length)..(end < 0 ? lines.Length : end)];
+            if (end < 0) end = lines.Length;
+            return lines[(start + key.Length)..end];
         }
 
         return null;

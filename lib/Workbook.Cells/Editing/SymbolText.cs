@@ -8,9 +8,9 @@ namespace Workbook.Cells;
 /// </summary>
 internal static class SymbolText
 {
-    private const int Longest = 300;
+    private const int MaxLength = 300;
 
-    private static readonly SymbolDisplayFormat Member = new(
+    private static readonly SymbolDisplayFormat MemberFormat = new(
         typeQualificationStyle: SymbolDisplayTypeQualificationStyle.NameOnly,
         genericsOptions: SymbolDisplayGenericsOptions.IncludeTypeParameters,
         memberOptions: SymbolDisplayMemberOptions.IncludeType
@@ -30,7 +30,7 @@ internal static class SymbolText
     /// <summary>
     /// A script's variables and functions belong to no type that the reader wrote.
     /// </summary>
-    private static readonly SymbolDisplayFormat OfScript = Member.RemoveMemberOptions(
+    private static readonly SymbolDisplayFormat ScriptMemberFormat = MemberFormat.RemoveMemberOptions(
         SymbolDisplayMemberOptions.IncludeContainingType);
 
     /// <summary>
@@ -38,7 +38,7 @@ internal static class SymbolText
     /// </summary>
     public static string? Of(ISymbol symbol)
     {
-        var known = symbol switch
+        var isKnown = symbol switch
         {
             INamedTypeSymbol type => type.TypeKind != TypeKind.Error,
             ITypeParameterSymbol => false,
@@ -48,10 +48,11 @@ internal static class SymbolText
             IMethodSymbol or IPropertySymbol or IEventSymbol => true,
             _ => false,
         };
-        if (!known) return null;
+        if (!isKnown) return null;
         var isConstructor = symbol is IMethodSymbol { MethodKind: MethodKind.Constructor };
-        var format = isConstructor || symbol.ContainingType is { IsScriptClass: true } ? OfScript : Member;
+        var isInScript = symbol.ContainingType is { IsScriptClass: true };
+        var format = isConstructor || isInScript ? ScriptMemberFormat : MemberFormat;
         var text = (isConstructor ? "new " : "") + symbol.ToDisplayString(format);
-        return text.Length <= Longest ? text : text[..Longest] + "…";
+        return text.Length <= MaxLength ? text : text[..MaxLength] + "…";
     }
 }

@@ -11,6 +11,10 @@ namespace Workbook.Cells;
 internal static class AnsiText
 {
     private const char Escape = '\u001b';
+    private const char Bell = '\u0007';
+    private const char Delete = '\u007f';
+    private const char FirstControlPicture = '\u2400';
+    private const char DeletePicture = '\u2421';
 
     /// <summary>
     /// One piece of well-formed HTML per line: spans close at a line's end and reopen on the next.
@@ -21,7 +25,7 @@ internal static class AnsiText
         var style = AnsiStyle.Plain;
         foreach (var line in text.Split('\n'))
         {
-            var visible = AfterLastReturn(line);
+            var visible = DropOverwrittenText(line);
             lines.Add(LineToHtml(visible, ref style));
         }
 
@@ -36,7 +40,7 @@ internal static class AnsiText
     /// A carriage return moves a terminal to the line's start, so what a progress bar wrote before
     /// it is gone.
     /// </summary>
-    private static string AfterLastReturn(string line)
+    private static string DropOverwrittenText(string line)
     {
         var end = line.TrimEnd('\r');
         return end[(end.LastIndexOf('\r') + 1)..];
@@ -56,14 +60,14 @@ internal static class AnsiText
 
             var end = line.IndexOf(Escape, position);
             end = end < 0 ? line.Length : end;
-            AppendRun(html, line[position..end], style);
+            AppendStyledText(html, line[position..end], style);
             position = end;
         }
 
         return html.ToString();
     }
 
-    private static void AppendRun(StringBuilder html, string text, AnsiStyle style)
+    private static void AppendStyledText(StringBuilder html, string text, AnsiStyle style)
     {
         var escaped = WebUtility.HtmlEncode(WithoutControls(text));
         var attributes = style.Attributes;
@@ -79,20 +83,23 @@ internal static class AnsiText
     {
         var position = start + 1;
         if (position >= line.Length) return position;
-        if (line[position] == ']') return AfterOperatingSystemCommand(line, position + 1);
+        if (line[position] == ']') return SkipOperatingSystemCommand(line, position + 1);
         if (line[position] != '[') return position + 1;
 
-        var parameters = ++position;
-        while (position < line.Length && line[position] is >= '\u0020' and <= '\u003f') position++;
-        if (position < line.Length && line[position] == 'm') style = style.Apply(line[parameters..position]);
+        position++;
+        var parametersStart = position;
+        while (position < line.Length && IsParameterCharacter(line[position])) position++;
+        if (position < line.Length && line[position] == 'm') style = style.Apply(line[parametersStart..position]);
         return Math.Min(position + 1, line.Length);
     }
 
-    private static int AfterOperatingSystemCommand(string line, int position)
+    private static bool IsParameterCharacter(char character) => character is >= '\u0020' and <= '\u003f';
+
+    private static int SkipOperatingSystemCommand(string line, int position)
     {
         for (; position < line.Length; position++)
         {
-            if (line[position] == '\u0007') return position + 1;
+            if (line[position] == Bell) return position + 1;
             if (line[position] == Escape) return Math.Min(position + 2, line.Length);
         }
 
@@ -106,8 +113,8 @@ internal static class AnsiText
         foreach (var character in text)
         {
             if (!IsHarmful(character)) clean.Append(character);
-            else if (character < '\u0020') clean.Append((char)('\u2400' + character));
-            else if (character == '\u007f') clean.Append('\u2421');
+            else if (character < ' ') clean.Append((char)(FirstControlPicture + character));
+            else if (character == Delete) clean.Append(DeletePicture);
             else clean.Append(CultureInfo.InvariantCulture, $"\\u{(int)character:x4}");
         }
 

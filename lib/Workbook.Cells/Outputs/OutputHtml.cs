@@ -10,81 +10,83 @@ namespace Workbook.Cells;
 /// </summary>
 internal static class OutputHtml
 {
-    private const int FoldAfter = 40;
-    private const int HeadLines = 15;
+    private const int MaxUnfoldedLines = 40;
+    private const int PreviewLines = 15;
 
     /// <summary>The HTML of one output.</summary>
     public static string Of(OutputBlock output) => output switch
     {
-        LinesOutput lines => Lines(lines),
+        LinesOutput lines => RenderLines(lines),
         MarkupOutput { Kind: "markdown" } markup => $"""<div class="output markdown prose">{markup.Html}</div>""",
-        MarkupOutput markup => Markup(markup),
+        MarkupOutput markup => RenderMarkup(markup),
         ImageOutput image =>
-            $"""<div class="output rich"><img src="{Encode(image.Source)}" alt="{Encode(image.Alternative)}"></div>""",
-        FigureOutput figure => Figure(figure),
-        FailureOutput failure => Failure(failure),
+            $"""<div class="output rich"><img src="{Encode(image.Source)}" alt="{Encode(image.AltText)}"></div>""",
+        FigureOutput figure => RenderFigure(figure),
+        FailureOutput failure => RenderFailure(failure),
         _ => throw new ArgumentException($"There is no way to show a block of type {output.GetType().Name}."),
     };
 
-    private static string Lines(LinesOutput output)
+    private static string RenderLines(LinesOutput output)
     {
         var html = new StringBuilder($"""<div class="output {output.Kind}">""");
-        if (output.Lines.Count <= FoldAfter)
+        if (output.Lines.Count <= MaxUnfoldedLines)
         {
-            html.Append(Text(output.Lines));
+            html.Append(RenderText(output.Lines));
         }
         else
         {
-            html.Append(Text(output.Lines.Take(HeadLines)))
+            html.Append(RenderText(output.Lines.Take(PreviewLines)))
                 .Append(CultureInfo.InvariantCulture,
                     $"""<details class="more"><summary>Show all {output.Lines.Count:N0} lines</summary>""")
-                .Append(Text(output.Lines.Skip(HeadLines))).Append("</details>");
+                .Append(RenderText(output.Lines.Skip(PreviewLines))).Append("</details>");
         }
 
-        if (output.LeftOut is { } leftOut) html.Append($"""<p class="left-out">{Encode(leftOut)}</p>""");
+        if (output.TruncationNotice is { } leftOut) html.Append($"""<p class="left-out">{Encode(leftOut)}</p>""");
         return html.Append("</div>").ToString();
     }
 
-    private static string Markup(MarkupOutput output)
+    private static string RenderMarkup(MarkupOutput output)
     {
-        if (output.Rows <= FoldAfter) return $"""<div class="output rich {output.Kind}">{output.Html}</div>""";
-        var all = (output.Rows - 1).ToString("N0", CultureInfo.InvariantCulture);
+        if (output.Rows <= MaxUnfoldedLines) return $"""<div class="output rich {output.Kind}">{output.Html}</div>""";
+        var rowCount = (output.Rows - 1).ToString("N0", CultureInfo.InvariantCulture);
         return $"""
             <div class="output rich {output.Kind} tall">{output.Html}</div>
-            <button type="button" class="all-rows">Show all {all} rows</button>
+            <button type="button" class="all-rows">Show all {rowCount} rows</button>
             """;
     }
 
-    private static string Figure(FigureOutput figure)
+    private static string RenderFigure(FigureOutput figure)
     {
-        var words = Encode(figure.Alternative);
+        var altText = Encode(figure.AltText);
+        var role = figure.IsAnimated ? "group" : "img";
         return $"""
             <figure class="output figure" id="{figure.Id}">
-            <div class="plot" role="{(figure.Moves ? "group" : "img")}" aria-label="{words}" style="min-height:{figure.Height}px"></div>
+            <div class="plot" role="{role}" aria-label="{altText}" style="min-height:{figure.Height}px"></div>
             <script type="application/json">{figure.Json}</script>
-            <p class="in-words" aria-hidden="true">{words}</p>
+            <p class="in-words" aria-hidden="true">{altText}</p>
             </figure>
             """;
     }
 
-    private static string Failure(FailureOutput failure)
+    private static string RenderFailure(FailureOutput failure)
     {
         var html = new StringBuilder(
             $"""<div class="output failure"><p><strong>{Encode(failure.Name)}</strong></p><pre>{failure.Message}</pre>""");
-        var open = failure.Trace.Count <= HeadLines ? " open" : "";
+        var open = failure.Trace.Count <= PreviewLines ? " open" : "";
         if (failure.Trace.Any(line => line.Length > 0))
             html.Append($"""<details class="more"{open}><summary>Where it happened</summary>""")
-                .Append(Text(failure.Trace)).Append("</details>");
+                .Append(RenderText(failure.Trace)).Append("</details>");
         return html.Append("</div>").ToString();
     }
 
     /// <summary>
     /// A single line is a sentence, so it wraps. Several lines may form columns, so they don't.
     /// </summary>
-    private static string Text(IEnumerable<string> lines)
+    private static string RenderText(IEnumerable<string> lines)
     {
-        var all = lines.ToList();
-        return $"<pre{(all.Count == 1 ? " class=\"sentence\"" : "")}>{string.Join('\n', all)}</pre>";
+        var lineList = lines.ToList();
+        var classAttribute = lineList.Count == 1 ? " class=\"sentence\"" : "";
+        return $"<pre{classAttribute}>{string.Join('\n', lineList)}</pre>";
     }
 
     private static string Encode(string text) => WebUtility.HtmlEncode(text);

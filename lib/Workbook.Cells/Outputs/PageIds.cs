@@ -6,10 +6,10 @@ namespace Workbook.Cells;
 /// The ids given out in one page. No two elements get the same, whatever headings and cells are
 /// called.
 /// </summary>
-/// <param name="opening">
+/// <param name="prefix">
 /// A prefix for all ids. A part of a page that is made later than the rest needs its own.
 /// </param>
-internal sealed class PageIds(string opening = "")
+internal sealed class PageIds(string prefix = "")
 {
     /// <summary>The ids that the page's own frame uses.</summary>
     internal static readonly string[] Reserved =
@@ -18,7 +18,7 @@ internal sealed class PageIds(string opening = "")
         "progress-title", "read-on",
     ];
 
-    private readonly HashSet<string> _taken = new(Reserved, StringComparer.Ordinal);
+    private readonly HashSet<string> _usedIds = new(Reserved, StringComparer.Ordinal);
 
     /// <summary>
     /// An id made of the words of <paramref name="text"/>, with a number behind it when those words
@@ -26,10 +26,11 @@ internal sealed class PageIds(string opening = "")
     /// </summary>
     public string Take(string text)
     {
-        var wanted = Slug($"{opening} {text}");
-        if (wanted.Length == 0) wanted = "section";
-        var id = wanted;
-        for (var number = 2; !_taken.Add(id); number++) id = $"{wanted}-{number}";
+        var slug = Slug($"{prefix} {text}");
+        if (slug.Length == 0) slug = "section";
+        var id = slug;
+        for (var number = 2; _usedIds.Contains(id); number++) id = $"{slug}-{number}";
+        _usedIds.Add(id);
         return id;
     }
 

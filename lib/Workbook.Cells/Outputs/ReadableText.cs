@@ -9,19 +9,19 @@ namespace Workbook.Cells;
 /// </summary>
 internal static class ReadableText
 {
-    private const string Plain = PlainTextFormatter.MimeType;
+    private const string PlainMimeType = PlainTextFormatter.MimeType;
 
     internal static void Register()
     {
-        var ofArrays = Formatter.GetPreferredFormatterFor(typeof(Array), Plain);
+        var arrayFormatter = Formatter.GetPreferredFormatterFor(typeof(Array), PlainMimeType);
         Formatter.Register<ITuple>((tuple, context) =>
-            Join("(", Enumerable.Range(0, tuple.Length).Select(index => tuple[index]), ")", context));
+            WriteItems("(", Enumerable.Range(0, tuple.Length).Select(index => tuple[index]), ")", context));
         Formatter.Register<Array>((array, context) =>
         {
-            if (!HoldsTuples(array.GetType())) return ofArrays.Format(array, context);
+            if (!HoldsTuples(array.GetType())) return arrayFormatter.Format(array, context);
             var limit = Formatter.ListExpansionLimit;
             var ending = array.Length > limit ? $" ... ({array.Length - limit} more) ]" : " ]";
-            return Join("[ ", array.Cast<object?>().Take(limit), ending, context);
+            return WriteItems("[ ", array.Cast<object?>().Take(limit), ending, context);
         });
         NBitcoinText.Register();
     }
@@ -29,13 +29,13 @@ internal static class ReadableText
     private static bool HoldsTuples(Type type) =>
         type.GetElementType() is { } item ? HoldsTuples(item) : type.IsAssignableTo(typeof(ITuple));
 
-    private static bool Join(string opening, IEnumerable<object?> items, string ending, FormatContext context)
+    private static bool WriteItems(string opening, IEnumerable<object?> items, string ending, FormatContext context)
     {
         context.Writer.Write(opening);
         foreach (var (index, item) in items.Index())
         {
             if (index > 0) context.Writer.Write(", ");
-            item.FormatTo(context, Plain);
+            item.FormatTo(context, PlainMimeType);
         }
 
         context.Writer.Write(ending);

@@ -14,24 +14,26 @@ namespace Workbook.Cells;
 internal static class ValueForms
 {
     // The limits count characters.
-    private const int LongestText = 1_000_000;
-    private const int LongestMarkup = 8_000_000;
-    private const int LongestFigure = 32_000_000;
+    private const int MaxTextLength = 1_000_000;
+    private const int MaxMarkupLength = 8_000_000;
+    private const int MaxFigureLength = 32_000_000;
 
-    private const string Plain = PlainTextFormatter.MimeType;
-    private const string TooDeep = "the value contains itself, or is nested too deeply";
+    private const string PlainMimeType = PlainTextFormatter.MimeType;
+    private const string TooDeepReason = "the value contains itself, or is nested too deeply";
 
     /// <summary>A table writes its summaries apart, so they need limits, too.</summary>
     static ValueForms()
     {
         const string summary = PlainTextSummaryFormatter.MimeType;
-        var ofText = Formatter.GetPreferredFormatterFor(typeof(string), summary);
-        var ofItems = Formatter.GetPreferredFormatterFor(typeof(IEnumerable), summary);
+        var textFormatter = Formatter.GetPreferredFormatterFor(typeof(string), summary);
+        var listFormatter = Formatter.GetPreferredFormatterFor(typeof(IEnumerable), summary);
         Formatter.Register<IEnumerable>(
             (items, outer) =>
             {
-                var form = Write(LongestText, context => (items is string ? ofText : ofItems).Format(items, context));
-                outer.Writer.Write(form.WhyCut is null ? form.Text : throw new CutException());
+                var formatter = items is string ? textFormatter : listFormatter;
+                var form = FormatWithLimit(MaxTextLength, context => formatter.Format(items, context));
+                if (form.WhyCut is not null) throw new CutException();
+                outer.Writer.Write(form.Text);
                 return true;
             },
             summary);
@@ -43,73 +45,85 @@ internal static class ValueForms
     {
         // A formatter would wait for the task's result, and background work may never end.
         if (value is Task { IsCompleted: false }) value = "The task is still running. Await it to get its result.";
-        if (value?.GetType().FullName is "XPlot.GoogleCharts.GoogleChart" or "XPlot.D3.ForceLayoutChart"
-            && !DrawsItself(value, HtmlFormatter.MimeType))
-        {
+        var isForeignChart =
+            value?.GetType().FullName is "XPlot.GoogleCharts.GoogleChart" or "XPlot.D3.ForceLayoutChart";
+        if (isForeignChart && !HasOwnFormatter(value, HtmlFormatter.MimeType))
             value = "This chart can't be drawn. It needs scripts from another site; use XPlot.Plotly or Plotly.NET.";
-        }
 
         if (mimeTypes.Count == 0) mimeTypes = Formatter.GetPreferredMimeTypesFor(value?.GetType());
         var forms = new Dictionary<string, string>();
         var notices = "";
         foreach (var type in mimeTypes)
         {
-            var isFigure = DrawsItself(value, type);
-            var form = Write(Limit(type, isFigure), context => value.FormatTo(context, type));
+            var isFigure = HasOwnFormatter(value, type);
+            var form = FormatWithLimit(MaxLengthOf(type, isFigure), context => value.FormatTo(context, type));
             // A table around a giant text is no better than that text.
-            if (form is { WhyCut: null, Text.Length: > LongestText } && !isFigure && value is not IHtmlContent)
-                form = form with { WhyCut = PlainText(value)?.WhyCut };
-            if (type == Plain || form.WhyCut is null) forms[type] = form.WithNotice;
-            else notices += LeftOut(type);
+            var isGiant = form.WhyCut is null && form.Text.Length > MaxTextLength;
+            if (isGiant && !isFigure && value is not IHtmlContent)
+                form = form with { WhyCut = TryFormatPlainText(value)?.WhyCut };
+            if (type == PlainMimeType || form.WhyCut is null) forms[type] = form.TextWithNotice;
+            else notices += DescribeOmission(type);
         }
 
         var wantsPlain = notices.Length > 0 || (withPlainText && value is not IHtmlContent);
-        if (wantsPlain && !forms.ContainsKey(Plain) && PlainText(value) is { } text) forms[Plain] = text.WithNotice;
-        if (notices.Length > 0) forms[Plain] = forms.GetValueOrDefault(Plain) + notices;
+        if (wantsPlain && !forms.ContainsKey(PlainMimeType) && TryFormatPlainText(value) is { } text)
+            forms[PlainMimeType] = text.TextWithNotice;
+        if (notices.Length > 0) forms[PlainMimeType] = forms.GetValueOrDefault(PlainMimeType) + notices;
         return forms;
     }
 
     /// <summary>Shows a value that .NET Interactive has formatted itself.</summary>
-    internal static void Show(IEnumerable<FormattedValue> forms) => CurrentSink.Value.Show(
-        forms.SelectMany(form => OfText(form.Value, form.MimeType)).DistinctBy(form => form.Key).ToDictionary());
+    internal static void Show(IEnumerable<FormattedValue> forms)
+    {
+        var limitedForms = forms.SelectMany(form => OfText(form.Value, form.MimeType));
+        CurrentSink.Value.Show(limitedForms.DistinctBy(form => form.Key).ToDictionary());
+    }
 
-    /// <summary>A text that is a form already.</summary>
+    /// <summary>A text that already has the format of its MIME type.</summary>
     internal static Dictionary<string, string> OfText(string text, string mimeType)
     {
-        if (text is null || text.Length <= Limit(mimeType, isFigure: false)) return new() { [mimeType] = text ?? "" };
-        return new() { [Plain] = Cut(text) + (mimeType == Plain ? "" : LeftOut(mimeType)) };
+        text ??= "";
+        if (text.Length <= MaxLengthOf(mimeType, isFigure: false)) return new() { [mimeType] = text };
+        var notice = mimeType == PlainMimeType ? "" : DescribeOmission(mimeType);
+        return new() { [PlainMimeType] = Truncate(text) + notice };
     }
 
     /// <summary>A plain text within its limit, with a notice if it was cut.</summary>
-    private static string Cut(string text) => Write(LongestText, context => context.Writer.Write(text)).WithNotice;
+    private static string Truncate(string text) =>
+        FormatWithLimit(MaxTextLength, context => context.Writer.Write(text)).TextWithNotice;
 
-    private static string LeftOut(string mimeType) => $"\n… The value is too large for {mimeType}: show a part of it.";
+    private static string DescribeOmission(string mimeType) =>
+        $"\n… The value is too large for {mimeType}: show a part of it.";
 
-    private static int Limit(string mimeType, bool isFigure) => mimeType.Split('/') switch
+    private static int MaxLengthOf(string mimeType, bool isFigure) => mimeType.Split('/') switch
     {
-        ["text", "plain"] => LongestText,
-        _ when isFigure => LongestFigure,
-        ["image", _] or [_, "vnd.plotly.v1+json"] => LongestFigure,
-        ["text", not "html"] => LongestText,
-        _ => LongestMarkup,
+        ["text", "plain"] => MaxTextLength,
+        _ when isFigure => MaxFigureLength,
+        ["image", _] or [_, "vnd.plotly.v1+json"] => MaxFigureLength,
+        ["text", not "html"] => MaxTextLength,
+        _ => MaxMarkupLength,
     };
 
     /// <summary>Figures and stages bring a formatter of their own.</summary>
-    private static bool DrawsItself(object? value, string mimeType) => value is not null
-        && (value.GetType().GetCustomAttributes(inherit: true)
-                .Any(attribute => attribute.GetType().Name == nameof(TypeFormatterSourceAttribute))
-            || Formatter.RegisteredFormatters(includeDefaults: false)
-                .Any(formatter => formatter.MimeType == mimeType && formatter.Type.IsInstanceOfType(value)));
+    private static bool HasOwnFormatter(object? value, string mimeType)
+    {
+        if (value is null) return false;
+        var attributes = value.GetType().GetCustomAttributes(inherit: true);
+        if (attributes.Any(attribute => attribute.GetType().Name == nameof(TypeFormatterSourceAttribute))) return true;
+
+        return Formatter.RegisteredFormatters(includeDefaults: false)
+            .Any(formatter => formatter.MimeType == mimeType && formatter.Type.IsInstanceOfType(value));
+    }
 
     /// <summary>
     /// The value as plain text; null when it has none. The cell did not ask for this form, so an
     /// exception here must not fail the cell.
     /// </summary>
-    private static Form? PlainText(object? value)
+    private static Form? TryFormatPlainText(object? value)
     {
         try
         {
-            return Write(LongestText, context => value.FormatTo(context, Plain));
+            return FormatWithLimit(MaxTextLength, context => value.FormatTo(context, PlainMimeType));
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
@@ -118,28 +132,29 @@ internal static class ValueForms
     }
 
     /// <summary>Stops a formatter at the limit, so an endless value costs only a moment.</summary>
-    private static Form Write(int limit, Action<FormatContext> format)
+    private static Form FormatWithLimit(int limit, Action<FormatContext> format)
     {
         using var writer = new LimitedWriter(limit);
         try
         {
-            using var context = writer.Context = new FormatContext(writer);
+            using var context = new FormatContext(writer);
+            writer.Context = context;
             format(context);
             return new(writer.ToString(), writer.WhyCut);
         }
         catch (Exception error) when (IsCut(error.GetBaseException()))
         {
-            return new(writer.ToString(), writer.WhyCut ?? TooDeep);
+            return new(writer.ToString(), writer.WhyCut ?? TooDeepReason);
         }
     }
 
-    /// <summary>The ToString of a record that contains itself asks the runtime for stack.</summary>
+    /// <summary>The ToString of a record that contains itself fails .NET's stack check.</summary>
     private static bool IsCut(Exception error) => error is CutException
         || (error is InsufficientExecutionStackException && error.TargetSite?.DeclaringType == typeof(RuntimeHelpers));
 
     private sealed record Form(string Text, string? WhyCut)
     {
-        internal string WithNotice => WhyCut is null ? Text : $"{Text}\n… The rest is cut: {WhyCut}.";
+        internal string TextWithNotice => WhyCut is null ? Text : $"{Text}\n… The rest is cut: {WhyCut}.";
     }
 
     private sealed class CutException : Exception;
@@ -165,7 +180,7 @@ internal static class ValueForms
 
         public override void Write(ReadOnlySpan<char> buffer)
         {
-            if (Context?.Depth - ExtraDepth > Formatter.RecursionLimit) WhyCut ??= TooDeep;
+            if (Context?.Depth - ExtraDepth > Formatter.RecursionLimit) WhyCut ??= TooDeepReason;
             if (WhyCut is not null) throw new CutException();
             var room = limit - _text.Length;
             _text.Append(buffer[..Math.Min(room, buffer.Length)]);

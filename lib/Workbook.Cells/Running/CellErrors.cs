@@ -11,58 +11,61 @@ namespace Workbook.Cells;
 /// </summary>
 internal static partial class CellErrors
 {
-    private const int LongestTrace = 20;
+    private const int MaxFrames = 20;
     private const int MaxCauses = 10;
-    private const int LongestText = 100_000;
-    private const int LongestSentence = 1000;
+    private const int MaxTextLength = 100_000;
+    private const int MaxSentenceLength = 1000;
 
     internal static ErrorOutput From(Exception exception)
     {
-        // Wrappers that only say "look inside".
-        while (exception is TargetInvocationException or AggregateException { InnerExceptions.Count: 1 }
-            && exception.InnerException is { } inside)
-        {
-            exception = inside;
-        }
+        while (IsWrapper(exception) && exception.InnerException is { } inner) exception = inner;
 
         if (exception is OutOfMemoryException)
         {
             return new ErrorOutput(
                 NameOf(exception),
                 "The cell exceeded the notebook's memory limit.",
-                string.Join('\n', Frames(exception)));
+                string.Join('\n', DescribeFrames(exception)));
         }
 
-        var trace = Frames(exception).ToList();
+        var trace = DescribeFrames(exception).ToList();
         var cause = exception.InnerException;
-        for (var told = 0; cause != null && told < MaxCauses; told++, cause = cause.InnerException)
+        for (var depth = 0; cause != null && depth < MaxCauses; depth++)
         {
             trace.Add($"because of {NameOf(cause)}: {MessageOf(cause)}");
-            trace.AddRange(Frames(cause));
+            trace.AddRange(DescribeFrames(cause));
+            cause = cause.InnerException;
         }
 
         if (cause != null) trace.Add("… Further causes are left out.");
-        return new ErrorOutput(NameOf(exception), MessageOf(exception), Cut(string.Join('\n', trace)));
+        return new ErrorOutput(NameOf(exception), MessageOf(exception), Truncate(string.Join('\n', trace)));
     }
 
     /// <summary>The start of a huge text, with a notice; any other text as it is.</summary>
-    internal static string Cut(string text, int longest = LongestText) => text.Length <= longest
-        ? text
-        : $"{text[..(char.IsHighSurrogate(text[longest - 1]) ? longest - 1 : longest)]}… The rest is cut.";
+    internal static string Truncate(string text, int maxLength = MaxTextLength)
+    {
+        if (text.Length <= maxLength) return text;
+        var end = char.IsHighSurrogate(text[maxLength - 1]) ? maxLength - 1 : maxLength;
+        return $"{text[..end]}… The rest is cut.";
+    }
 
     /// <summary>Whether a cell's code is on the exception's stack.</summary>
-    internal static bool PassedThroughCell(Exception exception) =>
+    internal static bool HasCellFrame(Exception exception) =>
         new StackTrace(exception, fNeedFileInfo: true).GetFrames().Any(IsCell);
 
     /// <summary>The error in one sentence, for where there is no room for more.</summary>
-    internal static string Sentence(ErrorOutput error)
+    internal static string Summarize(ErrorOutput error)
     {
-        var message = Cut(error.Message.ReplaceLineEndings("\n").Split('\n')[0], LongestSentence);
+        var message = Truncate(error.Message.ReplaceLineEndings("\n").Split('\n')[0], MaxSentenceLength);
         var line = error.Trace.Split('\n', 2)[0];
-        var place = line.StartsWith("line ", StringComparison.Ordinal)
-            || line.Contains(", line ", StringComparison.Ordinal) ? $" ({line})" : "";
+        var hasLineNumber = line.StartsWith("line ", StringComparison.Ordinal)
+            || line.Contains(", line ", StringComparison.Ordinal);
+        var place = hasLineNumber ? $" ({line})" : "";
         return $"{error.Name}: {message}{place}";
     }
+
+    private static bool IsWrapper(Exception exception) =>
+        exception is TargetInvocationException or AggregateException { InnerExceptions.Count: 1 };
 
     private static string MessageOf(Exception exception)
     {
@@ -70,7 +73,7 @@ internal static partial class CellErrors
             return "A cell can't read single keys: use Console.ReadLine().";
         try
         {
-            return Cut(exception.Message ?? "");
+            return Truncate(exception.Message ?? "");
         }
         catch (Exception failure)
         {
@@ -88,18 +91,19 @@ internal static partial class CellErrors
     }
 
     /// <summary>The frames down to the last cell. The frames below belong to the runner.</summary>
-    private static IEnumerable<string> Frames(Exception exception)
+    private static IEnumerable<string> DescribeFrames(Exception exception)
     {
         var frames = new StackTrace(exception, fNeedFileInfo: true).GetFrames();
-        var last = Array.FindLastIndex(frames, IsCell);
-        return frames.Take(last < 0 ? frames.Length : last + 1).Where(IsReaders).Select(Text).Take(LongestTrace);
+        var lastCellFrame = Array.FindLastIndex(frames, IsCell);
+        var count = lastCellFrame < 0 ? frames.Length : lastCellFrame + 1;
+        return frames.Take(count).Where(IsUserCode).Select(DescribeFrame).Take(MaxFrames);
     }
 
     /// <summary>The compiler puts the notebook's folder before a cell's name.</summary>
     private static bool IsCell(StackFrame frame) =>
         Path.GetFileName(frame.GetFileName())?.StartsWith("cell ", StringComparison.Ordinal) == true;
 
-    private static bool IsReaders(StackFrame frame)
+    private static bool IsUserCode(StackFrame frame)
     {
         if (frame.GetMethod() is not { } method || method.Module.Assembly is not { } assembly) return false;
         if (IsCell(frame)) return true;
@@ -109,9 +113,9 @@ internal static partial class CellErrors
             && !method.IsDefined(typeof(StackTraceHiddenAttribute));
     }
 
-    private static string Text(StackFrame frame)
+    private static string DescribeFrame(StackFrame frame)
     {
-        var method = MethodName(frame.GetMethod()!);
+        var method = SourceNameOf(frame.GetMethod()!);
         var file = frame.GetFileName();
         var place = file == null ? "" : $"{Path.GetFileName(file)}, line {frame.GetFileLineNumber()}";
         return (method, place) switch
@@ -126,36 +130,36 @@ internal static partial class CellErrors
     /// The method's name in the source. The compiler renames lambdas, iterators and asynchronous
     /// methods.
     /// </summary>
-    private static string MethodName(MethodBase method)
+    private static string SourceNameOf(MethodBase method)
     {
         var type = method.DeclaringType;
         var name = method.Name;
         while (type is { IsNested: true } && type.Name.StartsWith('<'))
         {
-            if (Generated().Match(type.Name) is { Success: true, Groups: [_, { Length: > 0 } outer] }
-                && name == "MoveNext")
-            {
-                name = outer.Value;
-            }
-
+            var sourceName = GeneratedNamePattern().Match(type.Name).Groups[1].Value;
+            if (name == "MoveNext" && sourceName.Length > 0) name = sourceName;
             type = type.DeclaringType;
         }
 
-        if (LocalFunction().Match(name) is { Success: true, Groups: [_, var local] }) name = local.Value;
-        else if (Generated().Match(name) is { Success: true, Groups: [_, var maker] }) name = maker.Value;
-        var inCell = type?.Name.StartsWith("Submission#", StringComparison.Ordinal) == true;
-        if (inCell) return name is "<Initialize>" or "<Factory>" or ".ctor" ? "" : name;
-        var typeName = type is null ? "" : type.FullName!.Replace('+', '.').Split('`')[0].Split('[')[0];
-        if (SubmissionPrefix().Match(typeName) is { Success: true } prefix) typeName = typeName[prefix.Length..];
+        if (LocalFunctionPattern().Match(name) is { Success: true } local) name = local.Groups[1].Value;
+        else if (GeneratedNamePattern().Match(name) is { Success: true } generated) name = generated.Groups[1].Value;
+
+        var isInCell = type?.Name.StartsWith("Submission#", StringComparison.Ordinal) == true;
+        if (isInCell) return IsCellEntryPoint(name) ? "" : name;
+
+        var typeName = type is null ? "" : type.FullName!.Replace('+', '.').Split('`', '[')[0];
+        typeName = SubmissionPrefixPattern().Replace(typeName, "");
         return name == ".ctor" ? $"new {typeName}" : $"{typeName}.{name}";
     }
 
+    private static bool IsCellEntryPoint(string method) => method is "<Initialize>" or "<Factory>" or ".ctor";
+
     [GeneratedRegex(@"^<(<?[^<>]*>?)>[a-z]__")]
-    private static partial Regex Generated();
+    private static partial Regex GeneratedNamePattern();
 
     [GeneratedRegex(@"^<.*>g__([^|]+)\|")]
-    private static partial Regex LocalFunction();
+    private static partial Regex LocalFunctionPattern();
 
     [GeneratedRegex(@"^Submission#\d+\.")]
-    private static partial Regex SubmissionPrefix();
+    private static partial Regex SubmissionPrefixPattern();
 }

@@ -31,28 +31,34 @@ public static class CellFunctions
         var types = mimeTypes is { Length: > 0 }
             ? mimeTypes
             : [.. Formatter.GetPreferredMimeTypesFor(value?.GetType())];
-        return new DisplayedValue(sink, sink.Show(ValueForms.Of(value, types, sink.WithPlainText)), types);
+        var id = sink.Show(ValueForms.Of(value, types, sink.WithPlainText));
+        return new DisplayedValue(sink, id, types);
     }
 
     /// <summary>Shows text unchanged, as content of a MIME type.</summary>
     public static DisplayedValue DisplayAs(this string value, string mimeType)
     {
         var sink = CurrentSink.Value;
-        return new DisplayedValue(sink, sink.Show(ValueForms.OfText(value, mimeType)), [mimeType]);
+        var id = sink.Show(ValueForms.OfText(value, mimeType));
+        return new DisplayedValue(sink, id, [mimeType]);
     }
 }
 
-/// <summary>A value that is shown, and can be changed where it stands.</summary>
+/// <summary>A value that is shown, and can be changed in place.</summary>
 public sealed class DisplayedValue
 {
     private readonly ICellSink _sink;
     private readonly long _id;
     private readonly IReadOnlyCollection<string> _mimeTypes;
 
-    internal DisplayedValue(ICellSink sink, long id, IReadOnlyCollection<string> mimeTypes) =>
-        (_sink, _id, _mimeTypes) = (sink, id, mimeTypes);
+    internal DisplayedValue(ICellSink sink, long id, IReadOnlyCollection<string> mimeTypes)
+    {
+        _sink = sink;
+        _id = id;
+        _mimeTypes = mimeTypes;
+    }
 
     /// <summary>Shows another value in this one's place, in the same MIME types.</summary>
     public void Update(object? updatedValue) =>
-        _sink.ShowAgain(_id, ValueForms.Of(updatedValue, _mimeTypes, _sink.WithPlainText));
+        _sink.UpdateValue(_id, ValueForms.Of(updatedValue, _mimeTypes, _sink.WithPlainText));
 }

@@ -1,20 +1,23 @@
 namespace Workbook.Cells;
 
 /// <summary>
-/// Tells the library that a cell's loop is still turning, so that it can end a simulated run in
+/// Tells the library that a cell's loop is still running, so that it can end a simulated run in
 /// which a handler never returns (<c>Workbook.Engine/Check/ScriptLimits.cs</c>).
 /// </summary>
 public static class CellLoops
 {
-    private const int TurnsPerReport = 1024;
+    private const int IterationsPerReport = 1024;
 
     [ThreadStatic]
-    private static int _turns;
+    private static int _iterations;
 
-    /// <summary>Each turn of a loop calls this. It throws whatever the library throws.</summary>
-    public static void Turn()
+    /// <summary>Each iteration of a loop calls this. It throws what the library throws.</summary>
+    public static void CountIteration()
     {
-        if (++_turns % TurnsPerReport != 0) return;
-        (AppContext.GetData("Workbook.LoopTurns") as Action<int>)?.Invoke(TurnsPerReport);
+        _iterations++;
+        if (_iterations % IterationsPerReport != 0) return;
+
+        var reportIterations = AppContext.GetData("Workbook.LoopTurns") as Action<int>;
+        reportIterations?.Invoke(IterationsPerReport);
     }
 }

@@ -13,7 +13,13 @@ public sealed class CellResult(object? result) : FormattedValue(PlainTextFormatt
     internal object? Result => result;
 
     /// <summary>The cell with so many of its final values wrapped, on the same lines.</summary>
-    internal static string Wrap(SyntaxTree cell, int count) => cell.GetText().WithChanges(
-        FinalValue.Candidates(cell).Take(count).Select(value => new TextChange(
-            value.Span, $" new global::{typeof(CellResult).FullName}((object)({value}))"))).ToString();
+    internal static string Wrap(SyntaxTree cell, int count)
+    {
+        var changes = FinalValue.FindCandidates(cell).Take(count)
+            .Select(value => new TextChange(value.Span, WrapExpression(value)));
+        return cell.GetText().WithChanges(changes).ToString();
+    }
+
+    private static string WrapExpression(SyntaxNode value) =>
+        $" new global::{typeof(CellResult).FullName}((object)({value}))";
 }

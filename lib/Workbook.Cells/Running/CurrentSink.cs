@@ -8,9 +8,9 @@ namespace Workbook.Cells;
 /// </summary>
 internal static class CurrentSink
 {
-    private static readonly AsyncLocal<ICellSink?> OfStarter = new(change =>
+    private static readonly AsyncLocal<ICellSink?> StartingCellSink = new(change =>
     {
-        if (SynchronizationContext.Current is null) _ofDriver = change.CurrentValue;
+        if (SynchronizationContext.Current is null) _drivingCellSink = change.CurrentValue;
     });
 
     /// <summary>
@@ -18,7 +18,7 @@ internal static class CurrentSink
     /// and they belong to the cell that drives it now, whichever cell started them.
     /// </summary>
     [ThreadStatic]
-    private static ICellSink? _ofDriver;
+    private static ICellSink? _drivingCellSink;
 
     /// <summary>Libraries show values through .NET Interactive's own <c>Display</c>.</summary>
     static CurrentSink() => Formatter.SubscribeToDisplayedValues(shown => ValueForms.Show(shown.FormattedValues));
@@ -27,22 +27,24 @@ internal static class CurrentSink
     internal static ICellSink? Latest { get; private set; }
 
     /// <summary>The sink of the caller's cell; null for code that no cell started.</summary>
-    internal static ICellSink? Own => SynchronizationContext.Current is null ? OfStarter.Value : _ofDriver;
+    internal static ICellSink? CallerSink =>
+        SynchronizationContext.Current is null ? StartingCellSink.Value : _drivingCellSink;
 
     /// <summary>The sink that takes the caller's output.</summary>
-    internal static ICellSink Value => Own ?? Latest
+    internal static ICellSink Value => CallerSink ?? Latest
         ?? throw new InvalidOperationException("Values can only be displayed while a notebook is running.");
 
     /// <summary>Makes the caller background work of a cell that has begun already.</summary>
-    internal static void Join(ICellSink sink) => OfStarter.Value = sink;
+    internal static void JoinCell(ICellSink sink) => StartingCellSink.Value = sink;
 
     /// <summary>
     /// Gives the caller, and all work that it starts, to a cell. The console is set again, because
     /// an earlier cell may have redirected it.
     /// </summary>
-    internal static void Begin(ICellSink sink)
+    internal static void BeginCell(ICellSink sink)
     {
-        Latest = OfStarter.Value = sink;
+        StartingCellSink.Value = sink;
+        Latest = sink;
         Console.SetOut(new SinkWriter(isError: false));
         Console.SetError(new SinkWriter(isError: true));
 #pragma warning disable CA1416 // A browser has no input of its own, but it can use ours.

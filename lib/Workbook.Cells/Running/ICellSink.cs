@@ -19,7 +19,7 @@ internal interface ICellSink
     long Show(Dictionary<string, string> data);
 
     /// <summary>Updates a value that this sink has shown. The caller may be a later cell.</summary>
-    void ShowAgain(long id, Dictionary<string, string> data);
+    void UpdateValue(long id, Dictionary<string, string> data);
 
     /// <summary>Sends the text that waits.</summary>
     void Flush();

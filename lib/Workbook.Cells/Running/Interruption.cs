@@ -12,70 +12,82 @@ namespace Workbook.Cells;
 /// </summary>
 public static class Interruption
 {
-    private static readonly string Self = $"global::{typeof(Interruption).FullName}";
-    private static readonly string Call = $"{Self}.{nameof(Check)}();";
-    private static readonly string Turn = $"global::{typeof(CellLoops).FullName}.{nameof(CellLoops.Turn)}();";
+    private static readonly string ClassName = $"global::{typeof(Interruption).FullName}";
+    private static readonly string CheckCall = $"{ClassName}.{nameof(Check)}();";
+    private static readonly string CountIterationCall =
+        $"global::{typeof(CellLoops).FullName}.{nameof(CellLoops.CountIteration)}();";
+    private static readonly string SuspendChecksClause = $"using({ClassName}.{nameof(SuspendChecks)}())";
+
+    /// <summary>Checks and passes a value on. A method would fail on a dynamic null.</summary>
+    private static readonly string CheckingSwitch =
+        $" switch{{var __value when {ClassName}.{nameof(Check)}()=>__value}}";
 
     /// <summary>
     /// Tasks inherit this from the cell that started them. An interrupt therefore spares the tasks
     /// of earlier cells, and still reaches its own when they wake up during a later cell.
     /// </summary>
-    private static readonly AsyncLocal<CancellationToken> OfThisCell = new();
+    private static readonly AsyncLocal<CancellationToken> CellToken = new();
 
     /// <summary>Throws when the cell that started the caller has been interrupted.</summary>
     /// <returns>Always true, so that a <c>when</c> clause can call it.</returns>
-    public static bool Check() => OfThisCell.Value.IsCancellationRequested ? throw new InterruptedException() : true;
+    public static bool Check()
+    {
+        if (CellToken.Value.IsCancellationRequested) throw new InterruptedException();
+        return true;
+    }
 
     /// <summary>Suspends the checks until the result is disposed.</summary>
-    public static IDisposable Spare()
+    public static IDisposable SuspendChecks()
     {
-        var suspension = new Suspension(OfThisCell.Value);
-        Obey(CancellationToken.None);
+        var suspension = new Suspension(CellToken.Value);
+        SetToken(CancellationToken.None);
         return suspension;
     }
 
     /// <summary>Whether a check has thrown this. That is no error of a timer or a thread.</summary>
-    internal static bool Caused(Exception thrown) => thrown.GetBaseException() is InterruptedException;
+    internal static bool IsInterrupt(Exception thrown) => thrown.GetBaseException() is InterruptedException;
 
     /// <summary>Makes the caller, and all tasks that it starts, obey an interrupt.</summary>
-    internal static void Obey(CancellationToken interrupt) => OfThisCell.Value = interrupt;
+    internal static void SetToken(CancellationToken interrupt) => CellToken.Value = interrupt;
 
     /// <summary>The cell with its checks, on the same lines; null when it needs none.</summary>
     internal static string? WithChecks(SyntaxTree cell)
     {
-        var changes = cell.GetRoot().DescendantNodes(node => MustFinish(node) is null)
-            .SelectMany(Insertions)
+        var changes = cell.GetRoot().DescendantNodes(node => FindUninterruptibleBlock(node) is null)
+            .SelectMany(ListInsertions)
             .OrderBy(insertion => insertion.Place)
             .Select(insertion => new TextChange(new TextSpan(insertion.Place, 0), insertion.Text))
             .ToList();
         return changes.Count == 0 ? null : cell.GetText().WithChanges(changes).ToString();
     }
 
-    private static (int Place, string Text)[] Insertions(SyntaxNode node) => node switch
+    private static (int Place, string Text)[] ListInsertions(SyntaxNode node) => node switch
     {
-        _ when MustFinish(node) is { } body =>
-            [(body.SpanStart, $"{{using({Self}.{nameof(Spare)}())"), (body.Span.End, "}")],
-        StatementSyntax when IsLoop(node.Parent) => [(node.SpanStart, "{" + Call + Turn), (node.Span.End, "}")],
+        _ when FindUninterruptibleBlock(node) is { } body => Surround(body, "{" + SuspendChecksClause, "}"),
+        StatementSyntax when IsLoop(node.Parent) => Surround(node, "{" + CheckCall + CountIterationCall, "}"),
         StatementSyntax when node.Parent is IfStatementSyntax or ElseClauseSyntax =>
-            [(node.SpanStart, "{" + Call), (node.Span.End, "}")],
+            Surround(node, "{" + CheckCall, "}"),
         ExpressionStatementSyntax or LocalDeclarationStatementSyntax or FieldDeclarationSyntax
             when node.Parent is BlockSyntax or GlobalStatementSyntax or CompilationUnitSyntax =>
-            [(node.SpanStart, Call)],
-        // A generic method in place of the switch would fail on a dynamic null.
+            [(node.SpanStart, CheckCall)],
         AwaitExpressionSyntax { Parent: not AwaitExpressionSyntax } when !MayBeVoid(node) =>
-            [(node.SpanStart, "("), (node.Span.End, $" switch{{var __value when {Self}.{nameof(Check)}()=>__value}})")],
+            Surround(node, "(", CheckingSwitch + ")"),
         _ => [],
     };
+
+    private static (int Place, string Text)[] Surround(SyntaxNode node, string before, string after) =>
+        [(node.SpanStart, before), (node.Span.End, after)];
 
     private static bool MayBeVoid(SyntaxNode expression) => expression.Parent
         is ExpressionStatementSyntax or ArrowExpressionClauseSyntax or LambdaExpressionSyntax or ForStatementSyntax;
 
-    /// <summary>Code that cleans up, or that initializes a type, gets no second chance.</summary>
-    private static BlockSyntax? MustFinish(SyntaxNode node) => node switch
+    /// <summary>Code that cleans up or initializes a type runs once, and must finish.</summary>
+    private static BlockSyntax? FindUninterruptibleBlock(SyntaxNode node) => node switch
     {
         FinallyClauseSyntax clause => clause.Block,
         MethodDeclarationSyntax { Identifier.Text: "Dispose" or "DisposeAsync" } method => method.Body,
-        ConstructorDeclarationSyntax made when made.Modifiers.Any(SyntaxKind.StaticKeyword) => made.Body,
+        ConstructorDeclarationSyntax constructor when constructor.Modifiers.Any(SyntaxKind.StaticKeyword) =>
+            constructor.Body,
         _ => null,
     };
 
@@ -86,6 +98,6 @@ public static class Interruption
 
     private sealed class Suspension(CancellationToken interrupt) : IDisposable
     {
-        public void Dispose() => Obey(interrupt);
+        public void Dispose() => SetToken(interrupt);
     }
 }

@@ -24,39 +24,55 @@ public static class Recursion
     /// <summary>The cell with its checks, on the same lines; null when it needs none.</summary>
     internal static string? WithChecks(SemanticModel model)
     {
-        // Only calls to the cell's own functions count. `Count => list.Count` is not recursion.
         var cell = model.SyntaxTree;
-        var functions = cell.GetRoot().DescendantNodes().Select(NameOf).ToHashSet();
-        var calls = (
-            from use in cell.GetRoot().DescendantNodes().OfType<SimpleNameSyntax>()
-            where functions.Contains(use.Identifier.ValueText)
-            where model.GetSymbolInfo(use).Symbol?.Locations.Any(place => place.SourceTree == cell) == true
-            let function = use.Ancestors().FirstOrDefault(node => NameOf(node) is not null)
-            where function is not null && !IsAsync(function)
-            select (Use: use, Function: function, Caller: NameOf(function)!)).ToList();
-        var callees = calls.ToLookup(call => call.Caller, call => call.Use.Identifier.Text);
-        var changes = calls.Where(call => Reaches(callees, call.Use.Identifier.Text, call.Caller))
-            .SelectMany(call => Changes(call.Use, call.Function))
+        var calls = FindCalls(model).ToList();
+        var calleesByCaller = calls.ToLookup(call => call.Caller, call => call.Callee);
+        var changes = calls.Where(call => CanReach(calleesByCaller, call.Callee, call.Caller))
+            .SelectMany(call => InsertCheck(call.Use, call.Function))
             .Distinct()
             .OrderBy(change => (change.Span.Start, change.Span.End))
             .ToList();
         return changes.Count == 0 ? null : cell.GetText().WithChanges(changes).ToString();
     }
 
-    private static bool Reaches(ILookup<string, string> callees, string from, string to)
+    /// <summary>
+    /// Only calls to the cell's own functions count. <c>Count => list.Count</c> is not recursion.
+    /// </summary>
+    private static IEnumerable<Call> FindCalls(SemanticModel model)
+    {
+        var root = model.SyntaxTree.GetRoot();
+        var functionNames = root.DescendantNodes().Select(NameOf).ToHashSet();
+        foreach (var name in root.DescendantNodes().OfType<SimpleNameSyntax>())
+        {
+            if (!functionNames.Contains(name.Identifier.ValueText)) continue;
+            if (model.GetSymbolInfo(name).Symbol is not { } callee) continue;
+            if (!callee.Locations.Any(location => location.SourceTree == model.SyntaxTree)) continue;
+
+            var function = name.Ancestors().FirstOrDefault(node => NameOf(node) is not null);
+            if (function is not null && !IsAsync(function)) yield return new Call(name, function);
+        }
+    }
+
+    /// <summary>A breadth-first search in the call graph.</summary>
+    private static bool CanReach(ILookup<string, string> calleesByCaller, string from, string to)
     {
         List<string> reached = [from];
         for (var next = 0; next < reached.Count; next++)
-            reached.AddRange([.. callees[reached[next]].Where(callees.Contains).Except(reached)]);
+        {
+            var newCallers = calleesByCaller[reached[next]].Where(calleesByCaller.Contains).Except(reached).ToList();
+            reached.AddRange(newCallers);
+        }
+
         return reached.Contains(to);
     }
 
-    private static TextChange[] Changes(SyntaxNode use, SyntaxNode function)
+    private static TextChange[] InsertCheck(SyntaxNode use, SyntaxNode function)
     {
         var check = $"global::{typeof(Recursion).FullName}.{nameof(Check)}(\"{NameOf(function)}\");";
 
         // The check stays outside of lambdas, because a lab's report quotes their text.
-        var place = use.Ancestors().TakeWhile(node => node != function).Reverse()
+        var outermostFirst = use.Ancestors().TakeWhile(node => node != function).Reverse();
+        var place = outermostFirst
             .TakeWhile(node => node is not AnonymousFunctionExpressionSyntax)
             .LastOrDefault(node => node is ArrowExpressionClauseSyntax or StatementSyntax { Parent: BlockSyntax });
         if (place is StatementSyntax) return [new(new TextSpan(place.SpanStart, 0), check)];
@@ -77,4 +93,12 @@ public static class Recursion
     /// <summary>An exception would take minutes to pass through thousands of awaits.</summary>
     private static bool IsAsync(SyntaxNode function) =>
         function.ChildTokens().Any(token => token.IsKind(SyntaxKind.AsyncKeyword));
+
+    /// <summary>A use of a function's name, and the function that contains the use.</summary>
+    private sealed record Call(SimpleNameSyntax Use, SyntaxNode Function)
+    {
+        internal string Caller => NameOf(Function)!;
+
+        internal string Callee => Use.Identifier.Text;
+    }
 }

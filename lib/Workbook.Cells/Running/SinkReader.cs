@@ -11,48 +11,50 @@ internal sealed class SinkReader : TextReader
     /// <summary>A loop that waits for "quit" would otherwise never end.</summary>
     private const int MaxReadsAtEnd = 100;
 
-    private readonly Dictionary<ICellSink, int> _readsAtEnd = [];
-    private StringReader _typed = new("");
+    private readonly Dictionary<ICellSink, int> _readsAtEndBySink = [];
+    private StringReader _buffer = new("");
 
-    public override int Peek() => Typed().Peek();
+    public override int Peek() => FillBuffer().Peek();
 
-    public override int Read() => Typed().Read();
+    public override int Read() => FillBuffer().Read();
 
     public override int Read(char[] buffer, int index, int count) =>
-        count == 0 ? 0 : Typed().Read(buffer, index, count);
+        count == 0 ? 0 : FillBuffer().Read(buffer, index, count);
 
-    public override string? ReadLine() => Typed().ReadLine();
+    public override string? ReadLine() => FillBuffer().ReadLine();
 
     /// <summary>Editors have no key for the end of the input, so an empty line ends it.</summary>
     public override string ReadToEnd()
     {
-        var all = new StringBuilder(_typed.ReadToEnd());
-        while (Ask("Type a line, or an empty line to finish: ") is { Length: > 0 } line) all.Append(line).Append('\n');
-        return all.ToString();
+        var text = new StringBuilder(_buffer.ReadToEnd());
+        while (AskForLine("Type a line, or an empty line to finish: ") is { Length: > 0 } line)
+            text.Append(line).Append('\n');
+        return text.ToString();
     }
 
     protected override void Dispose(bool disposing)
     {
-        if (disposing) _typed.Dispose();
-        _typed = new("");
+        if (disposing) _buffer.Dispose();
+        _buffer = new("");
         base.Dispose(disposing);
     }
 
-    private StringReader Typed()
+    private StringReader FillBuffer()
     {
-        if (_typed.Peek() < 0 && Ask("") is { } line) _typed = new(line + "\n");
-        return _typed;
+        if (_buffer.Peek() < 0 && AskForLine("") is { } line) _buffer = new(line + "\n");
+        return _buffer;
     }
 
-    private string? Ask(string prompt)
+    private string? AskForLine(string prompt)
     {
         var sink = CurrentSink.Value;
         if (sink.AskLine(prompt) is { } line) return line;
-        if (sink.WhyNoInput is not { } why) return null;
-        var reads = _readsAtEnd[sink] = _readsAtEnd.GetValueOrDefault(sink) + 1;
-        if (reads == 1) sink.Print(isError: true, why + "\n");
-        return reads <= MaxReadsAtEnd
-            ? null
-            : throw new EndOfStreamException("The cell keeps reading after the end of its input: stop at null.");
+        if (sink.WhyNoInput is not { } reason) return null;
+
+        var reads = _readsAtEndBySink.GetValueOrDefault(sink) + 1;
+        _readsAtEndBySink[sink] = reads;
+        if (reads == 1) sink.Print(isError: true, reason + "\n");
+        if (reads <= MaxReadsAtEnd) return null;
+        throw new EndOfStreamException("The cell keeps reading after the end of its input: stop at null.");
     }
 }

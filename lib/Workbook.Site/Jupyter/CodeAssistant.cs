@@ -10,7 +10,7 @@ namespace Workbook.Site.Jupyter;
 /// </summary>
 public static class CodeAssistant
 {
-    private static readonly TimeSpan LongestQuestion = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromMinutes(2);
     private static readonly JsonSerializerOptions Json =
         new(JsonSerializerDefaults.Web) { Converters = { new JsonStringEnumConverter() } };
 
@@ -25,15 +25,15 @@ public static class CodeAssistant
         await using var process = await CellProcess.StartAsync(folder, KernelNotebook.Limits, _ => { }, stop);
         while (await questions.ReadLineAsync(stop).AsTask().WaitAsync(stop) is { } line)
         {
-            using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-            limit.CancelAfter(LongestQuestion);
-            var answer = await process.AskAsync<HostAnswer>(Read(line), limit.Token)
+            using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
+            timeout.CancelAfter(AnswerTimeout);
+            var answer = await process.AskAsync<HostAnswer>(ParseQuestion(line), timeout.Token)
                 ?? throw new EngineException("The compiler gave no answer, so its process was ended.");
             await answers.WriteAsync(JsonSerializer.Serialize(answer, answer.GetType(), Json) + "\n");
         }
     }
 
-    private static AskAboutDraft Read(string line)
+    private static AskAboutDraft ParseQuestion(string line)
     {
         try
         {

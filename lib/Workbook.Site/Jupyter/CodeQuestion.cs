@@ -4,23 +4,27 @@ using Workbook.Site.Running;
 namespace Workbook.Site.Jupyter;
 
 /// <summary>An editor's question about the code at its cursor, and the three replies.</summary>
-internal sealed class CodeQuestion(KernelNotebook notebook, JsonObject asked)
+internal sealed class CodeQuestion(KernelNotebook notebook, JsonObject request)
 {
-    private readonly string _code = (string?)asked["code"] ?? "";
+    private readonly string _code = (string?)request["code"] ?? "";
 
     /// <summary>Jupyter counts Unicode characters, while .NET counts UTF-16 code units.</summary>
     private int Cursor =>
-        _code.EnumerateRunes().Take((int?)asked["cursor_pos"] ?? _code.Length).Sum(rune => rune.Utf16SequenceLength);
+        _code.EnumerateRunes()
+            .Take((int?)request["cursor_pos"] ?? _code.Length)
+            .Sum(rune => rune.Utf16SequenceLength);
 
     internal async Task<JsonObject> CompleteAsync()
     {
-        var found = await notebook.AskAsync<CodeCompleted>(new CompleteCode(_code, Cursor)) ?? new(Cursor, Cursor, []);
-        var (start, end) = (_code[..found.Start].EnumerateRunes().Count(), _code[..found.End].EnumerateRunes().Count());
-        var kinds = found.Names.Select(
+        var answer = await notebook.AskAsync<CodeCompleted>(new CompleteCode(_code, Cursor))
+            ?? new CodeCompleted(Cursor, Cursor, []);
+        var start = _code[..answer.Start].EnumerateRunes().Count();
+        var end = _code[..answer.End].EnumerateRunes().Count();
+        var kinds = answer.Names.Select(
             name => new JsonObject { ["start"] = start, ["end"] = end, ["text"] = name.Text, ["type"] = name.Kind });
         return new()
         {
-            ["matches"] = new JsonArray([.. found.Names.Select(name => (JsonNode)name.Text)]),
+            ["matches"] = new JsonArray([.. answer.Names.Select(name => (JsonNode)name.Text)]),
             ["cursor_start"] = start,
             ["cursor_end"] = end,
             ["metadata"] = new JsonObject { ["_jupyter_types_experimental"] = new JsonArray([.. kinds]) },
@@ -30,11 +34,12 @@ internal sealed class CodeQuestion(KernelNotebook notebook, JsonObject asked)
     internal async Task<JsonObject> InspectAsync()
     {
         var data = new JsonObject();
-        if (await notebook.AskAsync<CodeExplained>(new ExplainCode(_code, Cursor)) is { Declarations: [_, ..] } found)
+        var answer = await notebook.AskAsync<CodeExplained>(new ExplainCode(_code, Cursor));
+        if (answer is { Declarations.Count: > 0 })
         {
-            var declarations = string.Join('\n', found.Declarations);
-            data["text/plain"] = $"{declarations}\n\n{found.Summary}".TrimEnd();
-            data["text/markdown"] = $"```csharp\n{declarations}\n```\n\n{found.Summary}".TrimEnd();
+            var declarations = string.Join('\n', answer.Declarations);
+            data["text/plain"] = $"{declarations}\n\n{answer.Summary}".TrimEnd();
+            data["text/markdown"] = $"```csharp\n{declarations}\n```\n\n{answer.Summary}".TrimEnd();
         }
 
         return new() { ["found"] = data.Count > 0, ["data"] = data, ["metadata"] = new JsonObject() };
@@ -45,6 +50,7 @@ internal sealed class CodeQuestion(KernelNotebook notebook, JsonObject asked)
         {
             null => new() { ["status"] = "unknown" },
             { IsComplete: false } => new() { ["status"] = "incomplete", ["indent"] = "" },
-            var judged => new() { ["status"] = judged.HasErrors ? "invalid" : "complete" },
+            { HasErrors: true } => new() { ["status"] = "invalid" },
+            _ => new() { ["status"] = "complete" },
         };
 }

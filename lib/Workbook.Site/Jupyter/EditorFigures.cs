@@ -9,24 +9,24 @@ namespace Workbook.Site.Jupyter;
 /// </summary>
 internal static class EditorFigures
 {
-    private const string Html = "text/html";
-    private const string Plotly = "application/vnd.plotly.v1+json";
+    private const string HtmlMimeType = "text/html";
+    private const string PlotlyMimeType = "application/vnd.plotly.v1+json";
 
     /// <summary>A value's forms by MIME type, with each figure as HTML that draws itself.</summary>
     internal static Dictionary<string, string> Prepare(Dictionary<string, string> forms)
     {
-        var html = forms.GetValueOrDefault(Html, "");
+        var html = forms.GetValueOrDefault(HtmlMimeType, "");
         // The library's figures bring their own loader.
         if (html.Contains("window.workbookPlotly ??=", StringComparison.Ordinal)) return forms;
         // A cell's HTML may wait for this promise. Other libraries hand over only JSON.
         if (html.Contains("window.workbookPlotly", StringComparison.Ordinal))
             html = $"<script>{FigureHtml.Loader}</script>{html}";
-        else if (forms.TryGetValue(Plotly, out var json) && PlotlyJson.Read(json) is { } figure)
+        else if (forms.TryGetValue(PlotlyMimeType, out var json) && PlotlyJson.Read(json) is { } figure)
             html = FigureHtml.Of(figure.Json, forms.GetValueOrDefault(MimeTypes.Plain, "A figure."));
         else
             return forms;
 
         // An editor that can draw the JSON would prefer it, and ignore its own theme.
-        return new(forms.Where(form => form.Key != Plotly)) { [Html] = html };
+        return new(forms.Where(form => form.Key != PlotlyMimeType)) { [HtmlMimeType] = html };
     }
 }

@@ -3,12 +3,14 @@ namespace Workbook.Site.Jupyter;
 /// <summary>Jupyter's data for the current user.</summary>
 internal static class JupyterData
 {
-    public static string Folder()
+    public static string FindFolder()
     {
-        if (Environment.GetEnvironmentVariable("JUPYTER_DATA_DIR") is { Length: > 0 } chosen) return chosen;
-        var (known, below) = OperatingSystem.IsWindows() ? (Environment.SpecialFolder.ApplicationData, "jupyter")
-            : OperatingSystem.IsMacOS() ? (Environment.SpecialFolder.UserProfile, "Library/Jupyter")
-            : (Environment.SpecialFolder.LocalApplicationData, "jupyter");
-        return Path.Combine(Environment.GetFolderPath(known, Environment.SpecialFolderOption.DoNotVerify), below);
+        if (Environment.GetEnvironmentVariable("JUPYTER_DATA_DIR") is { Length: > 0 } customFolder) return customFolder;
+        if (OperatingSystem.IsWindows()) return PathIn(Environment.SpecialFolder.ApplicationData, "jupyter");
+        if (OperatingSystem.IsMacOS()) return PathIn(Environment.SpecialFolder.UserProfile, "Library/Jupyter");
+        return PathIn(Environment.SpecialFolder.LocalApplicationData, "jupyter");
     }
+
+    private static string PathIn(Environment.SpecialFolder folder, string relativePath) =>
+        Path.Combine(Environment.GetFolderPath(folder, Environment.SpecialFolderOption.DoNotVerify), relativePath);
 }

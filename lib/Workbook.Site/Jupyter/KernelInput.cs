@@ -9,7 +9,7 @@ internal sealed class KernelInput(Send send, MessageFormat format)
     /// <summary>Consoles send this for Ctrl-D.</summary>
     private const string EndOfInput = "\u0004";
 
-    private volatile Question? _open;
+    private volatile Question? _openQuestion;
 
     /// <summary>Whether the front end that sent a cell can answer.</summary>
     internal static bool IsAllowed(JupyterRequest cell) =>
@@ -21,17 +21,19 @@ internal sealed class KernelInput(Send send, MessageFormat format)
         // A front end has the same name on both channels, so the cell's route leads to it.
         var frames = format.Write(
             cell.Route, "input_request", cell, new() { ["prompt"] = prompt, ["password"] = false });
-        var question = _open = new Question([MessageFormat.IdIn(frames[^4]), MessageFormat.IdIn(cell.Header)]);
+        var header = frames[^MessageFormat.JsonFrameCount];
+        var question = new Question([MessageFormat.ReadMessageId(header), MessageFormat.ReadMessageId(cell.Header)]);
+        _openQuestion = question;
         send(frames);
         return question.Line.Task;
     }
 
     /// <summary>Takes a message from the stdin channel; it may answer the question.</summary>
-    internal void Take(JupyterRequest? reply)
+    internal void OnReply(JupyterRequest? reply)
     {
-        if (reply?.Type != "input_reply" || _open is not { } question) return;
-        // Jupyter's own client names no parent. An editor does, so its late replies can be told.
-        if (reply.ParentId is not null && !question.Ids.Contains(reply.ParentId)) return;
+        if (reply?.Type != "input_reply" || _openQuestion is not { } question) return;
+        // Jupyter's own client names no parent. An editor does, so we can drop its late replies.
+        if (reply.ParentId is not null && !question.ParentIds.Contains(reply.ParentId)) return;
         try
         {
             if (reply.Content["value"] is JsonValue value && value.TryGetValue(out string? line))
@@ -43,8 +45,8 @@ internal sealed class KernelInput(Send send, MessageFormat format)
         }
     }
 
-    /// <param name="Ids">The messages that a reply may name as its parent.</param>
-    private sealed record Question(string?[] Ids)
+    /// <param name="ParentIds">The messages that a reply may name as its parent.</param>
+    private sealed record Question(string?[] ParentIds)
     {
         internal TaskCompletionSource<string?> Line { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }

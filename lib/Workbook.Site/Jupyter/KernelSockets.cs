@@ -16,27 +16,27 @@ internal delegate void Send(byte[][] frames);
 internal sealed class KernelSockets : IDisposable
 {
     /// <summary>Any program on this machine can connect, so a frame's size has a limit.</summary>
-    private const int RequestTimeout = 32 << 20;
+    private const int MaxRequestBytes = 32 << 20;
 
     /// <summary>
     /// The limit for subscriptions and heartbeats. NetMQ stores a subscription by recursion, so a
     /// long one would overflow the stack.
     /// </summary>
-    private const int LongestSignal = 512;
+    private const int MaxSignalBytes = 512;
 
     /// <summary>
     /// NetMQ drops messages once so many wait for one peer. A busy editor could reach the default,
     /// which is 1,000.
     /// </summary>
-    private const int LongestBacklog = 1_000_000;
+    private const int MaxQueuedMessages = 1_000_000;
 
-    private static readonly TimeSpan LongestFarewell = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LingerTime = TimeSpan.FromSeconds(2);
 
     private readonly ConnectionFile _connection;
     private readonly List<NetMQSocket> _sockets = [];
     private readonly NetMQQueue<(NetMQSocket Socket, byte[][] Frames)> _outgoing = new();
     private readonly NetMQPoller _poller;
-    private readonly Lock _closing = new();
+    private readonly Lock _closeLock = new();
     private bool _isClosed;
 
     internal KernelSockets(ConnectionFile connection)
@@ -50,17 +50,17 @@ internal sealed class KernelSockets : IDisposable
     /// <exception cref="EngineException">The port is taken.</exception>
     internal Send OpenRouter(int port, Action<Send, byte[][]> receive) => Open(
         // An editor that reconnects keeps its name, and its old connection may still seem alive.
-        new RouterSocket { Options = { MaxMsgSize = RequestTimeout, RouterHandover = true } }, port, receive);
+        new RouterSocket { Options = { MaxMsgSize = MaxRequestBytes, RouterHandover = true } }, port, receive);
 
     /// <summary>Opens a socket that receives subscriptions, and sends to all subscribers.</summary>
     /// <exception cref="EngineException">The port is taken.</exception>
     internal Send OpenPublisher(int port, Action<Send, byte[][]> receive) => Open(
-        new XPublisherSocket { Options = { MaxMsgSize = LongestSignal, XPubVerbose = true } }, port, receive);
+        new XPublisherSocket { Options = { MaxMsgSize = MaxSignalBytes, XPubVerbose = true } }, port, receive);
 
     /// <summary>Opens a socket that returns each message to its sender.</summary>
     /// <exception cref="EngineException">The port is taken.</exception>
     internal void OpenEcho(int port) =>
-        Open(new RouterSocket { Options = { MaxMsgSize = LongestSignal } }, port, (send, frames) => send(frames));
+        Open(new RouterSocket { Options = { MaxMsgSize = MaxSignalBytes } }, port, (send, frames) => send(frames));
 
     /// <summary>Starts the thread that calls the receivers. Open all sockets first.</summary>
     internal void Start() => _poller.RunAsync("sockets", isBackgroundThread: true);
@@ -68,7 +68,7 @@ internal sealed class KernelSockets : IDisposable
     /// <summary>Gives the last messages, such as the reply to a shutdown, time to leave.</summary>
     public void Dispose()
     {
-        lock (_closing) _isClosed = true;
+        lock (_closeLock) _isClosed = true;
         // This waits for the poller's thread, so the sockets belong to this thread afterwards.
         _poller.Dispose();
         SendQueued();
@@ -80,11 +80,11 @@ internal sealed class KernelSockets : IDisposable
     private Send Open(NetMQSocket socket, int port, Action<Send, byte[][]> receive)
     {
         _sockets.Add(socket);
-        socket.Options.SendHighWatermark = LongestBacklog;
-        socket.Options.Linger = LongestFarewell;
+        socket.Options.SendHighWatermark = MaxQueuedMessages;
+        socket.Options.Linger = LingerTime;
         try
         {
-            socket.Bind(_connection.Address(port));
+            socket.Bind(_connection.AddressOf(port));
         }
         catch (Exception error) when (error is NetMQException or System.Net.Sockets.SocketException)
         {
@@ -98,7 +98,7 @@ internal sealed class KernelSockets : IDisposable
 
         void Enqueue(byte[][] frames)
         {
-            lock (_closing)
+            lock (_closeLock)
             {
                 if (!_isClosed) _outgoing.Enqueue((socket, frames));
             }

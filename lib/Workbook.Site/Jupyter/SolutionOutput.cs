@@ -10,13 +10,15 @@ namespace Workbook.Site.Jupyter;
 /// </summary>
 internal static class SolutionOutput
 {
-    private const string Html = "text/html", Text = "text/plain";
+    private const string HtmlMimeType = "text/html";
+    private const string PlainMimeType = "text/plain";
 
     /// <summary>A message for the front ends, folded if it shows a solution's result.</summary>
     /// <param name="cell">The request that the message answers.</param>
     /// <param name="type">The message's type.</param>
     /// <param name="content">The message's content.</param>
-    internal static (string Type, JsonObject Content) Folded(JupyterRequest? cell, string type, JsonObject content)
+    internal static (string Type, JsonObject Content) FoldIfSolution(
+        JupyterRequest? cell, string type, JsonObject content)
     {
         var code = cell?.Code ?? "";
         // Errors stay in sight, and so does text that may be the question above an input box.
@@ -25,14 +27,16 @@ internal static class SolutionOutput
         if (!isResult || !IsSolution(code)) return (type, content);
         if (isPrinted)
         {
-            var printed = new JsonObject { [Text] = $"{content["text"]}" };
-            (type, content) = ("display_data", new() { ["data"] = printed, ["metadata"] = new JsonObject() });
+            var printed = new JsonObject { [PlainMimeType] = $"{content["text"]}" };
+            type = "display_data";
+            content = new() { ["data"] = printed, ["metadata"] = new JsonObject() };
         }
 
-        if (content["data"] is JsonObject forms && (forms[Html] ?? forms[Text]) is { } shown)
+        if (content["data"] is JsonObject forms && (forms[HtmlMimeType] ?? forms[PlainMimeType]) is { } result)
         {
-            var html = forms.ContainsKey(Html) ? $"{shown}" : $"<pre>{WebUtility.HtmlEncode($"{shown}")}</pre>";
-            forms[Html] = $"<details><summary>The solution's result</summary>{html}</details>";
+            var html = result.ToString();
+            if (!forms.ContainsKey(HtmlMimeType)) html = $"<pre>{WebUtility.HtmlEncode(html)}</pre>";
+            forms[HtmlMimeType] = $"<details><summary>The solution's result</summary>{html}</details>";
         }
 
         return (type, content);

@@ -19,7 +19,7 @@ public static class VsCodeExtension
     {
         get
         {
-            using var json = Open($"{Folder}package.json");
+            using var json = OpenResource($"{Folder}package.json");
             return JsonNode.Parse(json)!;
         }
     }
@@ -31,23 +31,24 @@ public static class VsCodeExtension
             .Where(name => name.StartsWith(Folder, StringComparison.Ordinal));
         foreach (var name in files)
         {
-            using var file = Open(name);
-            Add(name, file.CopyTo);
+            using var file = OpenResource(name);
+            AddEntry(name, file.CopyTo);
         }
 
-        Add("extension.vsixmanifest", Manifest().Save);
-        Add("[Content_Types].xml", ContentTypes().Save);
+        AddEntry("extension.vsixmanifest", CreateManifest().Save);
+        AddEntry("[Content_Types].xml", CreateContentTypes().Save);
 
-        void Add(string name, Action<Stream> write)
+        void AddEntry(string name, Action<Stream> write)
         {
             using var entry = zip.CreateEntry(name).Open();
             write(entry);
         }
     }
 
-    private static Stream Open(string name) => typeof(VsCodeExtension).Assembly.GetManifestResourceStream(name)!;
+    private static Stream OpenResource(string name) =>
+        typeof(VsCodeExtension).Assembly.GetManifestResourceStream(name)!;
 
-    private static XDocument Manifest() => XDocument.Parse($"""
+    private static XDocument CreateManifest() => XDocument.Parse($"""
         <PackageManifest Version="2.0.0" xmlns="http://schemas.microsoft.com/developer/vsx-schema/2011">
           <Metadata>
             <Identity Id="{Package["name"]}" Version="{Package["version"]}" Publisher="{Package["publisher"]}"/>
@@ -58,7 +59,7 @@ public static class VsCodeExtension
         </PackageManifest>
         """);
 
-    private static XDocument ContentTypes() => XDocument.Parse("""
+    private static XDocument CreateContentTypes() => XDocument.Parse("""
         <Types xmlns="http://schemas.openxmlformats.org/package/2006/content-types">
           <Default Extension=".js" ContentType="application/javascript"/>
           <Default Extension=".json" ContentType="application/json"/>

@@ -13,16 +13,16 @@ namespace Workbook.Site.Notebooks;
 internal static class AssemblyFiles
 {
     /// <summary>The files of .NET and of this program, by assembly name.</summary>
-    private static readonly Dictionary<string, string> Own =
+    private static readonly Dictionary<string, string> OwnFilesByName =
         ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!)
             .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
             .DistinctBy(Path.GetFileNameWithoutExtension, StringComparer.OrdinalIgnoreCase)
             .ToDictionary(file => Path.GetFileNameWithoutExtension(file), StringComparer.OrdinalIgnoreCase);
 
-    private static readonly ConcurrentDictionary<string, PortableExecutableReference> Mapped = new();
+    private static readonly ConcurrentDictionary<string, PortableExecutableReference> MappedReferencesByFile = new();
 
     /// <summary>The runtime's assemblies, without those of ASP.NET Core.</summary>
-    internal static IEnumerable<PortableExecutableReference> Runtime => Own.Values
+    internal static IEnumerable<PortableExecutableReference> Runtime => OwnFilesByName.Values
         .Where(file => file.StartsWith(RuntimeEnvironment.GetRuntimeDirectory(), StringComparison.OrdinalIgnoreCase))
         .Select(Reference);
 
@@ -31,53 +31,59 @@ internal static class AssemblyFiles
     /// dependencies, too. This program is not among them, because it would bring its own engine.
     /// </summary>
     internal static IEnumerable<string> ForCells => typeof(AssemblyFiles).Assembly.GetReferencedAssemblies()
-        .Select(used => used.Name!).Where(name => Own.ContainsKey(name) && !IsOfKernel(name));
+        .Select(assembly => assembly.Name!).Where(name => OwnFilesByName.ContainsKey(name) && !IsKernelAssembly(name));
 
     /// <summary>Whether .NET or this program has an assembly with a file's name.</summary>
-    internal static bool IsOwn(string file) => Own.ContainsKey(Path.GetFileNameWithoutExtension(file));
+    internal static bool IsOwn(string file) => OwnFilesByName.ContainsKey(Path.GetFileNameWithoutExtension(file));
 
-    internal static PortableExecutableReference Reference(string file) =>
-        Own.GetValueOrDefault(Path.GetFileNameWithoutExtension(file)) == file
-            ? Mapped.GetOrAdd(file, Map)
-            : MetadataReference.CreateFromFile(file);
+    internal static PortableExecutableReference Reference(string file)
+    {
+        var ownFile = OwnFilesByName.GetValueOrDefault(Path.GetFileNameWithoutExtension(file));
+        if (file != ownFile) return MetadataReference.CreateFromFile(file);
+        return MappedReferencesByFile.GetOrAdd(file, MapFile);
+    }
 
     /// <summary>Resolves <c>#r</c> as in any script. A path starts at the folder.</summary>
     internal static MetadataReferenceResolver ResolverIn(string folder) =>
         new Resolver(ScriptMetadataResolver.Default.WithBaseDirectory(folder));
 
     /// <summary>On Windows, a build may move the file aside only if deletion is shared.</summary>
-    private static PortableExecutableReference Map(string file) => AssemblyMetadata
+    private static PortableExecutableReference MapFile(string file) => AssemblyMetadata
         .CreateFromStream(File.Open(file, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete))
         .GetReference(filePath: file);
 
     /// <summary>Cells don't see the kernel's packages, so they can bring their own.</summary>
-    private static bool IsOfKernel(string assembly) =>
+    private static bool IsKernelAssembly(string assembly) =>
         assembly is "Microsoft.DotNet.Interactive" or "Microsoft.DotNet.Interactive.CSharp" or "System.Reactive";
 
-    private sealed class Resolver(ScriptMetadataResolver others) : MetadataReferenceResolver
+    private sealed class Resolver(ScriptMetadataResolver fallback) : MetadataReferenceResolver
     {
         /// <summary>Roslyn's alias for an assembly that only other assemblies have named.</summary>
-        private const string Implicit = "<implicit>";
+        private const string ImplicitAlias = "<implicit>";
 
         /// <summary>The program's own copy may be older than the one beside the library.</summary>
-        private const string Engine = "Workbook.Engine";
+        private const string EngineName = "Workbook.Engine";
 
         public override bool ResolveMissingAssemblies => true;
 
         public override ImmutableArray<PortableExecutableReference> ResolveReference(
             string reference, string? baseFilePath, MetadataReferenceProperties properties) =>
-            Own.TryGetValue(reference, out var file)
+            OwnFilesByName.TryGetValue(reference, out var file)
                 ? [Reference(file).WithProperties(properties)]
-                : others.ResolveReference(reference, baseFilePath, properties);
+                : fallback.ResolveReference(reference, baseFilePath, properties);
 
         public override PortableExecutableReference? ResolveMissingAssembly(
-            MetadataReference definition, AssemblyIdentity referenceIdentity) =>
-            referenceIdentity.Name == Engine || !Own.TryGetValue(referenceIdentity.Name, out var file)
-                ? others.ResolveMissingAssembly(definition, referenceIdentity)
-                : IsOfKernel(referenceIdentity.Name) ? null : Reference(file).WithAliases([Implicit]);
+            MetadataReference definition, AssemblyIdentity referenceIdentity)
+        {
+            var name = referenceIdentity.Name;
+            if (name == EngineName || !OwnFilesByName.TryGetValue(name, out var file))
+                return fallback.ResolveMissingAssembly(definition, referenceIdentity);
+            if (IsKernelAssembly(name)) return null;
+            return Reference(file).WithAliases([ImplicitAlias]);
+        }
 
         public override bool Equals(object? other) => ReferenceEquals(this, other);
 
-        public override int GetHashCode() => others.GetHashCode();
+        public override int GetHashCode() => fallback.GetHashCode();
     }
 }

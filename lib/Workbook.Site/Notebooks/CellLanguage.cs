@@ -26,21 +26,23 @@ internal static partial class CellLanguage
     /// <param name="declared">The language or kernel in the metadata, if any.</param>
     internal static string? Of(string source, string? declared)
     {
-        var first = FirstDirective().Match(source).Groups["name"].Value;
-        var name = Title(first) is null ? declared : first;
+        var directive = FirstDirectivePattern().Match(source).Groups["name"].Value;
+        var name = TitleOf(directive) is null ? declared : directive;
         return string.IsNullOrEmpty(name) || IsCSharp(name) ? null : name;
     }
 
-    internal static bool IsCSharp(string name) => Title(name) == "C#";
+    internal static bool IsCSharp(string name) => TitleOf(name) == "C#";
 
     /// <summary>The code without a leading <c>#!csharp</c>. All lines keep their numbers.</summary>
-    internal static string WithoutChoice(string source) =>
-        FirstDirective().Match(source).Groups["name"] is var name && IsCSharp(name.Value)
-            ? source.Remove(name.Index - "#!".Length, name.Length + "#!".Length)
-            : source;
+    internal static string RemoveCSharpMagic(string source)
+    {
+        var name = FirstDirectivePattern().Match(source).Groups["name"];
+        if (!IsCSharp(name.Value)) return source;
+        return source.Remove(name.Index - "#!".Length, name.Length + "#!".Length);
+    }
 
     /// <summary>The usual name of a kernel's language; null when the kernel is unknown.</summary>
-    internal static string? Title(string name) => Decoration().Replace(name.ToLowerInvariant(), "") switch
+    internal static string? TitleOf(string name) => AffixPattern().Replace(name.ToLowerInvariant(), "") switch
     {
         "csharp" or "c#" => "C#",
         "fsharp" or "f#" => "F#",
@@ -49,14 +51,18 @@ internal static partial class CellLanguage
         "markdown" or "md" => "Markdown",
         "python" or "python3" => "Python",
         "mermaid" => "Mermaid",
-        var known and ("html" or "http" or "sql" or "kql" or "r") => known.ToUpperInvariant(),
+        "html" => "HTML",
+        "http" => "HTTP",
+        "sql" => "SQL",
+        "kql" => "KQL",
+        "r" => "R",
         _ => null,
     };
 
     [GeneratedRegex(@"\A\s*#!(?<name>\S+)")]
-    private static partial Regex FirstDirective();
+    private static partial Regex FirstDirectivePattern();
 
     /// <summary>The extra parts of names like <c>.net-fsharp</c> and <c>sql-shop</c>.</summary>
     [GeneratedRegex(@"^\.net-|^dotnet-interactive\.|(?<=^[sk]ql)-.*")]
-    private static partial Regex Decoration();
+    private static partial Regex AffixPattern();
 }

@@ -13,43 +13,46 @@ internal sealed partial class ChoiceOrder
         ["none", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"];
 
     /// <summary>The places of the right answers in this notebook so far, counted from 0.</summary>
-    private readonly List<int> _places = [];
+    private readonly List<int> _answerPositions = [];
 
     /// <summary>The notebook's next cell, with its choices shuffled if it has any.</summary>
     public Cell Shuffled(Cell cell)
     {
         if (!Prediction.IsOne(cell) || Prediction.Of(cell) is not { Choices.Count: > 0 } prediction) return cell;
-        var isScale = IsScale(prediction);
-        var order = prediction.Choices.OrderBy(Lot, StringComparer.Ordinal).ToList();
-        if (isScale)
+        var isNumeric = HasNumericChoices(prediction);
+        var order = prediction.Choices.OrderBy(HashOf, StringComparer.Ordinal).ToList();
+        if (isNumeric)
         {
-            // Numbers are easier to compare in order. The lot decides whether they rise or fall.
-            order = [.. order.OrderBy(FirstNumber)];
-            if (string.CompareOrdinal(Lot(order[0]), Lot(order[^1])) > 0) order.Reverse();
+            // Numbers are easier to compare in order. The hash decides whether they rise or fall.
+            order = [.. order.OrderBy(FindFirstNumber)];
+            if (string.CompareOrdinal(HashOf(order[0]), HashOf(order[^1])) > 0) order.Reverse();
         }
 
         if (prediction.Answer is { } answer)
         {
             // Chance alone would give some notebook five answers in the same place.
-            var fewest = Enumerable.Range(0, order.Count).Min(Uses);
-            while (!isScale && Uses(order.IndexOf(answer)) > fewest + 1) order = [.. order[1..], order[0]];
-            _places.Add(order.IndexOf(answer));
+            var minAnswerCount = Enumerable.Range(0, order.Count).Min(CountAnswersAt);
+            while (!isNumeric && CountAnswersAt(order.IndexOf(answer)) > minAnswerCount + 1)
+                order = RotateLeft(order);
+            _answerPositions.Add(order.IndexOf(answer));
         }
 
-        return (prediction with { Choices = order }).Into(cell);
+        return (prediction with { Choices = order }).WriteInto(cell);
 
-        string Lot(Choice choice) => TextHash.Of($"{cell.Id} {choice.PlainText}");
+        string HashOf(Choice choice) => TextHash.Of($"{cell.Id} {choice.PlainText}");
     }
 
     /// <summary>Whether each choice names a different number.</summary>
-    public static bool IsScale(Prediction prediction) =>
-        prediction.Choices.Select(FirstNumber).OfType<double>().Distinct().Count() == prediction.Choices.Count;
+    public static bool HasNumericChoices(Prediction prediction) =>
+        prediction.Choices.Select(FindFirstNumber).OfType<double>().Distinct().Count() == prediction.Choices.Count;
 
-    private int Uses(int place) => _places.Count(used => used == place);
+    private static List<Choice> RotateLeft(List<Choice> choices) => [.. choices[1..], choices[0]];
 
-    private static double? FirstNumber(Choice choice)
+    private int CountAnswersAt(int place) => _answerPositions.Count(position => position == place);
+
+    private static double? FindFirstNumber(Choice choice)
     {
-        foreach (var word in Words().Matches(choice.PlainText.ToLowerInvariant()).Select(match => match.Value))
+        foreach (var word in WordPattern().Matches(choice.PlainText.ToLowerInvariant()).Select(match => match.Value))
         {
             if (double.TryParse(word, CultureInfo.InvariantCulture, out var number)) return number;
             if (NumberWords.Contains(word)) return Array.IndexOf(NumberWords, word);
@@ -59,5 +62,5 @@ internal sealed partial class ChoiceOrder
     }
 
     [GeneratedRegex(@"\d+([,.]\d+)*|\w+")]
-    private static partial Regex Words();
+    private static partial Regex WordPattern();
 }

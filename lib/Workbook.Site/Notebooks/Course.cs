@@ -75,34 +75,59 @@ internal sealed record Course(string Root, string Home)
     public string Guides => Path.Combine(Home, "data", "guides");
 
     /// <summary>Changes with every setting that a page can show.</summary>
-    public string Version => TextHash.Of($"{Cover} {HasSolutions} {string.Join('\n', LeftOut)}" + string.Concat(
-        from part in Parts
-        from page in part.Pages
-        select $"\n{part.Title}\n{part.Description}\n{page.File}\n{string.Join(' ', page.Needs)}")
-        + string.Concat(FolderPages.Values));
+    public string Version
+    {
+        get
+        {
+            var settings = $"{Cover} {HasSolutions} {string.Join('\n', LeftOut)}";
+            var pages =
+                from part in Parts
+                from page in part.Pages
+                select $"\n{part.Title}\n{part.Description}\n{page.File}\n{string.Join(' ', page.Needs)}";
+            return TextHash.Of(settings + string.Concat(pages) + string.Concat(FolderPages.Values));
+        }
+    }
 
     /// <summary>A page's file as its author knows it: <c>week-2/gossip.ipynb</c>.</summary>
-    public string Label(string file) => Relative(IsLecture(file) ? Lectures : IsGuide(file) ? Guides : Folder, file);
+    public string Label(string file)
+    {
+        if (IsLecture(file)) return Relative(Lectures, file);
+        if (IsGuide(file)) return Relative(Guides, file);
+        return Relative(Folder, file);
+    }
 
     /// <summary>
     /// A page's address: <c>week-2-gossip</c>. The site makes some pages itself, so an instructor's
     /// <c>index.md</c> becomes <c>index-page</c>.
     /// </summary>
-    public string NameOf(string file) => Path.ChangeExtension(Label(file), null).Replace('/', '-') switch
+    public string NameOf(string file)
     {
-        var name when !IsWorkbook && TakenNames.Contains(name.ToLowerInvariant()) => $"{name.ToLowerInvariant()}-page",
-        var name => name,
-    };
+        var name = Path.ChangeExtension(Label(file), extension: null).Replace('/', '-');
+        var isTaken = !IsWorkbook && TakenNames.Contains(name.ToLowerInvariant());
+        return isTaken ? $"{name.ToLowerInvariant()}-page" : name;
+    }
 
     /// <summary>The public path of a page's file.</summary>
-    public string PublicPath(string file) =>
-        IsGuide(file) ? Relative(Home, file) : $"{(IsWorkbook || IsLecture(file) ? "notebooks" : Own)}/{Label(file)}";
+    public string PublicPath(string file)
+    {
+        if (IsGuide(file)) return Relative(Home, file);
+        var topFolder = IsWorkbook || IsLecture(file) ? "notebooks" : Own;
+        return $"{topFolder}/{Label(file)}";
+    }
 
     /// <summary>The folder in which a public path begins, and the rest of that path.</summary>
-    public (string Folder, string File) Locate(string path) =>
-        !IsWorkbook && path.Split('/', 2) is [Own, var own] ? (Root, own) : (Home, path);
+    public (string Folder, string File) Locate(string path)
+    {
+        const string prefix = $"{Own}/";
+        var isInstructorFile = !IsWorkbook && path.StartsWith(prefix, StringComparison.Ordinal);
+        return isInstructorFile ? (Root, path[prefix.Length..]) : (Home, path);
+    }
 
-    public string FullPath(string path) => Path.Join([Locate(path).Folder, .. Locate(path).File.Split('/')]);
+    public string FullPath(string path)
+    {
+        var (folder, file) = Locate(path);
+        return Path.Join([folder, .. file.Split('/')]);
+    }
 
     public bool IsGuide(string file) => Path.GetDirectoryName(file) == Guides;
 

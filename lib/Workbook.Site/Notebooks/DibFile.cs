@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Microsoft.DotNet.Interactive.Documents;
 
 namespace Workbook.Site.Notebooks;
@@ -6,21 +7,27 @@ namespace Workbook.Site.Notebooks;
 /// <summary>Reads <c>.dib</c>, Polyglot Notebooks' own format.</summary>
 internal static class DibFile
 {
-    public static bool IsOne(string path) => path.EndsWith(".dib", StringComparison.OrdinalIgnoreCase);
+    public static bool IsDib(string path) => path.EndsWith(".dib", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>The same notebook as the text of an <c>.ipynb</c> file.</summary>
     /// <exception cref="NotebookException">The file's settings are broken.</exception>
     public static string ConvertToJson(string path, string text)
     {
-        var withoutIds = CanonicalNotebook.Root(
-            from element in Parse(path, text).Elements
-            let kind = element.KernelName == "markdown" ? CellKind.Markdown : CellKind.Code
-            let tags = ReadTags(element.Contents)
-            let cell = new Cell("", kind, element.Contents, tags) { Language = element.KernelName }
-            select CanonicalNotebook.Cell(cell, original: null));
-        return CanonicalNotebook.Write(
-            NotebookJson.Cells(path, withoutIds).Select(cell => CanonicalNotebook.Cell(cell, original: null)));
+        var cellsWithoutIds = Parse(path, text).Elements.Select(ToCell);
+        var root = CanonicalNotebook.CreateRoot(cellsWithoutIds.Select(ToJson));
+
+        // Reading the JSON gives each cell an id.
+        var cells = NotebookJson.Cells(path, root);
+        return CanonicalNotebook.Write(cells.Select(ToJson));
     }
+
+    private static Cell ToCell(InteractiveDocumentElement element)
+    {
+        var kind = element.KernelName == "markdown" ? CellKind.Markdown : CellKind.Code;
+        return new Cell(Id: "", kind, element.Contents, ReadTags(element.Contents)) { Language = element.KernelName };
+    }
+
+    private static JsonObject ToJson(Cell cell) => CanonicalNotebook.ToJson(cell, original: null);
 
     /// <summary>The format has no tags, so a comment marks a cell that fails on purpose.</summary>
     private static string[] ReadTags(string source) =>
@@ -50,9 +57,10 @@ internal static class DibFile
         }
         catch (Exception error) when (error is JsonException or ArgumentException or InvalidOperationException)
         {
-            var before = text.Split('\n').TakeWhile(line => !line.StartsWith("#!meta", StringComparison.Ordinal));
+            var linesAbove = text.Split('\n').TakeWhile(line => !line.StartsWith("#!meta", StringComparison.Ordinal));
+            var lineNumber = linesAbove.Count() + 1;
             throw new NotebookException(
-                $"{path}, line {before.Count() + 1}: the JSON below #!meta can't be read; repair it, or delete both.",
+                $"{path}, line {lineNumber}: the JSON below #!meta can't be read; repair it, or delete both.",
                 error);
         }
     }

@@ -9,13 +9,16 @@ namespace Workbook.Site.Notebooks;
 /// </summary>
 internal static partial class KernelSecret
 {
-    private const string Start = "workbook-secret-";
+    private const string Prefix = "workbook-secret-";
 
     /// <summary>A file's bytes as they may be published. Latin-1 keeps every other byte.</summary>
-    internal static byte[] RemoveFrom(byte[] file) => file.AsSpan().IndexOf(Encoding.Latin1.GetBytes(Start)) < 0
-        ? file
-        : Encoding.Latin1.GetBytes(Secret().Replace(Encoding.Latin1.GetString(file), "removed"));
+    internal static byte[] RemoveFrom(byte[] file)
+    {
+        if (file.AsSpan().IndexOf(Encoding.Latin1.GetBytes(Prefix)) < 0) return file;
+        var text = Encoding.Latin1.GetString(file);
+        return Encoding.Latin1.GetBytes(SecretPattern().Replace(text, "removed"));
+    }
 
-    [GeneratedRegex(Start + "[0-9A-F]{64}")]
-    private static partial Regex Secret();
+    [GeneratedRegex(Prefix + "[0-9A-F]{64}")]
+    private static partial Regex SecretPattern();
 }

@@ -21,7 +21,8 @@ internal static partial class LibraryFiles
         Path.Combine(root, "lib", Workbook, "bin", "Release", "net10.0", $"{Workbook}.dll");
 
     /// <summary>The existing files that a cell names with <c>#r</c>.</summary>
-    internal static IEnumerable<string> NamedIn(string source, string folder) => Directive().Matches(source)
+    internal static IEnumerable<string> FindReferencedFiles(string source, string folder) => DirectivePattern()
+        .Matches(source)
         .Select(match => Path.GetFullPath(match.Groups[1].Value, folder))
         .Where(File.Exists);
 
@@ -31,15 +32,16 @@ internal static partial class LibraryFiles
         List<string> files = [library];
         for (var next = 0; next < files.Count; next++)
         {
-            var beside = NamesIn(files[next]).Select(name => Path.Join(Path.GetDirectoryName(library), $"{name}.dll"));
-            files.AddRange([.. beside.Where(File.Exists).Except(files)]);
+            var candidates = ReadReferenceNames(files[next])
+                .Select(name => Path.Join(Path.GetDirectoryName(library), $"{name}.dll"));
+            files.AddRange([.. candidates.Where(File.Exists).Except(files)]);
         }
 
         return files;
     }
 
     /// <summary>The assemblies that a file refers to; none if the file is no assembly.</summary>
-    internal static IReadOnlyList<string> NamesIn(string file)
+    internal static IReadOnlyList<string> ReadReferenceNames(string file)
     {
         using var image = new PEReader(
             File.Open(file, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete));
@@ -57,5 +59,5 @@ internal static partial class LibraryFiles
     }
 
     [GeneratedRegex(@"^[ \t]*#r[ \t]+\x22([^\x22\n\0]+\.dll)\x22", RegexOptions.Multiline | RegexOptions.IgnoreCase)]
-    private static partial Regex Directive();
+    private static partial Regex DirectivePattern();
 }

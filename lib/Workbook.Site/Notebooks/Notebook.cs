@@ -11,7 +11,7 @@ public sealed record Notebook(string Path, IReadOnlyList<Cell> Cells)
     /// <summary>The same notebook, in which cells tagged <c>own-machine</c> run, too.</summary>
     public Notebook OnOwnMachine() => this with
     {
-        Cells = [.. Cells.Select(cell => cell.Without(CellTag.OwnMachine))],
+        Cells = [.. Cells.Select(cell => cell.WithoutTag(CellTag.OwnMachine))],
     };
 
     /// <summary>
@@ -73,20 +73,30 @@ public sealed record Cell(string Id, CellKind Kind, string Source, IReadOnlyList
 
     /// <summary>The code for the kernel. A language in the metadata becomes a line.</summary>
     internal string Submission => Language is null || Source.TrimStart().StartsWith("#!", StringComparison.Ordinal)
-        ? CellLanguage.WithoutChoice(Source)
+        ? CellLanguage.RemoveCSharpMagic(Source)
         : $"#!{Language}\n{Source}";
 
     /// <summary>One sentence when the code is only shown; null when it runs.</summary>
-    internal string? WhyNotRun =>
-        Language is not (null or "html" or "value")
-            ? $"This cell is written in {CellLanguage.Title(Language) ?? $"“{Language}”"}, and only C# runs here."
-            : Has(CellTag.SkipExecution) ? $"This cell has the tag “{CellTag.SkipExecution}”."
-            : Has(CellTag.OwnMachine) ? "This cell is for your own machine: add --own-machine to include it." : null;
+    internal string? WhyNotRun
+    {
+        get
+        {
+            if (Language is not (null or "html" or "value"))
+            {
+                var title = CellLanguage.TitleOf(Language) ?? $"“{Language}”";
+                return $"This cell is written in {title}, and only C# runs here.";
+            }
+
+            if (Has(CellTag.SkipExecution)) return $"This cell has the tag “{CellTag.SkipExecution}”.";
+            if (Has(CellTag.OwnMachine)) return "This cell is for your own machine: add --own-machine to include it.";
+            return null;
+        }
+    }
 
     /// <summary>Whether it has one of these tags. Older tools write <c>remove_cell</c>.</summary>
-    internal bool Has(params string[] tags) => Tags.Any(tag => tags.Contains(Spelled(tag)));
+    internal bool Has(params string[] tags) => Tags.Any(tag => tags.Contains(NormalizeTag(tag)));
 
-    internal Cell Without(string tag) => this with { Tags = [.. Tags.Where(other => Spelled(other) != tag)] };
+    internal Cell WithoutTag(string tag) => this with { Tags = [.. Tags.Where(other => NormalizeTag(other) != tag)] };
 
-    private static string Spelled(string tag) => tag.Replace('_', '-');
+    private static string NormalizeTag(string tag) => tag.Replace('_', '-');
 }

@@ -9,7 +9,7 @@ public static class NotebookFile
     /// <summary>
     /// The size limit for a file, in bytes. A notebook without outputs is a thousand times smaller.
     /// </summary>
-    public const long LargestFile = 64 << 20;
+    public const long MaxFileBytes = 64 << 20;
 
     /// <summary>Reads a notebook in any version of nbformat 4.</summary>
     /// <param name="path">The <c>.ipynb</c> or <c>.dib</c> file; a relative path is taken from the
@@ -20,16 +20,24 @@ public static class NotebookFile
 
     /// <summary>Whether a file's name is that of a notebook.</summary>
     internal static bool IsOne(string path) =>
-        path.EndsWith(".ipynb", StringComparison.OrdinalIgnoreCase) || DibFile.IsOne(path);
+        path.EndsWith(".ipynb", StringComparison.OrdinalIgnoreCase) || DibFile.IsDib(path);
 
     /// <summary>A file's bytes. A <c>.dib</c> file is converted to nbformat.</summary>
-    internal static byte[] ReadConverted(string path) => DibFile.IsOne(path)
-        ? Encoding.UTF8.GetBytes(DibFile.ConvertToJson(path, Decode(path, ReadBytes(path))))
-        : ReadBytes(path);
+    internal static byte[] ReadConverted(string path)
+    {
+        var bytes = ReadBytes(path);
+        if (!DibFile.IsDib(path)) return bytes;
+        var json = DibFile.ConvertToJson(path, Decode(path, bytes));
+        return Encoding.UTF8.GetBytes(json);
+    }
 
     /// <summary>Reads a notebook whose bytes are known already.</summary>
-    internal static Notebook Read(string path, byte[] bytes) =>
-        new(Path.GetFullPath(path), NotebookJson.Cells(path, NotebookJson.Parse(path, Decode(path, bytes))));
+    internal static Notebook Read(string path, byte[] bytes)
+    {
+        var fullPath = Path.GetFullPath(path);
+        var root = NotebookJson.Parse(path, Decode(path, bytes));
+        return new Notebook(fullPath, NotebookJson.Cells(path, root));
+    }
 
     /// <summary>
     /// The canonical JSON of a notebook's file: keys sorted, one space of indent, no outputs, the
@@ -44,19 +52,22 @@ public static class NotebookFile
         var cells = NotebookJson.Cells(path, root).Select(new ChoiceOrder().Shuffled);
         var nodes = root["cells"]!.AsArray();
         return CanonicalNotebook.Write(
-            cells.Select((cell, index) => CanonicalNotebook.Cell(cell, nodes[index] as JsonObject)));
+            cells.Select((cell, index) => CanonicalNotebook.ToJson(cell, nodes[index] as JsonObject)));
     }
 
     /// <summary>
     /// The canonical JSON of a notebook, with the metadata that Polyglot Notebooks writes.
     /// </summary>
-    public static string Format(Notebook notebook) => CanonicalNotebook.Write(
-        notebook.Cells.Select(new ChoiceOrder().Shuffled).Select(cell => CanonicalNotebook.Cell(cell, original: null)));
+    public static string Format(Notebook notebook)
+    {
+        var cells = notebook.Cells.Select(new ChoiceOrder().Shuffled);
+        return CanonicalNotebook.Write(cells.Select(cell => CanonicalNotebook.ToJson(cell, original: null)));
+    }
 
     /// <summary>The bytes of a file that may be a notebook.</summary>
     /// <exception cref="NotebookException">The file is missing, too large, or can't be
     /// read.</exception>
-    internal static byte[] ReadBytes(string path, long largest = LargestFile)
+    internal static byte[] ReadBytes(string path, long maxBytes = MaxFileBytes)
     {
         try
         {
@@ -71,9 +82,10 @@ public static class NotebookFile
                 throw new NotebookException($"{path} is empty; write {content} there, or delete it.");
             }
 
-            if (file.Length > largest)
+            if (file.Length > maxBytes)
                 throw new NotebookException(
-                    $"{path} has {file.Length >> 20} MiB; clear its outputs, a notebook may have {largest >> 20} MiB.");
+                    $"{path} has {file.Length >> 20} MiB; clear its outputs, "
+                    + $"a notebook may have {maxBytes >> 20} MiB.");
             return File.ReadAllBytes(path);
         }
         catch (FileNotFoundException error)
@@ -91,19 +103,20 @@ public static class NotebookFile
 
     internal static string Decode(string path, byte[] bytes)
     {
+        // A file may begin with a byte order mark: of UTF-16, or of UTF-8.
         if (bytes is [0xff, 0xfe, ..] or [0xfe, 0xff, ..])
             throw new NotebookException($"{path} is written in UTF-16; save it as UTF-8.");
         var start = bytes is [0xef, 0xbb, 0xbf, ..] ? 3 : 0;
         try
         {
-            return new UTF8Encoding(false, throwOnInvalidBytes: true).GetString(bytes, start, bytes.Length - start);
+            var strictUtf8 = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
+            return strictUtf8.GetString(bytes, start, bytes.Length - start);
         }
         catch (DecoderFallbackException error)
         {
             var position = Math.Clamp(error.Index + start, 0, bytes.Length);
-            var place = IsMarkdown(path)
-                ? $"line {bytes.AsSpan(0, position).Count((byte)'\n') + 1}"
-                : $"byte {position}";
+            var line = bytes.AsSpan(0, position).Count((byte)'\n') + 1;
+            var place = IsMarkdown(path) ? $"line {line}" : $"byte {position}";
             throw new NotebookException($"{path} is not UTF-8: {place} can't be read; save it as UTF-8.", error);
         }
     }

@@ -20,11 +20,16 @@ internal sealed partial record OutsideCell(Cell Cell, IReadOnlyList<string> Serv
         var cells = notebook.CellsToRun().FindAll(cell => cell.Has(CellTag.Ecosystem));
         if (cells.Count == 0) return [];
         var plan = new CellPlan(cells.Select(cell => cell.Source));
-        return [..
-            from number in Enumerable.Range(0, cells.Count)
-            let code = string.Join('\n', plan.For(number).Before.Append(number).Select(used => cells[used].Source))
-            where Package().IsMatch(code) || Server().IsMatch(code)
-            select new OutsideCell(cells[number], [.. ServersIn(code)])];
+        var outsideCells = new List<OutsideCell>();
+        foreach (var (number, cell) in cells.Index())
+        {
+            var neededCells = plan.For(number).Before.Append(number);
+            var code = string.Join('\n', neededCells.Select(index => cells[index].Source));
+            if (PackagePattern().IsMatch(code) || ServerPattern().IsMatch(code))
+                outsideCells.Add(new OutsideCell(cell, [.. FindServers(code)]));
+        }
+
+        return outsideCells;
     }
 
     /// <summary>The notebook with only these cells, and the cells that they use.</summary>
@@ -32,22 +37,23 @@ internal sealed partial record OutsideCell(Cell Cell, IReadOnlyList<string> Serv
     {
         var cells = notebook.CellsToRun();
         // A plan ignores what a cell with a package uses, so this one must not see the packages.
-        var plan = new CellPlan(cells.Select(cell => Package().Replace(cell.Source, "")));
+        var plan = new CellPlan(cells.Select(cell => PackagePattern().Replace(cell.Source, "")));
         var needed = In(notebook).Select(outside => cells.IndexOf(outside.Cell))
             .SelectMany(number => plan.For(number).Before.Append(number));
         return notebook with { Cells = [.. needed.Distinct().Order().Select(number => cells[number])] };
     }
 
     /// <summary>The servers that a text names and this machine has.</summary>
-    public static IEnumerable<string> AvailableServers(string text) => ServersIn(text).Where(IsSet);
+    public static IEnumerable<string> AvailableServers(string text) => FindServers(text).Where(IsSet);
 
-    private static IEnumerable<string> ServersIn(string text) => Server().Matches(text).Select(name => name.Value);
+    private static IEnumerable<string> FindServers(string text) =>
+        ServerPattern().Matches(text).Select(name => name.Value);
 
     private static bool IsSet(string variable) => Environment.GetEnvironmentVariable(variable) is not null;
 
     [GeneratedRegex("WORKBOOK_[A-Z_]+")]
-    private static partial Regex Server();
+    private static partial Regex ServerPattern();
 
     [GeneratedRegex("#r \"nuget:.*")]
-    private static partial Regex Package();
+    private static partial Regex PackagePattern();
 }

@@ -12,13 +12,14 @@ internal sealed class PlainJsonEncoder : JavaScriptEncoder
 {
     internal static readonly PlainJsonEncoder Instance = new();
 
-    public override int MaxOutputCharactersPerInputCharacter => 6;
+    public override int MaxOutputCharactersPerInputCharacter => @"\u0000".Length;
 
     public override unsafe int FindFirstCharacterToEncode(char* text, int textLength)
     {
         for (var i = 0; i < textLength; i++)
         {
-            if (WillEncode(text[i]) || (char.IsSurrogate(text[i]) && !IsPair(text, i, textLength))) return i;
+            var isLoneSurrogate = char.IsSurrogate(text[i]) && !IsSurrogatePair(text, i, textLength);
+            if (WillEncode(text[i]) || isLoneSurrogate) return i;
             if (char.IsHighSurrogate(text[i])) i++;
         }
 
@@ -30,7 +31,7 @@ internal sealed class PlainJsonEncoder : JavaScriptEncoder
     public override unsafe bool TryEncodeUnicodeScalar(
         int unicodeScalar, char* buffer, int bufferLength, out int numberOfCharactersWritten)
     {
-        var encoded = Encoded(unicodeScalar);
+        var encoded = EscapeScalar(unicodeScalar);
         numberOfCharactersWritten = 0;
         if (encoded.Length > bufferLength) return false;
         encoded.CopyTo(new Span<char>(buffer, bufferLength));
@@ -38,10 +39,10 @@ internal sealed class PlainJsonEncoder : JavaScriptEncoder
         return true;
     }
 
-    private static unsafe bool IsPair(char* text, int index, int length) =>
+    private static unsafe bool IsSurrogatePair(char* text, int index, int length) =>
         index + 1 < length && char.IsSurrogatePair(text[index], text[index + 1]);
 
-    private static string Encoded(int scalar) => scalar switch
+    private static string EscapeScalar(int scalar) => scalar switch
     {
         '"' => "\\\"",
         '\\' => "\\\\",

@@ -25,8 +25,10 @@ internal sealed partial record Prediction(string Question, IReadOnlyList<Choice>
 
     internal static Prediction Of(Cell cell)
     {
-        var (folds, end) = (new List<Match>(), cell.Source.Length);
-        foreach (var fold in Fold().Matches(cell.Source).Reverse())
+        // The choices are the folds that follow each other at the very end of the cell.
+        var folds = new List<Match>();
+        var end = cell.Source.Length;
+        foreach (var fold in FoldPattern().Matches(cell.Source).Reverse())
         {
             if (fold.Index + fold.Length < end) break;
             folds.Insert(0, fold);
@@ -34,21 +36,27 @@ internal sealed partial record Prediction(string Question, IReadOnlyList<Choice>
         }
 
         if (folds.Count is < 2 or > 5) return new(cell.Source, []);
-        var places = Enumerable.Range(1, folds.Count).ToList();
-        var numbers = cell.ChoiceNumbers is { } kept && kept.Order().SequenceEqual(places) ? kept : places;
-        return new(cell.Source[..end].TrimEnd(), [.. folds.Zip(numbers, (fold, number) =>
-            new Choice(number, fold.Groups["text"].Value, fold.Groups["body"].Value.Trim()))]);
+        var defaultNumbers = Enumerable.Range(1, folds.Count).ToList();
+        IReadOnlyList<int> numbers = defaultNumbers;
+        if (cell.ChoiceNumbers is { } savedNumbers && savedNumbers.Order().SequenceEqual(defaultNumbers))
+            numbers = savedNumbers;
+
+        var question = cell.Source[..end].TrimEnd();
+        return new(question, [.. folds.Zip(numbers, ToChoice)]);
     }
 
+    private static Choice ToChoice(Match fold, int number) =>
+        new(number, fold.Groups["text"].Value, fold.Groups["body"].Value.Trim());
+
     /// <summary>The cell with this question and these choices.</summary>
-    internal Cell Into(Cell cell) => cell with
+    internal Cell WriteInto(Cell cell) => cell with
     {
-        Source = string.Join("\n\n", Choices.Select(choice => choice.Fold).Prepend(Question)).TrimStart(),
+        Source = string.Join("\n\n", Choices.Select(choice => choice.FoldHtml).Prepend(Question)).TrimStart(),
         ChoiceNumbers = [.. Choices.Select(choice => choice.Number)],
     };
 
     [GeneratedRegex(@"(?s)<details>\s*<summary>(?<text>[^\n]*?)</summary>(?<body>.*?)</details>\s*")]
-    private static partial Regex Fold();
+    private static partial Regex FoldPattern();
 }
 
 /// <summary>One choice of a prediction.</summary>
@@ -61,19 +69,26 @@ internal sealed partial record Choice(int Number, string Html, string Body)
 
     internal bool IsWrong => Body.StartsWith(Prediction.Wrong, StringComparison.Ordinal);
 
-    internal string Reason =>
-        Body[(IsRight ? Prediction.Right.Length : IsWrong ? Prediction.Wrong.Length : 0)..].Trim();
+    internal string Reason
+    {
+        get
+        {
+            if (IsRight) return Body[Prediction.Right.Length..].Trim();
+            if (IsWrong) return Body[Prediction.Wrong.Length..].Trim();
+            return Body.Trim();
+        }
+    }
 
     /// <summary>Its words, with code between backticks.</summary>
-    internal string Markdown => Code().Replace(Html, code => $"`{WebUtility.HtmlDecode(code.Groups[1].Value)}`");
+    internal string Markdown => CodePattern().Replace(Html, code => $"`{WebUtility.HtmlDecode(code.Groups[1].Value)}`");
 
-    internal string PlainText => WebUtility.HtmlDecode(Tag().Replace(Html, ""));
+    internal string PlainText => WebUtility.HtmlDecode(TagPattern().Replace(Html, ""));
 
-    internal string Fold => $"<details><summary>{Html}</summary>\n\n{Body}\n\n</details>";
+    internal string FoldHtml => $"<details><summary>{Html}</summary>\n\n{Body}\n\n</details>";
 
     [GeneratedRegex("<code>(.*?)</code>")]
-    private static partial Regex Code();
+    private static partial Regex CodePattern();
 
     [GeneratedRegex(@"</?\w+>")]
-    private static partial Regex Tag();
+    private static partial Regex TagPattern();
 }

@@ -15,7 +15,7 @@ public sealed class PrivatePaths
     /// A path does not start within a word, base 64, a web address or a closing tag. It may follow
     /// an escape of JSON or of the terminal.
     /// </summary>
-    private const string Start =
+    private const string PathStart =
         @"(?<=(?<quoted>'|&#39;)?)(?:(?<![\w./~…<+-]|&lt;)|(?<=file:///?|\\[nt]|\\u00\w\w|\e\[[\d;]*m))";
 
     /// <summary>An apostrophe before a letter, as in O'Brien, does not end a quotation.</summary>
@@ -28,26 +28,26 @@ public sealed class PrivatePaths
     private const string EndOfName = @"(?![\w-]|\.\w)";
     private static readonly string Slash = OperatingSystem.IsWindows() ? @"[\\/]+" : "/";
 
-    private readonly Regex _inside;
-    private readonly Regex _personal;
-    private readonly Regex _any = new($"{Start}(?<top>(?:[A-Za-z]:)?{Slash}{Name})(?:{Slash}(?<name>{Name}))+");
+    private readonly Regex _repositoryPath;
+    private readonly Regex _personalPath;
+    private readonly Regex _anyPath = new($"{PathStart}(?<top>(?:[A-Za-z]:)?{Slash}{Name})(?:{Slash}(?<name>{Name}))+");
 
     /// <param name="root">The repository's folder.</param>
     public PrivatePaths(string root)
     {
-        var personal = AnyOf(
+        var personalFolders = BuildFolderPattern(
             Environment.GetFolderPath(Environment.SpecialFolder.UserProfile),
             Path.GetTempPath(),
             Path.GetDirectoryName(Path.GetFullPath(root)) ?? "",
             RuntimeEnvironment.GetRuntimeDirectory(),
             AppContext.BaseDirectory);
-        _inside = new($"{Start}{AnyOf(Path.GetFullPath(root))}(?:(?<slash>{Slash})|{EndOfName})");
-        _personal = new($"{Start}{personal}{EndOfName}(?:{Slash}(?<name>{Name}))*");
+        var rootFolder = BuildFolderPattern(Path.GetFullPath(root));
+        _repositoryPath = new($"{PathStart}{rootFolder}(?:(?<slash>{Slash})|{EndOfName})");
+        _personalPath = new($"{PathStart}{personalFolders}{EndOfName}(?:{Slash}(?<name>{Name}))*");
     }
 
     /// <summary>An error message without the folders of this machine.</summary>
-    public string Hide(string message) => _any.Replace(
-        HidePersonal(message), path => Directory.Exists(path.Groups["top"].Value) ? LastName(path) : path.Value);
+    public string Hide(string message) => _anyPath.Replace(HidePersonal(message), ShortenIfOnThisMachine);
 
     /// <summary>A cell's run without this machine's folders in its errors.</summary>
     public CellRun HideInErrors(CellRun cell) => cell with
@@ -60,10 +60,9 @@ public sealed class PrivatePaths
     internal ErrorOutput HideIn(ErrorOutput error) => new(error.Name, Hide(error.Message), Hide(error.Trace));
 
     /// <summary>A run as the site may show it.</summary>
-    internal NotebookRun Hide(NotebookRun run) => run with
-    {
-        Cells = [.. run.Cells.Select(cell => HideInErrors(cell with { Outputs = [.. cell.Outputs.Select(Hide)] }))],
-    };
+    internal NotebookRun Hide(NotebookRun run) => run with { Cells = [.. run.Cells.Select(HideInCell)] };
+
+    private CellRun HideInCell(CellRun cell) => HideInErrors(cell with { Outputs = [.. cell.Outputs.Select(Hide)] });
 
     /// <summary>
     /// Results lose only personal folders, because a simulated file system may have an
@@ -74,22 +73,32 @@ public sealed class PrivatePaths
         StreamOutput stream => stream with { Text = stream.IsError ? Hide(stream.Text) : HidePersonal(stream.Text) },
         DisplayOutput display => new DisplayOutput(display.Data.ToDictionary(
             form => form.Key,
-            form => form.Key.Split('/') is ["image", not "svg+xml"] ? form.Value : HidePersonal(form.Value))),
+            form => IsBitmap(form.Key) ? form.Value : HidePersonal(form.Value))),
         _ => output,
     };
 
-    private string HidePersonal(string text) =>
-        _personal.Replace(_inside.Replace(text, path => path.Groups["slash"].Success ? "" : "."), LastName);
+    private string HidePersonal(string text)
+    {
+        var withRelativePaths = _repositoryPath.Replace(text, path => path.Groups["slash"].Success ? "" : ".");
+        return _personalPath.Replace(withRelativePaths, KeepLastName);
+    }
 
-    private static string LastName(Match path) => path.Groups["name"].Success ? $"…/{path.Groups["name"]}" : "…";
+    private static bool IsBitmap(string mimeType) => mimeType.Split('/') is ["image", not "svg+xml"];
 
-    private static string AnyOf(params string[] folders)
+    private static string ShortenIfOnThisMachine(Match path) =>
+        Directory.Exists(path.Groups["top"].Value) ? KeepLastName(path) : path.Value;
+
+    private static string KeepLastName(Match path) => path.Groups["name"].Success ? $"…/{path.Groups["name"]}" : "…";
+
+    private static string BuildFolderPattern(params string[] folders)
     {
         var patterns = folders.Select(Path.TrimEndingDirectorySeparator)
             .Where(folder => Path.GetFileName(folder).Length > 0)
             .SelectMany(folder => new[] { folder, WebUtility.HtmlEncode(folder) })
             .OrderByDescending(folder => folder.Length)
             .Select(folder => string.Join(Slash, folder.Split(Path.DirectorySeparatorChar).Select(Regex.Escape)));
-        return $"(?:{string.Join('|', patterns.Distinct().DefaultIfEmpty("(?!)"))})";
+        const string matchNothing = "(?!)";
+        var alternatives = string.Join('|', patterns.Distinct().DefaultIfEmpty(matchNothing));
+        return $"(?:{alternatives})";
     }
 }

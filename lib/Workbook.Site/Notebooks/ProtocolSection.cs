@@ -11,30 +11,42 @@ internal sealed partial record ProtocolSection(Cell Protocol, Cell Check, Cell? 
     private const string ExerciseStart = "**Write it yourself.**";
 
     /// <summary>The sections of a notebook, in order.</summary>
-    public static IEnumerable<ProtocolSection> In(Notebook notebook) =>
-        from entry in notebook.Cells.Index()
-        where entry.Item is { Kind: CellKind.Code, WhyNotRun: null } && entry.Item.Has(CellTag.Protocol)
-        let rest = notebook.Cells.Skip(entry.Index + 1).SkipWhile(cell => cell.Kind != CellKind.Code).ToList()
-        where rest is [{ WhyNotRun: null }, ..] && !rest[0].Has(CellTag.Protocol)
-        where rest[0].Source.Contains(".Play(", StringComparison.Ordinal)
-        let texts = rest.Skip(1).TakeWhile(cell => cell.Kind == CellKind.Markdown)
-        select new ProtocolSection(entry.Item, rest[0], texts.FirstOrDefault(IsExercise));
+    public static IEnumerable<ProtocolSection> In(Notebook notebook)
+    {
+        foreach (var (index, protocol) in notebook.Cells.Index())
+        {
+            if (!IsRunnableCode(protocol) || !protocol.Has(CellTag.Protocol)) continue;
+            var laterCells = notebook.Cells.Skip(index + 1).SkipWhile(cell => cell.Kind != CellKind.Code).ToList();
+            if (laterCells.FirstOrDefault() is not { } check || !IsCheck(check)) continue;
+
+            var textsBelowCheck = laterCells.Skip(1).TakeWhile(cell => cell.Kind == CellKind.Markdown);
+            yield return new ProtocolSection(protocol, check, textsBelowCheck.FirstOrDefault(IsExercise));
+        }
+    }
 
     /// <summary>The index of the line that the switch removes; -1 if the code has none.</summary>
-    public static int FindKeyLine(string code) => Array.FindIndex(code.Split('\n'), KeyLine().IsMatch);
+    public static int FindKeyLine(string code) => Array.FindIndex(code.Split('\n'), KeyLinePattern().IsMatch);
 
     /// <summary>The protocol without the methods in the exercise's first line; or null.</summary>
     public string? MakeSkeleton()
     {
         if (Exercise is null) return null;
-        var names = MethodName().Matches(Exercise.Source.Split('\n')[0]);
+        var names = MethodNamePattern().Matches(Exercise.Source.Split('\n')[0]);
         return Skeleton.Of(Protocol.Source, [.. names.Select(name => name.Groups[1].Value)]);
     }
 
     /// <summary>Copies of the protocol without its key line, and of the check; or none.</summary>
-    public Cell[] CopyWithoutKeyLine() => FindKeyLine(Protocol.Source) < 0
-        ? []
-        : [CopyCell(Protocol) with { Source = KeyLine().Replace(Protocol.Source, "", count: 1) }, CopyCell(Check)];
+    public Cell[] CopyWithoutKeyLine()
+    {
+        if (FindKeyLine(Protocol.Source) < 0) return [];
+        var source = KeyLinePattern().Replace(Protocol.Source, "", count: 1);
+        return [CopyCell(Protocol) with { Source = source }, CopyCell(Check)];
+    }
+
+    private static bool IsRunnableCode(Cell cell) => cell.Kind == CellKind.Code && cell.WhyNotRun is null;
+
+    private static bool IsCheck(Cell cell) =>
+        IsRunnableCode(cell) && !cell.Has(CellTag.Protocol) && cell.Source.Contains(".Play(", StringComparison.Ordinal);
 
     private static Cell CopyCell(Cell cell) => cell with { Id = $"copy of {cell.Id}", CopyOf = cell.Id };
 
@@ -42,8 +54,8 @@ internal sealed partial record ProtocolSection(Cell Protocol, Cell Check, Cell? 
         cell.Has(CellTag.Exercise) && cell.Source.StartsWith(ExerciseStart, StringComparison.Ordinal);
 
     [GeneratedRegex(@"^.*\S *// the key line$", RegexOptions.Multiline)]
-    private static partial Regex KeyLine();
+    private static partial Regex KeyLinePattern();
 
     [GeneratedRegex(@"`(\w+\.\w+)`")]
-    private static partial Regex MethodName();
+    private static partial Regex MethodNamePattern();
 }

@@ -12,9 +12,9 @@ public static class RepositoryRoot
 
     internal static string? Around(string folder)
     {
-        for (var here = Path.GetFullPath(folder); here is not null; here = Path.GetDirectoryName(here))
+        for (var current = Path.GetFullPath(folder); current is not null; current = Path.GetDirectoryName(current))
         {
-            if (File.Exists(Path.Combine(here, "Workbook.sln"))) return here;
+            if (File.Exists(Path.Combine(current, "Workbook.sln"))) return current;
         }
 
         return null;

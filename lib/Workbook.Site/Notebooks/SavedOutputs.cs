@@ -7,7 +7,7 @@ namespace Workbook.Site.Notebooks;
 internal static class SavedOutputs
 {
     /// <summary>Bytes. A notebook that is too large to run can still be cleaned.</summary>
-    private const long LargestFile = 512 << 20;
+    private const long MaxFileBytes = 512 << 20;
 
     /// <summary>
     /// Removes outputs, run counts and run times. Text, code, attachments and the author's metadata
@@ -17,18 +17,21 @@ internal static class SavedOutputs
     /// <exception cref="NotebookException">The file can't be read or written.</exception>
     internal static bool Remove(string path)
     {
-        var text = NotebookFile.Decode(path, NotebookFile.ReadBytes(path, LargestFile));
+        var text = NotebookFile.Decode(path, NotebookFile.ReadBytes(path, MaxFileBytes));
         // That format holds no outputs.
-        if (DibFile.IsOne(path)) return false;
-        var saved = NotebookJson.Parse(path, text);
-        var cells = NotebookJson.Cells(path, saved);
+        if (DibFile.IsDib(path)) return false;
+        var savedJson = NotebookJson.Parse(path, text);
+        var cells = NotebookJson.Cells(path, savedJson);
         try
         {
             var isLecture = IsInCourse(path) && cells.All(cell => cell.Language is null);
-            var clean = isLecture ? Canonical(saved, cells) : WithoutOutputs(saved);
-            var cleaned = CanonicalNotebook.Text(clean);
-            if (isLecture ? cleaned == text : JsonNode.DeepEquals(clean, saved)) return false;
-            Replace(new FileInfo(path).ResolveLinkTarget(returnFinalTarget: true)?.FullName ?? path, cleaned);
+            var cleanJson = isLecture ? ToCanonicalForm(savedJson, cells) : WithoutOutputs(savedJson);
+            var cleanText = CanonicalNotebook.Serialize(cleanJson);
+            var isUnchanged = isLecture ? cleanText == text : JsonNode.DeepEquals(cleanJson, savedJson);
+            if (isUnchanged) return false;
+
+            var linkTarget = new FileInfo(path).ResolveLinkTarget(returnFinalTarget: true);
+            ReplaceFile(linkTarget?.FullName ?? path, cleanText);
             return true;
         }
         catch (Exception error) when (
@@ -41,21 +44,22 @@ internal static class SavedOutputs
     private static bool IsInCourse(string path) => new FileInfo(path).Directory is { Name: "notebooks" } folder
         && RepositoryRoot.Around(folder.FullName) == folder.Parent?.FullName;
 
-    private static JsonObject Canonical(JsonObject saved, IReadOnlyList<Cell> cells)
+    private static JsonObject ToCanonicalForm(JsonObject savedJson, IReadOnlyList<Cell> cells)
     {
-        var root = CanonicalNotebook.Root(
-            cells.Zip(saved["cells"]!.AsArray(), (cell, node) => CanonicalNotebook.Cell(cell, node as JsonObject)));
-        foreach (var (key, value) in saved["metadata"] as JsonObject ?? [])
+        var savedCells = savedJson["cells"]!.AsArray().Select(node => node as JsonObject);
+        var root = CanonicalNotebook.CreateRoot(cells.Zip(savedCells, CanonicalNotebook.ToJson));
+        foreach (var (key, value) in savedJson["metadata"] as JsonObject ?? [])
             root["metadata"]![key] ??= value?.DeepClone();
         return root;
     }
 
-    private static JsonObject WithoutOutputs(JsonObject saved)
+    private static JsonObject WithoutOutputs(JsonObject savedJson)
     {
-        var root = saved.DeepClone().AsObject();
+        var root = savedJson.DeepClone().AsObject();
         foreach (var cell in root["cells"]!.AsArray().OfType<JsonObject>().Where(cell => cell.ContainsKey("outputs")))
         {
-            (cell["outputs"], cell["execution_count"]) = (new JsonArray(), null);
+            cell["outputs"] = new JsonArray();
+            cell["execution_count"] = null;
             (cell["metadata"] as JsonObject)?.Remove("execution");
         }
 
@@ -63,7 +67,7 @@ internal static class SavedOutputs
     }
 
     /// <summary>A full disk or a crash leaves the old file whole.</summary>
-    private static void Replace(string path, string text)
+    private static void ReplaceFile(string path, string text)
     {
         var temporary = $"{path}.{Environment.ProcessId}.tmp";
         try

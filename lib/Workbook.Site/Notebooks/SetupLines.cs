@@ -10,11 +10,11 @@ internal static partial class SetupLines
 {
     /// <summary>The number of these lines, including the blank lines that follow them.</summary>
     public static int Count(string code) =>
-        Setup().Match(code.TrimEnd() + "\n").Value.Count(character => character == '\n');
+        SetupPattern().Match(code.TrimEnd() + "\n").Value.Count(character => character == '\n');
 
     /// <summary>Whether the cell has nothing else.</summary>
     public static bool AreAll(string code) => Count(code) == code.TrimEnd().Split('\n').Length;
 
     [GeneratedRegex("""\A((#r "[^"\n]*"|using (static |\w+ = )?[\w.]+;|[\w.]*NotebookSetup\.Run\(\);)\s*\n)+""")]
-    private static partial Regex Setup();
+    private static partial Regex SetupPattern();
 }

@@ -10,7 +10,7 @@ internal static class Skeleton
     /// <summary>The page knows the reader's own version by this line (protocol.js).</summary>
     private const string FirstLine = "// My own version. Keep this line, so that a pass counts as progress.\n";
 
-    private static readonly CSharpParseOptions Script =
+    private static readonly CSharpParseOptions ParseOptions =
         new(LanguageVersion.Latest, kind: Microsoft.CodeAnalysis.SourceCodeKind.Script);
 
     /// <summary>Empties the methods with these names, such as <c>Bank.Receive</c>.</summary>
@@ -18,20 +18,20 @@ internal static class Skeleton
     public static string Of(string code, IReadOnlyList<string> names)
     {
         var text = SourceText.From(code);
-        var methods = CSharpSyntaxTree.ParseText(text, Script).GetRoot().DescendantNodes()
+        var methods = CSharpSyntaxTree.ParseText(text, ParseOptions).GetRoot().DescendantNodes()
             .OfType<MethodDeclarationSyntax>()
             .Where(method => method.Body is not null || method.ExpressionBody is not null)
             .Where(method => names.Contains(NameOf(method)))
             .ToList();
         if (names.Except(methods.Select(NameOf)).FirstOrDefault() is { } missing)
             throw new NotebookException($"“Write it yourself” names {missing}, but the protocol has no such method.");
-        return FirstLine + text.WithChanges(methods.Select(method => EmptyMethod(method, text)));
+        return FirstLine + text.WithChanges(methods.Select(method => ClearBody(method, text)));
     }
 
     private static string NameOf(MethodDeclarationSyntax method) =>
         $"{(method.Parent as TypeDeclarationSyntax)?.Identifier.Text}.{method.Identifier.Text}";
 
-    private static TextChange EmptyMethod(MethodDeclarationSyntax method, SourceText text)
+    private static TextChange ClearBody(MethodDeclarationSyntax method, SourceText text)
     {
         var indent = new string(' ', text.Lines.GetLinePosition(method.SpanStart).Character);
         var body = $"{{\n{indent}    // Write this method.\n";
@@ -44,18 +44,18 @@ internal static class Skeleton
         return new(TextSpan.FromBounds(start, method.Span.End), $"\n{indent}{body}");
     }
 
+    /// <summary>An async method has a value only if its task type is generic.</summary>
     private static bool ReturnsValue(MethodDeclarationSyntax method) =>
         method.Modifiers.Any(modifier => modifier.Text == "async")
             ? $"{method.ReturnType}".EndsWith('>')
             : $"{method.ReturnType}" != "void";
 
     /// <summary>A handler keeps its <c>=> Spawn(async () => …)</c>, so that it can await.</summary>
-    private static BlockSyntax? FindSpawnedBlock(MethodDeclarationSyntax method) =>
-        method.ExpressionBody?.Expression is InvocationExpressionSyntax
-        {
-            Expression: IdentifierNameSyntax { Identifier.Text: "Spawn" },
-            ArgumentList.Arguments: [{ Expression: LambdaExpressionSyntax thread }],
-        }
-            ? thread.Block
-            : null;
+    private static BlockSyntax? FindSpawnedBlock(MethodDeclarationSyntax method)
+    {
+        if (method.ExpressionBody?.Expression is not InvocationExpressionSyntax call) return null;
+        if (call.Expression is not IdentifierNameSyntax { Identifier.Text: "Spawn" }) return null;
+        if (call.ArgumentList.Arguments is not [var argument]) return null;
+        return (argument.Expression as LambdaExpressionSyntax)?.Block;
+    }
 }

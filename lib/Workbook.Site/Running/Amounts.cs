@@ -6,13 +6,18 @@ namespace Workbook.Site.Running;
 /// <summary>Amounts of memory and text as people read and write them.</summary>
 public static partial class ByteSize
 {
+    private const long KiB = 1L << 10;
+    private const long MiB = 1L << 20;
+    private const long GiB = 1L << 30;
+    private const long MaxBytes = 1L << 62;
+
     /// <summary>An amount in the largest unit that fits: <c>4 GiB</c>.</summary>
     public static string Text(long bytes) => bytes switch
     {
-        < 10L << 10 => $"{bytes:N0} bytes",
-        < 10L << 20 when bytes % (1 << 20) != 0 => $"{bytes >> 10:N0} KiB",
-        < 10L << 30 when bytes % (1 << 30) != 0 => $"{bytes >> 20:N0} MiB",
-        _ => $"{bytes >> 30:N0} GiB",
+        < 10 * KiB => $"{bytes:N0} bytes",
+        < 10 * MiB when bytes % MiB != 0 => $"{bytes / KiB:N0} KiB",
+        < 10 * GiB when bytes % GiB != 0 => $"{bytes / MiB:N0} MiB",
+        _ => $"{bytes / GiB:N0} GiB",
     };
 
     /// <summary>
@@ -23,10 +28,14 @@ public static partial class ByteSize
     /// <returns>The amount; null when the text is none, or more than 2⁶² bytes.</returns>
     public static long? Parse(string text)
     {
-        if (Pattern().Match(text) is not { Success: true, Groups: [_, var number, var unit] }) return null;
-        var amount = decimal.Parse(number.Value, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture);
-        for (var power = "KMGT".IndexOf(char.ToUpperInvariant(unit.ValueSpan[0])); power >= 0; power--) amount *= 1024;
-        return amount <= 1L << 62 ? (long)amount : null;
+        var match = Pattern().Match(text);
+        if (!match.Success) return null;
+
+        var amount = decimal.Parse(match.Groups[1].Value, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture);
+        var unit = char.ToUpperInvariant(match.Groups[2].Value[0]);
+        var exponent = "KMGT".IndexOf(unit) + 1;
+        for (var step = 0; step < exponent; step++) amount *= 1024;
+        return amount <= MaxBytes ? (long)amount : null;
     }
 
     [GeneratedRegex(@"^\s*([0-9]{1,15}(?:\.[0-9]{1,6})?)\s*([KMGT])(?:i?B)?\s*$", RegexOptions.IgnoreCase)]

@@ -7,22 +7,25 @@ namespace Workbook.Site.Running;
 /// <summary>A cell's outputs so far, in order. Several threads use it.</summary>
 internal sealed class CellRecord(RunOptions options)
 {
+    /// <summary>The cell's process should reach the limit first, so this one is higher.</summary>
+    private const int ToleranceBytes = 1024;
+
     private readonly Lock _lock = new();
     private readonly List<CellOutput> _outputs = [];
     private readonly StringBuilder _text = new();
     private bool _textIsError;
-    private long _printed;
-    private long _dropped;
-    private long _droppedBefore;
-    private int? _cutAt;
+    private long _printedBytes;
+    private long _bytesDroppedHere;
+    private long _bytesDroppedByHost;
+    private int? _cutNoticeIndex;
     private (long Values, long Bytes) _withheld;
-    private int _withheldAt;
+    private int _withheldNoticeIndex;
 
     internal void Print(bool isError, string text)
     {
         lock (_lock)
         {
-            if (!Admits(text)) return;
+            if (!TryAdmitText(text)) return;
             if (isError != _textIsError) EndText();
             _textIsError = isError;
             _text.Append(text);
@@ -33,15 +36,15 @@ internal sealed class CellRecord(RunOptions options)
     /// Counts printed text, and says whether it is within the limit. The cell's process cuts the
     /// console's text itself; this catches native code and programs that the cell starts.
     /// </summary>
-    internal bool Admits(string text)
+    internal bool TryAdmitText(string text)
     {
         lock (_lock)
         {
             var bytes = Encoding.UTF8.GetByteCount(text);
-            _printed += bytes;
-            if (_printed <= options.OutputLimitBytes + 1024) return true;
-            Cut();
-            _dropped += bytes;
+            _printedBytes += bytes;
+            if (_printedBytes <= options.OutputLimitBytes + ToleranceBytes) return true;
+            MarkCut();
+            _bytesDroppedHere += bytes;
             return false;
         }
     }
@@ -51,8 +54,8 @@ internal sealed class CellRecord(RunOptions options)
     {
         lock (_lock)
         {
-            Cut();
-            _droppedBefore = bytes;
+            MarkCut();
+            _bytesDroppedByHost = bytes;
         }
     }
 
@@ -64,7 +67,7 @@ internal sealed class CellRecord(RunOptions options)
         lock (_lock)
         {
             EndText();
-            if (_withheld.Values == 0) _withheldAt = _outputs.Count;
+            if (_withheld.Values == 0) _withheldNoticeIndex = _outputs.Count;
             _withheld = (values, bytes);
         }
     }
@@ -86,36 +89,40 @@ internal sealed class CellRecord(RunOptions options)
         lock (_lock) _outputs[place] = output;
     }
 
-    internal IReadOnlyList<CellOutput> Outputs()
+    internal IReadOnlyList<CellOutput> ListOutputs()
     {
         lock (_lock)
         {
             EndText();
             var outputs = _outputs.ToList();
-            foreach (var (place, notice) in Notices().OrderByDescending(notice => notice.Place))
-                outputs.Insert(place, new StreamOutput(true, notice + "\n"));
+            foreach (var (place, notice) in ListNotices().OrderByDescending(notice => notice.Place))
+                outputs.Insert(place, new StreamOutput(IsError: true, notice + "\n"));
             return outputs;
         }
     }
 
     /// <summary>The notices about output that was left out, and where each belongs.</summary>
-    internal IEnumerable<(int Place, string Notice)> Notices()
+    internal IEnumerable<(int Place, string Notice)> ListNotices()
     {
-        if (_cutAt is { } place)
-            yield return (place,
-                $"output cut after {ByteSize.Text(options.OutputLimitBytes)}; {ByteSize.Text(_dropped + _droppedBefore)} more were dropped");
+        if (_cutNoticeIndex is { } place)
+        {
+            var limit = ByteSize.Text(options.OutputLimitBytes);
+            var excess = ByteSize.Text(_bytesDroppedHere + _bytesDroppedByHost);
+            yield return (place, $"output cut after {limit}; {excess} more were dropped");
+        }
+
         if (_withheld.Values > 0)
         {
-            yield return (_withheldAt,
-                $"{Plural.Of(_withheld.Values, "shown value")} of {ByteSize.Text(_withheld.Bytes)} left out: "
-                    + $"one cell may show {options.DisplayLimit:N0} values and {ByteSize.Text(options.DisplayLimitBytes)}");
+            var excess = $"{Plural.Of(_withheld.Values, "shown value")} of {ByteSize.Text(_withheld.Bytes)}";
+            var limit = $"{options.DisplayLimit:N0} values and {ByteSize.Text(options.DisplayLimitBytes)}";
+            yield return (_withheldNoticeIndex, $"{excess} left out: one cell may show {limit}");
         }
     }
 
-    private void Cut()
+    private void MarkCut()
     {
         EndText();
-        _cutAt ??= _outputs.Count;
+        _cutNoticeIndex ??= _outputs.Count;
     }
 
     private void EndText()
@@ -128,7 +135,8 @@ internal sealed class CellRecord(RunOptions options)
         _text.Clear();
     }
 
-    private bool IsNoticeHere() => _cutAt == _outputs.Count || (_withheld.Values > 0 && _withheldAt == _outputs.Count);
+    private bool IsNoticeHere() =>
+        _cutNoticeIndex == _outputs.Count || (_withheld.Values > 0 && _withheldNoticeIndex == _outputs.Count);
 }
 
 /// <summary>
@@ -136,7 +144,7 @@ internal sealed class CellRecord(RunOptions options)
 /// </summary>
 internal sealed class DisplayAllowance(int values, long bytes)
 {
-    private int _values;
+    private int _valueCount;
     private long _bytes;
 
     /// <summary>The bytes of a value in all its forms.</summary>
@@ -149,11 +157,13 @@ internal sealed class DisplayAllowance(int values, long bytes)
     /// True for a new value; false for an update of one that was shown before.
     /// </param>
     /// <returns>Whether it may be shown.</returns>
-    internal bool Take(long size, bool isNew)
+    internal bool TryReserve(long size, bool isNew)
     {
-        var (count, all) = (_values + (isNew ? 1 : 0), _bytes + size);
-        if (count > values || all > bytes) return false;
-        (_values, _bytes) = (count, all);
+        var count = _valueCount + (isNew ? 1 : 0);
+        var totalBytes = _bytes + size;
+        if (count > values || totalBytes > bytes) return false;
+        _valueCount = count;
+        _bytes = totalBytes;
         return true;
     }
 }

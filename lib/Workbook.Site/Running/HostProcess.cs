@@ -12,7 +12,7 @@ internal sealed class HostProcess : IAsyncDisposable
 {
     private readonly Process _process;
     private readonly string _mark;
-    private ProcessTree? _killed;
+    private ProcessTree? _killedTree;
     private readonly MessagePipe<HostRequest, HostReport> _pipe;
     private readonly Channel<HostReport> _reports = Channel.CreateUnbounded<HostReport>();
 
@@ -52,17 +52,18 @@ internal sealed class HostProcess : IAsyncDisposable
         string folder, RunOptions options, Action<bool, string> print, CancellationToken cancellationToken)
     {
         var name = $"workbook-{Guid.NewGuid():N}"[..24];
-        var server = Listen(name);
+        var server = OpenPipe(name);
         Process? process = null;
         try
         {
-            process = Process.Start(HostStart.StartInfo(name, folder, options))
+            process = Process.Start(HostStart.CreateStartInfo(name, folder, options))
                 ?? throw new InvalidOperationException("the process was not started");
             // A cell that reads the console gets end of input, and does not wait forever.
             process.StandardInput.Close();
             await ConnectAsync(server, process, options.StartTimeout, cancellationToken);
             var json = ProtocolJson.Default;
-            return new(process, name, new(server, json.HostRequest, json.HostReport), print);
+            var pipe = new MessagePipe<HostRequest, HostReport>(server, json.HostRequest, json.HostReport);
+            return new HostProcess(process, name, pipe, print);
         }
         catch (Exception error)
         {
@@ -79,31 +80,32 @@ internal sealed class HostProcess : IAsyncDisposable
     /// <summary>
     /// Waits until the process is ready, so that startup does not count as the first cell's time.
     /// </summary>
-    internal async Task ReadyAsync(TimeSpan atMost, CancellationToken cancellationToken)
+    internal async Task WaitUntilReadyAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(atMost);
+        limit.CancelAfter(timeout);
         try
         {
             if (await Reports.ReadAsync(limit.Token) is Ready) return;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new InvalidOperationException($"The process that runs cells could not be started: {TooSlow(atMost)}");
+            throw new InvalidOperationException(
+                $"The process that runs cells could not be started: {DescribeTimeout(timeout)}");
         }
         catch (ChannelClosedException)
         {
-            // The process has died, and its last words say why.
+            // The process has died, and its crash message says why.
         }
 
-        throw new InvalidOperationException($"The process that runs cells did not become ready. {Errors.LastOutput}"
-            .Trim());
+        var message = $"The process that runs cells did not become ready. {Errors.LastOutput}";
+        throw new InvalidOperationException(message.Trim());
     }
 
     /// <summary>
     /// Sends a request. If the process is gone, the end of its reports shows that.
     /// </summary>
-    internal void Ask(HostRequest request)
+    internal void Send(HostRequest request)
     {
         try
         {
@@ -118,59 +120,59 @@ internal sealed class HostProcess : IAsyncDisposable
     internal void Kill()
     {
         // List the children first, because a process that has ended no longer has any.
-        if (!_process.HasExited) _killed = ProcessTree.Of(_process);
+        if (!_process.HasExited) _killedTree = ProcessTree.Of(_process);
         OwnProcessGroup.End(_process.Id);
         ProcessTree.End(_process);
-        _killed?.Kill();
+        _killedTree?.Kill();
         Leftovers.Kill(HostStart.MarkVariable, _mark);
     }
 
     /// <summary>The exit code, once the process has ended.</summary>
-    internal async Task<int> ExitCodeAsync()
+    internal async Task<int> WaitForExitCodeAsync()
     {
         await _process.WaitForExitAsync();
         return _process.ExitCode;
     }
 
     /// <summary>The process and all that it has started, as they are now.</summary>
-    internal ProcessTree Tree() => ProcessTree.Of(_process);
+    internal ProcessTree GetProcessTree() => ProcessTree.Of(_process);
 
     public async ValueTask DisposeAsync()
     {
         Kill();
         await _process.WaitForExitAsync();
-        if (_killed is { } killed) await killed.WaitForExitAsync();
+        if (_killedTree is { } killed) await killed.WaitForExitAsync();
         _pipe.Dispose();
         _process.Dispose();
     }
 
     private static async Task ConnectAsync(
-        NamedPipeServerStream server, Process process, TimeSpan atMost, CancellationToken cancellationToken)
+        NamedPipeServerStream server, Process process, TimeSpan timeout, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(atMost);
+        limit.CancelAfter(timeout);
         var exit = process.WaitForExitAsync(limit.Token);
         var connection = server.WaitForConnectionAsync(limit.Token);
         var first = await Task.WhenAny(connection, exit);
         cancellationToken.ThrowIfCancellationRequested();
         if (first == connection && connection.IsCompletedSuccessfully) return;
-        var said = process.HasExited
+        var reason = process.HasExited
             ? await process.StandardError.ReadToEndAsync(cancellationToken)
-            : TooSlow(atMost);
-        throw new InvalidOperationException($"The process that runs cells could not be started: {said.Trim()}");
+            : DescribeTimeout(timeout);
+        throw new InvalidOperationException($"The process that runs cells could not be started: {reason.Trim()}");
     }
 
-    private static string TooSlow(TimeSpan limit) =>
+    private static string DescribeTimeout(TimeSpan limit) =>
         $"it took longer than {Durations.Seconds(limit)}; on a busy machine, give a longer --timeout.";
 
-    private static NamedPipeServerStream Listen(string name)
+    private static NamedPipeServerStream OpenPipe(string name)
     {
         try
         {
             return new NamedPipeServerStream(
                 name,
                 PipeDirection.InOut,
-                1,
+                maxNumberOfServerInstances: 1,
                 PipeTransmissionMode.Byte,
                 PipeOptions.Asynchronous | PipeOptions.CurrentUserOnly);
         }
@@ -179,8 +181,9 @@ internal sealed class HostProcess : IAsyncDisposable
             or System.Net.Sockets.SocketException
             or UnauthorizedAccessException)
         {
+            var reason = error.Message.ReplaceLineEndings(" ").TrimEnd('.');
             throw new InvalidOperationException(
-                $"The process that runs cells can't be reached ({error.Message.ReplaceLineEndings(" ").TrimEnd('.')}); "
+                $"The process that runs cells can't be reached ({reason}); "
                 + $"set TMPDIR to a writable folder with a short path, instead of {Path.GetTempPath()}.",
                 error);
         }

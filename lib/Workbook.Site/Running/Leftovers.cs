@@ -9,37 +9,38 @@ namespace Workbook.Site.Running;
 /// </summary>
 internal static class Leftovers
 {
+    private const int MaxRounds = 10;
+
     internal static void Kill(string variable, string mark)
     {
         if (!OperatingSystem.IsLinux()) return;
-        var needle = Encoding.UTF8.GetBytes($"{variable}={mark}\0");
+        var environmentEntry = Encoding.UTF8.GetBytes($"{variable}={mark}\0");
         // A program may start others during the search. A later round finds those.
-        for (var round = 0; round < 10 && KillOnce(needle) > 0; round++)
+        for (var round = 0; round < MaxRounds; round++)
         {
+            var killCount = KillMarkedProcesses(environmentEntry);
+            if (killCount == 0) return;
         }
     }
 
-    private static int KillOnce(byte[] needle)
+    private static int KillMarkedProcesses(byte[] environmentEntry)
     {
-        var killed = 0;
+        var killCount = 0;
         foreach (var folder in Directory.EnumerateDirectories("/proc"))
         {
-            if (int.TryParse(Path.GetFileName(folder), out var id)
-                && id != Environment.ProcessId
-                && Bears(folder, needle))
-            {
-                killed += TryKill(id) ? 1 : 0;
-            }
+            if (!int.TryParse(Path.GetFileName(folder), out var id)) continue;
+            if (id == Environment.ProcessId || !HasEnvironmentEntry(folder, environmentEntry)) continue;
+            if (TryKill(id)) killCount++;
         }
 
-        return killed;
+        return killCount;
     }
 
-    private static bool Bears(string folder, byte[] needle)
+    private static bool HasEnvironmentEntry(string folder, byte[] environmentEntry)
     {
         try
         {
-            return File.ReadAllBytes(Path.Combine(folder, "environ")).AsSpan().IndexOf(needle) >= 0;
+            return File.ReadAllBytes(Path.Combine(folder, "environ")).AsSpan().IndexOf(environmentEntry) >= 0;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

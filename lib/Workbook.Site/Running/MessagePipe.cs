@@ -8,8 +8,13 @@ namespace Workbook.Site.Running;
 internal sealed class MessagePipe<TOut, TIn>(Stream stream, JsonTypeInfo<TOut> outType, JsonTypeInfo<TIn> inType)
     : IDisposable
 {
-    private readonly StreamReader _reader = new(stream, new UTF8Encoding(false), false, 1 << 16, leaveOpen: true);
-    private readonly Lock _writing = new();
+    private readonly StreamReader _reader = new(
+        stream,
+        new UTF8Encoding(encoderShouldEmitUTF8Identifier: false),
+        detectEncodingFromByteOrderMarks: false,
+        bufferSize: 1 << 16,
+        leaveOpen: true);
+    private readonly Lock _writeLock = new();
 
     /// <summary>Sends a message, whole, from any thread.</summary>
     internal void Send(TOut message)
@@ -17,7 +22,7 @@ internal sealed class MessagePipe<TOut, TIn>(Stream stream, JsonTypeInfo<TOut> o
         var line = JsonSerializer.SerializeToUtf8Bytes(message, outType);
         Array.Resize(ref line, line.Length + 1);
         line[^1] = (byte)'\n';
-        lock (_writing) stream.Write(line);
+        lock (_writeLock) stream.Write(line);
     }
 
     /// <summary>The next message, or null when the other side is gone.</summary>

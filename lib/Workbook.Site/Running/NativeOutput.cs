@@ -4,21 +4,28 @@ namespace Workbook.Site.Running;
 
 /// <summary>
 /// Reads a standard stream of the cell process, which native code and started programs write to.
-/// The runtime's own crash message, its last words, is kept apart.
+/// The runtime's own crash message is kept apart.
 /// </summary>
 internal sealed class NativeOutput
 {
-    private const int LongestLine = 8 << 10;
-    private const int LongestLastWords = 64 << 10;
-    private static readonly string[] LastWordsBegin =
-        ["Stack overflow.", "Process terminated.", "Unhandled exception.", "Out of memory.", "Fatal error."];
+    // The runtime's crash messages begin with these words.
+    internal const string StackOverflow = "Stack overflow.";
+    internal const string FailFast = "Process terminated.";
+    internal const string UnhandledException = "Unhandled exception.";
+    internal const string OutOfMemory = "Out of memory.";
+    internal const string FatalError = "Fatal error.";
+
+    private const int MaxLineLength = 8 << 10;
+    private const int MaxCrashMessageLength = 64 << 10;
+    private static readonly string[] CrashPrefixes =
+        [StackOverflow, FailFast, UnhandledException, OutOfMemory, FatalError];
 
     private readonly string _mark;
     private readonly SemaphoreSlim _marks = new(0);
     private readonly StringBuilder _line = new();
-    private readonly StringBuilder _lastWords = new();
+    private readonly StringBuilder _crashMessage = new();
     private readonly Action<string> _print;
-    private bool _dying;
+    private bool _isCrashing;
 
     /// <param name="stream">The stream.</param>
     /// <param name="mark">The process writes a line of this at the end of each cell.</param>
@@ -34,16 +41,16 @@ internal sealed class NativeOutput
     internal Task Ended { get; }
 
     /// <summary>The runtime's crash message. Read it only after the stream has ended.</summary>
-    internal string LastOutput => _lastWords.ToString();
+    internal string LastOutput => _crashMessage.ToString();
 
     /// <summary>Waits until all that a cell has written has been read.</summary>
-    internal Task ReachMarkAsync(TimeSpan atMost) => _marks.WaitAsync(atMost);
+    internal Task WaitForMarkAsync(TimeSpan timeout) => _marks.WaitAsync(timeout);
 
     private async Task ReadAsync(PipeText pipe)
     {
         try
         {
-            while (await pipe.ReadAsync() is { IsEmpty: false } text) Take(text.Span);
+            while (await pipe.ReadAsync() is { IsEmpty: false } text) AppendText(text.Span);
         }
         catch (Exception error) when (error is IOException or ObjectDisposedException)
         {
@@ -53,13 +60,13 @@ internal sealed class NativeOutput
         EndLine();
     }
 
-    private void Take(ReadOnlySpan<char> text)
+    private void AppendText(ReadOnlySpan<char> text)
     {
-        foreach (var letter in text)
+        foreach (var character in text)
         {
-            _line.Append(letter);
-            if (letter == '\n') EndLine();
-            else if (_line.Length >= LongestLine) CutLine();
+            _line.Append(character);
+            if (character == '\n') EndLine();
+            else if (_line.Length >= MaxLineLength) CutLine();
         }
     }
 
@@ -68,10 +75,10 @@ internal sealed class NativeOutput
     /// </summary>
     private void CutLine()
     {
-        var kept = _line.ToString(_line.Length - _mark.Length, _mark.Length);
-        _line.Length -= kept.Length;
+        var tail = _line.ToString(_line.Length - _mark.Length, _mark.Length);
+        _line.Length -= tail.Length;
         EndLine();
-        _line.Append(kept);
+        _line.Append(tail);
     }
 
     private void EndLine()
@@ -80,20 +87,20 @@ internal sealed class NativeOutput
         _line.Clear();
         if (line.EndsWith(_mark, StringComparison.Ordinal))
         {
-            Pass(_lastWords + line[..^_mark.Length]);
+            PrintText(_crashMessage + line[..^_mark.Length]);
             // The cell has ended normally, so this text was no crash message.
-            _lastWords.Clear();
-            _dying = false;
+            _crashMessage.Clear();
+            _isCrashing = false;
             _marks.Release();
             return;
         }
 
-        _dying |= LastWordsBegin.Any(words => line.StartsWith(words, StringComparison.Ordinal));
-        if (!_dying) Pass(line);
-        else if (_lastWords.Length < LongestLastWords) _lastWords.Append(line);
+        _isCrashing |= CrashPrefixes.Any(prefix => line.StartsWith(prefix, StringComparison.Ordinal));
+        if (!_isCrashing) PrintText(line);
+        else if (_crashMessage.Length < MaxCrashMessageLength) _crashMessage.Append(line);
     }
 
-    private void Pass(string text)
+    private void PrintText(string text)
     {
         if (text.Length > 0) _print(text);
     }

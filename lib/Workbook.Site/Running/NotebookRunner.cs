@@ -24,7 +24,7 @@ public static class NotebookRunner
         var cells = notebook.CellsToRun();
         if (cells.Count == 0) return new NotebookRun([], TimeSpan.Zero);
         var run = new RunningNotebook(Path.GetDirectoryName(notebook.Path)!, cells, options, progress);
-        return await run.ToEndAsync(cancellationToken);
+        return await run.RunToEndAsync(cancellationToken);
     }
 }
 

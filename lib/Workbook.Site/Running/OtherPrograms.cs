@@ -47,9 +47,11 @@ internal static class OtherPrograms
             exit $code
             """;
         if (OperatingSystem.IsWindows()) return command;
+
+        string[] shellArguments = ["-c", script, "sh", command.TargetFilePath];
+        var inputThatStaysOpen = PipeSource.Create((_, stop) => Task.Delay(Timeout.Infinite, stop));
         return command.WithTargetFile("/bin/sh")
-            .WithArguments(line =>
-                line.Add(["-c", script, "sh", command.TargetFilePath]).Add(command.Arguments, escape: false))
-            .WithStandardInputPipe(PipeSource.Create((_, ended) => Task.Delay(Timeout.Infinite, ended)));
+            .WithArguments(arguments => arguments.Add(shellArguments).Add(command.Arguments, escape: false))
+            .WithStandardInputPipe(inputThatStaysOpen);
     }
 }

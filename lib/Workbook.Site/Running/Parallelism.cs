@@ -4,10 +4,10 @@ namespace Workbook.Site.Running;
 public static class Parallelism
 {
     /// <summary>Bytes for one process. A lecture's process holds 200 to 400 MB.</summary>
-    private const long PerJob = 400L << 20;
+    private const long BytesPerJob = 400L << 20;
 
     /// <summary>Bytes for the work beside them: layout, and the browser program's build.</summary>
-    private const long Reserve = 1200L << 20;
+    private const long ReservedBytes = 1200L << 20;
 
     /// <summary>One job per core, or fewer if memory is short right now; at least 1.</summary>
     public static int Jobs()
@@ -18,5 +18,6 @@ public static class Parallelism
         return Jobs(Environment.ProcessorCount, memory.TotalAvailableMemoryBytes - memory.MemoryLoadBytes);
     }
 
-    internal static int Jobs(int cores, long freeBytes) => (int)Math.Clamp((freeBytes - Reserve) / PerJob, 1, cores);
+    internal static int Jobs(int cores, long freeBytes) =>
+        (int)Math.Clamp((freeBytes - ReservedBytes) / BytesPerJob, 1, cores);
 }

@@ -8,21 +8,21 @@ namespace Workbook.Site.Running;
 /// </summary>
 internal sealed class PipeText(Stream pipe)
 {
-    private const int Most = 16 << 10;
+    private const int BufferSize = 16 << 10;
 
     private readonly Decoder _decoder = Encoding.UTF8.GetDecoder();
-    private readonly byte[] _bytes = new byte[Most];
-    private readonly char[] _letters = new char[Encoding.UTF8.GetMaxCharCount(Most)];
+    private readonly byte[] _bytes = new byte[BufferSize];
+    private readonly char[] _characters = new char[Encoding.UTF8.GetMaxCharCount(BufferSize)];
 
     /// <summary>The next piece, which is valid until the next call; empty at the end.</summary>
     internal async Task<ReadOnlyMemory<char>> ReadAsync()
     {
         while (true)
         {
-            var bytes = await pipe.ReadAsync(_bytes);
-            var letters = _decoder.GetChars(_bytes.AsSpan(0, bytes), _letters, flush: bytes == 0);
+            var byteCount = await pipe.ReadAsync(_bytes);
+            var characterCount = _decoder.GetChars(_bytes.AsSpan(0, byteCount), _characters, flush: byteCount == 0);
             // The bytes may be only the start of a letter.
-            if (letters > 0 || bytes == 0) return _letters.AsMemory(0, letters);
+            if (characterCount > 0 || byteCount == 0) return _characters.AsMemory(0, characterCount);
         }
     }
 }

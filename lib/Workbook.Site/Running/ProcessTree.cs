@@ -9,12 +9,19 @@ namespace Workbook.Site.Running;
 internal sealed class ProcessTree
 {
     /// <summary>The search stops at this many processes, which is far above any limit.</summary>
-    private const int Most = 4096;
+    private const int MaxProcesses = 4096;
+
+    private const string ZombieState = "Z";
+    private const string DeadState = "X";
 
     private readonly List<int> _ids;
 
-    private ProcessTree(List<int> ids, long bytes, long rootBytes) =>
-        (_ids, Bytes, RootBytes) = (ids, bytes, rootBytes);
+    private ProcessTree(List<int> ids, long bytes, long rootBytes)
+    {
+        _ids = ids;
+        Bytes = bytes;
+        RootBytes = rootBytes;
+    }
 
     /// <summary>The number of processes, including the first.</summary>
     internal int Count => _ids.Count;
@@ -56,9 +63,9 @@ internal sealed class ProcessTree
         var ids = new List<int> { root.Id };
         var rootBytes = BytesOf(root.Id) ?? 0;
         var total = rootBytes;
-        for (var at = 0; at < ids.Count && ids.Count < Most; at++)
+        for (var index = 0; index < ids.Count && ids.Count < MaxProcesses; index++)
         {
-            foreach (var child in ChildrenOf(ids[at]))
+            foreach (var child in ChildrenOf(ids[index]))
             {
                 if (BytesOf(child) is not { } bytes) continue;
                 ids.Add(child);
@@ -83,8 +90,12 @@ internal sealed class ProcessTree
     /// <summary>Waits for the killed processes to end, for at most a second.</summary>
     internal async Task WaitForExitAsync()
     {
-        for (var attempts = 0; attempts < 100 && _ids.Skip(1).Any(id => BytesOf(id) is not null); attempts++)
-            await Task.Delay(10);
+        for (var attempt = 0; attempt < 100; attempt++)
+        {
+            var isAnyAlive = _ids.Skip(1).Any(id => BytesOf(id) is not null);
+            if (!isAnyAlive) return;
+            await Task.Delay(millisecondsDelay: 10);
+        }
     }
 
     private static TimeSpan CpuTimeOf(int id)
@@ -123,9 +134,8 @@ internal sealed class ProcessTree
             // A child belongs to the thread that started it.
             foreach (var thread in Directory.EnumerateDirectories($"/proc/{id}/task"))
             {
-                children.AddRange(
-                    Read(Path.Combine(thread, "children")).Split(' ', StringSplitOptions.RemoveEmptyEntries)
-                        .Select(int.Parse));
+                var childIds = ReadOrEmpty(Path.Combine(thread, "children"));
+                children.AddRange(childIds.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(int.Parse));
             }
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -142,23 +152,25 @@ internal sealed class ProcessTree
     /// </summary>
     private static long? BytesOf(int id)
     {
-        var status = Read($"/proc/{id}/status");
-        if (Value(status, "State:") is null or "Z" or "X") return null;
-        return Value(status, "RssAnon:") is { } kibibytes ? long.Parse(kibibytes) << 10 : 0;
+        var status = ReadOrEmpty($"/proc/{id}/status");
+        if (FindField(status, "State:") is null or ZombieState or DeadState) return null;
+        return FindField(status, "RssAnon:") is { } kibibytes ? long.Parse(kibibytes) << 10 : 0;
     }
 
-    private static string? Value(string status, string name)
+    private static string? FindField(string status, string name)
     {
-        var at = status.IndexOf("\n" + name, StringComparison.Ordinal);
-        return at < 0 ? null
-            : status[(at + 1 + name.Length)..].Split((char[]?)null, 2, StringSplitOptions.RemoveEmptyEntries)[0];
+        var index = status.IndexOf("\n" + name, StringComparison.Ordinal);
+        if (index < 0) return null;
+
+        var afterName = status[(index + 1 + name.Length)..];
+        return afterName.Split([' ', '\t', '\n'], 2, StringSplitOptions.RemoveEmptyEntries)[0];
     }
 
     /// <summary>
     /// The text of a small file of the system's; empty when its thread has ended or the system does
     /// not keep such a file.
     /// </summary>
-    private static string Read(string file)
+    private static string ReadOrEmpty(string file)
     {
         try
         {

@@ -12,18 +12,18 @@ internal sealed class RunLimits : IDisposable
     /// Extra bytes for memory outside the managed heap. The garbage collector enforces the limit on
     /// the heap itself.
     /// </summary>
-    private const long BesideTheHeap = 256 << 20;
+    private const long NativeMemoryBytes = 256 << 20;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
-    private readonly Func<ProcessTree> _tree;
+    private readonly Func<ProcessTree> _getProcessTree;
     private readonly RunOptions _options;
-    private readonly CancellationTokenSource _excess = new();
-    private readonly Timer _look;
+    private readonly CancellationTokenSource _limitExceeded = new();
+    private readonly Timer _pollTimer;
     private readonly long _start = Stopwatch.GetTimestamp();
-    private CancellationTokenSource? _cell;
+    private CancellationTokenSource? _cellCancellation;
     private bool _isCellTimeout;
-    private string _timeIsUp = "";
-    private volatile ErrorOutput? _exceeded;
+    private string _timeoutReason = "";
+    private volatile ErrorOutput? _limitError;
 
     /// <param name="tree">The notebook's process and all that it has started, as they are when
     /// asked.</param>
@@ -31,53 +31,62 @@ internal sealed class RunLimits : IDisposable
     /// <param name="stop">Canceled when the caller stops the run.</param>
     internal RunLimits(Func<ProcessTree> tree, RunOptions options, CancellationToken stop)
     {
-        (_tree, _options, Stop) = (tree, options, stop);
-        _look = new Timer(_ => Look(), null, PollInterval, PollInterval);
+        _getProcessTree = tree;
+        _options = options;
+        Stop = stop;
+        _pollTimer = new Timer(_ => CheckLimits(), state: null, PollInterval, PollInterval);
     }
 
     /// <summary>Canceled when the caller stops the run.</summary>
     internal CancellationToken Stop { get; }
 
     /// <summary>Whether later cells may run, because only one cell's time can be up.</summary>
-    internal bool MayContinue => _isCellTimeout && _exceeded is null && !Stop.IsCancellationRequested;
+    internal bool MayContinue => _isCellTimeout && _limitError is null && !Stop.IsCancellationRequested;
 
     /// <summary>Begins a cell.</summary>
     /// <returns>Canceled as soon as the cell has exceeded something.</returns>
     internal CancellationToken ForCell()
     {
-        _cell?.Dispose();
-        _cell = CancellationTokenSource.CreateLinkedTokenSource(Stop, _excess.Token);
-        var left = _options.NotebookTimeout - Stopwatch.GetElapsedTime(_start);
-        _isCellTimeout = left is null || left > _options.CellTimeout;
-        _timeIsUp = _isCellTimeout
-            ? $"it ran longer than {Durations.Seconds(_options.CellTimeout)}"
-            : $"the notebook ran longer than {Durations.Seconds(_options.NotebookTimeout!.Value)}";
-        _cell.CancelAfter(_isCellTimeout ? _options.CellTimeout : TimeSpan.FromTicks(Math.Max(0, left!.Value.Ticks)));
-        return _cell.Token;
+        _cellCancellation?.Dispose();
+        _cellCancellation = CancellationTokenSource.CreateLinkedTokenSource(Stop, _limitExceeded.Token);
+        var notebookTimeLeft = _options.NotebookTimeout - Stopwatch.GetElapsedTime(_start);
+        _isCellTimeout = notebookTimeLeft is null || notebookTimeLeft > _options.CellTimeout;
+        if (_isCellTimeout)
+        {
+            _timeoutReason = $"it ran longer than {Durations.Seconds(_options.CellTimeout)}";
+            _cellCancellation.CancelAfter(_options.CellTimeout);
+        }
+        else
+        {
+            _timeoutReason = $"the notebook ran longer than {Durations.Seconds(_options.NotebookTimeout!.Value)}";
+            _cellCancellation.CancelAfter(notebookTimeLeft > TimeSpan.Zero ? notebookTimeLeft.Value : TimeSpan.Zero);
+        }
+
+        return _cellCancellation.Token;
     }
 
     /// <summary>The error for the limit that the cell has exceeded; otherwise null.</summary>
-    internal ErrorOutput? Verdict() => _cell switch
+    internal ErrorOutput? Verdict()
     {
-        _ when _exceeded is { } exceeded => exceeded,
-        { IsCancellationRequested: true } => new ErrorOutput("TimeLimit", $"The cell was stopped: {_timeIsUp}.", ""),
-        _ => null,
-    };
+        if (_limitError is { } error) return error;
+        if (_cellCancellation is not { IsCancellationRequested: true }) return null;
+        return new ErrorOutput("TimeLimit", $"The cell was stopped: {_timeoutReason}.", "");
+    }
 
     public void Dispose()
     {
-        _look.Dispose();
-        _cell?.Dispose();
-        _excess.Dispose();
+        _pollTimer.Dispose();
+        _cellCancellation?.Dispose();
+        _limitExceeded.Dispose();
     }
 
-    private void Look()
+    private void CheckLimits()
     {
         try
         {
-            if (_exceeded is not null || Excess(_tree()) is not { } excess) return;
-            _exceeded = excess;
-            _excess.Cancel();
+            if (_limitError is not null || FindExceededLimit(_getProcessTree()) is not { } error) return;
+            _limitError = error;
+            _limitExceeded.Cancel();
         }
         catch (InvalidOperationException)
         {
@@ -85,22 +94,21 @@ internal sealed class RunLimits : IDisposable
         }
     }
 
-    private ErrorOutput? Excess(ProcessTree tree)
+    private ErrorOutput? FindExceededLimit(ProcessTree tree)
     {
-        if (tree.RootBytes > _options.MemoryLimitBytes + BesideTheHeap) return Memory("its process");
-        if (tree.Bytes > _options.MemoryLimitBytes + BesideTheHeap)
-            return Memory("its process and the programs that it started");
-        return tree.Count - 1 > _options.ProgramLimit
-            ? new ErrorOutput(
-                "ProgramLimit",
-                $"The cell was stopped: more than {_options.ProgramLimit} programs that it started were running.",
-                "")
-            : null;
+        var maxBytes = _options.MemoryLimitBytes + NativeMemoryBytes;
+        if (tree.RootBytes > maxBytes) return CreateMemoryError("its process");
+        if (tree.Bytes > maxBytes) return CreateMemoryError("its process and the programs that it started");
+
+        var startedPrograms = tree.Count - 1;
+        if (startedPrograms <= _options.ProgramLimit) return null;
+        var message = $"The cell was stopped: more than {_options.ProgramLimit} programs that it started were running.";
+        return new ErrorOutput("ProgramLimit", message, "");
     }
 
-    private ErrorOutput Memory(string who) =>
+    private ErrorOutput CreateMemoryError(string subject) =>
         new(
             "MemoryLimit",
-            $"The cell was stopped: {who} held more than {ByteSize.Text(_options.MemoryLimitBytes)} of memory.",
+            $"The cell was stopped: {subject} held more than {ByteSize.Text(_options.MemoryLimitBytes)} of memory.",
             "");
 }

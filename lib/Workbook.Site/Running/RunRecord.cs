@@ -10,14 +10,14 @@ internal sealed class RunRecord(IReadOnlyList<Cell> cells, RunOptions options, I
 {
     private readonly CellRecord[] _records = [.. cells.Select(_ => new CellRecord(options))];
     private readonly CellRun[] _runs = new CellRun[cells.Count];
-    private readonly string?[] _failedWork = new string?[cells.Count];
+    private readonly string?[] _backgroundFailures = new string?[cells.Count];
     private volatile int _current;
 
     /// <summary>The index of the cell that runs.</summary>
     internal int Current => _current;
 
     /// <summary>A cell's outputs so far.</summary>
-    internal CellRecord Of(int index) => _records[index];
+    internal CellRecord RecordOf(int index) => _records[index];
 
     /// <summary>A cell's number in messages, from 1. A copy has its original's number.</summary>
     internal int NumberOf(int index)
@@ -27,47 +27,51 @@ internal sealed class RunRecord(IReadOnlyList<Cell> cells, RunOptions options, I
     }
 
     /// <summary>A cell begins.</summary>
-    internal void Begin(int index)
+    internal void BeginCell(int index)
     {
         _current = index;
-        Tell(index, null, null);
+        ReportProgress(index, run: null, note: null);
     }
 
     /// <summary>Tells what the cell that runs is waiting for.</summary>
-    internal void Note(string note) => Tell(_current, null, note);
+    internal void ReportWaiting(string note) => ReportProgress(_current, run: null, note);
 
     /// <summary>
     /// A cell's background work has not caught an exception. A program would have crashed, so the
     /// cell fails, even if it has ended.
     /// </summary>
-    internal void FailWork(int index, ErrorOutput error)
+    internal void RecordBackgroundError(int index, ErrorOutput error)
     {
         _records[index].Add(error);
-        _failedWork[index] ??= $"Its background work has failed. {CellErrors.Sentence(error)}";
+        _backgroundFailures[index] ??= $"Its background work has failed. {CellErrors.Summarize(error)}";
     }
 
     /// <summary>A cell has ended.</summary>
-    internal void End(
+    internal void EndCell(
         int index, CellOutcome outcome, string? reason, IReadOnlyList<ErrorOutput> errors, TimeSpan elapsed)
     {
         foreach (var error in errors) _records[index].Add(error);
         if (outcome != CellOutcome.Failed && cells[index].WhyNotRun is { } why)
-            (outcome, reason) = (CellOutcome.NotRun, why);
+        {
+            outcome = CellOutcome.NotRun;
+            reason = why;
+        }
+
         if (outcome == CellOutcome.Failed && cells[index].Has(CellTag.RaisesException))
             outcome = CellOutcome.Succeeded;
         _runs[index] = new CellRun(cells[index].Id, outcome, reason, [], elapsed);
-        Tell(index, Latest(index), null);
+        ReportProgress(index, GetCurrentResult(index), note: null);
     }
 
     /// <summary>The cells after one that ended the process are not run.</summary>
-    internal void LeaveOutAfter(int index)
+    internal void SkipCellsAfter(int index)
     {
         // No tag excuses the end of the process.
         _runs[index] = _runs[index] with { Outcome = CellOutcome.Failed };
-        for (var left = index + 1; left < cells.Count; left++)
+        for (var laterIndex = index + 1; laterIndex < cells.Count; laterIndex++)
         {
-            End(
-                left,
+            EndCell(
+                laterIndex,
                 CellOutcome.NotRun,
                 $"Not run: cell {NumberOf(index)} ended the notebook's process, so all variables are lost.",
                 [],
@@ -79,15 +83,17 @@ internal sealed class RunRecord(IReadOnlyList<Cell> cells, RunOptions options, I
     /// The whole run. Outputs are read once more: what cells show may have changed after they
     /// ended.
     /// </summary>
-    internal NotebookRun Whole(TimeSpan elapsed) => new([.. _runs.Select((_, index) => Latest(index))], elapsed);
+    internal NotebookRun ToNotebookRun(TimeSpan elapsed) =>
+        new([.. _runs.Select((_, index) => GetCurrentResult(index))], elapsed);
 
-    private CellRun Latest(int index)
+    private CellRun GetCurrentResult(int index)
     {
-        var run = _runs[index] with { Outputs = _records[index].Outputs() };
-        var fails = run.Outcome == CellOutcome.Succeeded && !cells[index].Has(CellTag.RaisesException);
-        return fails && _failedWork[index] is { } why ? run with { Outcome = CellOutcome.Failed, Reason = why } : run;
+        var run = _runs[index] with { Outputs = _records[index].ListOutputs() };
+        if (run.Outcome != CellOutcome.Succeeded || cells[index].Has(CellTag.RaisesException)) return run;
+        if (_backgroundFailures[index] is not { } reason) return run;
+        return run with { Outcome = CellOutcome.Failed, Reason = reason };
     }
 
-    private void Tell(int index, CellRun? run, string? note) =>
+    private void ReportProgress(int index, CellRun? run, string? note) =>
         progress?.Report(new CellProgress(index, cells.Count, cells[index], run, note));
 }

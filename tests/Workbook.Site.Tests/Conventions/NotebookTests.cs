@@ -218,7 +218,7 @@ public sealed class NotebookTests : IDisposable
     {
         var written = StudySample.Prediction("p", "[a|✗ No.][b|✗ No.][c|✗ No.][d|✓ Yes.]");
         var text = CanonicalNotebook.Write(
-            new[] { Title, Load, written }.Select(cell => CanonicalNotebook.Cell(cell, null)));
+            new[] { Title, Load, written }.Select(cell => CanonicalNotebook.ToJson(cell, null)));
 
         Assert.Contains("shuffled choices", Assert.Single(NotebookRules.Broken(_folder.Write("01-n.ipynb", text))));
     }
@@ -232,7 +232,7 @@ public sealed class NotebookTests : IDisposable
         var answers = (
             from file in Directory.EnumerateFiles(Folder, "*.ipynb")
             from prediction in NotebookFile.Read(file).Cells.Where(Prediction.IsOne).Select(Prediction.Of)
-            where prediction.Answer is not null && (!onlyNumbers || ChoiceOrder.IsScale(prediction))
+            where prediction.Answer is not null && (!onlyNumbers || ChoiceOrder.HasNumericChoices(prediction))
             let place = prediction.Choices.ToList().IndexOf(prediction.Answer!)
             select (Place: place, Count: prediction.Choices.Count)).ToList();
 

@@ -145,7 +145,7 @@ public sealed class HostileCellsTests : IDisposable
             await output.Ended;
 
             Assert.Equal(before, printed);
-            var reached = output.ReachMarkAsync(TimeSpan.Zero);
+            var reached = output.WaitForMarkAsync(TimeSpan.Zero);
             Assert.True(reached.IsCompletedSuccessfully);
         }
     }

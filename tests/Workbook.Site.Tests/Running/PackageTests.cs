@@ -167,7 +167,8 @@ public sealed class PackageTests : IDisposable
     [InlineData("nuget: Acme.Beta-Two_3, 1.0.0-beta.23562.1", "Acme.Beta-Two_3", "1.0.0-beta.23562.1")]
     public void A_directive_names_a_package_and_perhaps_a_version(string text, string name, string? version) =>
         Assert.Equal(
-            new PackageDirective(text, name, version), Assert.Single(PackageDirective.In($"1\n  #r \"{text}\"\n2")));
+            new PackageDirective(text, name, version),
+            Assert.Single(PackageDirective.FindAll($"1\n  #r \"{text}\"\n2")));
 
     /// <summary>
     /// The program that renders all notebooks looks for packages itself: a pattern that tries every
@@ -177,7 +178,7 @@ public sealed class PackageTests : IDisposable
     public async Task A_long_name_that_no_package_has_keeps_nobody_waiting()
     {
         var name = string.Concat(Enumerable.Repeat("a_", 200));
-        var found = await Task.Run(() => PackageDirective.In($"#r \"nuget: {name}!\""))
+        var found = await Task.Run(() => PackageDirective.FindAll($"#r \"nuget: {name}!\""))
             .WaitAsync(TimeSpan.FromMinutes(1));
 
         Assert.Empty(found);
@@ -197,7 +198,7 @@ public sealed class PackageTests : IDisposable
             """);
         using var stop = new CancellationTokenSource();
         var restore = new PackageRestore(_folder.Path, _options)
-            .RestoreAsync(PackageDirective.In("#r \"nuget: Acme.Never, 1.0.0\""), stop.Token);
+            .RestoreAsync(PackageDirective.FindAll("#r \"nuget: Acme.Never, 1.0.0\""), stop.Token);
         (await silent.AcceptSocketAsync(TestContext.Current.CancellationToken)).Dispose();
         using var second = await silent.AcceptSocketAsync(TestContext.Current.CancellationToken);
         Assert.NotEmpty(Restores());
@@ -226,7 +227,7 @@ public sealed class PackageTests : IDisposable
 
     private async Task<string?> ProblemAsync(RunOptions options, string package)
     {
-        var directives = PackageDirective.In($"#r \"nuget: {package}\"");
+        var directives = PackageDirective.FindAll($"#r \"nuget: {package}\"");
         var result = await new PackageRestore(_folder.Path, options)
             .RestoreAsync(directives, TestContext.Current.CancellationToken);
         return result.Problem;

@@ -15,22 +15,23 @@ internal sealed class BackgroundErrors
     /// <summary>A task may still be in use just after its exception, so searches repeat.</summary>
     private const int SearchesInEditor = 3;
 
+    /// <summary>The pause after a search grows with the time that the search took.</summary>
     private const int DelayPerSearchTime = 10;
-    private static readonly TimeSpan ShortestDelay = TimeSpan.FromSeconds(0.5);
+    private static readonly TimeSpan MinDelay = TimeSpan.FromSeconds(0.5);
 
     /// <summary>Handlers run outside the work's context, so each throw notes its cell.</summary>
-    private readonly ConditionalWeakTable<Exception, CellSink> _throwers = [];
+    private readonly ConditionalWeakTable<Exception, CellSink> _sinksByException = [];
 
-    private readonly ConcurrentQueue<(CellSink Sink, ErrorOutput Error)> _unobserved = [];
-    private readonly Lock _searching = new();
+    private readonly ConcurrentQueue<(CellSink Sink, ErrorOutput Error)> _unobservedErrors = [];
+    private readonly Lock _searchLock = new();
     private int _searchesPerThrow = 1;
     private volatile int _searchesLeft;
 
     /// <summary>Takes over the handlers of the whole process.</summary>
     internal BackgroundErrors()
     {
-        AppDomain.CurrentDomain.FirstChanceException += (_, thrown) => Note(thrown.Exception);
-        TaskScheduler.UnobservedTaskException += (_, lost) => Keep(lost.Exception);
+        AppDomain.CurrentDomain.FirstChanceException += (_, thrown) => RecordThrow(thrown.Exception);
+        TaskScheduler.UnobservedTaskException += (_, unobserved) => QueueUnobserved(unobserved.Exception);
         ExceptionHandling.SetUnhandledExceptionHandler(ReportUncaught);
     }
 
@@ -40,7 +41,8 @@ internal sealed class BackgroundErrors
     /// </summary>
     internal void KeepSearching()
     {
-        if (Interlocked.Exchange(ref _searchesPerThrow, SearchesInEditor) == SearchesInEditor) return;
+        var previous = Interlocked.Exchange(ref _searchesPerThrow, SearchesInEditor);
+        if (previous == SearchesInEditor) return;
         _ = SearchForeverAsync();
     }
 
@@ -50,7 +52,7 @@ internal sealed class BackgroundErrors
     /// </summary>
     internal void SearchFailedTasks()
     {
-        lock (_searching)
+        lock (_searchLock)
         {
             if (_searchesLeft > 0)
             {
@@ -62,52 +64,51 @@ internal sealed class BackgroundErrors
                 finalizers.Join(TimeSpan.FromSeconds(5));
             }
 
-            var found = new List<(CellSink Sink, ErrorOutput Error)>();
-            while (_unobserved.TryDequeue(out var failure)) found.Add(failure);
-            foreach (var (sink, error) in found.OrderBy(failure => $"{failure.Error}", StringComparer.Ordinal))
-                sink.Fail(error, isUncaught: false);
+            var failures = new List<(CellSink Sink, ErrorOutput Error)>();
+            while (_unobservedErrors.TryDequeue(out var failure)) failures.Add(failure);
+            foreach (var (sink, error) in failures.OrderBy(failure => $"{failure.Error}", StringComparer.Ordinal))
+                sink.ReportError(error, isUncaught: false);
         }
     }
 
     private async Task SearchForeverAsync()
     {
-        for (var delay = ShortestDelay; ;)
+        var delay = MinDelay;
+        while (true)
         {
             await Task.Delay(delay);
             var start = Stopwatch.GetTimestamp();
             SearchFailedTasks();
-            delay = ShortestDelay + (DelayPerSearchTime * Stopwatch.GetElapsedTime(start));
+            delay = MinDelay + (DelayPerSearchTime * Stopwatch.GetElapsedTime(start));
         }
     }
 
-    private void Note(Exception thrown)
+    private void RecordThrow(Exception thrown)
     {
         // A simulation reports the exceptions of its nodes itself. Without memory, a note would
         // throw again.
-        if (SynchronizationContext.Current is not null || CurrentSink.Own is not CellSink sink) return;
+        if (SynchronizationContext.Current is not null || CurrentSink.CallerSink is not CellSink sink) return;
         if (thrown is OutOfMemoryException) return;
-        _throwers.AddOrUpdate(thrown, sink);
+        _sinksByException.AddOrUpdate(thrown, sink);
         if (thrown is not OperationCanceledException) _searchesLeft = _searchesPerThrow;
     }
 
     /// <summary>Libraries abandon tasks on purpose, so only the reader's own code counts.</summary>
-    private void Keep(AggregateException lost)
+    private void QueueUnobserved(AggregateException unobserved)
     {
-        foreach (var thrown in lost.Flatten().InnerExceptions)
+        foreach (var thrown in unobserved.Flatten().InnerExceptions)
         {
-            if (thrown is not OperationCanceledException
-                && _throwers.TryGetValue(thrown, out var sink) && CellErrors.PassedThroughCell(thrown))
-            {
-                _unobserved.Enqueue((sink, CellErrors.From(thrown)));
-            }
+            if (thrown is OperationCanceledException) continue;
+            if (!_sinksByException.TryGetValue(thrown, out var sink)) continue;
+            if (CellErrors.HasCellFrame(thrown)) _unobservedErrors.Enqueue((sink, CellErrors.From(thrown)));
         }
     }
 
     private bool ReportUncaught(Exception thrown)
     {
-        if (Interruption.Caused(thrown)) return true;
-        var sink = _throwers.TryGetValue(thrown, out var thrower) ? thrower : (CellSink?)CurrentSink.Latest;
-        sink?.Fail(CellErrors.From(thrown), isUncaught: true);
+        if (Interruption.IsInterrupt(thrown)) return true;
+        var sink = _sinksByException.TryGetValue(thrown, out var thrower) ? thrower : (CellSink?)CurrentSink.Latest;
+        sink?.ReportError(CellErrors.From(thrown), isUncaught: true);
         return sink is not null;
     }
 }

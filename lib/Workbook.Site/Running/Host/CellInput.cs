@@ -9,27 +9,35 @@ namespace Workbook.Site.Running.Host;
 internal sealed class CellInput(bool mayAsk, CancellationToken interrupt)
 {
     private readonly BlockingCollection<string?> _lines = [];
-    private readonly CancellationTokenSource _over = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
+    private readonly CancellationTokenSource _cellEnd = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
 
     /// <summary>The reason why the cell can't ask; null when it can.</summary>
-    internal string? WhyNone => (mayAsk, _over.IsCancellationRequested) switch
+    internal string? WhyNoInput
     {
-        (false, _) => "Nobody can type here, so the console's input is empty. "
-            + "Put the text into a variable, or run the cell in VS Code or JupyterLab.",
-        (_, true) => "This cell has ended, so its background work gets no input. Await that work in the cell.",
-        _ => null,
-    };
+        get
+        {
+            if (!mayAsk)
+            {
+                return "Nobody can type here, so the console's input is empty. "
+                    + "Put the text into a variable, or run the cell in VS Code or JupyterLab.";
+            }
+
+            if (_cellEnd.IsCancellationRequested)
+                return "This cell has ended, so its background work gets no input. Await that work in the cell.";
+            return null;
+        }
+    }
 
     /// <summary>Asks for a line and waits; null when the input, or the cell, has ended.</summary>
-    internal string? Wait(Action ask)
+    internal string? WaitForLine(Action ask)
     {
         try
         {
             // An editor shows one question at a time.
             lock (_lines)
             {
-                if (WhyNone is null) ask();
-                if (mayAsk) return _lines.Take(_over.Token);
+                if (WhyNoInput is null) ask();
+                if (mayAsk) return _lines.Take(_cellEnd.Token);
             }
         }
         catch (OperationCanceledException)
@@ -41,8 +49,8 @@ internal sealed class CellInput(bool mayAsk, CancellationToken interrupt)
     }
 
     /// <summary>Hands over the reader's line, or null for the end of the input.</summary>
-    internal void Give(string? line) => _lines.Add(line, CancellationToken.None);
+    internal void AddLine(string? line) => _lines.Add(line, CancellationToken.None);
 
     /// <summary>Ends all waits, because the cell has ended.</summary>
-    internal void Close() => _over.Cancel();
+    internal void Close() => _cellEnd.Cancel();
 }

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Workbook.Cells;
 using Workbook.Site.Notebooks;
@@ -13,7 +12,8 @@ namespace Workbook.Site.Running.Host;
 /// <param name="Line">The number of its first line in the cell, from 1.</param>
 internal sealed partial record CellPart(string? Magic, string Text, int Line)
 {
-    private static readonly string[] Magics = ["#!time", "#!who", "#!whos", "#!html", "#!value", "#!set", "#!share"];
+    private static readonly string[] SupportedMagics =
+        ["#!time", "#!who", "#!whos", "#!html", "#!value", "#!set", "#!share"];
 
     /// <summary>The text behind empty lines, so that each line keeps its number.</summary>
     internal string Code => new string('\n', Line - 1) + Text;
@@ -28,58 +28,80 @@ internal sealed partial record CellPart(string? Magic, string Text, int Line)
     internal static IReadOnlyList<CellPart> Of(string source)
     {
         List<CellPart> parts = [];
-        for (var line = 1; source.Length > 0;)
+        var line = 1;
+        while (source.Length > 0)
         {
-            var part = FirstMagic(source) switch
+            var part = FindFirstMagic(source) switch
             {
-                null => new CellPart(null, source, line),
-                { Index: > 0 } later => new(null, source[..later.Index], line),
+                null => new CellPart(Magic: null, source, line),
+                { Index: > 0 } later => new(Magic: null, source[..later.Index], line),
                 var magic => new(magic.Groups["name"].Value, magic.Value, line),
             };
             parts.Add(part);
-            (source, line) = (source[part.Text.Length..], line + part.Text.AsSpan().Count('\n'));
+            source = source[part.Text.Length..];
+            line += part.Text.AsSpan().Count('\n');
         }
 
         return parts;
     }
 
     /// <summary>The error for an unknown command or a malformed package; otherwise null.</summary>
-    internal ErrorOutput? Refusal() => Magic switch
+    internal ErrorOutput? FindError()
     {
-        null => MalformedPackage(),
-        _ when Magics.Contains(Magic) || (CellLanguage.IsCSharp(Magic[2..]) && Text.Trim() == Magic) => null,
-        "#i" => Error("“#i” does not work here: name the package source in a NuGet.Config beside the notebook."),
-        "#!import" => Error("“#!import” does not work here: use #load \"file.csx\"."),
-        _ when CellLanguage.Title(Magic[2..]) is { } language and not "C#" =>
-            Error($"“{Magic}” begins {language}, which does not run here: write this cell in C#."),
-        _ => Error($"“{Text.Trim()}” is not a magic command here: remove it, or use {string.Join(", ", Magics)}."),
-    };
+        if (Magic is null) return FindMalformedPackage();
+        if (SupportedMagics.Contains(Magic)) return null;
+        if (Magic == "#i")
+            return CreateError(
+                "“#i” does not work here: name the package source in a NuGet.Config beside the notebook.");
+        if (Magic == "#!import") return CreateError("“#!import” does not work here: use #load \"file.csx\".");
 
-    internal ErrorOutput Error(string sentence, int linesDown = 0) =>
-        new("Directive", sentence, $"line {Line + linesDown}");
+        var kernel = Magic["#!".Length..];
+        var isCSharp = CellLanguage.IsCSharp(kernel);
+        if (isCSharp && Text.Trim() == Magic) return null;
+        if (!isCSharp && CellLanguage.TitleOf(kernel) is { } language)
+            return CreateError($"“{Magic}” begins {language}, which does not run here: write this cell in C#.");
+
+        var alternatives = string.Join(", ", SupportedMagics);
+        return CreateError($"“{Text.Trim()}” is not a magic command here: remove it, or use {alternatives}.");
+    }
+
+    internal ErrorOutput CreateError(string sentence, int lineOffset = 0) =>
+        new("Directive", sentence, $"line {Line + lineOffset}");
 
     /// <summary>Scripting would read a malformed package as the name of a file.</summary>
-    private ErrorOutput? MalformedPackage() => (
-        from directive in CellEngine.Parse(Text).GetCompilationUnitRoot().GetReferenceDirectives()
-        let written = directive.ToString().Trim()
-        where PackageDirective.IsMeant(written["#r".Length..].TrimStart(' ', '\t', '"'))
-        where directive.ContainsDiagnostics || PackageDirective.Parse(directive.File.ValueText) is null
-        select Error(
-            $"“{(directive.ContainsDiagnostics ? written : directive.File.ValueText)}” "
-                + "is not a valid package reference; write it as #r \"nuget: Name, Version\".",
-            directive.GetLocation().GetLineSpan().StartLinePosition.Line)).FirstOrDefault();
+    private ErrorOutput? FindMalformedPackage()
+    {
+        foreach (var directive in CellEngine.Parse(Text).GetCompilationUnitRoot().GetReferenceDirectives())
+        {
+            var line = directive.ToString().Trim();
+            var argument = line["#r".Length..].TrimStart(' ', '\t', '"');
+            if (!PackageDirective.IsPackageReference(argument)) continue;
+
+            var reference = directive.File.ValueText;
+            if (!directive.ContainsDiagnostics && PackageDirective.Parse(reference) is not null) continue;
+
+            var wrongText = directive.ContainsDiagnostics ? line : reference;
+            return CreateError(
+                $"“{wrongText}” is not a valid package reference; write it as #r \"nuget: Name, Version\".",
+                directive.GetLocation().GetLineSpan().StartLinePosition.Line);
+        }
+
+        return null;
+    }
 
     /// <summary>C#'s parser decides, so a line in a string or a comment is no command.</summary>
-    private static Match? FirstMagic(string source)
+    private static Match? FindFirstMagic(string source)
     {
-        SyntaxNode? root = null;
-        return MagicLines().Matches(source).FirstOrDefault(match =>
-            (root ??= CellEngine.Parse(source).GetRoot()).FindTrivia(match.Groups["name"].Index).IsDirective);
+        var matches = MagicPattern().Matches(source);
+        if (matches.Count == 0) return null;
+
+        var root = CellEngine.Parse(source).GetRoot();
+        return matches.FirstOrDefault(match => root.FindTrivia(match.Groups["name"].Index).IsDirective);
     }
 
     /// <summary>Two commands take the lines up to the next command. The others have one.</summary>
     [GeneratedRegex(
         @"^[ \t]*((?<name>#!(html|value))(?!\S|.* --from-).*(\n(?!#!).*)*|(?<name>#!\S*|#i\b).*)\n?",
         RegexOptions.Multiline)]
-    private static partial Regex MagicLines();
+    private static partial Regex MagicPattern();
 }

@@ -9,52 +9,54 @@ namespace Workbook.Site.Running.Host;
 /// nothing.
 /// </summary>
 /// <param name="cell">The cell's <see cref="RunCell.Id"/>.</param>
-/// <param name="all">The sinks of all cells.</param>
+/// <param name="allSinks">The sinks of all cells.</param>
 /// <param name="input">The cell's input.</param>
-internal sealed class CellSink(int cell, CellSinks all, CellInput input) : ICellSink
+internal sealed class CellSink(int cell, CellSinks allSinks, CellInput input) : ICellSink
 {
     // A crash loses buffered text, so text is buffered only when a cell prints a lot.
-    private const int SentAtOnce = 16 << 10;
-    private const int LongestWait = 8 << 10;
+    private const int UnbufferedBytes = 16 << 10;
+    private const int MaxBufferLength = 8 << 10;
     private const int MaxErrors = 10;
 
     private readonly Lock _lock = new();
-    private readonly StringBuilder _waiting = new();
-    private readonly StartNotebook _limits = all.Limits;
-    private readonly DisplayAllowance _allowance = new(all.Limits.DisplayLimit, all.Limits.DisplayLimitBytes);
-    private readonly Dictionary<long, long> _bytesShown = [];
-    private bool _waitingIsError;
-    private long _printed;
-    private long _dropped;
-    private long _droppedTold;
+    private readonly StringBuilder _buffer = new();
+    private readonly StartNotebook _limits = allSinks.Limits;
+    private readonly DisplayAllowance _allowance =
+        new(allSinks.Limits.DisplayLimit, allSinks.Limits.DisplayLimitBytes);
+    private readonly Dictionary<long, long> _bytesByValueId = [];
+    private bool _bufferIsError;
+    private long _printedBytes;
+    private long _droppedBytes;
+    private long _reportedDroppedBytes;
     private long _withheldBytes;
     private long _withheldValues;
-    private long _withheldTold;
-    private long _errors;
+    private long _reportedWithheldValues;
+    private long _errorCount;
 
     public bool WithPlainText => _limits.WithPlainText;
 
     internal CellInput Input => input;
 
-    public string? WhyNoInput => input.WhyNone;
+    public string? WhyNoInput => input.WhyNoInput;
 
     private int Cell => cell;
 
     /// <summary>Sends the output so far, and waits for a line; null without one.</summary>
-    public string? AskLine(string prompt) => input.Wait(() =>
+    public string? AskLine(string prompt) => input.WaitForLine(() =>
     {
-        all.Flush();
+        allSinks.Flush();
         Send(new LineWanted(prompt));
     });
 
     /// <summary>Reports an exception of the cell's background work.</summary>
-    internal void Fail(ErrorOutput error, bool isUncaught)
+    internal void ReportError(ErrorOutput error, bool isUncaught)
     {
         lock (_lock)
         {
             FlushLocked();
-            if (++_errors <= MaxErrors) Send(new WorkFailed(error, isUncaught));
-            if (_errors == MaxErrors + 1) Print(isError: true, "Further errors of background work are left out.\n");
+            _errorCount++;
+            if (_errorCount <= MaxErrors) Send(new WorkFailed(error, isUncaught));
+            if (_errorCount == MaxErrors + 1) Print(isError: true, "Further errors of background work are left out.\n");
         }
     }
 
@@ -63,7 +65,7 @@ internal sealed class CellSink(int cell, CellSinks all, CellInput input) : ICell
         lock (_lock)
         {
             FlushLocked();
-            if (_withheldValues != _withheldTold) TellWithheld();
+            if (_withheldValues != _reportedWithheldValues) ReportWithheld();
         }
     }
 
@@ -72,23 +74,23 @@ internal sealed class CellSink(int cell, CellSinks all, CellInput input) : ICell
         lock (_lock)
         {
             var bytes = Encoding.UTF8.GetByteCount(text);
-            if (_printed + bytes > _limits.OutputLimitBytes)
+            if (_printedBytes + bytes > _limits.OutputLimitBytes)
             {
-                var kept = Prefix(text, _limits.OutputLimitBytes - _printed);
-                _dropped += bytes - Encoding.UTF8.GetByteCount(kept);
-                text = kept;
-                _printed = _limits.OutputLimitBytes;
+                var prefix = TakePrefix(text, _limits.OutputLimitBytes - _printedBytes);
+                _droppedBytes += bytes - Encoding.UTF8.GetByteCount(prefix);
+                text = prefix;
+                _printedBytes = _limits.OutputLimitBytes;
             }
             else
             {
-                _printed += bytes;
+                _printedBytes += bytes;
             }
 
             if (text.IsEmpty) return;
-            if (isError != _waitingIsError) FlushLocked();
-            _waitingIsError = isError;
-            _waiting.Append(text);
-            if (_printed < SentAtOnce || _waiting.Length >= LongestWait) FlushLocked();
+            if (isError != _bufferIsError) FlushLocked();
+            _bufferIsError = isError;
+            _buffer.Append(text);
+            if (_printedBytes < UnbufferedBytes || _buffer.Length >= MaxBufferLength) FlushLocked();
         }
     }
 
@@ -100,63 +102,66 @@ internal sealed class CellSink(int cell, CellSinks all, CellInput input) : ICell
         {
             FlushLocked();
             // A value that is left out gets a number, too: its updates must not hit another value.
-            var id = all.NextValue();
-            if (Fits(id, data)) Send(new Shown(id, data, isResult));
+            var id = allSinks.CreateValueId();
+            if (TryAdmitValue(id, data)) Send(new Shown(id, data, isResult));
             return id;
         }
     }
 
-    public void ShowAgain(long id, Dictionary<string, string> data)
+    public void UpdateValue(long id, Dictionary<string, string> data)
     {
         lock (_lock)
         {
-            if (_bytesShown.ContainsKey(id) && Fits(id, data))
-                all.Update(new ShownAgain(id, data) { Cell = ((CellSink)CurrentSink.Value).Cell });
+            if (!_bytesByValueId.ContainsKey(id)) return;
+            if (!TryAdmitValue(id, data)) return;
+
+            var caller = (CellSink)CurrentSink.Value;
+            allSinks.QueueUpdate(new ShownAgain(id, data) { Cell = caller.Cell });
         }
     }
 
     /// <summary>An update replaces its value, so only its growth counts.</summary>
-    private bool Fits(long id, Dictionary<string, string> data)
+    private bool TryAdmitValue(long id, Dictionary<string, string> data)
     {
         var bytes = DisplayAllowance.BytesOf(data);
-        var isNew = !_bytesShown.TryGetValue(id, out var before);
-        if (_allowance.Take(bytes - before, isNew))
+        var isNew = !_bytesByValueId.TryGetValue(id, out var oldBytes);
+        if (_allowance.TryReserve(bytes - oldBytes, isNew))
         {
-            _bytesShown[id] = bytes;
+            _bytesByValueId[id] = bytes;
             return true;
         }
 
         _withheldBytes += bytes;
         _withheldValues++;
-        if (_withheldTold == 0) TellWithheld();
+        if (_reportedWithheldValues == 0) ReportWithheld();
         return false;
     }
 
-    private void Send(CellReport report) => all.Send(report with { Cell = cell });
+    private void Send(CellReport report) => allSinks.Send(report with { Cell = cell });
 
-    private void TellWithheld()
+    private void ReportWithheld()
     {
         Send(new Withheld(_withheldValues, _withheldBytes));
-        _withheldTold = _withheldValues;
+        _reportedWithheldValues = _withheldValues;
     }
 
     private void FlushLocked()
     {
-        if (_waiting.Length > 0)
+        if (_buffer.Length > 0)
         {
-            Send(new Printed(_waitingIsError, _waiting.ToString()));
-            _waiting.Clear();
+            Send(new Printed(_bufferIsError, _buffer.ToString()));
+            _buffer.Clear();
         }
 
-        if (_dropped != _droppedTold)
+        if (_droppedBytes != _reportedDroppedBytes)
         {
-            Send(new Dropped(_dropped));
-            _droppedTold = _dropped;
+            Send(new Dropped(_droppedBytes));
+            _reportedDroppedBytes = _droppedBytes;
         }
     }
 
     /// <summary>As much of the text as fits into some bytes, never half a character.</summary>
-    private static ReadOnlySpan<char> Prefix(ReadOnlySpan<char> text, long bytes)
+    private static ReadOnlySpan<char> TakePrefix(ReadOnlySpan<char> text, long bytes)
     {
         var length = 0;
         foreach (var rune in text.EnumerateRunes())

@@ -14,16 +14,17 @@ internal sealed class CellSinks
     private const double UpdateBytesPerSecond = 4 << 20;
     private static readonly TimeSpan SendInterval = TimeSpan.FromMilliseconds(50);
 
-    private readonly ConcurrentDictionary<int, CellSink> _sinks = [];
-    private readonly Dictionary<long, ShownAgain> _updates = [];
-    private readonly Lock _updating = new();
+    private readonly ConcurrentDictionary<int, CellSink> _sinksByCellId = [];
+    private readonly Dictionary<long, ShownAgain> _updatesByValueId = [];
+    private readonly Lock _updateLock = new();
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private TimeSpan _updatesDue;
-    private long _shown;
+    private long _lastValueId;
 
     internal CellSinks(Action<HostReport> send, StartNotebook limits)
     {
-        (Send, Limits) = (send, limits);
+        Send = send;
+        Limits = limits;
         // Output can't start a timer itself: a simulation would take that for an escape.
         _ = FlushForeverAsync();
     }
@@ -33,19 +34,24 @@ internal sealed class CellSinks
     internal StartNotebook Limits { get; }
 
     /// <summary>Makes the sink of a cell that is about to run.</summary>
-    internal CellSink Add(RunCell cell, CancellationToken interrupt) =>
-        _sinks[cell.Id] = new CellSink(cell.Id, this, new CellInput(cell.MayAsk, interrupt));
+    internal CellSink Add(RunCell cell, CancellationToken interrupt)
+    {
+        var sink = new CellSink(cell.Id, this, new CellInput(cell.MayAsk, interrupt));
+        _sinksByCellId[cell.Id] = sink;
+        return sink;
+    }
 
-    internal void Give(GiveLine given) => _sinks.GetValueOrDefault(given.Cell)?.Input.Give(given.Line);
+    internal void DeliverLine(GiveLine input) =>
+        _sinksByCellId.GetValueOrDefault(input.Cell)?.Input.AddLine(input.Line);
 
     /// <summary>A new number for a shown value.</summary>
-    internal long NextValue() => Interlocked.Increment(ref _shown);
+    internal long CreateValueId() => Interlocked.Increment(ref _lastValueId);
 
-    internal void Update(ShownAgain update)
+    internal void QueueUpdate(ShownAgain update)
     {
-        lock (_updating)
+        lock (_updateLock)
         {
-            _updates[update.Id] = update;
+            _updatesByValueId[update.Id] = update;
             SendUpdates(evenIfEarly: false);
         }
     }
@@ -71,17 +77,18 @@ internal sealed class CellSinks
 
     private void Flush(bool evenIfEarly)
     {
-        foreach (var (_, sink) in _sinks) sink.Flush();
-        lock (_updating) SendUpdates(evenIfEarly);
+        foreach (var (_, sink) in _sinksByCellId) sink.Flush();
+        lock (_updateLock) SendUpdates(evenIfEarly);
     }
 
     private void SendUpdates(bool evenIfEarly)
     {
-        if (_updates.Count == 0 || (!evenIfEarly && _clock.Elapsed < _updatesDue)) return;
-        foreach (var update in _updates.Values) Send(update);
-        var bytes = _updates.Values.Sum(update => DisplayAllowance.BytesOf(update.Data));
-        var seconds = (_updates.Count / UpdatesPerSecond) + (bytes / UpdateBytesPerSecond);
+        if (_updatesByValueId.Count == 0) return;
+        if (!evenIfEarly && _clock.Elapsed < _updatesDue) return;
+        foreach (var update in _updatesByValueId.Values) Send(update);
+        var bytes = _updatesByValueId.Values.Sum(update => DisplayAllowance.BytesOf(update.Data));
+        var seconds = (_updatesByValueId.Count / UpdatesPerSecond) + (bytes / UpdateBytesPerSecond);
         _updatesDue = _clock.Elapsed + SendInterval + TimeSpan.FromSeconds(seconds);
-        _updates.Clear();
+        _updatesByValueId.Clear();
     }
 }

@@ -8,7 +8,7 @@ namespace Workbook.Site.Running.Host;
 /// <param name="Source">The code, after blanks that keep all lines and positions.</param>
 internal sealed partial record DraftPart(int? Cell, int Start, string Source)
 {
-    internal static IEnumerable<DraftPart> In(string source, int cell)
+    internal static IEnumerable<DraftPart> SplitCell(string source, int cell)
     {
         var blanks = "";
         // The added line gives the cursor a part, even in an empty cell or below a command.
@@ -16,12 +16,13 @@ internal sealed partial record DraftPart(int? Cell, int Start, string Source)
         {
             if (part.Magic is null) yield return new(cell, blanks.Length, blanks + part.Text);
             // Only a run finds the variable's type. The compiler allows any use of an unknown type.
-            if (part.Magic is "#!set" or "#!share" && SharedVariable().Match(part.Text) is { Success: true } shared)
-                yield return new(null, 0, $"TypeOfSharedValue {shared.Groups["name"].Value};");
+            var declaresVariable = part.Magic is "#!set" or "#!share";
+            if (declaresVariable && SharedVariablePattern().Match(part.Text) is { Success: true } shared)
+                yield return new(Cell: null, Start: 0, $"TypeOfSharedValue {shared.Groups["name"].Value};");
             blanks += string.Concat(part.Text.Select(letter => letter == '\n' ? '\n' : ' '));
         }
     }
 
     [GeneratedRegex(@"#!.*--(name|as) +\x22?(?<name>\w+)|#!share( +--\S+ +\S+)* +(?<name>\w+)")]
-    private static partial Regex SharedVariable();
+    private static partial Regex SharedVariablePattern();
 }

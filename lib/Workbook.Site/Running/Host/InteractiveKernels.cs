@@ -5,6 +5,7 @@ using Microsoft.DotNet.Interactive;
 using Microsoft.DotNet.Interactive.Commands;
 using Microsoft.DotNet.Interactive.CSharp;
 using Microsoft.DotNet.Interactive.Events;
+using Microsoft.DotNet.Interactive.Formatting;
 using Microsoft.DotNet.Interactive.Utility;
 using Workbook.Cells;
 
@@ -25,7 +26,7 @@ internal sealed partial class InteractiveKernels
     internal InteractiveKernels() => ConsoleOutput.Subscribe(_ => Disposable.Empty);
 
     /// <summary>Most notebooks have no magic command, so these start on first use.</summary>
-    private CompositeKernel ForMagics => field ??= StartForMagics();
+    private CompositeKernel MagicKernel => field ??= StartMagicKernel();
 
     /// <summary>Runs C#. If the code does not compile, the same state comes back.</summary>
     /// <exception cref="OperationCanceledException">The code was interrupted.</exception>
@@ -57,12 +58,12 @@ internal sealed partial class InteractiveKernels
     internal async Task<(ScriptState State, string? Error)> RunMagicAsync(
         CellPart magic, ScriptState state, ScriptOptions options, CancellationToken interrupt)
     {
-        var csharp = ForMagics.OfType<CSharpKernel>().Single();
+        var csharp = MagicKernel.OfType<CSharpKernel>().Single();
         csharp.ContinueFrom(state, options);
-        var events = (await ForMagics.SendAsync(CommandOf(magic), interrupt)).Events;
+        var events = (await MagicKernel.SendAsync(CommandOf(magic), interrupt)).Events;
         interrupt.ThrowIfCancellationRequested();
         foreach (var shown in events.OfType<DisplayedValueProduced>()) ValueForms.Show(shown.FormattedValues);
-        var error = events.OfType<CommandFailed>().Select(Sentence).FirstOrDefault();
+        var error = events.OfType<CommandFailed>().Select(SummarizeFailure).FirstOrDefault();
         if (magic.Magic == "#!share" && csharp.ScriptState == state)
             error ??= $"“{magic.Command}” finds no such value: check its name.";
         return (csharp.ScriptState, error);
@@ -71,25 +72,25 @@ internal sealed partial class InteractiveKernels
     /// <summary>The package's parser would end a value at a line such as <c>#r a</c>.</summary>
     private static KernelCommand CommandOf(CellPart magic)
     {
-        return magic.Body != "" && Option("--name") is { } name
-            ? new SendValue(name, null, new(Option("--mime-type") ?? "text/plain", magic.Body), "value")
-            : new SubmitCode(magic.Text.Trim());
+        if (magic.Body == "" || FindOption("--name") is not { } name) return new SubmitCode(magic.Text.Trim());
+        var formattedValue = new FormattedValue(FindOption("--mime-type") ?? "text/plain", magic.Body);
+        return new SendValue(name, value: null, formattedValue, targetKernelName: "value");
 
-        string? Option(string option) => magic.Command.Split([' ', '"'], StringSplitOptions.RemoveEmptyEntries)
+        string? FindOption(string option) => magic.Command.Split([' ', '"'], StringSplitOptions.RemoveEmptyEntries)
             .SkipWhile(word => word != option).ElementAtOrDefault(1);
     }
 
-    private static string Sentence(CommandFailed failed) =>
-        ErrorPrefix().Replace(failed.Exception?.Message ?? failed.Message, "").Split('\n')[0].Trim();
+    private static string SummarizeFailure(CommandFailed failed) =>
+        ErrorPrefixPattern().Replace(failed.Exception?.Message ?? failed.Message, "").Split('\n')[0].Trim();
 
-    private static CompositeKernel StartForMagics()
+    private static CompositeKernel StartMagicKernel()
     {
-        CompositeKernel all = [new CSharpKernel().UseValueSharing(), new KeyValueStoreKernel()];
-        all.DefaultKernelName = "csharp";
-        return all;
+        CompositeKernel kernel = [new CSharpKernel().UseValueSharing(), new KeyValueStoreKernel()];
+        kernel.DefaultKernelName = "csharp";
+        return kernel;
     }
 
     /// <summary>The kernel counts lines from the command, so its place would mislead.</summary>
     [GeneratedRegex(@"^\(\d+,\d+\): error \w+: ")]
-    private static partial Regex ErrorPrefix();
+    private static partial Regex ErrorPrefixPattern();
 }

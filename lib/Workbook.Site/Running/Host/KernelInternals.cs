@@ -14,17 +14,17 @@ internal static class KernelInternals
     internal static void ContinueFrom(this CSharpKernel kernel, ScriptState state, ScriptOptions options)
     {
         SetState(kernel, state);
-        Options(kernel) = options;
+        OptionsOf(kernel) = options;
         // The kernel replaces the resolvers whenever it notices another working directory.
-        WorkingDirectory(kernel) = Directory.GetCurrentDirectory();
+        WorkingDirectoryOf(kernel) = Directory.GetCurrentDirectory();
     }
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "set_ScriptState")]
     private static extern void SetState(CSharpKernel kernel, ScriptState state);
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_scriptOptions")]
-    private static extern ref ScriptOptions Options(CSharpKernel kernel);
+    private static extern ref ScriptOptions OptionsOf(CSharpKernel kernel);
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_workingDirectory")]
-    private static extern ref string WorkingDirectory(CSharpKernel kernel);
+    private static extern ref string WorkingDirectoryOf(CSharpKernel kernel);
 }

@@ -25,7 +25,11 @@ internal sealed class LibraryContext : AssemblyLoadContext
 
     /// <summary>The library, and all assemblies beside it that its cells can use.</summary>
     internal IReadOnlyList<Assembly> LoadAll() =>
-        [.. LibraryFiles.With(Library.Location).Where(file => !AssemblyFiles.IsOwn(file)).Select(LoadFromAssemblyPath)];
+    [
+        .. LibraryFiles.With(Library.Location)
+            .Where(file => !AssemblyFiles.IsOwn(file))
+            .Select(LoadFromAssemblyPath),
+    ];
 
     /// <summary>Cells share this program's own assemblies, so the library must, too.</summary>
     protected override Assembly? Load(AssemblyName assemblyName)

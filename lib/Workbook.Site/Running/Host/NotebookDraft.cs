@@ -16,79 +16,87 @@ namespace Workbook.Site.Running.Host;
 internal sealed class NotebookDraft(string folder, PackageRestore restore)
 {
     /// <summary>The parts from the top. An edit drops its own part, and those below it.</summary>
-    private readonly List<Submission> _compiled = [];
+    private readonly List<Submission> _submissions = [];
 
     internal HostAnswer Answer(CellEngine engine, AskAboutDraft question)
     {
-        var position = question.Position;
-        var parts = Compile(engine, question.Cells).Where(made => made.Part.Cell == question.Cells.Count - 1);
-        if (question.Topic == DraftTopic.Errors) return new ErrorsFound([.. parts.SelectMany(made => made.Errors)]);
-        var code = parts
-            .LastOrDefault(made => made.Part.Start <= position && position < made.Part.Source.Length)?.Code;
-        HostAnswer? answer = code is null ? null : question.Topic switch
-        {
-            DraftTopic.Complete => CodeHelp.Complete(code, position),
-            DraftTopic.Explain when CodeHelp.SymbolAt(code, position) is not null => CodeHelp.Explain(code, position),
-            DraftTopic.Signatures => SignatureHelp.At(code, position),
-            DraftTopic.Definition when CodeHelp.SymbolAt(code, position) is { } symbol => Definition(code, symbol),
-            _ => null,
-        };
-        return answer ?? new NoAnswer();
+        var lastCell = question.Cells.Count - 1;
+        var submissions = Compile(engine, question.Cells).Where(submission => submission.Part.Cell == lastCell);
+        if (question.Topic == DraftTopic.Errors)
+            return new ErrorsFound([.. submissions.SelectMany(submission => submission.Errors)]);
+
+        var atCursor = submissions.LastOrDefault(submission => submission.Contains(question.Position));
+        if (atCursor is null) return new NoAnswer();
+        return AnswerAt(atCursor.Code, question.Position, question.Topic) ?? new NoAnswer();
     }
+
+    private HostAnswer? AnswerAt(Compilation code, int position, DraftTopic topic) => topic switch
+    {
+        DraftTopic.Complete => CodeHelp.Complete(code, position),
+        DraftTopic.Explain when CodeHelp.SymbolAt(code, position) is not null => CodeHelp.Explain(code, position),
+        DraftTopic.Signatures => SignatureHelp.At(code, position),
+        DraftTopic.Definition when CodeHelp.SymbolAt(code, position) is { } symbol => FindDefinition(code, symbol),
+        _ => null,
+    };
 
     private List<Submission> Compile(CellEngine engine, IReadOnlyList<string> cells)
     {
-        var parts = cells.SelectMany(DraftPart.In).ToList();
+        var parts = cells.SelectMany(DraftPart.SplitCell).ToList();
         List<PackageDirective> packages = [];
         var knowsAllNames = true;
         foreach (var (index, part) in parts.Index())
         {
-            var named = PackageDirective.In(part.Source).Except(packages).ToList();
-            packages.AddRange(named);
+            var newPackages = PackageDirective.FindAll(part.Source).Except(packages).ToList();
+            packages.AddRange(newPackages);
             // Typing never fetches a package, because half a name may be somebody else's package.
-            var restored = named.Count > 0 ? restore.Latest(packages) : null;
-            knowsAllNames &= named.Count == 0 || restored is not null;
-            var files = LibraryFiles.NamedIn(part.Source, folder).Concat(restored?.Assemblies ?? []);
-            var stamp = string.Concat(files.Select(file => (file, File.GetLastWriteTimeUtc(file).Ticks)));
-            if (index < _compiled.Count && _compiled[index].Part == part && _compiled[index].Stamp == stamp) continue;
+            var restored = newPackages.Count > 0 ? restore.FindCachedResult(packages) : null;
+            if (newPackages.Count > 0 && restored is null) knowsAllNames = false;
 
-            _compiled.RemoveRange(index, _compiled.Count - index);
-            var code = Continue(engine, part, restored?.Without(Library()) ?? []);
-            _compiled.Add(new Submission(part, stamp, code, knowsAllNames));
+            var files = LibraryFiles.FindReferencedFiles(part.Source, folder).Concat(restored?.Assemblies ?? []);
+            var stamp = string.Concat(files.Select(file => (file, File.GetLastWriteTimeUtc(file).Ticks)));
+            var cached = _submissions.ElementAtOrDefault(index);
+            if (cached is not null && cached.Part == part && cached.Stamp == stamp) continue;
+
+            _submissions.RemoveRange(index, _submissions.Count - index);
+            var code = CompilePart(engine, part, restored?.ListAssembliesExcept(ListLibraryFiles()) ?? []);
+            _submissions.Add(new Submission(part, stamp, code, knowsAllNames));
         }
 
-        return _compiled[..parts.Count];
+        return _submissions[..parts.Count];
     }
 
     /// <summary>The files that the workbook's library has brought so far.</summary>
-    private IEnumerable<string> Library() => _compiled
-        .SelectMany(made => made.Code.DirectiveReferences.OfType<PortableExecutableReference>())
-        .Select(reference => reference.FilePath!).Where(LibraryFiles.IsWorkbook).SelectMany(LibraryFiles.With);
+    private IEnumerable<string> ListLibraryFiles() => _submissions
+        .SelectMany(submission => submission.Code.DirectiveReferences.OfType<PortableExecutableReference>())
+        .Select(reference => reference.FilePath!)
+        .Where(LibraryFiles.IsWorkbook)
+        .SelectMany(LibraryFiles.With);
 
     /// <summary>A script can't continue from code with errors, but a compilation can.</summary>
-    private Compilation Continue(CellEngine engine, DraftPart part, IEnumerable<string> assemblies)
+    private Compilation CompilePart(CellEngine engine, DraftPart part, IEnumerable<string> assemblies)
     {
-        var code = engine.Preview(PackageDirective.LeaveOut(part.Source))
+        var code = engine.CompileDraft(PackageDirective.CommentOut(part.Source))
             .AddReferences(assemblies.Select(AssemblyFiles.Reference));
-        return _compiled is [.., var above]
-            ? code.WithScriptCompilationInfo(code.ScriptCompilationInfo!.WithPreviousScriptCompilation(above.Code))
-            : code;
+        if (_submissions.Count == 0) return code;
+
+        var scriptInfo = code.ScriptCompilationInfo!.WithPreviousScriptCompilation(_submissions[^1].Code);
+        return code.WithScriptCompilationInfo(scriptInfo);
     }
 
-    private DefinitionFound? Definition(Compilation code, ISymbol symbol)
+    private DefinitionFound? FindDefinition(Compilation code, ISymbol symbol)
     {
         if (symbol.Locations is [{ IsInSource: true } location, ..])
         {
             var start = location.GetLineSpan().StartLinePosition;
-            var cell = _compiled.Find(made => made.Code.SyntaxTrees.Last() == location.SourceTree)?.Part.Cell;
-            return cell is null ? null : new(null, cell, start.Line, start.Character);
+            var owner = _submissions.Find(submission => submission.Code.SyntaxTrees.Last() == location.SourceTree);
+            if (owner?.Part.Cell is not { } cell) return null;
+            return new(File: null, cell, start.Line, start.Character);
         }
 
-        return RepositoryRoot.Around(folder) is { } root
-            && SymbolTable.LibraryOf(symbol, code) is { } library
-            && new SourceLinks(root).Find(symbol, library) is { } place
-                ? new(Path.GetFullPath(place.Path, root), null, place.Line - 1, 0)
-                : null;
+        if (RepositoryRoot.Around(folder) is not { } root) return null;
+        if (SymbolTable.LibraryOf(symbol, code) is not { } library) return null;
+        if (new SourceLinks(root).Find(symbol, library) is not { } place) return null;
+        return new(Path.GetFullPath(place.Path, root), Cell: null, place.Line - 1, Column: 0);
     }
 
     /// <param name="Part">The text.</param>
@@ -99,12 +107,20 @@ internal sealed class NotebookDraft(string folder, PackageRestore restore)
     {
         private IReadOnlyList<CodeError>? _errors;
 
-        internal IReadOnlyList<CodeError> Errors => _errors ??=
-        [
-            .. from error in KnowsAllNames ? Code.GetDiagnostics() : Code.GetParseDiagnostics()
-               where error.Severity == DiagnosticSeverity.Error && error.Location.SourceTree == Code.SyntaxTrees.Last()
-               let span = error.Location.SourceSpan
-               select new CodeError(span.Start, span.End, error.Id, CompilerErrors.From(Code, [error])[0].Message),
-        ];
+        internal IReadOnlyList<CodeError> Errors => _errors ??= [.. FindErrors()];
+
+        internal bool Contains(int position) => Part.Start <= position && position < Part.Source.Length;
+
+        private IEnumerable<CodeError> FindErrors()
+        {
+            var diagnostics = KnowsAllNames ? Code.GetDiagnostics() : Code.GetParseDiagnostics();
+            foreach (var error in diagnostics.Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error))
+            {
+                if (error.Location.SourceTree != Code.SyntaxTrees.Last()) continue;
+                var span = error.Location.SourceSpan;
+                var message = CompilerErrors.From(Code, [error])[0].Message;
+                yield return new CodeError(span.Start, span.End, error.Id, message);
+            }
+        }
     }
 }

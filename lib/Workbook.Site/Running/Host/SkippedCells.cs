@@ -12,31 +12,32 @@ internal sealed class SkippedCells
 {
     // The errors for missing names, types and namespaces; and for missing members, which may be
     // extension methods.
-    private static readonly HashSet<string> MissingName = ["CS0103", "CS0246", "CS0234", "CS0012"];
-    private static readonly HashSet<string> MissingMember = ["CS1061", "CS0117", "CS1929"];
+    private static readonly HashSet<string> MissingNameErrors = ["CS0103", "CS0246", "CS0234", "CS0012"];
+    private static readonly HashSet<string> MissingMemberErrors = ["CS1061", "CS0117", "CS1929"];
 
-    private readonly HashSet<string> _names = [];
+    private readonly HashSet<string> _skippedNames = [];
     private readonly HashSet<string> _failedNames = [];
     private string? _reason;
 
-    /// <param name="declared">The names that a skipped cell would have declared.</param>
+    /// <param name="declaredNames">The names that a skipped cell would have declared.</param>
     /// <param name="reason">Why it was skipped.</param>
-    internal void Remember(IEnumerable<string> declared, string reason)
+    internal void RememberSkip(IEnumerable<string> declaredNames, string reason)
     {
         _reason ??= reason;
-        _names.UnionWith(declared);
+        _skippedNames.UnionWith(declaredNames);
     }
 
-    /// <param name="declared">The names that a failed cell should have declared.</param>
-    internal void RememberFailure(IEnumerable<string> declared) => _failedNames.UnionWith(declared);
+    /// <param name="declaredNames">The names that a failed cell should have declared.</param>
+    internal void RememberFailure(IEnumerable<string> declaredNames) => _failedNames.UnionWith(declaredNames);
 
     /// <summary>
     /// Why a cell with these errors is to be skipped, or null when the errors are its own.
     /// </summary>
-    internal string? ReasonToSkip(IReadOnlyList<Diagnostic> errors, IReadOnlyList<string> tags)
+    internal string? FindReasonToSkip(IReadOnlyList<Diagnostic> errors, IReadOnlyList<string> tags)
     {
         var isEcosystem = tags.Contains(CellTag.Ecosystem);
-        return errors.All(error => Explains(error.Id, NameAt(error.Location), isEcosystem)) ? _reason : null;
+        var areAllExplained = errors.All(error => IsCausedBySkip(error.Id, NameAt(error.Location), isEcosystem));
+        return areAllExplained ? _reason : null;
     }
 
     /// <summary>
@@ -45,10 +46,10 @@ internal sealed class SkippedCells
     /// which start with a small letter. A missing member could be an extension method, but that
     /// excuse counts only in an <c>ecosystem</c> cell.
     /// </summary>
-    private bool Explains(string id, string name, bool isEcosystem)
+    private bool IsCausedBySkip(string id, string name, bool isEcosystem)
     {
-        if (_names.Contains(name)) return true;
-        var isMissing = MissingName.Contains(id) || (isEcosystem && MissingMember.Contains(id));
+        if (_skippedNames.Contains(name)) return true;
+        var isMissing = MissingNameErrors.Contains(id) || (isEcosystem && MissingMemberErrors.Contains(id));
         return isMissing && char.IsUpper(name.FirstOrDefault()) && !_failedNames.Contains(name);
     }
 
@@ -59,7 +60,7 @@ internal sealed class SkippedCells
     }
 
     /// <summary>The names that a cell declares.</summary>
-    internal static IEnumerable<string> Declared(SyntaxTree tree)
+    internal static IEnumerable<string> ListDeclaredNames(SyntaxTree tree)
     {
         foreach (var node in tree.GetRoot().DescendantNodes())
         {

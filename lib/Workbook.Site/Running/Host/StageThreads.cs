@@ -10,25 +10,25 @@ namespace Workbook.Site.Running.Host;
 internal sealed class StageThreads
 {
     /// <summary>The cell that loaded each compilation. A stage's name ends in such a key.</summary>
-    private readonly ConcurrentDictionary<string, CellSink> _loaders = [];
+    private readonly ConcurrentDictionary<string, CellSink> _sinksByCompilation = [];
 
     internal StageThreads()
     {
-        AppContext.SetData("Workbook.AdoptThread", new Action<string, CancellationToken>(Adopt));
+        AppContext.SetData("Workbook.AdoptThread", new Action<string, CancellationToken>(AdoptThread));
         AppDomain.CurrentDomain.AssemblyLoad += (_, loaded) =>
         {
             if (!loaded.LoadedAssembly.IsDynamic && LatestCell is { } cell)
-                _loaders[$"{loaded.LoadedAssembly.ManifestModule.ModuleVersionId:N}"] = cell;
+                _sinksByCompilation[$"{loaded.LoadedAssembly.ManifestModule.ModuleVersionId:N}"] = cell;
         };
     }
 
     /// <summary>The cell that is being compiled or run, or that ran last.</summary>
     internal CellSink? LatestCell { get; set; }
 
-    private void Adopt(string compilation, CancellationToken interrupt)
+    private void AdoptThread(string compilation, CancellationToken interrupt)
     {
         // A reader's stage may print or read, which must not disturb the cell that runs now.
-        if (_loaders.TryGetValue(compilation, out var cell)) CurrentSink.Join(cell);
-        Interruption.Obey(interrupt);
+        if (_sinksByCompilation.TryGetValue(compilation, out var cell)) CurrentSink.JoinCell(cell);
+        Interruption.SetToken(interrupt);
     }
 }

@@ -15,25 +15,26 @@ internal static class AssetsFile
         // Two targets: the framework alone, and the framework on this machine, which comes last.
         var target = root["targets"]!.AsObject().Last().Value!.AsObject();
         var assemblies = new List<string>();
-        var natives = new SortedSet<string>(StringComparer.Ordinal);
+        var nativeFolders = new SortedSet<string>(StringComparer.Ordinal);
         foreach (var (name, library) in target)
         {
             if (root["libraries"]?[name]?["path"]?.GetValue<string>() is not { } packagePath) continue;
-            assemblies.AddRange(Files(library!, "runtime").Where(IsAssembly)
-                .Select(file => Find(folders, packagePath, file)));
-            natives.UnionWith(
-                Files(library!, "native").Select(file => Path.GetDirectoryName(Find(folders, packagePath, file))!));
+            foreach (var file in ListFiles(library!, "runtime").Where(IsAssembly))
+                assemblies.Add(FindFile(folders, packagePath, file));
+            foreach (var file in ListFiles(library!, "native"))
+                nativeFolders.Add(Path.GetDirectoryName(FindFile(folders, packagePath, file))!);
         }
 
-        return new RestoredPackages(directives, assemblies, [.. natives]);
+        return new RestoredPackages(directives, assemblies, [.. nativeFolders]);
     }
 
-    private static IEnumerable<string> Files(JsonNode library, string kind) =>
+    /// <summary>NuGet marks an empty folder with a file <c>_._</c>, which is left out.</summary>
+    private static IEnumerable<string> ListFiles(JsonNode library, string kind) =>
         library[kind]?.AsObject().Select(file => file.Key).Where(file => Path.GetFileName(file) != "_._") ?? [];
 
     private static bool IsAssembly(string file) => file.EndsWith(".dll", StringComparison.OrdinalIgnoreCase);
 
-    private static string Find(List<string> folders, string packagePath, string file)
+    private static string FindFile(List<string> folders, string packagePath, string file)
     {
         var paths = folders.Select(folder => Path.GetFullPath(Path.Combine(folder, packagePath, file))).ToList();
         return paths.Find(File.Exists)

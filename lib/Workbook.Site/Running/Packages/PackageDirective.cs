@@ -25,30 +25,39 @@ internal sealed partial record PackageDirective(string Text, string Name, string
     /// The packages that a cell needs restored, in order; directives that can't be understood are
     /// not among them.
     /// </summary>
-    internal static IReadOnlyList<PackageDirective> In(string source) =>
-        source.Contains(Prefix, StringComparison.OrdinalIgnoreCase)
-            ? [.. Line().Matches(source).Select(match => Parse(match.Groups["text"].Value)).OfType<PackageDirective>()
-                .Where(package => !package.IsForCharts)]
-            : [];
+    internal static IReadOnlyList<PackageDirective> FindAll(string source)
+    {
+        if (!source.Contains(Prefix, StringComparison.OrdinalIgnoreCase)) return [];
+        var packages = LinePattern().Matches(source)
+            .Select(match => Parse(match.Groups["text"].Value))
+            .OfType<PackageDirective>();
+        return [.. packages.Where(package => !package.IsForCharts)];
+    }
 
     /// <summary>Parses the text between the quotes; null when it names no valid package.</summary>
-    internal static PackageDirective? Parse(string text) =>
-        Pattern().Match(text) is { Success: true, Groups: var groups }
-            ? new PackageDirective(
-                text, groups["name"].Value, groups["version"] is { Success: true, Value: var version } ? version : null)
-            : null;
+    internal static PackageDirective? Parse(string text)
+    {
+        var match = ReferencePattern().Match(text);
+        if (!match.Success) return null;
+
+        var version = match.Groups["version"];
+        return new PackageDirective(text, match.Groups["name"].Value, version.Success ? version.Value : null);
+    }
 
     /// <summary>Comments out the packages that need a restore. All positions stay.</summary>
-    internal static string LeaveOut(string source) =>
-        Line().Replace(source, line => In(line.Value) is [] ? line.Value : "//" + line.Value[2..]);
+    internal static string CommentOut(string source) => LinePattern().Replace(source, line =>
+    {
+        var needsRestore = FindAll(line.Value).Count > 0;
+        return needsRestore ? "//" + line.Value["//".Length..] : line.Value;
+    });
 
     /// <summary>Whether the text between the quotes names a package, and not a file.</summary>
-    internal static bool IsMeant(string text) =>
+    internal static bool IsPackageReference(string text) =>
         text.TrimStart().StartsWith(Prefix, StringComparison.OrdinalIgnoreCase);
 
     [GeneratedRegex(
         @"^[ \t]*#r[ \t]+\x22(?<text>nuget:[^\x22\r\n]*)\x22", RegexOptions.Multiline | RegexOptions.IgnoreCase)]
-    private static partial Regex Line();
+    private static partial Regex LinePattern();
 
     /// <summary>
     /// A version may be a range, <c>[1.0, 2.0)</c>, or leave its end open, <c>1.*</c>.
@@ -56,5 +65,5 @@ internal sealed partial record PackageDirective(string Text, string Name, string
     [GeneratedRegex(
         @"^nuget:[ \t]*(?<name>\w+([.-]\w+)*)[ \t]*(,[ \t]*(?<version>[0-9*][0-9A-Za-z.+*-]*|[\[(][0-9A-Za-z.+*, \t-]+[\])])[ \t]*)?$",
         RegexOptions.IgnoreCase)]
-    private static partial Regex Pattern();
+    private static partial Regex ReferencePattern();
 }

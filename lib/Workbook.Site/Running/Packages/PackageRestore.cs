@@ -14,7 +14,7 @@ internal sealed record RestoreResult(RestoredPackages? Packages, string? Problem
 internal sealed class PackageRestore(string notebookFolder, RunOptions options)
 {
     /// <summary>Two notebooks that want the same wait for one restore.</summary>
-    private static readonly Dictionary<string, SharedRestore> Running = [];
+    private static readonly Dictionary<string, SharedRestore> RestoresByKey = [];
 
     private readonly string _cacheFolder = options.PackageCacheFolder
         ?? Path.Combine(
@@ -24,32 +24,41 @@ internal sealed class PackageRestore(string notebookFolder, RunOptions options)
         IReadOnlyList<PackageDirective> packages, CancellationToken cancellationToken)
     {
         var project = new RestoreProject(notebookFolder, packages);
-        var file = CacheFile(project);
-        if (project.IsRepeatable && ReadCache(file) is { } known)
-            return new RestoreResult(known with { Directives = [.. packages.Select(package => package.Text)] }, null);
-        var restore = Join(project.Key, stop => RestoreNowAsync(project, file, stop));
+        var file = CacheFileOf(project);
+        if (project.IsRepeatable && ReadCache(file) is { } cached)
+        {
+            var directives = packages.Select(package => package.Text).ToList();
+            return new RestoreResult(cached with { Directives = directives }, Problem: null);
+        }
+
+        var restore = JoinRestore(project.Key, stop => RestoreNowAsync(project, file, stop));
         try
         {
             return await restore.Result.WaitAsync(cancellationToken);
         }
         finally
         {
-            await LeaveAsync(project.Key, restore);
+            await LeaveRestoreAsync(project.Key, restore);
         }
     }
 
     /// <summary>The result of the latest restore of these packages; null without one.</summary>
-    internal RestoredPackages? Latest(IReadOnlyList<PackageDirective> packages) =>
-        ReadCache(CacheFile(new RestoreProject(notebookFolder, packages)));
+    internal RestoredPackages? FindCachedResult(IReadOnlyList<PackageDirective> packages) =>
+        ReadCache(CacheFileOf(new RestoreProject(notebookFolder, packages)));
 
-    private string CacheFile(RestoreProject project) => Path.Combine(_cacheFolder, project.Key + ".json");
+    private string CacheFileOf(RestoreProject project) => Path.Combine(_cacheFolder, project.Key + ".json");
 
-    private static SharedRestore Join(string key, Func<CancellationToken, Task<RestoreResult>> begin)
+    private static SharedRestore JoinRestore(string key, Func<CancellationToken, Task<RestoreResult>> begin)
     {
-        lock (Running)
+        lock (RestoresByKey)
         {
-            if (!Running.TryGetValue(key, out var restore)) Running[key] = restore = new SharedRestore(begin);
-            restore.Waiting++;
+            if (!RestoresByKey.TryGetValue(key, out var restore))
+            {
+                restore = new SharedRestore(begin);
+                RestoresByKey[key] = restore;
+            }
+
+            restore.WaiterCount++;
             return restore;
         }
     }
@@ -57,12 +66,13 @@ internal sealed class PackageRestore(string notebookFolder, RunOptions options)
     /// <summary>
     /// The last one to leave ends the restore, and waits until its process is gone.
     /// </summary>
-    private static async Task LeaveAsync(string key, SharedRestore restore)
+    private static async Task LeaveRestoreAsync(string key, SharedRestore restore)
     {
-        lock (Running)
+        lock (RestoresByKey)
         {
-            if (--restore.Waiting > 0) return;
-            Running.Remove(key);
+            restore.WaiterCount--;
+            if (restore.WaiterCount > 0) return;
+            RestoresByKey.Remove(key);
         }
 
         await restore.EndAsync();
@@ -76,20 +86,23 @@ internal sealed class PackageRestore(string notebookFolder, RunOptions options)
             project.Write(folder);
             var sources = DotNet.Property("RestoreRootConfigDirectory", notebookFolder);
             var restore = DotNet.Command(folder, "restore", RestoreProject.FileName, sources);
-            if (await restore.RunAsync(options.RestoreTimeout, stop) is not var (exitCode, output, errors))
-                return Failed(project, $"it took longer than {Durations.Seconds(options.RestoreTimeout)}.");
-            if (project.Problem(exitCode, output + errors) is { } problem) return Failed(project, problem + ".");
+            var result = await restore.RunAsync(options.RestoreTimeout, stop);
+            if (result is null)
+                return CreateFailure(project, $"it took longer than {Durations.Seconds(options.RestoreTimeout)}.");
+            var problem = project.FindProblem(result.ExitCode, result.StandardOutput + result.StandardError);
+            if (problem is not null) return CreateFailure(project, problem + ".");
+
             var directives = project.Packages.Select(package => package.Text).ToList();
             var restored = AssetsFile.Read(Path.Combine(folder, "obj", "project.assets.json"), directives);
             WriteCache(cacheFile, restored);
-            return new RestoreResult(restored, null);
+            return new RestoreResult(restored, Problem: null);
         }
         catch (Exception error) when (error is IOException
             or UnauthorizedAccessException
             or JsonException
             or System.ComponentModel.Win32Exception)
         {
-            return Failed(project, error.Message);
+            return CreateFailure(project, error.Message);
         }
         finally
         {
@@ -97,17 +110,17 @@ internal sealed class PackageRestore(string notebookFolder, RunOptions options)
         }
     }
 
-    private static RestoreResult Failed(RestoreProject project, string why) =>
-        new(null, $"{project.Names} could not be restored: {why}");
+    private static RestoreResult CreateFailure(RestoreProject project, string reason) =>
+        new(Packages: null, $"{project.Names} could not be restored: {reason}");
 
     private static RestoredPackages? ReadCache(string file)
     {
         try
         {
             using var stream = File.OpenRead(file);
-            var known = JsonSerializer.Deserialize(stream, ProtocolJson.Default.RestoredPackages);
+            var cached = JsonSerializer.Deserialize(stream, ProtocolJson.Default.RestoredPackages);
             // Someone may have emptied the packages folder since.
-            return known?.Assemblies.All(File.Exists) == true ? known : null;
+            return cached?.Assemblies.All(File.Exists) == true ? cached : null;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException)
         {
@@ -118,9 +131,10 @@ internal sealed class PackageRestore(string notebookFolder, RunOptions options)
     private void WriteCache(string file, RestoredPackages restored)
     {
         Directory.CreateDirectory(_cacheFolder);
-        var half = $"{file}.{Guid.NewGuid():N}";
-        File.WriteAllBytes(half, JsonSerializer.SerializeToUtf8Bytes(restored, ProtocolJson.Default.RestoredPackages));
-        BusyFiles.MoveFile(half, file);
+        var temporaryFile = $"{file}.{Guid.NewGuid():N}";
+        var json = JsonSerializer.SerializeToUtf8Bytes(restored, ProtocolJson.Default.RestoredPackages);
+        File.WriteAllBytes(temporaryFile, json);
+        BusyFiles.MoveFile(temporaryFile, file);
     }
 
     /// <summary>A running restore, and the number of callers that wait for it.</summary>
@@ -133,7 +147,7 @@ internal sealed class PackageRestore(string notebookFolder, RunOptions options)
 
         public Task<RestoreResult> Result { get; }
 
-        public int Waiting { get; set; }
+        public int WaiterCount { get; set; }
 
         public async Task EndAsync()
         {

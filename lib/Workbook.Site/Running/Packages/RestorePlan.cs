@@ -9,47 +9,47 @@ namespace Workbook.Site.Running.Packages;
 /// </summary>
 internal sealed class RestorePlan
 {
-    private readonly Dictionary<string, Task<RestoreResult>> _results = [];
+    private readonly Dictionary<string, Task<RestoreResult>> _resultsByCellId = [];
 
     internal RestorePlan(IReadOnlyList<Cell> cells, PackageRestore restore, CancellationToken cancellationToken)
     {
-        var before = Task.FromResult<IReadOnlyList<PackageDirective>>([]);
+        var earlierPackages = Task.FromResult<IReadOnlyList<PackageDirective>>([]);
         foreach (var cell in cells)
         {
-            if (PackageDirective.In(cell.Source) is not { Count: > 0 } packages) continue;
-            Names[cell.Id] = string.Join(", ", packages);
-            var result = RestoreAsync(before, packages, restore, cancellationToken);
-            _results[cell.Id] = result;
-            before = WithAsync(before, packages, result);
+            if (PackageDirective.FindAll(cell.Source) is not { Count: > 0 } packages) continue;
+            NamesByCellId[cell.Id] = string.Join(", ", packages);
+            var result = RestoreAsync(earlierPackages, packages, restore, cancellationToken);
+            _resultsByCellId[cell.Id] = result;
+            earlierPackages = AppendIfRestoredAsync(earlierPackages, packages, result);
         }
     }
 
     /// <summary>The packages that a cell asks for, by the cell's id.</summary>
-    internal Dictionary<string, string> Names { get; } = [];
+    internal Dictionary<string, string> NamesByCellId { get; } = [];
 
     /// <summary>The result of restoring a cell's packages; null when it asks for none.</summary>
-    internal Task<RestoreResult>? For(Cell cell) => _results.GetValueOrDefault(cell.Id);
+    internal Task<RestoreResult>? For(Cell cell) => _resultsByCellId.GetValueOrDefault(cell.Id);
 
     /// <summary>Waits until all restores have ended, successfully or not.</summary>
-    internal async Task EndedAsync() =>
-        await ((Task)Task.WhenAll(_results.Values)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    internal async Task WaitForAllAsync() =>
+        await ((Task)Task.WhenAll(_resultsByCellId.Values)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     private static async Task<RestoreResult> RestoreAsync(
-        Task<IReadOnlyList<PackageDirective>> before,
+        Task<IReadOnlyList<PackageDirective>> earlierPackages,
         IReadOnlyList<PackageDirective> packages,
         PackageRestore restore,
         CancellationToken cancellationToken)
     {
-        var earlier = await before;
+        var earlier = await earlierPackages;
         return await restore.RestoreAsync([.. earlier, .. packages], cancellationToken);
     }
 
-    private static async Task<IReadOnlyList<PackageDirective>> WithAsync(
-        Task<IReadOnlyList<PackageDirective>> before,
+    private static async Task<IReadOnlyList<PackageDirective>> AppendIfRestoredAsync(
+        Task<IReadOnlyList<PackageDirective>> earlierPackages,
         IReadOnlyList<PackageDirective> packages,
         Task<RestoreResult> result)
     {
-        var earlier = await before;
+        var earlier = await earlierPackages;
         return (await result).Problem is null ? [.. earlier, .. packages] : earlier;
     }
 }
