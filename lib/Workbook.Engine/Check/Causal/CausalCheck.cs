@@ -111,7 +111,8 @@ internal sealed class CausalCheck
     /// </summary>
     private List<int>? Circle(List<int>[] after)
     {
-        var (open, done) = (new int[_steps.Count], 0);
+        var open = new int[_steps.Count];
+        var done = 0;
         foreach (var next in after.SelectMany(next => next)) open[next]++;
         var ready = new Queue<int>(Enumerable.Range(0, _steps.Count).Where(step => open[step] == 0));
         foreach (var step in ready) _past[step] ??= new int[_sessions.Count];
@@ -190,7 +191,8 @@ internal sealed class CausalCheck
     /// <summary>The shortest chain from a step to a later one.</summary>
     private List<int> Way(int from, int to)
     {
-        var (before, next) = (new Dictionary<int, int> { [from] = from }, new Queue<int>([from]));
+        var before = new Dictionary<int, int> { [from] = from };
+        var next = new Queue<int>([from]);
         while (next.TryDequeue(out var step) && step != to)
         {
             foreach (var after in _after[step])

@@ -83,7 +83,8 @@ public sealed partial class CausalHistory : IDisplay
     /// </summary>
     public CausalHistory Smallest()
     {
-        var (kept, whole) = (Operations.ToList(), IsCausal());
+        var kept = Operations.ToList();
+        var whole = IsCausal();
         if (whole.Verdict == Verdict.No)
             Thinning.Thin(kept, group => IsAlike(new CausalHistory(kept.Except(group)).IsCausal()), () => false);
         return new CausalHistory(kept);

@@ -75,7 +75,8 @@ public sealed record ForkConsistency : IDisplay
     /// </exception>
     public BoxDiagram Picture()
     {
-        var (boxes, links) = (new List<DiagramBox>(), new List<DiagramLink>());
+        var boxes = new List<DiagramBox>();
+        var links = new List<DiagramLink>();
         var row = 0;
         Place(
             Tree ?? throw new InvalidOperationException("Only a history that is fork consistent has a tree."), 0, null);

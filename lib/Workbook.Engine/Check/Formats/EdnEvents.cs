@@ -9,7 +9,8 @@ internal static class EdnEvents
     public static IEnumerable<RecordedEvent> Read(string text)
     {
         var edn = new EdnText(text);
-        var (closing, from) = ('\0', 0);
+        var closing = '\0';
+        var from = 0;
         while (!edn.AtEnd())
         {
             if (edn.SkipTag()) continue;
@@ -42,7 +43,9 @@ internal static class EdnEvents
 
     private static RecordedEvent Event(EdnText edn)
     {
-        var (members, from, start) = (new EventMembers(edn.Line), edn.Line, edn.Place);
+        var members = new EventMembers(edn.Line);
+        var from = edn.Line;
+        var start = edn.Place;
         edn.Skip();
         while (edn.GoesOn('}', from))
         {

@@ -20,7 +20,8 @@ internal static class Excerpt
     /// <summary>Some operations of JSON that has one object for each.</summary>
     public static string OfOperations(string text, Func<int, bool> isKept)
     {
-        var (json, places) = (new JsonText(text), new List<(int, int)>());
+        var json = new JsonText(text);
+        var places = new List<(int, int)>();
         for (var number = 0; json.Next([]); number++)
         {
             if (isKept(number)) places.Add(json.Place);

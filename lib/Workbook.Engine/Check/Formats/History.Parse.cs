@@ -103,7 +103,8 @@ public sealed partial class History
     /// </summary>
     private static History Whole(IEnumerable<(Operation Operation, int Line)> read)
     {
-        var (operations, lines) = (new List<Operation>(), new List<int>());
+        var operations = new List<Operation>();
+        var lines = new List<int>();
         foreach (var (operation, line) in read)
         {
             operations.Add(operation);

@@ -24,7 +24,8 @@ internal static partial class LogEvents
 
     private static IEnumerable<RecordedEvent> ReadBare(string text)
     {
-        var (pool, mayContinue) = (new TextPool(), false);
+        var pool = new TextPool();
+        var mayContinue = false;
         foreach (var (number, line) in Texts.Lines(text))
         {
             var fields = line.Span.Trim();
@@ -38,7 +39,8 @@ internal static partial class LogEvents
 
     private static IEnumerable<RecordedEvent> ReadLog(string text)
     {
-        var (pool, hasEvents) = (new TextPool(), false);
+        var pool = new TextPool();
+        var hasEvents = false;
         foreach (var (number, line) in Texts.Lines(text))
         {
             var loggers = EventLogger().EnumerateMatches(line.Span);

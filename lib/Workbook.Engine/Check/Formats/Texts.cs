@@ -77,7 +77,9 @@ internal static class Texts
     /// <summary>Splits a text at separators, except inside quotes or brackets.</summary>
     public static List<string> Pieces(ReadOnlySpan<char> text, ReadOnlySpan<char> separators)
     {
-        var (pieces, from, depth) = (new List<string>(), 0, 0);
+        var pieces = new List<string>();
+        var from = 0;
+        var depth = 0;
         for (var at = 0; at < text.Length; at++)
         {
             if (text[at] == '"')

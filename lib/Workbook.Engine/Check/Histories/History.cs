@@ -64,7 +64,8 @@ public sealed partial class History
         HistoryError? first = null;
         for (var at = 1; at < order.Length; at++)
         {
-            var (before, after) = (operations[order[at - 1]], operations[order[at]]);
+            var before = operations[order[at - 1]];
+            var after = operations[order[at]];
             if (before.Client != after.Client || before.Returned <= after.Invoked) continue;
             if (first is { } found && found.Index <= order[at]) continue;
             first = new(

@@ -56,7 +56,8 @@ internal static class HistoryGaps
 
     private static string? Of(IEnumerable<(string? Key, bool Observes, bool Changes)> steps)
     {
-        var (observed, changed) = (new HashSet<string?>(), new HashSet<string?>());
+        var observed = new HashSet<string?>();
+        var changed = new HashSet<string?>();
         foreach (var (key, observes, changes) in steps)
         {
             if (observes) observed.Add(key);

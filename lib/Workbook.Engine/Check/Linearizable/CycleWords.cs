@@ -41,7 +41,8 @@ internal sealed class CycleWords(IReadOnlyList<Constraint> cycle, Model? model =
 
     private string Sentence(Constraint step)
     {
-        var (first, second) = (Name(step.First), Name(step.Second));
+        var first = Name(step.First);
+        var second = Name(step.Second);
         if (step.Kind == ConstraintKind.Time) return $"{first} ends before {second} begins.";
         return step.Rule switch
         {
@@ -56,7 +57,8 @@ internal sealed class CycleWords(IReadOnlyList<Constraint> cycle, Model? model =
     /// <param name="way">Leads from a write to a read of another value.</param>
     private string ReadLater(IReadOnlyList<Constraint> way)
     {
-        var (write, read) = (way[0].First, way[^1].Second);
+        var write = way[0].First;
+        var read = way[^1].Second;
         return way switch
         {
             [{ Kind: ConstraintKind.Time }] => $"{Reads(read)} after {Name(write)} has ended",

@@ -61,7 +61,8 @@ internal sealed class LinearizabilityCheck(History history, Model model, SearchL
     private Linearizability Together()
     {
         var verdicts = _verdicts.OfType<PartVerdict>().ToList();
-        var (steps, situations) = (verdicts.Sum(verdict => verdict.Steps), verdicts.Sum(verdict => verdict.Situations));
+        var steps = verdicts.Sum(verdict => verdict.Steps);
+        var situations = verdicts.Sum(verdict => verdict.Situations);
         var broken = Array.FindIndex(_verdicts, verdict => verdict?.End == SearchEnd.NoOrder);
         if (broken >= 0)
         {

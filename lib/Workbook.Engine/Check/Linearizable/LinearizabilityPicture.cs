@@ -48,7 +48,8 @@ internal static class LinearizabilityPicture
     {
         var places = new Dictionary<Operation, int>(ReferenceEqualityComparer.Instance);
         foreach (var (place, operation) in order.Index()) places.TryAdd(operation, place + 1);
-        var (origin, standOut) = (Origin(shown), core.ToHashSet(ReferenceEqualityComparer.Instance));
+        var origin = Origin(shown);
+        var standOut = core.ToHashSet(ReferenceEqualityComparer.Instance);
         return shown.ConvertAll(operation => Bar(operation, origin, places, standOut));
     }
 
@@ -94,8 +95,8 @@ internal static class LinearizabilityPicture
             .ToList();
         if (part.Count <= ClientTimeline.DefaultShown) return part;
         var known = core.ToHashSet(ReferenceEqualityComparer.Instance);
-        var (first, last) =
-            (Math.Max(0, part.FindIndex(known.Contains) - Around), part.FindLastIndex(known.Contains) + Around);
+        var first = Math.Max(0, part.FindIndex(known.Contains) - Around);
+        var last = part.FindLastIndex(known.Contains) + Around;
         return last - first < ClientTimeline.DefaultShown ? part.Skip(first).Take(last - first + 1) : core;
     }
 

@@ -55,7 +55,8 @@ internal sealed class SmallestHistory
     /// <summary>The number of returns up to the first that no order gets past.</summary>
     private int FirstWithoutOrder()
     {
-        var (possible, impossible) = (0, _returns.Count);
+        var possible = 0;
+        var impossible = _returns.Count;
         while (impossible - possible > 1)
         {
             var middle = (possible + impossible) / 2;

@@ -33,7 +33,8 @@ internal sealed class SmallestPart
     /// <param name="stop">Returns true to stop with the result so far.</param>
     public SmallestPart(IReadOnlyList<Operation> part, Operation stuck, Model model, Func<bool>? stop)
     {
-        (_model, _stop) = (model, stop);
+        _model = model;
+        _stop = stop;
         _part =
             [.. part.Where(operation => operation.Invoked <= stuck.Returned).OrderBy(operation => operation.Invoked)];
         _entries = [.. _part.Select(operation => Entry.Of(operation) with

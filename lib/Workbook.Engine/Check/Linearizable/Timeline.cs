@@ -101,7 +101,8 @@ internal sealed class Timeline
 
         // An optional operation can't matter if it changes nothing, or was invoked after the last
         // return.
-        var (kept, meanings) = (new Entry[entries.Length], new int[entries.Length]);
+        var kept = new Entry[entries.Length];
+        var meanings = new int[entries.Length];
         var count = 0;
         foreach (var entry in entries)
         {

@@ -20,7 +20,9 @@ internal sealed class ValueOrder
 
     private ValueOrder(List<Operation> operations, Access[] accesses, int[] writer)
     {
-        (_operations, _accesses, _writer) = (operations, accesses, writer);
+        _operations = operations;
+        _accesses = accesses;
+        _writer = writer;
         _edge = new int[operations.Count, operations.Count];
     }
 

@@ -183,7 +183,10 @@ internal sealed class DistinctQueue
             while (next < full.Count && full[next].From < take.Returned) next++;
             var moment = next > 0 && full[next - 1].Until > take.Returned ? full[next - 1].From : take.Returned;
             if (moment < empty.TakenFrom) _why ??= NeverEmpty(empty);
-            (empty.PutFrom, empty.PutUntil, empty.TakenFrom, empty.TakenUntil) = (moment, moment, moment, moment);
+            empty.PutFrom = moment;
+            empty.PutUntil = moment;
+            empty.TakenFrom = moment;
+            empty.TakenUntil = moment;
         }
 
         _elements.AddRange(_empties);
@@ -193,7 +196,8 @@ internal sealed class DistinctQueue
     {
         var puts = new Line(_elements, element => element.PutFrom, element => element.PutUntil);
         var takes = new Line(_elements, element => element.TakenFrom, element => element.TakenUntil);
-        var (ready, order) = (new Queue<Element>(), new List<Element>());
+        var ready = new Queue<Element>();
+        var order = new List<Element>();
         while (order.Count < _elements.Count)
         {
             foreach (var element in puts.Next().Concat(takes.Next())) Pass(element);
@@ -224,7 +228,8 @@ internal sealed class DistinctQueue
         // Unanswered dequeues at the end need not have happened.
         var needed = order.FindLastIndex(element => element.Take is { Outcome: Outcome.Ok });
         var points = new List<(long At, Operation Operation)>();
-        var (put, taken) = (long.MinValue, long.MinValue);
+        var put = long.MinValue;
+        var taken = long.MinValue;
         foreach (var (place, element) in order.Index())
         {
             put = Math.Max(put, element.PutFrom);

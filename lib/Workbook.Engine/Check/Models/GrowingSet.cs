@@ -85,8 +85,8 @@ internal sealed class GrowingSet
                 continue;
             }
 
-            var (element, answer) = (Named(operation.Argument),
-                operation is { Outcome: Outcome.Ok, Result: { } result } ? Model.Truth(result) : null);
+            var element = Named(operation.Argument);
+            var answer = operation is { Outcome: Outcome.Ok, Result: { } result } ? Model.Truth(result) : null;
             switch (function, answer)
             {
                 case (FunctionNames.Contains, "true") or (FunctionNames.Add, "false"):
@@ -138,7 +138,8 @@ internal sealed class GrowingSet
     /// </summary>
     private void Place(List<(Operation Operation, List<Element> Elements)> reads)
     {
-        var (newest, last) = (None, None);
+        var newest = None;
+        var last = None;
         reads.Sort((left, right) => (left.Elements.Count, left.Operation.Invoked)
             .CompareTo((right.Elements.Count, right.Operation.Invoked)));
         for (var read = 0; read < reads.Count; read++)
@@ -197,7 +198,8 @@ internal sealed class GrowingSet
         // Skip the steps that the results already imply, to get a shorter cycle.
         var steps = new List<Placed> { way[0] };
         while (steps[^1] != way[^1]) steps.Add(way.FindLast(next => steps[^1].Precedes(next)));
-        var (later, earlier) = (steps[0].Operation, steps[^1].Operation);
+        var later = steps[0].Operation;
+        var earlier = steps[^1].Operation;
         List<Constraint> circle =
         [
             new(earlier, later, ConstraintKind.Time),
@@ -230,9 +232,10 @@ internal sealed class GrowingSet
         (Operation Operation, List<Element> Elements) read, (Operation Operation, List<Element> Elements) other)
     {
         if (other.Operation.Precedes(read.Operation)) (read, other) = (other, read);
-        var (first, second) =
-            (read.Elements.Except(other.Elements).First().Name, other.Elements.Except(read.Elements).First().Name);
-        var (who, whoElse) = (read.Operation.Named, other.Operation.Named);
+        var first = read.Elements.Except(other.Elements).First().Name;
+        var second = other.Elements.Except(read.Elements).First().Name;
+        var who = read.Operation.Named;
+        var whoElse = other.Operation.Named;
         return new(read.Operation.Precedes(other.Operation)
             ? $"{first} was seen by {who}; {whoElse} began later, and does not see it."
             : $"{who} sees {first} and not {second}, but {whoElse} sees {second} and not {first}.")

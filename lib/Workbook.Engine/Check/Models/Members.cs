@@ -24,14 +24,16 @@ internal sealed class Members : IEquatable<Members>
         (_first, _second) = (before._first ^ Word(toggled, 0), before._second ^ Word(toggled, 1));
         if (_toggles < MaxToggles) return;
         _bits = BitsWith(toggled);
-        (_before, _toggles) = (null, 0);
+        _before = null;
+        _toggles = 0;
     }
 
     public static Members Of(IEnumerable<int> elements)
     {
         var distinct = elements.ToHashSet();
         var bits = new ulong[distinct.Count == 0 ? 0 : (distinct.Max() >> 6) + 1];
-        var (first, second) = (0UL, 0UL);
+        var first = 0UL;
+        var second = 0UL;
         foreach (var element in distinct)
         {
             bits[element >> 6] |= 1UL << element;

@@ -59,7 +59,8 @@ internal sealed class ObservedTexts
     /// </summary>
     public bool MayGrow(int state, int to)
     {
-        var (from, into) = (_states[state], _states[to]);
+        var from = _states[state];
+        var into = _states[to];
         return from.First <= into.First && into.First < from.End && from.Length <= into.Length;
     }
 

@@ -105,7 +105,8 @@ internal sealed class QueueModel(params IReadOnlyList<string?> initial)
         {
             var after = identity.Then((uint)value);
             if (_numbers.TryGetValue(after, out var number)) return number;
-            var (before, jump) = (_elements[last], _elements[_elements[last].Jump]);
+            var before = _elements[last];
+            var jump = _elements[_elements[last].Jump];
             var far = before.Depth - jump.Depth == jump.Depth - _elements[jump.Jump].Depth ? jump.Jump : last;
             _elements.Add(new(value, last, far, before.Depth + 1));
             while (_powers.Count <= after.Length) _powers.Add(_powers[^1].Next());

@@ -11,7 +11,8 @@ internal static class UnreadParts
     /// <param name="first">The first operation of the history.</param>
     public static string? Of(Model model, Operation operation, Operation first)
     {
-        var (function, result) = (FunctionNames.Name(operation), operation.Result);
+        var function = FunctionNames.Name(operation);
+        var result = operation.Result;
         if (operation.Key is null != first.Key is null)
             return $"of {first} and {operation}, only one has a key; give every operation a key, or none";
         if (operation.Expected is not null && function != FunctionNames.CompareAndSet)

@@ -92,7 +92,8 @@ internal sealed class Interleavings
     /// <summary>After a no: the longest start of an order, and why no client can go on.</summary>
     public string DeadEnd()
     {
-        var (situation, order) = (_deepest!.Situation, Longest);
+        var situation = _deepest!.Situation;
+        var order = Longest;
         var stuck = Enumerable.Range(0, _clients).Select(lane => Next(situation, lane)).OfType<Call>().Select(call =>
             $"{call.Operation.Named} cannot come next, because "
                 + $"{call.Operation.Key ?? $"the {_noun}"} "

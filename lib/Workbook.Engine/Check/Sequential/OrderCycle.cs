@@ -108,7 +108,8 @@ internal sealed class OrderCycle
     /// <summary>The shortest chain of at least one arrow between two operations.</summary>
     private List<Arrow>? Way(int from, int to)
     {
-        var (reachedBy, open) = (new Arrow?[_operations.Count], new Queue<int>([from]));
+        var reachedBy = new Arrow?[_operations.Count];
+        var open = new Queue<int>([from]);
         while (reachedBy[to] is null && open.TryDequeue(out var at))
         {
             foreach (var arrow in _arrows[at].Where(arrow => reachedBy[arrow.Second] is null))

@@ -134,7 +134,9 @@ internal sealed class SequentialCheck(History history, Model model, SearchLimits
 
     private SequentialConsistency Explained(Interleavings whole)
     {
-        var (core, search, clock) = (_operations.ToList(), whole, new SearchClock(limits.Time));
+        var core = _operations.ToList();
+        var search = whole;
+        var clock = new SearchClock(limits.Time);
         Thinning.Thin(core, LeaveOut, clock.HasEnded);
         return new(Verdict.No, history) { Core = core, Reason = OrderCycle.Reason(core, model) ?? search.DeadEnd() };
 

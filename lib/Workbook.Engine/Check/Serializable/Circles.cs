@@ -50,7 +50,8 @@ internal sealed class Circles(PrecedenceGraph graph)
     private List<Edge>? From(int start, PrecedenceKind first, PrecedenceKind others, int[] tangle, int longest)
     {
         _search++;
-        var (current, next) = (new List<int> { start }, new List<int>());
+        var current = new List<int> { start };
+        var next = new List<int>();
         for (var steps = 1; steps <= longest && current.Count > 0; steps++)
         {
             var kinds = steps == 1 ? first : others;

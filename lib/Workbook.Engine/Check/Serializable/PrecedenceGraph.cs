@@ -101,8 +101,13 @@ internal sealed class PrecedenceGraph(int transactions)
     /// </summary>
     public int[] Tangles(PrecedenceKind kinds)
     {
-        var (tangle, low, number) = (new int[Nodes], new int[Nodes], new int[Nodes]);
-        var (path, open, count, tangles) = (new Stack<(int Node, int Next)>(), new Stack<int>(), 0, 0);
+        var tangle = new int[Nodes];
+        var low = new int[Nodes];
+        var number = new int[Nodes];
+        var path = new Stack<(int Node, int Next)>();
+        var open = new Stack<int>();
+        var count = 0;
+        var tangles = 0;
         for (var root = 0; root < Nodes; root++)
         {
             if (number[root] == 0) Enter(root);

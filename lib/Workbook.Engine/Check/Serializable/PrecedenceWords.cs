@@ -6,14 +6,17 @@ internal sealed class PrecedenceWords(
 {
     public Precedence Say(Edge edge)
     {
-        var (first, second) = (known.Transaction(edge.From), known.Transaction(edge.To));
+        var first = known.Transaction(edge.From);
+        var second = known.Transaction(edge.To);
         if (edge.Because == PrecedenceKind.RealTime)
             return new(first, second, edge.Because,
                 $"{first.Name} finished at {history.Moment(first.Returned)}, "
                     + $"before {second.Name} began at {history.Moment(second.Invoked)}.");
 
         var record = readings.Records[edge.Key];
-        var (earlier, later, key) = (first.Name, second.Name, record.Name);
+        var earlier = first.Name;
+        var later = second.Name;
+        var key = record.Name;
         var because = (edge.Because, record.IsList) switch
         {
             (PrecedenceKind.WriteRead, false) => $"{later} read {key} = {Seen(second, record)}, which {earlier} wrote",

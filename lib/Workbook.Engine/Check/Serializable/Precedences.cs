@@ -86,7 +86,8 @@ internal sealed class Precedences
         var ends = new int[_readings.Records.Count];
         foreach (var touch in _readings.Touches) ends[touch.Key]++;
         for (var key = 1; key < ends.Length; key++) ends[key] += ends[key - 1];
-        var (sorted, starts) = (new Touch[_readings.Touches.Count], (int[])ends.Clone());
+        var sorted = new Touch[_readings.Touches.Count];
+        var starts = (int[])ends.Clone();
         for (var at = sorted.Length - 1; at >= 0; at--)
             sorted[--starts[_readings.Touches[at].Key]] = _readings.Touches[at];
         return [.. starts.Select((start, key) => new ArraySegment<Touch>(sorted, start, ends[key] - start))];
@@ -99,7 +100,8 @@ internal sealed class Precedences
         var writers = _readings.Records[key].Writers;
         for (var place = 1; place < writers.Count; place++)
             Graph.Add(_nodes[writers[place - 1]], _nodes[writers[place]], PrecedenceKind.WriteWrite, key);
-        var (readers, later) = (new List<int>(), new List<int>());
+        var readers = new List<int>();
+        var later = new List<int>();
         foreach (var touch in touches)
         {
             var node = _nodes[touch.Transaction];
@@ -197,7 +199,8 @@ internal sealed class Precedences
             .Where(indexed => all[indexed.Item].Outcome != TransactionOutcome.Unknown)
             .OrderBy(indexed => all[indexed.Item].Returned)
             .ToList();
-        var (over, junction) = (0, -1);
+        var over = 0;
+        var junction = -1;
         foreach (var (node, transaction) in Transactions.Index())
         {
             for (; over < returns.Count && all[returns[over].Item].Returned < all[transaction].Invoked; over++)

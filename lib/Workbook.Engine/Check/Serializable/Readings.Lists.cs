@@ -121,7 +121,8 @@ internal sealed partial class Readings
             if (place == 0) place = int.MaxValue;
             if (places.TryGetValue(append.Key, out var before) && before.Place > place)
             {
-                var (first, second) = (Texts.Quoted(before.Value), Texts.Quoted(append.Value));
+                var first = Texts.Quoted(before.Value);
+                var second = Texts.Quoted(append.Value);
                 Fails(
                     $"{Name(transaction)} appended {first} to {append.Key} and then {second}, but {second} was read without {first} before it.",
                     transaction);

@@ -24,7 +24,8 @@ internal sealed partial class SerialOrder
     private bool Resolve(List<Wait> deadlock)
     {
         var guesses = GuessesOf(deadlock);
-        var (swappable, settled) = (new List<Succession>(), new List<Succession>());
+        var swappable = new List<Succession>();
+        var settled = new List<Succession>();
         foreach (var began in deadlock.Select(wait => wait.Began).OfType<Succession>().Distinct())
         {
             switch (RuledOut(began), RuledOut(began.Swapped))
@@ -101,7 +102,8 @@ internal sealed partial class SerialOrder
     private HashSet<Choice>? Path(int from, IReadOnlyList<int> any)
     {
         var after = HasRun(from) ? _place[from] : int.MaxValue;
-        var (reached, open) = (new Dictionary<int, (int? Next, Wait By)>(), new Queue<int>());
+        var reached = new Dictionary<int, (int? Next, Wait By)>();
+        var open = new Queue<int>();
         foreach (var node in any) Look(new(node), null);
         while (!reached.ContainsKey(from) && open.TryDequeue(out var node))
         {

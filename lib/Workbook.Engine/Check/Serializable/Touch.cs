@@ -61,7 +61,10 @@ internal sealed class Record(string name)
 
     public void Meet(int transaction, int touch)
     {
-        (Transaction, Touch, Known, KnownLength) = (transaction, touch, null, -1);
+        Transaction = transaction;
+        Touch = touch;
+        Known = null;
+        KnownLength = -1;
         Own.Clear();
     }
 }

@@ -67,7 +67,8 @@ internal static class TransactionEvents
     {
         if (pair.End is not { } end) return;
         var isOk = end.Type == EventType.Ok;
-        var (asked, answered) = (Steps(pair.Call), Steps(end));
+        var asked = Steps(pair.Call);
+        var answered = Steps(end);
         var fits = answered is null ? !isOk || asked?.Exists(step => step.Function == TransactionFunction.Read) != true
             : asked is null || asked.SequenceEqual(answered);
         if (!fits)
@@ -136,7 +137,8 @@ internal static class TransactionEvents
         if (!IsOperation(item))
             throw new HistoryFormatException(line,
                 $"'{Texts.Shown(item.ToText())}' is no operation of a transaction; there are [:r :x 1], [:w :x 2] and [:append :y 3].");
-        var (function, record) = (Function(item.Items![0].Text)!.Value, item.Items[1].ToText()!);
+        var function = Function(item.Items![0].Text)!.Value;
+        var record = item.Items[1].ToText()!;
         var value = item.Items.Length > 2 ? item.Items[2] : Datum.Nil;
         return function == TransactionFunction.Read && value is { Kind: DatumKind.List, Items: { } elements }
             ? new(function, record) { Elements = Array.ConvertAll(elements, element => element.ToText() ?? "nil") }

@@ -58,7 +58,8 @@ internal sealed class TransactionExplanation(Func<Message, string, bool> returns
     private List<TraceRecord> Causes(List<TraceRecord> trace, Serializability seen, IEnumerable<string> servers)
     {
         var unusual = trace.Remarks().Where(remark => !isRoutine(remark));
-        var (names, keys) = (seen.Core.Select(transaction => transaction.Name), seen.Cycle.Select(step => step.Key));
+        var names = seen.Core.Select(transaction => transaction.Name);
+        var keys = seen.Cycle.Select(step => step.Key);
         var named = unusual.Reverse().RemarksOn(names, keys.Concat(servers)).OnePerVerb().Take(2).ToList();
         return named.Count > 0 ? named : [.. unusual.RemarksOn(keys).Take(1)];
     }

@@ -56,8 +56,9 @@ internal sealed class TransactionLine
 
     public static TransactionHistory Read(string text)
     {
-        var (transactions, initially, others) =
-            (new List<RecordedTransaction>(), new Dictionary<string, string>(), (string?)"0");
+        var transactions = new List<RecordedTransaction>();
+        var initially = new Dictionary<string, string>();
+        var others = (string?)"0";
         foreach (var (number, line) in Texts.Lines(text))
         {
             var colon = Colon(line.Span);
@@ -128,7 +129,9 @@ internal sealed class TransactionLine
     private RecordedTransaction Heading()
     {
         var words = _tokens.ConvertAll(token => token.Text);
-        var (from, to, isTimed) = (0L, 0L, words.Count > 1 && Times(words[^1], out _, out _));
+        var from = 0L;
+        var to = 0L;
+        var isTimed = words.Count > 1 && Times(words[^1], out _, out _);
         if (isTimed)
         {
             Times(words[^1], out from, out to);

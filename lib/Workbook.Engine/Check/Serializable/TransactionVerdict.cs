@@ -107,7 +107,8 @@ public abstract record TransactionVerdict : IDisplay
     public IReadOnlyList<RecordedTransaction> Smallest(SearchLimits? limits = null)
     {
         if (Verdict != Verdict.No) return [];
-        var (kept, clock) = (History.Transactions.Reverse().ToList(), new SearchClock((limits ?? new()).Time));
+        var kept = History.Transactions.Reverse().ToList();
+        var clock = new SearchClock((limits ?? new()).Time);
         Thinning.Thin(kept, group => IsAlike(Of(History.Only(kept.Except(group)), limits)), clock.HasEnded);
         return kept;
 
