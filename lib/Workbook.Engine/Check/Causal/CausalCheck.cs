@@ -8,20 +8,20 @@ namespace Workbook.Check;
 internal sealed class CausalCheck
 {
     private readonly IReadOnlyList<CausalOperation> _steps;
-    private readonly int[] _session;
-    private readonly int[] _place;
-    private readonly List<int>[] _after;
+    private readonly int[] _sessionOfStep;
+    private readonly int[] _indexInSession;
+    private readonly List<int>[] _successors;
     private readonly List<List<int>> _sessions = [];
-    private readonly Dictionary<(string Key, string Value), int> _puts = [];
-    private readonly Dictionary<(string Key, int Session), List<int>> _putsIn = [];
+    private readonly Dictionary<(string Key, string Value), int> _putByValue = [];
+    private readonly Dictionary<(string Key, int Session), List<int>> _putIndexesByKeyAndSession = [];
 
     // Each step's vector clock: the number of steps of each session that come before it.
-    private readonly int[][] _past;
+    private readonly int[][] _vectorClocks;
 
     public CausalCheck(IReadOnlyList<CausalOperation> steps)
     {
-        (_steps, _session, _place, _past) = (steps, new int[steps.Count], new int[steps.Count], new int[steps.Count][]);
-        _after = [.. steps.Select(_ => new List<int>())];
+        (_steps, _sessionOfStep, _indexInSession, _vectorClocks) = (steps, new int[steps.Count], new int[steps.Count], new int[steps.Count][]);
+        _successors = [.. steps.Select(_ => new List<int>())];
         var names = new Dictionary<string, int>(StringComparer.Ordinal);
         for (var step = 0; step < steps.Count; step++)
         {
@@ -31,15 +31,15 @@ internal sealed class CausalCheck
                 _sessions.Add([]);
             }
 
-            (_session[step], _place[step]) = (session, _sessions[session].Count);
-            if (_sessions[session] is [.., var before]) _after[before].Add(step);
+            (_sessionOfStep[step], _indexInSession[step]) = (session, _sessions[session].Count);
+            if (_sessions[session] is [.., var before]) _successors[before].Add(step);
             _sessions[session].Add(step);
             if (!steps[step].IsPut) continue;
             foreach (var (key, value) in steps[step].Values)
             {
-                _puts[(key, value!)] = step;
-                if (!_putsIn.TryGetValue((key, session), out var puts)) _putsIn[(key, session)] = puts = [];
-                puts.Add(_place[step]);
+                _putByValue[(key, value!)] = step;
+                if (!_putIndexesByKeyAndSession.TryGetValue((key, session), out var puts)) _putIndexesByKeyAndSession[(key, session)] = puts = [];
+                puts.Add(_indexInSession[step]);
             }
         }
     }
@@ -48,58 +48,58 @@ internal sealed class CausalCheck
     private IEnumerable<(int Read, string Key, int Put)> Reads => Enumerable.Range(0, _steps.Count)
         .Where(step => !_steps[step].IsPut)
         .SelectMany(step => _steps[step].Values.Select(
-            pair => (step, pair.Key, pair.Value is null ? -1 : _puts[(pair.Key, pair.Value)])));
+            pair => (step, pair.Key, pair.Value is null ? -1 : _putByValue[(pair.Key, pair.Value)])));
 
     public Causality Run()
     {
         foreach (var step in _steps.Where(step => !step.IsPut))
         {
-            if (step.Values.FirstOrDefault(pair => pair.Value is not null && !_puts.ContainsKey((pair.Key, pair.Value)))
+            if (step.Values.FirstOrDefault(pair => pair.Value is not null && !_putByValue.ContainsKey((pair.Key, pair.Value)))
                 is { Key: { } key } nowhere)
             {
                 return new("value from nowhere", $"{step.Session} read {key} = {nowhere.Value}, which nobody has put.");
             }
         }
 
-        foreach (var (read, _, put) in Reads.Where(reading => reading.Put >= 0)) _after[put].Add(read);
-        if (Circle(_after) is { } circle)
+        foreach (var (read, _, put) in Reads.Where(reading => reading.Put >= 0)) _successors[put].Add(read);
+        if (Circle(_successors) is { } circle)
             return new(
-                "cyclic causality", $"{Chain(circle)}: each needs the one before it, and the first one the last.");
+                "cyclic causality", $"{DescribeChain(circle)}: each needs the one before it, and the first one the last.");
         foreach (var (read, key, put) in Reads.ToList())
         {
-            foreach (var missed in LastPuts(read, key))
+            foreach (var missed in FindLastPuts(read, key))
             {
-                if (put < 0) return Missed("missing put", missed, read);
-                if (missed != put && IsBefore(put, missed)) return Missed("overwritten value", missed, read);
+                if (put < 0) return ExplainMissedPut("missing put", missed, read);
+                if (missed != put && IsBefore(put, missed)) return ExplainMissedPut("overwritten value", missed, read);
             }
         }
 
         // A session that has seen one value of a key and then reads another treats the second as
         // newer.
-        var taken = _after.Select(next => new List<int>(next)).ToArray();
+        var taken = _successors.Select(next => new List<int>(next)).ToArray();
         foreach (var (read, key, put) in Reads.Where(reading => reading.Put >= 0))
         {
-            foreach (var older in LastPuts(read, key).Where(older => older != put)) taken[older].Add(put);
+            foreach (var older in FindLastPuts(read, key).Where(older => older != put)) taken[older].Add(put);
         }
 
         if (Circle(taken)?.FindAll(step => _steps[step].IsPut) is not { } puts) return new();
-        return new("divergent order", $"The reads order these writes in a cycle: {Chain(puts)}, then the first again.")
+        return new("divergent order", $"The reads order these writes in a cycle: {DescribeChain(puts)}, then the first again.")
         {
             Evidence = puts.ConvertAll(step => _steps[step]),
         };
     }
 
-    private bool IsBefore(int first, int second) => _past[second][_session[first]] > _place[first];
+    private bool IsBefore(int first, int second) => _vectorClocks[second][_sessionOfStep[first]] > _indexInSession[first];
 
     /// <summary>
     /// Each session's last put of a key before the step. Checking it covers the earlier puts, too.
     /// </summary>
-    private IEnumerable<int> LastPuts(int step, string key)
+    private IEnumerable<int> FindLastPuts(int step, string key)
     {
         for (var session = 0; session < _sessions.Count; session++)
         {
-            if (!_putsIn.TryGetValue((key, session), out var puts)) continue;
-            var at = puts.BinarySearch(_past[step][session]);
+            if (!_putIndexesByKeyAndSession.TryGetValue((key, session), out var puts)) continue;
+            var at = puts.BinarySearch(_vectorClocks[step][session]);
             var last = (at < 0 ? ~at : at) - 1;
             if (last >= 0) yield return _sessions[session][puts[last]];
         }
@@ -115,18 +115,18 @@ internal sealed class CausalCheck
         var done = 0;
         foreach (var next in after.SelectMany(next => next)) open[next]++;
         var ready = new Queue<int>(Enumerable.Range(0, _steps.Count).Where(step => open[step] == 0));
-        foreach (var step in ready) _past[step] ??= new int[_sessions.Count];
+        foreach (var step in ready) _vectorClocks[step] ??= new int[_sessions.Count];
         while (ready.TryDequeue(out var step))
         {
             done++;
             foreach (var next in after[step])
             {
-                if (ReferenceEquals(after, _after))
+                if (ReferenceEquals(after, _successors))
                 {
-                    var past = _past[next] ??= new int[_sessions.Count];
+                    var past = _vectorClocks[next] ??= new int[_sessions.Count];
                     for (var session = 0; session < past.Length; session++)
-                        past[session] = Math.Max(past[session], _past[step][session]);
-                    past[_session[step]] = Math.Max(past[_session[step]], _place[step] + 1);
+                        past[session] = Math.Max(past[session], _vectorClocks[step][session]);
+                    past[_sessionOfStep[step]] = Math.Max(past[_sessionOfStep[step]], _indexInSession[step] + 1);
                 }
 
                 if (--open[next] == 0) ready.Enqueue(next);
@@ -159,51 +159,51 @@ internal sealed class CausalCheck
         }
     }
 
-    private Causality Missed(string anomaly, int missed, int read)
+    private Causality ExplainMissedPut(string anomaly, int missed, int read)
     {
-        var chain = Way(missed, read);
-        var earlier = _sessions[_session[read]].Take(_place[read]).Select(step => _steps[step]);
+        var chain = FindPath(missed, read);
+        var earlier = _sessions[_sessionOfStep[read]].Take(_indexInSession[read]).Select(step => _steps[step]);
         var isKnown = earlier.Any(step => !step.IsPut && step.Values.Intersect(_steps[missed].Values).Any());
-        var guarantee = _session[missed] == _session[read] ? "read your writes"
+        var guarantee = _sessionOfStep[missed] == _sessionOfStep[read] ? "read your writes"
             : isKnown ? "monotonic reads"
-            : _session[chain[1]] == _session[missed] ? "monotonic writes" : "writes follow reads";
-        List<CausalOperation> links = [.. Links(chain).Prepend(_steps[missed]).Distinct()];
-        var before = _session[chain[^2]] == _session[read] ? links : links[..^1];
+            : _sessionOfStep[chain[1]] == _sessionOfStep[missed] ? "monotonic writes" : "writes follow reads";
+        List<CausalOperation> links = [.. FindCrossSessionSteps(chain).Prepend(_steps[missed]).Distinct()];
+        var before = _sessionOfStep[chain[^2]] == _sessionOfStep[read] ? links : links[..^1];
         return new(anomaly, $"{string.Join(", then ", before)}. Yet after that, {_steps[read]}.", guarantee)
         {
-            Evidence = [.. links, Narrowed(read, missed)],
+            Evidence = [.. links, NarrowRead(read, missed)],
         };
     }
 
     /// <summary>The steps where a chain passes to another session: a put and its read.</summary>
-    private IEnumerable<CausalOperation> Links(List<int> chain) => chain.Zip(chain.Skip(1))
-        .Where(link => _session[link.First] != _session[link.Second])
-        .SelectMany(link => new[] { _steps[link.First], Narrowed(link.Second, link.First) });
+    private IEnumerable<CausalOperation> FindCrossSessionSteps(List<int> chain) => chain.Zip(chain.Skip(1))
+        .Where(link => _sessionOfStep[link.First] != _sessionOfStep[link.Second])
+        .SelectMany(link => new[] { _steps[link.First], NarrowRead(link.Second, link.First) });
 
     /// <summary>A read without the keys that this put did not write.</summary>
-    private CausalOperation Narrowed(int read, int put) => _steps[read] with
+    private CausalOperation NarrowRead(int read, int put) => _steps[read] with
     {
         Values = [.. _steps[read].Values.IntersectBy(_steps[put].Values.Select(pair => pair.Key), pair => pair.Key)],
     };
 
-    private string Chain(IEnumerable<int> steps) => string.Join(", then ", steps.Select(step => $"{_steps[step]}"));
+    private string DescribeChain(IEnumerable<int> steps) => string.Join(", then ", steps.Select(step => $"{_steps[step]}"));
 
     /// <summary>The shortest chain from a step to a later one.</summary>
-    private List<int> Way(int from, int to)
+    private List<int> FindPath(int from, int to)
     {
-        var before = new Dictionary<int, int> { [from] = from };
-        var next = new Queue<int>([from]);
-        while (next.TryDequeue(out var step) && step != to)
+        var predecessorOf = new Dictionary<int, int> { [from] = from };
+        var queue = new Queue<int>([from]);
+        while (queue.TryDequeue(out var step) && step != to)
         {
-            foreach (var after in _after[step])
+            foreach (var successor in _successors[step])
             {
-                if (before.TryAdd(after, step)) next.Enqueue(after);
+                if (predecessorOf.TryAdd(successor, step)) queue.Enqueue(successor);
             }
         }
 
-        var way = new List<int> { to };
-        while (way[^1] != from) way.Add(before[way[^1]]);
-        way.Reverse();
-        return way;
+        var path = new List<int> { to };
+        while (path[^1] != from) path.Add(predecessorOf[path[^1]]);
+        path.Reverse();
+        return path;
     }
 }

@@ -30,7 +30,7 @@ public sealed record CausalOperation(string Session, bool IsPut, IReadOnlyList<(
 public sealed partial class CausalHistory : IDisplay
 {
     /// <summary>The text for a missing value.</summary>
-    private const string Missing = "-";
+    private const string MissingValue = "-";
 
     /// <summary>Creates a history from its steps.</summary>
     /// <param name="operations">The steps, those of each session in their order.</param>
@@ -64,7 +64,7 @@ public sealed partial class CausalHistory : IDisplay
             var colon = Texts.IndexOfAny(line, ":");
             if (colon < 1) throw new FormatException($"“{line}” names no session: write “c1: Wx1 Ry-”.");
             var session = Texts.Unquoted(line[..colon]) ?? line[..colon];
-            operations.AddRange(Texts.Pieces(line.AsSpan(colon + 1), " \t").Select(step => Read(session, step)));
+            operations.AddRange(Texts.Pieces(line.AsSpan(colon + 1), " \t").Select(step => ParseStep(session, step)));
         }
 
         return new CausalHistory(operations);
@@ -97,47 +97,47 @@ public sealed partial class CausalHistory : IDisplay
 
     /// <summary>One line per session, as <see cref="Parse"/> reads it.</summary>
     public override string ToString() => string.Join("\n", Operations.GroupBy(step => step.Session).Select(session =>
-        $"{Texts.Quoted(session.Key)}: {string.Join(' ', session.Select(Text))}"));
+        $"{Texts.Quoted(session.Key)}: {string.Join(' ', session.Select(FormatStep))}"));
 
     /// <summary>Whether a text begins as sessions do, and not as a drawing or a log.</summary>
-    internal static bool IsIn(string text) => SessionLine().IsMatch(text);
+    internal static bool IsIn(string text) => SessionLinePattern().IsMatch(text);
 
     [GeneratedRegex(@"\A\s*[^\s:|{\[(;#]+:[ \t]*([WR]\S|put\(|get\(|get_trans\()")]
-    private static partial Regex SessionLine();
+    private static partial Regex SessionLinePattern();
 
-    private static string Text(CausalOperation step)
+    private static string FormatStep(CausalOperation step)
     {
         var keys = string.Join(',', step.Values.Select(pair => Texts.Quoted(pair.Key)));
         var values = string.Join(',', step.Values.Select(pair =>
-            pair.Value switch { null => Missing, Missing => $"\"{Missing}\"", var value => Texts.Quoted(value) }));
+            pair.Value switch { null => MissingValue, MissingValue => $"\"{MissingValue}\"", var value => Texts.Quoted(value) }));
         if (step.IsPut) return $"put({keys},{values})";
         return step.Values.Count == 1 ? $"get({keys})={values}" : $"get_trans({keys})=({values})";
     }
 
-    private static CausalOperation Read(string session, string step)
+    private static CausalOperation ParseStep(string session, string step)
     {
-        if (Short().Match(step) is { Success: true, Value: not ['W', .., '-'] } brief)
+        if (ShortStepPattern().Match(step) is { Success: true, Value: not ['W', .., '-'] } brief)
             return new(
-                session, brief.Groups[1].Value == "W", [(brief.Groups[2].Value, ValueOf(brief.Groups[3].Value))]);
+                session, brief.Groups[1].Value == "W", [(brief.Groups[2].Value, ParseValue(brief.Groups[3].Value))]);
         if (Texts.Pieces(step, "=") is [var call, .. var seen]
             && call.Split('(', 2) is [var function, [.. var inside, ')']])
         {
             var named = Texts.Pieces(inside, ",");
-            if (function is "put" or "W" && seen.Count == 0 && named is [var put, not Missing])
-                return new(session, true, [(KeyOf(put), ValueOf(named[1]))]);
+            if (function is "put" or "W" && seen.Count == 0 && named is [var put, not MissingValue])
+                return new(session, true, [(ParseKey(put), ParseValue(named[1]))]);
             if (seen is [['(', .. var several, ')']]) seen = Texts.Pieces(several, ",");
             if (function is "get" or "get_trans" && seen.Count > 0 && seen.Count == named.Count)
-                return new(session, false, [.. named.Zip(seen, (key, value) => (KeyOf(key), ValueOf(value)))]);
+                return new(session, false, [.. named.Zip(seen, (key, value) => (ParseKey(key), ParseValue(value)))]);
         }
 
         throw new FormatException(
             $"“{step}” is no step: write Wx1 or put(x,1), Rx1 or get(x)=1, or get_trans(x,y)=(1,2).");
     }
 
-    private static string KeyOf(string text) => Texts.Unquoted(text) ?? text;
+    private static string ParseKey(string text) => Texts.Unquoted(text) ?? text;
 
-    private static string? ValueOf(string text) => text == Missing ? null : Texts.Unquoted(text) ?? text;
+    private static string? ParseValue(string text) => text == MissingValue ? null : Texts.Unquoted(text) ?? text;
 
     [GeneratedRegex(@"^([WR])([a-z]+)(\d+|-)$")]
-    private static partial Regex Short();
+    private static partial Regex ShortStepPattern();
 }
