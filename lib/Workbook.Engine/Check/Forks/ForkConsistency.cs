@@ -64,7 +64,7 @@ public sealed record ForkConsistency : IDisplay
     /// <summary>
     /// The smallest number of forks that explains the history; 0 if it is linearizable.
     /// </summary>
-    public int Forks => Tree is null ? 0 : Count(Tree);
+    public int Forks => Tree is null ? 0 : CountForks(Tree);
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => Forks == 0 ? MimeBundle.Text(ToString()) : Picture().ToMimeBundle();
@@ -78,11 +78,11 @@ public sealed record ForkConsistency : IDisplay
         var boxes = new List<DiagramBox>();
         var links = new List<DiagramLink>();
         var row = 0;
-        Place(
+        PlaceBoxes(
             Tree ?? throw new InvalidOperationException("Only a history that is fork consistent has a tree."), 0, null);
         return new BoxDiagram("Who saw what", boxes, links) { Layout = BoxLayout.Tree };
 
-        void Place(ForkTree tree, int column, string? from)
+        void PlaceBoxes(ForkTree tree, int column, string? previousBox)
         {
             foreach (var operation in tree.Shared)
             {
@@ -92,14 +92,14 @@ public sealed record ForkConsistency : IDisplay
                     Detail = operation.Argument ?? operation.Result ?? "nothing",
                     Hint = $"{operation}",
                 });
-                if (from is not null) links.Add(new(from, boxes[^1].Name));
-                from = boxes[^1].Name;
+                if (previousBox is not null) links.Add(new(previousBox, boxes[^1].Name));
+                previousBox = boxes[^1].Name;
             }
 
             foreach (var (fork, index) in tree.Forks.Select((fork, index) => (fork, index)))
             {
                 if (index > 0) row++;
-                Place(fork, column, from);
+                PlaceBoxes(fork, column, previousBox);
             }
         }
     }
@@ -112,5 +112,5 @@ public sealed record ForkConsistency : IDisplay
         _ => Forks == 0 ? "yes, one history" : $"yes, forked: {Tree}",
     };
 
-    private static int Count(ForkTree tree) => tree.Forks.Sum(Count) + Math.Max(0, tree.Forks.Count - 1);
+    private static int CountForks(ForkTree tree) => tree.Forks.Sum(CountForks) + Math.Max(0, tree.Forks.Count - 1);
 }

@@ -10,17 +10,17 @@ namespace Workbook.Check;
 /// </summary>
 internal sealed class ForkSearch
 {
-    private const int MaxClients = 16, MaxSteps = 500_000;
+    private const int MaxClients = 16, MaxConfigurations = 500_000;
 
     private readonly string[] _clients;
     private readonly string[] _keys;
-    private readonly Step[][] _steps;
-    private readonly Dictionary<string, ForkTree?> _solved = [];
-    private int _tried;
+    private readonly Step[][] _stepsByClient;
+    private readonly Dictionary<string, ForkTree?> _treeByConfiguration = [];
+    private int _configurationsTried;
 
-    /// <param name="Key">The number of its file.</param>
+    /// <param name="KeyIndex">The number of its file.</param>
     /// <param name="IsOptional">Whether its outcome is unknown.</param>
-    private sealed record Step(Operation Operation, int Key, bool IsOptional)
+    private sealed record Step(Operation Operation, int KeyIndex, bool IsOptional)
     {
         public bool IsWrite => Operation.Function == "write";
     }
@@ -43,80 +43,80 @@ internal sealed class ForkSearch
             throw new ArgumentException(
                 $"There are {all.Length} clients and open writes; {MaxClients} can be checked for forks.");
         _clients = [.. all.Select(client => client.Client)];
-        _steps = [.. all.Select(client => client.Operations.Select(
+        _stepsByClient = [.. all.Select(client => client.Operations.Select(
             step => new Step(step, Array.IndexOf(_keys, step.Key ?? ""), step.Outcome == Outcome.Unknown)))
             .Select(steps => steps.ToArray())];
     }
 
     public ForkConsistency Run() =>
-        Search() is { } tree ? new() { Verdict = Verdict.Yes, Tree = tree }
-        : _tried > MaxSteps ? new() { Verdict = Verdict.Unknown, Reason = "the search was given up", GaveUp = true }
-        : new() { Verdict = Verdict.No, Reason = Reason() };
+        FindTree() is { } tree ? new() { Verdict = Verdict.Yes, Tree = tree }
+        : _configurationsTried > MaxConfigurations ? new() { Verdict = Verdict.Unknown, Reason = "the search was given up", GaveUp = true }
+        : new() { Verdict = Verdict.No, Reason = ExplainViolation() };
 
     /// <summary>
     /// The tree with the fewest forks; null if there is none, or if the search ran out of steps.
     /// </summary>
-    private ForkTree? Search() => Enumerable.Range(0, Math.Max(1, _clients.Length))
-        .Select(forks => Solve((1 << _clients.Length) - 1, new int[_clients.Length], new string?[_keys.Length], forks))
-        .FirstOrDefault(tree => tree is not null || _tried > MaxSteps);
+    private ForkTree? FindTree() => Enumerable.Range(0, Math.Max(1, _clients.Length))
+        .Select(forksLeft => Solve((1 << _clients.Length) - 1, new int[_clients.Length], new string?[_keys.Length], forksLeft))
+        .FirstOrDefault(tree => tree is not null || _configurationsTried > MaxConfigurations);
 
-    /// <param name="together">The clients that are still together, one bit each.</param>
-    /// <param name="placed">The number of each client's operations that are already placed.</param>
+    /// <param name="clientMask">The clients that are still together, one bit each.</param>
+    /// <param name="progress">The number of each client's operations that are already placed.</param>
     /// <param name="values">The current value of each file.</param>
-    /// <param name="forks">The number of forks still allowed.</param>
-    private ForkTree? Solve(int together, int[] placed, string?[] values, int forks)
+    /// <param name="forksLeft">The number of forks still allowed.</param>
+    private ForkTree? Solve(int clientMask, int[] progress, string?[] values, int forksLeft)
     {
-        string[] names = [.. Members(together).Where(client => !_steps[client][0].IsOptional)
+        string[] names = [.. ClientsIn(clientMask).Where(client => !_stepsByClient[client][0].IsOptional)
             .Select(client => _clients[client])];
         var shared = new List<Operation>();
-        together = Unfinished(together, placed);
+        clientMask = DropFinishedClients(clientMask, progress);
 
         // A read that fits may come at once: it changes nothing for the others.
-        while (Members(together).FirstOrDefault(
-            client => IsNext(client, together, placed) && Fits(client, placed, values), -1) is >= 0 and var reader)
+        while (ClientsIn(clientMask).FirstOrDefault(
+            client => CanComeNext(client, clientMask, progress) && IsLegalRead(client, progress, values), -1) is >= 0 and var reader)
         {
-            shared.Add(_steps[reader][placed[reader]].Operation);
-            placed = With(placed, reader);
-            together = Unfinished(together, placed);
+            shared.Add(_stepsByClient[reader][progress[reader]].Operation);
+            progress = AdvanceClient(progress, reader);
+            clientMask = DropFinishedClients(clientMask, progress);
         }
 
-        if (together == 0) return new(names, shared, []);
-        var situation = Situation(together, placed, values, forks);
-        if (!_solved.TryGetValue(situation, out var rest) && ++_tried <= MaxSteps)
-            _solved[situation] = rest = Continue(together, placed, values, forks);
+        if (clientMask == 0) return new(names, shared, []);
+        var situation = EncodeConfiguration(clientMask, progress, values, forksLeft);
+        if (!_treeByConfiguration.TryGetValue(situation, out var rest) && ++_configurationsTried <= MaxConfigurations)
+            _treeByConfiguration[situation] = rest = TryWriteOrFork(clientMask, progress, values, forksLeft);
         return rest is null ? null : new(names, [.. shared, .. rest.Shared], rest.Forks);
     }
 
     /// <summary>Goes on with a write or with a fork. The caller adds the clients' names.</summary>
-    private ForkTree? Continue(int together, int[] placed, string?[] values, int forks)
+    private ForkTree? TryWriteOrFork(int clientMask, int[] progress, string?[] values, int forksLeft)
     {
-        foreach (var writer in Members(together).Where(
-            client => _steps[client][placed[client]].IsWrite && IsNext(client, together, placed)))
+        foreach (var writer in ClientsIn(clientMask).Where(
+            client => _stepsByClient[client][progress[client]].IsWrite && CanComeNext(client, clientMask, progress)))
         {
-            var step = _steps[writer][placed[writer]];
+            var step = _stepsByClient[writer][progress[writer]];
             var after = (string?[])values.Clone();
-            after[step.Key] = step.Operation.Argument;
-            if (Solve(together, With(placed, writer), after, forks) is { } rest)
+            after[step.KeyIndex] = step.Operation.Argument;
+            if (Solve(clientMask, AdvanceClient(progress, writer), after, forksLeft) is { } rest)
                 return new([], [step.Operation, .. rest.Shared], rest.Forks);
         }
 
-        return forks > 0 && Parted(together, placed, values, forks - 1) is { } parts ? new([], [], parts) : null;
+        return forksLeft > 0 && TryFork(clientMask, progress, values, forksLeft - 1) is { } parts ? new([], [], parts) : null;
     }
 
     /// <summary>
     /// Tries each split into two groups, and each way to share the remaining forks between them.
     /// </summary>
-    private ForkTree[]? Parted(int together, int[] placed, string?[] values, int forks)
+    private ForkTree[]? TryFork(int clientMask, int[] progress, string?[] values, int forksLeft)
     {
-        var lowest = together & -together;
-        for (var group = (together - 1) & together; group > 0; group = (group - 1) & together)
+        var lowest = clientMask & -clientMask;
+        for (var group = (clientMask - 1) & clientMask; group > 0; group = (group - 1) & clientMask)
         {
-            if ((group & lowest) == 0 || Unfinished(group, placed) == 0 || Unfinished(together & ~group, placed) == 0)
+            if ((group & lowest) == 0 || DropFinishedClients(group, progress) == 0 || DropFinishedClients(clientMask & ~group, progress) == 0)
                 continue;
-            for (var left = 0; left <= forks; left++)
+            for (var left = 0; left <= forksLeft; left++)
             {
-                if (Solve(group, placed, values, left) is { } first
-                    && Solve(together & ~group, placed, values, forks - left) is { } second)
+                if (Solve(group, progress, values, left) is { } first
+                    && Solve(clientMask & ~group, progress, values, forksLeft - left) is { } second)
                 {
                     return [first, second];
                 }
@@ -126,14 +126,14 @@ internal sealed class ForkSearch
         return null;
     }
 
-    private static IEnumerable<int> Members(int together)
+    private static IEnumerable<int> ClientsIn(int clientMask)
     {
-        for (; together != 0; together &= together - 1) yield return BitOperations.TrailingZeroCount(together);
+        for (; clientMask != 0; clientMask &= clientMask - 1) yield return BitOperations.TrailingZeroCount(clientMask);
     }
 
-    private static int[] With(int[] placed, int client)
+    private static int[] AdvanceClient(int[] progress, int client)
     {
-        var next = (int[])placed.Clone();
+        var next = (int[])progress.Clone();
         next[client]++;
         return next;
     }
@@ -141,26 +141,26 @@ internal sealed class ForkSearch
     /// <summary>
     /// The clients that still have operations; none if all remaining operations are optional.
     /// </summary>
-    private int Unfinished(int together, int[] placed)
+    private int DropFinishedClients(int clientMask, int[] progress)
     {
-        var open = Members(together).Where(client => placed[client] < _steps[client].Length).ToList();
-        return open.Exists(client => !_steps[client][placed[client]].IsOptional) ? open.Sum(client => 1 << client) : 0;
+        var open = ClientsIn(clientMask).Where(client => progress[client] < _stepsByClient[client].Length).ToList();
+        return open.Exists(client => !_stepsByClient[client][progress[client]].IsOptional) ? open.Sum(client => 1 << client) : 0;
     }
 
     /// <summary>
     /// Whether no other client's next operation ended before this client's next operation began.
     /// </summary>
-    private bool IsNext(int client, int together, int[] placed) =>
-        !Members(together).Any(other => other != client
-            && _steps[other][placed[other]].Operation.Precedes(_steps[client][placed[client]].Operation));
+    private bool CanComeNext(int client, int clientMask, int[] progress) =>
+        !ClientsIn(clientMask).Any(other => other != client
+            && _stepsByClient[other][progress[other]].Operation.Precedes(_stepsByClient[client][progress[client]].Operation));
 
-    private bool Fits(int client, int[] placed, string?[] values) =>
-        _steps[client][placed[client]] is { IsWrite: false } step && step.Operation.Result == values[step.Key];
+    private bool IsLegalRead(int client, int[] progress, string?[] values) =>
+        _stepsByClient[client][progress[client]] is { IsWrite: false } step && step.Operation.Result == values[step.KeyIndex];
 
-    private static string Situation(int together, int[] placed, string?[] values, int forks)
+    private static string EncodeConfiguration(int clientMask, int[] progress, string?[] values, int forksLeft)
     {
-        var text = new StringBuilder().Append(together).Append(' ').Append(forks);
-        foreach (var client in Members(together)) text.Append(' ').Append(placed[client]);
+        var text = new StringBuilder().Append(clientMask).Append(' ').Append(forksLeft);
+        foreach (var client in ClientsIn(clientMask)) text.Append(' ').Append(progress[client]);
         foreach (var value in values) text.Append(' ').Append(Texts.Quoted(value));
         return text.ToString();
     }
@@ -168,15 +168,15 @@ internal sealed class ForkSearch
     /// <summary>
     /// The smallest part of the history that is not fork consistent either, told in order.
     /// </summary>
-    private string Reason()
+    private string ExplainViolation()
     {
-        var left = _steps.SelectMany(steps => steps)
+        var left = _stepsByClient.SelectMany(steps => steps)
             .Select(step => step.Operation)
             .OrderBy(operation => operation.Invoked)
             .ToList();
         if (left.Find(read => read.Function == "read"
             && read.Result is not null
-            && !left.Exists(write => Wrote(write, read))) is { } invented)
+            && !left.Exists(write => IsSourceOf(write, read))) is { } invented)
         {
             return $"{invented.Client} read {invented.Key} = {Texts.Visible(invented.Result)}, which nobody has written";
         }
@@ -184,22 +184,22 @@ internal sealed class ForkSearch
         for (var index = left.Count - 1; index >= 0; index--)
         {
             var without = left.Where((_, place) => place != index).ToList();
-            if (!without.Exists(read => read.Function == "read" && Wrote(left[index], read))
-                && new ForkSearch(without).IsHopeless())
+            if (!without.Exists(read => read.Function == "read" && IsSourceOf(left[index], read))
+                && new ForkSearch(without).IsRefuted())
             {
                 left = without;
             }
         }
 
-        return string.Join("; then ", left.Select(Told)) + ". No fork explains these reads";
+        return string.Join("; then ", left.Select(DescribeOperation)) + ". No fork explains these reads";
     }
 
-    private bool IsHopeless() => Search() is null && _tried <= MaxSteps;
+    private bool IsRefuted() => FindTree() is null && _configurationsTried <= MaxConfigurations;
 
-    private static bool Wrote(Operation write, Operation read) =>
+    private static bool IsSourceOf(Operation write, Operation read) =>
         write.Function == "write" && write.Key == read.Key && write.Argument == read.Result;
 
-    private static string Told(Operation operation) =>
+    private static string DescribeOperation(Operation operation) =>
         operation.Function == "write"
             ? $"{operation.Client} wrote {operation.Key} = {Texts.Visible(operation.Argument)}"
             : $"{operation.Client} read {(operation.Result is null ? $"no {operation.Key}" : $"{operation.Key} = {Texts.Visible(operation.Result)}")}";
