@@ -11,7 +11,7 @@ public sealed record CausalOperation(string Session, bool IsPut, IReadOnlyList<(
 {
     /// <summary><c>c1 put x = 2</c>, <c>c2 read no x</c></summary>
     public override string ToString() =>
-        $"{Session} {(IsPut ? "put" : "read")} {string.Join(", ", Values.Select(pair => pair.Value is null ? $"no {pair.Key}" : $"{pair.Key} = {Texts.Visible(pair.Value)}"))}";
+        $"{Session} {(IsPut ? "put" : "read")} {string.Join(", ", Values.Select(pair => pair.Value is null ? $"no {pair.Key}" : $"{pair.Key} = {Texts.QuoteIfUnclear(pair.Value)}"))}";
 }
 
 /// <summary>

@@ -178,7 +178,7 @@ internal sealed class ForkSearch
             && read.Result is not null
             && !left.Exists(write => IsSourceOf(write, read))) is { } invented)
         {
-            return $"{invented.Client} read {invented.Key} = {Texts.Visible(invented.Result)}, which nobody has written";
+            return $"{invented.Client} read {invented.Key} = {Texts.QuoteIfUnclear(invented.Result)}, which nobody has written";
         }
 
         for (var index = left.Count - 1; index >= 0; index--)
@@ -201,6 +201,6 @@ internal sealed class ForkSearch
 
     private static string DescribeOperation(Operation operation) =>
         operation.Function == "write"
-            ? $"{operation.Client} wrote {operation.Key} = {Texts.Visible(operation.Argument)}"
-            : $"{operation.Client} read {(operation.Result is null ? $"no {operation.Key}" : $"{operation.Key} = {Texts.Visible(operation.Result)}")}";
+            ? $"{operation.Client} wrote {operation.Key} = {Texts.QuoteIfUnclear(operation.Argument)}"
+            : $"{operation.Client} read {(operation.Result is null ? $"no {operation.Key}" : $"{operation.Key} = {Texts.QuoteIfUnclear(operation.Result)}")}";
 }

@@ -32,7 +32,7 @@ internal readonly record struct Datum(DatumKind Kind, string Text, Datum[]? Item
     /// The maximum nesting depth. No history needs more, and the limit stops hostile input from
     /// overflowing the stack.
     /// </summary>
-    public const int Deepest = 64;
+    public const int MaxDepth = 64;
 
     public static readonly Datum Nil = new(DatumKind.Nil, "");
 
@@ -49,14 +49,14 @@ internal readonly record struct Datum(DatumKind Kind, string Text, Datum[]? Item
     public string? ToText() => Kind switch
     {
         DatumKind.Nil => null,
-        DatumKind.List => $"[{string.Join(' ', ItemTexts())}]",
-        DatumKind.Set => $"#{{{Sorted(ItemTexts())}}}",
-        DatumKind.Map => $"{{{Sorted(ItemTexts().Chunk(2).Select(entry => string.Join(' ', entry)))}}}",
+        DatumKind.List => $"[{string.Join(' ', FormatItems())}]",
+        DatumKind.Set => $"#{{{JoinSorted(FormatItems())}}}",
+        DatumKind.Map => $"{{{JoinSorted(FormatItems().Chunk(2).Select(entry => string.Join(' ', entry)))}}}",
         _ => Text,
     };
 
-    private IEnumerable<string> ItemTexts() =>
+    private IEnumerable<string> FormatItems() =>
         Items!.Select(item => item.IsNil ? "nil" : item.Items is null ? Texts.Quoted(item.Text) : item.ToText()!);
 
-    private static string Sorted(IEnumerable<string> texts) => string.Join(' ', texts.Order(StringComparer.Ordinal));
+    private static string JoinSorted(IEnumerable<string> texts) => string.Join(' ', texts.Order(StringComparer.Ordinal));
 }

@@ -18,39 +18,39 @@ internal readonly struct DrawnOperation(
     public int Line => line;
 
     /// <summary>Whether the label is an append of letters to a string without a name.</summary>
-    public bool AppendsLetters => Given is ['A', _, ..] && Given.All(char.IsAsciiLetter);
+    public bool AppendsLetters => LabelText is ['A', _, ..] && LabelText.All(char.IsAsciiLetter);
 
-    private string Given => label.EndsWith('?') ? label[..^1].TrimEnd() : label;
+    private string LabelText => label.EndsWith('?') ? label[..^1].TrimEnd() : label;
 
     /// <param name="isOneString">Whether the drawing is about one string without a name.</param>
     public Operation ToOperation(bool isOneString)
     {
-        var given = Given;
-        var isKnown = isClosed && given.Length == label.Length;
+        var text = LabelText;
+        var isKnown = isClosed && text.Length == label.Length;
         var operation =
             new Operation(client, "", invoked, returned) { Outcome = isKnown ? Outcome.Ok : Outcome.Unknown };
-        if (isOneString) return OnString(operation, given);
-        return Texts.IndexOfAny(given, "(=") is > 0 and var at && given[at] == '('
-            ? Call(operation, given)
-            : Letter(operation, given);
+        if (isOneString) return ParseStringOperation(operation, text);
+        return Texts.IndexOfAny(text, "(=") is > 0 and var at && text[at] == '('
+            ? ParseCall(operation, text)
+            : ParseShortForm(operation, text);
     }
 
-    private Operation OnString(Operation operation, string given) => given switch
+    private Operation ParseStringOperation(Operation operation, string text) => text switch
     {
         "R" or "R\"\"" or "Rnil" => operation with { Function = "read" },
         ['R', .. var seen] when seen.All(char.IsAsciiLetter) =>
             operation with { Function = "read", Result = operation.Outcome == Outcome.Ok ? seen : null },
-        ['A' or 'W', _, ..] when given.All(char.IsAsciiLetter) =>
-            operation with { Function = Named(given[..1])!, Argument = given[1..] },
+        ['A' or 'W', _, ..] when text.All(char.IsAsciiLetter) =>
+            operation with { Function = ExpandFunctionLetter(text[..1])!, Argument = text[1..] },
         _ => throw new HistoryFormatException(
             line,
             $"'{Texts.Shown(label)}' does not fit a drawing that appends letters to one string; "
                 + "write Ax, Rxy and R\"\", or give every append a key and a value, as in Ax1."),
     };
 
-    private Operation Letter(Operation operation, string given)
+    private Operation ParseShortForm(Operation operation, string text)
     {
-        if (given.Length == 0 || Named(given[..1]) is not { } function)
+        if (text.Length == 0 || ExpandFunctionLetter(text[..1]) is not { } function)
         {
             throw new HistoryFormatException(
                 line,
@@ -58,40 +58,40 @@ internal readonly struct DrawnOperation(
                     + "or a call such as enqueue(q, 1).");
         }
 
-        var (key, value) = Parts(given[1..]);
+        var (key, value) = SplitKeyAndValue(text[1..]);
         operation = operation with { Function = function, Key = key };
         return function switch
         {
-            "read" => operation with { Result = operation.Outcome == Outcome.Ok ? Read(value) : null },
-            "cas" => CompareAndSet(operation, value ?? ""),
+            "read" => operation with { Result = operation.Outcome == Outcome.Ok ? ParseReadValue(value) : null },
+            "cas" => ParseCompareAndSet(operation, value ?? ""),
             _ => operation with
             {
                 Argument = value is null or ""
-                ? throw Missing("no value", "Wx1")
+                ? throw CreateError("no value", "Wx1")
                 : Texts.Unquoted(value)
             },
         };
     }
 
     /// <summary>The function that a letter abbreviates; null for any other text.</summary>
-    private static string? Named(string letter) =>
+    private static string? ExpandFunctionLetter(string letter) =>
         letter switch { "W" => "write", "R" => "read", "A" => "append", "C" => "cas", _ => null };
 
-    private string? Read(string? value) => value switch
+    private string? ParseReadValue(string? value) => value switch
     {
-        null => throw Missing("no value that was read", "Rx1, or Rxnil if nothing was there"),
+        null => throw CreateError("no value that was read", "Rx1, or Rxnil if nothing was there"),
         "nil" => null,
         _ => Texts.Unquoted(value),
     };
 
-    private Operation CompareAndSet(Operation operation, string value)
+    private Operation ParseCompareAndSet(Operation operation, string value)
     {
         var answer = "true";
         if (Texts.IndexOfAny(value, "=") is > 0 and var equals)
             (value, answer) = (value[..equals], value[(equals + 1)..].Trim());
         var parts = Texts.Pieces(value, "→>");
         if (parts.Count != 2 || answer is not ("true" or "false"))
-            throw Missing(
+            throw CreateError(
                 "not what a compare-and-set expects and sets", "Cx1>2, or Cx1>2=false if it found another value");
         return operation with
         {
@@ -105,34 +105,34 @@ internal readonly struct DrawnOperation(
     /// The name of the register and the value: <c>x1</c>, <c>x=a</c>, <c>k1=5</c>, <c>xnil</c>; the
     /// name may be missing.
     /// </summary>
-    private static (string? Key, string? Value) Parts(string text)
+    private static (string? Key, string? Value) SplitKeyAndValue(string text)
     {
-        var letters = 0;
-        while (letters < text.Length && (char.IsLetter(text[letters]) || text[letters] == '_')) letters++;
-        var named = letters;
-        while (named < text.Length && (char.IsLetterOrDigit(text[named]) || text[named] == '_')) named++;
-        if (letters > 0 && named < text.Length && text[named] == '=')
-            return (text[..named], text[(named + 1)..].Trim());
-        if (letters == text.Length && text.EndsWith("nil", StringComparison.Ordinal)) return (Name(text[..^3]), "nil");
-        return (Name(text[..letters]), letters == text.Length ? null : text[letters..].Trim());
+        var lettersEnd = 0;
+        while (lettersEnd < text.Length && (char.IsLetter(text[lettersEnd]) || text[lettersEnd] == '_')) lettersEnd++;
+        var nameEnd = lettersEnd;
+        while (nameEnd < text.Length && (char.IsLetterOrDigit(text[nameEnd]) || text[nameEnd] == '_')) nameEnd++;
+        if (lettersEnd > 0 && nameEnd < text.Length && text[nameEnd] == '=')
+            return (text[..nameEnd], text[(nameEnd + 1)..].Trim());
+        if (lettersEnd == text.Length && text.EndsWith("nil", StringComparison.Ordinal)) return (NullIfEmpty(text[..^3]), "nil");
+        return (NullIfEmpty(text[..lettersEnd]), lettersEnd == text.Length ? null : text[lettersEnd..].Trim());
 
-        static string? Name(string name) => name.Length == 0 ? null : name;
+        static string? NullIfEmpty(string name) => name.Length == 0 ? null : name;
     }
 
     /// <summary>
     /// Parses a call, in the form that <see cref="Operation.ToString"/> uses for functions without
     /// a letter.
     /// </summary>
-    private Operation Call(Operation operation, string given)
+    private Operation ParseCall(Operation operation, string text)
     {
-        var call = Texts.Pieces(given, "=")[0];
+        var call = Texts.Pieces(text, "=")[0];
         var open = call.IndexOf('(');
         var name = call[..open].Trim();
-        var after = given[call.Length..].Trim();
+        var after = text[call.Length..].Trim();
         if (call[^1] != ')' || name.Any(char.IsWhiteSpace) || after == "=")
-            throw Missing("no call that can be read", "put(x, 1), or get(x) = 1");
+            throw CreateError("no call that can be read", "put(x, 1), or get(x) = 1");
         var arguments = Texts.Pieces(call.AsSpan()[(open + 1)..^1], ",").ConvertAll(Texts.Unquoted);
-        name = Named(name) ?? name;
+        name = ExpandFunctionLetter(name) ?? name;
         var function = FunctionNames.Name(name);
         var wanted = function switch
         {
@@ -143,13 +143,13 @@ internal readonly struct DrawnOperation(
         };
         var least = wanted == 2 || FunctionNames.IsWrite(function) ? wanted : 0;
         if (arguments.Count > wanted + 1 || arguments.Count < least)
-            throw Missing(
+            throw CreateError(
                 $"{arguments.Count} arguments",
                 wanted == 2 ? "cas(x, 1, 2)" : wanted == 0 ? $"{name}(x)" : $"{name}(x, 1)");
         string? result = after.Length == 0 ? null : after[1..].Trim();
         var reads = function is FunctionNames.Read or FunctionNames.Get or FunctionNames.Dequeue or FunctionNames.Drain;
         if (result is null && operation.Outcome == Outcome.Ok && reads)
-            throw Missing("no value that was read", $"{name}(x) = 1, or {name}(x) = nil");
+            throw CreateError("no value that was read", $"{name}(x) = 1, or {name}(x) = nil");
         return operation with
         {
             Function = name,
@@ -160,6 +160,6 @@ internal readonly struct DrawnOperation(
         };
     }
 
-    private HistoryFormatException Missing(string what, string instead) =>
-        new(line, $"'{Texts.Shown(label)}' says {what}; write {instead}.");
+    private HistoryFormatException CreateError(string problem, string advice) =>
+        new(line, $"'{Texts.Shown(label)}' says {problem}; write {advice}.");
 }

@@ -8,26 +8,26 @@ internal static class EdnEvents
 {
     public static IEnumerable<RecordedEvent> Read(string text)
     {
-        var edn = new EdnText(text);
-        var closing = '\0';
-        var from = 0;
-        while (!edn.AtEnd())
+        var edn = new EdnReader(text);
+        var closingBracket = '\0';
+        var startLine = 0;
+        while (!edn.IsAtEnd())
         {
             if (edn.SkipTag()) continue;
             var next = edn.Peek();
             if (next == '{')
             {
-                yield return Event(edn);
+                yield return ReadEvent(edn);
             }
-            else if (next is '[' or '(' && closing == '\0')
+            else if (next is '[' or '(' && closingBracket == '\0')
             {
-                (closing, from) = (next == '[' ? ']' : ')', edn.Line);
-                edn.Skip();
+                (closingBracket, startLine) = (next == '[' ? ']' : ')', edn.Line);
+                edn.SkipCharacter();
             }
-            else if (next == closing)
+            else if (next == closingBracket)
             {
-                closing = '\0';
-                edn.Skip();
+                closingBracket = '\0';
+                edn.SkipCharacter();
             }
             else
             {
@@ -36,32 +36,32 @@ internal static class EdnEvents
             }
         }
 
-        if (closing != '\0')
+        if (closingBracket != '\0')
             throw new HistoryFormatException(edn.Line,
-                $"the text ends, but a '{closing}' is missing for the '{(closing == ']' ? '[' : '(')}' in line {from}; was the file cut off?");
+                $"the text ends, but a '{closingBracket}' is missing for the '{(closingBracket == ']' ? '[' : '(')}' in line {startLine}; was the file cut off?");
     }
 
-    private static RecordedEvent Event(EdnText edn)
+    private static RecordedEvent ReadEvent(EdnReader edn)
     {
         var members = new EventMembers(edn.Line);
-        var from = edn.Line;
-        var start = edn.Place;
-        edn.Skip();
-        while (edn.GoesOn('}', from))
+        var startLine = edn.Line;
+        var start = edn.Position;
+        edn.SkipCharacter();
+        while (edn.HasNextItem('}', startLine))
         {
             if (edn.Peek() == '{')
                 throw new HistoryFormatException(
-                    edn.Line, $"an event begins here, but that of line {from} has no '}}' yet.");
-            var name = edn.Read();
+                    edn.Line, $"an event begins here, but that of line {startLine} has no '}}' yet.");
+            var name = edn.ReadValue();
             if (name.Kind is not (DatumKind.Keyword or DatumKind.Quoted or DatumKind.Word))
                 throw new HistoryFormatException(edn.Line,
                     $"the name of a member must be a keyword such as :process, not '{Texts.Shown(name.ToText())}'.");
             if (edn.Peek() == '}')
                 throw new HistoryFormatException(edn.Line, $"the member '{Texts.Shown(name.Text)}' has no value.");
-            members.Take(name.Text, edn.Read(1), edn.Line);
+            members.Add(name.Text, edn.ReadValue(1), edn.Line);
         }
 
-        edn.Skip();
-        return members.ToEvent() with { Place = (start, edn.Place) };
+        edn.SkipCharacter();
+        return members.ToEvent() with { Range = (start, edn.Position) };
     }
 }

@@ -14,18 +14,18 @@ internal sealed class EventMembers(int line)
     private Datum? _value;
     private double? _time;
     private long? _index;
-    private List<string>? _leftOut;
+    private List<string>? _unknownMembers;
 
     /// <summary>Takes a member, unless no checker needs it, like <c>:error</c>.</summary>
-    public void Take(string name, Datum value, int at)
+    public void Add(string name, Datum value, int memberLine)
     {
         switch (name)
         {
-            case "process": Once(ref _process); break;
-            case "type": Once(ref _type); break;
-            case "f": Once(ref _function); break;
-            case "key": Once(ref _key); break;
-            case "value": Once(ref _value); break;
+            case "process": SetOnce(ref _process); break;
+            case "type": SetOnce(ref _type); break;
+            case "f": SetOnce(ref _function); break;
+            case "key": SetOnce(ref _key); break;
+            case "value": SetOnce(ref _value); break;
             case "time" when double.TryParse(value.Text, CultureInfo.InvariantCulture, out var time):
                 _time = time;
                 break;
@@ -38,14 +38,14 @@ internal sealed class EventMembers(int line)
                 break;
             case "time" or "index" or "error": break;
             case var _ when name.ToLowerInvariant() is "process" or "type" or "f" or "key" or "value":
-                throw new HistoryFormatException(at, $"the member '{name}' must be written in small letters.");
-            default: (_leftOut ??= []).Add(name); break;
+                throw new HistoryFormatException(memberLine, $"the member '{name}' must be written in small letters.");
+            default: (_unknownMembers ??= []).Add(name); break;
         }
 
-        void Once(ref Datum? member)
+        void SetOnce(ref Datum? member)
         {
             if (member is not null)
-                throw new HistoryFormatException(at, $"this event has two members '{name}'; which of them holds?");
+                throw new HistoryFormatException(memberLine, $"this event has two members '{name}'; which of them holds?");
             member = value;
         }
     }
@@ -56,8 +56,8 @@ internal sealed class EventMembers(int line)
     /// </remarks>
     public RecordedEvent ToEvent()
     {
-        if (_process?.Text == RecordedEvent.Nemesis) return RecordedEvent.Fault(line);
-        if (_process is null && _function is null && OtherKind() is { } refusal)
+        if (_process?.Text == RecordedEvent.Nemesis) return RecordedEvent.OfNemesis(line);
+        if (_process is null && _function is null && DescribeOtherFormat() is { } refusal)
             throw new HistoryFormatException(line, refusal);
         if (TransactionEvents.IsTransaction(_value))
         {
@@ -65,27 +65,27 @@ internal sealed class EventMembers(int line)
             _process ??= new(DatumKind.Word, "0");
         }
 
-        var name = Wanted(_type, "type", "invoke, ok, fail or info");
-        var type = RecordedEvent.TypeOf(name)
+        var name = RequireWord(_type, "type", "invoke, ok, fail or info");
+        var type = RecordedEvent.ParseType(name)
             ?? throw new HistoryFormatException(
                 line, $"an event cannot be of the type '{Texts.Shown(name)}'; it is invoke, ok, fail or info.");
-        return new(line, Wanted(_process, "process", "who called"), type, Wanted(_function, "f", "what was called"))
+        return new(line, RequireWord(_process, "process", "who called"), type, RequireWord(_function, "f", "what was called"))
         {
             Key = _key?.ToText(),
             Value = _value,
             Time = _time,
             Index = _index,
-            LeftOut = _leftOut,
+            UnknownMembers = _unknownMembers,
         };
     }
 
     /// <summary>Recognizes the files that people mistake for Jepsen's histories.</summary>
-    private string? OtherKind() => _leftOut switch
+    private string? DescribeOtherFormat() => _unknownMembers switch
     {
         null => null,
-        _ when _leftOut.Contains("valid?") => "this is Jepsen's verdict, not its history; use the run's history.edn.",
-        _ when _leftOut.Contains("logger_name") => "this is a log in JSON; use the run's history.edn.",
-        _ when _leftOut.Contains("Input") && _leftOut.Contains("Call") =>
+        _ when _unknownMembers.Contains("valid?") => "this is Jepsen's verdict, not its history; use the run's history.edn.",
+        _ when _unknownMembers.Contains("logger_name") => "this is a log in JSON; use the run's history.edn.",
+        _ when _unknownMembers.Contains("Input") && _unknownMembers.Contains("Call") =>
             "the format of Porcupine and of etcd's robustness tests is not supported; "
                 + "convert each call and each answer to an event with process, type, f and value.",
         _ when _type is null && _value is null =>
@@ -93,13 +93,13 @@ internal sealed class EventMembers(int line)
         _ => null,
     };
 
-    private string Wanted(Datum? member, string name, string what)
+    private string RequireWord(Datum? member, string name, string purpose)
     {
-        if (member is not { IsNil: false } given)
-            throw new HistoryFormatException(line, $"this event has no member '{name}', which says {what}.");
-        if (given.Items is not null || given.Text.Length == 0)
+        if (member is not { IsNil: false } datum)
+            throw new HistoryFormatException(line, $"this event has no member '{name}', which says {purpose}.");
+        if (datum.Items is not null || datum.Text.Length == 0)
             throw new HistoryFormatException(
-                line, $"the member '{name}' must be one word that says {what}, not '{Texts.Shown(given.ToText())}'.");
-        return given.Text;
+                line, $"the member '{name}' must be one word that says {purpose}, not '{Texts.Shown(datum.ToText())}'.");
+        return datum.Text;
     }
 }

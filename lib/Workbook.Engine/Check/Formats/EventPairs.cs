@@ -7,15 +7,15 @@ namespace Workbook.Check;
 /// </summary>
 internal sealed class EventPairs
 {
-    private const string SortByTime =
+    private const string SortAdvice =
         "sort the events by time, or remove the times if they come from different clocks.";
 
     private readonly List<Pair> _pairs = [];
-    private readonly Dictionary<string, int> _open = [];
-    private readonly SortedSet<string> _leftOut = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _openPairByProcess = [];
+    private readonly SortedSet<string> _unknownMembers = new(StringComparer.Ordinal);
     private long _now = -1;
-    private long _index = long.MinValue;
-    private Pair? _latest;
+    private long _lastIndex = long.MinValue;
+    private Pair? _latestCompletedPair;
 
     /// <summary>A call and its outcome.</summary>
     internal sealed record Pair(RecordedEvent Call, long Invoked)
@@ -25,27 +25,27 @@ internal sealed class EventPairs
         public RecordedEvent? End { get; set; }
 
         /// <summary>Of the operations that ended above this call, the last by its time.</summary>
-        public Pair? Follows { get; init; }
+        public Pair? Predecessor { get; init; }
     }
 
     /// <summary>
     /// The history that the events tell; an operation's line is that of its call.
     /// </summary>
-    public static History Join(IEnumerable<RecordedEvent> events)
+    public static History BuildHistory(IEnumerable<RecordedEvent> events)
     {
         var pairs = Read(events);
-        var keyed = pairs._pairs.TrueForAll(pair => HasKey(pair.Call));
-        if (!keyed) pairs.RefuseSomeKeys();
+        var isKeyed = pairs._pairs.TrueForAll(pair => HasKey(pair.Call));
+        if (!isKeyed) pairs.RefuseMixedKeys();
         return History.OfPairs(
-            [.. pairs._pairs.Select(pair => new EventAnswers(pair, keyed).ToOperation())],
+            [.. pairs._pairs.Select(pair => new OperationBuilder(pair, isKeyed).ToOperation())],
             [.. pairs._pairs.Select(pair => pair.Call.Line)],
-            [.. pairs._leftOut]);
+            [.. pairs._unknownMembers]);
     }
 
     /// <summary>
     /// The events of a text in any event format; empty if the text holds something else.
     /// </summary>
-    public static IEnumerable<RecordedEvent> Events(string text) => FormatGuess.Of(text) switch
+    public static IEnumerable<RecordedEvent> ReadEvents(string text) => FormatGuess.Of(text) switch
     {
         HistoryFormat.JepsenLog => LogEvents.Read(text),
         HistoryFormat.Edn => EdnEvents.Read(text),
@@ -59,44 +59,44 @@ internal sealed class EventPairs
     private static EventPairs Read(IEnumerable<RecordedEvent> events)
     {
         var pairs = new EventPairs();
-        foreach (var recorded in events) pairs.Take(recorded);
+        foreach (var logEvent in events) pairs.AddEvent(logEvent);
         pairs.RefuseHiddenOverlap();
         return pairs;
     }
 
-    private void Take(RecordedEvent recorded)
+    private void AddEvent(RecordedEvent logEvent)
     {
-        if (recorded.IsNemesis) return;
+        if (logEvent.IsNemesis) return;
         _now++;
-        if (recorded.Index < _index)
-            throw new HistoryFormatException(recorded.Line, "the index goes down here; sort the events by index.");
-        _index = recorded.Index ?? _index;
-        if (recorded.LeftOut is { } members) _leftOut.UnionWith(members);
-        var isOpen = _open.TryGetValue(recorded.Process, out var number);
-        if (recorded.Type == EventType.Invoke)
+        if (logEvent.Index < _lastIndex)
+            throw new HistoryFormatException(logEvent.Line, "the index goes down here; sort the events by index.");
+        _lastIndex = logEvent.Index ?? _lastIndex;
+        if (logEvent.UnknownMembers is { } members) _unknownMembers.UnionWith(members);
+        var isOpen = _openPairByProcess.TryGetValue(logEvent.Process, out var number);
+        if (logEvent.Type == EventType.Invoke)
         {
             if (isOpen)
             {
                 throw new HistoryFormatException(
-                    recorded.Line,
-                    $"process {Texts.Shown(recorded.Process)} calls {Texts.Shown(recorded.Function)} while its "
+                    logEvent.Line,
+                    $"process {Texts.Shown(logEvent.Process)} calls {Texts.Shown(logEvent.Function)} while its "
                         + $"{Texts.Shown(_pairs[number].Call.Function)} of line {_pairs[number].Call.Line} is still open; a process has one call at a time.");
             }
 
-            _open.Add(recorded.Process, _pairs.Count);
-            _pairs.Add(new(recorded, _now) { Follows = _latest });
+            _openPairByProcess.Add(logEvent.Process, _pairs.Count);
+            _pairs.Add(new(logEvent, _now) { Predecessor = _latestCompletedPair });
             return;
         }
 
         if (!isOpen)
             throw new HistoryFormatException(
-                recorded.Line, $"process {Texts.Shown(recorded.Process)} has no open call that this "
-                    + $"'{recorded.Type.ToString().ToLowerInvariant()}' of {Texts.Shown(recorded.Function)} could belong to; is its invoke missing?");
+                logEvent.Line, $"process {Texts.Shown(logEvent.Process)} has no open call that this "
+                    + $"'{logEvent.Type.ToString().ToLowerInvariant()}' of {Texts.Shown(logEvent.Function)} could belong to; is its invoke missing?");
 
-        _open.Remove(recorded.Process);
+        _openPairByProcess.Remove(logEvent.Process);
         _pairs[number].Returned = _now;
-        _pairs[number].End = Checked(_pairs[number].Call, recorded);
-        CheckTimes(_pairs[number], recorded);
+        _pairs[number].End = Checked(_pairs[number].Call, logEvent);
+        CheckTimes(_pairs[number], logEvent);
     }
 
     /// <summary>
@@ -105,20 +105,20 @@ internal sealed class EventPairs
     /// </summary>
     private void CheckTimes(Pair pair, RecordedEvent end)
     {
-        if (pair.Follows is { Call: var above } && pair.Call.Time <= end.Time && end.Time < above.Time)
+        if (pair.Predecessor is { Call: var above } && pair.Call.Time <= end.Time && end.Time < above.Time)
             throw new HistoryFormatException(end.Line,
-                $"by its time, this operation ended before that of line {above.Line} began; {SortByTime}");
-        if (pair.Call.Time > (_latest?.Call.Time ?? double.NegativeInfinity)) _latest = pair;
+                $"by its time, this operation ended before that of line {above.Line} began; {SortAdvice}");
+        if (pair.Call.Time > (_latestCompletedPair?.Call.Time ?? double.NegativeInfinity)) _latestCompletedPair = pair;
     }
 
     /// <summary>A log that writes each call together with its answer hides all overlaps.</summary>
     private void RefuseHiddenOverlap()
     {
         if (_pairs.TrueForAll(pair => pair.Returned == pair.Invoked + 1)
-            && _pairs.Find(pair => pair.Call.Time < pair.Follows?.End?.Time) is { Follows: { } above } early)
+            && _pairs.Find(pair => pair.Call.Time < pair.Predecessor?.End?.Time) is { Predecessor: { } above } early)
         {
             throw new HistoryFormatException(early.Call.Line,
-                $"by its time, this operation began before that of line {above.Call.Line} ended; {SortByTime}");
+                $"by its time, this operation began before that of line {above.Call.Line} ended; {SortAdvice}");
         }
     }
 
@@ -126,13 +126,13 @@ internal sealed class EventPairs
     {
         var namesKey = end.Key is not null || end.Type == EventType.Ok;
         if (end.Function != call.Function || (end.Key != call.Key && namesKey))
-            throw new HistoryFormatException(end.Line, $"process {Texts.Shown(end.Process)} returns from {Shown(end)}, "
-                + $"but its open call, of line {call.Line}, is {Shown(call)}.");
+            throw new HistoryFormatException(end.Line, $"process {Texts.Shown(end.Process)} returns from {DescribeEvent(end)}, "
+                + $"but its open call, of line {call.Line}, is {DescribeEvent(call)}.");
 
         return end;
 
-        static string Shown(RecordedEvent recorded) =>
-            Texts.Shown(recorded.Function + (recorded.Key is { } key ? $" of {key}" : ""));
+        static string DescribeEvent(RecordedEvent logEvent) =>
+            Texts.Shown(logEvent.Function + (logEvent.Key is { } key ? $" of {key}" : ""));
     }
 
     /// <summary>
@@ -141,20 +141,20 @@ internal sealed class EventPairs
     /// must be a pair again. A transaction names its own objects.
     /// </summary>
     private static bool HasKey(RecordedEvent call) => call is { Key: null, Value: { IsPair: true } value }
-        && Name(call) != FunctionNames.Transaction
-        && (Name(call) != FunctionNames.CompareAndSet || value.Items![1].IsPair);
+        && FunctionOf(call) != FunctionNames.Transaction
+        && (FunctionOf(call) != FunctionNames.CompareAndSet || value.Items![1].IsPair);
 
-    private static string Name(RecordedEvent call) => FunctionNames.Name(call.Function);
+    private static string FunctionOf(RecordedEvent call) => FunctionNames.Name(call.Function);
 
     /// <summary>
     /// Refuses a history in which only some values have a key. Its pairs would count as the values
     /// of one object.
     /// </summary>
-    private void RefuseSomeKeys()
+    private void RefuseMixedKeys()
     {
-        var changes = _pairs.FindAll(pair => !FunctionNames.IsRead(Name(pair.Call)));
+        var changes = _pairs.FindAll(pair => !FunctionNames.IsRead(FunctionOf(pair.Call)));
         var areChangesKeyed = changes.Count > 0 && changes.TrueForAll(pair => HasKey(pair.Call));
-        var keyed = _pairs.Find(pair => FunctionNames.IsRead(Name(pair.Call))
+        var keyed = _pairs.Find(pair => FunctionNames.IsRead(FunctionOf(pair.Call))
             && (pair.Call is { Key: null, Value: { IsPair: true, Items: [_, { IsNil: true }] } }
                 || (areChangesKeyed && pair.End is { Type: EventType.Ok, Key: null, Value.IsPair: true })));
         if (keyed is null) return;

@@ -12,28 +12,28 @@ internal static class Excerpt
     /// <param name="isKept">Whether a call is wanted, by its number.</param>
     public static string OfEvents(string text, IEnumerable<EventPairs.Pair> pairs, Func<int, bool> isKept)
     {
-        var places = pairs.Where((_, number) => isKept(number))
-            .SelectMany(pair => new[] { pair.Call.Place, pair.End?.Place ?? pair.Call.Place }).Distinct();
-        return Joined(text, places, isJson: FormatGuess.Of(text) == HistoryFormat.Json);
+        var ranges = pairs.Where((_, number) => isKept(number))
+            .SelectMany(pair => new[] { pair.Call.Range, pair.End?.Range ?? pair.Call.Range }).Distinct();
+        return JoinRanges(text, ranges, isJson: FormatGuess.Of(text) == HistoryFormat.Json);
     }
 
     /// <summary>Some operations of JSON that has one object for each.</summary>
     public static string OfOperations(string text, Func<int, bool> isKept)
     {
-        var json = new JsonText(text);
-        var places = new List<(int, int)>();
-        for (var number = 0; json.Next([]); number++)
+        var json = new JsonObjectReader(text);
+        var ranges = new List<(int, int)>();
+        for (var number = 0; json.TryReadObject([]); number++)
         {
-            if (isKept(number)) places.Add(json.Place);
+            if (isKept(number)) ranges.Add(json.Range);
         }
 
-        return Joined(text, places, isJson: true);
+        return JoinRanges(text, ranges, isJson: true);
     }
 
-    private static string Joined(string text, IEnumerable<(int From, int To)> places, bool isJson)
+    private static string JoinRanges(string text, IEnumerable<(int From, int To)> ranges, bool isJson)
     {
         var bytes = isJson ? Encoding.UTF8.GetBytes(text) : [];
-        return string.Concat(places.Order().Select(place =>
+        return string.Concat(ranges.Order().Select(place =>
             (isJson ? Encoding.UTF8.GetString(bytes.AsSpan()[place.From..place.To]) : text[place.From..place.To])
             + "\n"));
     }

@@ -6,12 +6,12 @@ internal static class FormatGuess
     /// <summary>
     /// The number of characters to look at. A log may begin with pages about other things.
     /// </summary>
-    private const int Looked = 1 << 20;
+    private const int MaxInspectedLength = 1 << 20;
 
     public static HistoryFormat Of(string text)
     {
-        var head = text.AsSpan(0, Math.Min(text.Length, Looked));
-        if (Rubbish(head) is { } place)
+        var head = text.AsSpan(0, Math.Min(text.Length, MaxInspectedLength));
+        if (FindBinaryData(head) is { } place)
             throw new HistoryFormatException(
                 head[..place].Count('\n') + 1, "this is no text but binary data, which no format of histories is.");
         var first = head.TrimStart();
@@ -26,12 +26,12 @@ internal static class FormatGuess
         if (first[0] is '('
             || first.StartsWith("#jepsen", StringComparison.Ordinal)
             || first.StartsWith("#knossos", StringComparison.Ordinal)
-            || (first[0] == ';' && !DrawingReader.Looks(head)))
+            || (first[0] == ';' && !DrawingReader.HasBars(head)))
         {
             return HistoryFormat.Edn;
         }
 
-        if (DrawingReader.Looks(head)) return HistoryFormat.Drawing;
+        if (DrawingReader.HasBars(head)) return HistoryFormat.Drawing;
         throw new HistoryFormatException(head[..(head.Length - first.Length)].Count('\n') + 1,
             $"'{Texts.Shown(line)}' begins no history; there should be a drawing (|-Wx1-|), "
             + "a line of Jepsen's history.txt or log (2 :invoke :cas [3 0]), EDN ({:process 0, :type :invoke, :f :read, :value nil}) or JSON.");
@@ -51,20 +51,20 @@ internal static class FormatGuess
         return text[start] is '"' or '\'' || (name > 0 && start + name < text.Length && text[start + name] == ':');
     }
 
-    private static int? Rubbish(ReadOnlySpan<char> text)
+    private static int? FindBinaryData(ReadOnlySpan<char> text)
     {
-        var strange = 0;
+        var oddCharacters = 0;
         for (var at = 0; at < text.Length; at++)
         {
             if (text[at] == '\0') return at;
             if (text[at] == '\uFFFD'
                 || (char.IsControl(text[at]) && text[at] is not ('\n' or '\r' or '\t' or '\f' or '\v')))
             {
-                strange++;
+                oddCharacters++;
             }
 
             // A value may hold a few odd characters, but more than one in ten means binary data.
-            if (strange > 16 && strange * 10 > at) return at;
+            if (oddCharacters > 16 && oddCharacters * 10 > at) return at;
         }
 
         return null;

@@ -50,15 +50,15 @@ public sealed partial class History
     {
         ArgumentNullException.ThrowIfNull(text);
         text = text.TrimStart('\uFEFF');
-        var kept = operations.ToHashSet<object>(ReferenceEqualityComparer.Instance);
+        var keptOperations = operations.ToHashSet<object>(ReferenceEqualityComparer.Instance);
         return FormatGuess.Of(text) switch
         {
-            HistoryFormat.Drawing => DrawingReader.Excerpt(text, IsKept),
+            HistoryFormat.Drawing => DrawingReader.CopyExcerpt(text, IsKept),
             HistoryFormat.Json when JsonOperations.AreOperations(text) => Check.Excerpt.OfOperations(text, IsKept),
-            _ => Check.Excerpt.OfEvents(text, EventPairs.Of(EventPairs.Events(text)), IsKept),
+            _ => Check.Excerpt.OfEvents(text, EventPairs.Of(EventPairs.ReadEvents(text)), IsKept),
         };
 
-        bool IsKept(int number) => kept.Contains(Operations[number]);
+        bool IsKept(int number) => keptOperations.Contains(Operations[number]);
     }
 
     /// <summary>
@@ -85,11 +85,11 @@ public sealed partial class History
         if (text.StartsWith('\uFEFF')) text = text[1..];
         var history = (format ?? FormatGuess.Of(text)) switch
         {
-            HistoryFormat.Drawing => Whole(DrawingReader.Read(text)),
-            HistoryFormat.JepsenLog => EventPairs.Join(LogEvents.Read(text)),
-            HistoryFormat.Edn => EventPairs.Join(EdnEvents.Read(text)),
-            HistoryFormat.Json when JsonOperations.AreOperations(text) => Whole(JsonOperations.ReadOperations(text)),
-            HistoryFormat.Json => EventPairs.Join(JsonOperations.ReadEvents(text)),
+            HistoryFormat.Drawing => FromParsedOperations(DrawingReader.Read(text)),
+            HistoryFormat.JepsenLog => EventPairs.BuildHistory(LogEvents.Read(text)),
+            HistoryFormat.Edn => EventPairs.BuildHistory(EdnEvents.Read(text)),
+            HistoryFormat.Json when JsonOperations.AreOperations(text) => FromParsedOperations(JsonOperations.ReadOperations(text)),
+            HistoryFormat.Json => EventPairs.BuildHistory(JsonOperations.ReadEvents(text)),
             _ => throw new ArgumentOutOfRangeException(nameof(format), format, "There is no such format."),
         };
         // An empty history passes every check, which would hide that a test never began.
@@ -101,18 +101,18 @@ public sealed partial class History
     /// Builds and validates a history whose times come from the text, and so may contradict each
     /// other.
     /// </summary>
-    private static History Whole(IEnumerable<(Operation Operation, int Line)> read)
+    private static History FromParsedOperations(IEnumerable<(Operation Operation, int Line)> parsedOperations)
     {
         var operations = new List<Operation>();
         var lines = new List<int>();
-        foreach (var (operation, line) in read)
+        foreach (var (operation, line) in parsedOperations)
         {
             operations.Add(operation);
             lines.Add(line);
         }
 
-        return FindError(operations) is { } flaw
-            ? throw new HistoryFormatException(lines[flaw.Index], flaw.Message)
+        return FindError(operations) is { } error
+            ? throw new HistoryFormatException(lines[error.Index], error.Message)
             : new(operations, lines);
     }
 
@@ -120,6 +120,6 @@ public sealed partial class History
     /// Builds a history from paired events. Pairing has already checked that each client has one
     /// call open at a time.
     /// </summary>
-    internal static History OfPairs(List<Operation> operations, List<int> lines, string[] leftOut) =>
-        new(operations, lines) { LeftOut = leftOut };
+    internal static History OfPairs(List<Operation> operations, List<int> lines, string[] unknownMembers) =>
+        new(operations, lines) { LeftOut = unknownMembers };
 }

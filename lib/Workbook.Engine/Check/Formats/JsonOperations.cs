@@ -10,49 +10,49 @@ namespace Workbook.Check;
 /// </summary>
 internal static class JsonOperations
 {
-    private static readonly JsonEncodedText Client = JsonEncodedText.Encode("client");
+    private static readonly JsonEncodedText ClientMemberName = JsonEncodedText.Encode("client");
 
     /// <summary>Whether the first object of the text is an operation, not an event.</summary>
     public static bool AreOperations(string text)
     {
         var members = new List<(string Name, Datum Value)>();
-        return new JsonText(text).Next(members) && members.Any(member => member.Name == "function");
+        return new JsonObjectReader(text).TryReadObject(members) && members.Any(member => member.Name == "function");
     }
 
     public static IEnumerable<RecordedEvent> ReadEvents(string text)
     {
-        var json = new JsonText(text);
+        var json = new JsonObjectReader(text);
         var members = new List<(string Name, Datum Value)>();
-        while (json.Next(members))
+        while (json.TryReadObject(members))
         {
-            var known = new EventMembers(json.Line);
-            foreach (var (name, value) in members) known.Take(name, value, json.Line);
-            yield return known.ToEvent() with { Place = json.Place };
+            var eventMembers = new EventMembers(json.Line);
+            foreach (var (name, value) in members) eventMembers.Add(name, value, json.Line);
+            yield return eventMembers.ToEvent() with { Range = json.Range };
         }
     }
 
     public static IEnumerable<(Operation Operation, int Line)> ReadOperations(string text)
     {
-        var json = new JsonText(text);
+        var json = new JsonObjectReader(text);
         var members = new List<(string Name, Datum Value)>();
-        while (json.Next(members)) yield return (Operation(members, json.Line), json.Line);
+        while (json.TryReadObject(members)) yield return (Operation(members, json.Line), json.Line);
     }
 
     public static void Write(Utf8JsonWriter json, Operation operation)
     {
         json.WriteStartObject();
-        json.WriteString(Client, operation.Client);
+        json.WriteString(ClientMemberName, operation.Client);
         json.WriteString("function", operation.Function);
-        Optional("key", operation.Key);
-        Optional("expected", operation.Expected);
-        Optional("argument", operation.Argument);
-        Optional("result", operation.Result);
+        WriteIfPresent("key", operation.Key);
+        WriteIfPresent("expected", operation.Expected);
+        WriteIfPresent("argument", operation.Argument);
+        WriteIfPresent("result", operation.Result);
         json.WriteNumber("invoked", operation.Invoked);
         if (operation.Returned != Check.Operation.Never) json.WriteNumber("returned", operation.Returned);
         json.WriteString("outcome", Name(operation.Outcome));
         json.WriteEndObject();
 
-        void Optional(string name, string? value)
+        void WriteIfPresent(string name, string? value)
         {
             if (value is not null) json.WriteString(name, value);
         }
@@ -63,9 +63,9 @@ internal static class JsonOperations
         if (members.GroupBy(member => member.Name).FirstOrDefault(group => group.Count() > 1) is { } twice)
             throw new HistoryFormatException(
                 line, $"this operation has two members '{Texts.Shown(twice.Key)}'; which of them holds?");
-        if (members.Find(member => !Members.Contains(member.Name)).Name is { } stranger)
+        if (members.Find(member => !MemberNames.Contains(member.Name)).Name is { } stranger)
             throw new HistoryFormatException(
-                line, $"an operation has no member '{Texts.Shown(stranger)}'; it has {string.Join(", ", Members)}.");
+                line, $"an operation has no member '{Texts.Shown(stranger)}'; it has {string.Join(", ", MemberNames)}.");
         var outcome = Text("outcome") ?? throw new HistoryFormatException(
             line, "this operation has no member 'outcome', which is ok, failed or unknown.");
         return new(
@@ -96,7 +96,7 @@ internal static class JsonOperations
                 line, $"'{name}' must be a whole number of 64 bits, not '{Texts.Shown(time)}'.");
     }
 
-    private static readonly string[] Members =
+    private static readonly string[] MemberNames =
         ["client", "function", "key", "expected", "argument", "result", "invoked", "returned", "outcome"];
 
     private static readonly Outcome[] Outcomes = Enum.GetValues<Outcome>();

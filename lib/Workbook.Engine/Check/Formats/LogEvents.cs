@@ -14,11 +14,11 @@ internal static partial class LogEvents
     private static readonly SearchValues<char> Digits = SearchValues.Create("0123456789");
 
     /// <summary>Whether a text begins as <c>history.txt</c> does, with a bare event.</summary>
-    public static bool IsBare(ReadOnlySpan<char> text) => BareEvent().IsMatch(text.TrimStart());
+    public static bool IsBare(ReadOnlySpan<char> text) => BareEventPattern().IsMatch(text.TrimStart());
 
     /// <summary>Whether a text has a line from one of Jepsen's loggers.</summary>
     public static bool IsLog(ReadOnlySpan<char> text) =>
-        EventLogger().IsMatch(text) || text.Contains(" jepsen.core", StringComparison.Ordinal);
+        LoggerPattern().IsMatch(text) || text.Contains(" jepsen.core", StringComparison.Ordinal);
 
     public static IEnumerable<RecordedEvent> Read(string text) => IsBare(text) ? ReadBare(text) : ReadLog(text);
 
@@ -26,14 +26,14 @@ internal static partial class LogEvents
     {
         var pool = new TextPool();
         var mayContinue = false;
-        foreach (var (number, line) in Texts.Lines(text))
+        foreach (var (lineNumber, line) in Texts.Lines(text))
         {
             var fields = line.Span.Trim();
             if (fields.IsEmpty || (mayContinue && !MayBeEvent(fields))) continue;
-            var recorded = Event(number, fields, pool) with { Place = Place(line) };
+            var logEvent = ParseEvent(lineNumber, fields, pool) with { Range = RangeOf(line) };
             // An error, in the fifth column, may go on for many lines. So may a fault's value.
-            mayContinue = recorded.IsNemesis || line.Span.Count('\t') >= 4;
-            yield return recorded;
+            mayContinue = logEvent.IsNemesis || line.Span.Count('\t') >= 4;
+            yield return logEvent;
         }
     }
 
@@ -41,88 +41,88 @@ internal static partial class LogEvents
     {
         var pool = new TextPool();
         var hasEvents = false;
-        foreach (var (number, line) in Texts.Lines(text))
+        foreach (var (lineNumber, line) in Texts.Lines(text))
         {
-            var loggers = EventLogger().EnumerateMatches(line.Span);
+            var loggers = LoggerPattern().EnumerateMatches(line.Span);
             var fields = loggers.MoveNext() ? line.Span[(loggers.Current.Index + loggers.Current.Length)..] : [];
             if (MayBeEvent(fields))
             {
                 hasEvents = true;
-                yield return Event(number, fields, pool) with { Place = Place(line) };
+                yield return ParseEvent(lineNumber, fields, pool) with { Range = RangeOf(line) };
             }
-            else if (LooksLikeEvent().IsMatch(line.Span))
+            else if (EventAnywherePattern().IsMatch(line.Span))
             {
                 throw new HistoryFormatException(
-                    number, "this event lacks the logger's name, jepsen.util; use the run's history.edn.");
+                    lineNumber, "this event lacks the logger's name, jepsen.util; use the run's history.edn.");
             }
-            else if (hasEvents && TestStart().IsMatch(line.Span))
+            else if (hasEvents && TestStartPattern().IsMatch(line.Span))
             {
                 throw new HistoryFormatException(
-                    number, "a second test begins here; use the history.edn of one run.");
+                    lineNumber, "a second test begins here; use the history.edn of one run.");
             }
         }
     }
 
     /// <summary>A damaged event counts, too, so that it is refused and not skipped.</summary>
     private static bool MayBeEvent(ReadOnlySpan<char> fields) =>
-        EventStart().IsMatch(fields) || BareEvent().IsMatch(fields) || LooksLikeEvent().IsMatch(fields);
+        EventStartPattern().IsMatch(fields) || BareEventPattern().IsMatch(fields) || EventAnywherePattern().IsMatch(fields);
 
-    private static (int From, int To) Place(ReadOnlyMemory<char> line)
+    private static (int From, int To) RangeOf(ReadOnlyMemory<char> line)
     {
         MemoryMarshal.TryGetString(line, out _, out var from, out var length);
         return (from, from + length);
     }
 
-    private static RecordedEvent Event(int number, ReadOnlySpan<char> fields, TextPool pool)
+    private static RecordedEvent ParseEvent(int lineNumber, ReadOnlySpan<char> fields, TextPool pool)
     {
-        var process = Field(ref fields).TrimStart(':');
-        var type = Field(ref fields);
-        var function = Field(ref fields);
-        if (LooksLikeEvent().IsMatch(fields))
-            throw new HistoryFormatException(number, "this line holds two events; give each its own line.");
+        var process = TakeField(ref fields).TrimStart(':');
+        var type = TakeField(ref fields);
+        var function = TakeField(ref fields);
+        if (EventAnywherePattern().IsMatch(fields))
+            throw new HistoryFormatException(lineNumber, "this line holds two events; give each its own line.");
         // A fault may have any name and any value, even one that is not EDN.
-        if (process is RecordedEvent.Nemesis) return RecordedEvent.Fault(number);
+        if (process is RecordedEvent.Nemesis) return RecordedEvent.OfNemesis(lineNumber);
         if (process.IsEmpty || type is not [':', ..] || function is not [':', _, ..])
-            throw new HistoryFormatException(number,
+            throw new HistoryFormatException(lineNumber,
                 "an event has a process, a type and a function, as in 2 :invoke :write 4; was the line cut off?");
-        if (RecordedEvent.TypeOf(type[1..]) is not { } known)
+        if (RecordedEvent.ParseType(type[1..]) is not { } eventType)
             throw new HistoryFormatException(
-                number, $"an event cannot be of the type '{Texts.Shown(type)}'; it is :invoke, :ok, :fail or :info.");
-        var value = Value(number, fields, pool, isCertain: known is EventType.Invoke or EventType.Ok);
-        return new(number, pool.Of(process), known, pool.Of(function[1..])) { Value = value };
+                lineNumber, $"an event cannot be of the type '{Texts.Shown(type)}'; it is :invoke, :ok, :fail or :info.");
+        var value = ParseValue(lineNumber, fields, pool, isCertain: eventType is EventType.Invoke or EventType.Ok);
+        return new(lineNumber, pool.Intern(process), eventType, pool.Intern(function[1..])) { Value = value };
     }
 
-    private static Datum? Value(int number, ReadOnlySpan<char> fields, TextPool pool, bool isCertain)
+    private static Datum? ParseValue(int lineNumber, ReadOnlySpan<char> fields, TextPool pool, bool isCertain)
     {
         if (fields.IsEmpty) return null;
-        if (!fields.ContainsAnyExcept(Digits)) return new Datum(DatumKind.Word, pool.Of(fields));
+        if (!fields.ContainsAnyExcept(Digits)) return new Datum(DatumKind.Word, pool.Intern(fields));
         if (fields is "nil") return Datum.Nil;
 
         // A tab ends the value. An error message may follow, and we don't parse it.
         var tab = fields.IndexOf('\t');
-        var edn = new EdnText((tab < 0 ? fields : fields[..tab]).ToString(), number, pool);
-        var value = edn.Read();
-        return edn.AtEnd() || edn.Peek() == ':' || !isCertain ? value : throw new HistoryFormatException(
-            number, $"'{Texts.Shown(fields)}' is more than one value; put several into brackets, [3 0].");
+        var edn = new EdnReader((tab < 0 ? fields : fields[..tab]).ToString(), lineNumber, pool);
+        var value = edn.ReadValue();
+        return edn.IsAtEnd() || edn.Peek() == ':' || !isCertain ? value : throw new HistoryFormatException(
+            lineNumber, $"'{Texts.Shown(fields)}' is more than one value; put several into brackets, [3 0].");
     }
 
     /// <summary>Jepsen has moved its logging of events from one namespace to another.</summary>
     [GeneratedRegex(@"jepsen\.(util|print)(:|[ \t]+[-:])?[ \t]+")]
-    private static partial Regex EventLogger();
+    private static partial Regex LoggerPattern();
 
     [GeneratedRegex(@"jepsen\.core\W+Running test")]
-    private static partial Regex TestStart();
+    private static partial Regex TestStartPattern();
 
     [GeneratedRegex(@"^:?[\w-]+[ \t]+:(invoke|ok|fail|info)[ \t]")]
-    private static partial Regex BareEvent();
+    private static partial Regex BareEventPattern();
 
     [GeneratedRegex(@"^(\d+(\t| +:|$)|\S*\s*:(invoke|ok|fail|info)\s+:)")]
-    private static partial Regex EventStart();
+    private static partial Regex EventStartPattern();
 
     [GeneratedRegex(@"\d\s+:(invoke|ok|fail|info)\s+:\w")]
-    private static partial Regex LooksLikeEvent();
+    private static partial Regex EventAnywherePattern();
 
-    private static ReadOnlySpan<char> Field(ref ReadOnlySpan<char> rest)
+    private static ReadOnlySpan<char> TakeField(ref ReadOnlySpan<char> rest)
     {
         var end = rest.IndexOfAny(' ', '\t');
         var field = end < 0 ? rest : rest[..end];

@@ -42,20 +42,20 @@ internal readonly record struct RecordedEvent(int Line, string Process, EventTyp
     public double? Time { get; init; }
 
     /// <summary>The names of unusual members, which nobody reads; null if it has none.</summary>
-    public List<string>? LeftOut { get; init; }
+    public List<string>? UnknownMembers { get; init; }
 
     /// <summary>
     /// The start and end of the event in the text: in bytes for JSON, otherwise in characters.
     /// </summary>
-    public (int From, int To) Place { get; init; }
+    public (int From, int To) Range { get; init; }
 
     /// <summary>Jepsen's fault injector appears in the log like a client, but is not one.</summary>
     public bool IsNemesis => Process == Nemesis;
 
     /// <summary>An event of the nemesis. No checker needs its details.</summary>
-    public static RecordedEvent Fault(int line) => new(line, Nemesis, EventType.Info, "fault");
+    public static RecordedEvent OfNemesis(int line) => new(line, Nemesis, EventType.Info, "fault");
 
-    public static EventType? TypeOf(ReadOnlySpan<char> name) => name switch
+    public static EventType? ParseType(ReadOnlySpan<char> name) => name switch
     {
         "invoke" => EventType.Invoke,
         "ok" => EventType.Ok,

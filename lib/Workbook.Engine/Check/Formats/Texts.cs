@@ -9,10 +9,10 @@ namespace Workbook.Check;
 /// </summary>
 internal static class Texts
 {
-    private const int Longest = 40;
+    private const int MaxAbbreviatedLength = 40;
 
     /// <summary>Readers trim all of Unicode's blanks, so all of them are marks.</summary>
-    private static readonly SearchValues<char> Marks = SearchValues.Create(
+    private static readonly SearchValues<char> Delimiters = SearchValues.Create(
         [.. ",:;=#()[]{}\"", .. Enumerable.Range(0, 0x3001).Select(code => (char)code).Where(char.IsWhiteSpace)]);
 
     /// <summary>
@@ -22,7 +22,7 @@ internal static class Texts
     public static string Quoted(string? text) => text switch
     {
         null => "nil",
-        _ when text.Length > 0 && text != "nil" && !text.AsSpan().ContainsAny(Marks) => text,
+        _ when text.Length > 0 && text != "nil" && !text.AsSpan().ContainsAny(Delimiters) => text,
         _ =>
             $"\"{text.Replace("\\", "\\\\").Replace("\"", "\\\"").Replace("\n", "\\n").Replace("\r", "\\r").Replace("\t", "\\t")}\"",
     };
@@ -31,7 +31,7 @@ internal static class Texts
     /// Formats a value for a sentence: in quotes only if it would otherwise be invisible or
     /// ambiguous.
     /// </summary>
-    public static string Visible(string? text) =>
+    public static string QuoteIfUnclear(string? text) =>
         string.IsNullOrWhiteSpace(text) || Unquoted(text) != text ? Quoted(text) : text;
 
     /// <summary>The inverse of <see cref="Quoted"/>.</summary>
@@ -48,7 +48,7 @@ internal static class Texts
     /// </summary>
     public static string? ReadQuoted(ReadOnlySpan<char> text, ref int at)
     {
-        var end = EndOfQuoted(text, at);
+        var end = FindClosingQuote(text, at);
         if (end == text.Length) return null;
         var read = new StringBuilder();
         for (at++; at < end; at++)
@@ -67,7 +67,7 @@ internal static class Texts
     {
         for (var at = 0; at < text.Length; at++)
         {
-            if (text[at] == '"') at = EndOfQuoted(text, at);
+            if (text[at] == '"') at = FindClosingQuote(text, at);
             else if (marks.Contains(text[at])) return at;
         }
 
@@ -84,7 +84,7 @@ internal static class Texts
         {
             if (text[at] == '"')
             {
-                at = EndOfQuoted(text, at);
+                at = FindClosingQuote(text, at);
             }
             else if (text[at] is '(' or '[' or '{')
             {
@@ -96,24 +96,24 @@ internal static class Texts
             }
             else if (depth == 0 && separators.Contains(text[at]))
             {
-                Add(text[from..at]);
+                AddPiece(text[from..at]);
                 from = at + 1;
             }
         }
 
-        Add(text[from..]);
+        AddPiece(text[from..]);
         return pieces;
 
-        void Add(ReadOnlySpan<char> piece)
+        void AddPiece(ReadOnlySpan<char> piece)
         {
-            if (piece.Trim() is { Length: > 0 } whole) pieces.Add(whole.ToString());
+            if (piece.Trim() is { Length: > 0 } trimmedPiece) pieces.Add(trimmedPiece.ToString());
         }
     }
 
     /// <summary>
     /// The elements of a collection such as <c>#{1 2 "New York"}</c>, <c>[1, 2]</c> or <c>1 2</c>.
     /// </summary>
-    public static IEnumerable<string?> Elements(string? text)
+    public static IEnumerable<string?> ParseElements(string? text)
     {
         const string blanks = " ,\t\r\n";
         var pieces = Pieces(text, blanks);
@@ -125,7 +125,7 @@ internal static class Texts
     /// <summary>
     /// The position of the closing quote; the length of the text if it is missing.
     /// </summary>
-    public static int EndOfQuoted(ReadOnlySpan<char> text, int start)
+    public static int FindClosingQuote(ReadOnlySpan<char> text, int start)
     {
         for (var at = start + 1; at < text.Length; at++)
         {
@@ -143,9 +143,9 @@ internal static class Texts
     {
         text = text.Trim();
         var shown = new StringBuilder();
-        foreach (var letter in text[..Math.Min(text.Length, Longest)])
+        foreach (var letter in text[..Math.Min(text.Length, MaxAbbreviatedLength)])
             shown.Append(letter == '\t' ? ' ' : char.IsControl(letter) || char.IsSurrogate(letter) ? '\uFFFD' : letter);
-        return shown.Append(text.Length > Longest ? "…" : "").ToString();
+        return shown.Append(text.Length > MaxAbbreviatedLength ? "…" : "").ToString();
     }
 
     /// <summary>Lines and their numbers, without their ends; the text is not copied.</summary>
@@ -168,18 +168,18 @@ internal static class Texts
 /// </summary>
 internal sealed class TextPool
 {
-    private const int Most = 4096;
+    private const int MaxTexts = 4096;
 
     private readonly HashSet<string> _texts = [];
     private readonly HashSet<string>.AlternateLookup<ReadOnlySpan<char>> _lookup;
 
     public TextPool() => _lookup = _texts.GetAlternateLookup<ReadOnlySpan<char>>();
 
-    public string Of(ReadOnlySpan<char> text)
+    public string Intern(ReadOnlySpan<char> text)
     {
-        if (_lookup.TryGetValue(text, out var known)) return known;
-        var made = text.ToString();
-        if (_texts.Count < Most) _texts.Add(made);
-        return made;
+        if (_lookup.TryGetValue(text, out var pooledText)) return pooledText;
+        var newText = text.ToString();
+        if (_texts.Count < MaxTexts) _texts.Add(newText);
+        return newText;
     }
 }

@@ -114,8 +114,8 @@ public sealed record Operation(string Client, string Function, long Invoked, lon
         var isList = Key is { Length: > 1 } && Result?.Contains(' ') == true;
         if (Key is { Length: > 0 } && Key.All(char.IsAsciiLetter) && !isList)
         {
-            if (Function == "write") return $"W{Key}{Texts.Visible(Argument)}{mark}";
-            if (Function == "read") return Outcome == Outcome.Ok ? $"R{Key}{Texts.Visible(Result)}" : $"R{Key}{mark}";
+            if (Function == "write") return $"W{Key}{Texts.QuoteIfUnclear(Argument)}{mark}";
+            if (Function == "read") return Outcome == Outcome.Ok ? $"R{Key}{Texts.QuoteIfUnclear(Result)}" : $"R{Key}{mark}";
         }
 
         if (InLetters is { } letters) return letters + mark;
@@ -125,10 +125,10 @@ public sealed record Operation(string Client, string Function, long Invoked, lon
             .AppendJoin(", ", new[] { Key, Expected, Argument }.OfType<string>().Select(Alone))
             .Append(')');
         if (Outcome == Outcome.Ok && (Result is not null || Function is "read" or "get" or "dequeue"))
-            call.Append(" = ").Append(Texts.Visible(Result));
+            call.Append(" = ").Append(Texts.QuoteIfUnclear(Result));
         return call.Append(mark).ToString();
 
         // An argument with a comma in it would look like two.
-        static string Alone(string text) => Texts.Pieces(text, ",") is [_] ? Texts.Visible(text) : Texts.Quoted(text);
+        static string Alone(string text) => Texts.Pieces(text, ",") is [_] ? Texts.QuoteIfUnclear(text) : Texts.Quoted(text);
     }
 }

@@ -76,7 +76,7 @@ internal sealed class CycleWords(IReadOnlyList<Constraint> cycle, Model? model =
 
     private string Reads(Operation read) => $"{read.Caller} reads {Value(read)}";
 
-    private string Value(Operation read) => model?.AccessOf(read)?.Seen is { } seen ? Texts.Visible(seen) : "nothing";
+    private string Value(Operation read) => model?.AccessOf(read)?.Seen is { } seen ? Texts.QuoteIfUnclear(seen) : "nothing";
 
     private string Name(Operation operation) => Operations.Count(other => $"{other}" == $"{operation}") > 1
         ? $"{operation} of {operation.Client}"

@@ -120,7 +120,7 @@ internal sealed record Explanation(string Reason)
             if (!ValueOrder.Writers(access.Seen, part, model).Any())
             {
                 return new(
-                    $"{operation.Named} saw {(access.Seen is null ? "nothing" : Texts.Visible(access.Seen))}, which nothing writes{To(operation)}.",
+                    $"{operation.Named} saw {(access.Seen is null ? "nothing" : Texts.QuoteIfUnclear(access.Seen))}, which nothing writes{To(operation)}.",
                     operation)
                 {
                     Nowhere = access.Seen,

@@ -108,7 +108,7 @@ internal sealed class DistinctQueue
         {
             FunctionNames.Dequeue => [(operation, operation.Result, false)],
             FunctionNames.Drain =>
-                Texts.Elements(operation.Result).Append(null).Select((value, place) => (operation, value, place > 0)),
+                Texts.ParseElements(operation.Result).Append(null).Select((value, place) => (operation, value, place > 0)),
             _ => [],
         };
 

@@ -80,7 +80,7 @@ internal sealed class GrowingSet
             if (function == FunctionNames.Read)
             {
                 if (operation.Outcome != Outcome.Ok) continue;
-                reads.Add((operation, [.. Texts.Elements(operation.Result).Select(Named).Distinct()]));
+                reads.Add((operation, [.. Texts.ParseElements(operation.Result).Select(Named).Distinct()]));
                 reads[^1].Elements.ForEach(element => element.SeenBy = operation);
                 continue;
             }

@@ -8,7 +8,7 @@ namespace Workbook.Check;
 internal sealed class QueueModel(params IReadOnlyList<string?> initial)
     : Model("queue", FunctionNames.Enqueue, FunctionNames.Dequeue, FunctionNames.Drain)
 {
-    internal override Model? WithInitial(string value) => new QueueModel([.. Texts.Elements(value)]);
+    internal override Model? WithInitial(string value) => new QueueModel([.. Texts.ParseElements(value)]);
 
     internal override string? StartFor(Operation operation) => Texts.Quoted(operation.Result);
 

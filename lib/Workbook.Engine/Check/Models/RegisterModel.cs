@@ -89,7 +89,7 @@ internal sealed class RegisterModel(string name, string? initial, params IReadOn
         }
 
         public override string Describe(int state) => state == Hopeless ? "holds some other value"
-            : _values.Text(state) is { } value ? $"holds {Texts.Visible(value)}" : "holds nothing";
+            : _values.Text(state) is { } value ? $"holds {Texts.QuoteIfUnclear(value)}" : "holds nothing";
 
         protected override Meaning Read(Operation operation) => base.Read(operation) switch
         {

@@ -7,7 +7,7 @@ namespace Workbook.Check;
 internal sealed class SetModel(params IReadOnlyList<string?> initial)
     : Model("set", FunctionNames.Add, FunctionNames.Remove, FunctionNames.Contains, FunctionNames.Read)
 {
-    internal override Model? WithInitial(string value) => new SetModel([.. Texts.Elements(value)]);
+    internal override Model? WithInitial(string value) => new SetModel([.. Texts.ParseElements(value)]);
 
     internal override string? StartFor(Operation operation) =>
         FunctionNames.Name(operation) == FunctionNames.Read ? operation.Result : Texts.Quoted(operation.Argument);
@@ -64,7 +64,7 @@ internal sealed class SetModel(params IReadOnlyList<string?> initial)
             {
                 var function = FunctionNames.Name(operation);
                 if (function == FunctionNames.Read)
-                    _found.UnionWith(Texts.Elements(operation.Result));
+                    _found.UnionWith(Texts.ParseElements(operation.Result));
                 else if (Truth(operation.Result!) == "true" != (function == FunctionNames.Add))
                     _found.Add(operation.Argument);
             }
@@ -121,7 +121,7 @@ internal sealed class SetModel(params IReadOnlyList<string?> initial)
                 FunctionNames.Contains => Kind.Contains,
                 _ => Kind.Read,
             };
-            var all = kind == Kind.Read ? Members.Of(Texts.Elements(meaning.Result).Select(_elements.Number)) : null;
+            var all = kind == Kind.Read ? Members.Of(Texts.ParseElements(meaning.Result).Select(_elements.Number)) : null;
             bool? result = meaning.Result is null || kind == Kind.Read ? null : meaning.Result == "true";
             _meanings.Add((kind, kind == Kind.Read ? -1 : _elements.Number(meaning.Argument), result, all));
             return kind is Kind.Contains or Kind.Read || result == false;

@@ -42,6 +42,6 @@ internal static class UnreadParts
         if (read.Result is not (['[', .., ']'] or ['#', '{', .., '}'] or ['(', .., ')']))
             return $"{read} returns no list; write its elements in brackets, [1 2]";
         var seen = new HashSet<string?>();
-        return isSet && !Texts.Elements(read.Result).All(seen.Add) ? $"{read} returns an element twice" : null;
+        return isSet && !Texts.ParseElements(read.Result).All(seen.Add) ? $"{read} returns an element twice" : null;
     }
 }

@@ -23,7 +23,7 @@ internal static class TransactionEvents
         value is { Kind: DatumKind.List, Items: { Length: > 0 } items } && Array.TrueForAll(items, IsOperation);
 
     /// <summary>Whether the first event that says anything is about a transaction.</summary>
-    public static bool Looks(string text) => EventPairs.Events(text)
+    public static bool Looks(string text) => EventPairs.ReadEvents(text)
         .Where(recorded => !recorded.IsNemesis && (recorded.Value is { IsNil: false } || IsAboutTransaction(recorded)))
         .Select(IsAboutTransaction)
         .FirstOrDefault();
@@ -47,11 +47,11 @@ internal static class TransactionEvents
     /// concurrent.
     /// </summary>
     public static IEnumerable<EventPairs.Pair> Pairs(string text) =>
-        EventPairs.Events(text).FirstOrDefault(recorded => !recorded.IsNemesis)
+        EventPairs.ReadEvents(text).FirstOrDefault(recorded => !recorded.IsNemesis)
             is { Process: not null, Type: not EventType.Invoke }
-            ? EventPairs.Events(text).Where(recorded => !recorded.IsNemesis)
+            ? EventPairs.ReadEvents(text).Where(recorded => !recorded.IsNemesis)
                 .Select(Alone)
-            : EventPairs.Of(EventPairs.Events(text));
+            : EventPairs.Of(EventPairs.ReadEvents(text));
 
     /// <summary>Jepsen's long-fork test calls its transactions read and write.</summary>
     private static bool IsAboutTransaction(RecordedEvent recorded) =>

@@ -44,7 +44,7 @@ internal sealed class TransactionLine
                 && (colon == first.Length - 1 || first[colon + 1] == ' ')
                 && Texts.Pieces(first.AsSpan(0, colon), " ").Count <= 3
                 && first[0] is not ('{' or '[' or '(' or ';')
-                && !DrawingReader.Looks(first)
+                && !DrawingReader.HasBars(first)
                 && !LogEvents.IsLog(text));
     }
 

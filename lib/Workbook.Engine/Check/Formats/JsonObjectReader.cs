@@ -7,28 +7,28 @@ namespace Workbook.Check;
 /// The objects of a JSON text, one after the other: of one array, or with nothing but blanks
 /// between them. Members come as data, with the line of each object.
 /// </summary>
-internal sealed class JsonText
+internal sealed class JsonObjectReader
 {
     private static readonly JsonReaderOptions Options = new()
     {
         AllowMultipleValues = true,
         AllowTrailingCommas = true,
         CommentHandling = JsonCommentHandling.Skip,
-        MaxDepth = Datum.Deepest,
+        MaxDepth = Datum.MaxDepth,
     };
 
     private readonly byte[] _bytes;
-    private readonly TextPool _seen = new();
+    private readonly TextPool _pool = new();
     private readonly char[] _buffer = new char[1024];
     private JsonReaderState _state = new(Options);
-    private int _at;
-    private int _counted;
-    private bool _inArray;
+    private int _position;
+    private int _linesCountedUpTo;
+    private bool _isInArray;
 
-    public JsonText(string text) => _bytes = Encoding.UTF8.GetBytes(text);
+    public JsonObjectReader(string text) => _bytes = Encoding.UTF8.GetBytes(text);
 
     /// <summary>The start and end of the last object read, in bytes.</summary>
-    public (int From, int To) Place { get; private set; }
+    public (int From, int To) Range { get; private set; }
 
     /// <summary>The line of the object that was read last; the first is 1.</summary>
     public int Line { get; private set; } = 1;
@@ -39,28 +39,28 @@ internal sealed class JsonText
     /// <exception cref="HistoryFormatException">
     /// The text is not JSON, or holds something other than objects.
     /// </exception>
-    public bool Next(List<(string Name, Datum Value)> members)
+    public bool TryReadObject(List<(string Name, Datum Value)> members)
     {
         members.Clear();
         try
         {
-            var reader = new Utf8JsonReader(_bytes.AsSpan(_at), isFinalBlock: true, _state);
-            var found = Next(ref reader, members);
+            var reader = new Utf8JsonReader(_bytes.AsSpan(_position), isFinalBlock: true, _state);
+            var found = TryReadObject(ref reader, members);
             _state = reader.CurrentState;
-            _at += (int)reader.BytesConsumed;
-            Place = (_counted, _at);
+            _position += (int)reader.BytesConsumed;
+            Range = (_linesCountedUpTo, _position);
             return found;
         }
         catch (JsonException error)
         {
-            throw Broken((int)(error.LineNumber ?? 0) + 1, (int)(error.BytePositionInLine ?? 0));
+            throw CreateSyntaxError((int)(error.LineNumber ?? 0) + 1, (int)(error.BytePositionInLine ?? 0));
         }
     }
 
     /// <summary>
     /// Builds the error message. The character at which the JSON breaks decides the advice.
     /// </summary>
-    private HistoryFormatException Broken(int line, int column)
+    private HistoryFormatException CreateSyntaxError(int line, int column)
     {
         var rest = _bytes.AsSpan();
         for (var skipped = 1; skipped < line; skipped++) rest = rest[(rest.IndexOf((byte)'\n') + 1)..];
@@ -69,28 +69,28 @@ internal sealed class JsonText
             return new(line, "the text ends in the middle of the JSON; is a bracket missing, or was the file cut off?");
         if (rest[0] is (byte)'\n' or (byte)'\r')
             return new(line, "the line ends in the middle of a text in quotes; was it cut off?");
-        var seen = Texts.Shown(Encoding.UTF8.GetString(rest[..Math.Min(rest.Length, 4)]).AsSpan(0, 1));
-        return new(line, $"the JSON breaks at {seen} (byte {column + 1} of the line): " + seen switch
+        var character = Texts.Shown(Encoding.UTF8.GetString(rest[..Math.Min(rest.Length, 4)]).AsSpan(0, 1));
+        return new(line, $"the JSON breaks at {character} (byte {column + 1} of the line): " + character switch
         {
             "," => "objects on lines of their own have no commas between them, or they stand in one array, [ ].",
-            "[" or "{" => $"is a comma missing before it, or is it nested more than {Datum.Deepest} deep?",
+            "[" or "{" => $"is a comma missing before it, or is it nested more than {Datum.MaxDepth} deep?",
             _ =>
                 "JSON has names and texts in double quotes, commas between members, and each bracket closed by its like.",
         });
     }
 
-    private bool Next(ref Utf8JsonReader reader, List<(string, Datum)> members)
+    private bool TryReadObject(ref Utf8JsonReader reader, List<(string, Datum)> members)
     {
         while (reader.Read())
         {
-            CountLines(_at + (int)reader.TokenStartIndex);
+            CountLines(_position + (int)reader.TokenStartIndex);
             switch (reader.TokenType)
             {
-                case JsonTokenType.StartArray when !_inArray:
-                    _inArray = true;
+                case JsonTokenType.StartArray when !_isInArray:
+                    _isInArray = true;
                     break;
                 case JsonTokenType.EndArray:
-                    _inArray = false;
+                    _isInArray = false;
                     break;
                 case JsonTokenType.StartObject:
                     ReadMembers(ref reader, members);
@@ -108,7 +108,7 @@ internal sealed class JsonText
     {
         while (reader.Read() && reader.TokenType != JsonTokenType.EndObject)
         {
-            var name = Text(ref reader);
+            var name = ReadString(ref reader);
             reader.Read();
             members.Add((name, Value(ref reader)));
         }
@@ -121,9 +121,9 @@ internal sealed class JsonText
             case JsonTokenType.Null:
                 return Datum.Nil;
             case JsonTokenType.True or JsonTokenType.False or JsonTokenType.Number:
-                return new(DatumKind.Word, _seen.Of(Encoding.UTF8.GetString(reader.ValueSpan)));
+                return new(DatumKind.Word, _pool.Intern(Encoding.UTF8.GetString(reader.ValueSpan)));
             case JsonTokenType.String:
-                return new(DatumKind.Quoted, Text(ref reader));
+                return new(DatumKind.Quoted, ReadString(ref reader));
         }
 
         // The reader has a limit of its own for the depth, so this recursion has one too.
@@ -132,20 +132,20 @@ internal sealed class JsonText
         while (reader.Read() && reader.TokenType is not (JsonTokenType.EndArray or JsonTokenType.EndObject))
         {
             items.Add(reader.TokenType == JsonTokenType.PropertyName
-                ? new(DatumKind.Quoted, Text(ref reader))
+                ? new(DatumKind.Quoted, ReadString(ref reader))
                 : Value(ref reader));
         }
 
         return new(isMap ? DatumKind.Map : DatumKind.List, "", [.. items]);
     }
 
-    private string Text(ref Utf8JsonReader reader)
+    private string ReadString(ref Utf8JsonReader reader)
     {
         try
         {
-            var most = reader.ValueSpan.Length;
-            if (most > _buffer.Length) return reader.GetString()!;
-            return _seen.Of(_buffer.AsSpan(0, reader.CopyString(_buffer)));
+            var maxLength = reader.ValueSpan.Length;
+            if (maxLength > _buffer.Length) return reader.GetString()!;
+            return _pool.Intern(_buffer.AsSpan(0, reader.CopyString(_buffer)));
         }
         catch (InvalidOperationException)
         {
@@ -156,7 +156,7 @@ internal sealed class JsonText
 
     private void CountLines(int end)
     {
-        Line += _bytes.AsSpan(_counted, end - _counted).Count((byte)'\n');
-        _counted = end;
+        Line += _bytes.AsSpan(_linesCountedUpTo, end - _linesCountedUpTo).Count((byte)'\n');
+        _linesCountedUpTo = end;
     }
 }
