@@ -12,7 +12,7 @@ public sealed partial class History
     public History(IEnumerable<Operation> operations)
     {
         Operations = [.. operations];
-        if (FindError(Operations) is { } flaw) throw new ArgumentException(flaw.Message, nameof(operations));
+        if (FindError(Operations) is { } error) throw new ArgumentException(error.Message, nameof(operations));
     }
 
     /// <summary>The operations, in the order in which they were given.</summary>
@@ -34,7 +34,7 @@ public sealed partial class History
     /// The failed operations that would have written a value. They help to explain a read of a
     /// value that nobody wrote.
     /// </summary>
-    internal IEnumerable<Operation> FailedWrites(string? value, string? key) => Operations.Where(operation =>
+    internal IEnumerable<Operation> FindFailedWrites(string? value, string? key) => Operations.Where(operation =>
         value is not null
         && operation.Outcome == Outcome.Failed
         && operation.Key == key
@@ -49,7 +49,7 @@ public sealed partial class History
     {
         for (var index = 0; index < operations.Count; index++)
         {
-            if (FlawOf(operations[index]) is { } sentence) return new(index, sentence);
+            if (DescribeError(operations[index]) is { } sentence) return new(index, sentence);
         }
 
         // Sort by client and time. If any two calls of a client overlap, then two neighbors do.
@@ -77,7 +77,7 @@ public sealed partial class History
         return first;
     }
 
-    private static string? FlawOf(Operation operation) => operation switch
+    private static string? DescribeError(Operation operation) => operation switch
     {
         { Client: null or "" } => $"The operation {operation} has no client: name who called it.",
         { Function: null or "" } =>

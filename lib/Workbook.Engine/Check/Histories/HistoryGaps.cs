@@ -56,14 +56,14 @@ internal static class HistoryGaps
 
     private static string? Of(IEnumerable<(string? Key, bool Observes, bool Changes)> steps)
     {
-        var observed = new HashSet<string?>();
-        var changed = new HashSet<string?>();
+        var observedKeys = new HashSet<string?>();
+        var changedKeys = new HashSet<string?>();
         foreach (var (key, observes, changes) in steps)
         {
-            if (observes) observed.Add(key);
-            if (changes) changed.Add(key);
+            if (observes) observedKeys.Add(key);
+            if (changes) changedKeys.Add(key);
         }
 
-        return observed.Count == 0 ? NoRead : observed.Overlaps(changed) ? null : NoWrite;
+        return observedKeys.Count == 0 ? NoRead : observedKeys.Overlaps(changedKeys) ? null : NoWrite;
     }
 }

@@ -17,8 +17,8 @@ public sealed class HistoryRecorder(Func<Instant>? now = null)
 {
     private readonly Lock _gate = new();
     private readonly List<Operation> _operations = [];
-    private readonly Dictionary<string, int> _open = [];
-    private long _last = -1;
+    private readonly Dictionary<string, int> _openCallByClient = [];
+    private long _lastTimestamp = -1;
 
     /// <summary>
     /// A recorder for clients in a run: it takes the run's time, and a machine that crashes ends
@@ -45,26 +45,26 @@ public sealed class HistoryRecorder(Func<Instant>? now = null)
     public Call Invoke(
         string client, string function, string? key = null, string? argument = null, string? expected = null)
     {
-        using var held = _gate.EnterScope();
-        if (_open.TryGetValue(client, out var open))
+        using var lockScope = _gate.EnterScope();
+        if (_openCallByClient.TryGetValue(client, out var openCall))
         {
             throw new ArgumentException(
-                $"Client {client} calls {function} while its {_operations[open]} is still open: "
+                $"Client {client} calls {function} while its {_operations[openCall]} is still open: "
                     + "a client has one call at a time, so give each thread a name of its own, or let the client give up first.",
                 nameof(client));
         }
 
-        var number = _operations.Count;
-        _operations.Add(new(client, function, Tick(), Operation.Never)
+        var index = _operations.Count;
+        _operations.Add(new(client, function, TakeTimestamp(), Operation.Never)
         {
             Key = key,
             Argument = argument,
             Expected = expected,
             Outcome = Outcome.Unknown,
         });
-        _open.Add(client, number);
-        Changed?.Invoke(_operations[number]);
-        return new(this, number);
+        _openCallByClient.Add(client, index);
+        Changed?.Invoke(_operations[index]);
+        return new(this, index);
     }
 
     /// <summary>
@@ -73,8 +73,8 @@ public sealed class HistoryRecorder(Func<Instant>? now = null)
     /// </summary>
     public string UnusedClientName(string machine)
     {
-        using var held = _gate.EnterScope();
-        return ProgramName.Free(machine, _open.ContainsKey);
+        using var lockScope = _gate.EnterScope();
+        return ProgramName.FindUnused(machine, _openCallByClient.ContainsKey);
     }
 
     /// <summary>
@@ -83,30 +83,30 @@ public sealed class HistoryRecorder(Func<Instant>? now = null)
     /// </summary>
     public void GiveUp(string client)
     {
-        using var held = _gate.EnterScope();
-        foreach (var name in _open.Keys.Where(name => ProgramName.IsOn(client, name)).ToList())
-            End(_open[name], Outcome.Unknown, null);
+        using var lockScope = _gate.EnterScope();
+        foreach (var name in _openCallByClient.Keys.Where(name => ProgramName.IsOn(client, name)).ToList())
+            EndCall(_openCallByClient[name], Outcome.Unknown, null);
     }
 
     /// <summary>The history so far. A call that has not ended has an unknown outcome.</summary>
     public History ToHistory()
     {
-        using var held = _gate.EnterScope();
+        using var lockScope = _gate.EnterScope();
         return new(_operations);
     }
 
-    internal void End(int number, Outcome outcome, string? result)
+    internal void EndCall(int index, Outcome outcome, string? result)
     {
-        using var held = _gate.EnterScope();
-        var operation = _operations[number];
+        using var lockScope = _gate.EnterScope();
+        var operation = _operations[index];
         // An answer that comes after the client gave up changes nothing: nobody waits for it.
-        if (!_open.TryGetValue(operation.Client, out var open) || open != number) return;
-        _open.Remove(operation.Client);
-        _operations[number] = operation with { Returned = Tick(), Outcome = outcome, Result = result };
-        Changed?.Invoke(_operations[number]);
+        if (!_openCallByClient.TryGetValue(operation.Client, out var openCall) || openCall != index) return;
+        _openCallByClient.Remove(operation.Client);
+        _operations[index] = operation with { Returned = TakeTimestamp(), Outcome = outcome, Result = result };
+        Changed?.Invoke(_operations[index]);
     }
 
-    private long Tick() => _last = Math.Max(now?.Invoke().Ticks ?? 0, _last + 1);
+    private long TakeTimestamp() => _lastTimestamp = Math.Max(now?.Invoke().Ticks ?? 0, _lastTimestamp + 1);
 
     /// <summary>
     /// An open call. The first method called on it sets its outcome, and later calls change
@@ -115,21 +115,21 @@ public sealed class HistoryRecorder(Func<Instant>? now = null)
     public readonly struct Call
     {
         private readonly HistoryRecorder _recorder;
-        private readonly int _number;
+        private readonly int _index;
 
-        internal Call(HistoryRecorder recorder, int number) => (_recorder, _number) = (recorder, number);
+        internal Call(HistoryRecorder recorder, int index) => (_recorder, _index) = (recorder, index);
 
         /// <summary>Records that the operation succeeded, with its result if it has one.</summary>
-        public void Return(string? result = null) => _recorder.End(_number, Outcome.Ok, result);
+        public void Return(string? result = null) => _recorder.EndCall(_index, Outcome.Ok, result);
 
         /// <summary>
         /// Records that the operation certainly had no effect. A timeout does not prove that.
         /// </summary>
-        public void Fail() => _recorder.End(_number, Outcome.Failed, null);
+        public void Fail() => _recorder.EndCall(_index, Outcome.Failed, null);
 
         /// <summary>
         /// Records a timeout: the operation may take effect at any time, or never.
         /// </summary>
-        public void GiveUp() => _recorder.End(_number, Outcome.Unknown, null);
+        public void GiveUp() => _recorder.EndCall(_index, Outcome.Unknown, null);
     }
 }

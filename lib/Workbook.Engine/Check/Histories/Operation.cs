@@ -88,13 +88,13 @@ public sealed record Operation(string Client, string Function, long Invoked, lon
     /// <summary>
     /// The operation and its client, for a sentence. A long operation is shortened.
     /// </summary>
-    internal string Named => $"{Words.Cut(ToString(), 60)} of {Caller}";
+    internal string Description => $"{Words.Cut(ToString(), 60)} of {Caller}";
 
     /// <summary>
     /// An operation on a string without a name, as MIT's exams write it: <c>Ax</c>, <c>Rxy</c>.
     /// Null for any other operation.
     /// </summary>
-    internal string? InLetters =>
+    internal string? ExamNotation =>
         Key is not null || !$"{Argument}{Result}".All(char.IsAsciiLetter) ? null : (Function, Argument) switch
         {
             ("append", [_, ..]) => $"A{Argument}",
@@ -118,17 +118,17 @@ public sealed record Operation(string Client, string Function, long Invoked, lon
             if (Function == "read") return Outcome == Outcome.Ok ? $"R{Key}{Texts.QuoteIfUnclear(Result)}" : $"R{Key}{mark}";
         }
 
-        if (InLetters is { } letters) return letters + mark;
+        if (ExamNotation is { } letters) return letters + mark;
 
         var call = new StringBuilder(Function)
             .Append('(')
-            .AppendJoin(", ", new[] { Key, Expected, Argument }.OfType<string>().Select(Alone))
+            .AppendJoin(", ", new[] { Key, Expected, Argument }.OfType<string>().Select(FormatArgument))
             .Append(')');
         if (Outcome == Outcome.Ok && (Result is not null || Function is "read" or "get" or "dequeue"))
             call.Append(" = ").Append(Texts.QuoteIfUnclear(Result));
         return call.Append(mark).ToString();
 
         // An argument with a comma in it would look like two.
-        static string Alone(string text) => Texts.Pieces(text, ",") is [_] ? Texts.QuoteIfUnclear(text) : Texts.Quoted(text);
+        static string FormatArgument(string text) => Texts.Pieces(text, ",") is [_] ? Texts.QuoteIfUnclear(text) : Texts.Quoted(text);
     }
 }

@@ -7,7 +7,7 @@ namespace Workbook.Check;
 internal static class ProgramName
 {
     /// <summary>The first name on that machine that is not taken.</summary>
-    public static string Free(string machine, Func<string, bool> isTaken)
+    public static string FindUnused(string machine, Func<string, bool> isTaken)
     {
         var name = machine;
         for (var number = 2; isTaken(name); number++) name = $"{machine}/{number}";

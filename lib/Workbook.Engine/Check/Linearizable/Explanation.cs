@@ -120,7 +120,7 @@ internal sealed record Explanation(string Reason)
             if (!ValueOrder.Writers(access.Seen, part, model).Any())
             {
                 return new(
-                    $"{operation.Named} saw {(access.Seen is null ? "nothing" : Texts.QuoteIfUnclear(access.Seen))}, which nothing writes{To(operation)}.",
+                    $"{operation.Description} saw {(access.Seen is null ? "nothing" : Texts.QuoteIfUnclear(access.Seen))}, which nothing writes{To(operation)}.",
                     operation)
                 {
                     Nowhere = access.Seen,
@@ -135,7 +135,7 @@ internal sealed record Explanation(string Reason)
 
     private static string Told(Operation stuck, List<string> states, Model model)
     {
-        var who = stuck.Named;
+        var who = stuck.Description;
         if (states.Count == 0) return $"No order gets past {who}.";
         var noun = stuck.Key is { } key ? $"{model.Noun} {key}" : model.Noun;
         return states.Count <= MaxStates

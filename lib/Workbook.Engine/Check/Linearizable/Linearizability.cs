@@ -160,7 +160,7 @@ public sealed record Linearizability : IDisplay
         var part = Model!.Parts(History.Operations.Where(operation => operation.Outcome != Outcome.Failed))
             .First(part => part.Any(operation => ReferenceEquals(operation, Stuck)));
         // A write that failed belongs to it when somebody read its value.
-        return [.. new SmallestHistory(part, Model, limits ?? new()).Find(), .. History.FailedWrites(Nowhere, Key)];
+        return [.. new SmallestHistory(part, Model, limits ?? new()).Find(), .. History.FindFailedWrites(Nowhere, Key)];
     }
 
     /// <summary>

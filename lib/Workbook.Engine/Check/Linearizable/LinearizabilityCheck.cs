@@ -74,8 +74,8 @@ internal sealed class LinearizabilityCheck(History history, Model model, SearchL
                 Steps = steps,
                 StatesVisited = situations,
                 Key = _parts[broken][0].Key,
-                Reason = string.Join(' ', history.FailedWrites(explained.Nowhere, _parts[broken][0].Key).Take(1)
-                    .Select(failed => $"{failed.Named} would have, but it failed.").Prepend(explained.Reason)),
+                Reason = string.Join(' ', history.FindFailedWrites(explained.Nowhere, _parts[broken][0].Key).Take(1)
+                    .Select(failed => $"{failed.Description} would have, but it failed.").Prepend(explained.Reason)),
                 Nowhere = explained.Nowhere,
                 Core = explained.Core,
                 Cycle = explained.Cycle,

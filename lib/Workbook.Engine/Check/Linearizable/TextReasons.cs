@@ -36,7 +36,7 @@ internal static class TextReasons
             return null;
         }
 
-        var who = $"{Shortened(get.InLetters ?? $"get({get.Key})")} of {get.Caller}";
+        var who = $"{Shortened(get.ExamNotation ?? $"get({get.Key})")} of {get.Caller}";
         var found = new List<Operation>();
         var returned = get.Result ?? "";
         if (initial is not null && returned.StartsWith(initial, StringComparison.Ordinal))

@@ -118,16 +118,16 @@ internal sealed class DistinctQueue
         if (element?.Take is { } first)
         {
             _why ??= Why(
-                $"{Texts.Quoted(value)} was put in once, but taken out by {first.Named} and by {take.Named}.",
+                $"{Texts.Quoted(value)} was put in once, but taken out by {first.Description} and by {take.Description}.",
                 take,
                 first);
         }
 
         if (element?.PutFrom > take.Returned)
-            _why ??= Why($"{element.Put!.Named} was called only after {take.Named} had it.", take, element.Put);
+            _why ??= Why($"{element.Put!.Description} was called only after {take.Description} had it.", take, element.Put);
         if (element is null)
         {
-            _why ??= Why($"{take.Named} took out {Texts.Quoted(value)}, which nothing put in.", take) with
+            _why ??= Why($"{take.Description} took out {Texts.Quoted(value)}, which nothing put in.", take) with
             {
                 Nowhere = value,
             };
@@ -252,7 +252,7 @@ internal sealed class DistinctQueue
         var whole = inside.Find(
             element => element.PutUntil < empty.TakenFrom && element.TakenFrom > empty.TakenUntil);
         return Why(
-            $"{empty.Take!.Named} found nothing, but {whole?.Name ?? "something"} was in the queue all the time.",
+            $"{empty.Take!.Description} found nothing, but {whole?.Name ?? "something"} was in the queue all the time.",
             empty.Take,
             (whole is null ? inside : [whole]).Select(element => element.Put!));
     }
@@ -263,7 +263,7 @@ internal sealed class DistinctQueue
         if (first.PutUntil < second.PutFrom && second.TakenUntil < first.TakenFrom)
         {
             return Why(
-                $"{first.Put!.Named} was done before {second.Put!.Named} began, but {second.Name} came out "
+                $"{first.Put!.Description} was done before {second.Put!.Description} began, but {second.Name} came out "
                     + (first.TakenUntil == Operation.Never ? $"and {first.Name} did not." : "first."),
                 second.Take!, [first.Put, second.Put, .. first.Take is { } take ? new[] { take } : []]);
         }
@@ -272,7 +272,7 @@ internal sealed class DistinctQueue
         return later is null
             ? Why("No order in which elements can have been put in fits all that drains took out.", second.Take!)
             : Why(
-                $"{later.Next!.Put!.Named} was done before {later.Put!.Named} began, but {later.Take!.Named} has them the other way round.",
+                $"{later.Next!.Put!.Description} was done before {later.Put!.Description} began, but {later.Take!.Description} has them the other way round.",
                 later.Take,
                 later.Next.Put,
                 later.Put);

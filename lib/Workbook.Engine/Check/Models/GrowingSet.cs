@@ -113,7 +113,7 @@ internal sealed class GrowingSet
         {
             element.Adds = [.. element.Adds.OrderBy(add => add.Invoked)];
             if (element is { SeenBy: { } by, Adds.Count: 0 })
-                _why ??= new($"{by.Named} saw {element.Name}, which nothing added.")
+                _why ??= new($"{by.Description} saw {element.Name}, which nothing added.")
                 { Stuck = by, Core = [by], Nowhere = element.Name };
         }
 
@@ -211,12 +211,12 @@ internal sealed class GrowingSet
         ];
         var reason = steps.ConvertAll(step => step.Kind) switch
         {
-            [Kind.Adds, _] => $"{later.Named} was called only after {earlier.Named} had seen it.",
-            [_, Kind.Adds] => $"{earlier.Named} was done before {later.Named} began, but that call does not see it.",
+            [Kind.Adds, _] => $"{later.Description} was called only after {earlier.Description} had seen it.",
+            [_, Kind.Adds] => $"{earlier.Description} was done before {later.Description} began, but that call does not see it.",
             [_, Kind.Adds, _] =>
-                $"{steps[1].Operation.Named} was seen by {earlier.Named}; {later.Named} began later, and does not see it.",
+                $"{steps[1].Operation.Description} was seen by {earlier.Description}; {later.Description} began later, and does not see it.",
             [_, Kind.Reads, _] =>
-                $"{earlier.Named} was done before {later.Named} began, but {steps[1].Operation.Named} sees only the second.",
+                $"{earlier.Description} was done before {later.Description} began, but {steps[1].Operation.Description} sees only the second.",
             _ => new CycleWords(circle).ToString(),
         };
         return new(reason)
@@ -234,8 +234,8 @@ internal sealed class GrowingSet
         if (other.Operation.Precedes(read.Operation)) (read, other) = (other, read);
         var first = read.Elements.Except(other.Elements).First().Name;
         var second = other.Elements.Except(read.Elements).First().Name;
-        var who = read.Operation.Named;
-        var whoElse = other.Operation.Named;
+        var who = read.Operation.Description;
+        var whoElse = other.Operation.Description;
         return new(read.Operation.Precedes(other.Operation)
             ? $"{first} was seen by {who}; {whoElse} began later, and does not see it."
             : $"{who} sees {first} and not {second}, but {whoElse} sees {second} and not {first}.")

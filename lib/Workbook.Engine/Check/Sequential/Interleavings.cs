@@ -95,7 +95,7 @@ internal sealed class Interleavings
         var situation = _deepest!.Situation;
         var order = Longest;
         var stuck = Enumerable.Range(0, _clients).Select(lane => Next(situation, lane)).OfType<Call>().Select(call =>
-            $"{call.Operation.Named} cannot come next, because "
+            $"{call.Operation.Description} cannot come next, because "
                 + $"{call.Operation.Key ?? $"the {_noun}"} "
                 + $"{_spaces[call.Key].Describe(situation[_lanes.Count + call.Key])}.");
         var start = order.Count == 0

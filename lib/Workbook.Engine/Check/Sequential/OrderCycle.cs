@@ -136,7 +136,7 @@ internal sealed class OrderCycle
 
     private bool HasHappened(int write) => IsAnswered(write) || _arrows[write].Count > 0;
 
-    private string Name(int operation) => _operations[operation].Named;
+    private string Name(int operation) => _operations[operation].Description;
 
     /// <summary>The first operation comes before the second in every order.</summary>
     private sealed record Arrow(int First, int Second, string Sentence, List<Arrow>? Premise = null);

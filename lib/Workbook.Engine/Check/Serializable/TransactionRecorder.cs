@@ -71,7 +71,7 @@ public sealed class TransactionRecorder(Func<Instant>? now = null)
     public string UnusedClientName(string machine)
     {
         using var held = _gate.EnterScope();
-        return ProgramName.Free(machine, _open.ContainsKey);
+        return ProgramName.FindUnused(machine, _open.ContainsKey);
     }
 
     /// <summary>
