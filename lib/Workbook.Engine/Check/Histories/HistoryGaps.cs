@@ -52,7 +52,7 @@ internal static class HistoryGaps
 
     /// <summary>Whether the answer would be wrong if no other operation had happened.</summary>
     public static bool ShowsWrite(Operation call, Model model) =>
-        Observes(call) && PartVerdict.Of([call], model, new(), null).End == SearchEnd.NoOrder;
+        Observes(call) && PartitionVerdict.Of([call], model, new(), null).End == SearchEnd.NoOrder;
 
     private static string? Of(IEnumerable<(string? Key, bool Observes, bool Changes)> steps)
     {

@@ -24,61 +24,61 @@ internal sealed class CycleWords(IReadOnlyList<Constraint> cycle, Model? model =
     /// <summary>The operations of the cycle, and those that its steps follow from.</summary>
     public IReadOnlyList<Operation> Operations { get; } =
     [
-        .. cycle.SelectMany(Involved)
+        .. cycle.SelectMany(ListOperations)
             .Distinct<Operation>(ReferenceEqualityComparer.Instance)
             .OrderBy(operation => operation.Invoked),
     ];
 
     public override string ToString() =>
-        $"{Numbered(cycle.Select(Sentence))} That is a cycle, so no order works.";
+        $"{Numbered(cycle.Select(DescribeConstraint))} That is a cycle, so no order works.";
 
     /// <summary>The sentences in one line, each after its number.</summary>
     public static string Numbered(IEnumerable<string> sentences) =>
         string.Join(' ', sentences.Select((sentence, index) => $"({index + 1}) {sentence}"));
 
-    private static IEnumerable<Operation> Involved(Constraint step) =>
-        [.. step.Premise.SelectMany(Involved), step.First, step.Second];
+    private static IEnumerable<Operation> ListOperations(Constraint step) =>
+        [.. step.Premise.SelectMany(ListOperations), step.First, step.Second];
 
-    private string Sentence(Constraint step)
+    private string DescribeConstraint(Constraint step)
     {
-        var first = Name(step.First);
-        var second = Name(step.Second);
+        var first = NameOf(step.First);
+        var second = NameOf(step.Second);
         if (step.Kind == ConstraintKind.Time) return $"{first} ends before {second} begins.";
         return step.Rule switch
         {
             ValueRule.Seen => $"{first} comes before {second}, which sees it.",
             ValueRule.Missed => $"{first} does not see {second}, so it comes before {second}.",
             ValueRule.Overwritten => $"{first} comes before {second}, because it reads the value of "
-                + $"{Name(step.Premise[0].First)}, which {second} overwrites{Way(step.Premise)}.",
-            _ => $"{first} comes before {second}, because {ReadLater(step.Premise)}.",
+                + $"{NameOf(step.Premise[0].First)}, which {second} overwrites{DescribePath(step.Premise)}.",
+            _ => $"{first} comes before {second}, because {DescribeLaterRead(step.Premise)}.",
         };
     }
 
-    /// <param name="way">Leads from a write to a read of another value.</param>
-    private string ReadLater(IReadOnlyList<Constraint> way)
+    /// <param name="path">Leads from a write to a read of another value.</param>
+    private string DescribeLaterRead(IReadOnlyList<Constraint> path)
     {
-        var write = way[0].First;
-        var read = way[^1].Second;
-        return way switch
+        var write = path[0].First;
+        var read = path[^1].Second;
+        return path switch
         {
-            [{ Kind: ConstraintKind.Time }] => $"{Reads(read)} after {Name(write)} has ended",
+            [{ Kind: ConstraintKind.Time }] => $"{DescribeRead(read)} after {NameOf(write)} has ended",
             [{ Kind: ConstraintKind.Value, Rule: ValueRule.Seen, Second: var earlier },
             { Kind: ConstraintKind.Time }] =>
-                $"{Reads(earlier)} and then {(earlier.Client == read.Client ? Value(read) : Reads(read))}",
-            _ => $"{Reads(read)} after {Name(write)}{Way(way)}",
+                $"{DescribeRead(earlier)} and then {(earlier.Client == read.Client ? DescribeValue(read) : DescribeRead(read))}",
+            _ => $"{DescribeRead(read)} after {NameOf(write)}{DescribePath(path)}",
         };
     }
 
     /// <summary>Spells out an order that the times alone do not show.</summary>
-    private string Way(IReadOnlyList<Constraint> way) => way is [{ Kind: ConstraintKind.Time }]
+    private string DescribePath(IReadOnlyList<Constraint> path) => path is [{ Kind: ConstraintKind.Time }]
         ? ""
-        : $" (first {Name(way[0].First)}{string.Concat(way.Select(step => $", then {Name(step.Second)}"))})";
+        : $" (first {NameOf(path[0].First)}{string.Concat(path.Select(step => $", then {NameOf(step.Second)}"))})";
 
-    private string Reads(Operation read) => $"{read.Caller} reads {Value(read)}";
+    private string DescribeRead(Operation read) => $"{read.Caller} reads {DescribeValue(read)}";
 
-    private string Value(Operation read) => model?.AccessOf(read)?.Seen is { } seen ? Texts.QuoteIfUnclear(seen) : "nothing";
+    private string DescribeValue(Operation read) => model?.AccessOf(read)?.Seen is { } seen ? Texts.QuoteIfUnclear(seen) : "nothing";
 
-    private string Name(Operation operation) => Operations.Count(other => $"{other}" == $"{operation}") > 1
+    private string NameOf(Operation operation) => Operations.Count(other => $"{other}" == $"{operation}") > 1
         ? $"{operation} of {operation.Client}"
         : $"{operation}";
 }

@@ -4,7 +4,7 @@ namespace Workbook.Check;
 internal static class LinearOrder
 {
     /// <summary>After this many rounds, the points no longer move visibly.</summary>
-    private const int Rounds = 16;
+    private const int SpreadingRounds = 16;
 
     /// <summary>
     /// Merges the orders of all objects into one (Herlihy and Wing 1990, theorem 1). Each operation
@@ -29,12 +29,12 @@ internal static class LinearOrder
     /// Spreads the points of an order. Each begins as early as it can be, and then moves to the
     /// middle of the room that its operation and its two neighbors leave.
     /// </summary>
-    public static IReadOnlyList<double> Points(IReadOnlyList<Operation> order)
+    public static IReadOnlyList<double> SpreadPoints(IReadOnlyList<Operation> order)
     {
         var points = new double[order.Count];
         var earliest = double.MinValue;
         for (var at = 0; at < order.Count; at++) points[at] = earliest = Math.Max(earliest, order[at].Invoked);
-        for (var round = 0; round < Rounds; round++)
+        for (var round = 0; round < SpreadingRounds; round++)
         {
             for (var at = order.Count - 1; at >= 0; at--)
             {

@@ -133,18 +133,18 @@ public sealed record Linearizability : IDisplay
     internal bool GaveUp => Verdict == Verdict.Unknown && !IsUnanswered;
 
     /// <summary>A value that was seen and that nothing wrote, if that is the reason.</summary>
-    internal string? Nowhere { get; init; }
+    internal string? UnwrittenValue { get; init; }
 
     /// <summary>A no as the violation of a run; null for a yes, and also for an unknown.</summary>
     public Violation? ToViolation() => Verdict != Verdict.No ? null
-        : StoreExplanation.Fits(this) ? StoreExplanation.NotLinearizable(this)
+        : StoreExplanation.CanExplain(this) ? StoreExplanation.CreateViolation(this)
         : new(Property.Linearizability, Reason);
 
     /// <summary>
     /// Yes: for each operation of <see cref="Order"/>, an instant between its call and its return
     /// at which it may have taken effect. These <em>linearization points</em> never decrease.
     /// </summary>
-    public IReadOnlyList<double> Points() => LinearOrder.Points(Order);
+    public IReadOnlyList<double> Points() => LinearOrder.SpreadPoints(Order);
 
     /// <summary>
     /// No: the fewest operations that show the problem to others. They are one that no order gets
@@ -160,7 +160,7 @@ public sealed record Linearizability : IDisplay
         var part = Model!.Parts(History.Operations.Where(operation => operation.Outcome != Outcome.Failed))
             .First(part => part.Any(operation => ReferenceEquals(operation, Stuck)));
         // A write that failed belongs to it when somebody read its value.
-        return [.. new SmallestHistory(part, Model, limits ?? new()).Find(), .. History.FindFailedWrites(Nowhere, Key)];
+        return [.. new SmallestHistory(part, Model, limits ?? new()).Find(), .. History.FindFailedWrites(UnwrittenValue, Key)];
     }
 
     /// <summary>
@@ -188,18 +188,18 @@ public sealed record Linearizability : IDisplay
     /// </summary>
     public override string ToString() => Verdict switch
     {
-        Verdict.Yes => $"yes: {Shortened(Order)}",
+        Verdict.Yes => $"yes: {FormatOrder(Order)}",
         Verdict.No => $"no: {Reason}",
         _ => $"unknown: {Reason}",
     };
 
-    internal static string Shortened(IReadOnlyList<Operation> order)
+    internal static string FormatOrder(IReadOnlyList<Operation> order)
     {
-        const int most = 40;
-        var texts = order.Take(most).Select(operation => operation.ToString()).ToList();
+        const int maxListed = 40;
+        var texts = order.Take(maxListed).Select(operation => operation.ToString()).ToList();
         // Wx1 Rx1 reads best as it is; calls have blanks of their own.
         var text = string.Join(texts.Exists(text => text.Contains(' ')) ? ", " : " ", texts);
-        return order.Count <= most ? text : $"{text} … ({Words.Count(order.Count, "operation")})";
+        return order.Count <= maxListed ? text : $"{text} … ({Words.Count(order.Count, "operation")})";
     }
 }
 

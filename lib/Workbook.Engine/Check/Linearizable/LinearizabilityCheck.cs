@@ -16,7 +16,7 @@ public sealed partial class History
     public Linearizability IsLinearizable(Model? model = null, SearchLimits? limits = null)
     {
         model ??= Model.Guess(this);
-        if (model is null) return new(Verdict.Unknown, this, null) { IsUnsupported = true, Reason = NoModel() };
+        if (model is null) return new(Verdict.Unknown, this, null) { IsUnsupported = true, Reason = ExplainMissingModel() };
         if (model.Refusal(this) is { } refusal)
             return new Linearizability(Verdict.Unknown, this, model) { IsUnsupported = true, Reason = refusal };
         if (!Operations.Any(operation => operation.Outcome == Outcome.Ok))
@@ -25,7 +25,7 @@ public sealed partial class History
     }
 
     /// <summary>Why no model could be guessed.</summary>
-    private string NoModel() => Where(0) + (Operations.Any(
+    private string ExplainMissingModel() => Where(0) + (Operations.Any(
         operation => FunctionNames.Name(operation) == FunctionNames.Transaction) ? Model.NoTransactions
         : $"No model has a function {string.Join(" or ", Operations.Select(operation => operation.Function).Distinct().Take(3))}; "
             + $"there are {string.Join(", ", Model.All.SelectMany(known => known.Functions).Distinct())}, and Model.Of makes models of one's own.");
@@ -36,50 +36,50 @@ public sealed partial class History
 /// </summary>
 internal sealed class LinearizabilityCheck(History history, Model model, SearchLimits limits)
 {
-    private List<IReadOnlyList<Operation>> _parts = [];
-    private PartVerdict?[] _verdicts = [];
+    private List<IReadOnlyList<Operation>> _partitions = [];
+    private PartitionVerdict?[] _verdicts = [];
 
     public Linearizability Run()
     {
-        _parts = [.. model.Parts(history.Operations.Where(operation => operation.Outcome != Outcome.Failed))];
-        _verdicts = new PartVerdict?[_parts.Count];
+        _partitions = [.. model.Parts(history.Operations.Where(operation => operation.Outcome != Outcome.Failed))];
+        _verdicts = new PartitionVerdict?[_partitions.Count];
         var clock = new SearchClock(limits.Time);
-        clock.ForEach(_parts.Count, _parts.Sum(part => (long)part.Count), limits.Workers, (part, workers) =>
+        clock.SearchPartitions(_partitions.Count, _partitions.Sum(part => (long)part.Count), limits.Workers, (part, workers) =>
         {
-            var verdict = PartVerdict.Of(_parts[part], model, limits with { Memory = limits.Memory / workers }, () =>
-                clock.IsOver || clock.IsBeyond(part));
+            var verdict = PartitionVerdict.Of(_partitions[part], model, limits with { Memory = limits.Memory / workers }, () =>
+                clock.IsOver || clock.CanSkip(part));
             _verdicts[part] = verdict;
-            if (verdict.End == SearchEnd.NoOrder) clock.EndAfter(part);
+            if (verdict.End == SearchEnd.NoOrder) clock.SkipAfter(part);
         });
-        return Together();
+        return CombineVerdicts();
     }
 
     /// <summary>
     /// If one part has no order, the history has none. The first such part is reported, whichever
     /// core finished first.
     /// </summary>
-    private Linearizability Together()
+    private Linearizability CombineVerdicts()
     {
-        var verdicts = _verdicts.OfType<PartVerdict>().ToList();
+        var verdicts = _verdicts.OfType<PartitionVerdict>().ToList();
         var steps = verdicts.Sum(verdict => verdict.Steps);
-        var situations = verdicts.Sum(verdict => verdict.Situations);
+        var situations = verdicts.Sum(verdict => verdict.Configurations);
         var broken = Array.FindIndex(_verdicts, verdict => verdict?.End == SearchEnd.NoOrder);
         if (broken >= 0)
         {
             var verdict = _verdicts[broken]!;
-            var explained = verdict.Why
-                ?? Explanation.Of(_parts[broken], model, verdict, new SearchClock(limits.Time).HasEnded);
+            var explained = verdict.Explanation
+                ?? Explanation.Of(_partitions[broken], model, verdict, new SearchClock(limits.Time).HasEnded);
             return new(Verdict.No, history, model)
             {
                 Steps = steps,
                 StatesVisited = situations,
-                Key = _parts[broken][0].Key,
-                Reason = string.Join(' ', history.FindFailedWrites(explained.Nowhere, _parts[broken][0].Key).Take(1)
+                Key = _partitions[broken][0].Key,
+                Reason = string.Join(' ', history.FindFailedWrites(explained.UnwrittenValue, _partitions[broken][0].Key).Take(1)
                     .Select(failed => $"{failed.Description} would have, but it failed.").Prepend(explained.Reason)),
-                Nowhere = explained.Nowhere,
+                UnwrittenValue = explained.UnwrittenValue,
                 Core = explained.Core,
                 Cycle = explained.Cycle,
-                LongestPrefix = explained.Longest,
+                LongestPrefix = explained.LongestPrefix,
                 Stuck = explained.Stuck,
             };
         }
@@ -96,27 +96,27 @@ internal sealed class LinearizabilityCheck(History history, Model model, SearchL
         }
 
         return new(Verdict.Unknown, history, model)
-        { Steps = steps, StatesVisited = situations, Reason = Undecided(undecided) };
+        { Steps = steps, StatesVisited = situations, Reason = ExplainUndecided(undecided) };
     }
 
-    private string Undecided(int part)
+    private string ExplainUndecided(int part)
     {
-        var where = _parts.Count == 1 ? "" : _parts[part][0].Key is { } key ? $" of key {key}" : " of one object";
+        var where = _partitions.Count == 1 ? "" : _partitions[part][0].Key is { } key ? $" of key {key}" : " of one object";
         var verdict = _verdicts[part];
         return verdict?.End switch
         {
             SearchEnd.OutOfSteps =>
                 $"The search{where} took all of its {limits.Steps.ToString("N0", CultureInfo.InvariantCulture)} steps and had not decided.",
             SearchEnd.OutOfMemory =>
-                $"The search{where} needs more than its {Size(limits.Memory)} of memory: too many operations are open at once.",
+                $"The search{where} needs more than its {FormatBytes(limits.Memory)} of memory: too many operations are open at once.",
             null when verdict?.Failure is { } failure => failure,
             _ when verdict?.Failure is { } failure => failure,
             _ =>
-                $"The search{where} did not end within {Words.Time(limits.Time)}{(verdict?.WasFull == true ? $", and its {Size(limits.Memory)} of memory were full" : "")}.",
+                $"The search{where} did not end within {Words.Time(limits.Time)}{(verdict?.WasMemoryFull == true ? $", and its {FormatBytes(limits.Memory)} of memory were full" : "")}.",
         };
     }
 
-    private static string Size(long bytes) => bytes >= 1 << 30
+    private static string FormatBytes(long bytes) => bytes >= 1 << 30
         ? $"{Words.Number(bytes / (double)(1 << 30))} GB"
         : $"{Words.Number(bytes / (double)(1 << 20))} MB";
 }

@@ -8,60 +8,60 @@ namespace Workbook.Check;
 internal sealed class Lookahead
 {
     private readonly StateSpace _space;
-    private readonly int[] _meaning;
-    private readonly Turns _rescues, _replaces;
-    private readonly int[] _nextNeed;
+    private readonly int[] _classOf;
+    private readonly OperationSet _blindWrites, _overwrites;
+    private readonly int[] _nextObservation;
 
-    public Lookahead(Timeline line, StateSpace space)
+    public Lookahead(Timeline timeline, StateSpace space)
     {
-        (_space, _meaning) = (space, line.Meaning);
-        (_rescues, _replaces) = (new(line, space.Rescues), new(line, space.Replaces));
-        _nextNeed = new int[line.Moments + 1];
-        _nextNeed[line.Moments] = line.Moments;
-        for (var moment = line.Moments - 1; moment >= 0; moment--)
+        (_space, _classOf) = (space, timeline.ClassOf);
+        (_blindWrites, _overwrites) = (new(timeline, space.Rescues), new(timeline, space.Replaces));
+        _nextObservation = new int[timeline.MomentCount + 1];
+        _nextObservation[timeline.MomentCount] = timeline.MomentCount;
+        for (var moment = timeline.MomentCount - 1; moment >= 0; moment--)
         {
-            var isNeed = space.NeedsOneState(line.Meaning[line.Returning[moment]]);
-            _nextNeed[moment] = isNeed ? moment : _nextNeed[moment + 1];
+            var isNeed = space.NeedsOneState(timeline.ClassOf[timeline.ReturningAt[moment]]);
+            _nextObservation[moment] = isNeed ? moment : _nextObservation[moment + 1];
         }
     }
 
     /// <summary>The hopeless state.</summary>
-    public int Hopeless => _space.Hopeless;
+    public int UnobservedState => _space.Hopeless;
 
     /// <summary>
     /// The first moment, from the given one on, at which an operation returns that needs a certain
     /// state; the number of moments if there is none.
     /// </summary>
-    public int NextNeed(int moment) => _nextNeed[moment];
+    public int FindNextObservation(int moment) => _nextObservation[moment];
 
     /// <summary>
     /// Whether the state can grow into one that allows the operation, without being replaced.
     /// </summary>
-    public bool MayReach(int state, int operation) => _space.MayReach(state, _meaning[operation]);
+    public bool MayReach(int state, int operation) => _space.MayReach(state, _classOf[operation]);
 
     /// <summary>
     /// The operations that can replace this state, which <see cref="MayReach"/> does not consider.
     /// </summary>
-    public Turns From(int state) => state == Hopeless ? _rescues : _replaces;
+    public OperationSet OverwritesOf(int state) => state == UnobservedState ? _blindWrites : _overwrites;
 
     /// <summary>A set of operations that replace the state, stored as prefix counts.</summary>
-    internal sealed class Turns
+    internal sealed class OperationSet
     {
-        private readonly int[] _before;
+        private readonly int[] _countBefore;
 
-        public Turns(Timeline line, Func<int, bool> turns)
+        public OperationSet(Timeline timeline, Func<int, bool> includesClass)
         {
-            _before = new int[line.Count + 1];
-            for (var operation = 0; operation < line.Count; operation++)
-                _before[operation + 1] = _before[operation] + (turns(line.Meaning[operation]) ? 1 : 0);
+            _countBefore = new int[timeline.Count + 1];
+            for (var operation = 0; operation < timeline.Count; operation++)
+                _countBefore[operation + 1] = _countBefore[operation] + (includesClass(timeline.ClassOf[operation]) ? 1 : 0);
         }
 
         /// <summary>Whether the operation is one of them.</summary>
-        public bool Has(int operation) => AreBetween(operation, operation + 1);
+        public bool Contains(int operation) => HasAnyBetween(operation, operation + 1);
 
         /// <summary>
         /// Whether one of them is among the operations from one number up to another.
         /// </summary>
-        public bool AreBetween(int from, int to) => _before[to] > _before[from];
+        public bool HasAnyBetween(int from, int to) => _countBefore[to] > _countBefore[from];
     }
 }

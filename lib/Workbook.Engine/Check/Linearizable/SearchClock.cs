@@ -11,10 +11,10 @@ internal sealed class SearchClock(TimeSpan limit)
     /// <summary>
     /// With fewer operations in all, starting threads takes longer than the searches.
     /// </summary>
-    private const int WorthSharing = 4_000;
+    private const int MinOperationsForThreads = 4_000;
 
     private readonly long _start = Stopwatch.GetTimestamp();
-    private volatile int _last = int.MaxValue;
+    private volatile int _lastNeededPartition = int.MaxValue;
 
     /// <summary>Whether the time is over.</summary>
     public bool IsOver => Stopwatch.GetElapsedTime(_start) >= limit;
@@ -23,41 +23,41 @@ internal sealed class SearchClock(TimeSpan limit)
     public bool HasEnded() => IsOver;
 
     /// <summary>Whether a part before this one has already decided.</summary>
-    public bool IsBeyond(int part) => part > _last;
+    public bool CanSkip(int partition) => partition > _lastNeededPartition;
 
     /// <summary>Parts after this one need not be searched any more.</summary>
-    public void EndAfter(int part)
+    public void SkipAfter(int partition)
     {
-        for (var last = _last; part < last;)
+        for (var last = _lastNeededPartition; partition < last;)
         {
-            var seen = Interlocked.CompareExchange(ref _last, part, last);
+            var seen = Interlocked.CompareExchange(ref _lastNeededPartition, partition, last);
             if (seen == last) return;
             last = seen;
         }
     }
 
     /// <summary>Does the parts one after the other, or several at a time where that pays.</summary>
-    /// <param name="parts">The number of parts.</param>
+    /// <param name="partitions">The number of parts.</param>
     /// <param name="operations">The total number of operations.</param>
     /// <param name="workers">The maximum number of cores.</param>
     /// <param name="search">
     /// Searches one part. It gets the part's index and the number of cores in use.
     /// </param>
-    public void ForEach(int parts, long operations, int? workers, Action<int, int> search)
+    public void SearchPartitions(int partitions, long operations, int? workers, Action<int, int> search)
     {
-        var cores = Math.Min(parts, Math.Max(1, workers ?? Environment.ProcessorCount));
-        if (cores <= 1 || operations < WorthSharing)
+        var cores = Math.Min(partitions, Math.Max(1, workers ?? Environment.ProcessorCount));
+        if (cores <= 1 || operations < MinOperationsForThreads)
         {
-            for (var part = 0; part < parts && !IsBeyond(part); part++) search(part, 1);
+            for (var partition = 0; partition < partitions && !CanSkip(partition); partition++) search(partition, 1);
             return;
         }
 
         var next = -1;
         Parallel.For(0, cores, new ParallelOptions { MaxDegreeOfParallelism = cores }, _ =>
         {
-            for (int part; (part = Interlocked.Increment(ref next)) < parts;)
+            for (int partition; (partition = Interlocked.Increment(ref next)) < partitions;)
             {
-                if (!IsBeyond(part)) search(part, cores);
+                if (!CanSkip(partition)) search(partition, cores);
             }
         });
     }

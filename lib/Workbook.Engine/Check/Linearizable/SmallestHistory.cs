@@ -14,46 +14,46 @@ internal sealed class SmallestHistory
     private readonly Model _model;
     private readonly SearchLimits _limits;
     private readonly SearchClock _clock;
-    private readonly List<Operation> _part;
+    private readonly List<Operation> _partition;
     private readonly List<Operation> _returns;
 
-    /// <param name="part">The operations of an object that has no order.</param>
+    /// <param name="partition">The operations of an object that has no order.</param>
     /// <param name="model">The object's model.</param>
     /// <param name="limits">The search's limits.</param>
-    public SmallestHistory(IEnumerable<Operation> part, Model model, SearchLimits limits)
+    public SmallestHistory(IEnumerable<Operation> partition, Model model, SearchLimits limits)
     {
         (_model, _limits, _clock) = (model, limits, new(limits.Time));
-        _part = [.. part];
+        _partition = [.. partition];
         _returns =
-            [.. _part.Where(operation => operation.Outcome == Outcome.Ok).OrderBy(operation => operation.Returned)];
+            [.. _partition.Where(operation => operation.Outcome == Outcome.Ok).OrderBy(operation => operation.Returned)];
     }
 
     public IReadOnlyList<Operation> Find()
     {
-        var last = _returns[FirstWithoutOrder() - 1];
+        var last = _returns[CountReturnsUntilStuck() - 1];
         var known = _returns.TakeWhile(operation => operation != last)
             .ToHashSet<object>(ReferenceEqualityComparer.Instance);
         // Remove later operations first, because a write can't go while its readers remain.
-        var others = _part.FindAll(operation => operation != last);
+        var others = _partition.FindAll(operation => operation != last);
         others.Reverse();
         var isExplained = IsExplained(others);
         Thinning.Thin(others, group =>
         {
             var left = group.ToHashSet<object>(ReferenceEqualityComparer.Instance);
             var fewer = others.FindAll(operation => !left.Contains(operation));
-            var seen = fewer.ConvertAll(operation => known.Contains(operation) ? operation : Open(operation));
-            return Ends([.. seen, last]) == SearchEnd.NoOrder && Ends([.. seen, Open(last)]) == SearchEnd.Found
+            var seen = fewer.ConvertAll(operation => known.Contains(operation) ? operation : ToPending(operation));
+            return SearchForOrder([.. seen, last]) == SearchEnd.NoOrder && SearchForOrder([.. seen, ToPending(last)]) == SearchEnd.Found
                 && (!isExplained || IsExplained(fewer));
         }, _clock.HasEnded);
         return [.. others.Append(last).OrderBy(operation => operation.Invoked)];
 
         bool IsExplained(List<Operation> by) =>
-            Ends([last, .. by.Select(operation => Open(operation) with { Invoked = long.MinValue })])
+            SearchForOrder([last, .. by.Select(operation => ToPending(operation) with { Invoked = long.MinValue })])
             == SearchEnd.Found;
     }
 
     /// <summary>The number of returns up to the first that no order gets past.</summary>
-    private int FirstWithoutOrder()
+    private int CountReturnsUntilStuck()
     {
         var possible = 0;
         var impossible = _returns.Count;
@@ -61,7 +61,7 @@ internal sealed class SmallestHistory
         {
             var middle = (possible + impossible) / 2;
             var known = _returns.Take(middle).ToHashSet<object>(ReferenceEqualityComparer.Instance);
-            if (Ends(_part.ConvertAll(operation => known.Contains(operation) ? operation : Open(operation)))
+            if (SearchForOrder(_partition.ConvertAll(operation => known.Contains(operation) ? operation : ToPending(operation)))
                 == SearchEnd.NoOrder)
             {
                 impossible = middle;
@@ -76,9 +76,9 @@ internal sealed class SmallestHistory
     }
 
     /// <summary>The operation as it was before it returned.</summary>
-    private static Operation Open(Operation operation) =>
+    private static Operation ToPending(Operation operation) =>
         operation with { Returned = Operation.Never, Outcome = Outcome.Unknown, Result = null };
 
-    private SearchEnd Ends(IReadOnlyList<Operation> operations) =>
-        PartVerdict.Of(operations, _model, _limits, _clock.HasEnded).End;
+    private SearchEnd SearchForOrder(IReadOnlyList<Operation> operations) =>
+        PartitionVerdict.Of(operations, _model, _limits, _clock.HasEnded).End;
 }

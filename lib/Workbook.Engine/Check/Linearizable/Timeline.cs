@@ -30,22 +30,22 @@ internal sealed class Timeline
 
     public Timeline(IEnumerable<Entry> entries, StateSpace space)
     {
-        (Entries, Meaning) = Sorted([.. entries], space);
-        IsPure = Array.ConvertAll(Meaning, space.IsPure);
-        Returning = ByReturn();
-        Moment = new int[Count];
-        Array.Fill(Moment, NoMoment);
-        for (var moment = 0; moment < Moments; moment++) Moment[Returning[moment]] = moment;
-        InvokedBefore = new int[Moments];
-        for (int moment = 0, invoked = 0; moment < Moments; InvokedBefore[moment++] = invoked)
+        (Entries, ClassOf) = SortByInvocation([.. entries], space);
+        IsReadOnly = Array.ConvertAll(ClassOf, space.IsPure);
+        ReturningAt = SortByReturn();
+        ReturnMomentOf = new int[Count];
+        Array.Fill(ReturnMomentOf, NoMoment);
+        for (var moment = 0; moment < MomentCount; moment++) ReturnMomentOf[ReturningAt[moment]] = moment;
+        InvokedBefore = new int[MomentCount];
+        for (int moment = 0, invoked = 0; moment < MomentCount; InvokedBefore[moment++] = invoked)
         {
-            while (invoked < Count && Entries[invoked].Invoked <= Entries[Returning[moment]].Operation.Returned)
+            while (invoked < Count && Entries[invoked].Invoked <= Entries[ReturningAt[moment]].Operation.Returned)
                 invoked++;
         }
 
-        (Slot, SlotBefore) = (new int[Count], new int[Count]);
-        RequiredSlots = GiveSlots();
-        SameBefore = OptionalOfTheSameMeaning();
+        (SlotOf, PreviousSlotHolder) = (new int[Count], new int[Count]);
+        RequiredSlotCount = AssignSlots();
+        PreviousOptionalInClass = LinkOptionalOperations();
     }
 
     /// <summary>The operations by invocation, without those that cannot matter.</summary>
@@ -54,44 +54,44 @@ internal sealed class Timeline
     public int Count => Entries.Length;
 
     /// <summary>The meaning of each operation.</summary>
-    public int[] Meaning { get; }
+    public int[] ClassOf { get; }
 
     /// <summary>Whether each operation leaves every state as it is.</summary>
-    public bool[] IsPure { get; }
+    public bool[] IsReadOnly { get; }
 
     /// <summary>The number of returns.</summary>
-    public int Moments => Returning.Length;
+    public int MomentCount => ReturningAt.Length;
 
     /// <summary>By moment: the operation that returns then.</summary>
-    public int[] Returning { get; }
+    public int[] ReturningAt { get; }
 
     /// <summary>By moment: how many operations were invoked before it.</summary>
     public int[] InvokedBefore { get; }
 
     /// <summary>The moment at which each operation returns.</summary>
-    public int[] Moment { get; }
+    public int[] ReturnMomentOf { get; }
 
     /// <summary>The slot of each operation.</summary>
-    public int[] Slot { get; }
+    public int[] SlotOf { get; }
 
     /// <summary>The operation that had the slot of each operation before it.</summary>
-    public int[] SlotBefore { get; }
+    public int[] PreviousSlotHolder { get; }
 
     /// <summary>
     /// The number of slots for operations that return. The slots of optional ones follow.
     /// </summary>
-    public int RequiredSlots { get; }
+    public int RequiredSlotCount { get; }
 
     /// <summary>The total number of slots.</summary>
-    public int Slots { get; private set; }
+    public int SlotCount { get; private set; }
 
     /// <summary>
     /// The optional operation of the same meaning that was invoked last before each optional
     /// operation.
     /// </summary>
-    public int[] SameBefore { get; }
+    public int[] PreviousOptionalInClass { get; }
 
-    private static (Entry[] Entries, int[] Meanings) Sorted(Entry[] entries, StateSpace space)
+    private static (Entry[] Entries, int[] Meanings) SortByInvocation(Entry[] entries, StateSpace space)
     {
         var end = long.MinValue;
         foreach (var entry in entries)
@@ -111,30 +111,30 @@ internal sealed class Timeline
                 (kept[count], meanings[count++]) = (entry, meaning);
         }
 
-        var order = InOrder(count, (left, right) => Times(kept[left]).CompareTo(Times(kept[right])));
+        var order = SortIndexes(count, (left, right) => IntervalOf(kept[left]).CompareTo(IntervalOf(kept[right])));
         return (Array.ConvertAll(order, index => kept[index]), Array.ConvertAll(order, index => meanings[index]));
     }
 
-    private static (long, long) Times(Entry entry) => (entry.Invoked, entry.Operation.Returned);
+    private static (long, long) IntervalOf(Entry entry) => (entry.Invoked, entry.Operation.Returned);
 
-    private int[] ByReturn()
+    private int[] SortByReturn()
     {
-        var required = new List<int>(Count);
+        var requiredOperations = new List<int>(Count);
         for (var index = 0; index < Count; index++)
         {
-            if (Entries[index].IsRequired) required.Add(index);
+            if (Entries[index].IsRequired) requiredOperations.Add(index);
         }
 
         return Array.ConvertAll(
-            InOrder(required.Count, (left, right) =>
-                Entries[required[left]].Operation.Returned.CompareTo(Entries[required[right]].Operation.Returned)),
-            place => required[place]);
+            SortIndexes(requiredOperations.Count, (left, right) =>
+                Entries[requiredOperations[left]].Operation.Returned.CompareTo(Entries[requiredOperations[right]].Operation.Returned)),
+            place => requiredOperations[place]);
     }
 
     /// <summary>
     /// A stable sort of the numbers below the count. They are usually sorted already.
     /// </summary>
-    private static int[] InOrder(int count, Comparison<int> compare)
+    private static int[] SortIndexes(int count, Comparison<int> compare)
     {
         var numbers = new int[count];
         var isInOrder = true;
@@ -150,49 +150,49 @@ internal sealed class Timeline
         return numbers;
     }
 
-    private int GiveSlots()
+    private int AssignSlots()
     {
-        var free = new Stack<int>();
-        var holder = new List<int>();
-        var optional = new List<int>();
-        for (int moment = 0, invoked = 0; moment < Moments; moment++)
+        var freeSlots = new Stack<int>();
+        var holderOfSlot = new List<int>();
+        var optionalOperations = new List<int>();
+        for (int moment = 0, invoked = 0; moment < MomentCount; moment++)
         {
             for (; invoked < InvokedBefore[moment]; invoked++)
             {
-                SlotBefore[invoked] = None;
-                if (Moment[invoked] == NoMoment)
+                PreviousSlotHolder[invoked] = None;
+                if (ReturnMomentOf[invoked] == NoMoment)
                 {
-                    optional.Add(invoked);
+                    optionalOperations.Add(invoked);
                     continue;
                 }
 
-                if (!free.TryPop(out var slot))
+                if (!freeSlots.TryPop(out var slot))
                 {
-                    slot = holder.Count;
-                    holder.Add(None);
+                    slot = holderOfSlot.Count;
+                    holderOfSlot.Add(None);
                 }
 
-                (Slot[invoked], SlotBefore[invoked], holder[slot]) = (slot, holder[slot], invoked);
+                (SlotOf[invoked], PreviousSlotHolder[invoked], holderOfSlot[slot]) = (slot, holderOfSlot[slot], invoked);
             }
 
-            free.Push(Slot[Returning[moment]]);
+            freeSlots.Push(SlotOf[ReturningAt[moment]]);
         }
 
-        for (var place = 0; place < optional.Count; place++) Slot[optional[place]] = holder.Count + place;
-        Slots = holder.Count + optional.Count;
-        return holder.Count;
+        for (var place = 0; place < optionalOperations.Count; place++) SlotOf[optionalOperations[place]] = holderOfSlot.Count + place;
+        SlotCount = holderOfSlot.Count + optionalOperations.Count;
+        return holderOfSlot.Count;
     }
 
-    private int[] OptionalOfTheSameMeaning()
+    private int[] LinkOptionalOperations()
     {
         var before = new int[Count];
-        var last = new Dictionary<int, int>();
+        var lastInClass = new Dictionary<int, int>();
         for (var index = 0; index < Count; index++)
         {
             before[index] = None;
-            if (Moment[index] != NoMoment) continue;
-            before[index] = last.GetValueOrDefault(Meaning[index], None);
-            last[Meaning[index]] = index;
+            if (ReturnMomentOf[index] != NoMoment) continue;
+            before[index] = lastInClass.GetValueOrDefault(ClassOf[index], None);
+            lastInClass[ClassOf[index]] = index;
         }
 
         return before;

@@ -30,19 +30,19 @@ internal sealed class ValueOrder
     /// A cycle of constraints, each beginning where the previous one ends; empty if there is none.
     /// </summary>
     /// <param name="core">The operations to look at.</param>
-    /// <param name="part">All operations of the object.</param>
+    /// <param name="partition">All operations of the object.</param>
     /// <param name="model">The object's model.</param>
-    public static IReadOnlyList<Constraint> Circle(
-        IReadOnlyList<Operation> core, IReadOnlyList<Operation> part, Model model)
+    public static IReadOnlyList<Constraint> FindCycle(
+        IReadOnlyList<Operation> core, IReadOnlyList<Operation> partition, Model model)
     {
-        if (core.Count > MaxOperations || part.Any(operation => FunctionNames.Name(operation) == FunctionNames.Append))
+        if (core.Count > MaxOperations || partition.Any(operation => FunctionNames.Name(operation) == FunctionNames.Append))
             return [];
         var operations = core.Where(
             operation => model.AccessOf(operation) is { } access && (operation.Outcome == Outcome.Ok || !access.Writes))
             .ToList();
         foreach (var read in core.Select(model.AccessOf).OfType<Access>().Where(access => access.Reads))
         {
-            if (OnlyWriter(read.Seen, part, model) is { } writer
+            if (FindOnlyWriter(read.Seen, partition, model) is { } writer
                 && !operations.Any(known => ReferenceEquals(known, writer)))
             {
                 operations.Add(writer);
@@ -52,20 +52,20 @@ internal sealed class ValueOrder
         if (operations.Count > MaxOperations) return [];
         Access[] accesses = [.. operations.Select(operation => model.AccessOf(operation)!.Value)];
         var writers = accesses.Select(access => !access.Reads ? Unknown
-            : OnlyWriter(access.Seen, part, model) is { } writer
+            : FindOnlyWriter(access.Seen, partition, model) is { } writer
                 ? operations.FindIndex(operation => ReferenceEquals(operation, writer))
-            : access.Seen == model.InitialValue && !Writers(access.Seen, part, model).Any() ? Initially : Unknown);
+            : access.Seen == model.InitialValue && !FindWriters(access.Seen, partition, model).Any() ? Initially : Unknown);
         return new ValueOrder(operations, accesses, [.. writers]).Find();
     }
 
     /// <summary>The operations that write a value.</summary>
-    public static IEnumerable<Operation> Writers(string? value, IReadOnlyList<Operation> part, Model model) =>
-        part.Where(operation => model.AccessOf(operation) is { Writes: true } access && access.Written == value);
+    public static IEnumerable<Operation> FindWriters(string? value, IReadOnlyList<Operation> partition, Model model) =>
+        partition.Where(operation => model.AccessOf(operation) is { Writes: true } access && access.Written == value);
 
-    private static Operation? OnlyWriter(string? value, IReadOnlyList<Operation> part, Model model)
+    private static Operation? FindOnlyWriter(string? value, IReadOnlyList<Operation> partition, Model model)
     {
         if (value == model.InitialValue) return null;
-        var writers = Writers(value, part, model).Take(2).ToList();
+        var writers = FindWriters(value, partition, model).Take(2).ToList();
         return writers.Count == 1 ? writers[0] : null;
     }
 
@@ -75,8 +75,8 @@ internal sealed class ValueOrder
         {
             for (var to = 0; to < _operations.Count; to++)
             {
-                if (_operations[from].Precedes(_operations[to]) && Add(from, to, null, []) is { } circle)
-                    return circle;
+                if (_operations[from].Precedes(_operations[to]) && Add(from, to, null, []) is { } cycle)
+                    return cycle;
             }
         }
 
@@ -84,17 +84,17 @@ internal sealed class ValueOrder
         {
             if (_writer[read] >= 0
                 && _writer[read] != read
-                && Add(_writer[read], read, ValueRule.Seen, []) is { } circle)
+                && Add(_writer[read], read, ValueRule.Seen, []) is { } cycle)
             {
-                return circle;
+                return cycle;
             }
         }
 
         for (var known = -1; known != _edges.Count;)
         {
             known = _edges.Count;
-            if (Derive(AfterTheRead) is { } circle) return circle;
-            if (known == _edges.Count && Derive(BeforeTheWrite) is { } other) return other;
+            if (Derive(OrderAfterRead) is { } cycle) return cycle;
+            if (known == _edges.Count && Derive(OrderBeforeWrite) is { } other) return other;
         }
 
         return [];
@@ -108,7 +108,7 @@ internal sealed class ValueOrder
             for (var write = 0; write < _operations.Count; write++)
             {
                 if (!_accesses[write].Writes || write == read || write == _writer[read]) continue;
-                if (rule(read, write) is { } circle) return circle;
+                if (rule(read, write) is { } cycle) return cycle;
             }
         }
 
@@ -116,14 +116,14 @@ internal sealed class ValueOrder
     }
 
     /// <summary>A write that follows a value's write also follows the value's read.</summary>
-    private IReadOnlyList<Constraint>? AfterTheRead(int read, int write)
+    private IReadOnlyList<Constraint>? OrderAfterRead(int read, int write)
     {
         if (_writer[read] == Initially) return Add(read, write, ValueRule.Missed, []);
         return Path(_writer[read], write) is { } path ? Add(read, write, ValueRule.Overwritten, path) : null;
     }
 
     /// <summary>A write that precedes a value's read also precedes the value's write.</summary>
-    private IReadOnlyList<Constraint>? BeforeTheWrite(int read, int write) =>
+    private IReadOnlyList<Constraint>? OrderBeforeWrite(int read, int write) =>
         _writer[read] >= 0 && Path(write, read) is { } path
             ? Add(write, _writer[read], ValueRule.ReadLater, path)
             : null;

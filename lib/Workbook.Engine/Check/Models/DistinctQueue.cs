@@ -76,9 +76,9 @@ internal sealed class DistinctQueue
     }
 
     /// <summary>The verdict; null when equal elements were taken out.</summary>
-    public static PartVerdict? Judge(IReadOnlyList<Operation> part) => new DistinctQueue().Run(part);
+    public static PartitionVerdict? Judge(IReadOnlyList<Operation> part) => new DistinctQueue().Run(part);
 
-    private PartVerdict? Run(IReadOnlyList<Operation> part)
+    private PartitionVerdict? Run(IReadOnlyList<Operation> part)
     {
         var takes = part.Where(operation => operation.Outcome == Outcome.Ok).SelectMany(Takes).ToList();
         var values = takes.Select(take => take.Value).ToHashSet();
@@ -97,7 +97,7 @@ internal sealed class DistinctQueue
         var order = _why is null ? Sorted() : [];
         return _why is null
             ? new(SearchEnd.Found) { Order = Operations(order) }
-            : new(SearchEnd.NoOrder) { Why = _why };
+            : new(SearchEnd.NoOrder) { Explanation = _why };
     }
 
     /// <summary>
@@ -129,7 +129,7 @@ internal sealed class DistinctQueue
         {
             _why ??= Why($"{take.Description} took out {Texts.Quoted(value)}, which nothing put in.", take) with
             {
-                Nowhere = value,
+                UnwrittenValue = value,
             };
             return null;
         }

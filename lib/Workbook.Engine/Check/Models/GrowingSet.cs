@@ -68,9 +68,9 @@ internal sealed class GrowingSet
     }
 
     /// <summary>The verdict; null when the operations need a search after all.</summary>
-    public static PartVerdict? Judge(IReadOnlyList<Operation> part) => new GrowingSet().Run(part);
+    public static PartitionVerdict? Judge(IReadOnlyList<Operation> part) => new GrowingSet().Run(part);
 
-    private PartVerdict? Run(IReadOnlyList<Operation> part)
+    private PartitionVerdict? Run(IReadOnlyList<Operation> part)
     {
         var reads = new List<(Operation Operation, List<Element> Elements)>();
         foreach (var operation in part)
@@ -114,7 +114,7 @@ internal sealed class GrowingSet
             element.Adds = [.. element.Adds.OrderBy(add => add.Invoked)];
             if (element is { SeenBy: { } by, Adds.Count: 0 })
                 _why ??= new($"{by.Description} saw {element.Name}, which nothing added.")
-                { Stuck = by, Core = [by], Nowhere = element.Name };
+                { Stuck = by, Core = [by], UnwrittenValue = element.Name };
         }
 
         if (_why is null) Place(reads);
@@ -122,7 +122,7 @@ internal sealed class GrowingSet
         {
             Order = [.. _placed.OrderBy(placed => placed.At).Select(placed => placed.Operation)],
         }
-            : new(SearchEnd.NoOrder) { Why = _why };
+            : new(SearchEnd.NoOrder) { Explanation = _why };
     }
 
     private Element Named(string? name)

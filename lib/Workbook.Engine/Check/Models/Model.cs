@@ -164,7 +164,7 @@ public abstract partial class Model
     /// <summary>
     /// The verdict on a part that needs no search; null when it must be searched.
     /// </summary>
-    internal virtual PartVerdict? Judge(IReadOnlyList<Operation> part) => null;
+    internal virtual PartitionVerdict? Judge(IReadOnlyList<Operation> part) => null;
 
     /// <summary>The flaw in an operation's arguments or result; null if there is none.</summary>
     internal virtual string? Objection(Operation operation) => null;

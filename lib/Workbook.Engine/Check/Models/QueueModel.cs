@@ -16,7 +16,7 @@ internal sealed class QueueModel(params IReadOnlyList<string?> initial)
         FunctionNames.Name(operation) == FunctionNames.Enqueue
         && operation.Argument is null ? $"{operation} does not say what is put in" : null;
 
-    internal override PartVerdict? Judge(IReadOnlyList<Operation> part) =>
+    internal override PartitionVerdict? Judge(IReadOnlyList<Operation> part) =>
         (initial.Count == 0 ? DistinctQueue.Judge(part) : null)
         ?? (part.Any(operation => FunctionNames.Name(operation) == FunctionNames.Drain)
             ? new(SearchEnd.Stopped)

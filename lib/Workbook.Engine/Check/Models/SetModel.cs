@@ -34,7 +34,7 @@ internal sealed class SetModel(params IReadOnlyList<string?> initial)
                 .Select(IReadOnlyList<Operation> (element) => element.ToList())
         select element;
 
-    internal override PartVerdict? Judge(IReadOnlyList<Operation> part) =>
+    internal override PartitionVerdict? Judge(IReadOnlyList<Operation> part) =>
         initial.Count == 0 ? GrowingSet.Judge(part) : null;
 
     internal override StateSpace Compile(IReadOnlyList<Operation> part, bool exact = false) => new Space(initial, part);

@@ -100,7 +100,7 @@ internal sealed class Interleavings
                 + $"{_spaces[call.Key].Describe(situation[_lanes.Count + call.Key])}.");
         var start = order.Count == 0
             ? "No operation can come first."
-            : $"The longest attempt is {Linearizability.Shortened(order)}.";
+            : $"The longest attempt is {Linearizability.FormatOrder(order)}.";
         return $"No order keeps each client's own order and explains all results. {start} "
             + string.Join(' ', stuck.Take(3).Select(Words.Capital));
     }

@@ -17,7 +17,7 @@ public sealed partial class History
     public SequentialConsistency IsSequentiallyConsistent(Model? model = null, SearchLimits? limits = null)
     {
         model ??= Model.Guess(this);
-        if ((model is null ? NoModel() : model.Refusal(this)) is { } refusal)
+        if ((model is null ? ExplainMissingModel() : model.Refusal(this)) is { } refusal)
             return new(Verdict.Unknown, this) { IsRefused = true, Reason = refusal };
         return Operations.Any(operation => operation.Outcome == Outcome.Ok)
             ? new SequentialCheck(this, model!, limits ?? new()).Run()
@@ -112,7 +112,7 @@ internal sealed class SequentialCheck(History history, Model model, SearchLimits
         foreach (var part in model.Parts(_operations))
         {
             var brief = limits with { Steps = Math.Min(limits.Steps, (long)LinearizationSteps * part.Count) };
-            var verdict = PartVerdict.Of(part, model, brief, clock.HasEnded);
+            var verdict = PartitionVerdict.Of(part, model, brief, clock.HasEnded);
             if (verdict.End != SearchEnd.Found) return null;
             orders.Add(verdict.Order);
         }

@@ -55,7 +55,7 @@ public sealed record SequentialConsistency : IDisplay
     /// </summary>
     public override string ToString() => Verdict switch
     {
-        Verdict.Yes => $"yes: {Linearizability.Shortened(Order)}",
+        Verdict.Yes => $"yes: {Linearizability.FormatOrder(Order)}",
         Verdict.No => $"no: {Reason}",
         _ => $"unknown: {Reason}",
     };

@@ -12,15 +12,15 @@ internal static class SequentialPicture
     {
         var all = verdict.History.Operations;
         // In a long history only the core is drawn, because the rest does not explain it.
-        var shown = LinearizabilityPicture.InRows(
+        var shown = LinearizabilityPicture.SortIntoRows(
             verdict.History,
             (verdict.Core.Count > 0 && all.Count > ClientTimeline.DefaultShown ? verdict.Core : all)
-                .OrderBy(operation => operation.Invoked).Take(LinearizabilityPicture.MaxTaken));
-        var bars = LinearizabilityPicture.Bars(shown, verdict.Order, verdict.Core);
+                .OrderBy(operation => operation.Invoked).Take(LinearizabilityPicture.MaxOperations));
+        var bars = LinearizabilityPicture.CreateBars(shown, verdict.Order, verdict.Core);
         var (title, note) = verdict.Verdict switch
         {
             Verdict.Yes =>
-                ("This history is sequentially consistent", $"Order: {Linearizability.Shortened(verdict.Order)}."),
+                ("This history is sequentially consistent", $"Order: {Linearizability.FormatOrder(verdict.Order)}."),
             Verdict.No => ("This history is not sequentially consistent", verdict.Reason),
             _ => ("The checker could not decide", verdict.Reason),
         };

@@ -4,7 +4,7 @@ namespace Workbook.Check;
 /// Explains a wrong result of a get, if all pieces that were put or appended are distinct. The text
 /// alone then shows what happened to each piece.
 /// </summary>
-internal static class TextReasons
+internal static class AppendAnomalies
 {
     /// <summary>
     /// In a longer history looking each piece up among all others would take too long.
@@ -17,7 +17,7 @@ internal static class TextReasons
     public sealed record Finding(string Sentence, params IReadOnlyList<Operation> Operations)
     {
         /// <summary>A value that was seen, and that nothing wrote.</summary>
-        public string? Nowhere { get; init; }
+        public string? UnwrittenValue { get; init; }
     }
 
     private sealed record Pieces(Dictionary<string, Operation> ByText, List<int> Lengths);
@@ -25,19 +25,19 @@ internal static class TextReasons
     /// <summary>
     /// Finds the flaw in a get's result; null if the text alone does not show it.
     /// </summary>
-    /// <param name="part">All operations of its key.</param>
+    /// <param name="partition">All operations of its key.</param>
     /// <param name="initial">The key's initial value.</param>
-    public static Finding? Of(Operation get, IReadOnlyList<Operation> part, string? initial)
+    public static Finding? Find(Operation get, IReadOnlyList<Operation> partition, string? initial)
     {
-        if (part.Count > MaxOperations
+        if (partition.Count > MaxOperations
             || FunctionNames.Name(get) != FunctionNames.Get
-            || PiecesOf(part) is not { } pieces)
+            || IndexPieces(partition) is not { } pieces)
         {
             return null;
         }
 
-        var who = $"{Shortened(get.ExamNotation ?? $"get({get.Key})")} of {get.Caller}";
-        var found = new List<Operation>();
+        var reader = $"{Truncate(get.ExamNotation ?? $"get({get.Key})")} of {get.Caller}";
+        var seenPieces = new List<Operation>();
         var returned = get.Result ?? "";
         if (initial is not null && returned.StartsWith(initial, StringComparison.Ordinal))
             returned = returned[initial.Length..];
@@ -46,29 +46,29 @@ internal static class TextReasons
             if (PieceAt(text, at, pieces) is not { } piece)
             {
                 return new(
-                    $"What {who} returned has “{Shortened(text[at..])}” in it, which nothing put or appended there.",
+                    $"What {reader} returned has “{Truncate(text[at..])}” in it, which nothing put or appended there.",
                     get);
             }
 
-            if (found.Contains(piece))
-                return new($"{Name(piece)} was called once, but what {who} returned has it twice.", piece, get);
+            if (seenPieces.Contains(piece))
+                return new($"{NameOf(piece)} was called once, but what {reader} returned has it twice.", piece, get);
             if (get.Precedes(piece))
-                return new($"{Name(piece)} was called only after {who} had returned it.", get, piece);
-            found.Add(piece);
+                return new($"{NameOf(piece)} was called only after {reader} had returned it.", get, piece);
+            seenPieces.Add(piece);
             at += piece.Argument!.Length;
         }
 
-        return OutOfOrder(found, get, who) ?? Missing(get, found, part, pieces, who);
+        return FindReorderedPieces(seenPieces, get, reader) ?? FindMissingPiece(get, seenPieces, partition, pieces, reader);
     }
 
-    private static Finding? OutOfOrder(List<Operation> found, Operation get, string who)
+    private static Finding? FindReorderedPieces(List<Operation> seenPieces, Operation get, string reader)
     {
-        for (var later = 1; later < found.Count; later++)
+        for (var later = 1; later < seenPieces.Count; later++)
         {
-            if (found.Take(later).FirstOrDefault(found[later].Precedes) is not { } earlier) continue;
+            if (seenPieces.Take(later).FirstOrDefault(seenPieces[later].Precedes) is not { } earlier) continue;
             return new(
-                $"{Name(found[later])} was done before {Name(earlier)} began, but {who} has them the other way round.",
-                found[later],
+                $"{NameOf(seenPieces[later])} was done before {NameOf(earlier)} began, but {reader} has them the other way round.",
+                seenPieces[later],
                 earlier,
                 get);
         }
@@ -79,20 +79,20 @@ internal static class TextReasons
     /// <summary>
     /// Finds a piece that was certainly there, can't have been overwritten, and yet is missing.
     /// </summary>
-    private static Finding? Missing(
-        Operation get, List<Operation> found, IReadOnlyList<Operation> part, Pieces pieces, string who)
+    private static Finding? FindMissingPiece(
+        Operation get, List<Operation> seenPieces, IReadOnlyList<Operation> partition, Pieces pieces, string reader)
     {
-        var inText = found.ToHashSet();
-        var puts = part.Where(
+        var inText = seenPieces.ToHashSet();
+        var puts = partition.Where(
             put => FunctionNames.Name(put) is FunctionNames.Put or FunctionNames.Delete or FunctionNames.CompareAndSet
                 && !get.Precedes(put)).ToList();
         foreach (var change in pieces.ByText.Values.Where(change => change.Precedes(get) && !inText.Contains(change)))
         {
-            if (!IsPutOver(change))
-                return new($"{Name(change)} was done before {who} began, but the get does not see it.", change, get);
+            if (!MayBeOverwritten(change))
+                return new($"{NameOf(change)} was done before {reader} began, but the get does not see it.", change, get);
         }
 
-        foreach (var other in part.Where(other => FunctionNames.Name(other) == FunctionNames.Get
+        foreach (var other in partition.Where(other => FunctionNames.Name(other) == FunctionNames.Get
             && other.Outcome == Outcome.Ok
             && other.Precedes(get)))
         {
@@ -100,9 +100,9 @@ internal static class TextReasons
                 at < text.Length && PieceAt(text, at, pieces) is { } piece;
                 at += piece.Argument!.Length)
             {
-                if (inText.Contains(piece) || IsPutOver(piece)) continue;
+                if (inText.Contains(piece) || MayBeOverwritten(piece)) continue;
                 return new(
-                    $"{Name(piece)} was seen by a get of {other.Caller}; {who} began later, and does not see it.",
+                    $"{NameOf(piece)} was seen by a get of {other.Caller}; {reader} began later, and does not see it.",
                     piece,
                     other,
                     get);
@@ -111,13 +111,13 @@ internal static class TextReasons
 
         return null;
 
-        bool IsPutOver(Operation piece) => puts.Any(put => put != piece && !put.Precedes(piece));
+        bool MayBeOverwritten(Operation piece) => puts.Any(put => put != piece && !put.Precedes(piece));
     }
 
-    private static Pieces? PiecesOf(IReadOnlyList<Operation> part)
+    private static Pieces? IndexPieces(IReadOnlyList<Operation> partition)
     {
         var pieces = new Dictionary<string, Operation>();
-        foreach (var change in part.Where(operation =>
+        foreach (var change in partition.Where(operation =>
             FunctionNames.Name(operation) is FunctionNames.Put or FunctionNames.Append or FunctionNames.CompareAndSet))
         {
             if (string.IsNullOrEmpty(change.Argument) || !pieces.TryAdd(change.Argument, change)) return null;
@@ -143,7 +143,7 @@ internal static class TextReasons
         return null;
     }
 
-    private static string Name(Operation change) => $"{change} of {change.Caller}";
+    private static string NameOf(Operation change) => $"{change} of {change.Caller}";
 
-    private static string Shortened(string text) => text.Length <= 40 ? text : $"{text[..40]}…";
+    private static string Truncate(string text) => text.Length <= 40 ? text : $"{text[..40]}…";
 }

@@ -5,9 +5,9 @@ namespace Workbook.Check;
 /// are done. They are kept in one flat table with open addressing, so that a lookup touches one or
 /// two cache lines and allocates nothing.
 /// </summary>
-internal sealed class Situations
+internal sealed class VisitedConfigurations
 {
-    private const ulong Multiplier = 0x9E37_79B9_7F4A_7C15;
+    private const ulong HashMultiplier = 0x9E37_79B9_7F4A_7C15;
     private const int MaxProbesWhenFull = 16;
 
     private readonly int _words;
@@ -19,7 +19,7 @@ internal sealed class Situations
 
     /// <param name="words">Words of bits that say what is done.</param>
     /// <param name="bytes">The memory limit.</param>
-    public Situations(int words, long bytes)
+    public VisitedConfigurations(int words, long bytes)
     {
         (_words, _stride, _mostWords) = (words, words + 1, Math.Min(bytes / sizeof(ulong), Array.MaxLength));
         _shift = 64 - 6;
@@ -77,9 +77,9 @@ internal sealed class Situations
 
     private ulong Hash(ulong key, ReadOnlySpan<ulong> done)
     {
-        var hash = key * Multiplier;
-        foreach (var word in done) hash = ((hash ^ (hash >> 29)) + word) * Multiplier;
-        return (hash ^ (hash >> 32)) * Multiplier;
+        var hash = key * HashMultiplier;
+        foreach (var word in done) hash = ((hash ^ (hash >> 29)) + word) * HashMultiplier;
+        return (hash ^ (hash >> 32)) * HashMultiplier;
     }
 
     private void Grow()

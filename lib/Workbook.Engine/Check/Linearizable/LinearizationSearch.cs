@@ -30,14 +30,14 @@ internal enum SearchEnd
 /// optional operations are done, or operations are done at a later moment; so the search finds an
 /// order when there is one.
 /// </summary>
-internal sealed partial class Search
+internal sealed partial class LinearizationSearch
 {
     private const int None = -1;
     private const int StepsBetweenLooks = 1 << 14;
 
     private readonly Timeline _line;
-    private readonly Transitions _next;
-    private readonly Situations _seen;
+    private readonly TransitionCache _next;
+    private readonly VisitedConfigurations _seen;
     private readonly int _words;
     private readonly int[] _slot, _meaning, _returning, _invokedBefore, _moment;
     private readonly bool[] _isPure;
@@ -70,16 +70,16 @@ internal sealed partial class Search
     /// Whether to skip states that must fail later. Without it, a failing search gets as far as any
     /// order can.
     /// </param>
-    public Search(Timeline line, StateSpace space, long bytes, bool looksAhead = true)
+    public LinearizationSearch(Timeline line, StateSpace space, long bytes, bool looksAhead = true)
     {
-        (_line, _next) = (line, new Transitions(space));
-        _words = Math.Max(1, (line.Slots + 63) >> 6);
-        _seen = new Situations(_words, bytes);
+        (_line, _next) = (line, new TransitionCache(space));
+        _words = Math.Max(1, (line.SlotCount + 63) >> 6);
+        _seen = new VisitedConfigurations(_words, bytes);
         _mostForks = Math.Min(bytes / sizeof(ulong), Array.MaxLength) / 2 / _words;
         (_slot, _meaning, _returning, _invokedBefore, _moment) =
-            (line.Slot, line.Meaning, line.Returning, line.InvokedBefore, line.Moment);
-        _isPure = line.IsPure;
-        (_done, _open, _holder) = (new ulong[_words], new ulong[_words], new int[line.Slots]);
+            (line.SlotOf, line.ClassOf, line.ReturningAt, line.InvokedBefore, line.ReturnMomentOf);
+        _isPure = line.IsReadOnly;
+        (_done, _open, _holder) = (new ulong[_words], new ulong[_words], new int[line.SlotCount]);
         _order = new int[line.Count];
         (_met, _candidateOf) = (new int[space.Meanings], new int[space.Meanings]);
         _state = space.Initial;
@@ -90,10 +90,10 @@ internal sealed partial class Search
     public long Steps { get; private set; }
 
     /// <summary>The number of situations that the search reached.</summary>
-    public long Count => _seen.Count;
+    public long ConfigurationCount => _seen.Count;
 
     /// <summary>Whether situations had to be forgotten.</summary>
-    public bool WasFull => _seen.IsFull;
+    public bool WasMemoryFull => _seen.IsFull;
 
     /// <summary>The order found, or as far as the search has come.</summary>
     public ReadOnlySpan<int> Order => _order.AsSpan(0, _length);
@@ -109,10 +109,10 @@ internal sealed partial class Search
     /// <param name="stop">Called from time to time; true gives up.</param>
     public SearchEnd Run(long maxSteps, Func<bool>? stop = null)
     {
-        if (_line.Moments == 0) return SearchEnd.Found;
+        if (_line.MomentCount == 0) return SearchEnd.Found;
         Open(0, _invokedBefore[0]);
         Settle();
-        if (_now == _line.Moments) return SearchEnd.Found;
+        if (_now == _line.MomentCount) return SearchEnd.Found;
         (_firstMoment, _firstState) = (_now, _state);
         if (!Arrive(None, None, false)) return SearchEnd.OutOfMemory;
         for (var nextLook = Math.Min(maxSteps, StepsBetweenLooks); _depth > 0;)
@@ -128,7 +128,7 @@ internal sealed partial class Search
             Do(operation);
             _state = after;
             var idle = !Settle();
-            if (_now == _line.Moments) return SearchEnd.Found;
+            if (_now == _line.MomentCount) return SearchEnd.Found;
             if (_seen.Add(_now, _state, _done) && !Arrive(operation, from, idle)) return SearchEnd.OutOfMemory;
         }
 
@@ -154,7 +154,7 @@ internal sealed partial class Search
             for (var left = _open[word] & ~_done[word]; left != 0; left &= left - 1)
             {
                 var slot = (word << 6) + BitOperations.TrailingZeroCount(left);
-                if (slot >= _line.RequiredSlots) break;
+                if (slot >= _line.RequiredSlotCount) break;
                 settled |= DoIfPure(_holder[slot]);
             }
         }
@@ -163,7 +163,7 @@ internal sealed partial class Search
         {
             settled = true;
             Close(_returning[_now]);
-            if (++_now == _line.Moments) return true;
+            if (++_now == _line.MomentCount) return true;
             Open(_invokedBefore[_now - 1], _invokedBefore[_now]);
             for (var invoked = _invokedBefore[_now - 1]; invoked < _invokedBefore[_now]; invoked++) DoIfPure(invoked);
         }
@@ -175,7 +175,7 @@ internal sealed partial class Search
     {
         if (!_isPure[operation]) return false;
         Steps++;
-        if (_next.Next(_state, _meaning[operation]) != _state) return false;
+        if (_next.Step(_state, _meaning[operation]) != _state) return false;
         Do(operation);
         return true;
     }
@@ -207,13 +207,13 @@ internal sealed partial class Search
     {
         while (_now > moment)
         {
-            if (_now < _line.Moments)
+            if (_now < _line.MomentCount)
             {
                 for (var operation = _invokedBefore[_now] - 1; operation >= _invokedBefore[_now - 1]; operation--)
                 {
                     var slot = _slot[operation];
                     _open[slot >> 6] &= ~(1UL << slot);
-                    _holder[slot] = _line.SlotBefore[operation];
+                    _holder[slot] = _line.PreviousSlotHolder[operation];
                 }
             }
 

@@ -5,7 +5,7 @@ namespace Workbook.Check;
 /// <summary>
 /// The backtracking stack: for each situation on the current path, the operations still to try.
 /// </summary>
-internal sealed partial class Search
+internal sealed partial class LinearizationSearch
 {
     private readonly record struct Fork(int Moment, int State, int Length, int Candidate, int End);
 
@@ -79,7 +79,7 @@ internal sealed partial class Search
         var hopeful = 0;
         for (var at = 0; at < candidates.Length; at++)
         {
-            if (candidates[at].State == _lookahead!.Hopeless) continue;
+            if (candidates[at].State == _lookahead!.UnobservedState) continue;
             var moved = candidates[at];
             candidates[hopeful..at].CopyTo(candidates[(hopeful + 1)..]);
             candidates[hopeful++] = moved;
@@ -94,7 +94,7 @@ internal sealed partial class Search
         if (_isPure[operation]) return;
         var meaning = _meaning[operation];
         Steps++;
-        var after = _next.Next(_state, meaning);
+        var after = _next.Step(_state, meaning);
         if (after == StateSpace.Impossible || (from != None && IsIdle(operation, after, last, from))) return;
         if (_moment[operation] == Timeline.NoMoment && !IsOptionUseful(operation, after)) return;
         if (_lookahead is not null && IsHopeless(operation, after)) return;
@@ -118,10 +118,10 @@ internal sealed partial class Search
     {
         var isOptional = _moment[last] == Timeline.NoMoment;
         if (!isOptional && operation != _returning[_now]) return false;
-        var without = _next.Next(from, _meaning[operation]);
+        var without = _next.Step(from, _meaning[operation]);
         if (without == StateSpace.Impossible) return false;
         return (isOptional && without == after)
-            || (operation == _returning[_now] && _next.Next(without, _meaning[last]) == after);
+            || (operation == _returning[_now] && _next.Step(without, _meaning[last]) == after);
     }
 
     /// <summary>
@@ -130,15 +130,15 @@ internal sealed partial class Search
     /// </summary>
     private bool IsHopeless(int operation, int after)
     {
-        var turns = _lookahead!.From(after);
+        var turns = _lookahead!.OverwritesOf(after);
         var asked = 0;
-        for (var moment = _lookahead.NextNeed(_now);
-            moment < _line.Moments && asked < MaxNeeds;
-            moment = _lookahead.NextNeed(moment + 1))
+        for (var moment = _lookahead.FindNextObservation(_now);
+            moment < _line.MomentCount && asked < MaxNeeds;
+            moment = _lookahead.FindNextObservation(moment + 1))
         {
             var need = _returning[moment];
             if (IsDoneAfter(need, operation)) continue;
-            if (turns.AreBetween(_invokedBefore[_now], _invokedBefore[moment])) return false;
+            if (turns.HasAnyBetween(_invokedBefore[_now], _invokedBefore[moment])) return false;
             if (!_lookahead.MayReach(after, need)) return !IsAnyOpen(turns, operation);
             asked++;
         }
@@ -146,14 +146,14 @@ internal sealed partial class Search
         return false;
     }
 
-    private bool IsAnyOpen(Lookahead.Turns turns, int but)
+    private bool IsAnyOpen(Lookahead.OperationSet turns, int but)
     {
         for (var word = 0; word < _words; word++)
         {
             for (var left = _open[word] & ~_done[word]; left != 0; left &= left - 1)
             {
                 var open = _holder[(word << 6) + BitOperations.TrailingZeroCount(left)];
-                if (open != but && turns.Has(open)) return true;
+                if (open != but && turns.Contains(open)) return true;
             }
         }
 
@@ -170,7 +170,7 @@ internal sealed partial class Search
     private bool IsOptionUseful(int operation, int after)
     {
         if (after == _state) return false;
-        var same = _line.SameBefore[operation];
+        var same = _line.PreviousOptionalInClass[operation];
         return same == None || IsDone(same);
     }
 
@@ -184,7 +184,7 @@ internal sealed partial class Search
     private int _sharedWithLongest;
 
     /// <summary>The longest order up to the latest moment that the search reached.</summary>
-    public ReadOnlySpan<int> Longest => _longest.AsSpan(0, _longestLength);
+    public ReadOnlySpan<int> LongestPrefix => _longest.AsSpan(0, _longestLength);
 
     /// <summary>The latest moment that the search reached.</summary>
     public int LatestMoment => _longestMoment;

@@ -8,7 +8,7 @@ namespace Workbook.Check;
 /// of thousands of states by thousands of meanings would take longer to clear than the search
 /// takes.
 /// </summary>
-internal sealed class Transitions(StateSpace space)
+internal sealed class TransitionCache(StateSpace space)
 {
     private const int MaxEntries = 1 << 14;
     private const int PlaceBits = 12;
@@ -24,7 +24,7 @@ internal sealed class Transitions(StateSpace space)
     /// not possible.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public int Next(int state, int meaning)
+    public int Step(int state, int meaning)
     {
         var step = ((long)state * _meanings) + meaning;
         var table = _table;

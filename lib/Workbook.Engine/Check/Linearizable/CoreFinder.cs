@@ -1,0 +1,86 @@
+namespace Workbook.Check;
+
+/// <summary>
+/// Finds the few operations that make an order impossible. It lets operations off, large groups
+/// first (delta debugging, Zeller and Hildebrandt 2002). Those may then happen at any time or
+/// never, with any result. That only allows more orders, so if there is still none, they do not
+/// matter.
+/// </summary>
+/// <remarks>
+/// Removing operations would not work. A read without its write has no order, but that says nothing
+/// about the history.
+/// </remarks>
+internal sealed class CoreFinder
+{
+    private const long MaxWork = 3_000_000;
+    private const long MaxStepsPerSearch = 30_000;
+    private const long MaxMemoryBytes = 256L << 20;
+
+    private readonly Model _model;
+    private readonly Func<bool>? _shouldStop;
+    private readonly Operation[] _operations;
+    private readonly Entry[] _entries;
+    private readonly Entry[] _relaxedEntries;
+    private readonly bool[] _isRelaxed;
+    private long _work;
+
+    /// <param name="partition">The operations of an object.</param>
+    /// <param name="stuck">
+    /// The operation that no order gets past. Operations invoked after its return do not matter,
+    /// and those that return after it are optional.
+    /// </param>
+    /// <param name="model">The object's model.</param>
+    /// <param name="shouldStop">Returns true to stop with the result so far.</param>
+    public CoreFinder(IReadOnlyList<Operation> partition, Operation stuck, Model model, Func<bool>? shouldStop)
+    {
+        _model = model;
+        _shouldStop = shouldStop;
+        _operations =
+            [.. partition.Where(operation => operation.Invoked <= stuck.Returned).OrderBy(operation => operation.Invoked)];
+        _entries = [.. _operations.Select(operation => Entry.Of(operation) with
+        {
+            IsRequired = operation.Outcome == Outcome.Ok && operation.Returned <= stuck.Returned,
+        })];
+        _relaxedEntries = [.. _operations.Select(
+            operation => new Entry(operation with { Outcome = Outcome.Unknown, Result = null }, false, long.MinValue))];
+        _isRelaxed = new bool[_operations.Length];
+    }
+
+    private List<int> CoreIndexes => [.. Enumerable.Range(0, _operations.Length).Where(index => !_isRelaxed[index])];
+
+    /// <summary>
+    /// The operations that could not be let off, by time; empty if even the first search was too
+    /// hard.
+    /// </summary>
+    public IReadOnlyList<Operation> Find()
+    {
+        if (!TryRelax([])) return [];
+        var reads = CoreIndexes.Where(index => _model.AccessOf(_operations[index]) is { Writes: false }).ToList();
+        Shrink(reads);
+        Shrink([.. CoreIndexes.Except(reads)]);
+        return [.. CoreIndexes.Select(index => _operations[index])];
+    }
+
+    private void Shrink(List<int> indexes) =>
+        Thinning.Thin(indexes, TryRelax, () => _work >= MaxWork || _shouldStop?.Invoke() == true);
+
+    /// <summary>Lets the operations off when there is still no order, for certain.</summary>
+    private bool TryRelax(IReadOnlyList<int> group)
+    {
+        foreach (var index in group) _isRelaxed[index] = true;
+        if (HasNoOrder()) return true;
+        foreach (var index in group) _isRelaxed[index] = false;
+        return false;
+    }
+
+    private bool HasNoOrder()
+    {
+        List<Entry> entries = [.. Enumerable.Range(0, _operations.Length)
+            .Select(index => _isRelaxed[index] ? _relaxedEntries[index] : _entries[index])];
+        var space = _model.Compile([.. entries.Select(entry => entry.Operation)]);
+        var search = new LinearizationSearch(new Timeline(entries, space), space, MaxMemoryBytes);
+        var end = search.Run(MaxStepsPerSearch, _shouldStop);
+        _work += _operations.Length + search.Steps;
+        return end == SearchEnd.NoOrder;
+    }
+}
