@@ -76,7 +76,7 @@ internal sealed class CycleWords(IReadOnlyList<Constraint> cycle, Model? model =
 
     private string DescribeRead(Operation read) => $"{read.Caller} reads {DescribeValue(read)}";
 
-    private string DescribeValue(Operation read) => model?.AccessOf(read)?.Seen is { } seen ? Texts.QuoteIfUnclear(seen) : "nothing";
+    private string DescribeValue(Operation read) => model?.AccessOf(read)?.ValueRead is { } seen ? Texts.QuoteIfUnclear(seen) : "nothing";
 
     private string NameOf(Operation operation) => Operations.Count(other => $"{other}" == $"{operation}") > 1
         ? $"{operation} of {operation.Client}"

@@ -112,18 +112,18 @@ internal sealed record Explanation(string Reason)
         {
             if (model.AccessOf(operation) is not { Reads: true } access
                 || operation.Outcome != Outcome.Ok
-                || access.Seen == model.InitialValue)
+                || access.ValueRead == model.InitialValue)
             {
                 continue;
             }
 
-            if (!ValueOrder.FindWriters(access.Seen, partition, model).Any())
+            if (!ValueOrder.FindWriters(access.ValueRead, partition, model).Any())
             {
                 return new(
-                    $"{operation.Description} saw {(access.Seen is null ? "nothing" : Texts.QuoteIfUnclear(access.Seen))}, which nothing writes{To(operation)}.",
+                    $"{operation.Description} saw {(access.ValueRead is null ? "nothing" : Texts.QuoteIfUnclear(access.ValueRead))}, which nothing writes{To(operation)}.",
                     operation)
                 {
-                    UnwrittenValue = access.Seen,
+                    UnwrittenValue = access.ValueRead,
                 };
             }
         }

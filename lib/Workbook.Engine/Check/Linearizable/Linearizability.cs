@@ -157,7 +157,7 @@ public sealed record Linearizability : IDisplay
     public IReadOnlyList<Operation> Smallest(SearchLimits? limits = null)
     {
         if (Stuck is null) return [];
-        var part = Model!.Parts(History.Operations.Where(operation => operation.Outcome != Outcome.Failed))
+        var part = Model!.Partition(History.Operations.Where(operation => operation.Outcome != Outcome.Failed))
             .First(part => part.Any(operation => ReferenceEquals(operation, Stuck)));
         // A write that failed belongs to it when somebody read its value.
         return [.. new SmallestHistory(part, Model, limits ?? new()).Find(), .. History.FindFailedWrites(UnwrittenValue, Key)];
@@ -169,7 +169,7 @@ public sealed record Linearizability : IDisplay
     /// </summary>
     /// <param name="limits">The search's limits; 30 seconds and 2 GB by default.</param>
     public string? PossibleStart(SearchLimits? limits = null) => Stuck is not null
-        && Model!.StartFor(Stuck) is { } start
+        && Model!.InferInitialValue(Stuck) is { } start
         && Model.WithInitial(start) is { } other
         && History.IsLinearizable(other, limits).Verdict == Verdict.Yes ? start : null;
 

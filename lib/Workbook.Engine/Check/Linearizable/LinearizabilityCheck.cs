@@ -41,7 +41,7 @@ internal sealed class LinearizabilityCheck(History history, Model model, SearchL
 
     public Linearizability Run()
     {
-        _partitions = [.. model.Parts(history.Operations.Where(operation => operation.Outcome != Outcome.Failed))];
+        _partitions = [.. model.Partition(history.Operations.Where(operation => operation.Outcome != Outcome.Failed))];
         _verdicts = new PartitionVerdict?[_partitions.Count];
         var clock = new SearchClock(limits.Time);
         clock.SearchPartitions(_partitions.Count, _partitions.Sum(part => (long)part.Count), limits.Workers, (part, workers) =>

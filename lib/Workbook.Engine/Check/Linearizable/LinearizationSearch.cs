@@ -81,9 +81,9 @@ internal sealed partial class LinearizationSearch
         _isPure = line.IsReadOnly;
         (_done, _open, _holder) = (new ulong[_words], new ulong[_words], new int[line.SlotCount]);
         _order = new int[line.Count];
-        (_met, _candidateOf) = (new int[space.Meanings], new int[space.Meanings]);
-        _state = space.Initial;
-        _lookahead = !looksAhead || space.Hopeless == StateSpace.Impossible ? null : new Lookahead(line, space);
+        (_met, _candidateOf) = (new int[space.ClassCount], new int[space.ClassCount]);
+        _state = space.InitialState;
+        _lookahead = !looksAhead || space.UnobservedState == StateSpace.Impossible ? null : new Lookahead(line, space);
     }
 
     /// <summary>The number of model steps, cached or not.</summary>

@@ -15,18 +15,18 @@ internal sealed class Lookahead
     public Lookahead(Timeline timeline, StateSpace space)
     {
         (_space, _classOf) = (space, timeline.ClassOf);
-        (_blindWrites, _overwrites) = (new(timeline, space.Rescues), new(timeline, space.Replaces));
+        (_blindWrites, _overwrites) = (new(timeline, space.IsBlindWrite), new(timeline, space.MayOverwrite));
         _nextObservation = new int[timeline.MomentCount + 1];
         _nextObservation[timeline.MomentCount] = timeline.MomentCount;
         for (var moment = timeline.MomentCount - 1; moment >= 0; moment--)
         {
-            var isNeed = space.NeedsOneState(timeline.ClassOf[timeline.ReturningAt[moment]]);
+            var isNeed = space.IsObservation(timeline.ClassOf[timeline.ReturningAt[moment]]);
             _nextObservation[moment] = isNeed ? moment : _nextObservation[moment + 1];
         }
     }
 
     /// <summary>The hopeless state.</summary>
-    public int UnobservedState => _space.Hopeless;
+    public int UnobservedState => _space.UnobservedState;
 
     /// <summary>
     /// The first moment, from the given one on, at which an operation returns that needs a certain

@@ -26,7 +26,7 @@ internal sealed record PartitionVerdict(SearchEnd End)
 
     public static PartitionVerdict Of(IReadOnlyList<Operation> partition, Model model, SearchLimits limits, Func<bool>? shouldStop)
     {
-        if (model.Judge(partition) is { } verdict) return verdict;
+        if (model.CheckWithoutSearch(partition) is { } verdict) return verdict;
         try
         {
             var space = model.Compile(partition);

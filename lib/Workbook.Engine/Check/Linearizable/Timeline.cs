@@ -31,7 +31,7 @@ internal sealed class Timeline
     public Timeline(IEnumerable<Entry> entries, StateSpace space)
     {
         (Entries, ClassOf) = SortByInvocation([.. entries], space);
-        IsReadOnly = Array.ConvertAll(ClassOf, space.IsPure);
+        IsReadOnly = Array.ConvertAll(ClassOf, space.IsReadOnly);
         ReturningAt = SortByReturn();
         ReturnMomentOf = new int[Count];
         Array.Fill(ReturnMomentOf, NoMoment);
@@ -106,8 +106,8 @@ internal sealed class Timeline
         var count = 0;
         foreach (var entry in entries)
         {
-            var meaning = space.Learn(entry.Operation);
-            if (entry.IsRequired || (entry.Invoked <= end && !space.IsPure(meaning) && space.MayHelp(meaning)))
+            var meaning = space.InternClass(entry.Operation);
+            if (entry.IsRequired || (entry.Invoked <= end && !space.IsReadOnly(meaning) && space.MayEnableOthers(meaning)))
                 (kept[count], meanings[count++]) = (entry, meaning);
         }
 

@@ -15,7 +15,7 @@ internal sealed class TransitionCache(StateSpace space)
     private const int NotAsked = 0, Impossible = 1, FirstState = 2;
     private const ulong Multiplier = 0x9E37_79B9_7F4A_7C15;
 
-    private readonly int _meanings = Math.Max(1, space.Meanings);
+    private readonly int _meanings = Math.Max(1, space.ClassCount);
     private int[] _table = [];
     private (long Step, int Next)[] _cache = [];
 

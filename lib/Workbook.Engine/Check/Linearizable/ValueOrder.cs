@@ -42,7 +42,7 @@ internal sealed class ValueOrder
             .ToList();
         foreach (var read in core.Select(model.AccessOf).OfType<Access>().Where(access => access.Reads))
         {
-            if (FindOnlyWriter(read.Seen, partition, model) is { } writer
+            if (FindOnlyWriter(read.ValueRead, partition, model) is { } writer
                 && !operations.Any(known => ReferenceEquals(known, writer)))
             {
                 operations.Add(writer);
@@ -52,15 +52,15 @@ internal sealed class ValueOrder
         if (operations.Count > MaxOperations) return [];
         Access[] accesses = [.. operations.Select(operation => model.AccessOf(operation)!.Value)];
         var writers = accesses.Select(access => !access.Reads ? Unknown
-            : FindOnlyWriter(access.Seen, partition, model) is { } writer
+            : FindOnlyWriter(access.ValueRead, partition, model) is { } writer
                 ? operations.FindIndex(operation => ReferenceEquals(operation, writer))
-            : access.Seen == model.InitialValue && !FindWriters(access.Seen, partition, model).Any() ? Initially : Unknown);
+            : access.ValueRead == model.InitialValue && !FindWriters(access.ValueRead, partition, model).Any() ? Initially : Unknown);
         return new ValueOrder(operations, accesses, [.. writers]).Find();
     }
 
     /// <summary>The operations that write a value.</summary>
     public static IEnumerable<Operation> FindWriters(string? value, IReadOnlyList<Operation> partition, Model model) =>
-        partition.Where(operation => model.AccessOf(operation) is { Writes: true } access && access.Written == value);
+        partition.Where(operation => model.AccessOf(operation) is { Writes: true } access && access.ValueWritten == value);
 
     private static Operation? FindOnlyWriter(string? value, IReadOnlyList<Operation> partition, Model model)
     {

@@ -11,9 +11,9 @@ internal sealed class CounterModel(BigInteger initial)
 
     internal override Model? WithInitial(string value) => Parse(value) is { } number ? new CounterModel(number) : null;
 
-    internal override string? StartFor(Operation operation) => operation.Result;
+    internal override string? InferInitialValue(Operation operation) => operation.Result;
 
-    internal override string? Objection(Operation operation)
+    internal override string? DescribeError(Operation operation)
     {
         var function = FunctionNames.Name(operation);
         if (function != FunctionNames.Read
@@ -28,7 +28,7 @@ internal sealed class CounterModel(BigInteger initial)
         return null;
     }
 
-    internal override StateSpace Compile(IReadOnlyList<Operation> part, bool exact = false) => new Space(initial);
+    internal override StateSpace Compile(IReadOnlyList<Operation> partition, bool exact = false) => new Space(initial);
 
     private static BigInteger? Parse(string? text) =>
         BigInteger.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
@@ -37,19 +37,19 @@ internal sealed class CounterModel(BigInteger initial)
 
     private sealed class Space : StateSpace
     {
-        private readonly Dictionary<BigInteger, int> _numbers = [];
+        private readonly Dictionary<BigInteger, int> _stateByValue = [];
         private readonly List<BigInteger> _values = [];
-        private readonly List<(BigInteger By, BigInteger? Result)> _meanings = [];
+        private readonly List<(BigInteger By, BigInteger? Result)> _classes = [];
 
-        public Space(BigInteger initial) => Initial = Number(initial);
+        public Space(BigInteger initial) => InitialState = InternState(initial);
 
-        public override int Initial { get; }
+        public override int InitialState { get; }
 
-        public override int Step(int state, int meaning)
+        public override int Step(int state, int classId)
         {
-            var (by, result) = _meanings[meaning];
-            var after = _values[state] + by;
-            return result is null || result == after ? Number(after) : Impossible;
+            var (delta, result) = _classes[classId];
+            var after = _values[state] + delta;
+            return result is null || result == after ? InternState(after) : Impossible;
         }
 
         public override string Describe(int state) =>
@@ -58,32 +58,32 @@ internal sealed class CounterModel(BigInteger initial)
         /// <summary>
         /// A change may return the new number. Any other result, such as “ok”, is ignored.
         /// </summary>
-        protected override Meaning Read(Operation operation)
+        protected override OperationClass Classify(Operation operation)
         {
-            var meaning = base.Read(operation) with { Expected = null };
+            var meaning = base.Classify(operation) with { Expected = null };
             var result = Parse(meaning.Result)?.ToString(CultureInfo.InvariantCulture);
             if (meaning.Function == FunctionNames.Read) return meaning with { Argument = null, Result = result };
-            var by = Parse(meaning.Argument ?? "1") ?? 0;
-            if (meaning.Function == FunctionNames.Decrement) by = -by;
+            var delta = Parse(meaning.Argument ?? "1") ?? 0;
+            if (meaning.Function == FunctionNames.Decrement) delta = -delta;
             return new(
                 FunctionNames.Add,
-                by.ToString(CultureInfo.InvariantCulture),
+                delta.ToString(CultureInfo.InvariantCulture),
                 null,
                 result,
-                IsKnown: result is not null);
+                IsResultKnown: result is not null);
         }
 
-        protected override bool Compile(Meaning meaning)
+        protected override bool RegisterClass(OperationClass meaning)
         {
-            var by = Parse(meaning.Argument) ?? 0;
-            _meanings.Add((by, Parse(meaning.Result)));
-            return by == 0;
+            var delta = Parse(meaning.Argument) ?? 0;
+            _classes.Add((delta, Parse(meaning.Result)));
+            return delta == 0;
         }
 
-        private int Number(BigInteger value)
+        private int InternState(BigInteger value)
         {
-            if (_numbers.TryGetValue(value, out var number)) return number;
-            _numbers.Add(value, number = _values.Count);
+            if (_stateByValue.TryGetValue(value, out var number)) return number;
+            _stateByValue.Add(value, number = _values.Count);
             _values.Add(value);
             return number;
         }

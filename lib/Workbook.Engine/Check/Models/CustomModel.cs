@@ -7,37 +7,37 @@ internal sealed class CustomModel<TState>(
     TState initial, Func<TState, Operation, (TState State, string? Result)?> apply, string name) : Model(name)
     where TState : notnull
 {
-    internal override StateSpace Compile(IReadOnlyList<Operation> part, bool exact = false) =>
+    internal override StateSpace Compile(IReadOnlyList<Operation> partition, bool exact = false) =>
         new Space(initial, apply);
 
     private sealed class Space(TState initial, Func<TState, Operation, (TState State, string? Result)?> apply)
         : StateSpace
     {
-        private readonly Dictionary<TState, int> _numbers = new() { [initial] = 0 };
+        private readonly Dictionary<TState, int> _idByState = new() { [initial] = 0 };
         private readonly List<TState> _states = [initial];
-        private readonly List<Operation> _meanings = [];
-        private Operation? _learned;
+        private readonly List<Operation> _classes = [];
+        private Operation? _lastClassifiedOperation;
 
-        public override int Initial => 0;
+        public override int InitialState => 0;
 
-        public override int Step(int state, int meaning)
+        public override int Step(int state, int classId)
         {
-            var operation = _meanings[meaning];
+            var operation = _classes[classId];
             (TState State, string? Result)? after;
             try
             {
                 after = apply(_states[state], operation);
             }
-            catch (Exception thrown) when (thrown is not OutOfMemoryException)
+            catch (Exception exception) when (exception is not OutOfMemoryException)
             {
                 throw new ModelFailedException(
-                    $"The model threw {thrown.GetType().Name} at {operation} in state {_states[state]}: {thrown.Message}");
+                    $"The model threw {exception.GetType().Name} at {operation} in state {_states[state]}: {exception.Message}");
             }
 
             if (after is not { } done || (operation.Outcome == Outcome.Ok && done.Result != operation.Result))
                 return Impossible;
-            if (_numbers.TryGetValue(done.State, out var number)) return number;
-            _numbers.Add(done.State, number = _states.Count);
+            if (_idByState.TryGetValue(done.State, out var number)) return number;
+            _idByState.Add(done.State, number = _states.Count);
             _states.Add(done.State);
             return number;
         }
@@ -48,18 +48,18 @@ internal sealed class CustomModel<TState>(
         /// The function may look at everything except the times and the result, so all of that is
         /// part of the meaning.
         /// </summary>
-        protected override Meaning Read(Operation operation)
+        protected override OperationClass Classify(Operation operation)
         {
-            _learned = operation;
-            return base.Read(operation) with { Function = operation.Function, Client = operation.Client };
+            _lastClassifiedOperation = operation;
+            return base.Classify(operation) with { Function = operation.Function, Client = operation.Client };
         }
 
         /// <summary>
         /// No meaning is pure, because we can't tell whether the reader's function changes a state.
         /// </summary>
-        protected override bool Compile(Meaning meaning)
+        protected override bool RegisterClass(OperationClass meaning)
         {
-            _meanings.Add(_learned!);
+            _classes.Add(_lastClassifiedOperation!);
             return false;
         }
     }

@@ -13,38 +13,38 @@ namespace Workbook.Check;
 internal sealed class DistinctQueue
 {
     private readonly List<Element> _elements = [];
-    private readonly List<Element> _empties = [];
-    private readonly Dictionary<string, Element> _taken = [];
-    private Explanation? _why;
+    private readonly List<Element> _emptyDequeues = [];
+    private readonly Dictionary<string, Element> _dequeuedByValue = [];
+    private Explanation? _violation;
 
     /// <summary>
     /// An element, with the intervals in which it was enqueued and dequeued. A dequeue that found
     /// nothing counts as an element that came and left at the same moment.
     /// </summary>
-    private sealed class Element(Operation? put)
+    private sealed class Element(Operation? enqueue)
     {
-        public Operation? Put => put;
+        public Operation? Enqueue => enqueue;
 
-        public string Name => Texts.Quoted(put?.Argument);
+        public string Name => Texts.Quoted(enqueue?.Argument);
 
-        public Operation? Take { get; set; }
+        public Operation? Dequeue { get; set; }
 
-        public long PutFrom { get; set; } = put?.Invoked ?? long.MinValue;
+        public long EnqueuedFrom { get; set; } = enqueue?.Invoked ?? long.MinValue;
 
-        public long PutUntil { get; set; } = put is { Outcome: Outcome.Ok } ? put.Returned : Operation.Never;
+        public long EnqueuedUntil { get; set; } = enqueue is { Outcome: Outcome.Ok } ? enqueue.Returned : Operation.Never;
 
-        public long TakenFrom { get; set; } = Operation.Never;
+        public long DequeuedFrom { get; set; } = Operation.Never;
 
-        public long TakenUntil { get; set; } = Operation.Never;
+        public long DequeuedUntil { get; set; } = Operation.Never;
 
         /// <summary>The next element that the same drain took out.</summary>
-        public Element? Next { get; set; }
+        public Element? NextInDrain { get; set; }
 
         /// <summary>
         /// The number of conditions that still keep it from being next: an earlier enqueue, an
         /// earlier dequeue, and its predecessor in a drain.
         /// </summary>
-        public int Waits { get; set; } = 2;
+        public int BlockerCount { get; set; } = 2;
 
         public bool IsPlaced { get; set; }
     }
@@ -52,7 +52,7 @@ internal sealed class DistinctQueue
     /// <summary>
     /// Finds the elements that can be next, judged by their enqueues or by their dequeues.
     /// </summary>
-    private sealed class Line(List<Element> elements, Func<Element, long> from, Func<Element, long> until)
+    private sealed class IntervalOrder(List<Element> elements, Func<Element, long> from, Func<Element, long> until)
     {
         private readonly Element[] _byStart = [.. elements.OrderBy(from)], _byEnd = [.. elements.OrderBy(until)];
         private int _started, _ended;
@@ -68,7 +68,7 @@ internal sealed class DistinctQueue
         }
 
         /// <summary>The elements that no longer have a predecessor in this line.</summary>
-        public IEnumerable<Element> Next()
+        public IEnumerable<Element> TakeUnblocked()
         {
             var end = until(First);
             while (_started < _byStart.Length && from(_byStart[_started]) <= end) yield return _byStart[_started++];
@@ -76,34 +76,34 @@ internal sealed class DistinctQueue
     }
 
     /// <summary>The verdict; null when equal elements were taken out.</summary>
-    public static PartitionVerdict? Judge(IReadOnlyList<Operation> part) => new DistinctQueue().Run(part);
+    public static PartitionVerdict? Check(IReadOnlyList<Operation> partition) => new DistinctQueue().Run(partition);
 
-    private PartitionVerdict? Run(IReadOnlyList<Operation> part)
+    private PartitionVerdict? Run(IReadOnlyList<Operation> partition)
     {
-        var takes = part.Where(operation => operation.Outcome == Outcome.Ok).SelectMany(Takes).ToList();
-        var values = takes.Select(take => take.Value).ToHashSet();
-        foreach (var put in part.Where(operation => FunctionNames.Name(operation) == FunctionNames.Enqueue))
+        var dequeues = partition.Where(operation => operation.Outcome == Outcome.Ok).SelectMany(ListRemovals).ToList();
+        var values = dequeues.Select(dequeue => dequeue.Value).ToHashSet();
+        foreach (var enqueue in partition.Where(operation => FunctionNames.Name(operation) == FunctionNames.Enqueue))
         {
-            var isTaken = values.Contains(put.Argument);
-            if (!isTaken && put.Outcome != Outcome.Ok) continue;
-            _elements.Add(new(put));
-            if (isTaken && !_taken.TryAdd(put.Argument!, _elements[^1])) return null;
+            var isTaken = values.Contains(enqueue.Argument);
+            if (!isTaken && enqueue.Outcome != Outcome.Ok) continue;
+            _elements.Add(new(enqueue));
+            if (isTaken && !_dequeuedByValue.TryAdd(enqueue.Argument!, _elements[^1])) return null;
         }
 
-        Element? before = null;
-        foreach (var (operation, value, follows) in takes) before = Take(operation, value, follows ? before : null);
-        TakeTheRest(part);
-        if (_why is null) PlaceEmpties();
-        var order = _why is null ? Sorted() : [];
-        return _why is null
-            ? new(SearchEnd.Found) { Order = Operations(order) }
-            : new(SearchEnd.NoOrder) { Explanation = _why };
+        Element? previousInDrain = null;
+        foreach (var (operation, value, follows) in dequeues) previousInDrain = MatchDequeue(operation, value, follows ? previousInDrain : null);
+        MatchUnansweredDequeues(partition);
+        if (_violation is null) PlaceEmptyDequeues();
+        var order = _violation is null ? SortElements() : [];
+        return _violation is null
+            ? new(SearchEnd.Found) { Order = OrderOperations(order) }
+            : new(SearchEnd.NoOrder) { Explanation = _violation };
     }
 
     /// <summary>
     /// The values that an operation took out; null for nothing. A drain ends by finding nothing.
     /// </summary>
-    private static IEnumerable<(Operation By, string? Value, bool Follows)> Takes(Operation operation) =>
+    private static IEnumerable<(Operation By, string? Value, bool Follows)> ListRemovals(Operation operation) =>
         FunctionNames.Name(operation) switch
         {
             FunctionNames.Dequeue => [(operation, operation.Result, false)],
@@ -112,36 +112,36 @@ internal sealed class DistinctQueue
             _ => [],
         };
 
-    private Element? Take(Operation take, string? value, Element? before)
+    private Element? MatchDequeue(Operation dequeue, string? value, Element? previousInDrain)
     {
-        var element = value is null ? new(null) : _taken.GetValueOrDefault(value);
-        if (element?.Take is { } first)
+        var element = value is null ? new(null) : _dequeuedByValue.GetValueOrDefault(value);
+        if (element?.Dequeue is { } first)
         {
-            _why ??= Why(
-                $"{Texts.Quoted(value)} was put in once, but taken out by {first.Description} and by {take.Description}.",
-                take,
+            _violation ??= CreateExplanation(
+                $"{Texts.Quoted(value)} was put in once, but taken out by {first.Description} and by {dequeue.Description}.",
+                dequeue,
                 first);
         }
 
-        if (element?.PutFrom > take.Returned)
-            _why ??= Why($"{element.Put!.Description} was called only after {take.Description} had it.", take, element.Put);
+        if (element?.EnqueuedFrom > dequeue.Returned)
+            _violation ??= CreateExplanation($"{element.Enqueue!.Description} was called only after {dequeue.Description} had it.", dequeue, element.Enqueue);
         if (element is null)
         {
-            _why ??= Why($"{take.Description} took out {Texts.Quoted(value)}, which nothing put in.", take) with
+            _violation ??= CreateExplanation($"{dequeue.Description} took out {Texts.Quoted(value)}, which nothing put in.", dequeue) with
             {
                 UnwrittenValue = value,
             };
             return null;
         }
 
-        element.Take = take;
-        if (value is null) _empties.Add(element);
-        element.PutUntil = Math.Min(element.PutUntil, take.Returned);
-        element.TakenFrom = Math.Max(before?.TakenFrom ?? take.Invoked, element.PutFrom);
-        element.TakenUntil = take.Returned;
-        if (before is null) return element;
-        before.Next = element;
-        element.Waits++;
+        element.Dequeue = dequeue;
+        if (value is null) _emptyDequeues.Add(element);
+        element.EnqueuedUntil = Math.Min(element.EnqueuedUntil, dequeue.Returned);
+        element.DequeuedFrom = Math.Max(previousInDrain?.DequeuedFrom ?? dequeue.Invoked, element.EnqueuedFrom);
+        element.DequeuedUntil = dequeue.Returned;
+        if (previousInDrain is null) return element;
+        previousInDrain.NextInDrain = element;
+        element.BlockerCount++;
         return element;
     }
 
@@ -149,95 +149,95 @@ internal sealed class DistinctQueue
     /// Assumes that unanswered dequeues took the remaining elements, oldest first, so that those
     /// block no other element.
     /// </summary>
-    private void TakeTheRest(IReadOnlyList<Operation> part)
+    private void MatchUnansweredDequeues(IReadOnlyList<Operation> partition)
     {
-        var left = _elements.Where(element => element.Take is null).OrderBy(element => element.PutUntil).ToList();
-        var takes = part.Where(operation => operation.Outcome == Outcome.Unknown).SelectMany(operation =>
+        var remainingElements = _elements.Where(element => element.Dequeue is null).OrderBy(element => element.EnqueuedUntil).ToList();
+        var dequeues = partition.Where(operation => operation.Outcome == Outcome.Unknown).SelectMany(operation =>
             FunctionNames.Name(operation) switch
             {
                 FunctionNames.Dequeue => Enumerable.Repeat(operation, 1),
-                FunctionNames.Drain => Enumerable.Repeat(operation, left.Count),
+                FunctionNames.Drain => Enumerable.Repeat(operation, remainingElements.Count),
                 _ => [],
             });
-        foreach (var (element, take) in left.Zip(takes.OrderBy(take => take.Invoked)))
-            (element.Take, element.TakenFrom) = (take, Math.Max(take.Invoked, element.PutFrom));
+        foreach (var (element, dequeue) in remainingElements.Zip(dequeues.OrderBy(dequeue => dequeue.Invoked)))
+            (element.Dequeue, element.DequeuedFrom) = (dequeue, Math.Max(dequeue.Invoked, element.EnqueuedFrom));
     }
 
     /// <summary>
     /// Places each dequeue that found nothing at its latest moment at which the queue can be empty.
     /// </summary>
-    private void PlaceEmpties()
+    private void PlaceEmptyDequeues()
     {
         var full = new List<(long From, long Until)>();
-        foreach (var element in _elements.Where(element => element.PutUntil < element.TakenFrom)
-            .OrderBy(element => element.PutUntil))
+        foreach (var element in _elements.Where(element => element.EnqueuedUntil < element.DequeuedFrom)
+            .OrderBy(element => element.EnqueuedUntil))
         {
-            if (full.Count == 0 || full[^1].Until <= element.PutUntil) full.Add((element.PutUntil, element.TakenFrom));
-            else full[^1] = (full[^1].From, Math.Max(full[^1].Until, element.TakenFrom));
+            if (full.Count == 0 || full[^1].Until <= element.EnqueuedUntil) full.Add((element.EnqueuedUntil, element.DequeuedFrom));
+            else full[^1] = (full[^1].From, Math.Max(full[^1].Until, element.DequeuedFrom));
         }
 
         var next = 0;
-        foreach (var empty in _empties.OrderBy(empty => empty.TakenUntil))
+        foreach (var empty in _emptyDequeues.OrderBy(empty => empty.DequeuedUntil))
         {
-            var take = empty.Take!;
-            while (next < full.Count && full[next].From < take.Returned) next++;
-            var moment = next > 0 && full[next - 1].Until > take.Returned ? full[next - 1].From : take.Returned;
-            if (moment < empty.TakenFrom) _why ??= NeverEmpty(empty);
-            empty.PutFrom = moment;
-            empty.PutUntil = moment;
-            empty.TakenFrom = moment;
-            empty.TakenUntil = moment;
+            var dequeue = empty.Dequeue!;
+            while (next < full.Count && full[next].From < dequeue.Returned) next++;
+            var moment = next > 0 && full[next - 1].Until > dequeue.Returned ? full[next - 1].From : dequeue.Returned;
+            if (moment < empty.DequeuedFrom) _violation ??= ExplainNeverEmpty(empty);
+            empty.EnqueuedFrom = moment;
+            empty.EnqueuedUntil = moment;
+            empty.DequeuedFrom = moment;
+            empty.DequeuedUntil = moment;
         }
 
-        _elements.AddRange(_empties);
+        _elements.AddRange(_emptyDequeues);
     }
 
-    private List<Element> Sorted()
+    private List<Element> SortElements()
     {
-        var puts = new Line(_elements, element => element.PutFrom, element => element.PutUntil);
-        var takes = new Line(_elements, element => element.TakenFrom, element => element.TakenUntil);
+        var enqueues = new IntervalOrder(_elements, element => element.EnqueuedFrom, element => element.EnqueuedUntil);
+        var dequeues = new IntervalOrder(_elements, element => element.DequeuedFrom, element => element.DequeuedUntil);
         var ready = new Queue<Element>();
         var order = new List<Element>();
         while (order.Count < _elements.Count)
         {
-            foreach (var element in puts.Next().Concat(takes.Next())) Pass(element);
+            foreach (var element in enqueues.TakeUnblocked().Concat(dequeues.TakeUnblocked())) RemoveBlocker(element);
             if (!ready.TryDequeue(out var next))
             {
-                _why = OutOfOrder(puts.First, takes.First);
+                _violation = ExplainReordering(enqueues.First, dequeues.First);
                 break;
             }
 
             next.IsPlaced = true;
             order.Add(next);
-            if (next.Next is { } follower) Pass(follower);
+            if (next.NextInDrain is { } follower) RemoveBlocker(follower);
         }
 
         return order;
 
-        void Pass(Element element)
+        void RemoveBlocker(Element element)
         {
-            if (--element.Waits == 0) ready.Enqueue(element);
+            if (--element.BlockerCount == 0) ready.Enqueue(element);
         }
     }
 
     /// <summary>
     /// The operations, each at the earliest time that the elements' order leaves it.
     /// </summary>
-    private static IReadOnlyList<Operation> Operations(List<Element> order)
+    private static IReadOnlyList<Operation> OrderOperations(List<Element> order)
     {
         // Unanswered dequeues at the end need not have happened.
-        var needed = order.FindLastIndex(element => element.Take is { Outcome: Outcome.Ok });
+        var needed = order.FindLastIndex(element => element.Dequeue is { Outcome: Outcome.Ok });
         var points = new List<(long At, Operation Operation)>();
-        var put = long.MinValue;
+        var enqueue = long.MinValue;
         var taken = long.MinValue;
         foreach (var (place, element) in order.Index())
         {
-            put = Math.Max(put, element.PutFrom);
-            if (element.Put is { } operation) points.Add((put, operation));
+            enqueue = Math.Max(enqueue, element.EnqueuedFrom);
+            if (element.Enqueue is { } operation) points.Add((enqueue, operation));
             if (place > needed) continue;
-            taken = Math.Max(Math.Max(taken, element.TakenFrom), put);
-            points.Add((taken, element.Take!));
-            if (element.Put is null) put = taken;
+            taken = Math.Max(Math.Max(taken, element.DequeuedFrom), enqueue);
+            points.Add((taken, element.Dequeue!));
+            if (element.Enqueue is null) enqueue = taken;
         }
 
         // A drain is over when it has taken out its last element.
@@ -245,39 +245,39 @@ internal sealed class DistinctQueue
             .Distinct(ReferenceEqualityComparer.Instance).Cast<Operation>().Reverse()];
     }
 
-    private Explanation NeverEmpty(Element empty)
+    private Explanation ExplainNeverEmpty(Element empty)
     {
         var inside = _elements.FindAll(
-            element => element.PutUntil < empty.TakenUntil && element.TakenFrom > empty.TakenFrom);
+            element => element.EnqueuedUntil < empty.DequeuedUntil && element.DequeuedFrom > empty.DequeuedFrom);
         var whole = inside.Find(
-            element => element.PutUntil < empty.TakenFrom && element.TakenFrom > empty.TakenUntil);
-        return Why(
-            $"{empty.Take!.Description} found nothing, but {whole?.Name ?? "something"} was in the queue all the time.",
-            empty.Take,
-            (whole is null ? inside : [whole]).Select(element => element.Put!));
+            element => element.EnqueuedUntil < empty.DequeuedFrom && element.DequeuedFrom > empty.DequeuedUntil);
+        return CreateExplanation(
+            $"{empty.Dequeue!.Description} found nothing, but {whole?.Name ?? "something"} was in the queue all the time.",
+            empty.Dequeue,
+            (whole is null ? inside : [whole]).Select(element => element.Enqueue!));
     }
 
     /// <summary>Explains why each remaining element waits for another one.</summary>
-    private Explanation OutOfOrder(Element first, Element second)
+    private Explanation ExplainReordering(Element first, Element second)
     {
-        if (first.PutUntil < second.PutFrom && second.TakenUntil < first.TakenFrom)
+        if (first.EnqueuedUntil < second.EnqueuedFrom && second.DequeuedUntil < first.DequeuedFrom)
         {
-            return Why(
-                $"{first.Put!.Description} was done before {second.Put!.Description} began, but {second.Name} came out "
-                    + (first.TakenUntil == Operation.Never ? $"and {first.Name} did not." : "first."),
-                second.Take!, [first.Put, second.Put, .. first.Take is { } take ? new[] { take } : []]);
+            return CreateExplanation(
+                $"{first.Enqueue!.Description} was done before {second.Enqueue!.Description} began, but {second.Name} came out "
+                    + (first.DequeuedUntil == Operation.Never ? $"and {first.Name} did not." : "first."),
+                second.Dequeue!, [first.Enqueue, second.Enqueue, .. first.Dequeue is { } dequeue ? new[] { dequeue } : []]);
         }
 
-        var later = _elements.Find(element => !element.IsPlaced && element.Next?.PutUntil < element.PutFrom);
+        var later = _elements.Find(element => !element.IsPlaced && element.NextInDrain?.EnqueuedUntil < element.EnqueuedFrom);
         return later is null
-            ? Why("No order in which elements can have been put in fits all that drains took out.", second.Take!)
-            : Why(
-                $"{later.Next!.Put!.Description} was done before {later.Put!.Description} began, but {later.Take!.Description} has them the other way round.",
-                later.Take,
-                later.Next.Put,
-                later.Put);
+            ? CreateExplanation("No order in which elements can have been put in fits all that drains took out.", second.Dequeue!)
+            : CreateExplanation(
+                $"{later.NextInDrain!.Enqueue!.Description} was done before {later.Enqueue!.Description} began, but {later.Dequeue!.Description} has them the other way round.",
+                later.Dequeue,
+                later.NextInDrain.Enqueue,
+                later.Enqueue);
     }
 
-    private static Explanation Why(string sentence, Operation stuck, params IEnumerable<Operation> others) =>
+    private static Explanation CreateExplanation(string sentence, Operation stuck, params IEnumerable<Operation> others) =>
         new(sentence) { Stuck = stuck, Core = [.. others.Append(stuck).OrderBy(operation => operation.Invoked)] };
 }

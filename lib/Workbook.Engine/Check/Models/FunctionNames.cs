@@ -21,7 +21,7 @@ internal static class FunctionNames
     /// <summary>Whether the function replaces the value of a register or a key.</summary>
     public static bool IsWrite(string function) => function is Write or Put;
 
-    private static readonly FrozenDictionary<string, string> OtherNames = new Dictionary<string, string>
+    private static readonly FrozenDictionary<string, string> NameByAlias = new Dictionary<string, string>
     {
         ["compare-and-set"] = CompareAndSet,
         ["compare-and-swap"] = CompareAndSet,
@@ -39,7 +39,7 @@ internal static class FunctionNames
         ["transaction"] = Transaction,
     }.ToFrozenDictionary(StringComparer.OrdinalIgnoreCase);
 
-    private static readonly FrozenDictionary<string, string> Names = new[]
+    private static readonly FrozenDictionary<string, string> StandardNames = new[]
     {
         Read,
         Write,
@@ -62,7 +62,7 @@ internal static class FunctionNames
     }.ToFrozenDictionary(name => name, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Whether the library knows what the function means.</summary>
-    public static bool IsKnown(string function) => Names.ContainsKey(Name(function));
+    public static bool IsKnown(string function) => StandardNames.ContainsKey(Name(function));
 
     public static string Name(Operation operation) => Name(operation.Function);
 
@@ -73,6 +73,6 @@ internal static class FunctionNames
     public static string Name(string function) => function switch
     {
         Read or Write or CompareAndSet or Get or Put or Append => function,
-        _ => Names.TryGetValue(function, out var name) || OtherNames.TryGetValue(function, out name) ? name : function,
+        _ => StandardNames.TryGetValue(function, out var name) || NameByAlias.TryGetValue(function, out name) ? name : function,
     };
 }

@@ -3,27 +3,27 @@ namespace Workbook.Check;
 /// <summary>Numbers texts 0, 1, 2 … as they are first met; null is a text like others.</summary>
 internal sealed class Interner
 {
-    private readonly Dictionary<string, int> _numbers = [];
+    private readonly Dictionary<string, int> _idByText = [];
     private readonly List<string?> _texts = [];
-    private int _null = -1;
+    private int _idOfNull = -1;
 
     public int Count => _texts.Count;
 
-    public string? Text(int number) => _texts[number];
+    public string? TextOf(int id) => _texts[id];
 
-    public bool Knows(string? text) => text is null ? _null >= 0 : _numbers.ContainsKey(text);
+    public bool Contains(string? text) => text is null ? _idOfNull >= 0 : _idByText.ContainsKey(text);
 
-    public int Number(string? text)
+    public int Intern(string? text)
     {
-        if (text is null) return _null >= 0 ? _null : _null = Next(null);
-        if (!_numbers.TryGetValue(text, out var number)) _numbers.Add(text, number = Next(text));
-        return number;
+        if (text is null) return _idOfNull >= 0 ? _idOfNull : _idOfNull = Append(null);
+        if (!_idByText.TryGetValue(text, out var id)) _idByText.Add(text, id = Append(text));
+        return id;
     }
 
     /// <summary>A number that no text gets.</summary>
-    public int Reserve() => Next(null);
+    public int ReserveId() => Append(null);
 
-    private int Next(string? text)
+    private int Append(string? text)
     {
         _texts.Add(text);
         return _texts.Count - 1;

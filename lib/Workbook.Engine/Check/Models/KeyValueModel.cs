@@ -8,14 +8,14 @@ internal sealed class KeyValueModel(string initial)
 {
     internal override Model? WithInitial(string value) => new KeyValueModel(value);
 
-    internal override string? Objection(Operation operation) =>
+    internal override string? DescribeError(Operation operation) =>
         FunctionNames.Name(operation) == FunctionNames.CompareAndSet
         && operation.Outcome == Outcome.Ok
-        && Truth(operation.Result ?? "true") is null
+        && NormalizeBoolean(operation.Result ?? "true") is null
             ? $"{operation} returned {operation.Result}; a compare-and-set returns true or false"
             : null;
 
-    internal override StateSpace Compile(IReadOnlyList<Operation> part, bool exact = false) => new Space(initial, part);
+    internal override StateSpace Compile(IReadOnlyList<Operation> partition, bool exact = false) => new Space(initial, partition);
 
     internal override string Noun => "key";
 
@@ -27,7 +27,7 @@ internal sealed class KeyValueModel(string initial)
         FunctionNames.Put => new(false, null, true, operation.Argument ?? ""),
         FunctionNames.Delete => new(false, null, true, ""),
         FunctionNames.CompareAndSet
-            when operation.Outcome == Outcome.Unknown || Truth(operation.Result ?? "true") == "true" =>
+            when operation.Outcome == Outcome.Unknown || NormalizeBoolean(operation.Result ?? "true") == "true" =>
             new(true, operation.Expected ?? "", true, operation.Argument ?? ""),
         _ => null,
     };
@@ -37,61 +37,61 @@ internal sealed class KeyValueModel(string initial)
         Get,
         Put,
         Append,
-        Swapped,
-        Found,
-        MaybeSwapped,
+        SuccessfulCas,
+        FailedCas,
+        UnknownCas,
     }
 
     private sealed class Space : StateSpace
     {
         private readonly ObservedTexts _texts;
-        private readonly List<(Kind Kind, string Piece, int Value, int Expected)> _meanings = [];
+        private readonly List<(Kind Kind, string Piece, int Value, int Expected)> _classes = [];
 
-        public Space(string initial, IReadOnlyList<Operation> part)
+        public Space(string initial, IReadOnlyList<Operation> partition)
         {
-            var gets = part.Where(
+            var gets = partition.Where(
                 operation => operation.Outcome == Outcome.Ok && FunctionNames.Name(operation) == FunctionNames.Get);
-            var swaps = part.Where(operation => FunctionNames.Name(operation) == FunctionNames.CompareAndSet);
+            var swaps = partition.Where(operation => FunctionNames.Name(operation) == FunctionNames.CompareAndSet);
             _texts = new(gets.Select(get => get.Result ?? "").Concat(swaps.Select(swap => swap.Expected ?? "")));
-            Initial = _texts.Of(initial);
+            InitialState = _texts.StateOf(initial);
         }
 
-        public override int Initial { get; }
+        public override int InitialState { get; }
 
         /// <summary>
         /// A text that is not a prefix of any text seen. Only a put can leave this state.
         /// </summary>
-        public override int Hopeless => ObservedTexts.Unseen;
+        public override int UnobservedState => ObservedTexts.Unobserved;
 
-        public override bool Rescues(int meaning) => _meanings[meaning].Kind == Kind.Put;
+        public override bool IsBlindWrite(int classId) => _classes[classId].Kind == Kind.Put;
 
         /// <summary>An append only extends the text, and a get leaves it unchanged.</summary>
-        public override bool Replaces(int meaning) =>
-            _meanings[meaning].Kind is Kind.Put or Kind.Swapped or Kind.MaybeSwapped;
+        public override bool MayOverwrite(int classId) =>
+            _classes[classId].Kind is Kind.Put or Kind.SuccessfulCas or Kind.UnknownCas;
 
-        public override bool MayReach(int state, int meaning)
+        public override bool MayReach(int state, int classId)
         {
-            var (kind, _, value, expected) = _meanings[meaning];
+            var (kind, _, value, expected) = _classes[classId];
             return _texts.MayGrow(state, kind == Kind.Get ? value : expected);
         }
 
-        public override bool NeedsOneState(int meaning) => _meanings[meaning].Kind is Kind.Get or Kind.Swapped;
+        public override bool IsObservation(int classId) => _classes[classId].Kind is Kind.Get or Kind.SuccessfulCas;
 
-        public override int Step(int state, int meaning)
+        public override int Step(int state, int classId)
         {
-            var (kind, piece, value, expected) = _meanings[meaning];
+            var (kind, piece, value, expected) = _classes[classId];
             return kind switch
             {
                 Kind.Get => state == value ? state : Impossible,
                 Kind.Put => value,
                 Kind.Append => _texts.Append(state, piece),
-                Kind.Swapped => state == expected ? value : Impossible,
-                Kind.Found => state == expected ? Impossible : state,
+                Kind.SuccessfulCas => state == expected ? value : Impossible,
+                Kind.FailedCas => state == expected ? Impossible : state,
                 _ => state == expected ? value : state,
             };
         }
 
-        public override string Describe(int state) => _texts.Text(state) switch
+        public override string Describe(int state) => _texts.TextOf(state) switch
         {
             null => "holds some other text",
             "" => "holds nothing",
@@ -102,7 +102,7 @@ internal sealed class KeyValueModel(string initial)
         /// A delete puts the empty text, which is what a key holds that was never put. All puts
         /// that nobody sees mean the same, so the search tries them in one order only.
         /// </summary>
-        protected override Meaning Read(Operation operation) => base.Read(operation) switch
+        protected override OperationClass Classify(Operation operation) => base.Classify(operation) switch
         {
             { Function: FunctionNames.Get } get =>
                 get with { Argument = null, Expected = null, Result = get.Result ?? "" },
@@ -110,33 +110,33 @@ internal sealed class KeyValueModel(string initial)
             {
                 Argument = cas.Argument ?? "",
                 Expected = cas.Expected ?? "",
-                Result = cas.IsKnown ? Truth(cas.Result ?? "true") : null,
+                Result = cas.IsResultKnown ? NormalizeBoolean(cas.Result ?? "true") : null,
             },
-            { Function: FunctionNames.Delete } => new(FunctionNames.Put, "", null, null, IsKnown: true),
-            { Function: FunctionNames.Put } put when _texts.Of(put.Argument ?? "") == ObservedTexts.Unseen =>
-                new(FunctionNames.Put, null, null, null, IsKnown: true) { IsUnseen = true },
+            { Function: FunctionNames.Delete } => new(FunctionNames.Put, "", null, null, IsResultKnown: true),
+            { Function: FunctionNames.Put } put when _texts.StateOf(put.Argument ?? "") == ObservedTexts.Unobserved =>
+                new(FunctionNames.Put, null, null, null, IsResultKnown: true) { IsUnobserved = true },
             var change =>
-                change with { Argument = change.Argument ?? "", Expected = null, Result = null, IsKnown = true },
+                change with { Argument = change.Argument ?? "", Expected = null, Result = null, IsResultKnown = true },
         };
 
-        protected override bool Compile(Meaning meaning)
+        protected override bool RegisterClass(OperationClass classId)
         {
-            var kind = meaning switch
+            var kind = classId switch
             {
                 { Function: FunctionNames.Get } => Kind.Get,
                 { Function: FunctionNames.Put } => Kind.Put,
                 { Function: FunctionNames.Append } => Kind.Append,
-                { IsKnown: false } => Kind.MaybeSwapped,
-                { Result: "true" } => Kind.Swapped,
-                _ => Kind.Found,
+                { IsResultKnown: false } => Kind.UnknownCas,
+                { Result: "true" } => Kind.SuccessfulCas,
+                _ => Kind.FailedCas,
             };
-            var piece = (kind == Kind.Get ? meaning.Result : meaning.Argument)!;
-            var value = kind == Kind.Append || meaning.IsUnseen ? ObservedTexts.Unseen : _texts.Of(piece);
-            var expected = meaning.Expected is null ? ObservedTexts.Unseen : _texts.Of(meaning.Expected);
-            _meanings.Add((kind, piece, value, expected));
+            var piece = (kind == Kind.Get ? classId.Result : classId.Argument)!;
+            var value = kind == Kind.Append || classId.IsUnobserved ? ObservedTexts.Unobserved : _texts.StateOf(piece);
+            var expected = classId.Expected is null ? ObservedTexts.Unobserved : _texts.StateOf(classId.Expected);
+            _classes.Add((kind, piece, value, expected));
             return kind switch
             {
-                Kind.Get or Kind.Found => true,
+                Kind.Get or Kind.FailedCas => true,
                 Kind.Put => false,
                 Kind.Append => piece.Length == 0,
                 _ => value == expected,

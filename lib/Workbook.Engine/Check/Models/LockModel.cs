@@ -3,62 +3,62 @@ namespace Workbook.Check;
 /// <summary>
 /// A lock: state 0 is free, and the others say who holds it, or only that somebody does.
 /// </summary>
-internal sealed class LockModel(string name, bool owned, string? holder = null)
+internal sealed class LockModel(string name, bool hasOwner, string? holder = null)
     : Model(name, FunctionNames.Acquire, FunctionNames.Release)
 {
-    internal override Model? WithInitial(string value) => new LockModel(Name, owned, value);
+    internal override Model? WithInitial(string value) => new LockModel(Name, hasOwner, value);
 
-    internal override string? StartFor(Operation operation) =>
+    internal override string? InferInitialValue(Operation operation) =>
         FunctionNames.Name(operation) == FunctionNames.Release ? operation.Client : "somebody";
 
-    internal override string? Objection(Operation operation) =>
+    internal override string? DescribeError(Operation operation) =>
         operation.Outcome == Outcome.Ok
         && operation.Result is { } result
         && FunctionNames.Name(operation) == FunctionNames.Acquire
-        && Truth(result) is null
+        && NormalizeBoolean(result) is null
             ? $"{operation} returned {result}; an acquire returns nothing, true or false"
             : null;
 
-    internal override StateSpace Compile(IReadOnlyList<Operation> part, bool exact = false) => new Space(owned, holder);
+    internal override StateSpace Compile(IReadOnlyList<Operation> partition, bool exact = false) => new Space(hasOwner, holder);
 
     private sealed class Space : StateSpace
     {
-        private readonly bool _owned;
+        private readonly bool _hasOwner;
         private readonly Interner _holders = new();
-        private readonly List<(bool Acquires, bool Refused, int Client)> _meanings = [];
+        private readonly List<(bool Acquires, bool Refused, int Client)> _classes = [];
 
-        public Space(bool owned, string? holder)
+        public Space(bool hasOwner, string? holder)
         {
-            _owned = owned;
-            Initial = holder is null ? 0 : _holders.Number(owned ? holder : null) + 1;
+            _hasOwner = hasOwner;
+            InitialState = holder is null ? 0 : _holders.Intern(hasOwner ? holder : null) + 1;
         }
 
-        public override int Initial { get; }
+        public override int InitialState { get; }
 
         public override int Step(int state, int meaning)
         {
-            var (acquires, refused, client) = _meanings[meaning];
+            var (acquires, refused, client) = _classes[meaning];
             if (refused) return state == 0 ? Impossible : state;
             if (acquires) return state == 0 ? client : Impossible;
             return state == client ? 0 : Impossible;
         }
 
         public override string Describe(int state) =>
-            state == 0 ? "is free" : _owned ? $"is held by {_holders.Text(state - 1)}" : "is held";
+            state == 0 ? "is free" : _hasOwner ? $"is held by {_holders.TextOf(state - 1)}" : "is held";
 
         /// <summary>An acquire that returned false found the lock held: it did not wait.</summary>
-        protected override Meaning Read(Operation operation) => new(FunctionNames.Name(operation), null, null,
+        protected override OperationClass Classify(Operation operation) => new(FunctionNames.Name(operation), null, null,
             operation.Outcome == Outcome.Ok && FunctionNames.Name(operation) == FunctionNames.Acquire
-                ? Truth(operation.Result ?? "true")
-                : null, IsKnown: true)
+                ? NormalizeBoolean(operation.Result ?? "true")
+                : null, IsResultKnown: true)
         {
-            Client = _owned ? operation.Client : null,
+            Client = _hasOwner ? operation.Client : null,
         };
 
-        protected override bool Compile(Meaning meaning)
+        protected override bool RegisterClass(OperationClass meaning)
         {
             var refused = meaning.Result == "false";
-            _meanings.Add((meaning.Function == FunctionNames.Acquire, refused, _holders.Number(meaning.Client) + 1));
+            _classes.Add((meaning.Function == FunctionNames.Acquire, refused, _holders.Intern(meaning.Client) + 1));
             return refused;
         }
     }

@@ -52,13 +52,13 @@ public abstract partial class Model
     /// A lock that one client holds at a time: <c>acquire</c>, and <c>release</c> by the client
     /// that holds it.
     /// </summary>
-    public static Model Lock { get; } = new LockModel("lock", owned: true);
+    public static Model Lock { get; } = new LockModel("lock", hasOwner: true);
 
     /// <summary>
     /// A lock that anyone may release, as a semaphore of one: Jepsen's mutex, whose crashed clients
     /// come back under new names.
     /// </summary>
-    public static Model Mutex { get; } = new LockModel("mutex", owned: false);
+    public static Model Mutex { get; } = new LockModel("mutex", hasOwner: false);
 
     /// <summary>All models of this library.</summary>
     public static IReadOnlyList<Model> All { get; } =
@@ -79,18 +79,18 @@ public abstract partial class Model
     /// </summary>
     public static Model? Guess(History history)
     {
-        var used = history.Operations.Select(FunctionNames.Name).ToHashSet(StringComparer.Ordinal);
-        if (used.Count == 0) return Register;
-        if (Uses(FunctionNames.Get, FunctionNames.Put, FunctionNames.Append, FunctionNames.Delete)) return KeyValue;
-        if (Uses(FunctionNames.Enqueue, FunctionNames.Dequeue, FunctionNames.Drain)) return Queue;
-        if (Uses(FunctionNames.Acquire, FunctionNames.Release)) return Lock;
-        if (Uses(FunctionNames.Contains, FunctionNames.Remove)) return Set;
-        if (Uses(FunctionNames.Increment, FunctionNames.Decrement)) return Counter;
-        if (Uses(FunctionNames.Add)) return AddsNumbers(history) ? Counter : Set;
-        if (Uses(FunctionNames.CompareAndSet)) return CasRegister;
-        return Uses(FunctionNames.Read, FunctionNames.Write) ? Register : null;
+        var usedFunctions = history.Operations.Select(FunctionNames.Name).ToHashSet(StringComparer.Ordinal);
+        if (usedFunctions.Count == 0) return Register;
+        if (UsesAny(FunctionNames.Get, FunctionNames.Put, FunctionNames.Append, FunctionNames.Delete)) return KeyValue;
+        if (UsesAny(FunctionNames.Enqueue, FunctionNames.Dequeue, FunctionNames.Drain)) return Queue;
+        if (UsesAny(FunctionNames.Acquire, FunctionNames.Release)) return Lock;
+        if (UsesAny(FunctionNames.Contains, FunctionNames.Remove)) return Set;
+        if (UsesAny(FunctionNames.Increment, FunctionNames.Decrement)) return Counter;
+        if (UsesAny(FunctionNames.Add)) return AddsNumbers(history) ? Counter : Set;
+        if (UsesAny(FunctionNames.CompareAndSet)) return CasRegister;
+        return UsesAny(FunctionNames.Read, FunctionNames.Write) ? Register : null;
 
-        bool Uses(params IReadOnlyList<string> functions) => functions.Any(used.Contains);
+        bool UsesAny(params IReadOnlyList<string> functions) => functions.Any(usedFunctions.Contains);
     }
 
     /// <summary>
@@ -147,7 +147,7 @@ public abstract partial class Model
 
             if (operation.Outcome == Outcome.Failed) continue;
             first ??= operation;
-            if ((Objection(operation) ?? (isWritten ? UnreadParts.Of(this, operation, first) : null)) is { } objection)
+            if ((DescribeError(operation) ?? (isWritten ? IgnoredFields.Find(this, operation, first) : null)) is { } objection)
                 return $"{history.Where(index)}Client {operation.Client}'s operation at {operation.Invoked} means nothing to a {Name}: {objection}.";
         }
 
@@ -158,16 +158,16 @@ public abstract partial class Model
     /// The parts of a history that can be checked each on its own, in the order of their first
     /// operation.
     /// </summary>
-    internal virtual IEnumerable<IReadOnlyList<Operation>> Parts(IEnumerable<Operation> operations) =>
-        operations.GroupBy(operation => operation.Key).Select(part => part.ToList());
+    internal virtual IEnumerable<IReadOnlyList<Operation>> Partition(IEnumerable<Operation> operations) =>
+        operations.GroupBy(operation => operation.Key).Select(partition => partition.ToList());
 
     /// <summary>
     /// The verdict on a part that needs no search; null when it must be searched.
     /// </summary>
-    internal virtual PartitionVerdict? Judge(IReadOnlyList<Operation> part) => null;
+    internal virtual PartitionVerdict? CheckWithoutSearch(IReadOnlyList<Operation> partition) => null;
 
     /// <summary>The flaw in an operation's arguments or result; null if there is none.</summary>
-    internal virtual string? Objection(Operation operation) => null;
+    internal virtual string? DescribeError(Operation operation) => null;
 
     internal virtual Model? WithInitial(string value) => null;
 
@@ -175,8 +175,8 @@ public abstract partial class Model
     /// The initial value that would let this operation come first; null if the operation does not
     /// tell.
     /// </summary>
-    internal virtual string? StartFor(Operation operation) =>
-        AccessOf(operation) is { Reads: true } access ? access.Seen : null;
+    internal virtual string? InferInitialValue(Operation operation) =>
+        AccessOf(operation) is { Reads: true } access ? access.ValueRead : null;
 
     /// <summary>The object's name in explanations.</summary>
     internal virtual string Noun => Name;
@@ -191,16 +191,16 @@ public abstract partial class Model
     internal virtual string? InitialValue => null;
 
     /// <summary>The states of one part, without its operations.</summary>
-    /// <param name="part">
+    /// <param name="partition">
     /// The operations. They may show that some states can't be told apart.
     /// </param>
     /// <param name="exact">Whether to keep such states apart anyway, for an explanation.</param>
-    internal abstract StateSpace Compile(IReadOnlyList<Operation> part, bool exact = false);
+    internal abstract StateSpace Compile(IReadOnlyList<Operation> partition, bool exact = false);
 
     /// <summary>
     /// <c>true</c> or <c>false</c>, as clients spell them; null for anything else.
     /// </summary>
-    internal static string? Truth(string result) => result.ToLowerInvariant() switch
+    internal static string? NormalizeBoolean(string result) => result.ToLowerInvariant() switch
     {
         "true" or "ok" or "1" or "yes" => "true",
         "false" or "fail" or "0" or "no" => "false",

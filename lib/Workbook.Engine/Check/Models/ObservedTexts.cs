@@ -13,45 +13,45 @@ namespace Workbook.Check;
 internal sealed class ObservedTexts
 {
     /// <summary>The state of every text that is not a prefix of a text seen.</summary>
-    public const int Unseen = 0;
+    public const int Unobserved = 0;
 
-    private readonly string[] _sorted;
-    private readonly Dictionary<(int First, int Length), int> _numbers = [];
+    private readonly string[] _sortedTexts;
+    private readonly Dictionary<(int First, int Length), int> _stateByPrefix = [];
     private readonly List<State> _states = [default];
 
-    public ObservedTexts(IEnumerable<string> seen)
+    public ObservedTexts(IEnumerable<string> texts)
     {
-        _sorted = [.. seen];
-        Array.Sort(_sorted, StringComparer.Ordinal);
+        _sortedTexts = [.. texts];
+        Array.Sort(_sortedTexts, StringComparer.Ordinal);
         var different = 0;
-        foreach (var text in _sorted)
+        foreach (var text in _sortedTexts)
         {
-            if (different == 0 || _sorted[different - 1] != text) _sorted[different++] = text;
+            if (different == 0 || _sortedTexts[different - 1] != text) _sortedTexts[different++] = text;
         }
 
-        Array.Resize(ref _sorted, different);
+        Array.Resize(ref _sortedTexts, different);
     }
 
     /// <summary>A prefix: its length, and the range of sorted texts that begin with it.</summary>
     /// <param name="First">The first of the texts that begin with it.</param>
     /// <param name="End">The index after the last of them.</param>
-    /// <param name="Common">The length of the common prefix of those that are longer.</param>
-    private readonly record struct State(int First, int End, int Length, int Common);
+    /// <param name="CommonLength">The length of the common prefix of those that are longer.</param>
+    private readonly record struct State(int First, int End, int Length, int CommonLength);
 
     /// <summary>The state of a text.</summary>
-    public int Of(string text) => Among(0, _sorted.Length, 0, text);
+    public int StateOf(string text) => NarrowRange(0, _sortedTexts.Length, 0, text);
 
     /// <summary>The state after something is appended.</summary>
     public int Append(int state, string piece)
     {
-        var (first, end, length, common) = _states[state];
-        if (piece.Length == 0 || state == Unseen) return state;
+        var (first, end, length, commonLength) = _states[state];
+        if (piece.Length == 0 || state == Unobserved) return state;
         // Usually all longer texts continue the same way, so one comparison is enough.
-        var known = Math.Min(piece.Length, common - length);
-        if (!_sorted[end - 1].AsSpan(length, known).SequenceEqual(piece.AsSpan(0, known))) return Unseen;
-        return known < piece.Length
-            ? Among(first, end, length, piece)
-            : Number(_sorted[first].Length == length ? first + 1 : first, end, length + known);
+        var sharedLength = Math.Min(piece.Length, commonLength - length);
+        if (!_sortedTexts[end - 1].AsSpan(length, sharedLength).SequenceEqual(piece.AsSpan(0, sharedLength))) return Unobserved;
+        return sharedLength < piece.Length
+            ? NarrowRange(first, end, length, piece)
+            : InternState(_sortedTexts[first].Length == length ? first + 1 : first, end, length + sharedLength);
     }
 
     /// <summary>
@@ -65,28 +65,28 @@ internal sealed class ObservedTexts
     }
 
     /// <summary>The text of a state; of a long one the end. Null when it is not known.</summary>
-    public string? Text(int state)
+    public string? TextOf(int state)
     {
-        const int most = 60;
-        if (state == Unseen) return null;
+        const int maxLength = 60;
+        if (state == Unobserved) return null;
         var (first, _, length, _) = _states[state];
-        return length <= most ? _sorted[first][..length] : $"…{_sorted[first][(length - most)..length]}";
+        return length <= maxLength ? _sortedTexts[first][..length] : $"…{_sortedTexts[first][(length - maxLength)..length]}";
     }
 
-    private int Among(int first, int end, int length, string piece)
+    private int NarrowRange(int first, int end, int length, string piece)
     {
-        first = Bound(first, end, length, piece, orEqual: false);
-        end = Bound(first, end, length, piece, orEqual: true);
-        return first == end ? Unseen : Number(first, end, length + piece.Length);
+        first = FindBound(first, end, length, piece, orEqual: false);
+        end = FindBound(first, end, length, piece, orEqual: true);
+        return first == end ? Unobserved : InternState(first, end, length + piece.Length);
     }
 
-    private int Number(int first, int end, int length)
+    private int InternState(int first, int end, int length)
     {
-        if (_numbers.TryGetValue((first, length), out var number)) return number;
-        _numbers.Add((first, length), number = _states.Count);
-        var longer = _sorted[first].Length == length ? first + 1 : first;
-        _states.Add(new(first, end, length, longer == end ? length : _sorted[longer].AsSpan()
-            .CommonPrefixLength(_sorted[end - 1])));
+        if (_stateByPrefix.TryGetValue((first, length), out var number)) return number;
+        _stateByPrefix.Add((first, length), number = _states.Count);
+        var longer = _sortedTexts[first].Length == length ? first + 1 : first;
+        _states.Add(new(first, end, length, longer == end ? length : _sortedTexts[longer].AsSpan()
+            .CommonPrefixLength(_sortedTexts[end - 1])));
         return number;
     }
 
@@ -94,12 +94,12 @@ internal sealed class ObservedTexts
     /// Binary search for the start, or the end, of the texts that continue with the piece after the
     /// given length.
     /// </summary>
-    private int Bound(int first, int end, int length, string piece, bool orEqual)
+    private int FindBound(int first, int end, int length, string piece, bool orEqual)
     {
         while (first < end)
         {
             var middle = first + ((end - first) >> 1);
-            var rest = _sorted[middle].AsSpan(length);
+            var rest = _sortedTexts[middle].AsSpan(length);
             var order = rest[..Math.Min(piece.Length, rest.Length)].SequenceCompareTo(piece);
             if (order < 0 || (orEqual && order == 0)) first = middle + 1;
             else end = middle;

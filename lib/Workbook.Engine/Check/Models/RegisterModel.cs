@@ -9,15 +9,15 @@ internal sealed class RegisterModel(string name, string? initial, params IReadOn
 {
     internal override Model? WithInitial(string value) => new RegisterModel(Name, value, Functions);
 
-    internal override string? Objection(Operation operation) =>
+    internal override string? DescribeError(Operation operation) =>
         FunctionNames.Name(operation) == FunctionNames.CompareAndSet
         && operation.Outcome == Outcome.Ok
-        && Truth(operation.Result ?? "true") is null
+        && NormalizeBoolean(operation.Result ?? "true") is null
             ? $"{operation} returned {operation.Result}; a compare-and-set returns true or false"
             : null;
 
-    internal override StateSpace Compile(IReadOnlyList<Operation> part, bool exact = false) =>
-        new Space(initial, part, exact);
+    internal override StateSpace Compile(IReadOnlyList<Operation> partition, bool exact = false) =>
+        new Space(initial, partition, exact);
 
     internal override string Noun => "register";
 
@@ -27,7 +27,7 @@ internal sealed class RegisterModel(string name, string? initial, params IReadOn
     {
         FunctionNames.Read => operation.Outcome == Outcome.Ok ? new(true, operation.Result, false, null) : null,
         FunctionNames.Write => new(false, null, true, operation.Argument),
-        _ => operation.Outcome == Outcome.Unknown || Truth(operation.Result ?? "true") == "true"
+        _ => operation.Outcome == Outcome.Unknown || NormalizeBoolean(operation.Result ?? "true") == "true"
             ? new(true, operation.Expected, true, operation.Argument)
             : null,
     };
@@ -36,9 +36,9 @@ internal sealed class RegisterModel(string name, string? initial, params IReadOn
     {
         Read,
         Write,
-        Swapped,
-        Found,
-        MaybeSwapped,
+        SuccessfulCas,
+        FailedCas,
+        UnknownCas,
     }
 
     /// <summary>
@@ -48,76 +48,76 @@ internal sealed class RegisterModel(string name, string? initial, params IReadOn
     private sealed class Space : StateSpace
     {
         private readonly Interner _values = new();
-        private readonly List<(Kind Kind, int Value, int Expected)> _meanings = [];
+        private readonly List<(Kind Kind, int Value, int Expected)> _classes = [];
 
-        public Space(string? initial, IReadOnlyList<Operation> part, bool exact)
+        public Space(string? initial, IReadOnlyList<Operation> partition, bool exact)
         {
-            Hopeless = _values.Reserve();
-            Initial = _values.Number(initial);
-            foreach (var operation in part)
+            UnobservedState = _values.ReserveId();
+            InitialState = _values.Intern(initial);
+            foreach (var operation in partition)
             {
                 var function = FunctionNames.Name(operation);
-                if (function == FunctionNames.Read && operation.Outcome == Outcome.Ok) _values.Number(operation.Result);
-                else if (function == FunctionNames.CompareAndSet) _values.Number(operation.Expected);
-                if (exact && function != FunctionNames.Read) _values.Number(operation.Argument);
+                if (function == FunctionNames.Read && operation.Outcome == Outcome.Ok) _values.Intern(operation.Result);
+                else if (function == FunctionNames.CompareAndSet) _values.Intern(operation.Expected);
+                if (exact && function != FunctionNames.Read) _values.Intern(operation.Argument);
             }
         }
 
-        public override int Initial { get; }
+        public override int InitialState { get; }
 
         /// <summary>
         /// A value that nobody saw can neither be read nor be found by a compare-and-set, until it
         /// is written over.
         /// </summary>
-        public override int Hopeless { get; }
+        public override int UnobservedState { get; }
 
-        public override bool Rescues(int meaning) => _meanings[meaning].Kind == Kind.Write;
+        public override bool IsBlindWrite(int meaning) => _classes[meaning].Kind == Kind.Write;
 
-        public override bool NeedsOneState(int meaning) => _meanings[meaning].Kind is Kind.Read or Kind.Swapped;
+        public override bool IsObservation(int meaning) => _classes[meaning].Kind is Kind.Read or Kind.SuccessfulCas;
 
         public override int Step(int state, int meaning)
         {
-            var (kind, value, expected) = _meanings[meaning];
+            var (kind, value, expected) = _classes[meaning];
             return kind switch
             {
                 Kind.Read => state == value ? state : Impossible,
                 Kind.Write => value,
-                Kind.Swapped => state == expected ? value : Impossible,
-                Kind.Found => state == expected ? Impossible : state,
+                Kind.SuccessfulCas => state == expected ? value : Impossible,
+                Kind.FailedCas => state == expected ? Impossible : state,
                 _ => state == expected ? value : state,
             };
         }
 
-        public override string Describe(int state) => state == Hopeless ? "holds some other value"
-            : _values.Text(state) is { } value ? $"holds {Texts.QuoteIfUnclear(value)}" : "holds nothing";
+        public override string Describe(int state) => state == UnobservedState ? "holds some other value"
+            : _values.TextOf(state) is { } value ? $"holds {Texts.QuoteIfUnclear(value)}" : "holds nothing";
 
-        protected override Meaning Read(Operation operation) => base.Read(operation) switch
+        protected override OperationClass Classify(Operation operation) => base.Classify(operation) switch
         {
             { Function: FunctionNames.Read } read => read with { Argument = null, Expected = null },
             { Function: FunctionNames.Write } write =>
-                Seen(write) with { Expected = null, Result = null, IsKnown = true },
-            var cas => Seen(cas) with { Result = cas.IsKnown ? Truth(cas.Result ?? "true") : null },
+                DropUnobservedArgument(write) with { Expected = null, Result = null, IsResultKnown = true },
+            var cas => DropUnobservedArgument(cas) with { Result = cas.IsResultKnown ? NormalizeBoolean(cas.Result ?? "true") : null },
         };
 
-        protected override bool Compile(Meaning meaning)
+        protected override bool RegisterClass(OperationClass meaning)
         {
             var kind = meaning switch
             {
                 { Function: FunctionNames.Read } => Kind.Read,
                 { Function: FunctionNames.Write } => Kind.Write,
-                { IsKnown: false } => Kind.MaybeSwapped,
-                { Result: "true" } => Kind.Swapped,
-                _ => Kind.Found,
+                { IsResultKnown: false } => Kind.UnknownCas,
+                { Result: "true" } => Kind.SuccessfulCas,
+                _ => Kind.FailedCas,
             };
-            var value = meaning.IsUnseen
-                ? Hopeless
-                : _values.Number(kind == Kind.Read ? meaning.Result : meaning.Argument);
-            var expected = _values.Number(meaning.Expected);
-            _meanings.Add((kind, value, expected));
-            return kind is Kind.Read or Kind.Found || (kind is Kind.Swapped or Kind.MaybeSwapped && value == expected);
+            var value = meaning.IsUnobserved
+                ? UnobservedState
+                : _values.Intern(kind == Kind.Read ? meaning.Result : meaning.Argument);
+            var expected = _values.Intern(meaning.Expected);
+            _classes.Add((kind, value, expected));
+            return kind is Kind.Read or Kind.FailedCas || (kind is Kind.SuccessfulCas or Kind.UnknownCas && value == expected);
         }
 
-        private Meaning Seen(Meaning meaning) =>
-            _values.Knows(meaning.Argument) ? meaning : meaning with { Argument = null, IsUnseen = true };
+        private OperationClass DropUnobservedArgument(OperationClass operationClass) =>
+            _values.Contains(operationClass.Argument) ? operationClass : operationClass with { Argument = null, IsUnobserved = true };
     }
 }

@@ -9,10 +9,10 @@ internal sealed class SetModel(params IReadOnlyList<string?> initial)
 {
     internal override Model? WithInitial(string value) => new SetModel([.. Texts.ParseElements(value)]);
 
-    internal override string? StartFor(Operation operation) =>
+    internal override string? InferInitialValue(Operation operation) =>
         FunctionNames.Name(operation) == FunctionNames.Read ? operation.Result : Texts.Quoted(operation.Argument);
 
-    internal override string? Objection(Operation operation)
+    internal override string? DescribeError(Operation operation)
     {
         var function = FunctionNames.Name(operation);
         if (function != FunctionNames.Read && operation.Argument is null)
@@ -20,24 +20,24 @@ internal sealed class SetModel(params IReadOnlyList<string?> initial)
         if (operation.Outcome != Outcome.Ok || function == FunctionNames.Read) return null;
         if (operation.Result is null)
             return function == FunctionNames.Contains ? $"{operation} does not say whether it was there" : null;
-        return Truth(operation.Result) is null
+        return NormalizeBoolean(operation.Result) is null
             ? $"{operation} returned {operation.Result}; true or false was wanted"
             : null;
     }
 
-    internal override IEnumerable<IReadOnlyList<Operation>> Parts(IEnumerable<Operation> operations) =>
-        from part in base.Parts(operations)
-        let whole = part.Any(operation => FunctionNames.Name(operation) == FunctionNames.Read)
+    internal override IEnumerable<IReadOnlyList<Operation>> Partition(IEnumerable<Operation> operations) =>
+        from partition in base.Partition(operations)
+        let whole = partition.Any(operation => FunctionNames.Name(operation) == FunctionNames.Read)
         from element in whole
-            ? [part]
-            : part.GroupBy(operation => operation.Argument)
+            ? [partition]
+            : partition.GroupBy(operation => operation.Argument)
                 .Select(IReadOnlyList<Operation> (element) => element.ToList())
         select element;
 
-    internal override PartitionVerdict? Judge(IReadOnlyList<Operation> part) =>
-        initial.Count == 0 ? GrowingSet.Judge(part) : null;
+    internal override PartitionVerdict? CheckWithoutSearch(IReadOnlyList<Operation> partition) =>
+        initial.Count == 0 ? GrowOnlySet.Check(partition) : null;
 
-    internal override StateSpace Compile(IReadOnlyList<Operation> part, bool exact = false) => new Space(initial, part);
+    internal override StateSpace Compile(IReadOnlyList<Operation> partition, bool exact = false) => new Space(initial, partition);
 
     private enum Kind
     {
@@ -50,69 +50,69 @@ internal sealed class SetModel(params IReadOnlyList<string?> initial)
     private sealed class Space : StateSpace
     {
         private readonly Interner _elements = new();
-        private readonly Dictionary<Members, int> _numbers = [];
-        private readonly List<Members> _states = [];
-        private readonly List<(Kind Kind, int Element, bool? Result, Members? All)> _meanings = [];
+        private readonly Dictionary<PersistentSet, int> _stateBySet = [];
+        private readonly List<PersistentSet> _states = [];
+        private readonly List<(Kind Kind, int Element, bool? Result, PersistentSet? All)> _classes = [];
 
         /// <summary>The elements that somebody found there.</summary>
-        private readonly HashSet<string?> _found = [];
+        private readonly HashSet<string?> _observedElements = [];
 
-        public Space(IEnumerable<string?> initial, IReadOnlyList<Operation> part)
+        public Space(IEnumerable<string?> initial, IReadOnlyList<Operation> partition)
         {
-            Initial = Number(Members.Of(initial.Select(_elements.Number)));
-            foreach (var operation in part.Where(operation => operation is { Outcome: Outcome.Ok, Result: not null }))
+            InitialState = InternState(PersistentSet.Of(initial.Select(_elements.Intern)));
+            foreach (var operation in partition.Where(operation => operation is { Outcome: Outcome.Ok, Result: not null }))
             {
                 var function = FunctionNames.Name(operation);
                 if (function == FunctionNames.Read)
-                    _found.UnionWith(Texts.ParseElements(operation.Result));
-                else if (Truth(operation.Result!) == "true" != (function == FunctionNames.Add))
-                    _found.Add(operation.Argument);
+                    _observedElements.UnionWith(Texts.ParseElements(operation.Result));
+                else if (NormalizeBoolean(operation.Result!) == "true" != (function == FunctionNames.Add))
+                    _observedElements.Add(operation.Argument);
             }
         }
 
-        public override int Initial { get; }
+        public override int InitialState { get; }
 
-        public override int Step(int state, int meaning)
+        public override int Step(int state, int classId)
         {
-            var (kind, element, result, all) = _meanings[meaning];
+            var (kind, element, result, all) = _classes[classId];
             var members = _states[state];
             if (kind == Kind.Read) return members.Equals(all) ? state : Impossible;
             var isIn = members.Contains(element);
             if (kind == Kind.Contains) return isIn == result ? state : Impossible;
             var changes = isIn == (kind == Kind.Remove);
             if (result is { } said && said != changes) return Impossible;
-            return changes ? Number(members.Toggle(element)) : state;
+            return changes ? InternState(members.Toggle(element)) : state;
         }
 
         /// <summary>An element that nobody found need not have been added.</summary>
-        public override bool MayHelp(int meaning) =>
-            _meanings[meaning].Kind != Kind.Add || _found.Contains(_elements.Text(_meanings[meaning].Element));
+        public override bool MayEnableOthers(int meaning) =>
+            _classes[meaning].Kind != Kind.Add || _observedElements.Contains(_elements.TextOf(_classes[meaning].Element));
 
         public override string Describe(int state)
         {
-            const int most = 8;
+            const int maxListed = 8;
             var texts = Enumerable.Range(0, _elements.Count)
                 .Where(_states[state].Contains)
-                .Take(most + 1)
-                .Select(element => Texts.Quoted(_elements.Text(element)))
+                .Take(maxListed + 1)
+                .Select(element => Texts.Quoted(_elements.TextOf(element)))
                 .ToList();
             return texts.Count == 0
                 ? "is empty"
-                : $"holds {{{string.Join(' ', texts.Take(most))}{(texts.Count > most ? " …" : "")}}}";
+                : $"holds {{{string.Join(' ', texts.Take(maxListed))}{(texts.Count > maxListed ? " …" : "")}}}";
         }
 
-        protected override Meaning Read(Operation operation)
+        protected override OperationClass Classify(Operation operation)
         {
-            var meaning = base.Read(operation) with { Expected = null };
+            var meaning = base.Classify(operation) with { Expected = null };
             return meaning.Function == FunctionNames.Read ? meaning with { Argument = null }
                 : meaning with
                 {
-                    Result = meaning.Result is null ? null : Truth(meaning.Result),
-                    IsKnown = meaning.Result is not null,
+                    Result = meaning.Result is null ? null : NormalizeBoolean(meaning.Result),
+                    IsResultKnown = meaning.Result is not null,
                 };
         }
 
-        protected override bool Compile(Meaning meaning)
+        protected override bool RegisterClass(OperationClass meaning)
         {
             var kind = meaning.Function switch
             {
@@ -121,16 +121,16 @@ internal sealed class SetModel(params IReadOnlyList<string?> initial)
                 FunctionNames.Contains => Kind.Contains,
                 _ => Kind.Read,
             };
-            var all = kind == Kind.Read ? Members.Of(Texts.ParseElements(meaning.Result).Select(_elements.Number)) : null;
+            var all = kind == Kind.Read ? PersistentSet.Of(Texts.ParseElements(meaning.Result).Select(_elements.Intern)) : null;
             bool? result = meaning.Result is null || kind == Kind.Read ? null : meaning.Result == "true";
-            _meanings.Add((kind, kind == Kind.Read ? -1 : _elements.Number(meaning.Argument), result, all));
+            _classes.Add((kind, kind == Kind.Read ? -1 : _elements.Intern(meaning.Argument), result, all));
             return kind is Kind.Contains or Kind.Read || result == false;
         }
 
-        private int Number(Members members)
+        private int InternState(PersistentSet members)
         {
-            if (_numbers.TryGetValue(members, out var number)) return number;
-            _numbers.Add(members, number = _states.Count);
+            if (_stateBySet.TryGetValue(members, out var number)) return number;
+            _stateBySet.Add(members, number = _states.Count);
             _states.Add(members);
             return number;
         }

@@ -7,16 +7,16 @@ namespace Workbook.Check;
 /// <param name="Function">The function, under the one name that the model knows it by.</param>
 /// <param name="Expected">The value that a compare-and-set expects.</param>
 /// <param name="Result">The result, if it is known.</param>
-/// <param name="IsKnown">Whether the result is known; where it is not, whatever the model returns
+/// <param name="IsResultKnown">Whether the result is known; where it is not, whatever the model returns
 /// will do.</param>
-internal readonly record struct Meaning(
-    string Function, string? Argument, string? Expected, string? Result, bool IsKnown)
+internal readonly record struct OperationClass(
+    string Function, string? Argument, string? Expected, string? Result, bool IsResultKnown)
 {
     /// <summary>The client, for the few models that depend on it.</summary>
     public string? Client { get; init; }
 
     /// <summary>Whether nobody ever sees the argument. All such arguments count as equal.</summary>
-    public bool IsUnseen { get; init; }
+    public bool IsUnobserved { get; init; }
 }
 
 /// <summary>
@@ -24,10 +24,10 @@ internal readonly record struct Meaning(
 /// each other.
 /// </summary>
 /// <param name="Reads">Whether it saw a value.</param>
-/// <param name="Seen">The value it saw; null for nothing.</param>
+/// <param name="ValueRead">The value it saw; null for nothing.</param>
 /// <param name="Writes">Whether it left a value.</param>
-/// <param name="Written">The value it left.</param>
-internal readonly record struct Access(bool Reads, string? Seen, bool Writes, string? Written);
+/// <param name="ValueWritten">The value it left.</param>
+internal readonly record struct Access(bool Reads, string? ValueRead, bool Writes, string? ValueWritten);
 
 /// <summary>
 /// A model and the operations of one object, as small integers: states are numbered as they are
@@ -37,22 +37,22 @@ internal abstract class StateSpace
 {
     public const int Impossible = -1;
 
-    private readonly Dictionary<Meaning, int> _numbers = new(MeaningHash.Instance);
-    private readonly List<bool> _pure = [];
+    private readonly Dictionary<OperationClass, int> _idByClass = new(OperationClassComparer.Instance);
+    private readonly List<bool> _isReadOnly = [];
 
     /// <summary>The number of the state that the object starts in.</summary>
-    public abstract int Initial { get; }
+    public abstract int InitialState { get; }
 
     /// <summary>The number of meanings.</summary>
-    public int Meanings => _pure.Count;
+    public int ClassCount => _isReadOnly.Count;
 
     /// <summary>The number of an operation's meaning.</summary>
-    public int Learn(Operation operation)
+    public int InternClass(Operation operation)
     {
-        var meaning = Read(operation);
-        if (_numbers.TryGetValue(meaning, out var number)) return number;
-        _numbers.Add(meaning, number = _pure.Count);
-        _pure.Add(Compile(meaning));
+        var operationClass = Classify(operation);
+        if (_idByClass.TryGetValue(operationClass, out var number)) return number;
+        _idByClass.Add(operationClass, number = _isReadOnly.Count);
+        _isReadOnly.Add(RegisterClass(operationClass));
         return number;
     }
 
@@ -60,35 +60,35 @@ internal abstract class StateSpace
     /// Whether operations of this meaning leave the object as it is in every state in which they
     /// are possible.
     /// </summary>
-    public bool IsPure(int meaning) => _pure[meaning];
+    public bool IsReadOnly(int meaning) => _isReadOnly[meaning];
 
     /// <summary>
     /// Whether an optional operation of this meaning can make another one possible. If not, it is
     /// left out.
     /// </summary>
-    public virtual bool MayHelp(int meaning) => true;
+    public virtual bool MayEnableOthers(int meaning) => true;
 
     /// <summary>
     /// A state that only certain operations lead out of, and in which certain others are
     /// impossible; <see cref="Impossible"/> when the model has none. Models that have one also say
     /// which states may grow into which, and so what a search need not try.
     /// </summary>
-    public virtual int Hopeless => Impossible;
+    public virtual int UnobservedState => Impossible;
 
     /// <summary>Whether operations of this meaning may lead out of the hopeless state.</summary>
-    public virtual bool Rescues(int meaning) => true;
+    public virtual bool IsBlindWrite(int meaning) => true;
 
     /// <summary>
     /// Whether operations of this meaning may lead from one of the other states to one that it does
     /// not grow into.
     /// </summary>
-    public virtual bool Replaces(int meaning) => true;
+    public virtual bool MayOverwrite(int meaning) => true;
 
     /// <summary>
     /// Whether operations of this meaning are possible in one state only, which is not the hopeless
     /// one.
     /// </summary>
-    public virtual bool NeedsOneState(int meaning) => false;
+    public virtual bool IsObservation(int meaning) => false;
 
     /// <summary>
     /// Whether the state is, or may grow into, the one in which an operation of this meaning is
@@ -106,7 +106,7 @@ internal abstract class StateSpace
     public abstract string Describe(int state);
 
     /// <summary>The operation's meaning. A model leaves out the fields that it ignores.</summary>
-    protected virtual Meaning Read(Operation operation) =>
+    protected virtual OperationClass Classify(Operation operation) =>
         new(
             FunctionNames.Name(operation),
             operation.Argument,
@@ -115,5 +115,5 @@ internal abstract class StateSpace
             operation.Outcome == Outcome.Ok);
 
     /// <summary>Registers the next meaning, and returns whether it is pure.</summary>
-    protected abstract bool Compile(Meaning meaning);
+    protected abstract bool RegisterClass(OperationClass meaning);
 }

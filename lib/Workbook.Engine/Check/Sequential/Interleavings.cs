@@ -29,7 +29,7 @@ internal sealed class Interleavings
     public Interleavings(IReadOnlyList<Operation> operations, Model model)
     {
         var keys = new Dictionary<object, int>(ReferenceEqualityComparer.Instance);
-        foreach (var part in model.Parts(operations))
+        foreach (var part in model.Partition(operations))
         {
             foreach (var operation in part) keys[operation] = _spaces.Count;
             _spaces.Add(model.Compile(part, exact: true));
@@ -42,9 +42,9 @@ internal sealed class Interleavings
             foreach (var operation in client)
             {
                 var space = _spaces[keys[operation]];
-                var call = new Call(operation, keys[operation], space.Learn(operation), _lanes.Count, lane.Count);
+                var call = new Call(operation, keys[operation], space.InternClass(operation), _lanes.Count, lane.Count);
                 if (operation.Outcome == Outcome.Ok) lane.Add(call);
-                else if (!space.IsPure(call.Meaning)) unanswered.Add([call]);
+                else if (!space.IsReadOnly(call.Meaning)) unanswered.Add([call]);
             }
 
             _lanes.Add(lane);
@@ -67,7 +67,7 @@ internal sealed class Interleavings
 
     public SearchEnd Run(SearchLimits limits, SearchClock clock)
     {
-        int[] start = [.. new int[_lanes.Count], .. _spaces.Select(space => space.Initial)];
+        int[] start = [.. new int[_lanes.Count], .. _spaces.Select(space => space.InitialState)];
         var answered = _lanes.Take(_clients).Sum(lane => lane.Count);
         var most = limits.Memory / (Overhead + (sizeof(int) * (long)start.Length));
         var seen = new HashSet<int[]>(new SituationComparer());
@@ -120,7 +120,7 @@ internal sealed class Interleavings
             var next = new Visit(after, visit, call, visit.Answered + (lane < _clients ? 1 : 0));
 
             // A read that fits now changes nothing, so doing it at once rules out no order.
-            if (_spaces[call.Key].IsPure(call.Meaning)) return [next];
+            if (_spaces[call.Key].IsReadOnly(call.Meaning)) return [next];
             successors.Add(next);
         }
 

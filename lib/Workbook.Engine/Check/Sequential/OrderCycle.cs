@@ -42,8 +42,8 @@ internal sealed class OrderCycle
             // An append makes values that no single operation wrote.
             if (OnKeyOf(read).Any(other => _accesses[other] is null && HistoryGaps.Changes(_operations[other])))
                 continue;
-            var seen = _accesses[read]!.Value.Seen;
-            var sources = WritesFor(read).Where(write => _accesses[write]!.Value.Written == seen).ToList();
+            var seen = _accesses[read]!.Value.ValueRead;
+            var sources = WritesFor(read).Where(write => _accesses[write]!.Value.ValueWritten == seen).ToList();
             if (seen == initial) sources.Add(InitialValue);
             if (sources.Count == 0) return $"{Words.Capital(Name(read))} sees a value that nobody wrote.";
             if (sources.Count == 1) readings.Add((read, sources[0]));

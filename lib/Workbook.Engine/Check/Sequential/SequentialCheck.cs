@@ -109,7 +109,7 @@ internal sealed class SequentialCheck(History history, Model model, SearchLimits
     private IReadOnlyList<Operation>? Linearization(SearchClock clock)
     {
         var orders = new List<IReadOnlyList<Operation>>();
-        foreach (var part in model.Parts(_operations))
+        foreach (var part in model.Partition(_operations))
         {
             var brief = limits with { Steps = Math.Min(limits.Steps, (long)LinearizationSteps * part.Count) };
             var verdict = PartitionVerdict.Of(part, model, brief, clock.HasEnded);
@@ -163,6 +163,6 @@ internal sealed class SequentialCheck(History history, Model model, SearchLimits
         return group.All(operation => !accesses.Contains(operation.Key)
             || (model.Functions.Count > 0 && !HistoryGaps.Changes(operation))
             || (model.AccessOf(operation) is { Writes: true } write && accesses[operation.Key].All(
-                other => other is { } access && !(access.Reads && access.Seen == write.Written))));
+                other => other is { } access && !(access.Reads && access.ValueRead == write.ValueWritten))));
     }
 }

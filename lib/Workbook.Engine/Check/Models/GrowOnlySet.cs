@@ -9,14 +9,14 @@ namespace Workbook.Check;
 /// An addition without an answer has no return, and is left out when nobody saw its element.
 /// Servers that crash leave thousands of them.
 /// </remarks>
-internal sealed class GrowingSet
+internal sealed class GrowOnlySet
 {
     private const int None = -1, NeverRead = int.MaxValue;
 
     private readonly Interner _names = new();
     private readonly List<Element> _elements = [];
-    private readonly List<Placed> _placed = [];
-    private Explanation? _why;
+    private readonly List<Point> _points = [];
+    private Explanation? _violation;
 
     private enum Kind
     {
@@ -43,50 +43,50 @@ internal sealed class GrowingSet
         public Operation? SeenBy { get; set; }
 
         /// <summary>The first read that shows it; reads are numbered by their size.</summary>
-        public int Read { get; set; } = NeverRead;
+        public int FirstRead { get; set; } = NeverRead;
     }
 
     /// <summary>An operation with its point in time.</summary>
     /// <param name="Kind">Its effect on the set.</param>
     /// <param name="Element">The element that it is about; null for a read.</param>
     /// <param name="Read">The number of a read.</param>
-    /// <param name="At">The point in time.</param>
-    /// <param name="After">
+    /// <param name="Time">The point in time.</param>
+    /// <param name="DelayedBy">
     /// The index of the operation that delays it to that time; else none.
     /// </param>
-    private readonly record struct Placed(
-        Operation Operation, Kind Kind, Element? Element, int Read, long At, int After)
+    private readonly record struct Point(
+        Operation Operation, Kind Kind, Element? Element, int Read, long Time, int DelayedBy)
     {
         /// <summary>Whether this one must come before the other, by what was seen.</summary>
-        public bool Precedes(in Placed other) => (Kind, other.Kind) switch
+        public bool Precedes(in Point other) => (Kind, other.Kind) switch
         {
-            (Kind.Adds, Kind.Reads) => Element!.Read <= other.Read,
-            (Kind.Reads, Kind.Adds) => other.Element!.Read > Read,
+            (Kind.Adds, Kind.Reads) => Element!.FirstRead <= other.Read,
+            (Kind.Reads, Kind.Adds) => other.Element!.FirstRead > Read,
             (Kind.Adds, Kind.Finds) or (Kind.Misses, Kind.Adds) => Element == other.Element,
             _ => false,
         };
     }
 
     /// <summary>The verdict; null when the operations need a search after all.</summary>
-    public static PartitionVerdict? Judge(IReadOnlyList<Operation> part) => new GrowingSet().Run(part);
+    public static PartitionVerdict? Check(IReadOnlyList<Operation> partition) => new GrowOnlySet().Run(partition);
 
-    private PartitionVerdict? Run(IReadOnlyList<Operation> part)
+    private PartitionVerdict? Run(IReadOnlyList<Operation> partition)
     {
         var reads = new List<(Operation Operation, List<Element> Elements)>();
-        foreach (var operation in part)
+        foreach (var operation in partition)
         {
             var function = FunctionNames.Name(operation);
             if (function == FunctionNames.Remove) return null;
             if (function == FunctionNames.Read)
             {
                 if (operation.Outcome != Outcome.Ok) continue;
-                reads.Add((operation, [.. Texts.ParseElements(operation.Result).Select(Named).Distinct()]));
+                reads.Add((operation, [.. Texts.ParseElements(operation.Result).Select(InternElement).Distinct()]));
                 reads[^1].Elements.ForEach(element => element.SeenBy = operation);
                 continue;
             }
 
-            var element = Named(operation.Argument);
-            var answer = operation is { Outcome: Outcome.Ok, Result: { } result } ? Model.Truth(result) : null;
+            var element = InternElement(operation.Argument);
+            var answer = operation is { Outcome: Outcome.Ok, Result: { } result } ? Model.NormalizeBoolean(result) : null;
             switch (function, answer)
             {
                 case (FunctionNames.Contains, "true") or (FunctionNames.Add, "false"):
@@ -113,21 +113,21 @@ internal sealed class GrowingSet
         {
             element.Adds = [.. element.Adds.OrderBy(add => add.Invoked)];
             if (element is { SeenBy: { } by, Adds.Count: 0 })
-                _why ??= new($"{by.Description} saw {element.Name}, which nothing added.")
+                _violation ??= new($"{by.Description} saw {element.Name}, which nothing added.")
                 { Stuck = by, Core = [by], UnwrittenValue = element.Name };
         }
 
-        if (_why is null) Place(reads);
-        return _why is null ? new(SearchEnd.Found)
+        if (_violation is null) PlaceReads(reads);
+        return _violation is null ? new(SearchEnd.Found)
         {
-            Order = [.. _placed.OrderBy(placed => placed.At).Select(placed => placed.Operation)],
+            Order = [.. _points.OrderBy(point => point.Time).Select(point => point.Operation)],
         }
-            : new(SearchEnd.NoOrder) { Explanation = _why };
+            : new(SearchEnd.NoOrder) { Explanation = _violation };
     }
 
-    private Element Named(string? name)
+    private Element InternElement(string? name)
     {
-        var number = _names.Number(name);
+        var number = _names.Intern(name);
         if (number == _elements.Count) _elements.Add(new(name));
         return _elements[number];
     }
@@ -136,71 +136,71 @@ internal sealed class GrowingSet
     /// Places the reads by size. The elements that only a larger read shows are added just before
     /// it.
     /// </summary>
-    private void Place(List<(Operation Operation, List<Element> Elements)> reads)
+    private void PlaceReads(List<(Operation Operation, List<Element> Elements)> reads)
     {
-        var newest = None;
-        var last = None;
+        var latestAdd = None;
+        var latestRead = None;
         reads.Sort((left, right) => (left.Elements.Count, left.Operation.Invoked)
             .CompareTo((right.Elements.Count, right.Operation.Invoked)));
         for (var read = 0; read < reads.Count; read++)
         {
             var (operation, elements) = reads[read];
-            var added = elements.FindAll(element => element.Read == NeverRead);
-            if (read > 0 && elements.Count - added.Count < reads[read - 1].Elements.Count)
-                _why ??= Apart(reads[read - 1], reads[read]);
-            foreach (var element in added)
+            var newElements = elements.FindAll(element => element.FirstRead == NeverRead);
+            if (read > 0 && elements.Count - newElements.Count < reads[read - 1].Elements.Count)
+                _violation ??= ExplainIncomparableReads(reads[read - 1], reads[read]);
+            foreach (var element in newElements)
             {
-                element.Read = read;
-                newest = Later(newest, Add(element, last));
+                element.FirstRead = read;
+                latestAdd = PickLater(latestAdd, PlaceElement(element, latestRead));
             }
 
-            last = Later(last, Place(operation, Kind.Reads, null, newest, read));
+            latestRead = PickLater(latestRead, Place(operation, Kind.Reads, null, latestAdd, read));
         }
 
-        foreach (var element in _elements.Where(element => element.Read == NeverRead)) Add(element, last);
+        foreach (var element in _elements.Where(element => element.FirstRead == NeverRead)) PlaceElement(element, latestRead);
     }
 
     /// <summary>
     /// Places all operations on one element, and returns the index of its first addition.
     /// </summary>
-    private int Add(Element element, int lastWithout)
+    private int PlaceElement(Element element, int latestMiss)
     {
-        foreach (var question in element.Misses)
-            lastWithout = Later(lastWithout, Place(question, Kind.Misses, element, None));
+        foreach (var query in element.Misses)
+            latestMiss = PickLater(latestMiss, Place(query, Kind.Misses, element, None));
         var additions = element.Adds.Where(
             add => add.Outcome == Outcome.Ok || (element.SeenBy is not null && add == element.Adds[0]))
-            .Select(add => Place(add, Kind.Adds, element, lastWithout)).ToList();
-        foreach (var question in element.Finds) Place(question, Kind.Finds, element, additions[0]);
+            .Select(add => Place(add, Kind.Adds, element, latestMiss)).ToList();
+        foreach (var query in element.Finds) Place(query, Kind.Finds, element, additions[0]);
         return additions.Count > 0 ? additions[0] : None;
     }
 
     private int Place(Operation operation, Kind kind, Element? element, int after, int read = None)
     {
-        var waits = after != None && _placed[after].At > operation.Invoked;
-        _placed.Add(
-            new(operation, kind, element, read, waits ? _placed[after].At : operation.Invoked, waits ? after : None));
-        if (_placed[^1].At > operation.Returned && operation.Outcome == Outcome.Ok) _why ??= TooLate();
-        return _placed.Count - 1;
+        var waits = after != None && _points[after].Time > operation.Invoked;
+        _points.Add(
+            new(operation, kind, element, read, waits ? _points[after].Time : operation.Invoked, waits ? after : None));
+        if (_points[^1].Time > operation.Returned && operation.Outcome == Outcome.Ok) _violation ??= ExplainCycle();
+        return _points.Count - 1;
     }
 
-    private int Later(int left, int right) =>
-        left == None || (right != None && _placed[right].At > _placed[left].At) ? right : left;
+    private int PickLater(int left, int right) =>
+        left == None || (right != None && _points[right].Time > _points[left].Time) ? right : left;
 
     /// <summary>
     /// Explains a cycle: the last placed operation returned before one of its predecessors was
     /// called.
     /// </summary>
-    private Explanation TooLate()
+    private Explanation ExplainCycle()
     {
-        var way = new List<Placed>();
-        for (var at = _placed.Count - 1; at != None; at = _placed[at].After) way.Add(_placed[at]);
-        way.Reverse();
+        var path = new List<Point>();
+        for (var at = _points.Count - 1; at != None; at = _points[at].DelayedBy) path.Add(_points[at]);
+        path.Reverse();
         // Skip the steps that the results already imply, to get a shorter cycle.
-        var steps = new List<Placed> { way[0] };
-        while (steps[^1] != way[^1]) steps.Add(way.FindLast(next => steps[^1].Precedes(next)));
+        var steps = new List<Point> { path[0] };
+        while (steps[^1] != path[^1]) steps.Add(path.FindLast(next => steps[^1].Precedes(next)));
         var later = steps[0].Operation;
         var earlier = steps[^1].Operation;
-        List<Constraint> circle =
+        List<Constraint> cycle =
         [
             new(earlier, later, ConstraintKind.Time),
             .. steps.Zip(steps.Skip(1), (step, next) =>
@@ -217,28 +217,28 @@ internal sealed class GrowingSet
                 $"{steps[1].Operation.Description} was seen by {earlier.Description}; {later.Description} began later, and does not see it.",
             [_, Kind.Reads, _] =>
                 $"{earlier.Description} was done before {later.Description} began, but {steps[1].Operation.Description} sees only the second.",
-            _ => new CycleWords(circle).ToString(),
+            _ => new CycleWords(cycle).ToString(),
         };
         return new(reason)
         {
             Stuck = earlier,
-            Cycle = circle,
+            Cycle = cycle,
             Core = [.. steps.Select(step => step.Operation).OrderBy(operation => operation.Invoked)],
         };
     }
 
     /// <summary>Two reads of which neither shows all that the other one does.</summary>
-    private static Explanation Apart(
+    private static Explanation ExplainIncomparableReads(
         (Operation Operation, List<Element> Elements) read, (Operation Operation, List<Element> Elements) other)
     {
         if (other.Operation.Precedes(read.Operation)) (read, other) = (other, read);
         var first = read.Elements.Except(other.Elements).First().Name;
         var second = other.Elements.Except(read.Elements).First().Name;
-        var who = read.Operation.Description;
-        var whoElse = other.Operation.Description;
+        var reader = read.Operation.Description;
+        var otherReader = other.Operation.Description;
         return new(read.Operation.Precedes(other.Operation)
-            ? $"{first} was seen by {who}; {whoElse} began later, and does not see it."
-            : $"{who} sees {first} and not {second}, but {whoElse} sees {second} and not {first}.")
+            ? $"{first} was seen by {reader}; {otherReader} began later, and does not see it."
+            : $"{reader} sees {first} and not {second}, but {otherReader} sees {second} and not {first}.")
         {
             Stuck = other.Operation,
             Core = [read.Operation, other.Operation],

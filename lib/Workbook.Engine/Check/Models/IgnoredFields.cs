@@ -4,12 +4,12 @@ namespace Workbook.Check;
 /// Finds the parts of a written history that the library's models would pass over. Such a part
 /// means that the writer had something else in mind, so a verdict would be about another history.
 /// </summary>
-internal static class UnreadParts
+internal static class IgnoredFields
 {
     /// <summary>The part that the model would pass over; null if there is none.</summary>
     /// <param name="model">One of the library's models.</param>
     /// <param name="first">The first operation of the history.</param>
-    public static string? Of(Model model, Operation operation, Operation first)
+    public static string? Find(Model model, Operation operation, Operation first)
     {
         var function = FunctionNames.Name(operation);
         var result = operation.Result;
@@ -23,7 +23,7 @@ internal static class UnreadParts
             return result is null ? null : $"{operation} has a result, although it did not return";
         if (result is null) return null;
         if (function == FunctionNames.Drain || (function == FunctionNames.Read && model is SetModel))
-            return ElementsFlaw(operation, isSet: model is SetModel);
+            return DescribeListError(operation, isSet: model is SetModel);
         var isRead = model is CounterModel ? CounterModel.IsNumber(result) : HasResult(function);
         return isRead || result.ToLowerInvariant() is "true" or "ok" || function == FunctionNames.Read
             ? null
@@ -37,7 +37,7 @@ internal static class UnreadParts
     private static bool HasResult(string function) => function is not (FunctionNames.Write or FunctionNames.Put
         or FunctionNames.Append or FunctionNames.Delete or FunctionNames.Enqueue or FunctionNames.Release);
 
-    private static string? ElementsFlaw(Operation read, bool isSet)
+    private static string? DescribeListError(Operation read, bool isSet)
     {
         if (read.Result is not (['[', .., ']'] or ['#', '{', .., '}'] or ['(', .., ')']))
             return $"{read} returns no list; write its elements in brackets, [1 2]";
