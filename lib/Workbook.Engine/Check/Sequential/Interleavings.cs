@@ -15,52 +15,52 @@ namespace Workbook.Check;
 internal sealed class Interleavings
 {
     /// <summary>The bytes that a remembered situation takes, apart from its numbers.</summary>
-    private const int Overhead = 64;
+    private const int OverheadBytes = 64;
 
     private readonly List<List<Call>> _lanes = [];
     private readonly List<StateSpace> _spaces = [];
-    private readonly int _clients;
+    private readonly int _clientCount;
     private readonly string _noun;
-    private Visit? _deepest;
+    private Visit? _deepestVisit;
     private long _steps;
 
     /// <param name="operations">The operations, those of each client in their order.</param>
     /// <param name="model">The model of each key.</param>
     public Interleavings(IReadOnlyList<Operation> operations, Model model)
     {
-        var keys = new Dictionary<object, int>(ReferenceEqualityComparer.Instance);
-        foreach (var part in model.Partition(operations))
+        var keyIndexOf = new Dictionary<object, int>(ReferenceEqualityComparer.Instance);
+        foreach (var partition in model.Partition(operations))
         {
-            foreach (var operation in part) keys[operation] = _spaces.Count;
-            _spaces.Add(model.Compile(part, exact: true));
+            foreach (var operation in partition) keyIndexOf[operation] = _spaces.Count;
+            _spaces.Add(model.Compile(partition, exact: true));
         }
 
-        var unanswered = new List<List<Call>>();
+        var unansweredLanes = new List<List<Call>>();
         foreach (var client in operations.GroupBy(operation => operation.Client))
         {
             var lane = new List<Call>();
             foreach (var operation in client)
             {
-                var space = _spaces[keys[operation]];
-                var call = new Call(operation, keys[operation], space.InternClass(operation), _lanes.Count, lane.Count);
+                var space = _spaces[keyIndexOf[operation]];
+                var call = new Call(operation, keyIndexOf[operation], space.InternClass(operation), _lanes.Count, lane.Count);
                 if (operation.Outcome == Outcome.Ok) lane.Add(call);
-                else if (!space.IsReadOnly(call.Meaning)) unanswered.Add([call]);
+                else if (!space.IsReadOnly(call.ClassId)) unansweredLanes.Add([call]);
             }
 
             _lanes.Add(lane);
         }
 
-        (_clients, _noun) = (_lanes.Count, model.Noun);
-        _lanes.AddRange(unanswered);
+        (_clientCount, _noun) = (_lanes.Count, model.Noun);
+        _lanes.AddRange(unansweredLanes);
     }
 
     /// <summary>The order that was found; if there is none, the longest start of one.</summary>
-    public IReadOnlyList<Operation> Longest
+    public IReadOnlyList<Operation> LongestPrefix
     {
         get
         {
             var order = new Stack<Operation>();
-            for (var visit = _deepest; visit?.Done is { } call; visit = visit.Before) order.Push(call.Operation);
+            for (var visit = _deepestVisit; visit?.LastCall is { } call; visit = visit.Parent) order.Push(call.Operation);
             return [.. order];
         }
     }
@@ -68,36 +68,36 @@ internal sealed class Interleavings
     public SearchEnd Run(SearchLimits limits, SearchClock clock)
     {
         int[] start = [.. new int[_lanes.Count], .. _spaces.Select(space => space.InitialState)];
-        var answered = _lanes.Take(_clients).Sum(lane => lane.Count);
-        var most = limits.Memory / (Overhead + (sizeof(int) * (long)start.Length));
-        var seen = new HashSet<int[]>(new SituationComparer());
-        var open = new Stack<Visit>([_deepest = new(start, null, null, 0)]);
+        var answered = _lanes.Take(_clientCount).Sum(lane => lane.Count);
+        var most = limits.Memory / (OverheadBytes + (sizeof(int) * (long)start.Length));
+        var seen = new HashSet<int[]>(new ConfigurationComparer());
+        var open = new Stack<Visit>([_deepestVisit = new(start, null, null, 0)]);
         while (open.TryPop(out var visit))
         {
-            if (visit.Answered > _deepest.Answered) _deepest = visit;
-            if (visit.Answered == answered) return SearchEnd.Found;
+            if (visit.AnsweredCalls > _deepestVisit.AnsweredCalls) _deepestVisit = visit;
+            if (visit.AnsweredCalls == answered) return SearchEnd.Found;
             if (_steps >= limits.Steps) return SearchEnd.OutOfSteps;
             if (seen.Count > most) return SearchEnd.OutOfMemory;
             if (clock.IsOver) return SearchEnd.Stopped;
 
             // The stack returns the last one first: an answered call, and of those the earliest.
-            var successors = Successors(visit).OrderByDescending(next => next.Done!.Operation.Outcome)
-                .ThenByDescending(next => next.Done!.Operation.Invoked);
-            foreach (var next in successors.Where(next => seen.Add(next.Situation))) open.Push(next);
+            var successors = FindSuccessors(visit).OrderByDescending(next => next.LastCall!.Operation.Outcome)
+                .ThenByDescending(next => next.LastCall!.Operation.Invoked);
+            foreach (var next in successors.Where(next => seen.Add(next.Configuration))) open.Push(next);
         }
 
         return SearchEnd.NoOrder;
     }
 
     /// <summary>After a no: the longest start of an order, and why no client can go on.</summary>
-    public string DeadEnd()
+    public string DescribeDeadEnd()
     {
-        var situation = _deepest!.Situation;
-        var order = Longest;
-        var stuck = Enumerable.Range(0, _clients).Select(lane => Next(situation, lane)).OfType<Call>().Select(call =>
+        var configuration = _deepestVisit!.Configuration;
+        var order = LongestPrefix;
+        var stuck = Enumerable.Range(0, _clientCount).Select(lane => FindNextCall(configuration, lane)).OfType<Call>().Select(call =>
             $"{call.Operation.Description} cannot come next, because "
                 + $"{call.Operation.Key ?? $"the {_noun}"} "
-                + $"{_spaces[call.Key].Describe(situation[_lanes.Count + call.Key])}.");
+                + $"{_spaces[call.KeyIndex].Describe(configuration[_lanes.Count + call.KeyIndex])}.");
         var start = order.Count == 0
             ? "No operation can come first."
             : $"The longest attempt is {Linearizability.FormatOrder(order)}.";
@@ -105,22 +105,22 @@ internal sealed class Interleavings
             + string.Join(' ', stuck.Take(3).Select(Words.Capital));
     }
 
-    private List<Visit> Successors(Visit visit)
+    private List<Visit> FindSuccessors(Visit visit)
     {
         var successors = new List<Visit>();
         for (var lane = 0; lane < _lanes.Count; lane++)
         {
-            if (Next(visit.Situation, lane) is not { } call) continue;
+            if (FindNextCall(visit.Configuration, lane) is not { } call) continue;
             _steps++;
-            var state = _spaces[call.Key].Step(visit.Situation[_lanes.Count + call.Key], call.Meaning);
+            var state = _spaces[call.KeyIndex].Step(visit.Configuration[_lanes.Count + call.KeyIndex], call.ClassId);
             if (state == StateSpace.Impossible) continue;
-            int[] after = [.. visit.Situation];
+            int[] after = [.. visit.Configuration];
             after[lane]++;
-            after[_lanes.Count + call.Key] = state;
-            var next = new Visit(after, visit, call, visit.Answered + (lane < _clients ? 1 : 0));
+            after[_lanes.Count + call.KeyIndex] = state;
+            var next = new Visit(after, visit, call, visit.AnsweredCalls + (lane < _clientCount ? 1 : 0));
 
             // A read that fits now changes nothing, so doing it at once rules out no order.
-            if (_spaces[call.Key].IsReadOnly(call.Meaning)) return [next];
+            if (_spaces[call.KeyIndex].IsReadOnly(call.ClassId)) return [next];
             successors.Add(next);
         }
 
@@ -128,25 +128,25 @@ internal sealed class Interleavings
     }
 
     /// <summary>A lane's next call, if its client's earlier calls are done.</summary>
-    private Call? Next(int[] situation, int lane) =>
-        _lanes[lane].ElementAtOrDefault(situation[lane]) is { } call && situation[call.Client] >= call.Earlier
+    private Call? FindNextCall(int[] configuration, int lane) =>
+        _lanes[lane].ElementAtOrDefault(configuration[lane]) is { } call && configuration[call.ClientLane] >= call.EarlierCalls
             ? call
             : null;
 
-    /// <param name="Key">The number of its key.</param>
-    /// <param name="Meaning">Its meaning in that key's state space.</param>
-    /// <param name="Client">The lane of its client.</param>
-    /// <param name="Earlier">The number of answered calls that its client made before it.</param>
-    private sealed record Call(Operation Operation, int Key, int Meaning, int Client, int Earlier);
+    /// <param name="KeyIndex">The number of its key.</param>
+    /// <param name="ClassId">Its meaning in that key's state space.</param>
+    /// <param name="ClientLane">The lane of its client.</param>
+    /// <param name="EarlierCalls">The number of answered calls that its client made before it.</param>
+    private sealed record Call(Operation Operation, int KeyIndex, int ClassId, int ClientLane, int EarlierCalls);
 
     /// <summary>A situation, with the way that led to it.</summary>
-    private sealed record Visit(int[] Situation, Visit? Before, Call? Done, int Answered);
+    private sealed record Visit(int[] Configuration, Visit? Parent, Call? LastCall, int AnsweredCalls);
 
-    private sealed class SituationComparer : IEqualityComparer<int[]>
+    private sealed class ConfigurationComparer : IEqualityComparer<int[]>
     {
         public bool Equals(int[]? left, int[]? right) => left.AsSpan().SequenceEqual(right);
 
-        public int GetHashCode(int[] situation) =>
-            situation.Aggregate(0, (hash, number) => unchecked((hash * 1_000_003) + number));
+        public int GetHashCode(int[] configuration) =>
+            configuration.Aggregate(0, (hash, number) => unchecked((hash * 1_000_003) + number));
     }
 }

@@ -26,73 +26,73 @@ internal sealed class OrderCycle
         _arrows = [.. operations.Select(_ => new List<Arrow>())];
     }
 
-    private IEnumerable<int> All => Enumerable.Range(0, _operations.Count);
+    private IEnumerable<int> Indexes => Enumerable.Range(0, _operations.Count);
 
     /// <summary>The reason why there is no order; null if none of this kind was found.</summary>
     /// <param name="operations">The operations, those of each client in their order.</param>
     /// <param name="model">The model of each key.</param>
-    public static string? Reason(IReadOnlyList<Operation> operations, Model model) =>
-        operations.Count > MaxOperations ? null : new OrderCycle(operations, model).Find(model.InitialValue);
+    public static string? Explain(IReadOnlyList<Operation> operations, Model model) =>
+        operations.Count > MaxOperations ? null : new OrderCycle(operations, model).FindReason(model.InitialValue);
 
-    private string? Find(string? initial)
+    private string? FindReason(string? initial)
     {
-        var readings = new List<(int Read, int Write)>();
-        foreach (var read in All.Where(read => IsAnswered(read) && _accesses[read] is { Reads: true }))
+        var readsFrom = new List<(int Read, int Write)>();
+        foreach (var read in Indexes.Where(read => IsAnswered(read) && _accesses[read] is { Reads: true }))
         {
             // An append makes values that no single operation wrote.
-            if (OnKeyOf(read).Any(other => _accesses[other] is null && HistoryGaps.Changes(_operations[other])))
+            if (FindOthersOnKey(read).Any(other => _accesses[other] is null && HistoryGaps.Changes(_operations[other])))
                 continue;
-            var seen = _accesses[read]!.Value.ValueRead;
-            var sources = WritesFor(read).Where(write => _accesses[write]!.Value.ValueWritten == seen).ToList();
-            if (seen == initial) sources.Add(InitialValue);
-            if (sources.Count == 0) return $"{Words.Capital(Name(read))} sees a value that nobody wrote.";
-            if (sources.Count == 1) readings.Add((read, sources[0]));
+            var valueRead = _accesses[read]!.Value.ValueRead;
+            var sources = FindWritesOnKey(read).Where(write => _accesses[write]!.Value.ValueWritten == valueRead).ToList();
+            if (valueRead == initial) sources.Add(InitialValue);
+            if (sources.Count == 0) return $"{Words.Capital(NameOf(read))} sees a value that nobody wrote.";
+            if (sources.Count == 1) readsFrom.Add((read, sources[0]));
         }
 
         AddClientOrder();
-        foreach (var (read, write) in readings.Where(reading => reading.Write != InitialValue))
-            Add(new(write, read, $"{Name(read)} sees {Name(write)}, so it comes after that write."));
+        foreach (var (read, write) in readsFrom.Where(pair => pair.Write != InitialValue))
+            AddArrow(new(write, read, $"{NameOf(read)} sees {NameOf(write)}, so it comes after that write."));
         while (true)
         {
-            if (All.Select(start => Way(start, start)).OfType<List<Arrow>>().MinBy(way => Told(way).Count) is { } cycle)
-                return $"{string.Join(' ', Told(cycle))} Together these form a cycle, so no order exists.";
-            var conclusions = readings.SelectMany(reading => Conclusions(reading.Read, reading.Write)).ToList();
+            if (Indexes.Select(start => FindPath(start, start)).OfType<List<Arrow>>().MinBy(path => ListSentences(path).Count) is { } cycle)
+                return $"{string.Join(' ', ListSentences(cycle))} Together these form a cycle, so no order exists.";
+            var conclusions = readsFrom.SelectMany(pair => DeriveArrows(pair.Read, pair.Write)).ToList();
             if (conclusions.Count == 0) return null;
-            conclusions.ForEach(Add);
+            conclusions.ForEach(AddArrow);
         }
     }
 
     private void AddClientOrder()
     {
-        foreach (var first in All.Where(IsAnswered))
+        foreach (var first in Indexes.Where(IsAnswered))
         {
             var earlier = _operations[first];
-            foreach (var second in All.Skip(first + 1).Where(later => _operations[later].Client == earlier.Client))
-                Add(new(first, second, $"{earlier.Caller} calls {earlier} before {_operations[second]}."));
+            foreach (var second in Indexes.Skip(first + 1).Where(pathFromSource => _operations[pathFromSource].Client == earlier.Client))
+                AddArrow(new(first, second, $"{earlier.Caller} calls {earlier} before {_operations[second]}."));
         }
     }
 
     /// <summary>No other write of the key may come between a write and its read.</summary>
-    private IEnumerable<Arrow> Conclusions(int read, int source)
+    private IEnumerable<Arrow> DeriveArrows(int read, int source)
     {
         // A write without an answer may never have happened, unless somebody saw it.
-        foreach (var other in WritesFor(read).Where(other => other != source && HasHappened(other)))
+        foreach (var other in FindWritesOnKey(read).Where(other => other != source && HasHappened(other)))
         {
-            if (Way(read, other) is not null) continue;
+            if (FindPath(read, other) is not null) continue;
             if (source == InitialValue)
             {
-                yield return new(read, other, $"{Name(read)} misses {Name(other)}, so it comes before that write.");
+                yield return new(read, other, $"{NameOf(read)} misses {NameOf(other)}, so it comes before that write.");
             }
-            else if (Way(source, other) is { } later)
+            else if (FindPath(source, other) is { } pathFromSource)
             {
                 yield return new(read, other,
-                    $"So {Name(other)} replaces the value of {_operations[source]}, and must come after {Name(read)}.",
-                    later);
+                    $"So {NameOf(other)} replaces the value of {_operations[source]}, and must come after {NameOf(read)}.",
+                    pathFromSource);
             }
-            else if (Way(other, source) is null && Way(other, read) is { } earlier)
+            else if (FindPath(other, source) is null && FindPath(other, read) is { } earlier)
             {
                 yield return new(other, source,
-                    $"{Name(read)} sees {Name(source)} instead of {_operations[other]}, "
+                    $"{NameOf(read)} sees {NameOf(source)} instead of {_operations[other]}, "
                         + $"so {_operations[other]} comes before {_operations[source]}.",
                     earlier);
             }
@@ -102,41 +102,41 @@ internal sealed class OrderCycle
     /// <summary>
     /// The sentences of a chain of arrows, each after those that it follows from.
     /// </summary>
-    private static List<string> Told(IEnumerable<Arrow> arrows) =>
-        [.. arrows.SelectMany(arrow => Told(arrow.Premise ?? []).Append(Words.Capital(arrow.Sentence))).Distinct()];
+    private static List<string> ListSentences(IEnumerable<Arrow> arrows) =>
+        [.. arrows.SelectMany(arrow => ListSentences(arrow.Premise ?? []).Append(Words.Capital(arrow.Sentence))).Distinct()];
 
     /// <summary>The shortest chain of at least one arrow between two operations.</summary>
-    private List<Arrow>? Way(int from, int to)
+    private List<Arrow>? FindPath(int from, int to)
     {
         var reachedBy = new Arrow?[_operations.Count];
-        var open = new Queue<int>([from]);
-        while (reachedBy[to] is null && open.TryDequeue(out var at))
+        var queue = new Queue<int>([from]);
+        while (reachedBy[to] is null && queue.TryDequeue(out var at))
         {
             foreach (var arrow in _arrows[at].Where(arrow => reachedBy[arrow.Second] is null))
             {
                 reachedBy[arrow.Second] = arrow;
-                open.Enqueue(arrow.Second);
+                queue.Enqueue(arrow.Second);
             }
         }
 
         if (reachedBy[to] is not { } last) return null;
-        var way = new List<Arrow> { last };
-        while (way[0].First != from) way.Insert(0, reachedBy[way[0].First]!);
-        return way;
+        var path = new List<Arrow> { last };
+        while (path[0].First != from) path.Insert(0, reachedBy[path[0].First]!);
+        return path;
     }
 
-    private void Add(Arrow arrow) => _arrows[arrow.First].Add(arrow);
+    private void AddArrow(Arrow arrow) => _arrows[arrow.First].Add(arrow);
 
-    private IEnumerable<int> OnKeyOf(int operation) =>
-        All.Where(other => other != operation && _operations[other].Key == _operations[operation].Key);
+    private IEnumerable<int> FindOthersOnKey(int operation) =>
+        Indexes.Where(other => other != operation && _operations[other].Key == _operations[operation].Key);
 
-    private IEnumerable<int> WritesFor(int read) => OnKeyOf(read).Where(other => _accesses[other] is { Writes: true });
+    private IEnumerable<int> FindWritesOnKey(int read) => FindOthersOnKey(read).Where(other => _accesses[other] is { Writes: true });
 
     private bool IsAnswered(int operation) => _operations[operation].Outcome == Outcome.Ok;
 
     private bool HasHappened(int write) => IsAnswered(write) || _arrows[write].Count > 0;
 
-    private string Name(int operation) => _operations[operation].Description;
+    private string NameOf(int operation) => _operations[operation].Description;
 
     /// <summary>The first operation comes before the second in every order.</summary>
     private sealed record Arrow(int First, int Second, string Sentence, List<Arrow>? Premise = null);

@@ -35,12 +35,12 @@ public sealed partial class CausalHistory
     /// <param name="limits">The search's limits; 30 seconds and 2 GB by default.</param>
     public SequentialConsistency IsSequentiallyConsistent(SearchLimits? limits = null)
     {
-        if (Operations.FirstOrDefault(step => step.Values.Count != 1) is { } several)
+        if (Operations.FirstOrDefault(step => step.Values.Count != 1) is { } transaction)
         {
             return new(Verdict.Unknown, new History([]))
             {
                 IsRefused = true,
-                Reason = $"“{several}” is a transaction, but sequential consistency is about single keys: "
+                Reason = $"“{transaction}” is a transaction, but sequential consistency is about single keys: "
                     + "write one step per key, or check whether the history is serializable.",
             };
         }
@@ -66,7 +66,7 @@ public sealed partial class CausalHistory
 internal sealed class SequentialCheck(History history, Model model, SearchLimits limits)
 {
     /// <summary>The steps per operation that the search for a linearization may take.</summary>
-    private const int LinearizationSteps = 200;
+    private const int StepsPerOperation = 200;
 
     // The sort is stable, so a client's calls with equal times stay in the order given.
     private readonly List<Operation> _operations =
@@ -81,73 +81,73 @@ internal sealed class SequentialCheck(History history, Model model, SearchLimits
         try
         {
             var clock = new SearchClock(limits.Time);
-            if (Linearization(clock) is { } order) return new(Verdict.Yes, history) { Order = order };
+            if (TryLinearize(clock) is { } order) return new(Verdict.Yes, history) { Order = order };
             var search = new Interleavings(_operations, model);
             return search.Run(limits, clock) switch
             {
-                SearchEnd.Found => new(Verdict.Yes, history) { Order = search.Longest },
-                SearchEnd.NoOrder => Explained(search),
-                SearchEnd.OutOfSteps => Undecided(
+                SearchEnd.Found => new(Verdict.Yes, history) { Order = search.LongestPrefix },
+                SearchEnd.NoOrder => ExplainViolation(search),
+                SearchEnd.OutOfSteps => ReportUndecided(
                     $"took all of its {limits.Steps.ToString("N0", CultureInfo.InvariantCulture)} steps"),
-                SearchEnd.OutOfMemory => Undecided("filled its memory"),
-                _ => Undecided($"took all of its {Words.Time(limits.Time)}"),
+                SearchEnd.OutOfMemory => ReportUndecided("filled its memory"),
+                _ => ReportUndecided($"took all of its {Words.Time(limits.Time)}"),
             };
         }
-        catch (ModelFailedException failed)
+        catch (ModelFailedException exception)
         {
-            return new(Verdict.Unknown, history) { Reason = failed.Message };
+            return new(Verdict.Unknown, history) { Reason = exception.Message };
         }
     }
 
-    private SequentialConsistency Undecided(string limit) =>
+    private SequentialConsistency ReportUndecided(string limit) =>
         new(Verdict.Unknown, history) { Reason = $"The search {limit} and had not decided." };
 
     /// <summary>
     /// An order that also respects real time, if one is found quickly. Long histories of correct
     /// stores often have one, and real time leaves far fewer orders to try.
     /// </summary>
-    private IReadOnlyList<Operation>? Linearization(SearchClock clock)
+    private IReadOnlyList<Operation>? TryLinearize(SearchClock clock)
     {
         var orders = new List<IReadOnlyList<Operation>>();
-        foreach (var part in model.Partition(_operations))
+        foreach (var partition in model.Partition(_operations))
         {
-            var brief = limits with { Steps = Math.Min(limits.Steps, (long)LinearizationSteps * part.Count) };
-            var verdict = PartitionVerdict.Of(part, model, brief, clock.HasEnded);
+            var quickLimits = limits with { Steps = Math.Min(limits.Steps, (long)StepsPerOperation * partition.Count) };
+            var verdict = PartitionVerdict.Of(partition, model, quickLimits, clock.HasEnded);
             if (verdict.End != SearchEnd.Found) return null;
             orders.Add(verdict.Order);
         }
 
         // Linearizability may swap two calls of one client if their times touch.
         var order = LinearOrder.Merge(orders);
-        var places = _operations.Index().ToDictionary(
+        var indexOf = _operations.Index().ToDictionary(
             object (pair) => pair.Item, pair => pair.Index, ReferenceEqualityComparer.Instance);
-        var latest = new Dictionary<string, int>(StringComparer.Ordinal);
+        var latestIndexByClient = new Dictionary<string, int>(StringComparer.Ordinal);
         foreach (var operation in order)
         {
-            var before = latest.GetValueOrDefault(operation.Client, -1);
-            if (operation.Outcome == Outcome.Ok && places[operation] < before) return null;
-            latest[operation.Client] = Math.Max(before, places[operation]);
+            var latestIndex = latestIndexByClient.GetValueOrDefault(operation.Client, -1);
+            if (operation.Outcome == Outcome.Ok && indexOf[operation] < latestIndex) return null;
+            latestIndexByClient[operation.Client] = Math.Max(latestIndex, indexOf[operation]);
         }
 
         return order;
     }
 
-    private SequentialConsistency Explained(Interleavings whole)
+    private SequentialConsistency ExplainViolation(Interleavings fullSearch)
     {
         var core = _operations.ToList();
-        var search = whole;
+        var search = fullSearch;
         var clock = new SearchClock(limits.Time);
-        Thinning.Thin(core, LeaveOut, clock.HasEnded);
-        return new(Verdict.No, history) { Core = core, Reason = OrderCycle.Reason(core, model) ?? search.DeadEnd() };
+        Thinning.Thin(core, TryRemove, clock.HasEnded);
+        return new(Verdict.No, history) { Core = core, Reason = OrderCycle.Explain(core, model) ?? search.DescribeDeadEnd() };
 
-        bool LeaveOut(IReadOnlyList<Operation> group)
+        bool TryRemove(IReadOnlyList<Operation> group)
         {
-            var gone = group.ToHashSet<object>(ReferenceEqualityComparer.Instance);
-            var rest = core.FindAll(operation => !gone.Contains(operation));
-            if (!AreUnnoticed(group, rest)) return false;
-            var fewer = new Interleavings(rest, model);
-            if (fewer.Run(limits, clock) != SearchEnd.NoOrder) return false;
-            search = fewer;
+            var removals = group.ToHashSet<object>(ReferenceEqualityComparer.Instance);
+            var rest = core.FindAll(operation => !removals.Contains(operation));
+            if (!AreUnobserved(group, rest)) return false;
+            var smallerSearch = new Interleavings(rest, model);
+            if (smallerSearch.Run(limits, clock) != SearchEnd.NoOrder) return false;
+            search = smallerSearch;
             return true;
         }
     }
@@ -156,7 +156,7 @@ internal sealed class SequentialCheck(History history, Model model, SearchLimits
     /// Whether no remaining result can depend on the group. Only then does a no for the rest prove
     /// a no for the whole: without its write, any read would have no order.
     /// </summary>
-    private bool AreUnnoticed(IReadOnlyList<Operation> group, List<Operation> rest)
+    private bool AreUnobserved(IReadOnlyList<Operation> group, List<Operation> rest)
     {
         var accesses = rest.Where(operation => HistoryGaps.Changes(operation) || operation.Outcome == Outcome.Ok)
             .ToLookup(operation => operation.Key, model.AccessOf);

@@ -24,7 +24,7 @@ internal static class SequentialPicture
             Verdict.No => ("This history is not sequentially consistent", verdict.Reason),
             _ => ("The checker could not decide", verdict.Reason),
         };
-        return new(title, verdict.IsUntimed ? InColumns(bars) : bars)
+        return new(title, verdict.IsUntimed ? AlignInColumns(bars) : bars)
         {
             Note = shown.Count == all.Count ? note
                 : $"{note} Drawn: {Words.Number(shown.Count)} of {Words.Count(all.Count, "operation")}.",
@@ -32,6 +32,6 @@ internal static class SequentialPicture
     }
 
     /// <summary>Sessions have no times, so all first steps share one column.</summary>
-    private static IEnumerable<TimelineBar> InColumns(List<TimelineBar> bars) => bars.GroupBy(bar => bar.Client)
+    private static IEnumerable<TimelineBar> AlignInColumns(List<TimelineBar> bars) => bars.GroupBy(bar => bar.Client)
         .SelectMany(row => row.Select((bar, column) => bar with { From = 3 * column, To = (3 * column) + 2 }));
 }

@@ -124,7 +124,7 @@ public sealed class SequentialConsistencyTests(ITestOutputHelper output)
             {
                 Assert.True(IsOrder(verdict.Order, operations, specification), $"seed {seed}, {history}: {verdict}");
                 // The explanation is a second opinion: it must find nothing wrong here.
-                Assert.Null(OrderCycle.Reason(operations.FindAll(call => call.Outcome != Outcome.Failed), model));
+                Assert.Null(OrderCycle.Explain(operations.FindAll(call => call.Outcome != Outcome.Failed), model));
                 yes++;
                 if (history.IsLinearizable(model).Verdict == Verdict.No) onlySequential++;
             }
