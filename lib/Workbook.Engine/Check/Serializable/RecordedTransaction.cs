@@ -60,7 +60,7 @@ public sealed record TransactionOperation(TransactionFunction Function, string K
     /// </summary>
     public string? Writer { get; init; }
 
-    internal ReadOnlySpan<string> List => _elements;
+    internal ReadOnlySpan<string> ElementSpan => _elements;
 
     /// <summary>
     /// As <see cref="TransactionHistory.Parse"/> reads it: <c>r x 10</c>, <c>w x 11</c>, <c>a log
@@ -69,20 +69,20 @@ public sealed record TransactionOperation(TransactionFunction Function, string K
     public override string ToString()
     {
         var letter = Function switch { TransactionFunction.Read => "r", TransactionFunction.Write => "w", _ => "a" };
-        return $"{letter} {Texts.Quoted(Key)} {Shown}{(Writer is null ? "" : $" by {Texts.Quoted(Writer)}")}";
+        return $"{letter} {Texts.Quoted(Key)} {ValueText}{(Writer is null ? "" : $" by {Texts.Quoted(Writer)}")}";
     }
 
     /// <summary>The value or the list; of a long list the newest elements.</summary>
-    internal string Shown =>
+    internal string ValueText =>
         Elements is null ? Texts.Quoted(Value) : $"[{string.Join(' ', Elements.Select(Texts.Quoted))}]";
 
     /// <summary>
     /// The same for a sentence or a picture, which have no room for a long list: its newest
     /// elements.
     /// </summary>
-    internal string Brief => _elements is { Length: > 6 } list
+    internal string ShortValue => _elements is { Length: > 6 } list
         ? $"[… {string.Join(' ', list[^4..].Select(Texts.Quoted))}]"
-        : Words.Cut(Shown, 40);
+        : Words.Cut(ValueText, 40);
 }
 
 /// <summary>A transaction as its client saw it.</summary>

@@ -19,6 +19,6 @@ public sealed record Serializability : TransactionVerdict
 
     internal override string Level => IsStrict ? "strictly serializable" : "serializable";
 
-    private protected override TransactionVerdict Of(TransactionHistory other, SearchLimits? limits) =>
+    private protected override TransactionVerdict CheckAtSameLevel(TransactionHistory other, SearchLimits? limits) =>
         IsStrict ? other.IsStrictlySerializable(limits) : other.IsSerializable(limits);
 }

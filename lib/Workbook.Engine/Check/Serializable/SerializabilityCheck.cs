@@ -27,25 +27,25 @@ public sealed partial class TransactionHistory
 /// <summary>
 /// Serializability forbids every cycle of constraints. A transaction is one point of the order.
 /// </summary>
-internal sealed class SerializabilityCheck(Serializability undecided, SearchLimits limits)
-    : TransactionCheck<Serializability>(undecided, limits)
+internal sealed class SerializabilityCheck(Serializability blankVerdict, SearchLimits limits)
+    : TransactionCheck<Serializability>(blankVerdict, limits)
 {
     protected override bool HasSnapshots => false;
 
-    protected override bool IsRefuted(Precedences known, PrecedenceGraph graph, PrecedenceKind time) =>
-        graph.HasCircle(Data | time);
+    protected override bool IsRefuted(Dependencies dependencies, PrecedenceGraph graph, PrecedenceKind timeEdges) =>
+        graph.HasCycle(DataEdges | timeEdges);
 
-    protected override SerialOrder Search(Precedences known, SearchLimits limits) =>
-        new(known.Graph, known.Reigns, limits);
+    protected override SerialOrderSearch CreateSearch(Dependencies dependencies, SearchLimits limits) =>
+        new(dependencies.Graph, dependencies.Chains, limits);
 
-    protected override Serializability WithOrder(Serializability yes, Precedences known, IEnumerable<int> points) =>
-        yes with { Order = [.. points.Select(known.Transaction)] };
+    protected override Serializability WithOrder(Serializability verdict, Dependencies dependencies, IEnumerable<int> points) =>
+        verdict with { Order = [.. points.Select(dependencies.TransactionAt)] };
 
-    protected override Edge Between(Edge supposed) => supposed;
+    protected override Edge ToTransactionEdge(Edge edge) => edge;
 
-    protected override Anomaly WithSeveralMisses(PrecedenceGraph graph, PrecedenceKind time)
+    protected override Anomaly FindG2Cycle(PrecedenceGraph graph, PrecedenceKind timeEdges)
     {
-        var cycle = new Circles(graph).Shortest(Overwrite, Data | time, true)!;
+        var cycle = new CycleFinder(graph).FindShortest(ReadWrite, DataEdges | timeEdges, true)!;
         return new("G2-item", cycle.Count == 2 ? "write skew" : "", cycle);
     }
 }

@@ -23,20 +23,20 @@ internal static class TransactionEvents
         value is { Kind: DatumKind.List, Items: { Length: > 0 } items } && Array.TrueForAll(items, IsOperation);
 
     /// <summary>Whether the first event that says anything is about a transaction.</summary>
-    public static bool Looks(string text) => EventPairs.ReadEvents(text)
-        .Where(recorded => !recorded.IsNemesis && (recorded.Value is { IsNil: false } || IsAboutTransaction(recorded)))
+    public static bool CanParse(string text) => EventPairs.ReadEvents(text)
+        .Where(logEvent => !logEvent.IsNemesis && (logEvent.Value is { IsNil: false } || IsAboutTransaction(logEvent)))
         .Select(IsAboutTransaction)
         .FirstOrDefault();
 
     public static TransactionHistory Read(string text)
     {
         var transactions = new List<RecordedTransaction>();
-        foreach (var pair in Pairs(text))
+        foreach (var pair in ReadPairs(text))
         {
             if (!IsAboutTransaction(pair.Call) && !IsTransaction(pair.End?.Value))
                 throw new HistoryFormatException(pair.Call.Line,
                     $"'{Texts.Shown(pair.Call.Function)}' is no transaction (txn), as others here are; a history has one kind.");
-            transactions.Add(Transaction(pair, transactions.Count + 1));
+            transactions.Add(ParseTransaction(pair, transactions.Count + 1));
         }
 
         return TransactionHistory.Of(transactions, [], null, isInTicks: false);
@@ -46,18 +46,18 @@ internal static class TransactionEvents
     /// If the log has only results and no calls, times are unknown, so all transactions are
     /// concurrent.
     /// </summary>
-    public static IEnumerable<EventPairs.Pair> Pairs(string text) =>
-        EventPairs.ReadEvents(text).FirstOrDefault(recorded => !recorded.IsNemesis)
+    public static IEnumerable<EventPairs.Pair> ReadPairs(string text) =>
+        EventPairs.ReadEvents(text).FirstOrDefault(logEvent => !logEvent.IsNemesis)
             is { Process: not null, Type: not EventType.Invoke }
-            ? EventPairs.ReadEvents(text).Where(recorded => !recorded.IsNemesis)
-                .Select(Alone)
+            ? EventPairs.ReadEvents(text).Where(logEvent => !logEvent.IsNemesis)
+                .Select(PairWithItself)
             : EventPairs.Of(EventPairs.ReadEvents(text));
 
     /// <summary>Jepsen's long-fork test calls its transactions read and write.</summary>
-    private static bool IsAboutTransaction(RecordedEvent recorded) =>
-        FunctionNames.Name(recorded.Function) == FunctionNames.Transaction || IsTransaction(recorded.Value);
+    private static bool IsAboutTransaction(RecordedEvent logEvent) =>
+        FunctionNames.Name(logEvent.Function) == FunctionNames.Transaction || IsTransaction(logEvent.Value);
 
-    private static EventPairs.Pair Alone(RecordedEvent result) => result.Type != EventType.Invoke
+    private static EventPairs.Pair PairWithItself(RecordedEvent result) => result.Type != EventType.Invoke
         ? new(result, 0) { Returned = 0, End = result }
         : throw new HistoryFormatException(
             result.Line, "this is a call, but the first result had none; give every transaction its invoke, or none.");
@@ -75,41 +75,41 @@ internal static class TransactionEvents
             throw new HistoryFormatException(end.Line,
                 $"this result does not repeat the operations of its call in line {pair.Call.Line}; only the values of reads may differ.");
 
-        List<(TransactionFunction Function, string Key, string? Value)>? Steps(RecordedEvent recorded) =>
-            recorded.Value is not { Kind: DatumKind.List, Items: { } items } ? null :
+        List<(TransactionFunction Function, string Key, string? Value)>? Steps(RecordedEvent logEvent) =>
+            logEvent.Value is not { Kind: DatumKind.List, Items: { } items } ? null :
             [
-                .. items.Select(item => Operation(item, recorded.Line))
+                .. items.Select(item => ParseOperation(item, logEvent.Line))
                     .Where(step => isOk || step.Function != TransactionFunction.Read)
                     .Select(step =>
                         (step.Function, step.Key, step.Function == TransactionFunction.Read ? null : step.Value)),
             ];
     }
 
-    private static RecordedTransaction Transaction(EventPairs.Pair pair, int number)
+    private static RecordedTransaction ParseTransaction(EventPairs.Pair pair, int number)
     {
         if ((pair.Call.Key ?? pair.End?.Key) is not null)
             throw new HistoryFormatException(
                 pair.Call.Line, "a transaction has no member 'key'; name the keys in its operations, [[:r :x 1]].");
         CheckAnswer(pair);
-        var told = pair.End is { Value.IsNil: false } end ? end : pair.Call;
+        var source = pair.End is { Value.IsNil: false } end ? end : pair.Call;
         var outcome = pair.End?.Type switch
         {
             EventType.Ok => TransactionOutcome.Committed,
             EventType.Fail => TransactionOutcome.Aborted,
             _ => TransactionOutcome.Unknown,
         };
-        if (told.Value is not { Kind: DatumKind.List, Items: { } items })
-            throw new HistoryFormatException(told.Line,
+        if (source.Value is not { Kind: DatumKind.List, Items: { } items })
+            throw new HistoryFormatException(source.Line,
                 "the value of a transaction is a list of its operations, [[:r :x 1] [:w :x 2] [:append :y 3]].");
         // Logs often omit the reads of a transaction that did not commit, so nil means unknown
         // there.
-        var operations = Array.ConvertAll(items, item => Operation(item, told.Line));
+        var operations = Array.ConvertAll(items, item => ParseOperation(item, source.Line));
         foreach (var (item, operation) in items.Zip(operations))
         {
             var needsValue = outcome == TransactionOutcome.Committed || operation.Function != TransactionFunction.Read;
             if (needsValue && item.Items!.Length < 3)
                 throw new HistoryFormatException(
-                    told.Line, $"'{Texts.Shown(item.ToText())}' has no value; write one, or nil for nothing.");
+                    source.Line, $"'{Texts.Shown(item.ToText())}' has no value; write one, or nil for nothing.");
         }
 
         if (outcome != TransactionOutcome.Committed)
@@ -132,7 +132,7 @@ internal static class TransactionEvents
         item is { Kind: DatumKind.List, Items: [var name, { IsNil: false }, ..] and { Length: <= 3 } }
             && name.Kind is DatumKind.Keyword or DatumKind.Quoted && Function(name.Text) is not null;
 
-    private static TransactionOperation Operation(Datum item, int line)
+    private static TransactionOperation ParseOperation(Datum item, int line)
     {
         if (!IsOperation(item))
             throw new HistoryFormatException(line,

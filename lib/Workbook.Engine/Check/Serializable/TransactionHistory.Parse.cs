@@ -17,7 +17,7 @@ public sealed partial class TransactionHistory
     {
         ArgumentNullException.ThrowIfNull(text);
         if (text.StartsWith('\uFEFF')) text = text[1..];
-        var history = TransactionLine.Looks(text) ? TransactionLine.Read(text) : TransactionEvents.Read(text);
+        var history = TransactionLine.CanParse(text) ? TransactionLine.Read(text) : TransactionEvents.Read(text);
         return history.Transactions.Count > 0 ? history
             : throw new HistoryFormatException(
                 1, "there is no transaction here; one is written T1 0-8: r x 10, w x 11, or as an event with :f :txn.");
@@ -32,11 +32,11 @@ public sealed partial class TransactionHistory
     {
         ArgumentNullException.ThrowIfNull(text);
         text = text.TrimStart('\uFEFF');
-        var kept = transactions.ToHashSet();
-        return TransactionLine.Looks(text)
-            ? TransactionLine.Excerpt(text, kept.Select(transaction => transaction.Line).ToHashSet().Contains)
+        var keptTransactions = transactions.ToHashSet();
+        return TransactionLine.CanParse(text)
+            ? TransactionLine.CopyExcerpt(text, keptTransactions.Select(transaction => transaction.Line).ToHashSet().Contains)
             : Check.Excerpt.OfEvents(
-                text, TransactionEvents.Pairs(text), number => kept.Contains(Transactions[number]));
+                text, TransactionEvents.ReadPairs(text), number => keptTransactions.Contains(Transactions[number]));
     }
 
     /// <summary>
@@ -44,11 +44,11 @@ public sealed partial class TransactionHistory
     /// <see cref="History.Parse(string)"/> reads.
     /// </summary>
     /// <exception cref="HistoryFormatException">It is neither.</exception>
-    public static bool LooksTransactional(string text) => TransactionLine.Looks(text) || TransactionEvents.Looks(text);
+    public static bool LooksTransactional(string text) => TransactionLine.CanParse(text) || TransactionEvents.CanParse(text);
 
     internal static TransactionHistory Of(
         List<RecordedTransaction> transactions, Dictionary<string, string> initially, string? others, bool isInTicks) =>
-        Flaw(transactions) is { } flaw ? throw new HistoryFormatException(transactions[flaw.Index].Line, flaw.Message)
+        FindError(transactions) is { } flaw ? throw new HistoryFormatException(transactions[flaw.Index].Line, flaw.Message)
             : new(transactions) { Initially = initially, InitialValue = others, IsInTicks = isInTicks };
 
     /// <summary>One line per transaction, which <see cref="Parse"/> reads back.</summary>
@@ -71,9 +71,9 @@ public sealed partial class TransactionHistory
             text.Append(Texts.Quoted(transaction.Name))
                 .Append(client)
                 .Append(' ')
-                .Append(Time(transaction.Invoked))
+                .Append(FormatTime(transaction.Invoked))
                 .Append('-')
-                .Append(transaction.Returned == Operation.Never ? "" : Time(transaction.Returned))
+                .Append(transaction.Returned == Operation.Never ? "" : FormatTime(transaction.Returned))
                 .Append(": ")
                 .AppendJoin(", ", transaction.Operations)
                 .Append(transaction.Ending)
@@ -82,7 +82,7 @@ public sealed partial class TransactionHistory
 
         return text.ToString();
 
-        string Time(long time) => (IsInTicks ? time / (decimal)TimeSpan.TicksPerMillisecond : time)
+        string FormatTime(long time) => (IsInTicks ? time / (decimal)TimeSpan.TicksPerMillisecond : time)
             .ToString("0.####", CultureInfo.InvariantCulture);
     }
 }

@@ -17,7 +17,7 @@ public sealed partial class TransactionHistory
     public TransactionHistory(IEnumerable<RecordedTransaction> transactions)
         : this([.. transactions])
     {
-        if (Flaw(Transactions) is { } flaw) throw new ArgumentException(flaw.Message, nameof(transactions));
+        if (FindError(Transactions) is { } error) throw new ArgumentException(error.Message, nameof(transactions));
     }
 
     /// <summary>
@@ -50,24 +50,24 @@ public sealed partial class TransactionHistory
     {
         try
         {
-            var (initially, others) = TransactionLine.ReadInitially(values, InitialValue);
-            return new([.. Transactions]) { Initially = initially, InitialValue = others, IsInTicks = IsInTicks };
+            var (initially, defaultValue) = TransactionLine.ReadInitially(values, InitialValue);
+            return new([.. Transactions]) { Initially = initially, InitialValue = defaultValue, IsInTicks = IsInTicks };
         }
-        catch (HistoryFormatException wrong)
+        catch (HistoryFormatException exception)
         {
             throw new ArgumentException(
-                $"'{values}' does not say what registers held; write 0, or x 10, y 10.", nameof(values), wrong);
+                $"'{values}' does not say what registers held; write 0, or x 10, y 10.", nameof(values), exception);
         }
     }
 
     /// <summary>Some of the transactions alone.</summary>
-    internal TransactionHistory Only(IEnumerable<RecordedTransaction> transactions) =>
+    internal TransactionHistory WithTransactions(IEnumerable<RecordedTransaction> transactions) =>
         new([.. transactions]) { Initially = Initially, InitialValue = InitialValue, IsInTicks = IsInTicks };
 
     internal string? Initial(string key) => Initially.GetValueOrDefault(key, InitialValue!);
 
     /// <summary>The prefix <c>line N: </c> for a sentence about a transaction.</summary>
-    internal string Where(int transaction) =>
+    internal string FormatLinePrefix(int transaction) =>
         Transactions[transaction].Line is > 0 and var line
             ? string.Create(CultureInfo.InvariantCulture, $"line {line}: ")
             : "";
@@ -75,35 +75,35 @@ public sealed partial class TransactionHistory
     /// <summary>
     /// A point in time, as sentences name it: <c>8 ms</c>, or <c>8</c> where times are counts.
     /// </summary>
-    internal string Moment(long time) => !IsInTicks ? time.ToString(CultureInfo.InvariantCulture)
+    internal string FormatMoment(long time) => !IsInTicks ? time.ToString(CultureInfo.InvariantCulture)
         : time is > 0 and < TimeSpan.TicksPerMillisecond ? Words.Time(TimeSpan.FromTicks(time))
         : (time / (double)1.Milliseconds().Ticks).ToString("#,0.####", CultureInfo.InvariantCulture) + " ms";
 
     /// <summary>Finds the first flaw in a list of transactions; null if there is none.</summary>
-    internal static HistoryError? Flaw(IReadOnlyList<RecordedTransaction> transactions)
+    internal static HistoryError? FindError(IReadOnlyList<RecordedTransaction> transactions)
     {
         var names = new HashSet<string>(transactions.Count);
         for (var index = 0; index < transactions.Count; index++)
         {
-            if (FlawOf(transactions[index], names) is { } sentence) return new(index, sentence);
+            if (DescribeError(transactions[index], names) is { } sentence) return new(index, sentence);
         }
 
-        var last = new Dictionary<string, RecordedTransaction>();
+        var lastByClient = new Dictionary<string, RecordedTransaction>();
         foreach (var (index, next) in transactions.Index()
             .OrderBy(indexed => indexed.Item.Invoked)
             .ThenBy(indexed => indexed.Item.Returned))
         {
-            if (last.TryGetValue(next.Client, out var before) && before.Returned > next.Invoked)
+            if (lastByClient.TryGetValue(next.Client, out var before) && before.Returned > next.Invoked)
                 return new(index, $"Client {next.Client} begins {next.Name} while its {before.Name} is still open: "
                     + "a client has one transaction at a time, so give each thread a name of its own, or say when the client gave up.");
 
-            last[next.Client] = next;
+            lastByClient[next.Client] = next;
         }
 
         return null;
     }
 
-    private static string? FlawOf(RecordedTransaction transaction, HashSet<string> names) => transaction switch
+    private static string? DescribeError(RecordedTransaction transaction, HashSet<string> names) => transaction switch
     {
         { Name: null or "" or TransactionOperation.Initially } =>
             $"A transaction cannot be named '{transaction.Name}': give it a name of its own.",

@@ -17,9 +17,9 @@ public sealed class TransactionRecorder(Func<Instant>? now = null)
 {
     private readonly Lock _gate = new();
     private readonly List<Open> _transactions = [];
-    private readonly Dictionary<string, Open> _open = [];
-    private readonly Dictionary<string, string> _initially = [];
-    private long _last = -1;
+    private readonly Dictionary<string, Open> _openByClient = [];
+    private readonly Dictionary<string, string> _initialValues = [];
+    private long _lastTimestamp = -1;
 
     /// <summary>
     /// A recorder for clients in a run: it takes the run's time, and a machine that crashes ends
@@ -33,8 +33,8 @@ public sealed class TransactionRecorder(Func<Instant>? now = null)
     /// <summary>Sets a register's initial value; the default is 0. Lists begin empty.</summary>
     public void Initially(string key, string value)
     {
-        using var held = _gate.EnterScope();
-        _initially[key] = value;
+        using var lockScope = _gate.EnterScope();
+        _initialValues[key] = value;
     }
 
     /// <summary>A client begins a transaction.</summary>
@@ -44,8 +44,8 @@ public sealed class TransactionRecorder(Func<Instant>? now = null)
     /// <exception cref="ArgumentException">The client has a transaction open already.</exception>
     public Open Begin(string client, string? name = null)
     {
-        using var held = _gate.EnterScope();
-        if (_open.TryGetValue(client, out var open))
+        using var lockScope = _gate.EnterScope();
+        if (_openByClient.TryGetValue(client, out var open))
         {
             throw new ArgumentException(
                 $"Client {client} begins a transaction while its {open.Name} is still open: "
@@ -55,12 +55,12 @@ public sealed class TransactionRecorder(Func<Instant>? now = null)
 
         var begun = new Open(
             this,
-            new(name ?? string.Create(CultureInfo.InvariantCulture, $"T{Count + 1}"), client, Tick(), Operation.Never)
+            new(name ?? string.Create(CultureInfo.InvariantCulture, $"T{Count + 1}"), client, TakeTimestamp(), Operation.Never)
             {
                 Outcome = TransactionOutcome.Unknown,
             });
         _transactions.Add(begun);
-        _open.Add(client, begun);
+        _openByClient.Add(client, begun);
         return begun;
     }
 
@@ -70,8 +70,8 @@ public sealed class TransactionRecorder(Func<Instant>? now = null)
     /// </summary>
     public string UnusedClientName(string machine)
     {
-        using var held = _gate.EnterScope();
-        return ProgramName.FindUnused(machine, _open.ContainsKey);
+        using var lockScope = _gate.EnterScope();
+        return ProgramName.FindUnused(machine, _openByClient.ContainsKey);
     }
 
     /// <summary>
@@ -80,8 +80,8 @@ public sealed class TransactionRecorder(Func<Instant>? now = null)
     /// </summary>
     public void GiveUp(string client)
     {
-        using var held = _gate.EnterScope();
-        foreach (var name in _open.Keys.Where(name => ProgramName.IsOn(client, name)).ToList()) _open[name].GiveUp();
+        using var lockScope = _gate.EnterScope();
+        foreach (var name in _openByClient.Keys.Where(name => ProgramName.IsOn(client, name)).ToList()) _openByClient[name].GiveUp();
     }
 
     /// <summary>
@@ -90,15 +90,15 @@ public sealed class TransactionRecorder(Func<Instant>? now = null)
     /// <exception cref="ArgumentException">Two transactions were given one name.</exception>
     public TransactionHistory ToHistory()
     {
-        using var held = _gate.EnterScope();
+        using var lockScope = _gate.EnterScope();
         return new(_transactions.Select(transaction => transaction.ToTransaction()))
         {
-            Initially = new Dictionary<string, string>(_initially),
+            Initially = new Dictionary<string, string>(_initialValues),
             IsInTicks = now is not null,
         };
     }
 
-    private long Tick() => _last = Math.Max(now?.Invoke().Ticks ?? 0, _last + 1);
+    private long TakeTimestamp() => _lastTimestamp = Math.Max(now?.Invoke().Ticks ?? 0, _lastTimestamp + 1);
 
     /// <summary>
     /// An open transaction. After it commits, aborts or is given up, further calls change nothing.
@@ -153,24 +153,24 @@ public sealed class TransactionRecorder(Func<Instant>? now = null)
         /// <summary>A real transaction goes on after its client gave up, and may commit.</summary>
         internal void AddEvenIfLate(TransactionOperation operation)
         {
-            using var held = _recorder._gate.EnterScope();
+            using var lockScope = _recorder._gate.EnterScope();
             if (_transaction.Outcome == TransactionOutcome.Unknown) _operations.Add(operation);
         }
 
-        private bool IsOpen => _recorder._open.GetValueOrDefault(_transaction.Client) == this;
+        private bool IsOpen => _recorder._openByClient.GetValueOrDefault(_transaction.Client) == this;
 
         private void Add(TransactionOperation operation)
         {
-            using var held = _recorder._gate.EnterScope();
+            using var lockScope = _recorder._gate.EnterScope();
             if (IsOpen) _operations.Add(operation);
         }
 
         private void End(TransactionOutcome outcome)
         {
-            using var held = _recorder._gate.EnterScope();
+            using var lockScope = _recorder._gate.EnterScope();
             if (!IsOpen) return;
-            _recorder._open.Remove(_transaction.Client);
-            _transaction = _transaction with { Returned = _recorder.Tick(), Outcome = outcome };
+            _recorder._openByClient.Remove(_transaction.Client);
+            _transaction = _transaction with { Returned = _recorder.TakeTimestamp(), Outcome = outcome };
         }
     }
 }

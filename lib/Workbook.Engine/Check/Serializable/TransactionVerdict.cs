@@ -26,7 +26,7 @@ public sealed record Precedence(
 /// </summary>
 public abstract record TransactionVerdict : IDisplay
 {
-    private const int MaxNamed = 40;
+    private const int MaxListedSteps = 40;
 
     private protected TransactionVerdict(TransactionHistory history) => History = history;
 
@@ -53,7 +53,7 @@ public abstract record TransactionVerdict : IDisplay
     public string Anomaly { get; init; } = "";
 
     /// <summary>No: the anomaly in plain words, such as <c>An update of x is lost</c>.</summary>
-    public string Headline => Verdict == Verdict.No ? AnomalyWords.Headline(this, transaction => transaction.Name) : "";
+    public string Headline => Verdict == Verdict.No ? Anomalies.WriteHeadline(this, transaction => transaction.Name) : "";
 
     /// <summary>
     /// No: a cycle of constraints, as short as bounded effort can find; empty if the reason is not
@@ -77,7 +77,7 @@ public abstract record TransactionVerdict : IDisplay
     public bool IsUnsupported { get; init; }
 
     /// <summary>No: a value that was read and that nobody wrote, if that is the reason.</summary>
-    internal string? Nowhere { get; init; }
+    internal string? UnwrittenValue { get; init; }
 
     /// <summary>No: why the cycle is forbidden, where its steps do not show that.</summary>
     internal string? Conclusion { get; init; }
@@ -94,7 +94,7 @@ public abstract record TransactionVerdict : IDisplay
     internal abstract string Level { get; }
 
     /// <summary>Yes: the order in words; of a long order, its beginning.</summary>
-    internal virtual string Evidence => Shortened(Order.Select(transaction => transaction.Name), " ");
+    internal virtual string Evidence => FormatOrder(Order.Select(transaction => transaction.Name), " ");
 
     /// <summary>
     /// No: the fewest transactions with the same anomaly, to show to others.
@@ -109,7 +109,7 @@ public abstract record TransactionVerdict : IDisplay
         if (Verdict != Verdict.No) return [];
         var kept = History.Transactions.Reverse().ToList();
         var clock = new SearchClock((limits ?? new()).Time);
-        Thinning.Thin(kept, group => IsAlike(Of(History.Only(kept.Except(group)), limits)), clock.HasEnded);
+        Thinning.Thin(kept, group => IsAlike(CheckAtSameLevel(History.WithTransactions(kept.Except(group)), limits)), clock.HasEnded);
         return kept;
 
         // Without its writer a value is read that nobody wrote, which is another anomaly, or
@@ -126,13 +126,13 @@ public abstract record TransactionVerdict : IDisplay
     public string? PossibleStart(SearchLimits? limits = null)
     {
         // If somebody also writes the value, nobody can say which of the two was read.
-        if (Nowhere is null || History.Transactions.Any(transaction => transaction.Operations.Any(operation =>
-            operation.Function == TransactionFunction.Write && operation.Value == Nowhere)))
+        if (UnwrittenValue is null || History.Transactions.Any(transaction => transaction.Operations.Any(operation =>
+            operation.Function == TransactionFunction.Write && operation.Value == UnwrittenValue)))
         {
             return null;
         }
 
-        return Of(History.StartingAt(Texts.Quoted(Nowhere)), limits).Verdict == Verdict.Yes ? Nowhere : null;
+        return CheckAtSameLevel(History.StartingAt(Texts.Quoted(UnwrittenValue)), limits).Verdict == Verdict.Yes ? UnwrittenValue : null;
     }
 
     /// <summary>
@@ -154,9 +154,9 @@ public abstract record TransactionVerdict : IDisplay
     };
 
     /// <summary>The verdict on another history, at the same level.</summary>
-    private protected abstract TransactionVerdict Of(TransactionHistory other, SearchLimits? limits);
+    private protected abstract TransactionVerdict CheckAtSameLevel(TransactionHistory other, SearchLimits? limits);
 
-    private protected string Shortened(IEnumerable<string> steps, string separator) =>
-        string.Join(separator, steps.Take(MaxNamed))
-        + (steps.Skip(MaxNamed).Any() ? $" … ({Words.Count(Order.Count, "transaction")})" : "");
+    private protected string FormatOrder(IEnumerable<string> steps, string separator) =>
+        string.Join(separator, steps.Take(MaxListedSteps))
+        + (steps.Skip(MaxListedSteps).Any() ? $" … ({Words.Count(Order.Count, "transaction")})" : "");
 }

@@ -40,22 +40,22 @@ internal sealed class SnapshotCheck(SnapshotIsolation undecided, SearchLimits li
     protected override bool HasSnapshots => true;
 
     // The graph leaves the order of a lost update's two writes open, so it has no cycle for them.
-    protected override bool IsRefuted(Precedences known, PrecedenceGraph graph, PrecedenceKind time) =>
-        known.LostUpdate is not null || Points(graph).HasCircle(Data | time);
+    protected override bool IsRefuted(Dependencies known, PrecedenceGraph graph, PrecedenceKind time) =>
+        known.LostUpdate is not null || Points(graph).HasCycle(DataEdges | time);
 
-    protected override SerialOrder Search(Precedences known, SearchLimits limits) => new(
+    protected override SerialOrderSearch CreateSearch(Dependencies known, SearchLimits limits) => new(
         Points(known.Graph),
-        known.Reigns.ConvertAll(reign =>
-            new Reign(reign.Key, Commit(reign.Head), Commit(reign.Last), [.. reign.Members.Select(Start)])
+        known.Chains.ConvertAll(reign =>
+            new VersionChain(reign.Key, Commit(reign.Head), Commit(reign.LastWriter), [.. reign.Members.Select(Start)])
             {
                 Start = Start(reign.Head),
             }),
         limits);
 
-    protected override SnapshotIsolation WithOrder(SnapshotIsolation yes, Precedences known, IEnumerable<int> points)
+    protected override SnapshotIsolation WithOrder(SnapshotIsolation yes, Dependencies known, IEnumerable<int> points)
     {
         List<SnapshotStep> steps =
-            [.. points.Select(point => new SnapshotStep(known.Transaction(point / 2), IsCommit: point % 2 == 1))];
+            [.. points.Select(point => new SnapshotStep(known.TransactionAt(point / 2), IsCommit: point % 2 == 1))];
         return yes with
         {
             Steps = steps,
@@ -63,31 +63,31 @@ internal sealed class SnapshotCheck(SnapshotIsolation undecided, SearchLimits li
         };
     }
 
-    protected override Edge Between(Edge supposed) => supposed with { From = supposed.From / 2, To = supposed.To / 2 };
+    protected override Edge ToTransactionEdge(Edge supposed) => supposed with { From = supposed.From / 2, To = supposed.To / 2 };
 
-    protected override Anomaly WithLostUpdate(Readings readings, List<Edge> cycle) =>
+    protected override Anomaly ClassifyLostUpdate(ReadsFrom readings, List<Edge> cycle) =>
         new("lost update", "", cycle, FirstCommitterWins(readings, cycle[0].Key));
 
     /// <summary>
     /// If two writers of one record miss each other, neither order of their writes works. That is
     /// easier to understand than a cycle through one of those orders.
     /// </summary>
-    protected override Anomaly WithOneMiss(Precedences known, Readings readings, List<Edge> cycle) =>
-        cycle is [{ IsSupposed: false } miss, { Because: Write } write]
+    protected override Anomaly ClassifyGSingle(Dependencies known, ReadsFrom readings, List<Edge> cycle) =>
+        cycle is [{ IsAssumed: false } miss, { Kind: WriteWrite } write]
         && Miss(known.Graph, write.From, write.To) is { } back
             ? new("write conflict", "", [miss, back], FirstCommitterWins(readings, write.Key))
-            : base.WithOneMiss(known, readings, cycle);
+            : base.ClassifyGSingle(known, readings, cycle);
 
-    protected override Anomaly WithSeveralMisses(PrecedenceGraph graph, PrecedenceKind time)
+    protected override Anomaly FindG2Cycle(PrecedenceGraph graph, PrecedenceKind time)
     {
-        var points = new Circles(Points(graph)).Shortest(Overwrite, Data | time, true)!;
-        var cycle = points.ConvertAll(Between).FindAll(edge => edge.From != edge.To);
-        return cycle.Select(edge => edge.Because).ToList() switch
+        var points = new CycleFinder(Points(graph)).FindShortest(ReadWrite, DataEdges | time, true)!;
+        var cycle = points.ConvertAll(ToTransactionEdge).FindAll(edge => edge.From != edge.To);
+        return cycle.Select(edge => edge.Kind).ToList() switch
         {
-            [Overwrite, Read, Overwrite, Read] => new("G-nonadjacent", "long fork", cycle),
+            [ReadWrite, WriteRead, ReadWrite, WriteRead] => new("G-nonadjacent", "long fork", cycle),
 
             // In a huge graph, the search for a cycle with one miss may have given up.
-            var kinds when kinds.Count(kind => kind == Overwrite) == 1 => new("G-single", "read skew", cycle),
+            var kinds when kinds.Count(kind => kind == ReadWrite) == 1 => new("G-single", "read skew", cycle),
             _ => new("G-nonadjacent", "", cycle),
         };
     }
@@ -99,32 +99,32 @@ internal sealed class SnapshotCheck(SnapshotIsolation undecided, SearchLimits li
     /// <summary>The same constraints, between starts and commits.</summary>
     private static PrecedenceGraph Points(PrecedenceGraph graph)
     {
-        var points = new PrecedenceGraph(2 * graph.Transactions);
-        for (var node = 0; node < graph.Nodes; node++)
+        var points = new PrecedenceGraph(2 * graph.TransactionCount);
+        for (var node = 0; node < graph.NodeCount; node++)
         {
             // A transaction starts before it commits. Any kind but a miss would do for that edge.
             if (graph.IsJunction(node)) points.AddJunction();
-            else points.Add(Start(node), Commit(node), Write, -1);
-            foreach (var edge in graph.From(node))
+            else points.Add(Start(node), Commit(node), WriteWrite, -1);
+            foreach (var edge in graph.EdgesFrom(node))
             {
-                var isMiss = edge.Because == Overwrite;
+                var isMiss = edge.Kind == ReadWrite;
                 points.Add(edge with { From = Point(edge.From, !isMiss), To = Point(edge.To, isMiss) });
             }
         }
 
-        points.Sort();
+        points.SortEdges();
         return points;
 
         int Point(int node, bool isCommit) =>
-            graph.IsJunction(node) ? graph.Transactions + node : isCommit ? Commit(node) : Start(node);
+            graph.IsJunction(node) ? graph.TransactionCount + node : isCommit ? Commit(node) : Start(node);
     }
 
     /// <summary>The step by which a reader misses a writer; null if there is none.</summary>
     private static Edge? Miss(PrecedenceGraph graph, int reader, int writer)
     {
-        foreach (var edge in graph.From(reader))
+        foreach (var edge in graph.EdgesFrom(reader))
         {
-            if (edge.Because != Overwrite) continue;
+            if (edge.Kind != ReadWrite) continue;
             if (edge.To == writer || (graph.IsJunction(edge.To) && Miss(graph, edge.To, writer) is not null))
                 return edge with { To = writer };
         }
@@ -132,6 +132,6 @@ internal sealed class SnapshotCheck(SnapshotIsolation undecided, SearchLimits li
         return null;
     }
 
-    private static string FirstCommitterWins(Readings readings, int key) =>
+    private static string FirstCommitterWins(ReadsFrom readings, int key) =>
         $"So the two overlap, and both write {readings.Records[key].Name}. Only the first of them may commit.";
 }

@@ -32,7 +32,7 @@ public sealed record SnapshotIsolation : TransactionVerdict
 
     internal override string Level => IsStrong ? "strongly snapshot-isolated" : "snapshot-isolated";
 
-    internal override string Evidence => Shortened(Steps.Select(step => step.ToString()), ", ");
+    internal override string Evidence => FormatOrder(Steps.Select(step => step.ToString()), ", ");
 
     /// <summary>
     /// For a yes, the transactions from their starts to their commits. For a no, the transactions
@@ -41,6 +41,6 @@ public sealed record SnapshotIsolation : TransactionVerdict
     public override ClientTimeline Drawing() =>
         Verdict == Verdict.Yes ? TransactionPicture.OfSteps(this) : base.Drawing();
 
-    private protected override TransactionVerdict Of(TransactionHistory other, SearchLimits? limits) =>
+    private protected override TransactionVerdict CheckAtSameLevel(TransactionHistory other, SearchLimits? limits) =>
         IsStrong ? other.IsStronglySnapshotIsolated(limits) : other.IsSnapshotIsolated(limits);
 }

@@ -4,18 +4,18 @@ namespace Workbook.Check;
 /// A transaction's access to one record, as others can see it: the version that it read, and
 /// whether it wrote a new one.
 /// </summary>
-internal record struct Touch(int Transaction, int Key)
+internal record struct RecordAccess(int Transaction, int Key)
 {
     /// <summary>It read nothing that was there before its own writes.</summary>
-    public const int Nothing = -2;
+    public const int NoVersion = -2;
 
     /// <summary>It read what was there before all transactions.</summary>
-    public const int Beginning = -1;
+    public const int InitialVersion = -1;
 
     /// <summary>
     /// The version that it read: the writer for a register, or the length for a list.
     /// </summary>
-    public int Read { get; set; } = Nothing;
+    public int VersionRead { get; set; } = NoVersion;
 
     public bool Writes { get; set; }
 }
@@ -23,7 +23,7 @@ internal record struct Touch(int Transaction, int Key)
 /// <summary>
 /// A register or a list, and what the transaction that is being looked at has done with it so far.
 /// </summary>
-internal sealed class Record(string name)
+internal sealed class RecordState(string name)
 {
     public string Name => name;
 
@@ -36,22 +36,22 @@ internal sealed class Record(string name)
     public bool IsList => ListUser >= 0;
 
     /// <summary>The transaction that is being looked at.</summary>
-    public int Transaction { get; set; } = -1;
+    public int CurrentTransaction { get; set; } = -1;
 
-    /// <summary>The number of its <see cref="Touch"/>.</summary>
-    public int Touch { get; set; }
+    /// <summary>The number of its <see cref="AccessIndex"/>.</summary>
+    public int AccessIndex { get; set; }
 
     /// <summary>The value that it must see if it reads the register again.</summary>
-    public TransactionOperation? Known { get; set; }
+    public TransactionOperation? LastOperation { get; set; }
 
     /// <summary>The list's length when it last read it; -1 before that.</summary>
-    public int KnownLength { get; set; }
+    public int LastReadLength { get; set; }
 
     /// <summary>The elements that it has appended since.</summary>
-    public List<string?> Own { get; } = [];
+    public List<string?> OwnAppends { get; } = [];
 
     /// <summary>The longest list that anybody read. All others are prefixes of it.</summary>
-    public string[] Longest { get; set; } = [];
+    public string[] LongestList { get; set; } = [];
 
     /// <summary>The transaction that read the longest list.</summary>
     public int LongestReader { get; set; }
@@ -59,13 +59,13 @@ internal sealed class Record(string name)
     /// <summary>The transaction that appended each of its elements.</summary>
     public List<int> Writers { get; } = [];
 
-    public void Meet(int transaction, int touch)
+    public void BeginTransaction(int transaction, int accessIndex)
     {
-        Transaction = transaction;
-        Touch = touch;
-        Known = null;
-        KnownLength = -1;
-        Own.Clear();
+        CurrentTransaction = transaction;
+        AccessIndex = accessIndex;
+        LastOperation = null;
+        LastReadLength = -1;
+        OwnAppends.Clear();
     }
 }
 
@@ -82,7 +82,7 @@ internal record struct Writers
     /// <summary>
     /// The place of the value in the list, from 1 on; 0 as long as nobody read it there.
     /// </summary>
-    public int Place { get; set; }
+    public int ListPosition { get; set; }
 
     public void Add(int transaction)
     {
@@ -92,13 +92,13 @@ internal record struct Writers
     }
 
     /// <summary>Whether the transaction is known to be among them.</summary>
-    public readonly bool Has(int transaction) =>
+    public readonly bool Contains(int transaction) =>
         (Count > 0 && First == transaction) || (Count > 1 && Second == transaction);
 
     /// <summary>
     /// The number of writers other than the reader, and one of them. The reader can't have read its
     /// own later write.
     /// </summary>
-    public readonly (int Count, int One) Except(int reader) =>
-        !Has(reader) ? (Count, First) : (Count - 1, First == reader ? Second : First);
+    public readonly (int Count, int One) CountOthers(int reader) =>
+        !Contains(reader) ? (Count, First) : (Count - 1, First == reader ? Second : First);
 }
