@@ -34,53 +34,53 @@ public sealed partial class TransactionHistory
 /// the start before it. So the points have a cycle exactly if the transactions have one without two
 /// misses in a row (Cerone and Gotsman 2016).
 /// </remarks>
-internal sealed class SnapshotCheck(SnapshotIsolation undecided, SearchLimits limits)
-    : TransactionCheck<SnapshotIsolation>(undecided, limits)
+internal sealed class SnapshotCheck(SnapshotIsolation blankVerdict, SearchLimits limits)
+    : TransactionCheck<SnapshotIsolation>(blankVerdict, limits)
 {
     protected override bool HasSnapshots => true;
 
     // The graph leaves the order of a lost update's two writes open, so it has no cycle for them.
-    protected override bool IsRefuted(Dependencies known, PrecedenceGraph graph, PrecedenceKind time) =>
-        known.LostUpdate is not null || Points(graph).HasCycle(DataEdges | time);
+    protected override bool IsRefuted(Dependencies dependencies, PrecedenceGraph graph, PrecedenceKind timeEdges) =>
+        dependencies.LostUpdate is not null || SplitIntoPoints(graph).HasCycle(DataEdges | timeEdges);
 
-    protected override SerialOrderSearch CreateSearch(Dependencies known, SearchLimits limits) => new(
-        Points(known.Graph),
-        known.Chains.ConvertAll(reign =>
-            new VersionChain(reign.Key, Commit(reign.Head), Commit(reign.LastWriter), [.. reign.Members.Select(Start)])
+    protected override SerialOrderSearch CreateSearch(Dependencies dependencies, SearchLimits limits) => new(
+        SplitIntoPoints(dependencies.Graph),
+        dependencies.Chains.ConvertAll(reign =>
+            new VersionChain(reign.Key, CommitOf(reign.Head), CommitOf(reign.LastWriter), [.. reign.Members.Select(StartOf)])
             {
-                Start = Start(reign.Head),
+                Start = StartOf(reign.Head),
             }),
         limits);
 
-    protected override SnapshotIsolation WithOrder(SnapshotIsolation yes, Dependencies known, IEnumerable<int> points)
+    protected override SnapshotIsolation WithOrder(SnapshotIsolation verdict, Dependencies dependencies, IEnumerable<int> points)
     {
         List<SnapshotStep> steps =
-            [.. points.Select(point => new SnapshotStep(known.TransactionAt(point / 2), IsCommit: point % 2 == 1))];
-        return yes with
+            [.. points.Select(point => new SnapshotStep(dependencies.TransactionAt(point / 2), IsCommit: point % 2 == 1))];
+        return verdict with
         {
             Steps = steps,
             Order = [.. steps.Where(step => step.IsCommit).Select(step => step.Transaction)],
         };
     }
 
-    protected override Edge ToTransactionEdge(Edge supposed) => supposed with { From = supposed.From / 2, To = supposed.To / 2 };
+    protected override Edge ToTransactionEdge(Edge edge) => edge with { From = edge.From / 2, To = edge.To / 2 };
 
-    protected override Anomaly ClassifyLostUpdate(ReadsFrom readings, List<Edge> cycle) =>
-        new("lost update", "", cycle, FirstCommitterWins(readings, cycle[0].Key));
+    protected override Anomaly ClassifyLostUpdate(ReadsFrom readsFrom, List<Edge> cycle) =>
+        new("lost update", "", cycle, ExplainFirstCommitterWins(readsFrom, cycle[0].Key));
 
     /// <summary>
     /// If two writers of one record miss each other, neither order of their writes works. That is
     /// easier to understand than a cycle through one of those orders.
     /// </summary>
-    protected override Anomaly ClassifyGSingle(Dependencies known, ReadsFrom readings, List<Edge> cycle) =>
+    protected override Anomaly ClassifyGSingle(Dependencies dependencies, ReadsFrom readsFrom, List<Edge> cycle) =>
         cycle is [{ IsAssumed: false } miss, { Kind: WriteWrite } write]
-        && Miss(known.Graph, write.From, write.To) is { } back
-            ? new("write conflict", "", [miss, back], FirstCommitterWins(readings, write.Key))
-            : base.ClassifyGSingle(known, readings, cycle);
+        && FindAntiDependency(dependencies.Graph, write.From, write.To) is { } back
+            ? new("write conflict", "", [miss, back], ExplainFirstCommitterWins(readsFrom, write.Key))
+            : base.ClassifyGSingle(dependencies, readsFrom, cycle);
 
-    protected override Anomaly FindG2Cycle(PrecedenceGraph graph, PrecedenceKind time)
+    protected override Anomaly FindG2Cycle(PrecedenceGraph graph, PrecedenceKind timeEdges)
     {
-        var points = new CycleFinder(Points(graph)).FindShortest(ReadWrite, DataEdges | time, true)!;
+        var points = new CycleFinder(SplitIntoPoints(graph)).FindShortest(ReadWrite, DataEdges | timeEdges, true)!;
         var cycle = points.ConvertAll(ToTransactionEdge).FindAll(edge => edge.From != edge.To);
         return cycle.Select(edge => edge.Kind).ToList() switch
         {
@@ -92,46 +92,46 @@ internal sealed class SnapshotCheck(SnapshotIsolation undecided, SearchLimits li
         };
     }
 
-    private static int Start(int transaction) => 2 * transaction;
+    private static int StartOf(int transaction) => 2 * transaction;
 
-    private static int Commit(int transaction) => (2 * transaction) + 1;
+    private static int CommitOf(int transaction) => (2 * transaction) + 1;
 
     /// <summary>The same constraints, between starts and commits.</summary>
-    private static PrecedenceGraph Points(PrecedenceGraph graph)
+    private static PrecedenceGraph SplitIntoPoints(PrecedenceGraph graph)
     {
         var points = new PrecedenceGraph(2 * graph.TransactionCount);
         for (var node = 0; node < graph.NodeCount; node++)
         {
             // A transaction starts before it commits. Any kind but a miss would do for that edge.
             if (graph.IsJunction(node)) points.AddJunction();
-            else points.Add(Start(node), Commit(node), WriteWrite, -1);
+            else points.Add(StartOf(node), CommitOf(node), WriteWrite, -1);
             foreach (var edge in graph.EdgesFrom(node))
             {
                 var isMiss = edge.Kind == ReadWrite;
-                points.Add(edge with { From = Point(edge.From, !isMiss), To = Point(edge.To, isMiss) });
+                points.Add(edge with { From = PointOf(edge.From, !isMiss), To = PointOf(edge.To, isMiss) });
             }
         }
 
         points.SortEdges();
         return points;
 
-        int Point(int node, bool isCommit) =>
-            graph.IsJunction(node) ? graph.TransactionCount + node : isCommit ? Commit(node) : Start(node);
+        int PointOf(int node, bool isCommit) =>
+            graph.IsJunction(node) ? graph.TransactionCount + node : isCommit ? CommitOf(node) : StartOf(node);
     }
 
     /// <summary>The step by which a reader misses a writer; null if there is none.</summary>
-    private static Edge? Miss(PrecedenceGraph graph, int reader, int writer)
+    private static Edge? FindAntiDependency(PrecedenceGraph graph, int reader, int writer)
     {
         foreach (var edge in graph.EdgesFrom(reader))
         {
             if (edge.Kind != ReadWrite) continue;
-            if (edge.To == writer || (graph.IsJunction(edge.To) && Miss(graph, edge.To, writer) is not null))
+            if (edge.To == writer || (graph.IsJunction(edge.To) && FindAntiDependency(graph, edge.To, writer) is not null))
                 return edge with { To = writer };
         }
 
         return null;
     }
 
-    private static string FirstCommitterWins(ReadsFrom readings, int key) =>
-        $"So the two overlap, and both write {readings.Records[key].Name}. Only the first of them may commit.";
+    private static string ExplainFirstCommitterWins(ReadsFrom readsFrom, int key) =>
+        $"So the two overlap, and both write {readsFrom.Records[key].Name}. Only the first of them may commit.";
 }
