@@ -110,11 +110,11 @@ internal sealed class JsonObjectReader
         {
             var name = ReadString(ref reader);
             reader.Read();
-            members.Add((name, Value(ref reader)));
+            members.Add((name, ReadValue(ref reader)));
         }
     }
 
-    private Datum Value(ref Utf8JsonReader reader)
+    private Datum ReadValue(ref Utf8JsonReader reader)
     {
         switch (reader.TokenType)
         {
@@ -133,7 +133,7 @@ internal sealed class JsonObjectReader
         {
             items.Add(reader.TokenType == JsonTokenType.PropertyName
                 ? new(DatumKind.Quoted, ReadString(ref reader))
-                : Value(ref reader));
+                : ReadValue(ref reader));
         }
 
         return new(isMap ? DatumKind.Map : DatumKind.List, "", [.. items]);

@@ -6,7 +6,7 @@ namespace Workbook.Check;
 /// <summary>
 /// Reads two kinds of JSON: one object per event, with the same members as EDN (<c>process</c>,
 /// <c>type</c>, <c>f</c>, <c>value</c>, <c>key</c>), or one object per operation, with the members
-/// of <see cref="Operation"/>.
+/// of <see cref="ParseOperation"/>.
 /// </summary>
 internal static class JsonOperations
 {
@@ -35,7 +35,7 @@ internal static class JsonOperations
     {
         var json = new JsonObjectReader(text);
         var members = new List<(string Name, Datum Value)>();
-        while (json.TryReadObject(members)) yield return (Operation(members, json.Line), json.Line);
+        while (json.TryReadObject(members)) yield return (ParseOperation(members, json.Line), json.Line);
     }
 
     public static void Write(Utf8JsonWriter json, Operation operation)
@@ -49,7 +49,7 @@ internal static class JsonOperations
         WriteIfPresent("result", operation.Result);
         json.WriteNumber("invoked", operation.Invoked);
         if (operation.Returned != Check.Operation.Never) json.WriteNumber("returned", operation.Returned);
-        json.WriteString("outcome", Name(operation.Outcome));
+        json.WriteString("outcome", FormatOutcome(operation.Outcome));
         json.WriteEndObject();
 
         void WriteIfPresent(string name, string? value)
@@ -58,7 +58,7 @@ internal static class JsonOperations
         }
     }
 
-    private static Operation Operation(List<(string Name, Datum Value)> members, int line)
+    private static Operation ParseOperation(List<(string Name, Datum Value)> members, int line)
     {
         if (members.GroupBy(member => member.Name).FirstOrDefault(group => group.Count() > 1) is { } twice)
             throw new HistoryFormatException(
@@ -81,7 +81,7 @@ internal static class JsonOperations
             Expected = Text("expected"),
             Argument = Text("argument"),
             Result = Text("result"),
-            Outcome = Outcomes.FirstOrDefault(known => Name(known) == outcome, (Outcome)(-1)) is var found and >= 0
+            Outcome = Outcomes.FirstOrDefault(known => FormatOutcome(known) == outcome, (Outcome)(-1)) is var found and >= 0
                 ? found
                 : throw new HistoryFormatException(
                     line, $"an outcome cannot be '{Texts.Shown(outcome)}'; it is ok, failed or unknown."),
@@ -101,6 +101,6 @@ internal static class JsonOperations
 
     private static readonly Outcome[] Outcomes = Enum.GetValues<Outcome>();
 
-    private static string Name(Outcome outcome) =>
+    private static string FormatOutcome(Outcome outcome) =>
         outcome switch { Outcome.Ok => "ok", Outcome.Failed => "failed", _ => "unknown" };
 }

@@ -60,11 +60,11 @@ internal sealed class CounterModel(BigInteger initial)
         /// </summary>
         protected override OperationClass Classify(Operation operation)
         {
-            var meaning = base.Classify(operation) with { Expected = null };
-            var result = Parse(meaning.Result)?.ToString(CultureInfo.InvariantCulture);
-            if (meaning.Function == FunctionNames.Read) return meaning with { Argument = null, Result = result };
-            var delta = Parse(meaning.Argument ?? "1") ?? 0;
-            if (meaning.Function == FunctionNames.Decrement) delta = -delta;
+            var operationClass = base.Classify(operation) with { Expected = null };
+            var result = Parse(operationClass.Result)?.ToString(CultureInfo.InvariantCulture);
+            if (operationClass.Function == FunctionNames.Read) return operationClass with { Argument = null, Result = result };
+            var delta = Parse(operationClass.Argument ?? "1") ?? 0;
+            if (operationClass.Function == FunctionNames.Decrement) delta = -delta;
             return new(
                 FunctionNames.Add,
                 delta.ToString(CultureInfo.InvariantCulture),
@@ -73,10 +73,10 @@ internal sealed class CounterModel(BigInteger initial)
                 IsResultKnown: result is not null);
         }
 
-        protected override bool RegisterClass(OperationClass meaning)
+        protected override bool RegisterClass(OperationClass operationClass)
         {
-            var delta = Parse(meaning.Argument) ?? 0;
-            _classes.Add((delta, Parse(meaning.Result)));
+            var delta = Parse(operationClass.Argument) ?? 0;
+            _classes.Add((delta, Parse(operationClass.Result)));
             return delta == 0;
         }
 

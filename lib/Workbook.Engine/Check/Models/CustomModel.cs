@@ -57,7 +57,7 @@ internal sealed class CustomModel<TState>(
         /// <summary>
         /// No meaning is pure, because we can't tell whether the reader's function changes a state.
         /// </summary>
-        protected override bool RegisterClass(OperationClass meaning)
+        protected override bool RegisterClass(OperationClass operationClass)
         {
             _classes.Add(_lastClassifiedOperation!);
             return false;

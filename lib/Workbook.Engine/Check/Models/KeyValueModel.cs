@@ -119,9 +119,9 @@ internal sealed class KeyValueModel(string initial)
                 change with { Argument = change.Argument ?? "", Expected = null, Result = null, IsResultKnown = true },
         };
 
-        protected override bool RegisterClass(OperationClass classId)
+        protected override bool RegisterClass(OperationClass operationClass)
         {
-            var kind = classId switch
+            var kind = operationClass switch
             {
                 { Function: FunctionNames.Get } => Kind.Get,
                 { Function: FunctionNames.Put } => Kind.Put,
@@ -130,9 +130,9 @@ internal sealed class KeyValueModel(string initial)
                 { Result: "true" } => Kind.SuccessfulCas,
                 _ => Kind.FailedCas,
             };
-            var piece = (kind == Kind.Get ? classId.Result : classId.Argument)!;
-            var value = kind == Kind.Append || classId.IsUnobserved ? ObservedTexts.Unobserved : _texts.StateOf(piece);
-            var expected = classId.Expected is null ? ObservedTexts.Unobserved : _texts.StateOf(classId.Expected);
+            var piece = (kind == Kind.Get ? operationClass.Result : operationClass.Argument)!;
+            var value = kind == Kind.Append || operationClass.IsUnobserved ? ObservedTexts.Unobserved : _texts.StateOf(piece);
+            var expected = operationClass.Expected is null ? ObservedTexts.Unobserved : _texts.StateOf(operationClass.Expected);
             _classes.Add((kind, piece, value, expected));
             return kind switch
             {

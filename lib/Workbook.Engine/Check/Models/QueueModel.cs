@@ -70,8 +70,8 @@ internal sealed class QueueModel(params IReadOnlyList<string?> initial)
         }
 
         /// <summary>An element that nobody took out need not have been put in.</summary>
-        public override bool MayEnableOthers(int meaning) =>
-            !_classes[meaning].Enqueues || _dequeuedValues.Contains(_values.TextOf(_classes[meaning].Value));
+        public override bool MayEnableOthers(int classId) =>
+            !_classes[classId].Enqueues || _dequeuedValues.Contains(_values.TextOf(_classes[classId].Value));
 
         public override string Describe(int state)
         {
@@ -86,18 +86,18 @@ internal sealed class QueueModel(params IReadOnlyList<string?> initial)
 
         protected override OperationClass Classify(Operation operation)
         {
-            var meaning = base.Classify(operation) with { Expected = null };
-            return meaning.Function == FunctionNames.Enqueue
-                ? meaning with { Result = null, IsResultKnown = true }
-                : meaning with { Argument = null };
+            var operationClass = base.Classify(operation) with { Expected = null };
+            return operationClass.Function == FunctionNames.Enqueue
+                ? operationClass with { Result = null, IsResultKnown = true }
+                : operationClass with { Argument = null };
         }
 
-        protected override bool RegisterClass(OperationClass meaning)
+        protected override bool RegisterClass(OperationClass operationClass)
         {
-            var enqueues = meaning.Function == FunctionNames.Enqueue;
-            var empty = !enqueues && meaning is { IsResultKnown: true, Result: null };
-            _classes.Add((enqueues, meaning.IsResultKnown, empty,
-                empty ? -1 : _values.Intern(enqueues ? meaning.Argument : meaning.Result)));
+            var enqueues = operationClass.Function == FunctionNames.Enqueue;
+            var empty = !enqueues && operationClass is { IsResultKnown: true, Result: null };
+            _classes.Add((enqueues, operationClass.IsResultKnown, empty,
+                empty ? -1 : _values.Intern(enqueues ? operationClass.Argument : operationClass.Result)));
             return empty;
         }
 

@@ -71,13 +71,13 @@ internal sealed class RegisterModel(string name, string? initial, params IReadOn
         /// </summary>
         public override int UnobservedState { get; }
 
-        public override bool IsBlindWrite(int meaning) => _classes[meaning].Kind == Kind.Write;
+        public override bool IsBlindWrite(int classId) => _classes[classId].Kind == Kind.Write;
 
-        public override bool IsObservation(int meaning) => _classes[meaning].Kind is Kind.Read or Kind.SuccessfulCas;
+        public override bool IsObservation(int classId) => _classes[classId].Kind is Kind.Read or Kind.SuccessfulCas;
 
-        public override int Step(int state, int meaning)
+        public override int Step(int state, int classId)
         {
-            var (kind, value, expected) = _classes[meaning];
+            var (kind, value, expected) = _classes[classId];
             return kind switch
             {
                 Kind.Read => state == value ? state : Impossible,
@@ -99,9 +99,9 @@ internal sealed class RegisterModel(string name, string? initial, params IReadOn
             var cas => DropUnobservedArgument(cas) with { Result = cas.IsResultKnown ? NormalizeBoolean(cas.Result ?? "true") : null },
         };
 
-        protected override bool RegisterClass(OperationClass meaning)
+        protected override bool RegisterClass(OperationClass operationClass)
         {
-            var kind = meaning switch
+            var kind = operationClass switch
             {
                 { Function: FunctionNames.Read } => Kind.Read,
                 { Function: FunctionNames.Write } => Kind.Write,
@@ -109,10 +109,10 @@ internal sealed class RegisterModel(string name, string? initial, params IReadOn
                 { Result: "true" } => Kind.SuccessfulCas,
                 _ => Kind.FailedCas,
             };
-            var value = meaning.IsUnobserved
+            var value = operationClass.IsUnobserved
                 ? UnobservedState
-                : _values.Intern(kind == Kind.Read ? meaning.Result : meaning.Argument);
-            var expected = _values.Intern(meaning.Expected);
+                : _values.Intern(kind == Kind.Read ? operationClass.Result : operationClass.Argument);
+            var expected = _values.Intern(operationClass.Expected);
             _classes.Add((kind, value, expected));
             return kind is Kind.Read or Kind.FailedCas || (kind is Kind.SuccessfulCas or Kind.UnknownCas && value == expected);
         }

@@ -85,8 +85,8 @@ internal sealed class SetModel(params IReadOnlyList<string?> initial)
         }
 
         /// <summary>An element that nobody found need not have been added.</summary>
-        public override bool MayEnableOthers(int meaning) =>
-            _classes[meaning].Kind != Kind.Add || _observedElements.Contains(_elements.TextOf(_classes[meaning].Element));
+        public override bool MayEnableOthers(int classId) =>
+            _classes[classId].Kind != Kind.Add || _observedElements.Contains(_elements.TextOf(_classes[classId].Element));
 
         public override string Describe(int state)
         {
@@ -103,27 +103,27 @@ internal sealed class SetModel(params IReadOnlyList<string?> initial)
 
         protected override OperationClass Classify(Operation operation)
         {
-            var meaning = base.Classify(operation) with { Expected = null };
-            return meaning.Function == FunctionNames.Read ? meaning with { Argument = null }
-                : meaning with
+            var operationClass = base.Classify(operation) with { Expected = null };
+            return operationClass.Function == FunctionNames.Read ? operationClass with { Argument = null }
+                : operationClass with
                 {
-                    Result = meaning.Result is null ? null : NormalizeBoolean(meaning.Result),
-                    IsResultKnown = meaning.Result is not null,
+                    Result = operationClass.Result is null ? null : NormalizeBoolean(operationClass.Result),
+                    IsResultKnown = operationClass.Result is not null,
                 };
         }
 
-        protected override bool RegisterClass(OperationClass meaning)
+        protected override bool RegisterClass(OperationClass operationClass)
         {
-            var kind = meaning.Function switch
+            var kind = operationClass.Function switch
             {
                 FunctionNames.Add => Kind.Add,
                 FunctionNames.Remove => Kind.Remove,
                 FunctionNames.Contains => Kind.Contains,
                 _ => Kind.Read,
             };
-            var all = kind == Kind.Read ? PersistentSet.Of(Texts.ParseElements(meaning.Result).Select(_elements.Intern)) : null;
-            bool? result = meaning.Result is null || kind == Kind.Read ? null : meaning.Result == "true";
-            _classes.Add((kind, kind == Kind.Read ? -1 : _elements.Intern(meaning.Argument), result, all));
+            var all = kind == Kind.Read ? PersistentSet.Of(Texts.ParseElements(operationClass.Result).Select(_elements.Intern)) : null;
+            bool? result = operationClass.Result is null || kind == Kind.Read ? null : operationClass.Result == "true";
+            _classes.Add((kind, kind == Kind.Read ? -1 : _elements.Intern(operationClass.Argument), result, all));
             return kind is Kind.Contains or Kind.Read || result == false;
         }
 

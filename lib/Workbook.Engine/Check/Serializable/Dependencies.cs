@@ -8,8 +8,8 @@ namespace Workbook.Check;
 /// <param name="Key">The register.</param>
 /// <param name="Head">The transaction with which it begins.</param>
 /// <param name="LastWriter">The transaction that wrote its last value.</param>
-/// <param name="Members">Its other transactions.</param>
-internal sealed record VersionChain(int Key, int Head, int LastWriter, IReadOnlyList<int> Members)
+/// <param name="Readers">Its other transactions.</param>
+internal sealed record VersionChain(int Key, int Head, int LastWriter, IReadOnlyList<int> Readers)
 {
     /// <summary>
     /// The node that must follow the last write of the reign before. That is the head, unless the

@@ -93,7 +93,7 @@ internal sealed partial class SerialOrderSearch
 
     /// <summary>The guesses by which an order closes a cycle; null if it closes none.</summary>
     private HashSet<Choice>? FindGuessesAgainst(ChainOrder order) =>
-        FindGuessesOnPath(order.Second.Head, order.First.Members) ?? FindGuessesOnPath(order.Second.Start, [order.First.LastWriter]);
+        FindGuessesOnPath(order.Second.Head, order.First.Readers) ?? FindGuessesOnPath(order.Second.Start, [order.First.LastWriter]);
 
     /// <summary>
     /// The guesses on a path from one node to any of the others; null if there is no path. It
@@ -134,7 +134,7 @@ internal sealed partial class SerialOrderSearch
         public IEnumerable<Edge> Edges =>
         [
             new(First.LastWriter, Second.Start, PrecedenceKind.WriteWrite, First.Key, true),
-            .. First.Members.Select(member => new Edge(member, Second.Head, PrecedenceKind.ReadWrite, First.Key, true)),
+            .. First.Readers.Select(member => new Edge(member, Second.Head, PrecedenceKind.ReadWrite, First.Key, true)),
         ];
     }
 

@@ -173,7 +173,7 @@ internal sealed partial class SerialOrderSearch
         /// <summary>Each record has one lock for its readers, and one for its writers.</summary>
         public static IEnumerable<LockHold> Of(VersionChain chain)
         {
-            yield return new(chain, 2 * chain.Key, chain.Head, chain.Members);
+            yield return new(chain, 2 * chain.Key, chain.Head, chain.Readers);
             if (chain.Start != chain.Head) yield return new(chain, (2 * chain.Key) + 1, chain.Start, [chain.LastWriter]);
         }
     }

@@ -8,7 +8,7 @@ namespace Workbook.Check;
 /// </summary>
 internal static class TransactionEvents
 {
-    public static TransactionFunction? Function(string? name) => name switch
+    public static TransactionFunction? ParseFunction(string? name) => name switch
     {
         "r" or "read" or "get" => TransactionFunction.Read,
         "w" or "write" or "put" => TransactionFunction.Write,
@@ -130,14 +130,14 @@ internal static class TransactionEvents
 
     private static bool IsOperation(Datum item) =>
         item is { Kind: DatumKind.List, Items: [var name, { IsNil: false }, ..] and { Length: <= 3 } }
-            && name.Kind is DatumKind.Keyword or DatumKind.Quoted && Function(name.Text) is not null;
+            && name.Kind is DatumKind.Keyword or DatumKind.Quoted && ParseFunction(name.Text) is not null;
 
     private static TransactionOperation ParseOperation(Datum item, int line)
     {
         if (!IsOperation(item))
             throw new HistoryFormatException(line,
                 $"'{Texts.Shown(item.ToText())}' is no operation of a transaction; there are [:r :x 1], [:w :x 2] and [:append :y 3].");
-        var function = Function(item.Items![0].Text)!.Value;
+        var function = ParseFunction(item.Items![0].Text)!.Value;
         var record = item.Items[1].ToText()!;
         var value = item.Items.Length > 2 ? item.Items[2] : Datum.Nil;
         return function == TransactionFunction.Read && value is { Kind: DatumKind.List, Items: { } elements }

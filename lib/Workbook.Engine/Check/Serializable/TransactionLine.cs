@@ -189,7 +189,7 @@ internal sealed class TransactionLine
     private TransactionOperation ParseOperation()
     {
         var name = ExpectWord("an operation");
-        var function = TransactionEvents.Function(name)
+        var function = TransactionEvents.ParseFunction(name)
             ?? throw CreateError($"'{Texts.Shown(name)}' is no operation; there are r (read), w (write) and a (append)");
         var key = ExpectWord("a record") ?? throw CreateError("nil is no record");
         if (function == TransactionFunction.Read && IsAt("[")) return new(function, key) { Elements = ParseList() };

@@ -46,7 +46,7 @@ internal sealed class SnapshotCheck(SnapshotIsolation blankVerdict, SearchLimits
     protected override SerialOrderSearch CreateSearch(Dependencies dependencies, SearchLimits limits) => new(
         SplitIntoPoints(dependencies.Graph),
         dependencies.Chains.ConvertAll(reign =>
-            new VersionChain(reign.Key, CommitOf(reign.Head), CommitOf(reign.LastWriter), [.. reign.Members.Select(StartOf)])
+            new VersionChain(reign.Key, CommitOf(reign.Head), CommitOf(reign.LastWriter), [.. reign.Readers.Select(StartOf)])
             {
                 Start = StartOf(reign.Head),
             }),
