@@ -5,91 +5,182 @@ namespace Workbook.Check;
 /// Table 2). A step comes before another one when it is earlier in the same session, when it put
 /// what the other one read, or by a chain of these.
 /// </summary>
+/// <remarks>
+/// No search is needed, because a history is causal+ unless it has one of the paper's five "bad
+/// patterns". The check builds the graph of the causal order, gives each step a vector clock, and
+/// looks for one pattern after the other. Steps and sessions are known by their indexes.
+/// </remarks>
 internal sealed class CausalCheck
 {
+    /// <summary>Takes the place of a put when a read saw the initial value.</summary>
+    private const int NoPut = -1;
+
     private readonly IReadOnlyList<CausalOperation> _steps;
     private readonly int[] _sessionOfStep;
     private readonly int[] _indexInSession;
+
+    // For each step: the next step of its session, and the steps that read its value.
     private readonly List<int>[] _successors;
+
+    // The steps of each session, in order.
     private readonly List<List<int>> _sessions = [];
     private readonly Dictionary<(string Key, string Value), int> _putByValue = [];
+
+    // Each list holds indexes within the session, in ascending order.
     private readonly Dictionary<(string Key, int Session), List<int>> _putIndexesByKeyAndSession = [];
 
     // Each step's vector clock: the number of steps of each session that come before it.
     private readonly int[][] _vectorClocks;
 
+    /// <summary>A read of one key, with the put that it saw.</summary>
+    private readonly record struct KeyRead(int Read, string Key, int Put);
+
     public CausalCheck(IReadOnlyList<CausalOperation> steps)
     {
-        (_steps, _sessionOfStep, _indexInSession, _vectorClocks) = (steps, new int[steps.Count], new int[steps.Count], new int[steps.Count][]);
+        _steps = steps;
+        _sessionOfStep = new int[steps.Count];
+        _indexInSession = new int[steps.Count];
+        _vectorClocks = new int[steps.Count][];
         _successors = [.. steps.Select(_ => new List<int>())];
-        var names = new Dictionary<string, int>(StringComparer.Ordinal);
+
+        var sessionByName = new Dictionary<string, int>(StringComparer.Ordinal);
         for (var step = 0; step < steps.Count; step++)
         {
-            if (!names.TryGetValue(steps[step].Session, out var session))
+            if (!sessionByName.TryGetValue(steps[step].Session, out var session))
             {
-                names[steps[step].Session] = session = _sessions.Count;
+                session = _sessions.Count;
+                sessionByName[steps[step].Session] = session;
                 _sessions.Add([]);
             }
 
-            (_sessionOfStep[step], _indexInSession[step]) = (session, _sessions[session].Count);
-            if (_sessions[session] is [.., var before]) _successors[before].Add(step);
-            _sessions[session].Add(step);
-            if (!steps[step].IsPut) continue;
-            foreach (var (key, value) in steps[step].Values)
-            {
-                _putByValue[(key, value!)] = step;
-                if (!_putIndexesByKeyAndSession.TryGetValue((key, session), out var puts)) _putIndexesByKeyAndSession[(key, session)] = puts = [];
-                puts.Add(_indexInSession[step]);
-            }
+            AddToSession(step, session);
+            if (steps[step].IsPut) IndexPut(step, session);
         }
     }
-
-    /// <summary>Every read of a key, with the put that it saw; -1 for the initial value.</summary>
-    private IEnumerable<(int Read, string Key, int Put)> Reads => Enumerable.Range(0, _steps.Count)
-        .Where(step => !_steps[step].IsPut)
-        .SelectMany(step => _steps[step].Values.Select(
-            pair => (step, pair.Key, pair.Value is null ? -1 : _putByValue[(pair.Key, pair.Value)])));
 
     public Causality Run()
     {
-        foreach (var step in _steps.Where(step => !step.IsPut))
+        if (FindThinAirRead() is { } thinAirRead) return thinAirRead;
+
+        var reads = ListReads().ToList();
+        foreach (var (read, _, put) in reads)
         {
-            if (step.Values.FirstOrDefault(pair => pair.Value is not null && !_putByValue.ContainsKey((pair.Key, pair.Value)))
-                is { Key: { } key } nowhere)
-            {
-                return new("value from nowhere", $"{step.Session} read {key} = {nowhere.Value}, which nobody has put.");
-            }
+            if (put != NoPut) _successors[put].Add(read);
         }
 
-        foreach (var (read, _, put) in Reads.Where(reading => reading.Put >= 0)) _successors[put].Add(read);
-        if (Circle(_successors) is { } circle)
-            return new(
-                "cyclic causality", $"{DescribeChain(circle)}: each needs the one before it, and the first one the last.");
-        foreach (var (read, key, put) in Reads.ToList())
+        if (FindCycle(_successors, onEdge: MergeClock) is { } cycle)
         {
-            foreach (var missed in FindLastPuts(read, key))
-            {
-                if (put < 0) return ExplainMissedPut("missing put", missed, read);
-                if (missed != put && IsBefore(put, missed)) return ExplainMissedPut("overwritten value", missed, read);
-            }
+            var reason = $"{DescribeChain(cycle)}: each needs the one before it, and the first one the last.";
+            return new(Causality.CyclicCausality, reason);
         }
 
-        // A session that has seen one value of a key and then reads another treats the second as
-        // newer.
-        var taken = _successors.Select(next => new List<int>(next)).ToArray();
-        foreach (var (read, key, put) in Reads.Where(reading => reading.Put >= 0))
-        {
-            foreach (var older in FindLastPuts(read, key).Where(older => older != put)) taken[older].Add(put);
-        }
-
-        if (Circle(taken)?.FindAll(step => _steps[step].IsPut) is not { } puts) return new();
-        return new("divergent order", $"The reads order these writes in a cycle: {DescribeChain(puts)}, then the first again.")
-        {
-            Evidence = puts.ConvertAll(step => _steps[step]),
-        };
+        return FindStaleRead(reads) ?? FindDivergentOrder(reads) ?? new Causality();
     }
 
-    private bool IsBefore(int first, int second) => _vectorClocks[second][_sessionOfStep[first]] > _indexInSession[first];
+    private void AddToSession(int step, int session)
+    {
+        _sessionOfStep[step] = session;
+        _indexInSession[step] = _sessions[session].Count;
+        if (_sessions[session] is [.., var previousStep]) _successors[previousStep].Add(step);
+        _sessions[session].Add(step);
+    }
+
+    private void IndexPut(int put, int session)
+    {
+        foreach (var (key, value) in _steps[put].Values)
+        {
+            _putByValue[(key, value!)] = put;
+            if (!_putIndexesByKeyAndSession.TryGetValue((key, session), out var putIndexes))
+            {
+                putIndexes = [];
+                _putIndexesByKeyAndSession[(key, session)] = putIndexes;
+            }
+
+            putIndexes.Add(_indexInSession[put]);
+        }
+    }
+
+    private IEnumerable<KeyRead> ListReads()
+    {
+        for (var step = 0; step < _steps.Count; step++)
+        {
+            if (_steps[step].IsPut) continue;
+            foreach (var (key, value) in _steps[step].Values)
+                yield return new(step, key, value is null ? NoPut : _putByValue[(key, value)]);
+        }
+    }
+
+    /// <summary>Finds a read of a value that nobody put.</summary>
+    private Causality? FindThinAirRead()
+    {
+        foreach (var read in _steps.Where(step => !step.IsPut))
+        {
+            foreach (var (key, value) in read.Values)
+            {
+                if (value is null || _putByValue.ContainsKey((key, value))) continue;
+                return new(Causality.ValueFromNowhere, $"{read.Session} read {key} = {value}, which nobody has put.");
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Finds a read that misses a put in its causal past.</summary>
+    private Causality? FindStaleRead(List<KeyRead> reads)
+    {
+        foreach (var (read, key, put) in reads)
+        {
+            foreach (var lastPut in FindLastPuts(read, key))
+            {
+                if (put == NoPut) return ExplainMissedPut(Causality.MissingPut, lastPut, read);
+                if (lastPut != put && IsBefore(put, lastPut))
+                    return ExplainMissedPut(Causality.OverwrittenValue, lastPut, read);
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// A session that has seen one value of a key and then reads another treats the second as
+    /// newer. If these edges close a cycle, the sessions disagree.
+    /// </summary>
+    private Causality? FindDivergentOrder(List<KeyRead> reads)
+    {
+        var conflictGraph = _successors.Select(successors => successors.ToList()).ToArray();
+        foreach (var (read, key, put) in reads)
+        {
+            if (put == NoPut) continue;
+            foreach (var olderPut in FindLastPuts(read, key))
+            {
+                if (olderPut != put) conflictGraph[olderPut].Add(put);
+            }
+        }
+
+        if (FindCycle(conflictGraph) is not { } cycle) return null;
+
+        var puts = cycle.FindAll(step => _steps[step].IsPut);
+        var reason = $"The reads order these writes in a cycle: {DescribeChain(puts)}, then the first again.";
+        return new(Causality.DivergentOrder, reason) { Evidence = puts.ConvertAll(step => _steps[step]) };
+    }
+
+    private bool IsBefore(int first, int second) => ClockOf(second)[_sessionOfStep[first]] > _indexInSession[first];
+
+    private bool IsSameSession(int first, int second) => _sessionOfStep[first] == _sessionOfStep[second];
+
+    private int[] ClockOf(int step) => _vectorClocks[step] ??= new int[_sessions.Count];
+
+    /// <summary>Adds a step and its past to the vector clock of its successor.</summary>
+    private void MergeClock(int step, int successor)
+    {
+        var source = ClockOf(step);
+        var target = ClockOf(successor);
+        for (var session = 0; session < target.Length; session++)
+            target[session] = Math.Max(target[session], source[session]);
+
+        var ownSession = _sessionOfStep[step];
+        target[ownSession] = Math.Max(target[ownSession], _indexInSession[step] + 1);
+    }
 
     /// <summary>
     /// Each session's last put of a key before the step. Checking it covers the earlier puts, too.
@@ -98,95 +189,107 @@ internal sealed class CausalCheck
     {
         for (var session = 0; session < _sessions.Count; session++)
         {
-            if (!_putIndexesByKeyAndSession.TryGetValue((key, session), out var puts)) continue;
-            var at = puts.BinarySearch(_vectorClocks[step][session]);
-            var last = (at < 0 ? ~at : at) - 1;
-            if (last >= 0) yield return _sessions[session][puts[last]];
+            if (!_putIndexesByKeyAndSession.TryGetValue((key, session), out var putIndexes)) continue;
+            var position = putIndexes.BinarySearch(ClockOf(step)[session]);
+            var putsBefore = position < 0 ? ~position : position;
+            if (putsBefore > 0) yield return _sessions[session][putIndexes[putsBefore - 1]];
         }
     }
 
     /// <summary>
-    /// Visits the steps, causes first, and computes their vector clocks. Returns a cycle if there
-    /// is no such order.
+    /// Visits the edges in topological order (Kahn 1962). Returns a cycle if there is no such
+    /// order.
     /// </summary>
-    private List<int>? Circle(List<int>[] after)
+    private List<int>? FindCycle(List<int>[] graph, Action<int, int>? onEdge = null)
     {
-        var open = new int[_steps.Count];
-        var done = 0;
-        foreach (var next in after.SelectMany(next => next)) open[next]++;
-        var ready = new Queue<int>(Enumerable.Range(0, _steps.Count).Where(step => open[step] == 0));
-        foreach (var step in ready) _vectorClocks[step] ??= new int[_sessions.Count];
-        while (ready.TryDequeue(out var step))
-        {
-            done++;
-            foreach (var next in after[step])
-            {
-                if (ReferenceEquals(after, _successors))
-                {
-                    var past = _vectorClocks[next] ??= new int[_sessions.Count];
-                    for (var session = 0; session < past.Length; session++)
-                        past[session] = Math.Max(past[session], _vectorClocks[step][session]);
-                    past[_sessionOfStep[step]] = Math.Max(past[_sessionOfStep[step]], _indexInSession[step] + 1);
-                }
+        var inDegree = new int[_steps.Count];
+        foreach (var successor in graph.SelectMany(successors => successors)) inDegree[successor]++;
 
-                if (--open[next] == 0) ready.Enqueue(next);
+        var readySteps = new Queue<int>(Enumerable.Range(0, _steps.Count).Where(step => inDegree[step] == 0));
+        var visitedCount = 0;
+        while (readySteps.TryDequeue(out var step))
+        {
+            visitedCount++;
+            foreach (var successor in graph[step])
+            {
+                onEdge?.Invoke(step, successor);
+                inDegree[successor]--;
+                if (inDegree[successor] == 0) readySteps.Enqueue(successor);
             }
         }
 
-        if (done == _steps.Count) return null;
-
-        // Each step that is left waits for another one that is left.
-        var before = new int[_steps.Count];
-        for (var step = 0; step < _steps.Count; step++)
-        {
-            if (open[step] > 0)
-            {
-                foreach (var next in after[step]) before[next] = step;
-            }
-        }
-
-        var way = new List<int>();
-        for (var at = Array.FindIndex(open, count => count > 0); ; at = before[at])
-        {
-            if (way.IndexOf(at) is >= 0 and var begin)
-            {
-                way = way[begin..];
-                way.Reverse();
-                return way;
-            }
-
-            way.Add(at);
-        }
+        return visitedCount == _steps.Count ? null : TraceCycle(graph, inDegree);
     }
 
-    private Causality ExplainMissedPut(string anomaly, int missed, int read)
+    /// <summary>
+    /// Each unvisited step has an unvisited predecessor, so a walk backwards runs into a cycle.
+    /// </summary>
+    private List<int> TraceCycle(List<int>[] graph, int[] inDegree)
     {
-        var chain = FindPath(missed, read);
-        var earlier = _sessions[_sessionOfStep[read]].Take(_indexInSession[read]).Select(step => _steps[step]);
-        var isKnown = earlier.Any(step => !step.IsPut && step.Values.Intersect(_steps[missed].Values).Any());
-        var guarantee = _sessionOfStep[missed] == _sessionOfStep[read] ? "read your writes"
-            : isKnown ? "monotonic reads"
-            : _sessionOfStep[chain[1]] == _sessionOfStep[missed] ? "monotonic writes" : "writes follow reads";
-        List<CausalOperation> links = [.. FindCrossSessionSteps(chain).Prepend(_steps[missed]).Distinct()];
-        var before = _sessionOfStep[chain[^2]] == _sessionOfStep[read] ? links : links[..^1];
-        return new(anomaly, $"{string.Join(", then ", before)}. Yet after that, {_steps[read]}.", guarantee)
+        var predecessorOf = new int[_steps.Count];
+        for (var step = 0; step < _steps.Count; step++)
         {
-            Evidence = [.. links, NarrowRead(read, missed)],
+            if (inDegree[step] == 0) continue;
+            foreach (var successor in graph[step]) predecessorOf[successor] = step;
+        }
+
+        var walk = new List<int>();
+        var current = Array.FindIndex(inDegree, degree => degree > 0);
+        while (!walk.Contains(current))
+        {
+            walk.Add(current);
+            current = predecessorOf[current];
+        }
+
+        var cycle = walk[walk.IndexOf(current)..];
+        cycle.Reverse();
+        return cycle;
+    }
+
+    private Causality ExplainMissedPut(string anomaly, int put, int read)
+    {
+        var chain = FindPath(put, read);
+        var causes = FindCrossSessionSteps(chain).Prepend(_steps[put]).Distinct().ToList();
+
+        // If the chain enters the reader's session at the read, then the last cause is that read.
+        var earlierCauses = IsSameSession(chain[^2], read) ? causes : causes[..^1];
+        var reason = $"{string.Join(", then ", earlierCauses)}. Yet after that, {_steps[read]}.";
+        return new(anomaly, reason, FindBrokenGuarantee(put, read, chain))
+        {
+            Evidence = [.. causes, NarrowRead(read, put)],
         };
     }
 
+    private string FindBrokenGuarantee(int put, int read, List<int> chain)
+    {
+        if (IsSameSession(put, read)) return Causality.ReadYourWrites;
+
+        var earlierSteps = _sessions[_sessionOfStep[read]].Take(_indexInSession[read]).Select(step => _steps[step]);
+        var hasSeenPut = earlierSteps.Any(step => !step.IsPut && step.Values.Intersect(_steps[put].Values).Any());
+        if (hasSeenPut) return Causality.MonotonicReads;
+
+        return IsSameSession(chain[1], put) ? Causality.MonotonicWrites : Causality.WritesFollowReads;
+    }
+
     /// <summary>The steps where a chain passes to another session: a put and its read.</summary>
-    private IEnumerable<CausalOperation> FindCrossSessionSteps(List<int> chain) => chain.Zip(chain.Skip(1))
-        .Where(link => _sessionOfStep[link.First] != _sessionOfStep[link.Second])
-        .SelectMany(link => new[] { _steps[link.First], NarrowRead(link.Second, link.First) });
+    private IEnumerable<CausalOperation> FindCrossSessionSteps(List<int> chain)
+    {
+        foreach (var (step, nextStep) in chain.Zip(chain.Skip(1)))
+        {
+            if (IsSameSession(step, nextStep)) continue;
+            yield return _steps[step];
+            yield return NarrowRead(nextStep, step);
+        }
+    }
 
     /// <summary>A read without the keys that this put did not write.</summary>
-    private CausalOperation NarrowRead(int read, int put) => _steps[read] with
+    private CausalOperation NarrowRead(int read, int put)
     {
-        Values = [.. _steps[read].Values.IntersectBy(_steps[put].Values.Select(pair => pair.Key), pair => pair.Key)],
-    };
+        var writtenKeys = _steps[put].Values.Select(pair => pair.Key);
+        return _steps[read] with { Values = [.. _steps[read].Values.IntersectBy(writtenKeys, pair => pair.Key)] };
+    }
 
-    private string DescribeChain(IEnumerable<int> steps) => string.Join(", then ", steps.Select(step => $"{_steps[step]}"));
+    private string DescribeChain(IEnumerable<int> steps) => string.Join(", then ", steps.Select(step => _steps[step]));
 
     /// <summary>The shortest chain from a step to a later one.</summary>
     private List<int> FindPath(int from, int to)

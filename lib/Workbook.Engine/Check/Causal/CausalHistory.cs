@@ -10,8 +10,14 @@ namespace Workbook.Check;
 public sealed record CausalOperation(string Session, bool IsPut, IReadOnlyList<(string Key, string? Value)> Values)
 {
     /// <summary><c>c1 put x = 2</c>, <c>c2 read no x</c></summary>
-    public override string ToString() =>
-        $"{Session} {(IsPut ? "put" : "read")} {string.Join(", ", Values.Select(pair => pair.Value is null ? $"no {pair.Key}" : $"{pair.Key} = {Texts.QuoteIfUnclear(pair.Value)}"))}";
+    public override string ToString()
+    {
+        var verb = IsPut ? "put" : "read";
+        return $"{Session} {verb} {string.Join(", ", Values.Select(DescribeValue))}";
+    }
+
+    private static string DescribeValue((string Key, string? Value) pair) =>
+        pair.Value is null ? $"no {pair.Key}" : $"{pair.Key} = {Texts.QuoteIfUnclear(pair.Value)}";
 }
 
 /// <summary>
@@ -23,8 +29,7 @@ public sealed record CausalOperation(string Session, bool IsPut, IReadOnlyList<(
 /// CausalHistory.Parse("""
 ///     c1: Wx1 Wy1
 ///     c2: Ry1 Rx-
-///     """).IsCausal()                 // no: c2 read no x. But c1 put x = 1, c1 put y = 1, and c2
-/// read y = 1.
+///     """).IsCausal()     // no: c2 sees an effect without its cause …
 /// </code></example>
 [TypeFormatterSource]
 public sealed partial class CausalHistory : IDisplay
@@ -38,13 +43,13 @@ public sealed partial class CausalHistory : IDisplay
     public CausalHistory(IEnumerable<CausalOperation> operations)
     {
         Operations = [.. operations];
-        var puts = Operations.Where(step => step.IsPut)
-            .SelectMany(step => step.Values)
-            .CountBy(pair => pair)
-            .FirstOrDefault(counted => counted.Value > 1);
-        if (puts.Value > 1)
-            throw new ArgumentException(
-                $"{puts.Key.Key} = {puts.Key.Value} is put twice: give each put a value of its own.");
+        var writes = Operations.Where(step => step.IsPut).SelectMany(step => step.Values);
+        foreach (var (write, count) in writes.CountBy(write => write))
+        {
+            if (count > 1)
+                throw new ArgumentException(
+                    $"{write.Key} = {write.Value} is put twice: give each put a value of its own.");
+        }
     }
 
     /// <summary>The steps.</summary>
@@ -64,7 +69,7 @@ public sealed partial class CausalHistory : IDisplay
             var colon = Texts.IndexOfAny(line, ":");
             if (colon < 1) throw new FormatException($"“{line}” names no session: write “c1: Wx1 Ry-”.");
             var session = Texts.Unquoted(line[..colon]) ?? line[..colon];
-            operations.AddRange(Texts.Pieces(line.AsSpan(colon + 1), " \t").Select(step => ParseStep(session, step)));
+            foreach (var step in Texts.Pieces(line.AsSpan(colon + 1), " \t")) operations.Add(ParseStep(session, step));
         }
 
         return new CausalHistory(operations);
@@ -83,21 +88,24 @@ public sealed partial class CausalHistory : IDisplay
     /// </summary>
     public CausalHistory Smallest()
     {
-        var kept = Operations.ToList();
-        var whole = IsCausal();
-        if (whole.Verdict == Verdict.No)
-            Thinning.Thin(kept, group => IsAlike(new CausalHistory(kept.Except(group)).IsCausal()), () => false);
-        return new CausalHistory(kept);
+        var steps = Operations.ToList();
+        var original = IsCausal();
+        if (original.Verdict == Verdict.No) Thinning.Thin(steps, HasSameAnomalyWithout, () => false);
+        return new CausalHistory(steps);
 
-        bool IsAlike(Causality fewer) => (fewer.Anomaly, fewer.Guarantee) == (whole.Anomaly, whole.Guarantee);
+        bool HasSameAnomalyWithout(IReadOnlyList<CausalOperation> group)
+        {
+            var verdict = new CausalHistory(steps.Except(group)).IsCausal();
+            return verdict.Anomaly == original.Anomaly && verdict.Guarantee == original.Guarantee;
+        }
     }
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary>One line per session, as <see cref="Parse"/> reads it.</summary>
-    public override string ToString() => string.Join("\n", Operations.GroupBy(step => step.Session).Select(session =>
-        $"{Texts.Quoted(session.Key)}: {string.Join(' ', session.Select(FormatStep))}"));
+    public override string ToString() =>
+        string.Join("\n", Operations.GroupBy(step => step.Session).Select(FormatSession));
 
     /// <summary>Whether a text begins as sessions do, and not as a drawing or a log.</summary>
     internal static bool IsIn(string text) => SessionLinePattern().IsMatch(text);
@@ -105,33 +113,64 @@ public sealed partial class CausalHistory : IDisplay
     [GeneratedRegex(@"\A\s*[^\s:|{\[(;#]+:[ \t]*([WR]\S|put\(|get\(|get_trans\()")]
     private static partial Regex SessionLinePattern();
 
+    private static string FormatSession(IGrouping<string, CausalOperation> session) =>
+        $"{Texts.Quoted(session.Key)}: {string.Join(' ', session.Select(FormatStep))}";
+
     private static string FormatStep(CausalOperation step)
     {
         var keys = string.Join(',', step.Values.Select(pair => Texts.Quoted(pair.Key)));
-        var values = string.Join(',', step.Values.Select(pair =>
-            pair.Value switch { null => MissingValue, MissingValue => $"\"{MissingValue}\"", var value => Texts.Quoted(value) }));
+        var values = string.Join(',', step.Values.Select(pair => FormatValue(pair.Value)));
         if (step.IsPut) return $"put({keys},{values})";
         return step.Values.Count == 1 ? $"get({keys})={values}" : $"get_trans({keys})=({values})";
     }
 
-    private static CausalOperation ParseStep(string session, string step)
+    private static string FormatValue(string? value) => value switch
     {
-        if (ShortStepPattern().Match(step) is { Success: true, Value: not ['W', .., '-'] } brief)
-            return new(
-                session, brief.Groups[1].Value == "W", [(brief.Groups[2].Value, ParseValue(brief.Groups[3].Value))]);
-        if (Texts.Pieces(step, "=") is [var call, .. var seen]
-            && call.Split('(', 2) is [var function, [.. var inside, ')']])
+        null => MissingValue,
+        MissingValue => $"\"{MissingValue}\"",
+        _ => Texts.Quoted(value),
+    };
+
+    private static CausalOperation ParseStep(string session, string step) =>
+        TryParseShortStep(session, step)
+        ?? TryParseCall(session, step)
+        ?? throw new FormatException(
+            $"“{step}” is no step: write Wx1 or put(x,1), Rx1 or get(x)=1, or get_trans(x,y)=(1,2).");
+
+    /// <summary>Parses <c>Wx1</c>, <c>Rx1</c> or <c>Rx-</c>.</summary>
+    private static CausalOperation? TryParseShortStep(string session, string step)
+    {
+        var match = ShortStepPattern().Match(step);
+        if (!match.Success) return null;
+
+        var isPut = match.Groups[1].Value == "W";
+        var key = match.Groups[2].Value;
+        var value = ParseValue(match.Groups[3].Value);
+        if (isPut && value is null) return null;
+        return new(session, isPut, [(key, value)]);
+    }
+
+    /// <summary>Parses <c>put(x,1)</c>, <c>get(x)=1</c> or <c>get_trans(x,y)=(1,2)</c>.</summary>
+    private static CausalOperation? TryParseCall(string session, string step)
+    {
+        if (Texts.Pieces(step, "=") is not [var call, .. var results]) return null;
+        var parenthesis = call.IndexOf('(');
+        if (parenthesis < 0 || !call.EndsWith(')')) return null;
+
+        var function = call[..parenthesis];
+        var arguments = Texts.Pieces(call.AsSpan()[(parenthesis + 1)..^1], ",");
+        if (function is "put" or "W")
         {
-            var named = Texts.Pieces(inside, ",");
-            if (function is "put" or "W" && seen.Count == 0 && named is [var put, not MissingValue])
-                return new(session, true, [(ParseKey(put), ParseValue(named[1]))]);
-            if (seen is [['(', .. var several, ')']]) seen = Texts.Pieces(several, ",");
-            if (function is "get" or "get_trans" && seen.Count > 0 && seen.Count == named.Count)
-                return new(session, false, [.. named.Zip(seen, (key, value) => (ParseKey(key), ParseValue(value)))]);
+            if (results.Count > 0 || arguments.Count != 2 || arguments[1] == MissingValue) return null;
+            return new(session, IsPut: true, [(ParseKey(arguments[0]), ParseValue(arguments[1]))]);
         }
 
-        throw new FormatException(
-            $"“{step}” is no step: write Wx1 or put(x,1), Rx1 or get(x)=1, or get_trans(x,y)=(1,2).");
+        if (function is not ("get" or "get_trans")) return null;
+        if (results.Count == 1 && results[0] is ['(', .. var resultList, ')']) results = Texts.Pieces(resultList, ",");
+        if (results.Count == 0 || results.Count != arguments.Count) return null;
+
+        var values = arguments.Zip(results, (key, value) => (ParseKey(key), ParseValue(value)));
+        return new(session, IsPut: false, [.. values]);
     }
 
     private static string ParseKey(string text) => Texts.Unquoted(text) ?? text;

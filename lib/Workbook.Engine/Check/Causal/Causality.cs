@@ -6,11 +6,33 @@ namespace Workbook.Check;
 [TypeFormatterSource]
 public sealed record Causality : IDisplay
 {
-    internal Causality(string anomaly = "", string reason = "", string guarantee = "") =>
-        (Anomaly, Reason, Guarantee) = (anomaly, reason, guarantee);
+    internal const string ValueFromNowhere = "value from nowhere";
+    internal const string CyclicCausality = "cyclic causality";
+    internal const string MissingPut = "missing put";
+    internal const string OverwrittenValue = "overwritten value";
+    internal const string DivergentOrder = "divergent order";
+
+    internal const string ReadYourWrites = "read your writes";
+    internal const string MonotonicReads = "monotonic reads";
+    internal const string MonotonicWrites = "monotonic writes";
+    internal const string WritesFollowReads = "writes follow reads";
+
+    internal Causality(string anomaly = "", string reason = "", string guarantee = "")
+    {
+        Anomaly = anomaly;
+        Reason = reason;
+        Guarantee = guarantee;
+    }
 
     /// <summary>Yes or no; unknown for an empty history.</summary>
-    public Verdict Verdict => Anomaly.Length > 0 ? Verdict.No : Reason.Length > 0 ? Verdict.Unknown : Verdict.Yes;
+    public Verdict Verdict
+    {
+        get
+        {
+            if (Anomaly.Length > 0) return Verdict.No;
+            return Reason.Length > 0 ? Verdict.Unknown : Verdict.Yes;
+        }
+    }
 
     /// <summary>
     /// The anomaly: <c>value from nowhere</c>, <c>cyclic causality</c>, <c>missing put</c>,
@@ -31,11 +53,11 @@ public sealed record Causality : IDisplay
     public string Headline => (Anomaly, Guarantee) switch
     {
         ("", _) => "",
-        ("value from nowhere", _) => "A client reads a value that nobody wrote",
-        ("cyclic causality", _) => "A write is its own cause",
-        ("divergent order", _) => "Clients disagree on the order of writes",
-        (_, "read your writes") => $"{Evidence[^1].Session} misses its own write",
-        (_, "monotonic reads") => $"{Evidence[^1].Session} sees an old value come back",
+        (ValueFromNowhere, _) => "A client reads a value that nobody wrote",
+        (CyclicCausality, _) => "A write is its own cause",
+        (DivergentOrder, _) => "Clients disagree on the order of writes",
+        (_, ReadYourWrites) => $"{Evidence[^1].Session} misses its own write",
+        (_, MonotonicReads) => $"{Evidence[^1].Session} sees an old value come back",
         _ => $"{Evidence[^1].Session} sees an effect without its cause",
     };
 
@@ -52,7 +74,11 @@ public sealed record Causality : IDisplay
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     /// <summary><c>no: c2 misses its own write (missing put, read your writes). …</c></summary>
-    public override string ToString() => Verdict == Verdict.Yes ? "yes, causal+"
-        : Verdict == Verdict.Unknown ? $"unknown: {Reason}"
-        : $"no: {Headline} ({Anomaly}{(Guarantee.Length > 0 ? $", {Guarantee}" : "")}). {Reason}";
+    public override string ToString() => Verdict switch
+    {
+        Verdict.Yes => "yes, causal+",
+        Verdict.Unknown => $"unknown: {Reason}",
+        _ when Guarantee.Length > 0 => $"no: {Headline} ({Anomaly}, {Guarantee}). {Reason}",
+        _ => $"no: {Headline} ({Anomaly}). {Reason}",
+    };
 }
