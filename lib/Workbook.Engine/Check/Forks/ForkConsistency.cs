@@ -37,9 +37,10 @@ public sealed record ForkTree(
     /// <summary><c>A, B and C see Wx1; then A and B see Wx2, and C sees Rx1</c></summary>
     public override string ToString()
     {
-        var own =
-            $"{Words.List(Clients)} {(Clients.Count == 1 ? "sees" : "see")} {(Shared.Count == 0 ? "nothing" : string.Join(" ", Shared))}";
-        return Forks.Count == 0 ? own : $"{own}; then {string.Join(", and ", Forks)}";
+        var verb = Clients.Count == 1 ? "sees" : "see";
+        var operations = Shared.Count == 0 ? "nothing" : string.Join(" ", Shared);
+        var sharedView = $"{Words.List(Clients)} {verb} {operations}";
+        return Forks.Count == 0 ? sharedView : $"{sharedView}; then {string.Join(", and ", Forks)}";
     }
 }
 
@@ -75,28 +76,31 @@ public sealed record ForkConsistency : IDisplay
     /// </exception>
     public BoxDiagram Picture()
     {
+        if (Tree is null) throw new InvalidOperationException("Only a history that is fork consistent has a tree.");
+
         var boxes = new List<DiagramBox>();
         var links = new List<DiagramLink>();
         var row = 0;
-        PlaceBoxes(
-            Tree ?? throw new InvalidOperationException("Only a history that is fork consistent has a tree."), 0, null);
+        PlaceBoxes(Tree, column: 0, previousBox: null);
         return new BoxDiagram("Who saw what", boxes, links) { Layout = BoxLayout.Tree };
 
         void PlaceBoxes(ForkTree tree, int column, string? previousBox)
         {
             foreach (var operation in tree.Shared)
             {
-                boxes.Add(new DiagramBox($"{boxes.Count}", column++, row)
+                var verb = operation.Function == FunctionNames.Write ? "wrote" : "read";
+                boxes.Add(new DiagramBox($"{boxes.Count}", column, row)
                 {
-                    Label = $"{operation.Client} {(operation.Function == "write" ? "wrote" : "read")}",
+                    Label = $"{operation.Client} {verb}",
                     Detail = operation.Argument ?? operation.Result ?? "nothing",
                     Hint = $"{operation}",
                 });
                 if (previousBox is not null) links.Add(new(previousBox, boxes[^1].Name));
                 previousBox = boxes[^1].Name;
+                column++;
             }
 
-            foreach (var (fork, index) in tree.Forks.Select((fork, index) => (fork, index)))
+            foreach (var (index, fork) in tree.Forks.Index())
             {
                 if (index > 0) row++;
                 PlaceBoxes(fork, column, previousBox);
