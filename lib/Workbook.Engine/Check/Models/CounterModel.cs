@@ -16,12 +16,9 @@ internal sealed class CounterModel(BigInteger initial)
     internal override string? DescribeError(Operation operation)
     {
         var function = FunctionNames.Name(operation);
-        if (function != FunctionNames.Read
-            && (operation.Argument is not null || function == FunctionNames.Add)
-            && !IsNumber(operation.Argument))
-        {
-            return $"{operation} does not say by which whole number";
-        }
+        var needsAmount = function == FunctionNames.Add
+            || (function != FunctionNames.Read && operation.Argument is not null);
+        if (needsAmount && !IsNumber(operation.Argument)) return $"{operation} does not say by which whole number";
 
         if (operation.Outcome == Outcome.Ok && function == FunctionNames.Read && !IsNumber(operation.Result))
             return $"{operation} is not a whole number";
@@ -39,7 +36,7 @@ internal sealed class CounterModel(BigInteger initial)
     {
         private readonly Dictionary<BigInteger, int> _stateByValue = [];
         private readonly List<BigInteger> _values = [];
-        private readonly List<(BigInteger By, BigInteger? Result)> _classes = [];
+        private readonly List<(BigInteger Delta, BigInteger? Result)> _classes = [];
 
         public Space(BigInteger initial) => InitialState = InternState(initial);
 
@@ -48,8 +45,8 @@ internal sealed class CounterModel(BigInteger initial)
         public override int Step(int state, int classId)
         {
             var (delta, result) = _classes[classId];
-            var after = _values[state] + delta;
-            return result is null || result == after ? InternState(after) : Impossible;
+            var newValue = _values[state] + delta;
+            return result is null || result == newValue ? InternState(newValue) : Impossible;
         }
 
         public override string Describe(int state) =>
@@ -62,13 +59,14 @@ internal sealed class CounterModel(BigInteger initial)
         {
             var operationClass = base.Classify(operation) with { Expected = null };
             var result = Parse(operationClass.Result)?.ToString(CultureInfo.InvariantCulture);
-            if (operationClass.Function == FunctionNames.Read) return operationClass with { Argument = null, Result = result };
+            if (operationClass.Function == FunctionNames.Read)
+                return operationClass with { Argument = null, Result = result };
             var delta = Parse(operationClass.Argument ?? "1") ?? 0;
             if (operationClass.Function == FunctionNames.Decrement) delta = -delta;
             return new(
                 FunctionNames.Add,
                 delta.ToString(CultureInfo.InvariantCulture),
-                null,
+                Expected: null,
                 result,
                 IsResultKnown: result is not null);
         }
@@ -82,10 +80,12 @@ internal sealed class CounterModel(BigInteger initial)
 
         private int InternState(BigInteger value)
         {
-            if (_stateByValue.TryGetValue(value, out var number)) return number;
-            _stateByValue.Add(value, number = _values.Count);
+            if (_stateByValue.TryGetValue(value, out var state)) return state;
+
+            state = _values.Count;
+            _stateByValue.Add(value, state);
             _values.Add(value);
-            return number;
+            return state;
         }
     }
 }

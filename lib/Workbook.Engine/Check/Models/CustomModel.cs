@@ -1,7 +1,7 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// A model that a reader wrote: a state at first, and a function of state and operation.
+/// A model that a user wrote: an initial state, and a step function.
 /// </summary>
 internal sealed class CustomModel<TState>(
     TState initial, Func<TState, Operation, (TState State, string? Result)?> apply, string name) : Model(name)
@@ -15,6 +15,8 @@ internal sealed class CustomModel<TState>(
     {
         private readonly Dictionary<TState, int> _idByState = new() { [initial] = 0 };
         private readonly List<TState> _states = [initial];
+
+        // One operation of each class, which represents all of them.
         private readonly List<Operation> _classes = [];
         private Operation? _lastClassifiedOperation;
 
@@ -23,30 +25,16 @@ internal sealed class CustomModel<TState>(
         public override int Step(int state, int classId)
         {
             var operation = _classes[classId];
-            (TState State, string? Result)? after;
-            try
-            {
-                after = apply(_states[state], operation);
-            }
-            catch (Exception exception) when (exception is not OutOfMemoryException)
-            {
-                throw new ModelFailedException(
-                    $"The model threw {exception.GetType().Name} at {operation} in state {_states[state]}: {exception.Message}");
-            }
-
-            if (after is not { } done || (operation.Outcome == Outcome.Ok && done.Result != operation.Result))
-                return Impossible;
-            if (_idByState.TryGetValue(done.State, out var number)) return number;
-            _idByState.Add(done.State, number = _states.Count);
-            _states.Add(done.State);
-            return number;
+            if (ApplyOperation(_states[state], operation) is not { } step) return Impossible;
+            if (operation.Outcome == Outcome.Ok && step.Result != operation.Result) return Impossible;
+            return InternState(step.State);
         }
 
         public override string Describe(int state) => $"is in state {_states[state]}";
 
         /// <summary>
         /// The function may look at everything except the times and the result, so all of that is
-        /// part of the meaning.
+        /// part of the class.
         /// </summary>
         protected override OperationClass Classify(Operation operation)
         {
@@ -55,12 +43,35 @@ internal sealed class CustomModel<TState>(
         }
 
         /// <summary>
-        /// No meaning is pure, because we can't tell whether the reader's function changes a state.
+        /// No class is read-only, because we can't tell whether the function changes a state.
         /// </summary>
         protected override bool RegisterClass(OperationClass operationClass)
         {
             _classes.Add(_lastClassifiedOperation!);
             return false;
+        }
+
+        private (TState State, string? Result)? ApplyOperation(TState state, Operation operation)
+        {
+            try
+            {
+                return apply(state, operation);
+            }
+            catch (Exception exception) when (exception is not OutOfMemoryException)
+            {
+                throw new ModelFailedException(
+                    $"The model threw {exception.GetType().Name} at {operation} in state {state}: {exception.Message}");
+            }
+        }
+
+        private int InternState(TState state)
+        {
+            if (_idByState.TryGetValue(state, out var id)) return id;
+
+            id = _states.Count;
+            _idByState.Add(state, id);
+            _states.Add(state);
+            return id;
         }
     }
 }

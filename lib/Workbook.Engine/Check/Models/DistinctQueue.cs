@@ -17,6 +17,10 @@ internal sealed class DistinctQueue
     private readonly Dictionary<string, Element> _dequeuedByValue = [];
     private Explanation? _violation;
 
+    /// <summary>A value that a dequeue or a drain took out; null if it found nothing.</summary>
+    /// <param name="ContinuesDrain">Whether the same drain took out another one before it.</param>
+    private readonly record struct Removal(Operation Operation, string? Value, bool ContinuesDrain);
+
     /// <summary>
     /// An element, with the intervals in which it was enqueued and dequeued. A dequeue that found
     /// nothing counts as an element that came and left at the same moment.
@@ -31,7 +35,8 @@ internal sealed class DistinctQueue
 
         public long EnqueuedFrom { get; set; } = enqueue?.Invoked ?? long.MinValue;
 
-        public long EnqueuedUntil { get; set; } = enqueue is { Outcome: Outcome.Ok } ? enqueue.Returned : Operation.Never;
+        public long EnqueuedUntil { get; set; } =
+            enqueue is { Outcome: Outcome.Ok } ? enqueue.Returned : Operation.Never;
 
         public long DequeuedFrom { get; set; } = Operation.Never;
 
@@ -54,24 +59,28 @@ internal sealed class DistinctQueue
     /// </summary>
     private sealed class IntervalOrder(List<Element> elements, Func<Element, long> from, Func<Element, long> until)
     {
-        private readonly Element[] _byStart = [.. elements.OrderBy(from)], _byEnd = [.. elements.OrderBy(until)];
-        private int _started, _ended;
+        private readonly Element[] _byStart = [.. elements.OrderBy(from)];
+        private readonly Element[] _byEnd = [.. elements.OrderBy(until)];
+        private int _startIndex;
+        private int _endIndex;
 
         /// <summary>The unplaced element whose interval ends first.</summary>
-        public Element First
+        public Element FindFirstToEnd()
         {
-            get
-            {
-                while (_byEnd[_ended].IsPlaced) _ended++;
-                return _byEnd[_ended];
-            }
+            while (_byEnd[_endIndex].IsPlaced) _endIndex++;
+            return _byEnd[_endIndex];
         }
 
-        /// <summary>The elements that no longer have a predecessor in this line.</summary>
+        /// <summary>The elements that no longer have a predecessor in this order.</summary>
         public IEnumerable<Element> TakeUnblocked()
         {
-            var end = until(First);
-            while (_started < _byStart.Length && from(_byStart[_started]) <= end) yield return _byStart[_started++];
+            var firstEnd = until(FindFirstToEnd());
+            while (_startIndex < _byStart.Length && from(_byStart[_startIndex]) <= firstEnd)
+            {
+                var element = _byStart[_startIndex];
+                _startIndex++;
+                yield return element;
+            }
         }
     }
 
@@ -80,59 +89,62 @@ internal sealed class DistinctQueue
 
     private PartitionVerdict? Run(IReadOnlyList<Operation> partition)
     {
-        var dequeues = partition.Where(operation => operation.Outcome == Outcome.Ok).SelectMany(ListRemovals).ToList();
-        var values = dequeues.Select(dequeue => dequeue.Value).ToHashSet();
-        foreach (var enqueue in partition.Where(operation => FunctionNames.Name(operation) == FunctionNames.Enqueue))
+        var removals = partition.Where(operation => operation.Outcome == Outcome.Ok).SelectMany(ListRemovals).ToList();
+        var dequeuedValues = removals.Select(removal => removal.Value).ToHashSet();
+        foreach (var operation in partition)
         {
-            var isTaken = values.Contains(enqueue.Argument);
-            if (!isTaken && enqueue.Outcome != Outcome.Ok) continue;
-            _elements.Add(new(enqueue));
-            if (isTaken && !_dequeuedByValue.TryAdd(enqueue.Argument!, _elements[^1])) return null;
+            if (FunctionNames.Name(operation) != FunctionNames.Enqueue) continue;
+            var isDequeued = dequeuedValues.Contains(operation.Argument);
+            if (!isDequeued && operation.Outcome != Outcome.Ok) continue;
+
+            var element = new Element(operation);
+            _elements.Add(element);
+            if (!isDequeued) continue;
+
+            var isDistinct = _dequeuedByValue.TryAdd(operation.Argument!, element);
+            if (!isDistinct) return null;
         }
 
-        Element? previousInDrain = null;
-        foreach (var (operation, value, follows) in dequeues) previousInDrain = MatchDequeue(operation, value, follows ? previousInDrain : null);
+        Element? previous = null;
+        foreach (var removal in removals)
+        {
+            if (!removal.ContinuesDrain) previous = null;
+            previous = MatchDequeue(removal.Operation, removal.Value, previous);
+        }
+
         MatchUnansweredDequeues(partition);
+
+        // Each step may find a violation, and then the later steps are skipped.
         if (_violation is null) PlaceEmptyDequeues();
         var order = _violation is null ? SortElements() : [];
-        return _violation is null
-            ? new(SearchEnd.Found) { Order = OrderOperations(order) }
-            : new(SearchEnd.NoOrder) { Explanation = _violation };
+        if (_violation is not null) return new(SearchEnd.NoOrder) { Explanation = _violation };
+        return new(SearchEnd.Found) { Order = OrderOperations(order) };
     }
 
     /// <summary>
     /// The values that an operation took out; null for nothing. A drain ends by finding nothing.
     /// </summary>
-    private static IEnumerable<(Operation By, string? Value, bool Follows)> ListRemovals(Operation operation) =>
-        FunctionNames.Name(operation) switch
-        {
-            FunctionNames.Dequeue => [(operation, operation.Result, false)],
-            FunctionNames.Drain =>
-                Texts.ParseElements(operation.Result).Append(null).Select((value, place) => (operation, value, place > 0)),
-            _ => [],
-        };
+    private static IEnumerable<Removal> ListRemovals(Operation operation)
+    {
+        var function = FunctionNames.Name(operation);
+        if (function == FunctionNames.Dequeue) return [new(operation, operation.Result, ContinuesDrain: false)];
+        if (function != FunctionNames.Drain) return [];
+
+        var values = Texts.ParseElements(operation.Result).Append(null);
+        return values.Select((value, index) => new Removal(operation, value, ContinuesDrain: index > 0));
+    }
 
     private Element? MatchDequeue(Operation dequeue, string? value, Element? previousInDrain)
     {
-        var element = value is null ? new(null) : _dequeuedByValue.GetValueOrDefault(value);
-        if (element?.Dequeue is { } first)
-        {
-            _violation ??= CreateExplanation(
-                $"{Texts.Quoted(value)} was put in once, but taken out by {first.Description} and by {dequeue.Description}.",
-                dequeue,
-                first);
-        }
-
-        if (element?.EnqueuedFrom > dequeue.Returned)
-            _violation ??= CreateExplanation($"{element.Enqueue!.Description} was called only after {dequeue.Description} had it.", dequeue, element.Enqueue);
+        var element = value is null ? new Element(enqueue: null) : _dequeuedByValue.GetValueOrDefault(value);
         if (element is null)
         {
-            _violation ??= CreateExplanation($"{dequeue.Description} took out {Texts.Quoted(value)}, which nothing put in.", dequeue) with
-            {
-                UnwrittenValue = value,
-            };
+            _violation ??= ExplainUnknownElement(dequeue, value);
             return null;
         }
+
+        if (element.Dequeue is { } firstDequeue) _violation ??= ExplainDuplicate(value, firstDequeue, dequeue);
+        if (element.EnqueuedFrom > dequeue.Returned) _violation ??= ExplainLateEnqueue(element.Enqueue!, dequeue);
 
         element.Dequeue = dequeue;
         if (value is null) _emptyDequeues.Add(element);
@@ -151,16 +163,24 @@ internal sealed class DistinctQueue
     /// </summary>
     private void MatchUnansweredDequeues(IReadOnlyList<Operation> partition)
     {
-        var remainingElements = _elements.Where(element => element.Dequeue is null).OrderBy(element => element.EnqueuedUntil).ToList();
-        var dequeues = partition.Where(operation => operation.Outcome == Outcome.Unknown).SelectMany(operation =>
-            FunctionNames.Name(operation) switch
-            {
-                FunctionNames.Dequeue => Enumerable.Repeat(operation, 1),
-                FunctionNames.Drain => Enumerable.Repeat(operation, remainingElements.Count),
-                _ => [],
-            });
-        foreach (var (element, dequeue) in remainingElements.Zip(dequeues.OrderBy(dequeue => dequeue.Invoked)))
-            (element.Dequeue, element.DequeuedFrom) = (dequeue, Math.Max(dequeue.Invoked, element.EnqueuedFrom));
+        var remainingElements = _elements.Where(element => element.Dequeue is null)
+            .OrderBy(element => element.EnqueuedUntil)
+            .ToList();
+        var dequeues = partition.Where(operation => operation.Outcome == Outcome.Unknown)
+            .SelectMany(operation => Enumerable.Repeat(operation, CountPossibleRemovals(operation)))
+            .OrderBy(operation => operation.Invoked);
+        foreach (var (element, dequeue) in remainingElements.Zip(dequeues))
+        {
+            element.Dequeue = dequeue;
+            element.DequeuedFrom = Math.Max(dequeue.Invoked, element.EnqueuedFrom);
+        }
+
+        int CountPossibleRemovals(Operation operation) => FunctionNames.Name(operation) switch
+        {
+            FunctionNames.Dequeue => 1,
+            FunctionNames.Drain => remainingElements.Count,
+            _ => 0,
+        };
     }
 
     /// <summary>
@@ -168,20 +188,15 @@ internal sealed class DistinctQueue
     /// </summary>
     private void PlaceEmptyDequeues()
     {
-        var full = new List<(long From, long Until)>();
-        foreach (var element in _elements.Where(element => element.EnqueuedUntil < element.DequeuedFrom)
-            .OrderBy(element => element.EnqueuedUntil))
-        {
-            if (full.Count == 0 || full[^1].Until <= element.EnqueuedUntil) full.Add((element.EnqueuedUntil, element.DequeuedFrom));
-            else full[^1] = (full[^1].From, Math.Max(full[^1].Until, element.DequeuedFrom));
-        }
-
-        var next = 0;
+        var intervals = FindNonEmptyIntervals();
+        var startedCount = 0;
         foreach (var empty in _emptyDequeues.OrderBy(empty => empty.DequeuedUntil))
         {
-            var dequeue = empty.Dequeue!;
-            while (next < full.Count && full[next].From < dequeue.Returned) next++;
-            var moment = next > 0 && full[next - 1].Until > dequeue.Returned ? full[next - 1].From : dequeue.Returned;
+            var returned = empty.Dequeue!.Returned;
+            while (startedCount < intervals.Count && intervals[startedCount].From < returned) startedCount++;
+
+            var returnsInInterval = startedCount > 0 && intervals[startedCount - 1].Until > returned;
+            var moment = returnsInInterval ? intervals[startedCount - 1].From : returned;
             if (moment < empty.DequeuedFrom) _violation ??= ExplainNeverEmpty(empty);
             empty.EnqueuedFrom = moment;
             empty.EnqueuedUntil = moment;
@@ -192,6 +207,22 @@ internal sealed class DistinctQueue
         _elements.AddRange(_emptyDequeues);
     }
 
+    /// <summary>The disjoint intervals in which the queue can't be empty, in order.</summary>
+    private List<(long From, long Until)> FindNonEmptyIntervals()
+    {
+        var intervals = new List<(long From, long Until)>();
+        var waitingElements = _elements.Where(element => element.EnqueuedUntil < element.DequeuedFrom);
+        foreach (var element in waitingElements.OrderBy(element => element.EnqueuedUntil))
+        {
+            var overlapsLast = intervals.Count > 0 && intervals[^1].Until > element.EnqueuedUntil;
+            if (overlapsLast) intervals[^1] = (intervals[^1].From, Math.Max(intervals[^1].Until, element.DequeuedFrom));
+            else intervals.Add((element.EnqueuedUntil, element.DequeuedFrom));
+        }
+
+        return intervals;
+    }
+
+    /// <summary>Sorts the elements topologically. A cycle is a violation.</summary>
     private List<Element> SortElements()
     {
         var enqueues = new IntervalOrder(_elements, element => element.EnqueuedFrom, element => element.EnqueuedUntil);
@@ -203,7 +234,7 @@ internal sealed class DistinctQueue
             foreach (var element in enqueues.TakeUnblocked().Concat(dequeues.TakeUnblocked())) RemoveBlocker(element);
             if (!ready.TryDequeue(out var next))
             {
-                _violation = ExplainReordering(enqueues.First, dequeues.First);
+                _violation = ExplainReordering(enqueues.FindFirstToEnd(), dequeues.FindFirstToEnd());
                 break;
             }
 
@@ -216,7 +247,8 @@ internal sealed class DistinctQueue
 
         void RemoveBlocker(Element element)
         {
-            if (--element.BlockerCount == 0) ready.Enqueue(element);
+            element.BlockerCount--;
+            if (element.BlockerCount == 0) ready.Enqueue(element);
         }
     }
 
@@ -226,58 +258,91 @@ internal sealed class DistinctQueue
     private static IReadOnlyList<Operation> OrderOperations(List<Element> order)
     {
         // Unanswered dequeues at the end need not have happened.
-        var needed = order.FindLastIndex(element => element.Dequeue is { Outcome: Outcome.Ok });
-        var points = new List<(long At, Operation Operation)>();
-        var enqueue = long.MinValue;
-        var taken = long.MinValue;
-        foreach (var (place, element) in order.Index())
+        var lastAnsweredIndex = order.FindLastIndex(element => element.Dequeue is { Outcome: Outcome.Ok });
+        var points = new List<(long Time, Operation Operation)>();
+        var enqueueTime = long.MinValue;
+        var dequeueTime = long.MinValue;
+        foreach (var (index, element) in order.Index())
         {
-            enqueue = Math.Max(enqueue, element.EnqueuedFrom);
-            if (element.Enqueue is { } operation) points.Add((enqueue, operation));
-            if (place > needed) continue;
-            taken = Math.Max(Math.Max(taken, element.DequeuedFrom), enqueue);
-            points.Add((taken, element.Dequeue!));
-            if (element.Enqueue is null) enqueue = taken;
+            enqueueTime = Math.Max(enqueueTime, element.EnqueuedFrom);
+            if (element.Enqueue is { } enqueue) points.Add((enqueueTime, enqueue));
+            if (index > lastAnsweredIndex) continue;
+
+            dequeueTime = Math.Max(Math.Max(dequeueTime, element.DequeuedFrom), enqueueTime);
+            points.Add((dequeueTime, element.Dequeue!));
+            if (element.Enqueue is null) enqueueTime = dequeueTime;
         }
 
-        // A drain is over when it has taken out its last element.
-        return [.. points.OrderBy(point => point.At).Select(point => point.Operation).Reverse()
-            .Distinct(ReferenceEqualityComparer.Instance).Cast<Operation>().Reverse()];
+        // A drain has one point per element. Only its last point is kept.
+        var latestFirst = points.OrderBy(point => point.Time).Select(point => point.Operation).Reverse();
+        return [.. latestFirst.Distinct<Operation>(ReferenceEqualityComparer.Instance).Reverse()];
+    }
+
+    private static Explanation ExplainUnknownElement(Operation dequeue, string? value)
+    {
+        var sentence = $"{dequeue.Description} took out {Texts.Quoted(value)}, which nothing put in.";
+        return CreateExplanation(sentence, dequeue) with { UnwrittenValue = value };
+    }
+
+    private static Explanation ExplainDuplicate(string? value, Operation first, Operation second)
+    {
+        var sentence = $"{Texts.Quoted(value)} was put in once, "
+            + $"but taken out by {first.Description} and by {second.Description}.";
+        return CreateExplanation(sentence, second, first);
+    }
+
+    private static Explanation ExplainLateEnqueue(Operation enqueue, Operation dequeue)
+    {
+        var sentence = $"{enqueue.Description} was called only after {dequeue.Description} had it.";
+        return CreateExplanation(sentence, dequeue, enqueue);
     }
 
     private Explanation ExplainNeverEmpty(Element empty)
     {
-        var inside = _elements.FindAll(
+        var witnesses = _elements.FindAll(
             element => element.EnqueuedUntil < empty.DequeuedUntil && element.DequeuedFrom > empty.DequeuedFrom);
-        var whole = inside.Find(
+
+        // One element is enough if it was in the queue during the whole call.
+        var soleWitness = witnesses.Find(
             element => element.EnqueuedUntil < empty.DequeuedFrom && element.DequeuedFrom > empty.DequeuedUntil);
-        return CreateExplanation(
-            $"{empty.Dequeue!.Description} found nothing, but {whole?.Name ?? "something"} was in the queue all the time.",
-            empty.Dequeue,
-            (whole is null ? inside : [whole]).Select(element => element.Enqueue!));
+        if (soleWitness is not null) witnesses = [soleWitness];
+
+        var content = soleWitness?.Name ?? "something";
+        var sentence = $"{empty.Dequeue!.Description} found nothing, but {content} was in the queue all the time.";
+        return CreateExplanation(sentence, empty.Dequeue, witnesses.Select(element => element.Enqueue!));
     }
 
     /// <summary>Explains why each remaining element waits for another one.</summary>
     private Explanation ExplainReordering(Element first, Element second)
     {
-        if (first.EnqueuedUntil < second.EnqueuedFrom && second.DequeuedUntil < first.DequeuedFrom)
-        {
-            return CreateExplanation(
-                $"{first.Enqueue!.Description} was done before {second.Enqueue!.Description} began, but {second.Name} came out "
-                    + (first.DequeuedUntil == Operation.Never ? $"and {first.Name} did not." : "first."),
-                second.Dequeue!, [first.Enqueue, second.Enqueue, .. first.Dequeue is { } dequeue ? new[] { dequeue } : []]);
-        }
+        var isOvertaken = first.EnqueuedUntil < second.EnqueuedFrom && second.DequeuedUntil < first.DequeuedFrom;
+        if (!isOvertaken) return ExplainDrainOrder(second.Dequeue!);
 
-        var later = _elements.Find(element => !element.IsPlaced && element.NextInDrain?.EnqueuedUntil < element.EnqueuedFrom);
-        return later is null
-            ? CreateExplanation("No order in which elements can have been put in fits all that drains took out.", second.Dequeue!)
-            : CreateExplanation(
-                $"{later.NextInDrain!.Enqueue!.Description} was done before {later.Enqueue!.Description} began, but {later.Dequeue!.Description} has them the other way round.",
-                later.Dequeue,
-                later.NextInDrain.Enqueue,
-                later.Enqueue);
+        var ending = first.DequeuedUntil == Operation.Never ? $"and {first.Name} did not" : "first";
+        var sentence = $"{first.Enqueue!.Description} was done before {second.Enqueue!.Description} began, "
+            + $"but {second.Name} came out {ending}.";
+        List<Operation> others = [first.Enqueue, second.Enqueue];
+        if (first.Dequeue is not null) others.Add(first.Dequeue);
+        return CreateExplanation(sentence, second.Dequeue!, others);
     }
 
-    private static Explanation CreateExplanation(string sentence, Operation stuck, params IEnumerable<Operation> others) =>
+    private Explanation ExplainDrainOrder(Operation stuck)
+    {
+        var newerElement = _elements.Find(
+            element => !element.IsPlaced && element.NextInDrain?.EnqueuedUntil < element.EnqueuedFrom);
+        if (newerElement is null)
+            return CreateExplanation(
+                "No order in which elements can have been put in fits all that drains took out.", stuck);
+
+        var drain = newerElement.Dequeue!;
+        var firstEnqueue = newerElement.NextInDrain!.Enqueue!;
+        var secondEnqueue = newerElement.Enqueue!;
+        var sentence = $"{firstEnqueue.Description} was done before {secondEnqueue.Description} began, "
+            + $"but {drain.Description} has them the other way round.";
+        return CreateExplanation(sentence, drain, firstEnqueue, secondEnqueue);
+    }
+
+    private static Explanation CreateExplanation(
+        string sentence, Operation stuck, params IEnumerable<Operation> others) =>
         new(sentence) { Stuck = stuck, Core = [.. others.Append(stuck).OrderBy(operation => operation.Invoked)] };
 }

@@ -5,12 +5,28 @@ namespace Workbook.Check;
 /// <summary>The names of functions: one for each, whatever a paper or a log calls it.</summary>
 internal static class FunctionNames
 {
-    public const string Read = "read", Write = "write", CompareAndSet = "cas";
-    public const string Get = "get", Put = "put", Append = "append", Delete = "delete";
-    public const string Add = "add", Remove = "remove", Contains = "contains";
-    public const string Increment = "increment", Decrement = "decrement";
-    public const string Enqueue = "enqueue", Dequeue = "dequeue", Drain = "drain";
-    public const string Acquire = "acquire", Release = "release";
+    public const string Read = "read";
+    public const string Write = "write";
+    public const string CompareAndSet = "cas";
+
+    public const string Get = "get";
+    public const string Put = "put";
+    public const string Append = "append";
+    public const string Delete = "delete";
+
+    public const string Add = "add";
+    public const string Remove = "remove";
+    public const string Contains = "contains";
+
+    public const string Increment = "increment";
+    public const string Decrement = "decrement";
+
+    public const string Enqueue = "enqueue";
+    public const string Dequeue = "dequeue";
+    public const string Drain = "drain";
+
+    public const string Acquire = "acquire";
+    public const string Release = "release";
 
     /// <summary>Several reads and writes at once, of several objects: no model has it.</summary>
     public const string Transaction = "txn";
@@ -20,6 +36,13 @@ internal static class FunctionNames
 
     /// <summary>Whether the function replaces the value of a register or a key.</summary>
     public static bool IsWrite(string function) => function is Write or Put;
+
+    /// <summary>Whether the function returns values that the object held.</summary>
+    public static bool ReturnsData(string function) => function is Read or Get or Dequeue or Drain;
+
+    /// <summary>Whether the function has an argument besides its key.</summary>
+    public static bool TakesValue(string function) =>
+        function is not (Read or Get or Dequeue or Drain or Delete or Acquire or Release);
 
     private static readonly FrozenDictionary<string, string> NameByAlias = new Dictionary<string, string>
     {
@@ -70,9 +93,10 @@ internal static class FunctionNames
     /// The standard name of a function. Common names are matched without hashing, because this is
     /// called several times per operation.
     /// </summary>
-    public static string Name(string function) => function switch
+    public static string Name(string function)
     {
-        Read or Write or CompareAndSet or Get or Put or Append => function,
-        _ => StandardNames.TryGetValue(function, out var name) || NameByAlias.TryGetValue(function, out name) ? name : function,
-    };
+        if (function is Read or Write or CompareAndSet or Get or Put or Append) return function;
+        if (StandardNames.TryGetValue(function, out var name)) return name;
+        return NameByAlias.GetValueOrDefault(function, function);
+    }
 }

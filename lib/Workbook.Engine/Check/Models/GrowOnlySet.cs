@@ -11,7 +11,8 @@ namespace Workbook.Check;
 /// </remarks>
 internal sealed class GrowOnlySet
 {
-    private const int None = -1, NeverRead = int.MaxValue;
+    private const int None = -1;
+    private const int NeverRead = int.MaxValue;
 
     private readonly Interner _names = new();
     private readonly List<Element> _elements = [];
@@ -26,6 +27,9 @@ internal sealed class GrowOnlySet
         Misses,
     }
 
+    /// <summary>A read of the whole set, with the elements that it saw.</summary>
+    private readonly record struct SetRead(Operation Operation, List<Element> Elements);
+
     private sealed class Element(string? name)
     {
         public string Name => Texts.Quoted(name);
@@ -33,10 +37,10 @@ internal sealed class GrowOnlySet
         /// <summary>The additions that may have brought it in, the earliest first.</summary>
         public List<Operation> Adds { get; set; } = [];
 
-        /// <summary>Those that asked for this element alone and found it.</summary>
+        /// <summary>The operations that asked for this element alone and found it.</summary>
         public List<Operation> Finds { get; } = [];
 
-        /// <summary>Those that asked for this element alone and did not find it.</summary>
+        /// <summary>The operations that asked for this element alone and did not find it.</summary>
         public List<Operation> Misses { get; } = [];
 
         /// <summary>Any operation that saw it.</summary>
@@ -72,58 +76,64 @@ internal sealed class GrowOnlySet
 
     private PartitionVerdict? Run(IReadOnlyList<Operation> partition)
     {
-        var reads = new List<(Operation Operation, List<Element> Elements)>();
+        var reads = new List<SetRead>();
         foreach (var operation in partition)
         {
             var function = FunctionNames.Name(operation);
             if (function == FunctionNames.Remove) return null;
-            if (function == FunctionNames.Read)
-            {
-                if (operation.Outcome != Outcome.Ok) continue;
-                reads.Add((operation, [.. Texts.ParseElements(operation.Result).Select(InternElement).Distinct()]));
-                reads[^1].Elements.ForEach(element => element.SeenBy = operation);
-                continue;
-            }
 
-            var element = InternElement(operation.Argument);
-            var answer = operation is { Outcome: Outcome.Ok, Result: { } result } ? Model.NormalizeBoolean(result) : null;
-            switch (function, answer)
-            {
-                case (FunctionNames.Contains, "true") or (FunctionNames.Add, "false"):
-                    element.Finds.Add(operation);
-                    element.SeenBy = operation;
-                    break;
-                case (FunctionNames.Contains, "false"):
-                    element.Misses.Add(operation);
-                    break;
-                case (FunctionNames.Add, _):
-                    element.Adds.Add(operation);
-                    break;
-            }
+            if (function != FunctionNames.Read) RecordElementOperation(operation, function);
+            else if (operation.Outcome == Outcome.Ok) reads.Add(RecordRead(operation));
         }
 
-        // Of several additions the earliest may be the first, unless another one says that it was.
-        if (_elements.Exists(element => element.Adds.Count > 1
-            && element.Adds.Exists(add => add.Outcome == Outcome.Ok && add.Result is not null)))
-        {
-            return null;
-        }
+        if (_elements.Exists(NeedsSearch)) return null;
 
         foreach (var element in _elements)
         {
             element.Adds = [.. element.Adds.OrderBy(add => add.Invoked)];
-            if (element is { SeenBy: { } by, Adds.Count: 0 })
-                _violation ??= new($"{by.Description} saw {element.Name}, which nothing added.")
-                { Stuck = by, Core = [by], UnwrittenValue = element.Name };
+            if (element.Adds.Count == 0 && element.SeenBy is { } reader)
+                _violation ??= ExplainUnknownElement(reader, element);
         }
 
         if (_violation is null) PlaceReads(reads);
-        return _violation is null ? new(SearchEnd.Found)
-        {
-            Order = [.. _points.OrderBy(point => point.Time).Select(point => point.Operation)],
-        }
-            : new(SearchEnd.NoOrder) { Explanation = _violation };
+        if (_violation is not null) return new(SearchEnd.NoOrder) { Explanation = _violation };
+
+        var order = _points.OrderBy(point => point.Time).Select(point => point.Operation);
+        return new(SearchEnd.Found) { Order = [.. order] };
     }
+
+    private SetRead RecordRead(Operation read)
+    {
+        var elements = Texts.ParseElements(read.Result).Select(InternElement).Distinct().ToList();
+        foreach (var element in elements) element.SeenBy = read;
+        return new(read, elements);
+    }
+
+    private void RecordElementOperation(Operation operation, string function)
+    {
+        var element = InternElement(operation.Argument);
+        var answer = operation is { Outcome: Outcome.Ok, Result: { } result } ? Model.NormalizeBoolean(result) : null;
+        switch (function, answer)
+        {
+            case (FunctionNames.Contains, "true") or (FunctionNames.Add, "false"):
+                element.Finds.Add(operation);
+                element.SeenBy = operation;
+                break;
+            case (FunctionNames.Contains, "false"):
+                element.Misses.Add(operation);
+                break;
+            case (FunctionNames.Add, _):
+                element.Adds.Add(operation);
+                break;
+        }
+    }
+
+    /// <summary>
+    /// We assume that the earliest call added the element. That may be wrong if the result of
+    /// another call says that it did.
+    /// </summary>
+    private static bool NeedsSearch(Element element) =>
+        element.Adds.Count > 1 && element.Adds.Exists(add => add.Outcome == Outcome.Ok && add.Result is not null);
 
     private Element InternElement(string? name)
     {
@@ -136,28 +146,35 @@ internal sealed class GrowOnlySet
     /// Places the reads by size. The elements that only a larger read shows are added just before
     /// it.
     /// </summary>
-    private void PlaceReads(List<(Operation Operation, List<Element> Elements)> reads)
+    private void PlaceReads(List<SetRead> reads)
     {
+        reads.Sort((left, right) => SortKeyOf(left).CompareTo(SortKeyOf(right)));
+
         var latestAdd = None;
         var latestRead = None;
-        reads.Sort((left, right) => (left.Elements.Count, left.Operation.Invoked)
-            .CompareTo((right.Elements.Count, right.Operation.Invoked)));
         for (var read = 0; read < reads.Count; read++)
         {
             var (operation, elements) = reads[read];
             var newElements = elements.FindAll(element => element.FirstRead == NeverRead);
-            if (read > 0 && elements.Count - newElements.Count < reads[read - 1].Elements.Count)
+            var oldElementCount = elements.Count - newElements.Count;
+            if (read > 0 && oldElementCount < reads[read - 1].Elements.Count)
                 _violation ??= ExplainIncomparableReads(reads[read - 1], reads[read]);
+
             foreach (var element in newElements)
             {
                 element.FirstRead = read;
-                latestAdd = PickLater(latestAdd, PlaceElement(element, latestRead));
+                var addPoint = PlaceElement(element, latestRead);
+                latestAdd = PickLater(latestAdd, addPoint);
             }
 
-            latestRead = PickLater(latestRead, Place(operation, Kind.Reads, null, latestAdd, read));
+            var readPoint = PlaceOperation(operation, Kind.Reads, element: null, after: latestAdd, read);
+            latestRead = PickLater(latestRead, readPoint);
         }
 
-        foreach (var element in _elements.Where(element => element.FirstRead == NeverRead)) PlaceElement(element, latestRead);
+        foreach (var element in _elements.Where(element => element.FirstRead == NeverRead))
+            PlaceElement(element, latestRead);
+
+        static (int Size, long Invoked) SortKeyOf(SetRead read) => (read.Elements.Count, read.Operation.Invoked);
     }
 
     /// <summary>
@@ -166,25 +183,50 @@ internal sealed class GrowOnlySet
     private int PlaceElement(Element element, int latestMiss)
     {
         foreach (var query in element.Misses)
-            latestMiss = PickLater(latestMiss, Place(query, Kind.Misses, element, None));
-        var additions = element.Adds.Where(
-            add => add.Outcome == Outcome.Ok || (element.SeenBy is not null && add == element.Adds[0]))
-            .Select(add => Place(add, Kind.Adds, element, latestMiss)).ToList();
-        foreach (var query in element.Finds) Place(query, Kind.Finds, element, additions[0]);
-        return additions.Count > 0 ? additions[0] : None;
+        {
+            var missPoint = PlaceOperation(query, Kind.Misses, element, after: None);
+            latestMiss = PickLater(latestMiss, missPoint);
+        }
+
+        var firstAdd = None;
+        foreach (var add in element.Adds)
+        {
+            var hasHappened = add.Outcome == Outcome.Ok || (element.SeenBy is not null && add == element.Adds[0]);
+            if (!hasHappened) continue;
+
+            var addPoint = PlaceOperation(add, Kind.Adds, element, after: latestMiss);
+            if (firstAdd == None) firstAdd = addPoint;
+        }
+
+        foreach (var query in element.Finds) PlaceOperation(query, Kind.Finds, element, after: firstAdd);
+        return firstAdd;
     }
 
-    private int Place(Operation operation, Kind kind, Element? element, int after, int read = None)
+    /// <summary>Places an operation as early as possible, and returns its point's index.</summary>
+    private int PlaceOperation(Operation operation, Kind kind, Element? element, int after, int read = None)
     {
-        var waits = after != None && _points[after].Time > operation.Invoked;
-        _points.Add(
-            new(operation, kind, element, read, waits ? _points[after].Time : operation.Invoked, waits ? after : None));
-        if (_points[^1].Time > operation.Returned && operation.Outcome == Outcome.Ok) _violation ??= ExplainCycle();
+        var isDelayed = after != None && _points[after].Time > operation.Invoked;
+        var time = isDelayed ? _points[after].Time : operation.Invoked;
+        _points.Add(new(operation, kind, element, read, time, DelayedBy: isDelayed ? after : None));
+
+        if (time > operation.Returned && operation.Outcome == Outcome.Ok) _violation ??= ExplainCycle();
         return _points.Count - 1;
     }
 
-    private int PickLater(int left, int right) =>
-        left == None || (right != None && _points[right].Time > _points[left].Time) ? right : left;
+    private int PickLater(int left, int right)
+    {
+        if (left == None) return right;
+        if (right == None) return left;
+        return _points[right].Time > _points[left].Time ? right : left;
+    }
+
+    private static Explanation ExplainUnknownElement(Operation reader, Element element) =>
+        new($"{reader.Description} saw {element.Name}, which nothing added.")
+        {
+            Stuck = reader,
+            Core = [reader],
+            UnwrittenValue = element.Name,
+        };
 
     /// <summary>
     /// Explains a cycle: the last placed operation returned before one of its predecessors was
@@ -195,28 +237,35 @@ internal sealed class GrowOnlySet
         var path = new List<Point>();
         for (var at = _points.Count - 1; at != None; at = _points[at].DelayedBy) path.Add(_points[at]);
         path.Reverse();
+
         // Skip the steps that the results already imply, to get a shorter cycle.
         var steps = new List<Point> { path[0] };
-        while (steps[^1] != path[^1]) steps.Add(path.FindLast(next => steps[^1].Precedes(next)));
+        while (steps[^1] != path[^1])
+        {
+            var farthestSuccessor = path.FindLast(point => steps[^1].Precedes(point));
+            steps.Add(farthestSuccessor);
+        }
+
         var later = steps[0].Operation;
         var earlier = steps[^1].Operation;
-        List<Constraint> cycle =
-        [
-            new(earlier, later, ConstraintKind.Time),
-            .. steps.Zip(steps.Skip(1), (step, next) =>
-                new Constraint(step.Operation, next.Operation, ConstraintKind.Value)
-                {
-                    Rule = step.Kind == Kind.Adds ? ValueRule.Seen : ValueRule.Missed,
-                }),
-        ];
+        List<Constraint> cycle = [new(earlier, later, ConstraintKind.Time)];
+        foreach (var (step, next) in steps.Zip(steps.Skip(1)))
+        {
+            var rule = step.Kind == Kind.Adds ? ValueRule.Seen : ValueRule.Missed;
+            cycle.Add(new(step.Operation, next.Operation, ConstraintKind.Value) { Rule = rule });
+        }
+
         var reason = steps.ConvertAll(step => step.Kind) switch
         {
             [Kind.Adds, _] => $"{later.Description} was called only after {earlier.Description} had seen it.",
-            [_, Kind.Adds] => $"{earlier.Description} was done before {later.Description} began, but that call does not see it.",
+            [_, Kind.Adds] =>
+                $"{earlier.Description} was done before {later.Description} began, but that call does not see it.",
             [_, Kind.Adds, _] =>
-                $"{steps[1].Operation.Description} was seen by {earlier.Description}; {later.Description} began later, and does not see it.",
+                $"{steps[1].Operation.Description} was seen by {earlier.Description}; "
+                    + $"{later.Description} began later, and does not see it.",
             [_, Kind.Reads, _] =>
-                $"{earlier.Description} was done before {later.Description} began, but {steps[1].Operation.Description} sees only the second.",
+                $"{earlier.Description} was done before {later.Description} began, "
+                    + $"but {steps[1].Operation.Description} sees only the second.",
             _ => new CycleWords(cycle).ToString(),
         };
         return new(reason)
@@ -228,20 +277,16 @@ internal sealed class GrowOnlySet
     }
 
     /// <summary>Two reads of which neither shows all that the other one does.</summary>
-    private static Explanation ExplainIncomparableReads(
-        (Operation Operation, List<Element> Elements) read, (Operation Operation, List<Element> Elements) other)
+    private static Explanation ExplainIncomparableReads(SetRead read, SetRead other)
     {
         if (other.Operation.Precedes(read.Operation)) (read, other) = (other, read);
         var first = read.Elements.Except(other.Elements).First().Name;
         var second = other.Elements.Except(read.Elements).First().Name;
         var reader = read.Operation.Description;
         var otherReader = other.Operation.Description;
-        return new(read.Operation.Precedes(other.Operation)
+        var reason = read.Operation.Precedes(other.Operation)
             ? $"{first} was seen by {reader}; {otherReader} began later, and does not see it."
-            : $"{reader} sees {first} and not {second}, but {otherReader} sees {second} and not {first}.")
-        {
-            Stuck = other.Operation,
-            Core = [read.Operation, other.Operation],
-        };
+            : $"{reader} sees {first} and not {second}, but {otherReader} sees {second} and not {first}.";
+        return new(reason) { Stuck = other.Operation, Core = [read.Operation, other.Operation] };
     }
 }

@@ -15,8 +15,16 @@ internal sealed class Interner
 
     public int Intern(string? text)
     {
-        if (text is null) return _idOfNull >= 0 ? _idOfNull : _idOfNull = Append(null);
-        if (!_idByText.TryGetValue(text, out var id)) _idByText.Add(text, id = Append(text));
+        if (text is null)
+        {
+            if (_idOfNull < 0) _idOfNull = ReserveId();
+            return _idOfNull;
+        }
+
+        if (_idByText.TryGetValue(text, out var id)) return id;
+
+        id = Append(text);
+        _idByText.Add(text, id);
         return id;
     }
 

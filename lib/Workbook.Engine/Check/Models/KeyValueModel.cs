@@ -8,14 +8,10 @@ internal sealed class KeyValueModel(string initial)
 {
     internal override Model? WithInitial(string value) => new KeyValueModel(value);
 
-    internal override string? DescribeError(Operation operation) =>
-        FunctionNames.Name(operation) == FunctionNames.CompareAndSet
-        && operation.Outcome == Outcome.Ok
-        && NormalizeBoolean(operation.Result ?? "true") is null
-            ? $"{operation} returned {operation.Result}; a compare-and-set returns true or false"
-            : null;
+    internal override string? DescribeError(Operation operation) => DescribeCasError(operation);
 
-    internal override StateSpace Compile(IReadOnlyList<Operation> partition, bool exact = false) => new Space(initial, partition);
+    internal override StateSpace Compile(IReadOnlyList<Operation> partition, bool exact = false) =>
+        new Space(initial, partition);
 
     internal override string Noun => "key";
 
@@ -23,12 +19,11 @@ internal sealed class KeyValueModel(string initial)
 
     internal override Access? AccessOf(Operation operation) => FunctionNames.Name(operation) switch
     {
-        FunctionNames.Get => operation.Outcome == Outcome.Ok ? new(true, operation.Result ?? "", false, null) : null,
-        FunctionNames.Put => new(false, null, true, operation.Argument ?? ""),
-        FunctionNames.Delete => new(false, null, true, ""),
-        FunctionNames.CompareAndSet
-            when operation.Outcome == Outcome.Unknown || NormalizeBoolean(operation.Result ?? "true") == "true" =>
-            new(true, operation.Expected ?? "", true, operation.Argument ?? ""),
+        FunctionNames.Get when operation.Outcome == Outcome.Ok => Access.OfRead(operation.Result ?? ""),
+        FunctionNames.Put => Access.OfWrite(operation.Argument ?? ""),
+        FunctionNames.Delete => Access.OfWrite(""),
+        FunctionNames.CompareAndSet when MayHaveSwapped(operation) =>
+            Access.OfSwap(operation.Expected ?? "", operation.Argument ?? ""),
         _ => null,
     };
 
@@ -42,17 +37,24 @@ internal sealed class KeyValueModel(string initial)
         UnknownCas,
     }
 
+    /// <param name="Piece">The text that is read, put or appended.</param>
+    /// <param name="Value">The state of the text that is read or put.</param>
+    /// <param name="Expected">The state that a compare-and-set expects.</param>
+    private readonly record struct CompiledClass(Kind Kind, string Piece, int Value, int Expected);
+
     private sealed class Space : StateSpace
     {
         private readonly ObservedTexts _texts;
-        private readonly List<(Kind Kind, string Piece, int Value, int Expected)> _classes = [];
+        private readonly List<CompiledClass> _classes = [];
 
         public Space(string initial, IReadOnlyList<Operation> partition)
         {
             var gets = partition.Where(
                 operation => operation.Outcome == Outcome.Ok && FunctionNames.Name(operation) == FunctionNames.Get);
             var swaps = partition.Where(operation => FunctionNames.Name(operation) == FunctionNames.CompareAndSet);
-            _texts = new(gets.Select(get => get.Result ?? "").Concat(swaps.Select(swap => swap.Expected ?? "")));
+            var readTexts = gets.Select(get => get.Result ?? "");
+            var expectedTexts = swaps.Select(swap => swap.Expected ?? "");
+            _texts = new(readTexts.Concat(expectedTexts));
             InitialState = _texts.StateOf(initial);
         }
 
@@ -100,7 +102,7 @@ internal sealed class KeyValueModel(string initial)
 
         /// <summary>
         /// A delete puts the empty text, which is what a key holds that was never put. All puts
-        /// that nobody sees mean the same, so the search tries them in one order only.
+        /// that nobody sees form one class, so the search tries them in one order only.
         /// </summary>
         protected override OperationClass Classify(Operation operation) => base.Classify(operation) switch
         {
@@ -112,11 +114,10 @@ internal sealed class KeyValueModel(string initial)
                 Expected = cas.Expected ?? "",
                 Result = cas.IsResultKnown ? NormalizeBoolean(cas.Result ?? "true") : null,
             },
-            { Function: FunctionNames.Delete } => new(FunctionNames.Put, "", null, null, IsResultKnown: true),
-            { Function: FunctionNames.Put } put when _texts.StateOf(put.Argument ?? "") == ObservedTexts.Unobserved =>
-                new(FunctionNames.Put, null, null, null, IsResultKnown: true) { IsUnobserved = true },
-            var change =>
-                change with { Argument = change.Argument ?? "", Expected = null, Result = null, IsResultKnown = true },
+            { Function: FunctionNames.Delete } => OperationClass.OfUpdate(FunctionNames.Put, ""),
+            { Function: FunctionNames.Put } put when _texts.StateOf(put.Argument ?? "") == UnobservedState =>
+                OperationClass.OfUpdate(FunctionNames.Put, argument: null) with { IsUnobserved = true },
+            var update => OperationClass.OfUpdate(update.Function, update.Argument ?? ""),
         };
 
         protected override bool RegisterClass(OperationClass operationClass)
@@ -131,16 +132,18 @@ internal sealed class KeyValueModel(string initial)
                 _ => Kind.FailedCas,
             };
             var piece = (kind == Kind.Get ? operationClass.Result : operationClass.Argument)!;
-            var value = kind == Kind.Append || operationClass.IsUnobserved ? ObservedTexts.Unobserved : _texts.StateOf(piece);
-            var expected = operationClass.Expected is null ? ObservedTexts.Unobserved : _texts.StateOf(operationClass.Expected);
-            _classes.Add((kind, piece, value, expected));
-            return kind switch
+            var value = kind == Kind.Append || operationClass.IsUnobserved ? UnobservedState : _texts.StateOf(piece);
+            var expected = operationClass.Expected is null ? UnobservedState : _texts.StateOf(operationClass.Expected);
+            _classes.Add(new(kind, piece, value, expected));
+
+            var isReadOnly = kind switch
             {
                 Kind.Get or Kind.FailedCas => true,
                 Kind.Put => false,
                 Kind.Append => piece.Length == 0,
                 _ => value == expected,
             };
+            return isReadOnly;
         }
     }
 }

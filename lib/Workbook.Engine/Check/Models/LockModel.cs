@@ -11,55 +11,73 @@ internal sealed class LockModel(string name, bool hasOwner, string? holder = nul
     internal override string? InferInitialValue(Operation operation) =>
         FunctionNames.Name(operation) == FunctionNames.Release ? operation.Client : "somebody";
 
-    internal override string? DescribeError(Operation operation) =>
-        operation.Outcome == Outcome.Ok
-        && operation.Result is { } result
-        && FunctionNames.Name(operation) == FunctionNames.Acquire
-        && NormalizeBoolean(result) is null
-            ? $"{operation} returned {result}; an acquire returns nothing, true or false"
-            : null;
+    internal override string? DescribeError(Operation operation)
+    {
+        if (!IsAnsweredAcquire(operation) || operation.Result is not { } result) return null;
+        if (NormalizeBoolean(result) is not null) return null;
+        return $"{operation} returned {result}; an acquire returns nothing, true or false";
+    }
 
-    internal override StateSpace Compile(IReadOnlyList<Operation> partition, bool exact = false) => new Space(hasOwner, holder);
+    internal override StateSpace Compile(IReadOnlyList<Operation> partition, bool exact = false) =>
+        new Space(hasOwner, holder);
+
+    private static bool IsAnsweredAcquire(Operation operation) =>
+        operation.Outcome == Outcome.Ok && FunctionNames.Name(operation) == FunctionNames.Acquire;
+
+    /// <param name="HeldState">The state in which the caller holds the lock.</param>
+    private readonly record struct CompiledClass(bool IsAcquire, bool IsRefused, int HeldState);
 
     private sealed class Space : StateSpace
     {
+        private const int FreeState = 0;
+        private const int FirstHeldState = 1;
+
         private readonly bool _hasOwner;
         private readonly Interner _holders = new();
-        private readonly List<(bool Acquires, bool Refused, int Client)> _classes = [];
+        private readonly List<CompiledClass> _classes = [];
 
         public Space(bool hasOwner, string? holder)
         {
             _hasOwner = hasOwner;
-            InitialState = holder is null ? 0 : _holders.Intern(hasOwner ? holder : null) + 1;
+            InitialState = holder is null ? FreeState : HeldStateOf(holder);
         }
 
         public override int InitialState { get; }
 
-        public override int Step(int state, int meaning)
+        public override int Step(int state, int classId)
         {
-            var (acquires, refused, client) = _classes[meaning];
-            if (refused) return state == 0 ? Impossible : state;
-            if (acquires) return state == 0 ? client : Impossible;
-            return state == client ? 0 : Impossible;
+            var (isAcquire, isRefused, heldState) = _classes[classId];
+            if (isRefused) return state == FreeState ? Impossible : state;
+            if (isAcquire) return state == FreeState ? heldState : Impossible;
+            return state == heldState ? FreeState : Impossible;
         }
 
-        public override string Describe(int state) =>
-            state == 0 ? "is free" : _hasOwner ? $"is held by {_holders.TextOf(state - 1)}" : "is held";
+        public override string Describe(int state)
+        {
+            if (state == FreeState) return "is free";
+            return _hasOwner ? $"is held by {_holders.TextOf(state - FirstHeldState)}" : "is held";
+        }
 
         /// <summary>An acquire that returned false found the lock held: it did not wait.</summary>
-        protected override OperationClass Classify(Operation operation) => new(FunctionNames.Name(operation), null, null,
-            operation.Outcome == Outcome.Ok && FunctionNames.Name(operation) == FunctionNames.Acquire
-                ? NormalizeBoolean(operation.Result ?? "true")
-                : null, IsResultKnown: true)
+        protected override OperationClass Classify(Operation operation)
         {
-            Client = _hasOwner ? operation.Client : null,
-        };
-
-        protected override bool RegisterClass(OperationClass meaning)
-        {
-            var refused = meaning.Result == "false";
-            _classes.Add((meaning.Function == FunctionNames.Acquire, refused, _holders.Intern(meaning.Client) + 1));
-            return refused;
+            var result = IsAnsweredAcquire(operation) ? NormalizeBoolean(operation.Result ?? "true") : null;
+            return new(FunctionNames.Name(operation), Argument: null, Expected: null, result, IsResultKnown: true)
+            {
+                Client = _hasOwner ? operation.Client : null,
+            };
         }
+
+        protected override bool RegisterClass(OperationClass operationClass)
+        {
+            var isAcquire = operationClass.Function == FunctionNames.Acquire;
+            var isRefused = operationClass.Result == "false";
+            _classes.Add(new(isAcquire, isRefused, HeldStateOf(operationClass.Client)));
+
+            // Only a refused acquire is read-only.
+            return isRefused;
+        }
+
+        private int HeldStateOf(string? client) => FirstHeldState + _holders.Intern(_hasOwner ? client : null);
     }
 }

@@ -9,20 +9,23 @@ namespace Workbook.Check;
 /// </summary>
 public abstract partial class Model
 {
-    private protected Model(string name, params IReadOnlyList<string> functions) =>
-        (Name, Functions) = (name, functions);
+    private protected Model(string name, params IReadOnlyList<string> functions)
+    {
+        Name = name;
+        Functions = functions;
+    }
 
     /// <summary>One value, initially null, with <c>read</c> and <c>write</c>.</summary>
     public static Model Register { get; } = new RegisterModel(
-        "register", null, FunctionNames.Read, FunctionNames.Write);
+        "register", initial: null, FunctionNames.Read, FunctionNames.Write);
 
     /// <summary>
     /// A register with <c>cas</c>, which writes its argument when it finds the expected value and
     /// returns <c>true</c>, or leaves the register as it is and returns <c>false</c>. (etcd's keys,
     /// and the histories that Jepsen took of them.)
     /// </summary>
-    public static Model CasRegister { get; } =
-        new RegisterModel("cas-register", null, FunctionNames.Read, FunctionNames.Write, FunctionNames.CompareAndSet);
+    public static Model CasRegister { get; } = new RegisterModel(
+        "cas-register", initial: null, FunctionNames.Read, FunctionNames.Write, FunctionNames.CompareAndSet);
 
     /// <summary>
     /// A map of strings, with <c>get</c>, <c>put</c>, <c>append</c>, <c>delete</c> and <c>cas</c>.
@@ -131,13 +134,15 @@ public abstract partial class Model
     /// <summary>Why the model cannot say anything about the history, or null when it can.</summary>
     internal string? Refusal(History history)
     {
+        // A text may have been misread, so it gets more checks. A program means what it records.
+        var isBuiltIn = Functions.Count > 0;
+        var isStrict = isBuiltIn && history.Lines.Count > 0;
+
         Operation? first = null;
         foreach (var (index, operation) in history.Operations.Index())
         {
-            // A text may have been misread, but a program means what it records.
-            var isWritten = history.Lines.Count > 0 && Functions.Count > 0;
-            if (operation.Outcome == Outcome.Failed && !isWritten) continue;
-            if (Functions.Count > 0 && !Functions.Contains(FunctionNames.Name(operation)))
+            if (operation.Outcome == Outcome.Failed && !isStrict) continue;
+            if (isBuiltIn && !Functions.Contains(FunctionNames.Name(operation)))
             {
                 if (FunctionNames.Name(operation) == FunctionNames.Transaction)
                     return history.Where(index) + NoTransactions;
@@ -147,22 +152,25 @@ public abstract partial class Model
 
             if (operation.Outcome == Outcome.Failed) continue;
             first ??= operation;
-            if ((DescribeError(operation) ?? (isWritten ? IgnoredFields.Find(this, operation, first) : null)) is { } objection)
-                return $"{history.Where(index)}Client {operation.Client}'s operation at {operation.Invoked} means nothing to a {Name}: {objection}.";
+            var error = DescribeError(operation);
+            if (isStrict) error ??= IgnoredFields.Find(this, operation, first);
+            if (error is not null)
+                return $"{history.Where(index)}Client {operation.Client}'s operation at {operation.Invoked} "
+                    + $"means nothing to a {Name}: {error}.";
         }
 
         return null;
     }
 
     /// <summary>
-    /// The parts of a history that can be checked each on its own, in the order of their first
-    /// operation.
+    /// Splits a history into partitions that can be checked separately, in the order of their first
+    /// operations.
     /// </summary>
     internal virtual IEnumerable<IReadOnlyList<Operation>> Partition(IEnumerable<Operation> operations) =>
         operations.GroupBy(operation => operation.Key).Select(partition => partition.ToList());
 
     /// <summary>
-    /// The verdict on a part that needs no search; null when it must be searched.
+    /// The verdict on a partition that needs no search; null when it must be searched.
     /// </summary>
     internal virtual PartitionVerdict? CheckWithoutSearch(IReadOnlyList<Operation> partition) => null;
 
@@ -190,7 +198,7 @@ public abstract partial class Model
     /// <summary>The value at first, of an object whose values replace each other.</summary>
     internal virtual string? InitialValue => null;
 
-    /// <summary>The states of one part, without its operations.</summary>
+    /// <summary>Creates the state space for the search of one partition.</summary>
     /// <param name="partition">
     /// The operations. They may show that some states can't be told apart.
     /// </param>
@@ -207,6 +215,19 @@ public abstract partial class Model
         _ => null,
     };
 
+    /// <summary>Whether a compare-and-set succeeded, or has an unknown outcome.</summary>
+    private protected static bool MayHaveSwapped(Operation cas) =>
+        cas.Outcome == Outcome.Unknown || NormalizeBoolean(cas.Result ?? "true") == "true";
+
+    /// <summary>The flaw in the result of a compare-and-set; null if there is none.</summary>
+    private protected static string? DescribeCasError(Operation operation)
+    {
+        if (FunctionNames.Name(operation) != FunctionNames.CompareAndSet) return null;
+        if (operation.Outcome != Outcome.Ok || operation.Result is not { } result) return null;
+        if (NormalizeBoolean(result) is not null) return null;
+        return $"{operation} returned {result}; a compare-and-set returns true or false";
+    }
+
     /// <summary>
     /// A history of <c>add</c> and <c>read</c> is about a counter if all values are numbers, and
     /// otherwise about a set.
@@ -216,10 +237,9 @@ public abstract partial class Model
         var reads = history.Operations.Where(
             operation => FunctionNames.Name(operation) == FunctionNames.Read && operation.Outcome == Outcome.Ok)
             .ToList();
+        var adds = history.Operations.Where(operation => FunctionNames.Name(operation) == FunctionNames.Add);
         return reads.Count > 0
-            && history.Operations.Where(operation => FunctionNames.Name(operation) == FunctionNames.Add)
-                .Select(operation => operation.Argument)
-                .Concat(reads.Select(read => read.Result))
-                .All(CounterModel.IsNumber);
+            && adds.All(add => CounterModel.IsNumber(add.Argument))
+            && reads.All(read => CounterModel.IsNumber(read.Result));
     }
 }

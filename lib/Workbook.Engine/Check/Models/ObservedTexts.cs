@@ -23,13 +23,16 @@ internal sealed class ObservedTexts
     {
         _sortedTexts = [.. texts];
         Array.Sort(_sortedTexts, StringComparer.Ordinal);
-        var different = 0;
+
+        var distinctCount = 0;
         foreach (var text in _sortedTexts)
         {
-            if (different == 0 || _sortedTexts[different - 1] != text) _sortedTexts[different++] = text;
+            if (distinctCount > 0 && _sortedTexts[distinctCount - 1] == text) continue;
+            _sortedTexts[distinctCount] = text;
+            distinctCount++;
         }
 
-        Array.Resize(ref _sortedTexts, different);
+        Array.Resize(ref _sortedTexts, distinctCount);
     }
 
     /// <summary>A prefix: its length, and the range of sorted texts that begin with it.</summary>
@@ -39,7 +42,7 @@ internal sealed class ObservedTexts
     private readonly record struct State(int First, int End, int Length, int CommonLength);
 
     /// <summary>The state of a text.</summary>
-    public int StateOf(string text) => NarrowRange(0, _sortedTexts.Length, 0, text);
+    public int StateOf(string text) => NarrowRange(first: 0, end: _sortedTexts.Length, length: 0, text);
 
     /// <summary>The state after something is appended.</summary>
     public int Append(int state, string piece)
@@ -48,20 +51,21 @@ internal sealed class ObservedTexts
         if (piece.Length == 0 || state == Unobserved) return state;
         // Usually all longer texts continue the same way, so one comparison is enough.
         var sharedLength = Math.Min(piece.Length, commonLength - length);
-        if (!_sortedTexts[end - 1].AsSpan(length, sharedLength).SequenceEqual(piece.AsSpan(0, sharedLength))) return Unobserved;
-        return sharedLength < piece.Length
-            ? NarrowRange(first, end, length, piece)
-            : InternState(_sortedTexts[first].Length == length ? first + 1 : first, end, length + sharedLength);
+        var continuation = _sortedTexts[end - 1].AsSpan(length, sharedLength);
+        if (!piece.AsSpan().StartsWith(continuation)) return Unobserved;
+        if (sharedLength < piece.Length) return NarrowRange(first, end, length, piece);
+        return InternState(FindFirstLongerText(first, length), end, length + sharedLength);
     }
 
     /// <summary>
     /// Whether the first state's text is a prefix of the second's, or equal to it.
     /// </summary>
-    public bool MayGrow(int state, int to)
+    public bool MayGrow(int state, int targetState)
     {
-        var from = _states[state];
-        var into = _states[to];
-        return from.First <= into.First && into.First < from.End && from.Length <= into.Length;
+        var prefix = _states[state];
+        var target = _states[targetState];
+        var isInRange = prefix.First <= target.First && target.First < prefix.End;
+        return isInRange && prefix.Length <= target.Length;
     }
 
     /// <summary>The text of a state; of a long one the end. Null when it is not known.</summary>
@@ -70,9 +74,11 @@ internal sealed class ObservedTexts
         const int maxLength = 60;
         if (state == Unobserved) return null;
         var (first, _, length, _) = _states[state];
-        return length <= maxLength ? _sortedTexts[first][..length] : $"…{_sortedTexts[first][(length - maxLength)..length]}";
+        var text = _sortedTexts[first].AsSpan(0, length);
+        return length <= maxLength ? text.ToString() : $"…{text[^maxLength..]}";
     }
 
+    /// <summary>The state of those texts in a range that continue with the piece.</summary>
     private int NarrowRange(int first, int end, int length, string piece)
     {
         first = FindBound(first, end, length, piece, orEqual: false);
@@ -82,13 +88,21 @@ internal sealed class ObservedTexts
 
     private int InternState(int first, int end, int length)
     {
-        if (_stateByPrefix.TryGetValue((first, length), out var number)) return number;
-        _stateByPrefix.Add((first, length), number = _states.Count);
-        var longer = _sortedTexts[first].Length == length ? first + 1 : first;
-        _states.Add(new(first, end, length, longer == end ? length : _sortedTexts[longer].AsSpan()
-            .CommonPrefixLength(_sortedTexts[end - 1])));
-        return number;
+        if (_stateByPrefix.TryGetValue((first, length), out var state)) return state;
+
+        var firstLonger = FindFirstLongerText(first, length);
+        var commonLength = firstLonger == end
+            ? length
+            : _sortedTexts[firstLonger].AsSpan().CommonPrefixLength(_sortedTexts[end - 1]);
+
+        state = _states.Count;
+        _stateByPrefix.Add((first, length), state);
+        _states.Add(new(first, end, length, commonLength));
+        return state;
     }
+
+    /// <summary>Only the first text of a range can be the prefix itself.</summary>
+    private int FindFirstLongerText(int first, int length) => _sortedTexts[first].Length == length ? first + 1 : first;
 
     /// <summary>
     /// Binary search for the start, or the end, of the texts that continue with the piece after the

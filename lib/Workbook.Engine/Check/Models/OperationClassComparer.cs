@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 namespace Workbook.Check;
 
 /// <summary>
-/// Hashes meanings four characters at a time, because gets return long texts in a history of
+/// Hashes classes four characters at a time, because gets return long texts in a history of
 /// appends. Deliberate collisions would only slow down the check of the attacker's own
 /// history.
 /// </summary>

@@ -1,43 +1,57 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// The elements of a set, by number. A set knows the one it was made from and the element that made
-/// the difference; every 64th knows all of its elements, so that neither space nor time grows with
-/// the number of elements for each state. Sets are told apart by the exclusive or of a random
-/// 128-bit word for each element (Zobrist 1970).
+/// An immutable set of small numbers. Most sets store only their parent and the one element in
+/// which they differ from it. Every 64th set in such a chain stores a full bitmap, so a lookup
+/// stays short. Sets are compared by the exclusive or of a random 128-bit word for each element
+/// (Zobrist 1970).
 /// </summary>
 internal sealed class PersistentSet : IEquatable<PersistentSet>
 {
     private const int MaxToggles = 64;
+    private const int BitsPerWord = 64;
 
+    // A set has either a parent or a bitmap.
     private readonly PersistentSet? _parent;
     private readonly int _toggledElement;
     private readonly int _toggleCount;
     private readonly ulong[]? _bits;
-    private readonly ulong _hashLow, _hashHigh;
+    private readonly ulong _hashLow;
+    private readonly ulong _hashHigh;
 
-    private PersistentSet(ulong[] bits, ulong hashLow, ulong hashHigh) => (_bits, _hashLow, _hashHigh) = (bits, hashLow, hashHigh);
-
-    private PersistentSet(PersistentSet parent, int toggled)
+    private PersistentSet(ulong[] bits, ulong hashLow, ulong hashHigh)
     {
-        (_parent, _toggledElement, _toggleCount) = (parent, toggled, parent._toggleCount + 1);
-        (_hashLow, _hashHigh) = (parent._hashLow ^ HashElement(toggled, 0), parent._hashHigh ^ HashElement(toggled, 1));
+        _bits = bits;
+        _hashLow = hashLow;
+        _hashHigh = hashHigh;
+    }
+
+    private PersistentSet(PersistentSet parent, int element)
+    {
+        _parent = parent;
+        _toggledElement = element;
+        _toggleCount = parent._toggleCount + 1;
+        _hashLow = parent._hashLow ^ HashElement(element, half: 0);
+        _hashHigh = parent._hashHigh ^ HashElement(element, half: 1);
         if (_toggleCount < MaxToggles) return;
-        _bits = BuildBitmap(toggled);
+
+        _bits = BuildBitmap();
         _parent = null;
         _toggleCount = 0;
     }
 
     public static PersistentSet Of(IEnumerable<int> elements)
     {
-        var distinct = elements.ToHashSet();
-        var bits = new ulong[distinct.Count == 0 ? 0 : (distinct.Max() >> 6) + 1];
+        var members = elements.ToHashSet();
+        var wordCount = members.Count == 0 ? 0 : WordOf(members.Max()) + 1;
+        var bits = new ulong[wordCount];
         var hashLow = 0UL;
         var hashHigh = 0UL;
-        foreach (var element in distinct)
+        foreach (var element in members)
         {
-            bits[element >> 6] |= 1UL << element;
-            (hashLow, hashHigh) = (hashLow ^ HashElement(element, 0), hashHigh ^ HashElement(element, 1));
+            bits[WordOf(element)] |= BitOf(element);
+            hashLow ^= HashElement(element, half: 0);
+            hashHigh ^= HashElement(element, half: 1);
         }
 
         return new(bits, hashLow, hashHigh);
@@ -45,10 +59,17 @@ internal sealed class PersistentSet : IEquatable<PersistentSet>
 
     public bool Contains(int element)
     {
-        var flips = false;
+        var isToggled = false;
         var set = this;
-        for (; set._bits is null; set = set._parent!) flips ^= set._toggledElement == element;
-        return flips ^ (element >> 6 < set._bits.Length && ((set._bits[element >> 6] >> element) & 1) != 0);
+        while (set._bits is null)
+        {
+            if (set._toggledElement == element) isToggled = !isToggled;
+            set = set._parent!;
+        }
+
+        var word = WordOf(element);
+        var isInBitmap = word < set._bits.Length && (set._bits[word] & BitOf(element)) != 0;
+        return isInBitmap != isToggled;
     }
 
     /// <summary>
@@ -56,12 +77,18 @@ internal sealed class PersistentSet : IEquatable<PersistentSet>
     /// </summary>
     public PersistentSet Toggle(int element) => new(this, element);
 
-    public bool Equals(PersistentSet? other) => other is not null && _hashLow == other._hashLow && _hashHigh == other._hashHigh;
+    public bool Equals(PersistentSet? other) =>
+        other is not null && _hashLow == other._hashLow && _hashHigh == other._hashHigh;
 
     public override bool Equals(object? obj) => Equals(obj as PersistentSet);
 
     public override int GetHashCode() => (int)_hashLow;
 
+    private static int WordOf(int element) => element / BitsPerWord;
+
+    private static ulong BitOf(int element) => 1UL << (element % BitsPerWord);
+
+    /// <summary>One half of an element's random word, from the generator SplitMix64.</summary>
     private static ulong HashElement(int element, int half)
     {
         var mixed = 0x9E37_79B9_7F4A_7C15 * (2 * (ulong)element + (ulong)half + 1);
@@ -70,14 +97,20 @@ internal sealed class PersistentSet : IEquatable<PersistentSet>
         return mixed ^ (mixed >> 31);
     }
 
-    private ulong[] BuildBitmap(int toggled)
+    private ulong[] BuildBitmap()
     {
-        var toggledElements = new List<int> { toggled };
-        var set = _parent!;
-        for (; set._bits is null; set = set._parent!) toggledElements.Add(set._toggledElement);
-        var bits = new ulong[Math.Max(set._bits.Length, (toggledElements.Max() >> 6) + 1)];
+        var toggledElements = new List<int>();
+        var set = this;
+        while (set._bits is null)
+        {
+            toggledElements.Add(set._toggledElement);
+            set = set._parent!;
+        }
+
+        var wordCount = Math.Max(set._bits.Length, WordOf(toggledElements.Max()) + 1);
+        var bits = new ulong[wordCount];
         set._bits.CopyTo(bits, 0);
-        foreach (var element in toggledElements) bits[element >> 6] ^= 1UL << element;
+        foreach (var element in toggledElements) bits[WordOf(element)] ^= BitOf(element);
         return bits;
     }
 }

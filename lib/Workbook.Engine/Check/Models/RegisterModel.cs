@@ -9,12 +9,7 @@ internal sealed class RegisterModel(string name, string? initial, params IReadOn
 {
     internal override Model? WithInitial(string value) => new RegisterModel(Name, value, Functions);
 
-    internal override string? DescribeError(Operation operation) =>
-        FunctionNames.Name(operation) == FunctionNames.CompareAndSet
-        && operation.Outcome == Outcome.Ok
-        && NormalizeBoolean(operation.Result ?? "true") is null
-            ? $"{operation} returned {operation.Result}; a compare-and-set returns true or false"
-            : null;
+    internal override string? DescribeError(Operation operation) => DescribeCasError(operation);
 
     internal override StateSpace Compile(IReadOnlyList<Operation> partition, bool exact = false) =>
         new Space(initial, partition, exact);
@@ -25,11 +20,9 @@ internal sealed class RegisterModel(string name, string? initial, params IReadOn
 
     internal override Access? AccessOf(Operation operation) => FunctionNames.Name(operation) switch
     {
-        FunctionNames.Read => operation.Outcome == Outcome.Ok ? new(true, operation.Result, false, null) : null,
-        FunctionNames.Write => new(false, null, true, operation.Argument),
-        _ => operation.Outcome == Outcome.Unknown || NormalizeBoolean(operation.Result ?? "true") == "true"
-            ? new(true, operation.Expected, true, operation.Argument)
-            : null,
+        FunctionNames.Read => operation.Outcome == Outcome.Ok ? Access.OfRead(operation.Result) : null,
+        FunctionNames.Write => Access.OfWrite(operation.Argument),
+        _ => MayHaveSwapped(operation) ? Access.OfSwap(operation.Expected, operation.Argument) : null,
     };
 
     private enum Kind
@@ -41,6 +34,10 @@ internal sealed class RegisterModel(string name, string? initial, params IReadOn
         UnknownCas,
     }
 
+    /// <param name="Value">The state that is read or written.</param>
+    /// <param name="Expected">The state that a compare-and-set expects.</param>
+    private readonly record struct CompiledClass(Kind Kind, int Value, int Expected);
+
     /// <summary>
     /// The states are the values that some operation saw or expected. All other values share one
     /// state, because nothing tells them apart.
@@ -48,7 +45,7 @@ internal sealed class RegisterModel(string name, string? initial, params IReadOn
     private sealed class Space : StateSpace
     {
         private readonly Interner _values = new();
-        private readonly List<(Kind Kind, int Value, int Expected)> _classes = [];
+        private readonly List<CompiledClass> _classes = [];
 
         public Space(string? initial, IReadOnlyList<Operation> partition, bool exact)
         {
@@ -88,15 +85,21 @@ internal sealed class RegisterModel(string name, string? initial, params IReadOn
             };
         }
 
-        public override string Describe(int state) => state == UnobservedState ? "holds some other value"
-            : _values.TextOf(state) is { } value ? $"holds {Texts.QuoteIfUnclear(value)}" : "holds nothing";
+        public override string Describe(int state)
+        {
+            if (state == UnobservedState) return "holds some other value";
+            return _values.TextOf(state) is { } value ? $"holds {Texts.QuoteIfUnclear(value)}" : "holds nothing";
+        }
 
         protected override OperationClass Classify(Operation operation) => base.Classify(operation) switch
         {
             { Function: FunctionNames.Read } read => read with { Argument = null, Expected = null },
             { Function: FunctionNames.Write } write =>
                 DropUnobservedArgument(write) with { Expected = null, Result = null, IsResultKnown = true },
-            var cas => DropUnobservedArgument(cas) with { Result = cas.IsResultKnown ? NormalizeBoolean(cas.Result ?? "true") : null },
+            var cas => DropUnobservedArgument(cas) with
+            {
+                Result = cas.IsResultKnown ? NormalizeBoolean(cas.Result ?? "true") : null,
+            },
         };
 
         protected override bool RegisterClass(OperationClass operationClass)
@@ -109,15 +112,23 @@ internal sealed class RegisterModel(string name, string? initial, params IReadOn
                 { Result: "true" } => Kind.SuccessfulCas,
                 _ => Kind.FailedCas,
             };
-            var value = operationClass.IsUnobserved
-                ? UnobservedState
-                : _values.Intern(kind == Kind.Read ? operationClass.Result : operationClass.Argument);
+            var text = kind == Kind.Read ? operationClass.Result : operationClass.Argument;
+            var value = operationClass.IsUnobserved ? UnobservedState : _values.Intern(text);
             var expected = _values.Intern(operationClass.Expected);
-            _classes.Add((kind, value, expected));
-            return kind is Kind.Read or Kind.FailedCas || (kind is Kind.SuccessfulCas or Kind.UnknownCas && value == expected);
+            _classes.Add(new(kind, value, expected));
+
+            var isReadOnly = kind switch
+            {
+                Kind.Read or Kind.FailedCas => true,
+                Kind.Write => false,
+                _ => value == expected,
+            };
+            return isReadOnly;
         }
 
         private OperationClass DropUnobservedArgument(OperationClass operationClass) =>
-            _values.Contains(operationClass.Argument) ? operationClass : operationClass with { Argument = null, IsUnobserved = true };
+            _values.Contains(operationClass.Argument)
+                ? operationClass
+                : operationClass with { Argument = null, IsUnobserved = true };
     }
 }

@@ -11,10 +11,12 @@ namespace Workbook.Check;
 /// <param name="Second">The polynomial at the second point.</param>
 internal readonly record struct SequenceFingerprint(int Length, ulong First, ulong Second)
 {
-    private const ulong Prime = (1UL << 61) - 1;
-    private const ulong FirstPoint = 0x0B4E_21C7_93A5_D60F, SecondPoint = 0x13F8_6A2D_7E91_4C35;
+    private const int PrimeBits = 61;
+    private const ulong Prime = (1UL << PrimeBits) - 1;
+    private const ulong FirstPoint = 0x0B4E_21C7_93A5_D60F;
+    private const ulong SecondPoint = 0x13F8_6A2D_7E91_4C35;
 
-    /// <summary>The powers of both points by exponent, for sequences of that length.</summary>
+    /// <summary>Both points, raised to the same exponent.</summary>
     internal readonly record struct Powers(ulong First, ulong Second)
     {
         public static readonly Powers Zeroth = new(1, 1);
@@ -22,27 +24,39 @@ internal readonly record struct SequenceFingerprint(int Length, ulong First, ulo
         public Powers IncrementExponent() => new(Multiply(First, FirstPoint), Multiply(Second, SecondPoint));
     }
 
-    /// <summary>
-    /// The identity of this sequence with one number more at its end. The number is not negative.
-    /// </summary>
-    public SequenceFingerprint Append(uint number) =>
-        new(Length + 1, Add(Multiply(First, FirstPoint), number + 1UL), Add(Multiply(Second, SecondPoint), number + 1UL));
+    /// <summary>The fingerprint of this sequence with one more number at its end.</summary>
+    public SequenceFingerprint Append(uint number)
+    {
+        var coefficient = number + 1UL;
+        var first = Add(Multiply(First, FirstPoint), coefficient);
+        var second = Add(Multiply(Second, SecondPoint), coefficient);
+        return new(Length + 1, first, second);
+    }
 
     /// <summary>
-    /// The identity without the first number; <paramref name="powers"/> are those of one less than
-    /// the length.
+    /// The fingerprint without the first number. The exponent of <paramref name="powers"/> must be
+    /// the length minus one.
     /// </summary>
-    public SequenceFingerprint RemoveFirst(uint firstNumber, Powers powers) => new(
-        Length - 1,
-        Add(First, Prime - Multiply(firstNumber + 1UL, powers.First)),
-        Add(Second, Prime - Multiply(firstNumber + 1UL, powers.Second)));
+    public SequenceFingerprint RemoveFirst(uint firstNumber, Powers powers)
+    {
+        var coefficient = firstNumber + 1UL;
+        var first = Subtract(First, Multiply(coefficient, powers.First));
+        var second = Subtract(Second, Multiply(coefficient, powers.Second));
+        return new(Length - 1, first, second);
+    }
+
+    private static ulong Subtract(ulong left, ulong right) => Add(left, Prime - right);
 
     private static ulong Add(ulong left, ulong right) => Reduce(left + right);
 
     private static ulong Multiply(ulong left, ulong right)
     {
         var high = Math.BigMul(left, right, out var low);
-        return Reduce((low & Prime) + ((low >> 61) | (high << 3)));
+
+        // 2⁶¹ equals 1 modulo the prime, so the bits above the lowest 61 can be added to those.
+        var lowerBits = low & Prime;
+        var upperBits = (low >> PrimeBits) | (high << (64 - PrimeBits));
+        return Reduce(lowerBits + upperBits);
     }
 
     private static ulong Reduce(ulong number) => number >= Prime ? number - Prime : number;

@@ -26,18 +26,20 @@ internal sealed class SetModel(params IReadOnlyList<string?> initial)
     }
 
     internal override IEnumerable<IReadOnlyList<Operation>> Partition(IEnumerable<Operation> operations) =>
-        from partition in base.Partition(operations)
-        let whole = partition.Any(operation => FunctionNames.Name(operation) == FunctionNames.Read)
-        from element in whole
-            ? [partition]
-            : partition.GroupBy(operation => operation.Argument)
-                .Select(IReadOnlyList<Operation> (element) => element.ToList())
-        select element;
+        base.Partition(operations).SelectMany(SplitByElement);
 
     internal override PartitionVerdict? CheckWithoutSearch(IReadOnlyList<Operation> partition) =>
         initial.Count == 0 ? GrowOnlySet.Check(partition) : null;
 
-    internal override StateSpace Compile(IReadOnlyList<Operation> partition, bool exact = false) => new Space(initial, partition);
+    internal override StateSpace Compile(IReadOnlyList<Operation> partition, bool exact = false) =>
+        new Space(initial, partition);
+
+    private static IEnumerable<IReadOnlyList<Operation>> SplitByElement(IReadOnlyList<Operation> partition)
+    {
+        var readsWholeSet = partition.Any(operation => FunctionNames.Name(operation) == FunctionNames.Read);
+        if (readsWholeSet) return [partition];
+        return partition.GroupBy(operation => operation.Argument).Select(group => group.ToList());
+    }
 
     private enum Kind
     {
@@ -47,12 +49,15 @@ internal sealed class SetModel(params IReadOnlyList<string?> initial)
         Read,
     }
 
+    /// <summary>A read has the set that it saw. Any other operation has an element.</summary>
+    private readonly record struct CompiledClass(Kind Kind, int Element, bool? Result, PersistentSet? SetRead);
+
     private sealed class Space : StateSpace
     {
         private readonly Interner _elements = new();
         private readonly Dictionary<PersistentSet, int> _stateBySet = [];
         private readonly List<PersistentSet> _states = [];
-        private readonly List<(Kind Kind, int Element, bool? Result, PersistentSet? All)> _classes = [];
+        private readonly List<CompiledClass> _classes = [];
 
         /// <summary>The elements that somebody found there.</summary>
         private readonly HashSet<string?> _observedElements = [];
@@ -60,13 +65,20 @@ internal sealed class SetModel(params IReadOnlyList<string?> initial)
         public Space(IEnumerable<string?> initial, IReadOnlyList<Operation> partition)
         {
             InitialState = InternState(PersistentSet.Of(initial.Select(_elements.Intern)));
-            foreach (var operation in partition.Where(operation => operation is { Outcome: Outcome.Ok, Result: not null }))
+            foreach (var operation in partition)
             {
+                if (operation.Outcome != Outcome.Ok || operation.Result is not { } result) continue;
+
                 var function = FunctionNames.Name(operation);
                 if (function == FunctionNames.Read)
-                    _observedElements.UnionWith(Texts.ParseElements(operation.Result));
-                else if (NormalizeBoolean(operation.Result!) == "true" != (function == FunctionNames.Add))
-                    _observedElements.Add(operation.Argument);
+                {
+                    _observedElements.UnionWith(Texts.ParseElements(result));
+                    continue;
+                }
+
+                var returnedTrue = NormalizeBoolean(result) == "true";
+                var wasPresent = function == FunctionNames.Add ? !returnedTrue : returnedTrue;
+                if (wasPresent) _observedElements.Add(operation.Argument);
             }
         }
 
@@ -74,19 +86,22 @@ internal sealed class SetModel(params IReadOnlyList<string?> initial)
 
         public override int Step(int state, int classId)
         {
-            var (kind, element, result, all) = _classes[classId];
-            var members = _states[state];
-            if (kind == Kind.Read) return members.Equals(all) ? state : Impossible;
-            var isIn = members.Contains(element);
-            if (kind == Kind.Contains) return isIn == result ? state : Impossible;
-            var changes = isIn == (kind == Kind.Remove);
-            if (result is { } said && said != changes) return Impossible;
-            return changes ? InternState(members.Toggle(element)) : state;
+            var (kind, element, result, setRead) = _classes[classId];
+            var set = _states[state];
+            if (kind == Kind.Read) return set.Equals(setRead) ? state : Impossible;
+
+            var isPresent = set.Contains(element);
+            if (kind == Kind.Contains) return isPresent == result ? state : Impossible;
+
+            var changesSet = kind == Kind.Remove ? isPresent : !isPresent;
+            if (result is not null && result != changesSet) return Impossible;
+            return changesSet ? InternState(set.Toggle(element)) : state;
         }
 
         /// <summary>An element that nobody found need not have been added.</summary>
         public override bool MayEnableOthers(int classId) =>
-            _classes[classId].Kind != Kind.Add || _observedElements.Contains(_elements.TextOf(_classes[classId].Element));
+            _classes[classId].Kind != Kind.Add
+            || _observedElements.Contains(_elements.TextOf(_classes[classId].Element));
 
         public override string Describe(int state)
         {
@@ -96,20 +111,18 @@ internal sealed class SetModel(params IReadOnlyList<string?> initial)
                 .Take(maxListed + 1)
                 .Select(element => Texts.Quoted(_elements.TextOf(element)))
                 .ToList();
-            return texts.Count == 0
-                ? "is empty"
-                : $"holds {{{string.Join(' ', texts.Take(maxListed))}{(texts.Count > maxListed ? " …" : "")}}}";
+            if (texts.Count == 0) return "is empty";
+
+            var ellipsis = texts.Count > maxListed ? " …" : "";
+            return "holds {" + string.Join(' ', texts.Take(maxListed)) + ellipsis + "}";
         }
 
         protected override OperationClass Classify(Operation operation)
         {
             var operationClass = base.Classify(operation) with { Expected = null };
-            return operationClass.Function == FunctionNames.Read ? operationClass with { Argument = null }
-                : operationClass with
-                {
-                    Result = operationClass.Result is null ? null : NormalizeBoolean(operationClass.Result),
-                    IsResultKnown = operationClass.Result is not null,
-                };
+            if (operationClass.Function == FunctionNames.Read) return operationClass with { Argument = null };
+            if (operationClass.Result is null) return operationClass with { IsResultKnown = false };
+            return operationClass with { Result = NormalizeBoolean(operationClass.Result), IsResultKnown = true };
         }
 
         protected override bool RegisterClass(OperationClass operationClass)
@@ -121,18 +134,30 @@ internal sealed class SetModel(params IReadOnlyList<string?> initial)
                 FunctionNames.Contains => Kind.Contains,
                 _ => Kind.Read,
             };
-            var all = kind == Kind.Read ? PersistentSet.Of(Texts.ParseElements(operationClass.Result).Select(_elements.Intern)) : null;
-            bool? result = operationClass.Result is null || kind == Kind.Read ? null : operationClass.Result == "true";
-            _classes.Add((kind, kind == Kind.Read ? -1 : _elements.Intern(operationClass.Argument), result, all));
-            return kind is Kind.Contains or Kind.Read || result == false;
+            bool? result = null;
+            if (kind == Kind.Read)
+            {
+                var elements = Texts.ParseElements(operationClass.Result).Select(_elements.Intern);
+                _classes.Add(new(kind, Element: -1, result, PersistentSet.Of(elements)));
+            }
+            else
+            {
+                if (operationClass.Result is not null) result = operationClass.Result == "true";
+                _classes.Add(new(kind, _elements.Intern(operationClass.Argument), result, SetRead: null));
+            }
+
+            var isReadOnly = kind is Kind.Contains or Kind.Read || result == false;
+            return isReadOnly;
         }
 
         private int InternState(PersistentSet members)
         {
-            if (_stateBySet.TryGetValue(members, out var number)) return number;
-            _stateBySet.Add(members, number = _states.Count);
+            if (_stateBySet.TryGetValue(members, out var state)) return state;
+
+            state = _states.Count;
+            _stateBySet.Add(members, state);
             _states.Add(members);
-            return number;
+            return state;
         }
     }
 }

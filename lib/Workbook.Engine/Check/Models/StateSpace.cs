@@ -1,14 +1,13 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// The meaning of an operation to a model. A search treats operations with the same meaning alike,
-/// regardless of their times.
+/// An equivalence class of operations: those that a model can't tell apart. A search treats them
+/// alike, regardless of their times.
 /// </summary>
 /// <param name="Function">The function, under the one name that the model knows it by.</param>
 /// <param name="Expected">The value that a compare-and-set expects.</param>
 /// <param name="Result">The result, if it is known.</param>
-/// <param name="IsResultKnown">Whether the result is known; where it is not, whatever the model returns
-/// will do.</param>
+/// <param name="IsResultKnown">If false, any result of the model matches.</param>
 internal readonly record struct OperationClass(
     string Function, string? Argument, string? Expected, string? Result, bool IsResultKnown)
 {
@@ -17,6 +16,10 @@ internal readonly record struct OperationClass(
 
     /// <summary>Whether nobody ever sees the argument. All such arguments count as equal.</summary>
     public bool IsUnobserved { get; init; }
+
+    /// <summary>The class of an operation that expects nothing and returns nothing.</summary>
+    public static OperationClass OfUpdate(string function, string? argument) =>
+        new(function, argument, Expected: null, Result: null, IsResultKnown: true);
 }
 
 /// <summary>
@@ -27,11 +30,18 @@ internal readonly record struct OperationClass(
 /// <param name="ValueRead">The value it saw; null for nothing.</param>
 /// <param name="Writes">Whether it left a value.</param>
 /// <param name="ValueWritten">The value it left.</param>
-internal readonly record struct Access(bool Reads, string? ValueRead, bool Writes, string? ValueWritten);
+internal readonly record struct Access(bool Reads, string? ValueRead, bool Writes, string? ValueWritten)
+{
+    public static Access OfRead(string? value) => new(Reads: true, value, Writes: false, ValueWritten: null);
+
+    public static Access OfWrite(string? value) => new(Reads: false, ValueRead: null, Writes: true, value);
+
+    public static Access OfSwap(string? expected, string? value) => new(Reads: true, expected, Writes: true, value);
+}
 
 /// <summary>
-/// A model and the operations of one object, as small integers: states are numbered as they are
-/// first reached, meanings as they are first met. A search knows nothing else.
+/// A model and the operations of one object, as small integers. States are numbered as they are
+/// first reached, and operation classes as they are first met. A search knows nothing else.
 /// </summary>
 internal abstract class StateSpace
 {
@@ -43,77 +53,79 @@ internal abstract class StateSpace
     /// <summary>The number of the state that the object starts in.</summary>
     public abstract int InitialState { get; }
 
-    /// <summary>The number of meanings.</summary>
+    /// <summary>The number of operation classes.</summary>
     public int ClassCount => _isReadOnly.Count;
 
-    /// <summary>The number of an operation's meaning.</summary>
+    /// <summary>The id of an operation's class. A new class gets the next id.</summary>
     public int InternClass(Operation operation)
     {
         var operationClass = Classify(operation);
-        if (_idByClass.TryGetValue(operationClass, out var number)) return number;
-        _idByClass.Add(operationClass, number = _isReadOnly.Count);
-        _isReadOnly.Add(RegisterClass(operationClass));
-        return number;
+        if (_idByClass.TryGetValue(operationClass, out var classId)) return classId;
+
+        classId = ClassCount;
+        _idByClass.Add(operationClass, classId);
+        var isReadOnly = RegisterClass(operationClass);
+        _isReadOnly.Add(isReadOnly);
+        return classId;
     }
 
-    /// <summary>
-    /// Whether operations of this meaning leave the object as it is in every state in which they
-    /// are possible.
-    /// </summary>
-    public bool IsReadOnly(int meaning) => _isReadOnly[meaning];
+    /// <summary>Whether operations of this class never change the state.</summary>
+    public bool IsReadOnly(int classId) => _isReadOnly[classId];
 
     /// <summary>
-    /// Whether an optional operation of this meaning can make another one possible. If not, it is
+    /// Whether an optional operation of this class can make another one possible. If not, it is
     /// left out.
     /// </summary>
-    public virtual bool MayEnableOthers(int meaning) => true;
+    public virtual bool MayEnableOthers(int classId) => true;
 
     /// <summary>
-    /// A state that only certain operations lead out of, and in which certain others are
-    /// impossible; <see cref="Impossible"/> when the model has none. Models that have one also say
-    /// which states may grow into which, and so what a search need not try.
+    /// The one state for all values that no operation sees; <see cref="Impossible"/> if the model
+    /// has none. If it has one, <see cref="Lookahead"/> prunes the search with the next four
+    /// methods.
     /// </summary>
     public virtual int UnobservedState => Impossible;
 
-    /// <summary>Whether operations of this meaning may lead out of the hopeless state.</summary>
-    public virtual bool IsBlindWrite(int meaning) => true;
+    /// <summary>
+    /// Whether operations of this class write without looking at the old value. Only they can lead
+    /// out of the unobserved state.
+    /// </summary>
+    public virtual bool IsBlindWrite(int classId) => true;
 
     /// <summary>
-    /// Whether operations of this meaning may lead from one of the other states to one that it does
-    /// not grow into.
+    /// Whether operations of this class may replace an observed state, rather than keep it or
+    /// append to it.
     /// </summary>
-    public virtual bool MayOverwrite(int meaning) => true;
+    public virtual bool MayOverwrite(int classId) => true;
 
     /// <summary>
-    /// Whether operations of this meaning are possible in one state only, which is not the hopeless
-    /// one.
+    /// Whether operations of this class are possible in one state only, as a read is. That is never
+    /// the unobserved state.
     /// </summary>
-    public virtual bool IsObservation(int meaning) => false;
+    public virtual bool IsObservation(int classId) => false;
 
     /// <summary>
-    /// Whether the state is, or may grow into, the one in which an operation of this meaning is
-    /// possible.
+    /// Whether the state is, or may grow into, the one that an observation of this class needs.
     /// </summary>
-    public virtual bool MayReach(int state, int meaning) => true;
+    public virtual bool MayReach(int state, int classId) => true;
 
     /// <summary>
-    /// The state after an operation of that meaning; <see cref="Impossible"/> when it could not
-    /// have returned what it did.
+    /// The state after an operation of that class; <see cref="Impossible"/> when it could not have
+    /// returned what it did.
     /// </summary>
-    public abstract int Step(int state, int meaning);
+    public abstract int Step(int state, int classId);
 
     /// <summary>A state in words, for reasons: <c>holds 3</c>, <c>is held by c1</c>.</summary>
     public abstract string Describe(int state);
 
-    /// <summary>The operation's meaning. A model leaves out the fields that it ignores.</summary>
+    /// <summary>The operation's class. A model leaves out the fields that it ignores.</summary>
     protected virtual OperationClass Classify(Operation operation) =>
         new(
             FunctionNames.Name(operation),
             operation.Argument,
             operation.Expected,
-            operation.Outcome == Outcome.Ok ? operation.Result : null,
-            operation.Outcome == Outcome.Ok);
+            Result: operation.Outcome == Outcome.Ok ? operation.Result : null,
+            IsResultKnown: operation.Outcome == Outcome.Ok);
 
-    /// <summary>Registers the next meaning, and returns whether it is pure.</summary>
-    protected abstract bool RegisterClass(OperationClass meaning);
+    /// <summary>Registers the next class, and returns whether it is read-only.</summary>
+    protected abstract bool RegisterClass(OperationClass operationClass);
 }
