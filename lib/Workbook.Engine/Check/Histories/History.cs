@@ -24,11 +24,9 @@ public sealed partial class History
     /// <summary>
     /// The history up to the given time. A call that was still open then never returns.
     /// </summary>
-    internal History Until(long time) =>
-        new(Operations.Where(operation => operation.Invoked <= time).Select(operation =>
-            operation.Returned <= time
-                ? operation
-                : operation with { Returned = Operation.Never, Outcome = Outcome.Unknown, Result = null }));
+    internal History Until(long time) => new(Operations
+        .Where(operation => operation.Invoked <= time)
+        .Select(operation => operation.Returned <= time ? operation : operation.ToPending()));
 
     /// <summary>
     /// The failed operations that would have written a value. They help to explain a read of a
@@ -54,27 +52,33 @@ public sealed partial class History
 
         // Sort by client and time. If any two calls of a client overlap, then two neighbors do.
         var order = Enumerable.Range(0, operations.Count).ToArray();
-        Array.Sort(order, (left, right) => (operations[left], operations[right]) switch
-        {
-            var (a, b) when a.Client != b.Client => string.CompareOrdinal(a.Client, b.Client),
-            var (a, b) when a.Invoked != b.Invoked => a.Invoked.CompareTo(b.Invoked),
-            var (a, b) when a.Returned != b.Returned => a.Returned.CompareTo(b.Returned),
-            _ => left.CompareTo(right),
-        });
-        HistoryError? first = null;
+        Array.Sort(order, CompareByClientAndTime);
+
+        HistoryError? firstError = null;
         for (var at = 1; at < order.Length; at++)
         {
-            var before = operations[order[at - 1]];
-            var after = operations[order[at]];
-            if (before.Client != after.Client || before.Returned <= after.Invoked) continue;
-            if (first is { } found && found.Index <= order[at]) continue;
-            first = new(
+            var previous = operations[order[at - 1]];
+            var current = operations[order[at]];
+            if (previous.Client != current.Client || previous.Returned <= current.Invoked) continue;
+            if (firstError is { } error && error.Index <= order[at]) continue;
+            firstError = new(
                 order[at],
-                $"Client {after.Client} calls {after} at {after.Invoked} while its {before}, called at {before.Invoked}, is still open: "
-                    + "a client has one call at a time, so give each thread a name of its own, or say when the client gave up.");
+                $"Client {current.Client} calls {current} at {current.Invoked} while its {previous}, "
+                    + $"called at {previous.Invoked}, is still open: a client has one call at a time, "
+                    + "so give each thread a name of its own, or say when the client gave up.");
         }
 
-        return first;
+        return firstError;
+
+        int CompareByClientAndTime(int leftIndex, int rightIndex)
+        {
+            var left = operations[leftIndex];
+            var right = operations[rightIndex];
+            if (left.Client != right.Client) return string.CompareOrdinal(left.Client, right.Client);
+            if (left.Invoked != right.Invoked) return left.Invoked.CompareTo(right.Invoked);
+            if (left.Returned != right.Returned) return left.Returned.CompareTo(right.Returned);
+            return leftIndex.CompareTo(rightIndex);
+        }
     }
 
     private static string? DescribeError(Operation operation) => operation switch

@@ -16,16 +16,24 @@ internal static class HistoryGaps
     private const string NoWrite =
         "Nobody reads what somebody may have written, so this history proves nothing. Check the keys, and why writes fail.";
 
-    public static string? Of(History history) => Of(history.Operations.Select(call =>
-        (call.Key, Observes: Observes(call), Changes: call.Outcome != Outcome.Failed && Changes(call))));
+    /// <summary>Whether an operation observes a key, and whether it may change it.</summary>
+    private readonly record struct KeyUse(string? Key, bool Observes, bool MayChange);
 
-    public static string? Of(TransactionHistory history) => Of(
+    public static string? Of(History history) => FindGap(
+        from call in history.Operations
+        select new KeyUse(
+            call.Key,
+            Observes: Observes(call),
+            MayChange: call.Outcome != Outcome.Failed && Changes(call)));
+
+    public static string? Of(TransactionHistory history) => FindGap(
         from transaction in history.Transactions
         from step in transaction.Operations
         let isRead = step.Function == TransactionFunction.Read
-        select ((string?)step.Key,
-            isRead && transaction.Outcome == TransactionOutcome.Committed,
-            !isRead && transaction.Outcome != TransactionOutcome.Aborted));
+        select new KeyUse(
+            step.Key,
+            Observes: isRead && transaction.Outcome == TransactionOutcome.Committed,
+            MayChange: !isRead && transaction.Outcome != TransactionOutcome.Aborted));
 
     /// <summary>A level that respects real time needs times.</summary>
     public static string? OfTimes(TransactionHistory history) =>
@@ -33,8 +41,10 @@ internal static class HistoryGaps
             ? "No transaction has times, so this history proves nothing about real time. Add calls or times."
             : null;
 
-    public static string? Of(CausalHistory history) => Of(history.Operations
-        .SelectMany(step => step.Values.Select(pair => ((string?)pair.Key, !step.IsPut, step.IsPut))));
+    public static string? Of(CausalHistory history) => FindGap(
+        from step in history.Operations
+        from pair in step.Values
+        select new KeyUse(pair.Key, Observes: !step.IsPut, MayChange: step.IsPut));
 
     /// <summary>Whether the operation may change its object.</summary>
     public static bool Changes(Operation call) =>
@@ -52,18 +62,20 @@ internal static class HistoryGaps
 
     /// <summary>Whether the answer would be wrong if no other operation had happened.</summary>
     public static bool ShowsWrite(Operation call, Model model) =>
-        Observes(call) && PartitionVerdict.Of([call], model, new(), null).End == SearchEnd.NoOrder;
+        Observes(call)
+        && PartitionVerdict.Of([call], model, new SearchLimits(), shouldStop: null).End == SearchEnd.NoOrder;
 
-    private static string? Of(IEnumerable<(string? Key, bool Observes, bool Changes)> steps)
+    private static string? FindGap(IEnumerable<KeyUse> uses)
     {
         var observedKeys = new HashSet<string?>();
         var changedKeys = new HashSet<string?>();
-        foreach (var (key, observes, changes) in steps)
+        foreach (var use in uses)
         {
-            if (observes) observedKeys.Add(key);
-            if (changes) changedKeys.Add(key);
+            if (use.Observes) observedKeys.Add(use.Key);
+            if (use.MayChange) changedKeys.Add(use.Key);
         }
 
-        return observedKeys.Count == 0 ? NoRead : observedKeys.Overlaps(changedKeys) ? null : NoWrite;
+        if (observedKeys.Count == 0) return NoRead;
+        return observedKeys.Overlaps(changedKeys) ? null : NoWrite;
     }
 }

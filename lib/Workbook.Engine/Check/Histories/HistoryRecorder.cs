@@ -24,7 +24,10 @@ public sealed class HistoryRecorder(Func<Instant>? now = null)
     /// A recorder for clients in a run: it takes the run's time, and a machine that crashes ends
     /// its open call with an unknown outcome.
     /// </summary>
-    public HistoryRecorder(Simulation run) : this(() => run.Now) => run.Crashed += machine => GiveUp(machine.Name);
+    public HistoryRecorder(Simulation run) : this(() => run.Now)
+    {
+        run.Crashed += machine => GiveUp(machine.Name);
+    }
 
     /// <summary>The number of operations invoked so far.</summary>
     public int Count => _operations.Count;
@@ -85,7 +88,7 @@ public sealed class HistoryRecorder(Func<Instant>? now = null)
     {
         using var lockScope = _gate.EnterScope();
         foreach (var name in _openCallByClient.Keys.Where(name => ProgramName.IsOn(client, name)).ToList())
-            EndCall(_openCallByClient[name], Outcome.Unknown, null);
+            EndCall(_openCallByClient[name], Outcome.Unknown, result: null);
     }
 
     /// <summary>The history so far. A call that has not ended has an unknown outcome.</summary>
@@ -106,7 +109,12 @@ public sealed class HistoryRecorder(Func<Instant>? now = null)
         Changed?.Invoke(_operations[index]);
     }
 
-    private long TakeTimestamp() => _lastTimestamp = Math.Max(now?.Invoke().Ticks ?? 0, _lastTimestamp + 1);
+    private long TakeTimestamp()
+    {
+        var clockTicks = now?.Invoke().Ticks ?? 0;
+        _lastTimestamp = Math.Max(clockTicks, _lastTimestamp + 1);
+        return _lastTimestamp;
+    }
 
     /// <summary>
     /// An open call. The first method called on it sets its outcome, and later calls change
@@ -117,7 +125,11 @@ public sealed class HistoryRecorder(Func<Instant>? now = null)
         private readonly HistoryRecorder _recorder;
         private readonly int _index;
 
-        internal Call(HistoryRecorder recorder, int index) => (_recorder, _index) = (recorder, index);
+        internal Call(HistoryRecorder recorder, int index)
+        {
+            _recorder = recorder;
+            _index = index;
+        }
 
         /// <summary>Records that the operation succeeded, with its result if it has one.</summary>
         public void Return(string? result = null) => _recorder.EndCall(_index, Outcome.Ok, result);
@@ -125,11 +137,11 @@ public sealed class HistoryRecorder(Func<Instant>? now = null)
         /// <summary>
         /// Records that the operation certainly had no effect. A timeout does not prove that.
         /// </summary>
-        public void Fail() => _recorder.EndCall(_index, Outcome.Failed, null);
+        public void Fail() => _recorder.EndCall(_index, Outcome.Failed, result: null);
 
         /// <summary>
         /// Records a timeout: the operation may take effect at any time, or never.
         /// </summary>
-        public void GiveUp() => _recorder.EndCall(_index, Outcome.Unknown, null);
+        public void GiveUp() => _recorder.EndCall(_index, Outcome.Unknown, result: null);
     }
 }

@@ -78,12 +78,22 @@ public sealed record Operation(string Client, string Function, long Invoked, lon
     /// </summary>
     public bool Precedes(Operation other) => Outcome != Outcome.Unknown && Returned < other.Invoked;
 
+    /// <summary>The operation as it was before it returned.</summary>
+    internal Operation ToPending() => this with { Returned = Never, Outcome = Outcome.Unknown, Result = null };
+
     /// <summary>
     /// The client's name in a sentence: <c>client 3</c>. The names <c>row 2</c> and <c>client B</c>
     /// stay as they are.
     /// </summary>
-    internal string Caller => Client.StartsWith("row ", StringComparison.Ordinal)
-        || Client.StartsWith("client", StringComparison.OrdinalIgnoreCase) ? Client : $"client {Client}";
+    internal string Caller
+    {
+        get
+        {
+            var hasNoun = Client.StartsWith("row ", StringComparison.Ordinal)
+                || Client.StartsWith("client", StringComparison.OrdinalIgnoreCase);
+            return hasNoun ? Client : $"client {Client}";
+        }
+    }
 
     /// <summary>
     /// The operation and its client, for a sentence. A long operation is shortened.
@@ -94,14 +104,18 @@ public sealed record Operation(string Client, string Function, long Invoked, lon
     /// An operation on a string without a name, as MIT's exams write it: <c>Ax</c>, <c>Rxy</c>.
     /// Null for any other operation.
     /// </summary>
-    internal string? ExamNotation =>
-        Key is not null || !$"{Argument}{Result}".All(char.IsAsciiLetter) ? null : (Function, Argument) switch
+    internal string? ExamNotation
+    {
+        get
         {
-            ("append", [_, ..]) => $"A{Argument}",
-            ("put", [_, ..]) => $"W{Argument}",
-            ("get", null) => Outcome != Outcome.Ok ? "R" : string.IsNullOrEmpty(Result) ? "R\"\"" : $"R{Result}",
-            _ => null,
-        };
+            if (Key is not null || !$"{Argument}{Result}".All(char.IsAsciiLetter)) return null;
+            if (Function == "append" && !string.IsNullOrEmpty(Argument)) return $"A{Argument}";
+            if (Function == "put" && !string.IsNullOrEmpty(Argument)) return $"W{Argument}";
+            if (Function != "get" || Argument is not null) return null;
+            if (Outcome != Outcome.Ok) return "R";
+            return string.IsNullOrEmpty(Result) ? "R\"\"" : $"R{Result}";
+        }
+    }
 
     /// <summary>
     /// Writes <c>Wx1</c> and <c>Rx1</c> for writes and reads, and other operations as calls:
@@ -115,7 +129,8 @@ public sealed record Operation(string Client, string Function, long Invoked, lon
         if (Key is { Length: > 0 } && Key.All(char.IsAsciiLetter) && !isList)
         {
             if (Function == "write") return $"W{Key}{Texts.QuoteIfUnclear(Argument)}{mark}";
-            if (Function == "read") return Outcome == Outcome.Ok ? $"R{Key}{Texts.QuoteIfUnclear(Result)}" : $"R{Key}{mark}";
+            if (Function == "read")
+                return Outcome == Outcome.Ok ? $"R{Key}{Texts.QuoteIfUnclear(Result)}" : $"R{Key}{mark}";
         }
 
         if (ExamNotation is { } letters) return letters + mark;
@@ -129,6 +144,7 @@ public sealed record Operation(string Client, string Function, long Invoked, lon
         return call.Append(mark).ToString();
 
         // An argument with a comma in it would look like two.
-        static string FormatArgument(string text) => Texts.Pieces(text, ",") is [_] ? Texts.QuoteIfUnclear(text) : Texts.Quoted(text);
+        static string FormatArgument(string text) =>
+            Texts.Pieces(text, ",").Count == 1 ? Texts.QuoteIfUnclear(text) : Texts.Quoted(text);
     }
 }

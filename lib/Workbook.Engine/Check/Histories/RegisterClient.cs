@@ -14,6 +14,8 @@ namespace Workbook.Check;
 /// <param name="calls">The recorder that all clients of the run share.</param>
 public abstract class RegisterClient(HistoryRecorder calls) : Process
 {
+    private const int TimeoutsPerDoubling = 3;
+
     private int _readsLeft;
     private int _writesLeft;
     private int _timeoutsInARow;
@@ -70,7 +72,8 @@ public abstract class RegisterClient(HistoryRecorder calls) : Process
         while (!IsDone)
         {
             await Sleep(Random.Next(TimeSpan.Zero, ThinkTime));
-            if (Random.Next(_readsLeft + _writesLeft) < _readsLeft) await RecordRead();
+            var isRead = Random.Next(_readsLeft + _writesLeft) < _readsLeft;
+            if (isRead) await RecordRead();
             else await RecordWrite();
         }
     }
@@ -78,7 +81,12 @@ public abstract class RegisterClient(HistoryRecorder calls) : Process
     private async Task RecordRead()
     {
         var call = calls.Invoke(Self.Name, "read", Key);
-        if (await TryFinish(call, async () => call.Return(await Get()))) _readsLeft--;
+        var isAnswered = await TryFinish(call, async () =>
+        {
+            var value = await Get();
+            call.Return(value);
+        });
+        if (isAnswered) _readsLeft--;
     }
 
     private async Task RecordWrite()
@@ -95,7 +103,7 @@ public abstract class RegisterClient(HistoryRecorder calls) : Process
     {
         var isInTime = new TaskCompletionSource<bool>();
         // Without the backoff, a long fault would fill the history with unknown outcomes.
-        var backoff = Math.Pow(2, _timeoutsInARow / 3);
+        var backoff = Math.Pow(2, _timeoutsInARow / TimeoutsPerDoubling);
         var timer = Timeout is { } timeout ? After(timeout * backoff, () => isInTime.SetResult(false)) : null;
         Spawn(async () =>
         {
