@@ -50,13 +50,21 @@ internal readonly record struct Datum(DatumKind Kind, string Text, Datum[]? Item
     {
         DatumKind.Nil => null,
         DatumKind.List => $"[{string.Join(' ', FormatItems())}]",
-        DatumKind.Set => $"#{{{JoinSorted(FormatItems())}}}",
-        DatumKind.Map => $"{{{JoinSorted(FormatItems().Chunk(2).Select(entry => string.Join(' ', entry)))}}}",
+        DatumKind.Set => "#{" + JoinSorted(FormatItems()) + "}",
+        DatumKind.Map => "{" + JoinSorted(FormatMapEntries()) + "}",
         _ => Text,
     };
 
-    private IEnumerable<string> FormatItems() =>
-        Items!.Select(item => item.IsNil ? "nil" : item.Items is null ? Texts.Quoted(item.Text) : item.ToText()!);
+    private IEnumerable<string> FormatItems() => Items!.Select(FormatItem);
 
-    private static string JoinSorted(IEnumerable<string> texts) => string.Join(' ', texts.Order(StringComparer.Ordinal));
+    private IEnumerable<string> FormatMapEntries() => FormatItems().Chunk(2).Select(entry => string.Join(' ', entry));
+
+    private static string FormatItem(Datum item)
+    {
+        if (item.IsNil) return "nil";
+        return item.Items is null ? Texts.Quoted(item.Text) : item.ToText()!;
+    }
+
+    private static string JoinSorted(IEnumerable<string> texts) =>
+        string.Join(' ', texts.Order(StringComparer.Ordinal));
 }

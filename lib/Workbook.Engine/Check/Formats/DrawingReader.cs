@@ -14,43 +14,56 @@ internal static class DrawingReader
     private const int TabStop = 8;
 
     /// <summary>Whether there is a bar anywhere, or a piece of one.</summary>
-    public static bool HasBars(ReadOnlySpan<char> text) => NormalizeBars(text.ToString()) is var plain
-        && (plain.Contains("|-", StringComparison.Ordinal) || plain.Contains("-|", StringComparison.Ordinal));
+    public static bool HasBars(ReadOnlySpan<char> text)
+    {
+        var drawing = NormalizeBars(text.ToString());
+        return drawing.Contains("|-", StringComparison.Ordinal) || drawing.Contains("-|", StringComparison.Ordinal);
+    }
 
     public static IEnumerable<(Operation Operation, int Line)> Read(string text)
     {
         var bars = ReadBars(text).ToList();
         var isOneString = bars.Exists(bar => bar.AppendsLetters);
-        var read = bars.ConvertAll(bar => (Operation: bar.ToOperation(isOneString), bar.Line));
+        var entries = bars.ConvertAll(bar => (Operation: bar.ToOperation(isOneString), bar.Line));
+
         // A drawing with an append is about a key/value store, where W and R mean put and get.
-        return read.Exists(drawn => drawn.Operation.Function == "append")
-            ? read.Select(drawn => (ToKeyValueOperation(drawn.Operation), drawn.Line))
-            : read;
+        var hasAppend = entries.Exists(entry => entry.Operation.Function == "append");
+        return hasAppend ? entries.Select(entry => (ToKeyValueOperation(entry.Operation), entry.Line)) : entries;
     }
 
     /// <summary>The rows with some of their bars, in the same columns as before.</summary>
     public static string CopyExcerpt(string text, Func<int, bool> isKept)
     {
         var lines = Texts.Lines(text).Select(line => NormalizeBars(ExpandTabs(line.Line.Span)).TrimEnd()).ToList();
+
         // Without any append of letters, the reads that are left could not be parsed.
         var appends = ReadBars(text).Index().Where(bar => bar.Item.AppendsLetters).Select(bar => bar.Index).ToList();
-        var needed = appends.Exists(number => isKept(number)) ? -1 : appends.FirstOrDefault(-1);
-        var kept = Read(text).Where((_, number) => isKept(number) || number == needed);
-        return string.Concat(kept.GroupBy(drawn => drawn.Line).Select(row =>
-        {
-            var whole = lines[row.Key - 1];
-            var part = new char[whole.Length];
-            Array.Fill(part, ' ');
-            whole.CopyTo(0, part, 0, whole.IndexOf('|'));
-            foreach (var (operation, _) in row)
-            {
-                // Two bars may share an end, which then belongs to both.
-                var from = (int)operation.Invoked - (whole[(int)operation.Invoked] == '|' ? 0 : 1);
-                whole.CopyTo(from, part, from, (int)Math.Min(operation.Returned + 1, whole.Length) - from);
-            }
+        int? extraAppend = appends.Count == 0 || appends.Any(isKept) ? null : appends[0];
 
-            return new string(part).TrimEnd() + "\n";
-        }));
+        var rows = Read(text)
+            .Where((_, index) => isKept(index) || index == extraAppend)
+            .GroupBy(entry => entry.Line, entry => entry.Operation);
+        return string.Concat(rows.Select(row => CopyBars(lines[row.Key - 1], row) + "\n"));
+    }
+
+    /// <summary>Copies a row's label and the bars of some operations. The rest is blank.</summary>
+    private static string CopyBars(string row, IEnumerable<Operation> operations)
+    {
+        var copy = new char[row.Length];
+        Array.Fill(copy, ' ');
+        var label = row.AsSpan(0, row.IndexOf('|'));
+        label.CopyTo(copy);
+
+        foreach (var operation in operations)
+        {
+            var start = (int)operation.Invoked;
+            // Two bars may share an end, which then belongs to both.
+            if (row[start] != '|') start--;
+            var end = (int)Math.Min(operation.Returned + 1, row.Length);
+            row.CopyTo(start, copy, start, end - start);
+        }
+
+        return new string(copy).TrimEnd();
     }
 
     private static Operation ToKeyValueOperation(Operation operation) => operation.Function switch
@@ -66,9 +79,9 @@ internal static class DrawingReader
         foreach (var (number, line) in Texts.Lines(text))
         {
             var row = NormalizeBars(ExpandTabs(line.Span)).TrimEnd();
-            var first = row.IndexOf('|');
+            var firstBar = row.IndexOf('|');
             if (row.Length == 0 || IsComment(row)) continue;
-            if (first < 0)
+            if (firstBar < 0)
             {
                 // A heading, as the notes have above each drawing.
                 if (rowCount == 0 && row[^1] == ':') continue;
@@ -77,15 +90,18 @@ internal static class DrawingReader
             }
 
             rowCount++;
-            foreach (var bar in new DrawnRow(row, number, ParseClient(row[..first], number, rowCount)).Read(first))
-                yield return bar;
+            var client = ParseClient(row[..firstBar], number, rowCount);
+            foreach (var bar in new DrawnRow(row, number, client).Read(firstBar)) yield return bar;
         }
 
         if (rowCount == 0) throw new HistoryFormatException(1, "no operation is drawn here; one is drawn |-Wx1-|.");
     }
 
-    private static bool IsComment(string row) => row.TrimStart() is var start
-        && (start.StartsWith('#') || start.StartsWith(';') || start.StartsWith("//", StringComparison.Ordinal));
+    private static bool IsComment(string row)
+    {
+        var text = row.TrimStart();
+        return text.StartsWith('#') || text.StartsWith(';') || text.StartsWith("//", StringComparison.Ordinal);
+    }
 
     private static string ParseClient(string prefix, int lineNumber, int row)
     {
@@ -99,10 +115,12 @@ internal static class DrawingReader
     /// <summary>
     /// Replaces the dashes and bars of word processors with the ones on a keyboard.
     /// </summary>
-    private static string NormalizeBars(string text) => text.AsSpan().ContainsAny("─—–‐│├┤┃¦")
-        ? text.Replace('─', '-').Replace('—', '-').Replace('–', '-').Replace('‐', '-')
-            .Replace('│', '|').Replace('├', '|').Replace('┤', '|').Replace('┃', '|').Replace('¦', '|')
-        : text;
+    private static string NormalizeBars(string text)
+    {
+        foreach (var dash in "─—–‐") text = text.Replace(dash, '-');
+        foreach (var bar in "│├┤┃¦") text = text.Replace(bar, '|');
+        return text;
+    }
 
     private static string ExpandTabs(ReadOnlySpan<char> line)
     {
@@ -121,44 +139,60 @@ internal static class DrawingReader
 /// <summary>One row of a drawing.</summary>
 internal readonly struct DrawnRow(string row, int line, string client)
 {
-    /// <summary>The operations, from the first bar on.</summary>
-    public IEnumerable<DrawnOperation> Read(int first)
+    /// <param name="LabelEnd">The column after the label and its dashes.</param>
+    /// <param name="Column">The column in which the bar ends.</param>
+    /// <param name="IsClosed">Whether it ends with <c>-|</c>, which means a return.</param>
+    private readonly record struct BarEnd(int LabelEnd, int Column, bool IsClosed);
+
+    /// <summary>The operations, from the column of the first bar on.</summary>
+    public IEnumerable<DrawnOperation> Read(int start)
     {
-        var from = first;
-        for (var at = first; at < row.Length;)
+        var invoked = start;
+        while (start >= 0)
         {
-            var bar = FindBarEnd(at);
-            var label = row[(at + 1)..bar.LabelEnd].Trim('-', ' ');
+            var end = FindBarEnd(start);
+            var label = row[(start + 1)..end.LabelEnd].Trim('-', ' ');
+            var nextStart = FindNextBar(end.Column);
+
             // If a client makes another call after an unanswered one, it has given up on the first.
-            var next = FindNextBar(bar.End);
-            var returned = bar.IsClosed ? bar.End : next >= 0 ? next - 1 : Operation.Never;
-            yield return new DrawnOperation(label, line, client, from, returned, bar.IsClosed);
+            var gaveUpAt = nextStart >= 0 ? nextStart - 1 : Operation.Never;
+            var returned = end.IsClosed ? end.Column : gaveUpAt;
+            yield return new DrawnOperation(label, line, client, invoked, returned, end.IsClosed);
+
             // Two bars may share an end; the second call comes after the first return then.
-            from = next == bar.End ? next + 1 : next;
-            at = next < 0 ? row.Length : next;
+            invoked = nextStart == end.Column ? nextStart + 1 : nextStart;
+            start = nextStart;
         }
     }
 
-    private (int LabelEnd, int End, bool IsClosed) FindBarEnd(int start)
+    private BarEnd FindBarEnd(int start)
     {
-        if (start + 1 == row.Length || row[start + 1] != '-')
-            throw new HistoryFormatException(line,
-                $"a bar begins with |-, but in column {start + 1} stands '{Texts.Shown(row.AsSpan(start, Math.Min(2, row.Length - start)))}'.");
+        var opening = row.AsSpan(start, Math.Min(2, row.Length - start));
+        if (opening is not "|-")
+            throw new HistoryFormatException(
+                line, $"a bar begins with |-, but in column {start + 1} stands '{Texts.Shown(opening)}'.");
+
         for (var at = start + 1; at < row.Length; at++)
         {
             if (row[at] == '"') at = Texts.FindClosingQuote(row, at);
             if (at == row.Length) throw CreateMissingEndError(start, at);
-            if (row[at] == '|' && row[at - 1] == '-' && at > start + 2) return (at, at, true);
-            // An end that is missing: blanks follow the dashes, and then perhaps another bar.
-            if (row[at] == ' ' && row[at - 1] is '-' or '>' && IsGapAfterBar(at)) return (at, at, false);
+            if (row[at] == '|' && row[at - 1] == '-' && at > start + 2) return new(at, at, IsClosed: true);
+            if (IsGapAfterBar(at)) return new(at, at, IsClosed: false);
             if (row[at] == '|') throw CreateMissingEndError(start, at);
         }
 
         if (row[^1] is not ('-' or '>')) throw CreateMissingEndError(start, row.Length);
-        return (row[^1] == '>' ? row.Length - 1 : row.Length, row.Length, false);
+        var labelEnd = row[^1] == '>' ? row.Length - 1 : row.Length;
+        return new(labelEnd, row.Length, IsClosed: false);
     }
 
-    private bool IsGapAfterBar(int at) => row.AsSpan(at).TrimStart() is [] or ['|', ..] or ['#', ..];
+    /// <summary>Whether blanks follow the dashes, and then at most a bar or a comment.</summary>
+    private bool IsGapAfterBar(int at)
+    {
+        if (row[at] != ' ' || row[at - 1] is not ('-' or '>')) return false;
+        var rest = row.AsSpan(at).TrimStart();
+        return rest.IsEmpty || rest[0] is '|' or '#';
+    }
 
     private HistoryFormatException CreateMissingEndError(int start, int end) =>
         new(line,
@@ -173,10 +207,12 @@ internal readonly struct DrawnRow(string row, int line, string client)
             if (row[at] is not (' ' or '-'))
                 throw new HistoryFormatException(line,
                     $"'{Texts.Shown(row.AsSpan(at))}' stands where the next bar should begin, |-; words after the bars begin with #.");
-            if (row[at] == '-' && (at != end + 1 || row[end] != '|'))
-                throw new HistoryFormatException(
-                    line, $"'{Texts.Shown(row.AsSpan(at))}' stands where the next bar should begin, |-.");
-            if (row[at] == '-') return end;
+            if (row[at] == ' ') continue;
+
+            var isSharedEnd = at == end + 1 && row[end] == '|';
+            if (isSharedEnd) return end;
+            throw new HistoryFormatException(
+                line, $"'{Texts.Shown(row.AsSpan(at))}' stands where the next bar should begin, |-.");
         }
 
         return -1;

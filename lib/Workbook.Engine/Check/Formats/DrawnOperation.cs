@@ -20,26 +20,27 @@ internal readonly struct DrawnOperation(
     /// <summary>Whether the label is an append of letters to a string without a name.</summary>
     public bool AppendsLetters => LabelText is ['A', _, ..] && LabelText.All(char.IsAsciiLetter);
 
+    /// <summary>The label without its question mark.</summary>
     private string LabelText => label.EndsWith('?') ? label[..^1].TrimEnd() : label;
 
     /// <param name="isOneString">Whether the drawing is about one string without a name.</param>
     public Operation ToOperation(bool isOneString)
     {
         var text = LabelText;
-        var isKnown = isClosed && text.Length == label.Length;
-        var operation =
-            new Operation(client, "", invoked, returned) { Outcome = isKnown ? Outcome.Ok : Outcome.Unknown };
+        var outcome = isClosed && !label.EndsWith('?') ? Outcome.Ok : Outcome.Unknown;
+        var operation = new Operation(client, Function: "", invoked, returned) { Outcome = outcome };
         if (isOneString) return ParseStringOperation(operation, text);
-        return Texts.IndexOfAny(text, "(=") is > 0 and var at && text[at] == '('
-            ? ParseCall(operation, text)
-            : ParseShortForm(operation, text);
+
+        var delimiter = Texts.IndexOfAny(text, "(=");
+        var isCall = delimiter > 0 && text[delimiter] == '(';
+        return isCall ? ParseCall(operation, text) : ParseShortForm(operation, text);
     }
 
     private Operation ParseStringOperation(Operation operation, string text) => text switch
     {
         "R" or "R\"\"" or "Rnil" => operation with { Function = "read" },
-        ['R', .. var seen] when seen.All(char.IsAsciiLetter) =>
-            operation with { Function = "read", Result = operation.Outcome == Outcome.Ok ? seen : null },
+        ['R', .. var letters] when letters.All(char.IsAsciiLetter) =>
+            operation with { Function = "read", Result = operation.Outcome == Outcome.Ok ? letters : null },
         ['A' or 'W', _, ..] when text.All(char.IsAsciiLetter) =>
             operation with { Function = ExpandFunctionLetter(text[..1])!, Argument = text[1..] },
         _ => throw new HistoryFormatException(
@@ -64,12 +65,8 @@ internal readonly struct DrawnOperation(
         {
             "read" => operation with { Result = operation.Outcome == Outcome.Ok ? ParseReadValue(value) : null },
             "cas" => ParseCompareAndSet(operation, value ?? ""),
-            _ => operation with
-            {
-                Argument = value is null or ""
-                ? throw CreateError("no value", "Wx1")
-                : Texts.Unquoted(value)
-            },
+            _ when string.IsNullOrEmpty(value) => throw CreateError("no value", "Wx1"),
+            _ => operation with { Argument = Texts.Unquoted(value) },
         };
     }
 
@@ -87,8 +84,13 @@ internal readonly struct DrawnOperation(
     private Operation ParseCompareAndSet(Operation operation, string value)
     {
         var answer = "true";
-        if (Texts.IndexOfAny(value, "=") is > 0 and var equals)
-            (value, answer) = (value[..equals], value[(equals + 1)..].Trim());
+        var equalsSign = Texts.IndexOfAny(value, "=");
+        if (equalsSign > 0)
+        {
+            answer = value[(equalsSign + 1)..].Trim();
+            value = value[..equalsSign];
+        }
+
         var parts = Texts.Pieces(value, "→>");
         if (parts.Count != 2 || answer is not ("true" or "false"))
             throw CreateError(
@@ -111,10 +113,12 @@ internal readonly struct DrawnOperation(
         while (lettersEnd < text.Length && (char.IsLetter(text[lettersEnd]) || text[lettersEnd] == '_')) lettersEnd++;
         var nameEnd = lettersEnd;
         while (nameEnd < text.Length && (char.IsLetterOrDigit(text[nameEnd]) || text[nameEnd] == '_')) nameEnd++;
-        if (lettersEnd > 0 && nameEnd < text.Length && text[nameEnd] == '=')
-            return (text[..nameEnd], text[(nameEnd + 1)..].Trim());
-        if (lettersEnd == text.Length && text.EndsWith("nil", StringComparison.Ordinal)) return (NullIfEmpty(text[..^3]), "nil");
-        return (NullIfEmpty(text[..lettersEnd]), lettersEnd == text.Length ? null : text[lettersEnd..].Trim());
+
+        var hasEqualsSign = lettersEnd > 0 && nameEnd < text.Length && text[nameEnd] == '=';
+        if (hasEqualsSign) return (text[..nameEnd], text[(nameEnd + 1)..].Trim());
+        if (lettersEnd < text.Length) return (NullIfEmpty(text[..lettersEnd]), text[lettersEnd..].Trim());
+        if (text.EndsWith("nil", StringComparison.Ordinal)) return (NullIfEmpty(text[..^3]), "nil");
+        return (NullIfEmpty(text), null);
 
         static string? NullIfEmpty(string name) => name.Length == 0 ? null : name;
     }
@@ -126,36 +130,39 @@ internal readonly struct DrawnOperation(
     private Operation ParseCall(Operation operation, string text)
     {
         var call = Texts.Pieces(text, "=")[0];
-        var open = call.IndexOf('(');
-        var name = call[..open].Trim();
-        var after = text[call.Length..].Trim();
-        if (call[^1] != ')' || name.Any(char.IsWhiteSpace) || after == "=")
+        var parenthesis = call.IndexOf('(');
+        var name = call[..parenthesis].Trim();
+        var resultClause = text[call.Length..].Trim();
+        if (call[^1] != ')' || name.Any(char.IsWhiteSpace) || resultClause == "=")
             throw CreateError("no call that can be read", "put(x, 1), or get(x) = 1");
-        var arguments = Texts.Pieces(call.AsSpan()[(open + 1)..^1], ",").ConvertAll(Texts.Unquoted);
+
         name = ExpandFunctionLetter(name) ?? name;
         var function = FunctionNames.Name(name);
-        var wanted = function switch
+        var argumentList = call.AsSpan()[(parenthesis + 1)..^1];
+        var arguments = Texts.Pieces(argumentList, ",").ConvertAll(Texts.Unquoted);
+
+        // The arguments are an optional key, and then the values.
+        var isCas = function == FunctionNames.CompareAndSet;
+        var (valueCount, example) = function switch
         {
-            FunctionNames.CompareAndSet => 2,
-            FunctionNames.Read or FunctionNames.Get or FunctionNames.Delete
-                or FunctionNames.Dequeue or FunctionNames.Drain or FunctionNames.Acquire or FunctionNames.Release => 0,
-            _ => 1,
+            FunctionNames.CompareAndSet => (2, "cas(x, 1, 2)"),
+            _ when FunctionNames.TakesValue(function) => (1, $"{name}(x, 1)"),
+            _ => (0, $"{name}(x)"),
         };
-        var least = wanted == 2 || FunctionNames.IsWrite(function) ? wanted : 0;
-        if (arguments.Count > wanted + 1 || arguments.Count < least)
-            throw CreateError(
-                $"{arguments.Count} arguments",
-                wanted == 2 ? "cas(x, 1, 2)" : wanted == 0 ? $"{name}(x)" : $"{name}(x, 1)");
-        string? result = after.Length == 0 ? null : after[1..].Trim();
-        var reads = function is FunctionNames.Read or FunctionNames.Get or FunctionNames.Dequeue or FunctionNames.Drain;
-        if (result is null && operation.Outcome == Outcome.Ok && reads)
+        var minArguments = isCas || FunctionNames.IsWrite(function) ? valueCount : 0;
+        if (arguments.Count > valueCount + 1 || arguments.Count < minArguments)
+            throw CreateError($"{arguments.Count} arguments", example);
+
+        var result = resultClause.Length == 0 ? null : resultClause[1..].Trim();
+        if (result is null && operation.Outcome == Outcome.Ok && FunctionNames.ReturnsData(function))
             throw CreateError("no value that was read", $"{name}(x) = 1, or {name}(x) = nil");
+
         return operation with
         {
             Function = name,
-            Key = arguments.Count == wanted + 1 ? arguments[0] : null,
-            Expected = wanted == 2 ? arguments[^2] : null,
-            Argument = wanted > 0 && arguments.Count > 0 ? arguments[^1] : null,
+            Key = arguments.Count == valueCount + 1 ? arguments[0] : null,
+            Expected = isCas ? arguments[^2] : null,
+            Argument = valueCount > 0 ? arguments.LastOrDefault() : null,
             Result = result is null || operation.Outcome != Outcome.Ok ? null : Texts.Unquoted(result),
         };
     }

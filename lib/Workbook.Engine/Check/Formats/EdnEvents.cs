@@ -6,10 +6,12 @@ namespace Workbook.Check;
 /// </summary>
 internal static class EdnEvents
 {
+    private const char NoBracket = '\0';
+
     public static IEnumerable<RecordedEvent> Read(string text)
     {
         var edn = new EdnReader(text);
-        var closingBracket = '\0';
+        var closingBracket = NoBracket;
         var startLine = 0;
         while (!edn.IsAtEnd())
         {
@@ -19,14 +21,15 @@ internal static class EdnEvents
             {
                 yield return ReadEvent(edn);
             }
-            else if (next is '[' or '(' && closingBracket == '\0')
+            else if (closingBracket == NoBracket && next is '[' or '(')
             {
-                (closingBracket, startLine) = (next == '[' ? ']' : ')', edn.Line);
+                closingBracket = next == '[' ? ']' : ')';
+                startLine = edn.Line;
                 edn.SkipCharacter();
             }
             else if (next == closingBracket)
             {
-                closingBracket = '\0';
+                closingBracket = NoBracket;
                 edn.SkipCharacter();
             }
             else
@@ -36,9 +39,12 @@ internal static class EdnEvents
             }
         }
 
-        if (closingBracket != '\0')
-            throw new HistoryFormatException(edn.Line,
-                $"the text ends, but a '{closingBracket}' is missing for the '{(closingBracket == ']' ? '[' : '(')}' in line {startLine}; was the file cut off?");
+        if (closingBracket == NoBracket) yield break;
+
+        var openingBracket = closingBracket == ']' ? '[' : '(';
+        throw new HistoryFormatException(edn.Line,
+            $"the text ends, but a '{closingBracket}' is missing for the '{openingBracket}' in line {startLine}; "
+                + "was the file cut off?");
     }
 
     private static RecordedEvent ReadEvent(EdnReader edn)
@@ -58,7 +64,8 @@ internal static class EdnEvents
                     $"the name of a member must be a keyword such as :process, not '{Texts.Shown(name.ToText())}'.");
             if (edn.Peek() == '}')
                 throw new HistoryFormatException(edn.Line, $"the member '{Texts.Shown(name.Text)}' has no value.");
-            members.Add(name.Text, edn.ReadValue(1), edn.Line);
+            var value = edn.ReadValue(depth: 1);
+            members.Add(name.Text, value, edn.Line);
         }
 
         edn.SkipCharacter();

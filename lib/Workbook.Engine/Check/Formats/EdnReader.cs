@@ -55,19 +55,23 @@ internal sealed class EdnReader(string text, int line = 1, TextPool? pool = null
         if (depth > Datum.MaxDepth)
             throw new HistoryFormatException(
                 Line, $"values are nested more than {Datum.MaxDepth} deep here; no history needs that.");
-        while (SkipTag()) { }
+        while (SkipTag())
+        {
+            // A value may have several tags.
+        }
+
         switch (Peek())
         {
             case '\0' when IsAtEnd():
                 throw new HistoryFormatException(Line, "the text ends where a value should be; was the file cut off?");
             case '[':
-                return ReadCollection(DatumKind.List, 1, ']', depth);
+                return ReadCollection(DatumKind.List, "[", ']', depth);
             case '(':
-                return ReadCollection(DatumKind.List, 1, ')', depth);
+                return ReadCollection(DatumKind.List, "(", ')', depth);
             case '{':
-                return ReadCollection(DatumKind.Map, 1, '}', depth);
+                return ReadCollection(DatumKind.Map, "{", '}', depth);
             case '#' when _position + 1 < text.Length && text[_position + 1] == '{':
-                return ReadCollection(DatumKind.Set, 2, '}', depth);
+                return ReadCollection(DatumKind.Set, "#{", '}', depth);
             case '"':
                 return new(DatumKind.Quoted, ReadString());
             case '\\':
@@ -90,17 +94,18 @@ internal sealed class EdnReader(string text, int line = 1, TextPool? pool = null
         var next = Peek();
         if (IsAtEnd())
             throw new HistoryFormatException(Line,
-                $"the text ends, but a '{closing}' is missing for what begins in line {startLine}; was the file cut off?");
+                $"the text ends, but a '{closing}' is missing for what begins in line {startLine}; "
+                    + "was the file cut off?");
         if (next != closing && next is ')' or ']' or '}')
             throw new HistoryFormatException(
                 Line, $"'{next}' stands where the '{closing}' should be for what begins in line {startLine}.");
         return next != closing;
     }
 
-    private Datum ReadCollection(DatumKind kind, int openingLength, char closing, int depth)
+    private Datum ReadCollection(DatumKind kind, string opening, char closing, int depth)
     {
         var startLine = Line;
-        _position += openingLength;
+        _position += opening.Length;
         var items = new List<Datum>();
         while (HasNextItem(closing, startLine)) items.Add(ReadValue(depth + 1));
         _position++;
@@ -110,11 +115,12 @@ internal sealed class EdnReader(string text, int line = 1, TextPool? pool = null
     private string ExpectToken(string expectation)
     {
         var token = ReadToken();
-        return token.Length > 0 ? token
-            : throw new HistoryFormatException(Line, $"'{DescribeNextCharacter()}' stands where {expectation} should be.");
+        if (token.Length > 0) return token;
+        throw new HistoryFormatException(Line, $"'{DescribeNextCharacter()}' stands where {expectation} should be.");
     }
 
-    private string DescribeNextCharacter() => _position < text.Length ? Texts.Shown(text[_position].ToString()) : "the end of the text";
+    private string DescribeNextCharacter() =>
+        _position < text.Length ? Texts.Shown(text[_position].ToString()) : "the end of the text";
 
     private string ReadToken()
     {
@@ -132,7 +138,13 @@ internal sealed class EdnReader(string text, int line = 1, TextPool? pool = null
     private Datum ReadCharacter()
     {
         _position++;
-        if (_position < text.Length && !char.IsLetterOrDigit(text[_position])) return new(DatumKind.Quoted, text[_position++].ToString());
+        if (_position < text.Length && !char.IsLetterOrDigit(text[_position]))
+        {
+            var symbol = text[_position].ToString();
+            _position++;
+            return new(DatumKind.Quoted, symbol);
+        }
+
         var name = ExpectToken("a character after the backslash");
         return new(
             DatumKind.Quoted,
@@ -142,7 +154,9 @@ internal sealed class EdnReader(string text, int line = 1, TextPool? pool = null
     private string ReadString()
     {
         var startLine = Line;
-        var start = ++_position;
+        _position++;
+        var start = _position;
+
         // Most strings have no escapes or line breaks, and can be copied directly.
         var end = text.AsSpan(start).IndexOfAny('"', '\\', '\n');
         if (end >= 0 && text[start + end] == '"')
@@ -168,7 +182,9 @@ internal sealed class EdnReader(string text, int line = 1, TextPool? pool = null
 
     private char ReadEscape()
     {
-        var letter = ++_position < text.Length ? text[_position] : '\0';
+        const int hexDigits = 4;
+        _position++;
+        var letter = _position < text.Length ? text[_position] : '\0';
         switch (letter)
         {
             case 'n': return '\n';
@@ -177,21 +193,26 @@ internal sealed class EdnReader(string text, int line = 1, TextPool? pool = null
             case 'b': return '\b';
             case 'f': return '\f';
             case '"' or '\\' or '/' or '\'': return letter;
-            case 'u' when _position + 4 < text.Length
-                && ushort.TryParse(
-                    text.AsSpan(_position + 1, 4),
-                    NumberStyles.AllowHexSpecifier,
-                    CultureInfo.InvariantCulture,
-                    out var code):
-                _position += 4;
+            case 'u' when TryPeekHex(hexDigits, out var code):
+                _position += hexDigits;
                 return (char)code;
             case '\0':
                 throw new HistoryFormatException(
                     Line, "the text ends in the middle of a text in quotes; was the file cut off?");
             default:
                 throw new HistoryFormatException(Line,
-                    $"the escape '\\{Texts.Shown(letter.ToString())}' is none that EDN has; write \\\\ for a backslash.");
+                    $"the escape '\\{Texts.Shown(letter.ToString())}' is none that EDN has; "
+                        + "write \\\\ for a backslash.");
         }
+    }
+
+    /// <summary>Parses the hexadecimal digits that follow the current character.</summary>
+    private bool TryPeekHex(int length, out ushort code)
+    {
+        code = 0;
+        if (_position + length >= text.Length) return false;
+        var digits = text.AsSpan(_position + 1, length);
+        return ushort.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out code);
     }
 
     private void SkipBlank()
@@ -210,6 +231,7 @@ internal sealed class EdnReader(string text, int line = 1, TextPool? pool = null
             else if (letter == '#' && _position + 1 < text.Length && text[_position + 1] == '_')
             {
                 SkipDiscarded();
+                // The loop steps forward again.
                 _position--;
             }
             else if (!char.IsWhiteSpace(letter) && letter != ',')
@@ -224,7 +246,8 @@ internal sealed class EdnReader(string text, int line = 1, TextPool? pool = null
     /// </summary>
     private void SkipDiscarded()
     {
-        if (++_discardDepth > Datum.MaxDepth)
+        _discardDepth++;
+        if (_discardDepth > Datum.MaxDepth)
             throw new HistoryFormatException(
                 Line, $"more than {Datum.MaxDepth} '#_' stand in a row here; no history needs that.");
         _position += 2;

@@ -37,15 +37,20 @@ internal sealed class EventMembers(int line)
                 _index = index;
                 break;
             case "time" or "index" or "error": break;
-            case var _ when name.ToLowerInvariant() is "process" or "type" or "f" or "key" or "value":
-                throw new HistoryFormatException(memberLine, $"the member '{name}' must be written in small letters.");
-            default: (_unknownMembers ??= []).Add(name); break;
+            default:
+                if (name.ToLowerInvariant() is "process" or "type" or "f" or "key" or "value")
+                    throw new HistoryFormatException(
+                        memberLine, $"the member '{name}' must be written in small letters.");
+                _unknownMembers ??= [];
+                _unknownMembers.Add(name);
+                break;
         }
 
         void SetOnce(ref Datum? member)
         {
             if (member is not null)
-                throw new HistoryFormatException(memberLine, $"this event has two members '{name}'; which of them holds?");
+                throw new HistoryFormatException(
+                    memberLine, $"this event has two members '{name}'; which of them holds?");
             member = value;
         }
     }
@@ -69,7 +74,9 @@ internal sealed class EventMembers(int line)
         var type = RecordedEvent.ParseType(name)
             ?? throw new HistoryFormatException(
                 line, $"an event cannot be of the type '{Texts.Shown(name)}'; it is invoke, ok, fail or info.");
-        return new(line, RequireWord(_process, "process", "who called"), type, RequireWord(_function, "f", "what was called"))
+        var process = RequireWord(_process, "process", "who called");
+        var function = RequireWord(_function, "f", "what was called");
+        return new(line, process, type, function)
         {
             Key = _key?.ToText(),
             Value = _value,
@@ -80,18 +87,19 @@ internal sealed class EventMembers(int line)
     }
 
     /// <summary>Recognizes the files that people mistake for Jepsen's histories.</summary>
-    private string? DescribeOtherFormat() => _unknownMembers switch
+    private string? DescribeOtherFormat()
     {
-        null => null,
-        _ when _unknownMembers.Contains("valid?") => "this is Jepsen's verdict, not its history; use the run's history.edn.",
-        _ when _unknownMembers.Contains("logger_name") => "this is a log in JSON; use the run's history.edn.",
-        _ when _unknownMembers.Contains("Input") && _unknownMembers.Contains("Call") =>
-            "the format of Porcupine and of etcd's robustness tests is not supported; "
-                + "convert each call and each answer to an event with process, type, f and value.",
-        _ when _type is null && _value is null =>
-            "this is not a history of a known kind; give each event the members process, type, f and value.",
-        _ => null,
-    };
+        if (_unknownMembers is null) return null;
+        if (_unknownMembers.Contains("valid?"))
+            return "this is Jepsen's verdict, not its history; use the run's history.edn.";
+        if (_unknownMembers.Contains("logger_name")) return "this is a log in JSON; use the run's history.edn.";
+        if (_unknownMembers.Contains("Input") && _unknownMembers.Contains("Call"))
+            return "the format of Porcupine and of etcd's robustness tests is not supported; "
+                + "convert each call and each answer to an event with process, type, f and value.";
+        if (_type is null && _value is null)
+            return "this is not a history of a known kind; give each event the members process, type, f and value.";
+        return null;
+    }
 
     private string RequireWord(Datum? member, string name, string purpose)
     {
@@ -99,7 +107,8 @@ internal sealed class EventMembers(int line)
             throw new HistoryFormatException(line, $"this event has no member '{name}', which says {purpose}.");
         if (datum.Items is not null || datum.Text.Length == 0)
             throw new HistoryFormatException(
-                line, $"the member '{name}' must be one word that says {purpose}, not '{Texts.Shown(datum.ToText())}'.");
+                line,
+                $"the member '{name}' must be one word that says {purpose}, not '{Texts.Shown(datum.ToText())}'.");
         return datum.Text;
     }
 }

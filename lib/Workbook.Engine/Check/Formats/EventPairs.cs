@@ -11,7 +11,7 @@ internal sealed class EventPairs
         "sort the events by time, or remove the times if they come from different clocks.";
 
     private readonly List<Pair> _pairs = [];
-    private readonly Dictionary<string, int> _openPairByProcess = [];
+    private readonly Dictionary<string, Pair> _openPairByProcess = [];
     private readonly SortedSet<string> _unknownMembers = new(StringComparer.Ordinal);
     private long _now = -1;
     private long _lastIndex = long.MinValue;
@@ -24,7 +24,7 @@ internal sealed class EventPairs
 
         public RecordedEvent? End { get; set; }
 
-        /// <summary>Of the operations that ended above this call, the last by its time.</summary>
+        /// <summary>The operation with the latest timestamp that ended before this line.</summary>
         public Pair? Predecessor { get; init; }
     }
 
@@ -72,64 +72,78 @@ internal sealed class EventPairs
             throw new HistoryFormatException(logEvent.Line, "the index goes down here; sort the events by index.");
         _lastIndex = logEvent.Index ?? _lastIndex;
         if (logEvent.UnknownMembers is { } members) _unknownMembers.UnionWith(members);
-        var isOpen = _openPairByProcess.TryGetValue(logEvent.Process, out var number);
-        if (logEvent.Type == EventType.Invoke)
-        {
-            if (isOpen)
-            {
-                throw new HistoryFormatException(
-                    logEvent.Line,
-                    $"process {Texts.Shown(logEvent.Process)} calls {Texts.Shown(logEvent.Function)} while its "
-                        + $"{Texts.Shown(_pairs[number].Call.Function)} of line {_pairs[number].Call.Line} is still open; a process has one call at a time.");
-            }
 
-            _openPairByProcess.Add(logEvent.Process, _pairs.Count);
-            _pairs.Add(new(logEvent, _now) { Predecessor = _latestCompletedPair });
-            return;
+        if (logEvent.Type == EventType.Invoke) OpenPair(logEvent);
+        else ClosePair(logEvent);
+    }
+
+    private void OpenPair(RecordedEvent call)
+    {
+        if (_openPairByProcess.TryGetValue(call.Process, out var openPair))
+        {
+            throw new HistoryFormatException(call.Line,
+                $"process {Texts.Shown(call.Process)} calls {Texts.Shown(call.Function)} while its "
+                    + $"{Texts.Shown(openPair.Call.Function)} of line {openPair.Call.Line} is still open; "
+                    + "a process has one call at a time.");
         }
 
-        if (!isOpen)
-            throw new HistoryFormatException(
-                logEvent.Line, $"process {Texts.Shown(logEvent.Process)} has no open call that this "
-                    + $"'{logEvent.Type.ToString().ToLowerInvariant()}' of {Texts.Shown(logEvent.Function)} could belong to; is its invoke missing?");
+        var pair = new Pair(call, _now) { Predecessor = _latestCompletedPair };
+        _openPairByProcess.Add(call.Process, pair);
+        _pairs.Add(pair);
+    }
 
-        _openPairByProcess.Remove(logEvent.Process);
-        _pairs[number].Returned = _now;
-        _pairs[number].End = Checked(_pairs[number].Call, logEvent);
-        CheckTimes(_pairs[number], logEvent);
+    private void ClosePair(RecordedEvent end)
+    {
+        if (!_openPairByProcess.Remove(end.Process, out var pair))
+        {
+            var type = end.Type.ToString().ToLowerInvariant();
+            throw new HistoryFormatException(end.Line,
+                $"process {Texts.Shown(end.Process)} has no open call that this "
+                    + $"'{type}' of {Texts.Shown(end.Function)} could belong to; is its invoke missing?");
+        }
+
+        CheckEndMatchesCall(pair.Call, end);
+        CheckTimes(pair, end);
+        pair.Returned = _now;
+        pair.End = end;
+
+        var latestTime = _latestCompletedPair?.Call.Time ?? double.NegativeInfinity;
+        if (pair.Call.Time > latestTime) _latestCompletedPair = pair;
     }
 
     /// <summary>
     /// No delay in writing a log can swap two whole operations. Logs that were joined one after the
     /// other do, and a stale read would then seem to come before the write.
     /// </summary>
-    private void CheckTimes(Pair pair, RecordedEvent end)
+    private static void CheckTimes(Pair pair, RecordedEvent end)
     {
-        if (pair.Predecessor is { Call: var above } && pair.Call.Time <= end.Time && end.Time < above.Time)
+        if (pair.Predecessor?.Call is not { } earlierCall) return;
+        if (pair.Call.Time <= end.Time && end.Time < earlierCall.Time)
             throw new HistoryFormatException(end.Line,
-                $"by its time, this operation ended before that of line {above.Line} began; {SortAdvice}");
-        if (pair.Call.Time > (_latestCompletedPair?.Call.Time ?? double.NegativeInfinity)) _latestCompletedPair = pair;
+                $"by its time, this operation ended before that of line {earlierCall.Line} began; {SortAdvice}");
     }
 
     /// <summary>A log that writes each call together with its answer hides all overlaps.</summary>
     private void RefuseHiddenOverlap()
     {
-        if (_pairs.TrueForAll(pair => pair.Returned == pair.Invoked + 1)
-            && _pairs.Find(pair => pair.Call.Time < pair.Predecessor?.End?.Time) is { Predecessor: { } above } early)
-        {
-            throw new HistoryFormatException(early.Call.Line,
-                $"by its time, this operation began before that of line {above.Call.Line} ended; {SortAdvice}");
-        }
+        var looksSequential = _pairs.TrueForAll(pair => pair.Returned == pair.Invoked + 1);
+        if (!looksSequential) return;
+
+        var overlappingPair = _pairs.Find(pair => pair.Call.Time < pair.Predecessor?.End?.Time);
+        if (overlappingPair is null) return;
+
+        var earlierLine = overlappingPair.Predecessor!.Call.Line;
+        throw new HistoryFormatException(overlappingPair.Call.Line,
+            $"by its time, this operation began before that of line {earlierLine} ended; {SortAdvice}");
     }
 
-    private static RecordedEvent Checked(RecordedEvent call, RecordedEvent end)
+    private static void CheckEndMatchesCall(RecordedEvent call, RecordedEvent end)
     {
-        var namesKey = end.Key is not null || end.Type == EventType.Ok;
-        if (end.Function != call.Function || (end.Key != call.Key && namesKey))
-            throw new HistoryFormatException(end.Line, $"process {Texts.Shown(end.Process)} returns from {DescribeEvent(end)}, "
-                + $"but its open call, of line {call.Line}, is {DescribeEvent(call)}.");
-
-        return end;
+        var mustRepeatKey = end.Key is not null || end.Type == EventType.Ok;
+        if (end.Function != call.Function || (mustRepeatKey && end.Key != call.Key))
+            throw new HistoryFormatException(end.Line,
+                $"process {Texts.Shown(end.Process)} returns from {DescribeEvent(end)}, "
+                    + $"but its open call, of line {call.Line}, is {DescribeEvent(call)}.");
 
         static string DescribeEvent(RecordedEvent logEvent) =>
             Texts.Shown(logEvent.Function + (logEvent.Key is { } key ? $" of {key}" : ""));
@@ -154,13 +168,21 @@ internal sealed class EventPairs
     {
         var changes = _pairs.FindAll(pair => !FunctionNames.IsRead(FunctionOf(pair.Call)));
         var areChangesKeyed = changes.Count > 0 && changes.TrueForAll(pair => HasKey(pair.Call));
-        var keyed = _pairs.Find(pair => FunctionNames.IsRead(FunctionOf(pair.Call))
-            && (pair.Call is { Key: null, Value: { IsPair: true, Items: [_, { IsNil: true }] } }
-                || (areChangesKeyed && pair.End is { Type: EventType.Ok, Key: null, Value.IsPair: true })));
-        if (keyed is null) return;
-        var plain = _pairs.Find(pair => !HasKey(pair.Call))!.Call;
-        throw new HistoryFormatException(plain.Line,
-            $"the value of this {Texts.Shown(plain.Function)} has no key, but the read of line {keyed.Call.Line} deals with a pair "
+        var keyedRead = _pairs.Find(IsKeyedRead);
+        if (keyedRead is null) return;
+
+        var keylessCall = _pairs.First(pair => !HasKey(pair.Call)).Call;
+        throw new HistoryFormatException(keylessCall.Line,
+            $"the value of this {Texts.Shown(keylessCall.Function)} has no key, "
+                + $"but the read of line {keyedRead.Call.Line} deals with a pair "
                 + "of a key and a value; give every call a pair such as [7 nil], or none.");
+
+        bool IsKeyedRead(Pair pair)
+        {
+            if (!FunctionNames.IsRead(FunctionOf(pair.Call))) return false;
+            var asksForKey = pair.Call is { Key: null, Value: { IsPair: true } value } && value.Items![1].IsNil;
+            var returnsPair = pair.End is { Type: EventType.Ok, Key: null, Value.IsPair: true };
+            return asksForKey || (areChangesKeyed && returnsPair);
+        }
     }
 }

@@ -12,8 +12,13 @@ internal static class Excerpt
     /// <param name="isKept">Whether a call is wanted, by its number.</param>
     public static string OfEvents(string text, IEnumerable<EventPairs.Pair> pairs, Func<int, bool> isKept)
     {
-        var ranges = pairs.Where((_, number) => isKept(number))
-            .SelectMany(pair => new[] { pair.Call.Range, pair.End?.Range ?? pair.Call.Range }).Distinct();
+        var ranges = new HashSet<(int From, int To)>();
+        foreach (var pair in pairs.Where((_, number) => isKept(number)))
+        {
+            ranges.Add(pair.Call.Range);
+            if (pair.End is { } end) ranges.Add(end.Range);
+        }
+
         return JoinRanges(text, ranges, isJson: FormatGuess.Of(text) == HistoryFormat.Json);
     }
 
@@ -22,9 +27,11 @@ internal static class Excerpt
     {
         var json = new JsonObjectReader(text);
         var ranges = new List<(int, int)>();
-        for (var number = 0; json.TryReadObject([]); number++)
+        var number = 0;
+        while (json.TryReadObject(members: []))
         {
             if (isKept(number)) ranges.Add(json.Range);
+            number++;
         }
 
         return JoinRanges(text, ranges, isJson: true);
@@ -32,9 +39,15 @@ internal static class Excerpt
 
     private static string JoinRanges(string text, IEnumerable<(int From, int To)> ranges, bool isJson)
     {
+        // Ranges count bytes in JSON, and characters in all other formats.
         var bytes = isJson ? Encoding.UTF8.GetBytes(text) : [];
-        return string.Concat(ranges.Order().Select(place =>
-            (isJson ? Encoding.UTF8.GetString(bytes.AsSpan()[place.From..place.To]) : text[place.From..place.To])
-            + "\n"));
+        var excerpt = new StringBuilder();
+        foreach (var (from, to) in ranges.Order())
+        {
+            var line = isJson ? Encoding.UTF8.GetString(bytes, from, to - from) : text[from..to];
+            excerpt.Append(line).Append('\n');
+        }
+
+        return excerpt.ToString();
     }
 }

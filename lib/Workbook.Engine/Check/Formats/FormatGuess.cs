@@ -8,34 +8,43 @@ internal static class FormatGuess
     /// </summary>
     private const int MaxInspectedLength = 1 << 20;
 
+    /// <summary>A text with no more odd characters than this never counts as binary.</summary>
+    private const int ToleratedOddCharacters = 16;
+
     public static HistoryFormat Of(string text)
     {
         var head = text.AsSpan(0, Math.Min(text.Length, MaxInspectedLength));
-        if (FindBinaryData(head) is { } place)
+        if (FindBinaryData(head) is { } position)
             throw new HistoryFormatException(
-                head[..place].Count('\n') + 1, "this is no text but binary data, which no format of histories is.");
-        var first = head.TrimStart();
-        if (first.IsEmpty)
+                LineNumberAt(head, position), "this is no text but binary data, which no format of histories is.");
+
+        var content = head.TrimStart();
+        if (content.IsEmpty)
             throw new HistoryFormatException(
                 1, "there is nothing here but blanks; a history has at least one operation.");
-        var line = first[..(first.IndexOf('\n') is var end and >= 0 ? end : first.Length)];
-        // An error in EDN or JSON may quote a logger's name, but a log may begin with "[main]".
-        var isData = first.TrimStart("[( \t\r\n") is [] or ['{' or ';' or '#', ..];
-        if (LogEvents.IsBare(line) || (!isData && LogEvents.IsLog(head))) return HistoryFormat.JepsenLog;
-        if (first[0] is '{' or '[') return IsJson(first) ? HistoryFormat.Json : HistoryFormat.Edn;
-        if (first[0] is '('
-            || first.StartsWith("#jepsen", StringComparison.Ordinal)
-            || first.StartsWith("#knossos", StringComparison.Ordinal)
-            || (first[0] == ';' && !DrawingReader.HasBars(head)))
-        {
-            return HistoryFormat.Edn;
-        }
 
+        var lineEnd = content.IndexOf('\n');
+        var firstLine = lineEnd < 0 ? content : content[..lineEnd];
+        if (LogEvents.IsBare(firstLine)) return HistoryFormat.JepsenLog;
+
+        // An error in EDN or JSON may quote a logger's name, but a log may begin with "[main]".
+        var afterBrackets = content.TrimStart("[( \t\r\n");
+        var isData = afterBrackets.IsEmpty || afterBrackets[0] is '{' or ';' or '#';
+        if (!isData && LogEvents.IsLog(head)) return HistoryFormat.JepsenLog;
+
+        if (content[0] is '{' or '[') return IsJson(content) ? HistoryFormat.Json : HistoryFormat.Edn;
+        var hasEdnTag = content.StartsWith("#jepsen", StringComparison.Ordinal)
+            || content.StartsWith("#knossos", StringComparison.Ordinal);
+        if (content[0] == '(' || hasEdnTag) return HistoryFormat.Edn;
         if (DrawingReader.HasBars(head)) return HistoryFormat.Drawing;
-        throw new HistoryFormatException(head[..(head.Length - first.Length)].Count('\n') + 1,
-            $"'{Texts.Shown(line)}' begins no history; there should be a drawing (|-Wx1-|), "
+        if (content[0] == ';') return HistoryFormat.Edn;
+
+        throw new HistoryFormatException(LineNumberAt(head, head.Length - content.Length),
+            $"'{Texts.Shown(firstLine)}' begins no history; there should be a drawing (|-Wx1-|), "
             + "a line of Jepsen's history.txt or log (2 :invoke :cas [3 0]), EDN ({:process 0, :type :invoke, :f :read, :value nil}) or JSON.");
     }
+
+    private static int LineNumberAt(ReadOnlySpan<char> text, int position) => text[..position].Count('\n') + 1;
 
     /// <summary>
     /// JSON has member names in double quotes. A name with single quotes, or followed by a colon,
@@ -46,9 +55,11 @@ internal static class FormatGuess
     {
         var start = text.IndexOfAnyExcept("[{ \t\r\n");
         if (start < 0) return false;
-        var name = 0;
-        while (start + name < text.Length && char.IsLetterOrDigit(text[start + name])) name++;
-        return text[start] is '"' or '\'' || (name > 0 && start + name < text.Length && text[start + name] == ':');
+        if (text[start] is '"' or '\'') return true;
+
+        var nameEnd = start;
+        while (nameEnd < text.Length && char.IsLetterOrDigit(text[nameEnd])) nameEnd++;
+        return nameEnd > start && nameEnd < text.Length && text[nameEnd] == ':';
     }
 
     private static int? FindBinaryData(ReadOnlySpan<char> text)
@@ -57,14 +68,11 @@ internal static class FormatGuess
         for (var at = 0; at < text.Length; at++)
         {
             if (text[at] == '\0') return at;
-            if (text[at] == '\uFFFD'
-                || (char.IsControl(text[at]) && text[at] is not ('\n' or '\r' or '\t' or '\f' or '\v')))
-            {
-                oddCharacters++;
-            }
+            var isOddControl = char.IsControl(text[at]) && text[at] is not ('\n' or '\r' or '\t' or '\f' or '\v');
+            if (isOddControl || text[at] == Texts.ReplacementCharacter) oddCharacters++;
 
             // A value may hold a few odd characters, but more than one in ten means binary data.
-            if (oddCharacters > 16 && oddCharacters * 10 > at) return at;
+            if (oddCharacters > ToleratedOddCharacters && oddCharacters * 10 > at) return at;
         }
 
         return null;

@@ -13,7 +13,7 @@ public sealed partial class History
     /// </summary>
     /// <exception cref="HistoryFormatException">The text cannot be read; one sentence says which
     /// line is wrong.</exception>
-    public static History Parse(string text) => Parse(text, null);
+    public static History Parse(string text) => Parse(text, format: null);
 
     /// <summary>Reads a history from a text in one format.</summary>
     /// <exception cref="HistoryFormatException">The text cannot be read; one sentence says which
@@ -49,7 +49,7 @@ public sealed partial class History
     public string Excerpt(string text, IEnumerable<Operation> operations)
     {
         ArgumentNullException.ThrowIfNull(text);
-        text = text.TrimStart('\uFEFF');
+        text = text.TrimStart(Texts.ByteOrderMark);
         var keptOperations = operations.ToHashSet<object>(ReferenceEqualityComparer.Instance);
         return FormatGuess.Of(text) switch
         {
@@ -77,24 +77,31 @@ public sealed partial class History
         operation < Lines.Count ? string.Create(CultureInfo.InvariantCulture, $"line {Lines[operation]}: ") : "";
 
     /// <summary>Skips validation, for operations that are known to be well formed.</summary>
-    private History(List<Operation> operations, List<int> lines) => (Operations, Lines) = (operations, lines);
+    private History(List<Operation> operations, List<int> lines)
+    {
+        Operations = operations;
+        Lines = lines;
+    }
 
     private static History Parse(string text, HistoryFormat? format)
     {
         ArgumentNullException.ThrowIfNull(text);
-        if (text.StartsWith('\uFEFF')) text = text[1..];
+        if (text.StartsWith(Texts.ByteOrderMark)) text = text[1..];
         var history = (format ?? FormatGuess.Of(text)) switch
         {
             HistoryFormat.Drawing => FromParsedOperations(DrawingReader.Read(text)),
             HistoryFormat.JepsenLog => EventPairs.BuildHistory(LogEvents.Read(text)),
             HistoryFormat.Edn => EventPairs.BuildHistory(EdnEvents.Read(text)),
-            HistoryFormat.Json when JsonOperations.AreOperations(text) => FromParsedOperations(JsonOperations.ReadOperations(text)),
+            HistoryFormat.Json when JsonOperations.AreOperations(text) =>
+                FromParsedOperations(JsonOperations.ReadOperations(text)),
             HistoryFormat.Json => EventPairs.BuildHistory(JsonOperations.ReadEvents(text)),
             _ => throw new ArgumentOutOfRangeException(nameof(format), format, "There is no such format."),
         };
+
         // An empty history passes every check, which would hide that a test never began.
-        return history.Operations.Count > 0 ? history : throw new HistoryFormatException(
-            1, "no client calls anything here; a history has at least one operation.");
+        if (history.Operations.Count == 0)
+            throw new HistoryFormatException(1, "no client calls anything here; a history has at least one operation.");
+        return history;
     }
 
     /// <summary>
@@ -111,9 +118,8 @@ public sealed partial class History
             lines.Add(line);
         }
 
-        return FindError(operations) is { } error
-            ? throw new HistoryFormatException(lines[error.Index], error.Message)
-            : new(operations, lines);
+        if (FindError(operations) is { } error) throw new HistoryFormatException(lines[error.Index], error.Message);
+        return new(operations, lines);
     }
 
     /// <summary>

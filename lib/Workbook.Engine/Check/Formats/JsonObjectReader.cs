@@ -69,14 +69,19 @@ internal sealed class JsonObjectReader
             return new(line, "the text ends in the middle of the JSON; is a bracket missing, or was the file cut off?");
         if (rest[0] is (byte)'\n' or (byte)'\r')
             return new(line, "the line ends in the middle of a text in quotes; was it cut off?");
-        var character = Texts.Shown(Encoding.UTF8.GetString(rest[..Math.Min(rest.Length, 4)]).AsSpan(0, 1));
-        return new(line, $"the JSON breaks at {character} (byte {column + 1} of the line): " + character switch
+
+        const int maxBytesPerCharacter = 4;
+        var nextText = Encoding.UTF8.GetString(rest[..Math.Min(rest.Length, maxBytesPerCharacter)]);
+        var character = Texts.Shown(nextText.AsSpan(0, 1));
+        var advice = character switch
         {
             "," => "objects on lines of their own have no commas between them, or they stand in one array, [ ].",
             "[" or "{" => $"is a comma missing before it, or is it nested more than {Datum.MaxDepth} deep?",
             _ =>
-                "JSON has names and texts in double quotes, commas between members, and each bracket closed by its like.",
-        });
+                "JSON has names and texts in double quotes, commas between members, "
+                    + "and each bracket closed by its like.",
+        };
+        return new(line, $"the JSON breaks at {character} (byte {column + 1} of the line): {advice}");
     }
 
     private bool TryReadObject(ref Utf8JsonReader reader, List<(string, Datum)> members)
@@ -97,7 +102,8 @@ internal sealed class JsonObjectReader
                     return true;
                 default:
                     throw new HistoryFormatException(Line,
-                        "there should be an object for each event, {\"process\": 0, \"type\": \"invoke\", \"f\": \"read\"}, alone or in one array.");
+                        "there should be an object for each event, {\"process\": 0, \"type\": \"invoke\", "
+                            + "\"f\": \"read\"}, alone or in one array.");
             }
         }
 
@@ -145,12 +151,14 @@ internal sealed class JsonObjectReader
         {
             var maxLength = reader.ValueSpan.Length;
             if (maxLength > _buffer.Length) return reader.GetString()!;
-            return _pool.Intern(_buffer.AsSpan(0, reader.CopyString(_buffer)));
+            var length = reader.CopyString(_buffer);
+            return _pool.Intern(_buffer.AsSpan(0, length));
         }
         catch (InvalidOperationException)
         {
             throw new HistoryFormatException(Line,
-                "this text in quotes holds half a character (an unpaired surrogate such as \\ud800); write the whole character.");
+                "this text in quotes holds half a character (an unpaired surrogate such as \\ud800); "
+                    + "write the whole character.");
         }
     }
 

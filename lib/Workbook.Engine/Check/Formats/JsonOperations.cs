@@ -12,6 +12,9 @@ internal static class JsonOperations
 {
     private static readonly JsonEncodedText ClientMemberName = JsonEncodedText.Encode("client");
 
+    private static readonly string[] MemberNames =
+        ["client", "function", "key", "expected", "argument", "result", "invoked", "returned", "outcome"];
+
     /// <summary>Whether the first object of the text is an operation, not an event.</summary>
     public static bool AreOperations(string text)
     {
@@ -48,7 +51,7 @@ internal static class JsonOperations
         WriteIfPresent("argument", operation.Argument);
         WriteIfPresent("result", operation.Result);
         json.WriteNumber("invoked", operation.Invoked);
-        if (operation.Returned != Check.Operation.Never) json.WriteNumber("returned", operation.Returned);
+        if (operation.Returned != Operation.Never) json.WriteNumber("returned", operation.Returned);
         json.WriteString("outcome", FormatOutcome(operation.Outcome));
         json.WriteEndObject();
 
@@ -60,46 +63,63 @@ internal static class JsonOperations
 
     private static Operation ParseOperation(List<(string Name, Datum Value)> members, int line)
     {
-        if (members.GroupBy(member => member.Name).FirstOrDefault(group => group.Count() > 1) is { } twice)
-            throw new HistoryFormatException(
-                line, $"this operation has two members '{Texts.Shown(twice.Key)}'; which of them holds?");
-        if (members.Find(member => !MemberNames.Contains(member.Name)).Name is { } stranger)
-            throw new HistoryFormatException(
-                line, $"an operation has no member '{Texts.Shown(stranger)}'; it has {string.Join(", ", MemberNames)}.");
-        var outcome = Text("outcome") ?? throw new HistoryFormatException(
-            line, "this operation has no member 'outcome', which is ok, failed or unknown.");
-        return new(
-            Text("client") ?? throw new HistoryFormatException(
-                line, "this operation has no member 'client', which says who called."),
-            Text("function") ?? throw new HistoryFormatException(
-                line, "this operation has no member 'function', which says what was called."),
-            Time("invoked") ?? throw new HistoryFormatException(
-                line, "this operation has no member 'invoked', which says when it was called."),
-            Time("returned") ?? Check.Operation.Never)
+        CheckMemberNames(members, line);
+        var outcome = GetText("outcome") ?? throw CreateMissingError("outcome", "is ok, failed or unknown");
+        var client = GetText("client") ?? throw CreateMissingError("client", "says who called");
+        var function = GetText("function") ?? throw CreateMissingError("function", "says what was called");
+        var invoked = GetTime("invoked") ?? throw CreateMissingError("invoked", "says when it was called");
+        var returned = GetTime("returned") ?? Operation.Never;
+        return new(client, function, invoked, returned)
         {
-            Key = Text("key"),
-            Expected = Text("expected"),
-            Argument = Text("argument"),
-            Result = Text("result"),
-            Outcome = Outcomes.FirstOrDefault(known => FormatOutcome(known) == outcome, (Outcome)(-1)) is var found and >= 0
-                ? found
-                : throw new HistoryFormatException(
-                    line, $"an outcome cannot be '{Texts.Shown(outcome)}'; it is ok, failed or unknown."),
+            Key = GetText("key"),
+            Expected = GetText("expected"),
+            Argument = GetText("argument"),
+            Result = GetText("result"),
+            Outcome = ParseOutcome(outcome, line),
         };
 
-        string? Text(string name) =>
-            members.Find(member => member.Name == name) is { Name: not null } member ? member.Value.ToText() : null;
+        string? GetText(string name)
+        {
+            var index = members.FindIndex(member => member.Name == name);
+            return index < 0 ? null : members[index].Value.ToText();
+        }
 
-        long? Time(string name) => Text(name) is not { } time ? null
-            : long.TryParse(time, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number
-            : throw new HistoryFormatException(
-                line, $"'{name}' must be a whole number of 64 bits, not '{Texts.Shown(time)}'.");
+        long? GetTime(string name)
+        {
+            if (GetText(name) is not { } text) return null;
+            if (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var time))
+                return time;
+            throw new HistoryFormatException(
+                line, $"'{name}' must be a whole number of 64 bits, not '{Texts.Shown(text)}'.");
+        }
+
+        HistoryFormatException CreateMissingError(string name, string purpose) =>
+            new(line, $"this operation has no member '{name}', which {purpose}.");
     }
 
-    private static readonly string[] MemberNames =
-        ["client", "function", "key", "expected", "argument", "result", "invoked", "returned", "outcome"];
+    private static void CheckMemberNames(List<(string Name, Datum Value)> members, int line)
+    {
+        var duplicate = members.GroupBy(member => member.Name).FirstOrDefault(group => group.Count() > 1);
+        if (duplicate is not null)
+            throw new HistoryFormatException(
+                line, $"this operation has two members '{Texts.Shown(duplicate.Key)}'; which of them holds?");
 
-    private static readonly Outcome[] Outcomes = Enum.GetValues<Outcome>();
+        foreach (var (name, _) in members)
+        {
+            if (!MemberNames.Contains(name))
+                throw new HistoryFormatException(line,
+                    $"an operation has no member '{Texts.Shown(name)}'; it has {string.Join(", ", MemberNames)}.");
+        }
+    }
+
+    private static Outcome ParseOutcome(string text, int line) => text switch
+    {
+        "ok" => Outcome.Ok,
+        "failed" => Outcome.Failed,
+        "unknown" => Outcome.Unknown,
+        _ => throw new HistoryFormatException(
+            line, $"an outcome cannot be '{Texts.Shown(text)}'; it is ok, failed or unknown."),
+    };
 
     private static string FormatOutcome(Outcome outcome) =>
         outcome switch { Outcome.Ok => "ok", Outcome.Failed => "failed", _ => "unknown" };

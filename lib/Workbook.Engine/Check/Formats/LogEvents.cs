@@ -43,8 +43,7 @@ internal static partial class LogEvents
         var hasEvents = false;
         foreach (var (lineNumber, line) in Texts.Lines(text))
         {
-            var loggers = LoggerPattern().EnumerateMatches(line.Span);
-            var fields = loggers.MoveNext() ? line.Span[(loggers.Current.Index + loggers.Current.Length)..] : [];
+            var fields = SkipLoggerName(line.Span);
             if (MayBeEvent(fields))
             {
                 hasEvents = true;
@@ -63,9 +62,19 @@ internal static partial class LogEvents
         }
     }
 
+    /// <summary>The text after the logger's name; empty if the line has no such name.</summary>
+    private static ReadOnlySpan<char> SkipLoggerName(ReadOnlySpan<char> line)
+    {
+        var matches = LoggerPattern().EnumerateMatches(line);
+        if (!matches.MoveNext()) return [];
+        return line[(matches.Current.Index + matches.Current.Length)..];
+    }
+
     /// <summary>A damaged event counts, too, so that it is refused and not skipped.</summary>
     private static bool MayBeEvent(ReadOnlySpan<char> fields) =>
-        EventStartPattern().IsMatch(fields) || BareEventPattern().IsMatch(fields) || EventAnywherePattern().IsMatch(fields);
+        EventStartPattern().IsMatch(fields)
+        || BareEventPattern().IsMatch(fields)
+        || EventAnywherePattern().IsMatch(fields);
 
     private static (int From, int To) RangeOf(ReadOnlyMemory<char> line)
     {
@@ -87,12 +96,13 @@ internal static partial class LogEvents
                 "an event has a process, a type and a function, as in 2 :invoke :write 4; was the line cut off?");
         if (RecordedEvent.ParseType(type[1..]) is not { } eventType)
             throw new HistoryFormatException(
-                lineNumber, $"an event cannot be of the type '{Texts.Shown(type)}'; it is :invoke, :ok, :fail or :info.");
-        var value = ParseValue(lineNumber, fields, pool, isCertain: eventType is EventType.Invoke or EventType.Ok);
+                lineNumber,
+                $"an event cannot be of the type '{Texts.Shown(type)}'; it is :invoke, :ok, :fail or :info.");
+        var value = ParseValue(lineNumber, fields, pool, mayHaveError: eventType is EventType.Fail or EventType.Info);
         return new(lineNumber, pool.Intern(process), eventType, pool.Intern(function[1..])) { Value = value };
     }
 
-    private static Datum? ParseValue(int lineNumber, ReadOnlySpan<char> fields, TextPool pool, bool isCertain)
+    private static Datum? ParseValue(int lineNumber, ReadOnlySpan<char> fields, TextPool pool, bool mayHaveError)
     {
         if (fields.IsEmpty) return null;
         if (!fields.ContainsAnyExcept(Digits)) return new Datum(DatumKind.Word, pool.Intern(fields));
@@ -100,9 +110,11 @@ internal static partial class LogEvents
 
         // A tab ends the value. An error message may follow, and we don't parse it.
         var tab = fields.IndexOf('\t');
-        var edn = new EdnReader((tab < 0 ? fields : fields[..tab]).ToString(), lineNumber, pool);
+        var valueField = tab < 0 ? fields : fields[..tab];
+        var edn = new EdnReader(valueField.ToString(), lineNumber, pool);
         var value = edn.ReadValue();
-        return edn.IsAtEnd() || edn.Peek() == ':' || !isCertain ? value : throw new HistoryFormatException(
+        if (edn.IsAtEnd() || edn.Peek() == ':' || mayHaveError) return value;
+        throw new HistoryFormatException(
             lineNumber, $"'{Texts.Shown(fields)}' is more than one value; put several into brackets, [3 0].");
     }
 

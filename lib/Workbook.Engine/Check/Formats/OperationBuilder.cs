@@ -12,13 +12,18 @@ internal readonly struct OperationBuilder(EventPairs.Pair pair, bool isKeyed)
 
     private string Function => FunctionNames.Name(Call.Function);
 
-    private Datum Argument => isKeyed ? Call.Value!.Value.Items![1] : Call.Value ?? Datum.Nil;
+    /// <summary>The event that ends the call. Use it only if there is one.</summary>
+    private RecordedEvent Answer => pair.End!.Value;
+
+    private Datum CallValue => Call.Value ?? Datum.Nil;
+
+    private string? Key => isKeyed ? CallValue.Items![0].ToText() : Call.Key;
+
+    private Datum Argument => isKeyed ? CallValue.Items![1] : CallValue;
 
     private bool IsOk => pair.End?.Type == EventType.Ok;
 
-    /// <summary>A read's call may carry a guess, or a value that was filled in later.</summary>
-    private bool IsRead =>
-        Function is FunctionNames.Read or FunctionNames.Get or FunctionNames.Dequeue or FunctionNames.Drain;
+    private bool IsRead => FunctionNames.ReturnsData(Function);
 
     public Operation ToOperation()
     {
@@ -28,7 +33,7 @@ internal readonly struct OperationBuilder(EventPairs.Pair pair, bool isKeyed)
                 $"this {Texts.Shown(Call.Function)} has no member 'value', which says what it writes.");
         var operation = new Operation(Call.Process, Call.Function, pair.Invoked, pair.Returned)
         {
-            Key = isKeyed ? Call.Value!.Value.Items![0].ToText() : Call.Key,
+            Key = Key,
             Outcome = pair.End?.Type switch
             {
                 EventType.Ok => Outcome.Ok,
@@ -38,37 +43,55 @@ internal readonly struct OperationBuilder(EventPairs.Pair pair, bool isKeyed)
         };
         var result = IsOk ? ReadResult() : null;
         if (!IsOk && FunctionNames.IsKnown(Function)) CheckEcho();
-        return IsRead ? operation with { Result = result }
-            : Function == FunctionNames.CompareAndSet ? WithCompareAndSetValues(operation, result)
-            : WithArgumentAndResult(operation, result);
+
+        // A read's argument is ignored: it is a guess, or a value that was filled in later.
+        if (IsRead) return operation with { Result = result };
+        if (Function == FunctionNames.CompareAndSet) return WithCompareAndSetValues(operation, result);
+        return WithArgumentAndResult(operation, result);
     }
 
     /// <summary>The value of an answer, without its key; null for nil.</summary>
     private string? ReadResult()
     {
-        if (pair.End!.Value.Value is not { } value)
-            return IsRead ? throw CreateMismatchError("no value; say what it found, or nil if it found nothing") : null;
+        if (Answer.Value is not { } value)
+        {
+            if (IsRead) throw CreateMismatchError("no value; say what it found, or nil if it found nothing");
+            return null;
+        }
+
         if (!isKeyed) return value.ToText();
-        if (!IsRead && value is { IsNil: true } or { Text: "true" or "false" }) return value.ToText();
-        var key = Call.Value!.Value.Items![0].ToText();
-        return value.IsPair && value.Items![0].ToText() == key
-            ? value.Items[1].ToText()
-            : throw CreateMismatchError(
-                $"the value {AbbreviateValue(value.ToText())}; it should be a pair of the key {AbbreviateValue(key)} and a value, as in the call");
+        if (!IsRead && (value.IsNil || value.Text is "true" or "false")) return value.ToText();
+        if (value.IsPair && value.Items![0].ToText() == Key) return value.Items[1].ToText();
+        throw CreateMismatchError(
+            $"the value {AbbreviateValue(value.ToText())}; "
+                + $"it should be a pair of the key {AbbreviateValue(Key)} and a value, as in the call");
     }
 
     /// <summary>An outcome other than ok repeats its call's value, or names an error.</summary>
     private void CheckEcho()
     {
-        if (pair.End?.Value is not { } echo || Call.Value is not { } argument || Function == FunctionNames.Transaction) return;
-        if (IsRead && isKeyed && echo.IsPair) (echo, argument) = (echo.Items![0], argument.Items![0]);
-        else if (IsRead) return;
-        var isValue = echo is { Kind: DatumKind.Word }
-            or { Kind: DatumKind.List, Items: [{ Kind: not DatumKind.Keyword }, ..] };
-        if (isValue && echo.Kind == argument.Kind && echo.ToText() != argument.ToText())
-            throw CreateMismatchError(
-                $"{AbbreviateValue(echo.ToText())} for the call's {AbbreviateValue(argument.ToText())}; it should be the same, or nil");
+        if (Function == FunctionNames.Transaction) return;
+        if (pair.End?.Value is not { } echo || Call.Value is not { } argument) return;
+        if (IsRead)
+        {
+            // A read repeats only its key.
+            if (!isKeyed || !echo.IsPair) return;
+            echo = echo.Items![0];
+            argument = argument.Items![0];
+        }
+
+        if (MayBeError(echo) || echo.Kind != argument.Kind || echo.ToText() == argument.ToText()) return;
+        throw CreateMismatchError(
+            $"{AbbreviateValue(echo.ToText())} for the call's {AbbreviateValue(argument.ToText())}; "
+                + "it should be the same, or nil");
     }
+
+    private static bool MayBeError(Datum value) => value.Kind switch
+    {
+        DatumKind.Word => false,
+        DatumKind.List => value.Items!.Length == 0 || value.Items[0].Kind == DatumKind.Keyword,
+        _ => true,
+    };
 
     /// <summary>
     /// A function that is called without a value returns one; one that is called with a value
@@ -78,11 +101,13 @@ internal readonly struct OperationBuilder(EventPairs.Pair pair, bool isKeyed)
     private Operation WithArgumentAndResult(Operation operation, string? result)
     {
         var argument = Argument.ToText();
-        if (argument is not null && result is not (null or "true" or "false") && result != argument
-            && FunctionNames.IsKnown(Function) && Function is not (FunctionNames.Contains or FunctionNames.Transaction))
+        var returnsOtherValue = argument is not null && result is not (null or "true" or "false") && result != argument;
+        if (returnsOtherValue
+            && FunctionNames.IsKnown(Function)
+            && Function is not (FunctionNames.Contains or FunctionNames.Transaction))
         {
-            throw new HistoryFormatException(
-                pair.End!.Value.Line, $"the {Texts.Shown(Call.Function)} of {Texts.Shown(argument)} in line {Call.Line} "
+            throw new HistoryFormatException(Answer.Line,
+                $"the {Texts.Shown(Call.Function)} of {Texts.Shown(argument)} in line {Call.Line} "
                     + $"returns with the value {Texts.Shown(result)}; it should be the same, or nil.");
         }
 
@@ -95,17 +120,20 @@ internal readonly struct OperationBuilder(EventPairs.Pair pair, bool isKeyed)
             throw new HistoryFormatException(Call.Line,
                 $"a cas needs the value it expects and the new one, [3 0], not '{Texts.Shown(Argument.ToText())}'.");
         if (result is not (null or "true" or "false") && result != Argument.ToText())
-            throw CreateMismatchError($"the value {AbbreviateValue(result)}; it should be {AbbreviateValue(Argument.ToText())}, true or false");
+            throw CreateMismatchError($"the value {AbbreviateValue(result)}; "
+                + $"it should be {AbbreviateValue(Argument.ToText())}, true or false");
+
+        var swapResult = result == "false" ? "false" : "true";
         return operation with
         {
             Expected = Argument.Items![0].ToText(),
             Argument = Argument.Items[1].ToText(),
-            Result = !IsOk ? null : result == "false" ? "false" : "true",
+            Result = IsOk ? swapResult : null,
         };
     }
 
     private static string AbbreviateValue(string? value) => Texts.Shown(value ?? "nil");
 
     private HistoryFormatException CreateMismatchError(string problem) =>
-        new(pair.End!.Value.Line, $"the {Texts.Shown(Call.Function)} of line {Call.Line} returns with {problem}.");
+        new(Answer.Line, $"the {Texts.Shown(Call.Function)} of line {Call.Line} returns with {problem}.");
 }

@@ -9,23 +9,31 @@ namespace Workbook.Check;
 /// </summary>
 internal static class Texts
 {
-    private const int MaxAbbreviatedLength = 40;
+    public const char ByteOrderMark = '\uFEFF';
+    public const char ReplacementCharacter = '\uFFFD';
 
-    /// <summary>Readers trim all of Unicode's blanks, so all of them are marks.</summary>
-    private static readonly SearchValues<char> Delimiters = SearchValues.Create(
-        [.. ",:;=#()[]{}\"", .. Enumerable.Range(0, 0x3001).Select(code => (char)code).Where(char.IsWhiteSpace)]);
+    private const int MaxAbbreviatedLength = 40;
+    private const int LastUnicodeBlank = 0x3000;
+
+    /// <summary>Parsers trim all of Unicode's blanks, so all of them are delimiters.</summary>
+    private static readonly SearchValues<char> Delimiters = SearchValues.Create([.. ",:;=#()[]{}\"", .. ListBlanks()]);
 
     /// <summary>
-    /// Formats an item of a list: in quotes if it is empty or has blanks or marks, and <c>nil</c>
-    /// for null.
+    /// Formats an item of a list: in quotes if it is empty or has delimiters, and <c>nil</c> for
+    /// null.
     /// </summary>
-    public static string Quoted(string? text) => text switch
+    public static string Quoted(string? text)
     {
-        null => "nil",
-        _ when text.Length > 0 && text != "nil" && !text.AsSpan().ContainsAny(Delimiters) => text,
-        _ =>
-            $"\"{text.Replace("\\", "\\\\").Replace("\"", "\\\"").Replace("\n", "\\n").Replace("\r", "\\r").Replace("\t", "\\t")}\"",
-    };
+        if (text is null) return "nil";
+        if (text.Length > 0 && text != "nil" && !text.AsSpan().ContainsAny(Delimiters)) return text;
+
+        var escapedText = text.Replace("\\", "\\\\")
+            .Replace("\"", "\\\"")
+            .Replace("\n", "\\n")
+            .Replace("\r", "\\r")
+            .Replace("\t", "\\t");
+        return $"\"{escapedText}\"";
+    }
 
     /// <summary>
     /// Formats a value for a sentence: in quotes only if it would otherwise be invisible or
@@ -37,9 +45,12 @@ internal static class Texts
     /// <summary>The inverse of <see cref="Quoted"/>.</summary>
     public static string? Unquoted(string text)
     {
-        var at = 0;
         if (text == "nil") return null;
-        return text.StartsWith('"') && ReadQuoted(text, ref at) is { } inside && at == text.Length ? inside : text;
+        if (!text.StartsWith('"')) return text;
+
+        var position = 0;
+        var content = ReadQuoted(text, ref position);
+        return position == text.Length ? content : text;
     }
 
     /// <summary>
@@ -50,16 +61,22 @@ internal static class Texts
     {
         var end = FindClosingQuote(text, at);
         if (end == text.Length) return null;
-        var read = new StringBuilder();
-        for (at++; at < end; at++)
+
+        var content = new StringBuilder();
+        for (var index = at + 1; index < end; index++)
         {
-            read.Append(text[at] != '\\'
-                ? text[at]
-                : text[++at] switch { 'n' => '\n', 'r' => '\r', 't' => '\t', var letter => letter });
+            var letter = text[index];
+            if (letter == '\\')
+            {
+                index++;
+                letter = text[index] switch { 'n' => '\n', 'r' => '\r', 't' => '\t', _ => text[index] };
+            }
+
+            content.Append(letter);
         }
 
-        at++;
-        return read.ToString();
+        at = end + 1;
+        return content.ToString();
     }
 
     /// <summary>The position of the first mark outside quotes; -1 when there is none.</summary>
@@ -117,8 +134,13 @@ internal static class Texts
     {
         const string blanks = " ,\t\r\n";
         var pieces = Pieces(text, blanks);
-        if (pieces is [var only] && only.TrimStart('#') is ['(' or '[' or '{', .. var inside, ')' or ']' or '}'])
-            pieces = Pieces(inside, blanks);
+        if (pieces.Count == 1)
+        {
+            var collection = pieces[0].AsSpan().TrimStart('#');
+            var hasBrackets = collection is ['(' or '[' or '{', .., ')' or ']' or '}'];
+            if (hasBrackets) pieces = Pieces(collection[1..^1], blanks);
+        }
+
         return pieces.Select(Unquoted);
     }
 
@@ -142,24 +164,35 @@ internal static class Texts
     public static string Shown(ReadOnlySpan<char> text)
     {
         text = text.Trim();
-        var shown = new StringBuilder();
+        var result = new StringBuilder();
         foreach (var letter in text[..Math.Min(text.Length, MaxAbbreviatedLength)])
-            shown.Append(letter == '\t' ? ' ' : char.IsControl(letter) || char.IsSurrogate(letter) ? '\uFFFD' : letter);
-        return shown.Append(text.Length > MaxAbbreviatedLength ? "…" : "").ToString();
+        {
+            if (letter == '\t') result.Append(' ');
+            else if (char.IsControl(letter) || char.IsSurrogate(letter)) result.Append(ReplacementCharacter);
+            else result.Append(letter);
+        }
+
+        if (text.Length > MaxAbbreviatedLength) result.Append('…');
+        return result.ToString();
     }
 
     /// <summary>Lines and their numbers, without their ends; the text is not copied.</summary>
     public static IEnumerable<(int Number, ReadOnlyMemory<char> Line)> Lines(string text)
     {
         var number = 0;
-        for (var at = 0; at < text.Length;)
+        var start = 0;
+        while (start < text.Length)
         {
-            var end = text.IndexOf('\n', at);
+            var end = text.IndexOf('\n', start);
             if (end < 0) end = text.Length;
-            yield return (++number, text.AsMemory(at, end - at).TrimEnd('\r'));
-            at = end + 1;
+            number++;
+            yield return (number, text.AsMemory(start, end - start).TrimEnd('\r'));
+            start = end + 1;
         }
     }
+
+    private static IEnumerable<char> ListBlanks() =>
+        Enumerable.Range(0, LastUnicodeBlank + 1).Select(code => (char)code).Where(char.IsWhiteSpace);
 }
 
 /// <summary>
