@@ -20,6 +20,7 @@ internal static class AppendAnomalies
         public string? UnwrittenValue { get; init; }
     }
 
+    /// <summary>The write of each piece, and the pieces' lengths in ascending order.</summary>
     private sealed record Pieces(Dictionary<string, Operation> ByText, List<int> Lengths);
 
     /// <summary>
@@ -29,19 +30,17 @@ internal static class AppendAnomalies
     /// <param name="initial">The key's initial value.</param>
     public static Finding? Find(Operation get, IReadOnlyList<Operation> partition, string? initial)
     {
-        if (partition.Count > MaxOperations
-            || FunctionNames.Name(get) != FunctionNames.Get
-            || IndexPieces(partition) is not { } pieces)
-        {
-            return null;
-        }
+        if (partition.Count > MaxOperations || FunctionNames.Name(get) != FunctionNames.Get) return null;
+        if (IndexPieces(partition) is not { } pieces) return null;
 
-        var reader = $"{Truncate(get.ExamNotation ?? $"get({get.Key})")} of {get.Caller}";
+        var call = get.ExamNotation ?? $"get({get.Key})";
+        var reader = $"{Truncate(call)} of {get.Caller}";
+        var text = get.Result ?? "";
+        if (initial is not null && text.StartsWith(initial, StringComparison.Ordinal)) text = text[initial.Length..];
+
         var seenPieces = new List<Operation>();
-        var returned = get.Result ?? "";
-        if (initial is not null && returned.StartsWith(initial, StringComparison.Ordinal))
-            returned = returned[initial.Length..];
-        for (var (text, at) = (returned, 0); at < text.Length;)
+        var at = 0;
+        while (at < text.Length)
         {
             if (PieceAt(text, at, pieces) is not { } piece)
             {
@@ -58,19 +57,20 @@ internal static class AppendAnomalies
             at += piece.Argument!.Length;
         }
 
-        return FindReorderedPieces(seenPieces, get, reader) ?? FindMissingPiece(get, seenPieces, partition, pieces, reader);
+        return FindReorderedPieces(seenPieces, get, reader)
+            ?? FindMissingPiece(get, seenPieces, partition, pieces, reader);
     }
 
     private static Finding? FindReorderedPieces(List<Operation> seenPieces, Operation get, string reader)
     {
-        for (var later = 1; later < seenPieces.Count; later++)
+        foreach (var (index, piece) in seenPieces.Index())
         {
-            if (seenPieces.Take(later).FirstOrDefault(seenPieces[later].Precedes) is not { } earlier) continue;
-            return new(
-                $"{NameOf(seenPieces[later])} was done before {NameOf(earlier)} began, but {reader} has them the other way round.",
-                seenPieces[later],
-                earlier,
-                get);
+            var newerPiece = seenPieces.Take(index).FirstOrDefault(piece.Precedes);
+            if (newerPiece is null) continue;
+
+            var sentence = $"{NameOf(piece)} was done before {NameOf(newerPiece)} began, "
+                + $"but {reader} has them the other way round.";
+            return new(sentence, piece, newerPiece, get);
         }
 
         return null;
@@ -82,52 +82,66 @@ internal static class AppendAnomalies
     private static Finding? FindMissingPiece(
         Operation get, List<Operation> seenPieces, IReadOnlyList<Operation> partition, Pieces pieces, string reader)
     {
-        var inText = seenPieces.ToHashSet();
-        var puts = partition.Where(
-            put => FunctionNames.Name(put) is FunctionNames.Put or FunctionNames.Delete or FunctionNames.CompareAndSet
-                && !get.Precedes(put)).ToList();
-        foreach (var change in pieces.ByText.Values.Where(change => change.Precedes(get) && !inText.Contains(change)))
+        var piecesInResult = seenPieces.ToHashSet();
+        var overwrites = partition.Where(operation => IsOverwrite(operation) && !get.Precedes(operation)).ToList();
+        foreach (var piece in pieces.ByText.Values)
         {
-            if (!MayBeOverwritten(change))
-                return new($"{NameOf(change)} was done before {reader} began, but the get does not see it.", change, get);
+            if (piece.Precedes(get) && IsLost(piece))
+                return new($"{NameOf(piece)} was done before {reader} began, but the get does not see it.", piece, get);
         }
 
-        foreach (var other in partition.Where(other => FunctionNames.Name(other) == FunctionNames.Get
-            && other.Outcome == Outcome.Ok
-            && other.Precedes(get)))
+        foreach (var earlierGet in partition.Where(IsEarlierGet))
         {
-            for (var (text, at) = (other.Result ?? "", 0);
-                at < text.Length && PieceAt(text, at, pieces) is { } piece;
-                at += piece.Argument!.Length)
-            {
-                if (inText.Contains(piece) || MayBeOverwritten(piece)) continue;
-                return new(
-                    $"{NameOf(piece)} was seen by a get of {other.Caller}; {reader} began later, and does not see it.",
-                    piece,
-                    other,
-                    get);
-            }
+            var lostPiece = SplitIntoPieces(earlierGet.Result ?? "", pieces).FirstOrDefault(IsLost);
+            if (lostPiece is null) continue;
+
+            var sentence = $"{NameOf(lostPiece)} was seen by a get of {earlierGet.Caller}; "
+                + $"{reader} began later, and does not see it.";
+            return new(sentence, lostPiece, earlierGet, get);
         }
 
         return null;
 
-        bool MayBeOverwritten(Operation piece) => puts.Any(put => put != piece && !put.Precedes(piece));
+        bool IsEarlierGet(Operation other) =>
+            FunctionNames.Name(other) == FunctionNames.Get && other.Outcome == Outcome.Ok && other.Precedes(get);
+
+        bool IsLost(Operation piece) => !piecesInResult.Contains(piece) && !MayBeOverwritten(piece);
+
+        bool MayBeOverwritten(Operation piece) => overwrites.Any(write => write != piece && !write.Precedes(piece));
     }
 
+    private static bool IsOverwrite(Operation operation) =>
+        FunctionNames.Name(operation) is FunctionNames.Put or FunctionNames.Delete or FunctionNames.CompareAndSet;
+
+    private static bool WritesPiece(Operation operation) =>
+        FunctionNames.Name(operation) is FunctionNames.Put or FunctionNames.Append or FunctionNames.CompareAndSet;
+
+    /// <summary>The pieces of a text, up to the first place where none fits.</summary>
+    private static IEnumerable<Operation> SplitIntoPieces(string text, Pieces pieces)
+    {
+        var at = 0;
+        while (PieceAt(text, at, pieces) is { } piece)
+        {
+            yield return piece;
+            at += piece.Argument!.Length;
+        }
+    }
+
+    /// <summary>Indexes all pieces; null if a text would not show which ones it holds.</summary>
     private static Pieces? IndexPieces(IReadOnlyList<Operation> partition)
     {
         var pieces = new Dictionary<string, Operation>();
-        foreach (var change in partition.Where(operation =>
-            FunctionNames.Name(operation) is FunctionNames.Put or FunctionNames.Append or FunctionNames.CompareAndSet))
+        foreach (var write in partition.Where(WritesPiece))
         {
-            if (string.IsNullOrEmpty(change.Argument) || !pieces.TryAdd(change.Argument, change)) return null;
+            if (string.IsNullOrEmpty(write.Argument)) return null;
+            if (!pieces.TryAdd(write.Argument, write)) return null;
         }
 
         // If one piece is a prefix of another, a text could be split in two ways.
-        var sorted = pieces.Keys.Order(StringComparer.Ordinal).ToList();
-        for (var next = 1; next < sorted.Count; next++)
+        var sortedTexts = pieces.Keys.Order(StringComparer.Ordinal).ToList();
+        for (var next = 1; next < sortedTexts.Count; next++)
         {
-            if (sorted[next].StartsWith(sorted[next - 1], StringComparison.Ordinal)) return null;
+            if (sortedTexts[next].StartsWith(sortedTexts[next - 1], StringComparison.Ordinal)) return null;
         }
 
         return new(pieces, [.. pieces.Keys.Select(text => text.Length).Distinct().Order()]);

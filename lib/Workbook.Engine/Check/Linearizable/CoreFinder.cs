@@ -1,10 +1,10 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// Finds the few operations that make an order impossible. It lets operations off, large groups
-/// first (delta debugging, Zeller and Hildebrandt 2002). Those may then happen at any time or
-/// never, with any result. That only allows more orders, so if there is still none, they do not
-/// matter.
+/// Finds the <em>core</em>: the few operations that make an order impossible. It relaxes
+/// operations, large groups first (delta debugging, Zeller and Hildebrandt 2002). A relaxed
+/// operation may happen at any time or never, with any result. That only allows more orders, so if
+/// there is still none, the operation does not matter.
 /// </summary>
 /// <remarks>
 /// Removing operations would not work. A read without its write has no order, but that says nothing
@@ -35,36 +35,39 @@ internal sealed class CoreFinder
     {
         _model = model;
         _shouldStop = shouldStop;
-        _operations =
-            [.. partition.Where(operation => operation.Invoked <= stuck.Returned).OrderBy(operation => operation.Invoked)];
-        _entries = [.. _operations.Select(operation => Entry.Of(operation) with
-        {
-            IsRequired = operation.Outcome == Outcome.Ok && operation.Returned <= stuck.Returned,
-        })];
-        _relaxedEntries = [.. _operations.Select(
-            operation => new Entry(operation with { Outcome = Outcome.Unknown, Result = null }, false, long.MinValue))];
+        var relevantOperations = partition.Where(operation => operation.Invoked <= stuck.Returned);
+        _operations = [.. relevantOperations.OrderBy(operation => operation.Invoked)];
+        _entries = Array.ConvertAll(_operations, operation => ToEntry(operation, stuck.Returned));
+        _relaxedEntries = Array.ConvertAll(_operations, ToRelaxedEntry);
         _isRelaxed = new bool[_operations.Length];
     }
 
     private List<int> CoreIndexes => [.. Enumerable.Range(0, _operations.Length).Where(index => !_isRelaxed[index])];
 
     /// <summary>
-    /// The operations that could not be let off, by time; empty if even the first search was too
+    /// The operations that could not be relaxed, by time; empty if even the first search was too
     /// hard.
     /// </summary>
     public IReadOnlyList<Operation> Find()
     {
-        if (!TryRelax([])) return [];
+        if (!HasNoOrder()) return [];
+
         var reads = CoreIndexes.Where(index => _model.AccessOf(_operations[index]) is { Writes: false }).ToList();
         Shrink(reads);
         Shrink([.. CoreIndexes.Except(reads)]);
         return [.. CoreIndexes.Select(index => _operations[index])];
     }
 
+    private static Entry ToEntry(Operation operation, long endTime) =>
+        Entry.Of(operation) with { IsRequired = operation.Outcome == Outcome.Ok && operation.Returned <= endTime };
+
+    private static Entry ToRelaxedEntry(Operation operation) =>
+        new(operation with { Outcome = Outcome.Unknown, Result = null }, IsRequired: false, Invoked: long.MinValue);
+
     private void Shrink(List<int> indexes) =>
         Thinning.Thin(indexes, TryRelax, () => _work >= MaxWork || _shouldStop?.Invoke() == true);
 
-    /// <summary>Lets the operations off when there is still no order, for certain.</summary>
+    /// <summary>Relaxes the operations if there is certainly still no order then.</summary>
     private bool TryRelax(IReadOnlyList<int> group)
     {
         foreach (var index in group) _isRelaxed[index] = true;

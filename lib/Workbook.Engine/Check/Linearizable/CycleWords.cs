@@ -59,26 +59,37 @@ internal sealed class CycleWords(IReadOnlyList<Constraint> cycle, Model? model =
     {
         var write = path[0].First;
         var read = path[^1].Second;
-        return path switch
-        {
-            [{ Kind: ConstraintKind.Time }] => $"{DescribeRead(read)} after {NameOf(write)} has ended",
-            [{ Kind: ConstraintKind.Value, Rule: ValueRule.Seen, Second: var earlier },
-            { Kind: ConstraintKind.Time }] =>
-                $"{DescribeRead(earlier)} and then {(earlier.Client == read.Client ? DescribeValue(read) : DescribeRead(read))}",
-            _ => $"{DescribeRead(read)} after {NameOf(write)}{DescribePath(path)}",
-        };
+        if (IsOneTimeStep(path)) return $"{DescribeRead(read)} after {NameOf(write)} has ended";
+
+        var wasSeenEarlier = path.Count == 2
+            && path[0] is { Kind: ConstraintKind.Value, Rule: ValueRule.Seen }
+            && path[1].Kind == ConstraintKind.Time;
+        if (!wasSeenEarlier) return $"{DescribeRead(read)} after {NameOf(write)}{DescribePath(path)}";
+
+        var earlierRead = path[0].Second;
+        var ending = earlierRead.Client == read.Client ? DescribeValue(read) : DescribeRead(read);
+        return $"{DescribeRead(earlierRead)} and then {ending}";
     }
 
     /// <summary>Spells out an order that the times alone do not show.</summary>
-    private string DescribePath(IReadOnlyList<Constraint> path) => path is [{ Kind: ConstraintKind.Time }]
-        ? ""
-        : $" (first {NameOf(path[0].First)}{string.Concat(path.Select(step => $", then {NameOf(step.Second)}"))})";
+    private string DescribePath(IReadOnlyList<Constraint> path)
+    {
+        if (IsOneTimeStep(path)) return "";
+        var laterSteps = string.Concat(path.Select(step => $", then {NameOf(step.Second)}"));
+        return $" (first {NameOf(path[0].First)}{laterSteps})";
+    }
+
+    private static bool IsOneTimeStep(IReadOnlyList<Constraint> path) => path is [{ Kind: ConstraintKind.Time }];
 
     private string DescribeRead(Operation read) => $"{read.Caller} reads {DescribeValue(read)}";
 
-    private string DescribeValue(Operation read) => model?.AccessOf(read)?.ValueRead is { } seen ? Texts.QuoteIfUnclear(seen) : "nothing";
+    private string DescribeValue(Operation read) =>
+        model?.AccessOf(read)?.ValueRead is { } value ? Texts.QuoteIfUnclear(value) : "nothing";
 
-    private string NameOf(Operation operation) => Operations.Count(other => $"{other}" == $"{operation}") > 1
-        ? $"{operation} of {operation.Client}"
-        : $"{operation}";
+    private string NameOf(Operation operation)
+    {
+        var name = operation.ToString();
+        var isAmbiguous = Operations.Count(other => other.ToString() == name) > 1;
+        return isAmbiguous ? $"{name} of {operation.Client}" : name;
+    }
 }

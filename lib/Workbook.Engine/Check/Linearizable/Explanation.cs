@@ -13,12 +13,15 @@ internal sealed record Explanation(string Reason)
     private const int MaxListedStates = 5;
     private const int RecentOperationCount = 20;
 
+    /// <summary>The operations that rule out every order.</summary>
     public IReadOnlyList<Operation> Core { get; init; } = [];
 
     public IReadOnlyList<Constraint> Cycle { get; init; } = [];
 
+    /// <summary>The longest beginning of an order that the search found.</summary>
     public IReadOnlyList<Operation> LongestPrefix { get; init; } = [];
 
+    /// <summary>The operation that no order gets past.</summary>
     public required Operation Stuck { get; init; }
 
     /// <summary>A value that was seen, and that nothing wrote, if that is the reason.</summary>
@@ -28,7 +31,8 @@ internal sealed record Explanation(string Reason)
     /// Explains the search's result, with bounded effort. If that is not enough, it names only the
     /// operation at which the search got stuck.
     /// </summary>
-    public static Explanation Of(IReadOnlyList<Operation> partition, Model model, PartitionVerdict verdict, Func<bool> shouldStop)
+    public static Explanation Of(
+        IReadOnlyList<Operation> partition, Model model, PartitionVerdict verdict, Func<bool> shouldStop)
     {
         try
         {
@@ -36,69 +40,85 @@ internal sealed record Explanation(string Reason)
         }
         catch (Exception exception) when (exception is ModelFailedException or OutOfMemoryException)
         {
-            return new(DescribeDeadEnd(verdict.Stuck!, [], model)) { Stuck = verdict.Stuck!, LongestPrefix = verdict.Order };
+            var stuck = verdict.Stuck!;
+            return new(DescribeDeadEnd(stuck, states: [], model)) { Stuck = stuck, LongestPrefix = verdict.Order };
         }
     }
 
-    private static Explanation Explain(IReadOnlyList<Operation> partition, Model model, PartitionVerdict verdict, Func<bool> shouldStop)
+    private static Explanation Explain(
+        IReadOnlyList<Operation> partition, Model model, PartitionVerdict verdict, Func<bool> shouldStop)
     {
         // The first search looks ahead and gives up early. This one goes as far as any order can.
         var space = model.Compile(partition, exact: true);
-        var line = new Timeline(partition.Select(Entry.Of), space);
-        var search = new LinearizationSearch(line, space, MaxMemoryBytes, looksAhead: false);
-        var isTold = search.Run(MaxSteps, shouldStop) == SearchEnd.NoOrder;
-        var stuck = isTold ? line.Entries[line.ReturningAt[search.LatestMoment]].Operation : verdict.Stuck!;
-        var longest = isTold
-            ? search.LongestPrefix.ToArray().Select(operation => line.Entries[operation].Operation).ToList()
-            : verdict.Order;
-        var states = isTold ? search.StatesAt(search.LatestMoment).Select(space.Describe).Distinct().ToList() : [];
+        var timeline = new Timeline(partition.Select(Entry.Of), space);
+        var search = new LinearizationSearch(timeline, space, MaxMemoryBytes, looksAhead: false);
+        var isExhaustive = search.Run(MaxSteps, shouldStop) == SearchEnd.NoOrder;
 
-        if ((FindGarbageRead([stuck], partition, model) ?? AppendAnomalies.Find(stuck, partition, model.InitialValue)) is { } finding)
+        var stuck = verdict.Stuck!;
+        var longestPrefix = verdict.Order;
+        List<string> states = [];
+        if (isExhaustive)
         {
-            return new(finding.Sentence)
+            stuck = search.StuckOperation;
+            longestPrefix = timeline.ToOperations(search.LongestPrefix);
+            states = [.. search.StatesAt(search.LatestMoment).Select(space.Describe).Distinct()];
+        }
+
+        var explanation = new Explanation(Reason: "") { Stuck = stuck, LongestPrefix = longestPrefix };
+
+        // The simplest reason is a result that is wrong in itself.
+        var finding = FindGarbageRead([stuck], partition, model)
+            ?? AppendAnomalies.Find(stuck, partition, model.InitialValue);
+        if (finding is not null)
+        {
+            return explanation with
             {
-                Stuck = stuck,
-                LongestPrefix = longest,
+                Reason = finding.Sentence,
                 Core = finding.Operations,
                 UnwrittenValue = finding.UnwrittenValue,
             };
         }
 
-        var last = isTold
-            ? stuck
-            : partition.Where(operation => operation.Outcome == Outcome.Ok).MaxBy(operation => operation.Returned)!;
-        if (partition.Count > RecentOperationCount && ValueOrder.FindCycle(FindRecentOperations(partition, last), partition, model) is { Count: > 0 } recent)
+        // The next simplest is a cycle among the most recent operations.
+        var answeredOperations = partition.Where(operation => operation.Outcome == Outcome.Ok);
+        var last = isExhaustive ? stuck : answeredOperations.MaxBy(operation => operation.Returned)!;
+        if (partition.Count > RecentOperationCount)
         {
-            var told = new CycleWords(recent, model);
-            return new($"{told}") { Stuck = stuck, LongestPrefix = longest, Cycle = recent, Core = told.Operations };
+            var recentCycle = ValueOrder.FindCycle(FindRecentOperations(partition, last), partition, model);
+            if (recentCycle.Count > 0) return explanation.WithCycle(recentCycle, model);
         }
 
+        // Otherwise, find the operations that matter, and look for a reason among them.
         var core = new CoreFinder(partition, last, model, shouldStop).Find();
-        var circle = ValueOrder.FindCycle(core, partition, model);
-        var words = new CycleWords(circle, model);
-        var nowhere = FindGarbageRead(core, partition, model);
-        return new(nowhere?.Sentence ?? (circle.Count > 0 ? $"{words}" : DescribeDeadEnd(stuck, states, model)))
-        {
-            Stuck = stuck,
-            UnwrittenValue = nowhere?.UnwrittenValue,
-            LongestPrefix = longest,
-            Cycle = circle,
-            Core = [.. core.Concat(words.Operations)
-                .Distinct(ReferenceEqualityComparer.Instance)
-                .Cast<Operation>()
-                .OrderBy(operation => operation.Invoked)],
-        };
+        var cycle = ValueOrder.FindCycle(core, partition, model);
+        explanation = cycle.Count > 0
+            ? explanation.WithCycle(cycle, model)
+            : explanation with { Reason = DescribeDeadEnd(stuck, states, model) };
+        if (FindGarbageRead(core, partition, model) is { } garbage)
+            explanation = explanation with { Reason = garbage.Sentence, UnwrittenValue = garbage.UnwrittenValue };
+
+        var coreAndCycle = core.Union<Operation>(explanation.Core, ReferenceEqualityComparer.Instance);
+        return explanation with { Core = [.. coreAndCycle.OrderBy(operation => operation.Invoked)] };
+    }
+
+    private Explanation WithCycle(IReadOnlyList<Constraint> cycle, Model model)
+    {
+        var description = new CycleWords(cycle, model);
+        return this with { Reason = description.ToString(), Cycle = cycle, Core = description.Operations };
     }
 
     /// <summary>
     /// The last operations that returned before the given one. In a long history, the conflict is
     /// usually with one of them.
     /// </summary>
-    private static List<Operation> FindRecentOperations(IReadOnlyList<Operation> partition, Operation last) =>
-        [.. partition.Where(operation => operation.Outcome == Outcome.Ok && operation.Returned <= last.Returned)
-            .OrderByDescending(operation => operation.Returned).Take(RecentOperationCount)];
+    private static List<Operation> FindRecentOperations(IReadOnlyList<Operation> partition, Operation last)
+    {
+        var earlierReturns = partition
+            .Where(operation => operation.Outcome == Outcome.Ok && operation.Returned <= last.Returned);
+        return [.. earlierReturns.OrderByDescending(operation => operation.Returned).Take(RecentOperationCount)];
+    }
 
-    /// <summary>A value was read that nothing wrote.</summary>
+    /// <summary>Finds a read of a value that nothing wrote: Elle's <em>garbage read</em>.</summary>
     private static AppendAnomalies.Finding? FindGarbageRead(
         IReadOnlyList<Operation> core, IReadOnlyList<Operation> partition, Model model)
     {
@@ -110,28 +130,18 @@ internal sealed record Explanation(string Reason)
 
         foreach (var operation in core)
         {
-            if (model.AccessOf(operation) is not { Reads: true } access
-                || operation.Outcome != Outcome.Ok
-                || access.ValueRead == model.InitialValue)
-            {
-                continue;
-            }
+            if (model.AccessOf(operation) is not { Reads: true } access) continue;
+            if (operation.Outcome != Outcome.Ok || access.ValueRead == model.InitialValue) continue;
+            if (ValueOrder.FindWriters(access.ValueRead, partition, model).Any()) continue;
 
-            if (!ValueOrder.FindWriters(access.ValueRead, partition, model).Any())
-            {
-                return new(
-                    $"{operation.Description} saw {(access.ValueRead is null ? "nothing" : Texts.QuoteIfUnclear(access.ValueRead))}, which nothing writes{To(operation)}.",
-                    operation)
-                {
-                    UnwrittenValue = access.ValueRead,
-                };
-            }
+            var value = access.ValueRead is null ? "nothing" : Texts.QuoteIfUnclear(access.ValueRead);
+            var keyPhrase = operation.Key is { } key ? $" to {key}" : "";
+            var sentence = $"{operation.Description} saw {value}, which nothing writes{keyPhrase}.";
+            return new(sentence, operation) { UnwrittenValue = access.ValueRead };
         }
 
         return null;
     }
-
-    private static string To(Operation operation) => operation.Key is { } key ? $" to {key}" : "";
 
     private static string DescribeDeadEnd(Operation stuck, List<string> states, Model model)
     {

@@ -13,16 +13,21 @@ internal static class LinearOrder
     /// </summary>
     public static IReadOnlyList<Operation> Merge(IEnumerable<IReadOnlyList<Operation>> orders)
     {
-        var all = orders.ToList();
-        if (all.Count == 1) return all[0];
-        var points = new List<(long At, Operation Operation)>();
-        foreach (var order in all)
+        var allOrders = orders.ToList();
+        if (allOrders.Count == 1) return allOrders[0];
+
+        var points = new List<(long Time, Operation Operation)>();
+        foreach (var order in allOrders)
         {
-            var at = long.MinValue;
-            foreach (var operation in order) points.Add((at = Math.Max(at, operation.Invoked), operation));
+            var time = long.MinValue;
+            foreach (var operation in order)
+            {
+                time = Math.Max(time, operation.Invoked);
+                points.Add((time, operation));
+            }
         }
 
-        return [.. points.OrderBy(point => point.At).Select(point => point.Operation)];
+        return [.. points.OrderBy(point => point.Time).Select(point => point.Operation)];
     }
 
     /// <summary>
@@ -32,16 +37,24 @@ internal static class LinearOrder
     public static IReadOnlyList<double> SpreadPoints(IReadOnlyList<Operation> order)
     {
         var points = new double[order.Count];
-        var earliest = double.MinValue;
-        for (var at = 0; at < order.Count; at++) points[at] = earliest = Math.Max(earliest, order[at].Invoked);
+        var latestInvocation = double.MinValue;
+        for (var at = 0; at < order.Count; at++)
+        {
+            latestInvocation = Math.Max(latestInvocation, order[at].Invoked);
+            points[at] = latestInvocation;
+        }
+
         for (var round = 0; round < SpreadingRounds; round++)
         {
             for (var at = order.Count - 1; at >= 0; at--)
             {
                 // An operation without an answer may take effect at any later time.
-                var returned = order[at].Outcome == Outcome.Ok ? order[at].Returned : earliest + 1;
-                var from = Math.Max(order[at].Invoked, at > 0 ? points[at - 1] : double.MinValue);
-                var to = Math.Min(returned, at + 1 < order.Count ? points[at + 1] : double.MaxValue);
+                var returned = order[at].Outcome == Outcome.Ok ? order[at].Returned : latestInvocation + 1;
+                var previousPoint = at > 0 ? points[at - 1] : double.MinValue;
+                var nextPoint = at + 1 < order.Count ? points[at + 1] : double.MaxValue;
+
+                var from = Math.Max(order[at].Invoked, previousPoint);
+                var to = Math.Min(returned, nextPoint);
                 points[at] = (from + Math.Max(from, to)) / 2;
             }
         }

@@ -57,8 +57,12 @@ public sealed record Constraint(Operation First, Operation Second, ConstraintKin
 [TypeFormatterSource]
 public sealed record Linearizability : IDisplay
 {
-    internal Linearizability(Verdict verdict, History history, Model? model) =>
-        (Verdict, History, Model) = (verdict, history, model);
+    internal Linearizability(Verdict verdict, History history, Model? model)
+    {
+        Verdict = verdict;
+        History = history;
+        Model = model;
+    }
 
     /// <summary>Yes, no or unknown.</summary>
     public Verdict Verdict { get; }
@@ -121,8 +125,8 @@ public sealed record Linearizability : IDisplay
     public long Steps { get; init; }
 
     /// <summary>
-    /// The number of different situations that the search reached. A situation is a set of done
-    /// operations and the resulting state.
+    /// The number of different configurations that the search reached. A configuration is a set of
+    /// linearized operations and the resulting state.
     /// </summary>
     public long StatesVisited { get; init; }
 
@@ -136,9 +140,12 @@ public sealed record Linearizability : IDisplay
     internal string? UnwrittenValue { get; init; }
 
     /// <summary>A no as the violation of a run; null for a yes, and also for an unknown.</summary>
-    public Violation? ToViolation() => Verdict != Verdict.No ? null
-        : StoreExplanation.CanExplain(this) ? StoreExplanation.CreateViolation(this)
-        : new(Property.Linearizability, Reason);
+    public Violation? ToViolation()
+    {
+        if (Verdict != Verdict.No) return null;
+        if (StoreExplanation.CanExplain(this)) return StoreExplanation.CreateViolation(this);
+        return new(Property.Linearizability, Reason);
+    }
 
     /// <summary>
     /// Yes: for each operation of <see cref="Order"/>, an instant between its call and its return
@@ -157,10 +164,13 @@ public sealed record Linearizability : IDisplay
     public IReadOnlyList<Operation> Smallest(SearchLimits? limits = null)
     {
         if (Stuck is null) return [];
-        var part = Model!.Partition(History.Operations.Where(operation => operation.Outcome != Outcome.Failed))
-            .First(part => part.Any(operation => ReferenceEquals(operation, Stuck)));
+
+        var partitions = Model!.Partition(History.Operations.Where(operation => operation.Outcome != Outcome.Failed));
+        var partition = partitions.First(operations => operations.Contains(Stuck, ReferenceEqualityComparer.Instance));
+        var counterexample = new SmallestHistory(partition, Model, limits ?? new()).Find();
+
         // A write that failed belongs to it when somebody read its value.
-        return [.. new SmallestHistory(part, Model, limits ?? new()).Find(), .. History.FindFailedWrites(UnwrittenValue, Key)];
+        return [.. counterexample, .. History.FindFailedWrites(UnwrittenValue, Key)];
     }
 
     /// <summary>
@@ -168,10 +178,13 @@ public sealed record Linearizability : IDisplay
     /// <see cref="Model.StartingAt"/>.
     /// </summary>
     /// <param name="limits">The search's limits; 30 seconds and 2 GB by default.</param>
-    public string? PossibleStart(SearchLimits? limits = null) => Stuck is not null
-        && Model!.InferInitialValue(Stuck) is { } start
-        && Model.WithInitial(start) is { } other
-        && History.IsLinearizable(other, limits).Verdict == Verdict.Yes ? start : null;
+    public string? PossibleStart(SearchLimits? limits = null)
+    {
+        if (Stuck is null) return null;
+        if (Model!.InferInitialValue(Stuck) is not { } value) return null;
+        if (Model.WithInitial(value) is not { } otherModel) return null;
+        return History.IsLinearizable(otherModel, limits).Verdict == Verdict.Yes ? value : null;
+    }
 
     /// <summary>
     /// The clients' operations over time: with their order for a yes, with what makes it impossible
@@ -198,7 +211,8 @@ public sealed record Linearizability : IDisplay
         const int maxListed = 40;
         var texts = order.Take(maxListed).Select(operation => operation.ToString()).ToList();
         // Wx1 Rx1 reads best as it is; calls have blanks of their own.
-        var text = string.Join(texts.Exists(text => text.Contains(' ')) ? ", " : " ", texts);
+        var separator = texts.Exists(text => text.Contains(' ')) ? ", " : " ";
+        var text = string.Join(separator, texts);
         return order.Count <= maxListed ? text : $"{text} … ({Words.Count(order.Count, "operation")})";
     }
 }
@@ -228,7 +242,7 @@ public sealed record SearchLimits
     public long Steps { get; init; } = long.MaxValue;
 
     /// <summary>
-    /// The memory for remembered situations in bytes, shared by all objects that are searched at
+    /// The memory for visited configurations in bytes, shared by all objects that are searched at
     /// the same time; 2 GB by default.
     /// </summary>
     public long Memory { get; init; } = 2L << 30;

@@ -16,7 +16,8 @@ public sealed partial class History
     public Linearizability IsLinearizable(Model? model = null, SearchLimits? limits = null)
     {
         model ??= Model.Guess(this);
-        if (model is null) return new(Verdict.Unknown, this, null) { IsUnsupported = true, Reason = ExplainMissingModel() };
+        if (model is null)
+            return new(Verdict.Unknown, this, model: null) { IsUnsupported = true, Reason = ExplainMissingModel() };
         if (model.Refusal(this) is { } refusal)
             return new Linearizability(Verdict.Unknown, this, model) { IsUnsupported = true, Reason = refusal };
         if (!Operations.Any(operation => operation.Outcome == Outcome.Ok))
@@ -25,14 +26,23 @@ public sealed partial class History
     }
 
     /// <summary>Why no model could be guessed.</summary>
-    private string ExplainMissingModel() => Where(0) + (Operations.Any(
-        operation => FunctionNames.Name(operation) == FunctionNames.Transaction) ? Model.NoTransactions
-        : $"No model has a function {string.Join(" or ", Operations.Select(operation => operation.Function).Distinct().Take(3))}; "
-            + $"there are {string.Join(", ", Model.All.SelectMany(known => known.Functions).Distinct())}, and Model.Of makes models of one's own.");
+    private string ExplainMissingModel()
+    {
+        var prefix = Where(operation: 0);
+        if (Operations.Any(operation => FunctionNames.Name(operation) == FunctionNames.Transaction))
+            return prefix + Model.NoTransactions;
+
+        var usedFunctions = Operations.Select(operation => operation.Function).Distinct().Take(3);
+        var knownFunctions = Model.All.SelectMany(model => model.Functions).Distinct();
+        return $"{prefix}No model has a function {string.Join(" or ", usedFunctions)}; "
+            + $"there are {string.Join(", ", knownFunctions)}, and Model.Of makes models of one's own.";
+    }
 }
 
 /// <summary>
-/// One check of one history: its parts, their searches, and what their verdicts say together.
+/// One check of one history. A history is linearizable if each object's operations are (Herlihy and
+/// Wing 1990, theorem 1). So the check splits it into one <em>partition</em> per object, as
+/// Porcupine does, searches the partitions in parallel, and combines their verdicts.
 /// </summary>
 internal sealed class LinearizabilityCheck(History history, Model model, SearchLimits limits)
 {
@@ -41,82 +51,97 @@ internal sealed class LinearizabilityCheck(History history, Model model, SearchL
 
     public Linearizability Run()
     {
-        _partitions = [.. model.Partition(history.Operations.Where(operation => operation.Outcome != Outcome.Failed))];
+        var operations = history.Operations.Where(operation => operation.Outcome != Outcome.Failed);
+        _partitions = [.. model.Partition(operations)];
         _verdicts = new PartitionVerdict?[_partitions.Count];
+
         var clock = new SearchClock(limits.Time);
-        clock.SearchPartitions(_partitions.Count, _partitions.Sum(part => (long)part.Count), limits.Workers, (part, workers) =>
-        {
-            var verdict = PartitionVerdict.Of(_partitions[part], model, limits with { Memory = limits.Memory / workers }, () =>
-                clock.IsOver || clock.CanSkip(part));
-            _verdicts[part] = verdict;
-            if (verdict.End == SearchEnd.NoOrder) clock.SkipAfter(part);
-        });
+        var operationCount = _partitions.Sum(partition => (long)partition.Count);
+        clock.SearchPartitions(_partitions.Count, operationCount, limits.Workers, SearchPartition);
         return CombineVerdicts();
+
+        void SearchPartition(int index, int workers)
+        {
+            var workerLimits = limits with { Memory = limits.Memory / workers };
+            var verdict = PartitionVerdict.Of(
+                _partitions[index], model, workerLimits, shouldStop: () => clock.IsOver || clock.CanSkip(index));
+            _verdicts[index] = verdict;
+            if (verdict.End == SearchEnd.NoOrder) clock.SkipAfter(index);
+        }
     }
 
     /// <summary>
-    /// If one part has no order, the history has none. The first such part is reported, whichever
-    /// core finished first.
+    /// If one partition has no order, the history has none. The first such partition is reported,
+    /// whichever core finished first.
     /// </summary>
     private Linearizability CombineVerdicts()
     {
-        var verdicts = _verdicts.OfType<PartitionVerdict>().ToList();
-        var steps = verdicts.Sum(verdict => verdict.Steps);
-        var situations = verdicts.Sum(verdict => verdict.Configurations);
-        var broken = Array.FindIndex(_verdicts, verdict => verdict?.End == SearchEnd.NoOrder);
-        if (broken >= 0)
-        {
-            var verdict = _verdicts[broken]!;
-            var explained = verdict.Explanation
-                ?? Explanation.Of(_partitions[broken], model, verdict, new SearchClock(limits.Time).HasEnded);
-            return new(Verdict.No, history, model)
-            {
-                Steps = steps,
-                StatesVisited = situations,
-                Key = _partitions[broken][0].Key,
-                Reason = string.Join(' ', history.FindFailedWrites(explained.UnwrittenValue, _partitions[broken][0].Key).Take(1)
-                    .Select(failed => $"{failed.Description} would have, but it failed.").Prepend(explained.Reason)),
-                UnwrittenValue = explained.UnwrittenValue,
-                Core = explained.Core,
-                Cycle = explained.Cycle,
-                LongestPrefix = explained.LongestPrefix,
-                Stuck = explained.Stuck,
-            };
-        }
+        var failedIndex = Array.FindIndex(_verdicts, verdict => verdict?.End == SearchEnd.NoOrder);
+        if (failedIndex >= 0) return ExplainViolation(_partitions[failedIndex], _verdicts[failedIndex]!);
 
-        var undecided = Array.FindIndex(_verdicts, verdict => verdict?.End != SearchEnd.Found);
-        if (undecided < 0)
-        {
-            return new(Verdict.Yes, history, model)
-            {
-                Steps = steps,
-                StatesVisited = situations,
-                Order = LinearOrder.Merge(verdicts.Select(verdict => verdict.Order)),
-            };
-        }
+        var undecidedIndex = Array.FindIndex(_verdicts, verdict => verdict?.End != SearchEnd.Found);
+        if (undecidedIndex >= 0)
+            return CreateResult(Verdict.Unknown) with { Reason = ExplainUndecided(undecidedIndex) };
 
-        return new(Verdict.Unknown, history, model)
-        { Steps = steps, StatesVisited = situations, Reason = ExplainUndecided(undecided) };
+        var order = LinearOrder.Merge(_verdicts.Select(verdict => verdict!.Order));
+        return CreateResult(Verdict.Yes) with { Order = order };
     }
 
-    private string ExplainUndecided(int part)
+    private Linearizability CreateResult(Verdict verdict) => new(verdict, history, model)
     {
-        var where = _partitions.Count == 1 ? "" : _partitions[part][0].Key is { } key ? $" of key {key}" : " of one object";
-        var verdict = _verdicts[part];
-        return verdict?.End switch
+        Steps = _verdicts.Sum(partition => partition?.Steps ?? 0),
+        StatesVisited = _verdicts.Sum(partition => partition?.Configurations ?? 0),
+    };
+
+    private Linearizability ExplainViolation(IReadOnlyList<Operation> partition, PartitionVerdict verdict)
+    {
+        var explanation = verdict.Explanation
+            ?? Explanation.Of(partition, model, verdict, new SearchClock(limits.Time).HasEnded);
+        var key = partition[0].Key;
+        var reason = explanation.Reason;
+        if (history.FindFailedWrites(explanation.UnwrittenValue, key).FirstOrDefault() is { } failedWrite)
+            reason += $" {failedWrite.Description} would have, but it failed.";
+
+        return CreateResult(Verdict.No) with
         {
-            SearchEnd.OutOfSteps =>
-                $"The search{where} took all of its {limits.Steps.ToString("N0", CultureInfo.InvariantCulture)} steps and had not decided.",
-            SearchEnd.OutOfMemory =>
-                $"The search{where} needs more than its {FormatBytes(limits.Memory)} of memory: too many operations are open at once.",
-            null when verdict?.Failure is { } failure => failure,
-            _ when verdict?.Failure is { } failure => failure,
-            _ =>
-                $"The search{where} did not end within {Words.Time(limits.Time)}{(verdict?.WasMemoryFull == true ? $", and its {FormatBytes(limits.Memory)} of memory were full" : "")}.",
+            Key = key,
+            Reason = reason,
+            UnwrittenValue = explanation.UnwrittenValue,
+            Core = explanation.Core,
+            Cycle = explanation.Cycle,
+            LongestPrefix = explanation.LongestPrefix,
+            Stuck = explanation.Stuck,
         };
     }
 
-    private static string FormatBytes(long bytes) => bytes >= 1 << 30
-        ? $"{Words.Number(bytes / (double)(1 << 30))} GB"
-        : $"{Words.Number(bytes / (double)(1 << 20))} MB";
+    private string ExplainUndecided(int index)
+    {
+        var verdict = _verdicts[index];
+        var search = DescribeSearch(index);
+        var steps = limits.Steps.ToString("N0", CultureInfo.InvariantCulture);
+        var memory = FormatBytes(limits.Memory);
+        return verdict switch
+        {
+            { End: SearchEnd.OutOfSteps } => $"{search} took all of its {steps} steps and had not decided.",
+            { End: SearchEnd.OutOfMemory } =>
+                $"{search} needs more than its {memory} of memory: too many operations are open at once.",
+            { Failure: { } failure } => failure,
+            { WasMemoryFull: true } =>
+                $"{search} did not end within {Words.Time(limits.Time)}, and its {memory} of memory were full.",
+            _ => $"{search} did not end within {Words.Time(limits.Time)}.",
+        };
+    }
+
+    private string DescribeSearch(int index)
+    {
+        if (_partitions.Count == 1) return "The search";
+        return _partitions[index][0].Key is { } key ? $"The search of key {key}" : "The search of one object";
+    }
+
+    private static string FormatBytes(long bytes)
+    {
+        const double megabyte = 1 << 20;
+        const double gigabyte = 1 << 30;
+        return bytes >= gigabyte ? $"{Words.Number(bytes / gigabyte)} GB" : $"{Words.Number(bytes / megabyte)} MB";
+    }
 }

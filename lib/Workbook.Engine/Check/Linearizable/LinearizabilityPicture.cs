@@ -18,62 +18,68 @@ internal static class LinearizabilityPicture
 
     public static ClientTimeline Of(Linearizability verdict)
     {
-        var bars = SortIntoRows(verdict.History, SelectOperations(verdict));
-        var numbers = new Dictionary<Operation, int>(ReferenceEqualityComparer.Instance);
-        foreach (var (number, operation) in bars.Index()) numbers.TryAdd(operation, number);
-        var arrows = verdict.Cycle.Where(
-            constraint => numbers.ContainsKey(constraint.First) && numbers.ContainsKey(constraint.Second))
-            .Select(constraint => new TimelineArrow(numbers[constraint.First], numbers[constraint.Second],
-                constraint.Kind == ConstraintKind.Time ? TimelineArrowKind.Time : TimelineArrowKind.Value));
-        return new(WriteTitle(verdict), CreateBars(bars, verdict.Order, CoreOf(verdict)), arrows)
+        var operations = SortIntoRows(verdict.History, SelectOperations(verdict));
+        var barOf = new Dictionary<Operation, int>(ReferenceEqualityComparer.Instance);
+        foreach (var (index, operation) in operations.Index()) barOf.TryAdd(operation, index);
+
+        var arrows = new List<TimelineArrow>();
+        foreach (var constraint in verdict.Cycle)
         {
-            Note = WriteNote(verdict, bars.Count),
-        };
+            if (!barOf.TryGetValue(constraint.First, out var from)) continue;
+            if (!barOf.TryGetValue(constraint.Second, out var to)) continue;
+            var kind = constraint.Kind == ConstraintKind.Time ? TimelineArrowKind.Time : TimelineArrowKind.Value;
+            arrows.Add(new(from, to, kind));
+        }
+
+        var bars = CreateBars(operations, verdict.Order, CoreOf(verdict));
+        return new(WriteTitle(verdict), bars, arrows) { Note = WriteNote(verdict, bars.Count) };
     }
 
     /// <summary>Some operations of a history, row by row, and in each row by time.</summary>
     public static List<Operation> SortIntoRows(History history, IEnumerable<Operation> operations)
     {
-        var shown = operations.OrderBy(operation => operation.Invoked).ToList();
-        var clients = AssignRows(history, shown);
-        return [.. shown.OrderBy(operation => clients[operation.Client])];
+        var operationsByTime = operations.OrderBy(operation => operation.Invoked).ToList();
+        var rowOfClient = AssignRows(history, operationsByTime);
+        return [.. operationsByTime.OrderBy(operation => rowOfClient[operation.Client])];
     }
 
     /// <summary>The bars of some operations, with their places in an order.</summary>
-    /// <param name="shown">The operations.</param>
+    /// <param name="operations">The operations.</param>
     /// <param name="order">The order that was found; empty if there is none.</param>
     /// <param name="core">The operations that stand out.</param>
     public static List<TimelineBar> CreateBars(
-        List<Operation> shown, IReadOnlyList<Operation> order, IReadOnlyList<Operation> core)
+        List<Operation> operations, IReadOnlyList<Operation> order, IReadOnlyList<Operation> core)
     {
         var places = new Dictionary<Operation, int>(ReferenceEqualityComparer.Instance);
         foreach (var (place, operation) in order.Index()) places.TryAdd(operation, place + 1);
-        var origin = ChooseOrigin(shown);
+        var origin = ChooseOrigin(operations);
         var coreSet = core.ToHashSet(ReferenceEqualityComparer.Instance);
-        return shown.ConvertAll(operation => CreateBar(operation, origin, places, coreSet));
+        return operations.ConvertAll(operation => CreateBar(operation, origin, places, coreSet));
     }
 
     private static TimelineBar CreateBar(
-        Operation operation, Int128 origin, Dictionary<Operation, int> places, HashSet<object?> core) =>
-        new(
-            operation.Client,
-            (double)(operation.Invoked - origin),
-            operation.Returned == Operation.Never ? null : (double)(operation.Returned - origin),
-            operation.ToString())
+        Operation operation, Int128 origin, Dictionary<Operation, int> places, HashSet<object?> core)
+    {
+        var from = (double)(operation.Invoked - origin);
+        double? to = operation.Returned == Operation.Never ? null : (double)(operation.Returned - origin);
+        return new(operation.Client, from, to, operation.ToString())
         {
             Place = places.TryGetValue(operation, out var place) ? place : null,
             StandsOut = core.Contains(operation),
             GaveUp = operation.Outcome == Outcome.Unknown,
         };
+    }
 
     /// <summary>
     /// The offset that is subtracted from all times, usually 0. Nanoseconds since 1970 exceed the
     /// precision of a double, so two close times would otherwise become equal.
     /// </summary>
-    private static Int128 ChooseOrigin(List<Operation> shown) =>
-        shown.Count > 0 && shown.Max(operation => Int128.Abs(operation.Invoked)) > 1L << 50
-            ? shown.Min(operation => operation.Invoked)
-            : 0;
+    private static Int128 ChooseOrigin(List<Operation> operations)
+    {
+        const long maxPreciseTime = 1L << 50;
+        var hasHugeTimes = operations.Exists(operation => Int128.Abs(operation.Invoked) > maxPreciseTime);
+        return hasHugeTimes ? operations.Min(operation => operation.Invoked) : 0;
+    }
 
     /// <summary>
     /// For a no: the failing object's operations around the core, or only the core if its
@@ -90,34 +96,37 @@ internal static class LinearizabilityPicture
                 : operations.OrderBy(operation => operation.Invoked).Take(MaxOperations);
         }
 
-        var part = operations.Where(operation => operation.Key == core[0].Key)
+        var partition = operations.Where(operation => operation.Key == core[0].Key)
             .OrderBy(operation => operation.Invoked)
             .ToList();
-        if (part.Count <= ClientTimeline.DefaultShown) return part;
-        var known = core.ToHashSet(ReferenceEqualityComparer.Instance);
-        var first = Math.Max(0, part.FindIndex(known.Contains) - ContextOperations);
-        var last = part.FindLastIndex(known.Contains) + ContextOperations;
-        return last - first < ClientTimeline.DefaultShown ? part.Skip(first).Take(last - first + 1) : core;
+        if (partition.Count <= ClientTimeline.DefaultShown) return partition;
+        var coreSet = core.ToHashSet(ReferenceEqualityComparer.Instance);
+        var first = Math.Max(0, partition.FindIndex(coreSet.Contains) - ContextOperations);
+        var last = partition.FindLastIndex(coreSet.Contains) + ContextOperations;
+        return last - first < ClientTimeline.DefaultShown ? partition.Skip(first).Take(last - first + 1) : core;
     }
 
     /// <summary>
     /// The operations that rule out every order, or else the operation that no order could get
     /// past.
     /// </summary>
-    private static IReadOnlyList<Operation> CoreOf(Linearizability verdict) =>
-        verdict.Verdict != Verdict.No ? [] : verdict.Core.Count > 0
-            ? verdict.Core : verdict.Stuck is { } stuck ? [stuck] : [];
+    private static IReadOnlyList<Operation> CoreOf(Linearizability verdict)
+    {
+        if (verdict.Verdict != Verdict.No) return [];
+        if (verdict.Core.Count > 0) return verdict.Core;
+        return verdict.Stuck is { } stuck ? [stuck] : [];
+    }
 
     /// <summary>
     /// The row of each client: in the history's order, or by number if their names differ only in a
     /// number.
     /// </summary>
-    private static Dictionary<string, int> AssignRows(History history, List<Operation> shown)
+    private static Dictionary<string, int> AssignRows(History history, List<Operation> operations)
     {
-        var known = shown.Select(operation => operation.Client).ToHashSet();
-        var clients = history.Clients.Where(known.Contains).ToList();
-        if (clients.Select(client => client.TrimEnd([.. "0123456789"])).Distinct().Count() == 1)
-            clients.Sort(Words.CompareNaturally);
+        var drawnClients = operations.Select(operation => operation.Client).ToHashSet();
+        var clients = history.Clients.Where(drawnClients.Contains).ToList();
+        var namePrefixes = clients.Select(client => client.TrimEnd([.. "0123456789"])).Distinct();
+        if (namePrefixes.Count() == 1) clients.Sort(Words.CompareNaturally);
         return clients.Index().ToDictionary(client => client.Item, client => client.Index);
     }
 
@@ -130,15 +139,17 @@ internal static class LinearizabilityPicture
         _ => "The checker could not decide",
     };
 
-    private static string WriteNote(Linearizability verdict, int shown)
+    private static string WriteNote(Linearizability verdict, int drawnCount)
     {
-        var all = verdict.History.Operations.Count;
-        var said = verdict.ToString();
-        var text =
-            said.Split(": ", 2) is [_, var rest] ? (verdict.Verdict == Verdict.Yes ? $"Order: {rest}" : rest) : said;
+        var text = verdict.Verdict == Verdict.Yes
+            ? $"Order: {Linearizability.FormatOrder(verdict.Order)}"
+            : verdict.Reason;
         if (text.Length > 0 && text[^1] is not ('.' or ')')) text += ".";
-        return shown == all ? text
-            : $"{text} Drawn: {Words.Number(shown)} of {Words.Count(all, "operation")}"
-                + $"{(verdict.Key is { } key ? $", all on key {key}" : "")}.";
+
+        var totalCount = verdict.History.Operations.Count;
+        if (drawnCount == totalCount) return text;
+
+        var keyPhrase = verdict.Key is { } key ? $", all on key {key}" : "";
+        return $"{text} Drawn: {Words.Number(drawnCount)} of {Words.Count(totalCount, "operation")}{keyPhrase}.";
     }
 }

@@ -1,199 +1,238 @@
-using System.Numerics;
+using System.Runtime.CompilerServices;
 
 namespace Workbook.Check;
 
 /// <summary>
-/// The backtracking stack: for each situation on the current path, the operations still to try.
+/// The backtracking stack: for each configuration on the current path, the operations still to try.
 /// </summary>
 internal sealed partial class LinearizationSearch
 {
-    private readonly record struct Fork(int Moment, int State, int Length, int Candidate, int End);
+    /// <summary>A configuration with candidates that are still untried.</summary>
+    /// <param name="NextCandidate">The index of the first of them in the candidates' array.</param>
+    /// <param name="CandidatesEnd">The index after the last of them.</param>
+    private readonly record struct ChoicePoint(
+        int Moment, int State, int OrderLength, int NextCandidate, int CandidatesEnd);
 
-    private readonly record struct Candidate(int Operation, int State);
+    /// <summary>An operation that could be linearized next, and the state after it.</summary>
+    private readonly record struct Candidate(int Operation, int NextState);
 
-    /// <summary>The search looks ahead to this many operations that need a certain state.</summary>
-    private const int MaxNeeds = 8;
+    private const int MaxObservationsAhead = 8;
 
     private readonly Lookahead? _lookahead;
-    private Fork[] _forks = new Fork[16];
-    private ulong[] _doneAtFork = [];
+
+    // Three parallel stacks. Each choice point has a copy of the bit set of linearized slots, and
+    // its candidates follow those of the choice point below it.
+    private ChoicePoint[] _choicePoints = new ChoicePoint[16];
+    private ulong[] _savedLinearizedSlots = [];
     private Candidate[] _candidates = new Candidate[64];
-    private readonly long _mostForks;
+    private readonly long _maxDepth;
     private int _depth;
 
-    /// <summary>Backtracks to the newest fork, and takes its next candidate.</summary>
-    private (int Operation, int After, int From) TakeCandidate()
+    private int[] _longestPrefix = [];
+    private int _longestPrefixLength;
+
+    // The current order and the longest prefix begin with this many equal operations.
+    private int _commonPrefixLength;
+
+    /// <summary>The longest order up to the latest moment that the search reached.</summary>
+    public ReadOnlySpan<int> LongestPrefix => _longestPrefix.AsSpan(0, _longestPrefixLength);
+
+    /// <summary>The latest moment that the search reached.</summary>
+    public int LatestMoment { get; private set; } = None;
+
+    /// <summary>The operation whose return the search could not get past.</summary>
+    public Operation StuckOperation => _timeline.Entries[_returningAt[LatestMoment]].Operation;
+
+    /// <summary>Restores the newest choice point, and takes its next candidate.</summary>
+    private Candidate TakeCandidate()
     {
-        var fork = _forks[_depth - 1];
-        var candidate = _candidates[fork.Candidate];
-        GoBack(fork.Moment);
-        _doneAtFork.AsSpan((_depth - 1) * _words, _words).CopyTo(_done);
-        _length = fork.Length;
-        _sharedWithLongest = Math.Min(_sharedWithLongest, _length);
-        if (fork.Candidate + 1 == fork.End) _depth--;
-        else _forks[_depth - 1] = fork with { Candidate = fork.Candidate + 1 };
-        return (candidate.Operation, candidate.State, fork.State);
+        var top = _depth - 1;
+        var choicePoint = _choicePoints[top];
+        Backtrack(choicePoint.Moment);
+        _savedLinearizedSlots.AsSpan(top * _wordCount, _wordCount).CopyTo(_linearizedSlots);
+        _state = choicePoint.State;
+        _orderLength = choicePoint.OrderLength;
+        _commonPrefixLength = Math.Min(_commonPrefixLength, _orderLength);
+
+        var isLastCandidate = choicePoint.NextCandidate + 1 == choicePoint.CandidatesEnd;
+        if (isLastCandidate) _depth--;
+        else _choicePoints[top] = choicePoint with { NextCandidate = choicePoint.NextCandidate + 1 };
+        return _candidates[choicePoint.NextCandidate];
     }
 
-    /// <summary>Records the candidates of a new situation.</summary>
-    /// <param name="last">The operation done last, or none.</param>
-    /// <param name="from">The state before it.</param>
-    /// <param name="idle">
-    /// Whether the last operation enabled no return and no pure operation.
+    /// <summary>Pushes a choice point with the candidates of a new configuration.</summary>
+    /// <param name="idleOperation">
+    /// The operation linearized last, if it enabled no return and no read-only operation.
+    /// Otherwise none.
     /// </param>
+    /// <param name="previousState">The state before that operation.</param>
     /// <returns>False if the memory is used up.</returns>
-    private bool Arrive(int last, int from, bool idle)
+    private bool TryExpandConfiguration(int idleOperation, int previousState)
     {
-        NoteLongest();
-        _look++;
-        var first = _depth == 0 ? 0 : _forks[_depth - 1].End;
-        var end = first;
-        var returning = _returning[_now];
-        Consider(returning, last, idle ? from : None, first, ref end);
-        for (var word = 0; word < _words; word++)
+        UpdateLongestPrefix();
+        _expansionCount++;
+        var start = _depth == 0 ? 0 : _choicePoints[_depth - 1].CandidatesEnd;
+        var end = start;
+
+        // The operation that returns now is tried first.
+        var dueOperation = _returningAt[_moment];
+        AddCandidateIfUseful(dueOperation, idleOperation, previousState, ref end);
+        for (var word = 0; word < _wordCount; word++)
         {
-            for (var left = _open[word] & ~_done[word]; left != 0; left &= left - 1)
+            for (var bits = PendingSlotsIn(word); bits != 0; bits = ClearLowestBit(bits))
             {
-                var operation = _holder[(word << 6) + BitOperations.TrailingZeroCount(left)];
-                if (operation != returning) Consider(operation, last, idle ? from : None, first, ref end);
+                var operation = _holderOfSlot[LowestSlotIn(word, bits)];
+                if (operation != dueOperation) AddCandidateIfUseful(operation, idleOperation, previousState, ref end);
             }
         }
 
-        if (end == first) return true;
-        if (_lookahead is not null) HopelessLast(_candidates.AsSpan(first, end - first));
-        if (_depth >= _mostForks) return false;
-        if (_depth == _forks.Length) Array.Resize(ref _forks, 2 * _depth);
-        if ((_depth + 1) * _words > _doneAtFork.Length)
-            Array.Resize(ref _doneAtFork, (int)Math.Min(_mostForks, Math.Max(64, 2 * (_depth + 1))) * _words);
-        _done.CopyTo(_doneAtFork.AsSpan(_depth * _words));
-        _forks[_depth++] = new(_now, _state, _length, first, end);
+        if (end == start) return true;
+        if (_lookahead is not null) MoveUnobservedToEnd(_candidates.AsSpan(start, end - start));
+        if (_depth >= _maxDepth) return false;
+        PushChoicePoint(start, end);
         return true;
     }
 
-    /// <summary>
-    /// Moves candidates with a hopeless state to the end, so that they are tried last. A write that
-    /// nobody sees can't be used later to explain a read.
-    /// </summary>
-    private void HopelessLast(Span<Candidate> candidates)
+    private void PushChoicePoint(int candidatesStart, int candidatesEnd)
     {
-        var hopeful = 0;
-        for (var at = 0; at < candidates.Length; at++)
+        const int minCapacity = 64;
+        var newDepth = _depth + 1;
+        if (newDepth > _choicePoints.Length) Array.Resize(ref _choicePoints, 2 * _depth);
+        if (newDepth * _wordCount > _savedLinearizedSlots.Length)
         {
-            if (candidates[at].State == _lookahead!.UnobservedState) continue;
-            var moved = candidates[at];
-            candidates[hopeful..at].CopyTo(candidates[(hopeful + 1)..]);
-            candidates[hopeful++] = moved;
+            var capacity = (int)Math.Min(_maxDepth, Math.Max(minCapacity, 2 * newDepth));
+            Array.Resize(ref _savedLinearizedSlots, capacity * _wordCount);
         }
+
+        _linearizedSlots.CopyTo(_savedLinearizedSlots.AsSpan(_depth * _wordCount));
+        _choicePoints[_depth] = new(_moment, _state, _orderLength, candidatesStart, candidatesEnd);
+        _depth = newDepth;
     }
 
     /// <summary>
-    /// Notes the operation as one that could be done now, unless that is impossible or of no use.
+    /// Moves the writes that nobody sees to the end, so that they are tried last. They can't
+    /// explain any read. Both groups keep their order.
     /// </summary>
-    private void Consider(int operation, int last, int from, int first, ref int end)
+    private void MoveUnobservedToEnd(Span<Candidate> candidates)
     {
-        if (_isPure[operation]) return;
-        var meaning = _meaning[operation];
-        Steps++;
-        var after = _next.Step(_state, meaning);
-        if (after == StateSpace.Impossible || (from != None && IsIdle(operation, after, last, from))) return;
-        if (_moment[operation] == Timeline.NoMoment && !IsOptionUseful(operation, after)) return;
-        if (_lookahead is not null && IsHopeless(operation, after)) return;
-        if (_met[meaning] == _look)
+        var observedCount = 0;
+        for (var index = 0; index < candidates.Length; index++)
         {
-            ref var same = ref _candidates[_candidateOf[meaning]];
-            if (_moment[operation] < _moment[same.Operation]) same = new(operation, after);
+            var candidate = candidates[index];
+            if (candidate.NextState == _lookahead!.UnobservedState) continue;
+
+            var unobservedSoFar = candidates[observedCount..index];
+            unobservedSoFar.CopyTo(candidates[(observedCount + 1)..]);
+            candidates[observedCount] = candidate;
+            observedCount++;
+        }
+    }
+
+    private void AddCandidateIfUseful(int operation, int idleOperation, int previousState, ref int end)
+    {
+        if (_isReadOnly[operation]) return;
+
+        Steps++;
+        var classId = _classOf[operation];
+        var nextState = _transitions.Step(_state, classId);
+        if (nextState == StateSpace.Impossible) return;
+        if (idleOperation != None && CanPostpone(idleOperation, previousState, operation, nextState)) return;
+        if (IsOptional(operation) && !IsOptionalUseful(operation, nextState)) return;
+        if (_lookahead is not null && IsDeadEnd(operation, nextState)) return;
+
+        // Each class has one candidate: its operation that returns first.
+        if (_lastExpansionOfClass[classId] == _expansionCount)
+        {
+            ref var rival = ref _candidates[_candidateOfClass[classId]];
+            if (_returnMomentOf[operation] < _returnMomentOf[rival.Operation]) rival = new(operation, nextState);
             return;
         }
 
-        (_met[meaning], _candidateOf[meaning]) = (_look, end);
+        _lastExpansionOfClass[classId] = _expansionCount;
+        _candidateOfClass[classId] = end;
         if (end == _candidates.Length) Array.Resize(ref _candidates, 2 * end);
-        _candidates[end++] = new(operation, after);
+        _candidates[end] = new(operation, nextState);
+        end++;
     }
 
     /// <summary>
-    /// Whether the last operation was done too early. Either it is optional and this one gives the
-    /// same state without it, or this one returns now and the two can be swapped.
+    /// Whether the idle operation was linearized too early. Either it is optional and the next one
+    /// gives the same state without it, or the next one returns now and the two commute.
     /// </summary>
-    private bool IsIdle(int operation, int after, int last, int from)
+    private bool CanPostpone(int idleOperation, int previousState, int nextOperation, int nextState)
     {
-        var isOptional = _moment[last] == Timeline.NoMoment;
-        if (!isOptional && operation != _returning[_now]) return false;
-        var without = _next.Step(from, _meaning[operation]);
-        if (without == StateSpace.Impossible) return false;
-        return (isOptional && without == after)
-            || (operation == _returning[_now] && _next.Step(without, _meaning[last]) == after);
+        var isIdleOptional = IsOptional(idleOperation);
+        var isNextDue = nextOperation == _returningAt[_moment];
+        if (!isIdleOptional && !isNextDue) return false;
+
+        var stateWithoutIdle = _transitions.Step(previousState, _classOf[nextOperation]);
+        if (stateWithoutIdle == StateSpace.Impossible) return false;
+        if (isIdleOptional && stateWithoutIdle == nextState) return true;
+        return isNextDue && _transitions.Step(stateWithoutIdle, _classOf[idleOperation]) == nextState;
     }
 
     /// <summary>
-    /// Whether this operation makes an upcoming one impossible: that one needs a state that can't
-    /// be reached, and nothing can replace the state before it returns.
+    /// Whether this operation makes an upcoming observation impossible: that one needs a state that
+    /// can't be reached, and nothing can replace the state before it returns.
     /// </summary>
-    private bool IsHopeless(int operation, int after)
+    private bool IsDeadEnd(int operation, int nextState)
     {
-        var turns = _lookahead!.OverwritesOf(after);
-        var asked = 0;
-        for (var moment = _lookahead.FindNextObservation(_now);
-            moment < _line.MomentCount && asked < MaxNeeds;
+        var overwrites = _lookahead!.OverwritesOf(nextState);
+        var checkedCount = 0;
+        for (var moment = _lookahead.FindNextObservation(_moment);
+            moment < _timeline.MomentCount && checkedCount < MaxObservationsAhead;
             moment = _lookahead.FindNextObservation(moment + 1))
         {
-            var need = _returning[moment];
-            if (IsDoneAfter(need, operation)) continue;
-            if (turns.HasAnyBetween(_invokedBefore[_now], _invokedBefore[moment])) return false;
-            if (!_lookahead.MayReach(after, need)) return !IsAnyOpen(turns, operation);
-            asked++;
+            var observation = _returningAt[moment];
+            var isInvoked = observation < _invokedBefore[_moment];
+            if (observation == operation || (isInvoked && IsLinearized(observation))) continue;
+
+            if (overwrites.HasAnyBetween(_invokedBefore[_moment], _invokedBefore[moment])) return false;
+            if (!_lookahead.MayReach(nextState, observation)) return !IsAnyPending(overwrites, except: operation);
+            checkedCount++;
         }
 
         return false;
     }
 
-    private bool IsAnyOpen(Lookahead.OperationSet turns, int but)
+    private bool IsAnyPending(Lookahead.OperationSet operations, int except)
     {
-        for (var word = 0; word < _words; word++)
+        for (var word = 0; word < _wordCount; word++)
         {
-            for (var left = _open[word] & ~_done[word]; left != 0; left &= left - 1)
+            for (var bits = PendingSlotsIn(word); bits != 0; bits = ClearLowestBit(bits))
             {
-                var open = _holder[(word << 6) + BitOperations.TrailingZeroCount(left)];
-                if (open != but && turns.Contains(open)) return true;
+                var operation = _holderOfSlot[LowestSlotIn(word, bits)];
+                if (operation != except && operations.Contains(operation)) return true;
             }
         }
 
         return false;
     }
 
-    private bool IsDoneAfter(int operation, int next) =>
-        operation == next || (operation < _invokedBefore[_now] && IsDone(operation));
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private bool IsOptional(int operation) => _returnMomentOf[operation] == Timeline.NoMoment;
 
     /// <summary>
-    /// Skips an optional operation that changes nothing. Equal optional operations are done in
-    /// order.
+    /// An optional operation is useless if it changes nothing. Those of one class are linearized in
+    /// the order of their calls.
     /// </summary>
-    private bool IsOptionUseful(int operation, int after)
+    private bool IsOptionalUseful(int operation, int nextState)
     {
-        if (after == _state) return false;
-        var same = _line.PreviousOptionalInClass[operation];
-        return same == None || IsDone(same);
+        if (nextState == _state) return false;
+        var predecessor = _timeline.PreviousOptionalInClass[operation];
+        return predecessor == None || IsLinearized(predecessor);
     }
 
-    /// <summary>
-    /// The longest order up to the latest moment reached. An update copies only the part that
-    /// differs from the current order.
-    /// </summary>
-    private int[] _longest = [];
-    private int _longestLength;
-    private int _longestMoment = None;
-    private int _sharedWithLongest;
-
-    /// <summary>The longest order up to the latest moment that the search reached.</summary>
-    public ReadOnlySpan<int> LongestPrefix => _longest.AsSpan(0, _longestLength);
-
-    /// <summary>The latest moment that the search reached.</summary>
-    public int LatestMoment => _longestMoment;
-
-    private void NoteLongest()
+    /// <summary>Saves the current order if it is the best yet. Copies only the new part.</summary>
+    private void UpdateLongestPrefix()
     {
-        if (_now < _longestMoment || (_now == _longestMoment && _length <= _longestLength)) return;
-        if (_longest.Length == 0) _longest = new int[_order.Length];
-        _order.AsSpan(_sharedWithLongest, _length - _sharedWithLongest).CopyTo(_longest.AsSpan(_sharedWithLongest));
-        (_longestMoment, _longestLength, _sharedWithLongest) = (_now, _length, _length);
+        if (_moment < LatestMoment) return;
+        if (_moment == LatestMoment && _orderLength <= _longestPrefixLength) return;
+
+        if (_longestPrefix.Length == 0) _longestPrefix = new int[_order.Length];
+        Order[_commonPrefixLength..].CopyTo(_longestPrefix.AsSpan(_commonPrefixLength));
+        LatestMoment = _moment;
+        _longestPrefixLength = _orderLength;
+        _commonPrefixLength = _orderLength;
     }
 }

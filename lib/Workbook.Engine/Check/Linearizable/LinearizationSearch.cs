@@ -14,212 +14,285 @@ internal enum SearchEnd
 }
 
 /// <summary>
-/// Looks for an order of one object's operations, depth first: at each moment the operation that
-/// returns then must be done, so the search does open operations until it is, and tries others when
-/// it gets stuck. A situation that it came to before is not looked at again (Wing and Gong 1993;
-/// Lowe 2017). Four observations keep it from trying what cannot help:
-/// <list type="number">
-/// <item>An operation is done only when some return asks for it (Lowe's just-in-time
-/// linearization).</item>
-/// <item>One that changes nothing is done as soon as it is possible.</item>
-/// <item>Of open operations that mean the same, the one that returns first goes first.</item>
-/// <item>An operation that could as well be done later, or never, is not done now; see
-/// <see cref="IsIdle"/>.</item>
-/// </list>
-/// Each of them turns an order that it leaves out into another one that it finds, in which fewer
-/// optional operations are done, or operations are done at a later moment; so the search finds an
-/// order when there is one.
+/// Searches depth first for a linearization of one object's operations (Wing and Gong 1993). It
+/// walks through the returns in order. An operation must be linearized before it returns, so the
+/// search linearizes pending operations until that one is, and backtracks when the model allows
+/// none. A <em>configuration</em> is a moment, a state of the model, and the set of linearized
+/// operations. No configuration is searched twice (Lowe 2017), as in Knossos and Porcupine.
 /// </summary>
+/// <remarks>
+/// Four rules prune the search:
+/// <list type="number">
+/// <item>An operation is linearized only when some return needs it (Lowe's just-in-time
+/// linearization).</item>
+/// <item>A read-only operation is linearized as soon as the model allows it.</item>
+/// <item>Among pending operations of one class, the one that returns first goes first.</item>
+/// <item>An operation waits if it could as well come later, or never; see
+/// <see cref="CanPostpone"/>.</item>
+/// </list>
+/// Each order that a rule skips can be turned into one that the search tries, with fewer optional
+/// operations or with operations at later moments. So the search finds an order if there is one.
+/// <see cref="Timeline"/> explains moments and slots.
+/// </remarks>
 internal sealed partial class LinearizationSearch
 {
     private const int None = -1;
-    private const int StepsBetweenLooks = 1 << 14;
+    private const int StepsBetweenLimitChecks = 1 << 14;
+    private const int Log2SlotsPerWord = 6;
+    private const int SlotsPerWord = 1 << Log2SlotsPerWord;
 
-    private readonly Timeline _line;
-    private readonly TransitionCache _next;
-    private readonly VisitedConfigurations _seen;
-    private readonly int _words;
-    private readonly int[] _slot, _meaning, _returning, _invokedBefore, _moment;
-    private readonly bool[] _isPure;
+    private readonly Timeline _timeline;
+    private readonly TransitionCache _transitions;
+    private readonly VisitedConfigurations _visited;
 
-    /// <summary>
-    /// The current moment. The fields below hold the state, the done and the open operations, and
-    /// the holder of each slot.
-    /// </summary>
-    private int _now;
+    // The length of each bit set of slots.
+    private readonly int _wordCount;
+
+    // The timeline's arrays, kept here because the inner loops read them all the time.
+    private readonly int[] _slotOf;
+    private readonly int[] _classOf;
+    private readonly int[] _returningAt;
+    private readonly int[] _invokedBefore;
+    private readonly int[] _returnMomentOf;
+    private readonly bool[] _isReadOnly;
+
+    // The current configuration. Every linearized slot is also open.
+    private int _moment;
     private int _state;
-    private int _firstMoment, _firstState;
-    private readonly ulong[] _done;
-    private readonly ulong[] _open;
-    private readonly int[] _holder;
+    private readonly ulong[] _linearizedSlots;
 
-    /// <summary>The operations done so far, in their order.</summary>
+    // The operations that have been invoked and have not returned. They depend only on the moment.
+    private readonly ulong[] _openSlots;
+    private readonly int[] _holderOfSlot;
+
+    // The root configuration, which is not stored among the visited ones.
+    private int _rootMoment;
+    private int _rootState;
+
+    // The operations linearized so far, in their order.
     private readonly int[] _order;
-    private int _length;
+    private int _orderLength;
 
-    /// <summary>
-    /// For each meaning: the look in which it was last met, and the index of its candidate.
-    /// </summary>
-    private readonly int[] _met, _candidateOf;
-    private int _look;
+    // A class's candidate is valid only if its last expansion is the current one. That saves
+    // clearing the array for each configuration.
+    private readonly int[] _lastExpansionOfClass;
+    private readonly int[] _candidateOfClass;
+    private int _expansionCount;
 
-    /// <param name="line">The operations.</param>
-    /// <param name="space">The model's states and the operations' meanings.</param>
-    /// <param name="bytes">Memory for the situations.</param>
+    /// <param name="timeline">The operations.</param>
+    /// <param name="space">The model's states and the operations' classes.</param>
+    /// <param name="maxBytes">Memory for the configurations.</param>
     /// <param name="looksAhead">
     /// Whether to skip states that must fail later. Without it, a failing search gets as far as any
     /// order can.
     /// </param>
-    public LinearizationSearch(Timeline line, StateSpace space, long bytes, bool looksAhead = true)
+    public LinearizationSearch(Timeline timeline, StateSpace space, long maxBytes, bool looksAhead = true)
     {
-        (_line, _next) = (line, new TransitionCache(space));
-        _words = Math.Max(1, (line.SlotCount + 63) >> 6);
-        _seen = new VisitedConfigurations(_words, bytes);
-        _mostForks = Math.Min(bytes / sizeof(ulong), Array.MaxLength) / 2 / _words;
-        (_slot, _meaning, _returning, _invokedBefore, _moment) =
-            (line.SlotOf, line.ClassOf, line.ReturningAt, line.InvokedBefore, line.ReturnMomentOf);
-        _isPure = line.IsReadOnly;
-        (_done, _open, _holder) = (new ulong[_words], new ulong[_words], new int[line.SlotCount]);
-        _order = new int[line.Count];
-        (_met, _candidateOf) = (new int[space.ClassCount], new int[space.ClassCount]);
+        _timeline = timeline;
+        _transitions = new TransitionCache(space);
+        _wordCount = Math.Max(1, (timeline.SlotCount + SlotsPerWord - 1) / SlotsPerWord);
+        _visited = new VisitedConfigurations(_wordCount, maxBytes);
+        var maxStackWords = Math.Min(maxBytes / sizeof(ulong), Array.MaxLength) / 2;
+        _maxDepth = maxStackWords / _wordCount;
+
+        _slotOf = timeline.SlotOf;
+        _classOf = timeline.ClassOf;
+        _returningAt = timeline.ReturningAt;
+        _invokedBefore = timeline.InvokedBefore;
+        _returnMomentOf = timeline.ReturnMomentOf;
+        _isReadOnly = timeline.IsReadOnly;
+
+        _linearizedSlots = new ulong[_wordCount];
+        _openSlots = new ulong[_wordCount];
+        _holderOfSlot = new int[timeline.SlotCount];
+        _order = new int[timeline.Count];
+        _lastExpansionOfClass = new int[space.ClassCount];
+        _candidateOfClass = new int[space.ClassCount];
         _state = space.InitialState;
-        _lookahead = !looksAhead || space.UnobservedState == StateSpace.Impossible ? null : new Lookahead(line, space);
+        if (looksAhead && space.UnobservedState != StateSpace.Impossible) _lookahead = new Lookahead(timeline, space);
     }
 
     /// <summary>The number of model steps, cached or not.</summary>
     public long Steps { get; private set; }
 
-    /// <summary>The number of situations that the search reached.</summary>
-    public long ConfigurationCount => _seen.Count;
+    /// <summary>The number of configurations that the search reached.</summary>
+    public long ConfigurationCount => _visited.Count;
 
-    /// <summary>Whether situations had to be forgotten.</summary>
-    public bool WasMemoryFull => _seen.IsFull;
+    /// <summary>Whether configurations had to be forgotten.</summary>
+    public bool WasMemoryFull => _visited.IsFull;
 
     /// <summary>The order found, or as far as the search has come.</summary>
-    public ReadOnlySpan<int> Order => _order.AsSpan(0, _length);
+    public ReadOnlySpan<int> Order => _order.AsSpan(0, _orderLength);
+
+    private bool IsPastLastReturn => _moment == _returningAt.Length;
 
     /// <summary>The states in which the search was at a moment, as far as it remembers.</summary>
-    public IEnumerable<int> StatesAt(int moment) =>
-        _seen.StatesAt(moment).Concat(moment == _firstMoment ? [_firstState] : []).Distinct().Order();
+    public IEnumerable<int> StatesAt(int moment)
+    {
+        var states = _visited.StatesAt(moment);
+        if (moment == _rootMoment) states = states.Append(_rootState);
+        return states.Distinct().Order();
+    }
 
     /// <summary>
     /// Looks for an order until there is one, there can be none, or the limits are reached.
     /// </summary>
     /// <param name="maxSteps">The number of steps after which it gives up.</param>
-    /// <param name="stop">Called from time to time; true gives up.</param>
-    public SearchEnd Run(long maxSteps, Func<bool>? stop = null)
+    /// <param name="shouldStop">Called from time to time; true gives up.</param>
+    public SearchEnd Run(long maxSteps, Func<bool>? shouldStop = null)
     {
-        if (_line.MomentCount == 0) return SearchEnd.Found;
-        Open(0, _invokedBefore[0]);
-        Settle();
-        if (_now == _line.MomentCount) return SearchEnd.Found;
-        (_firstMoment, _firstState) = (_now, _state);
-        if (!Arrive(None, None, false)) return SearchEnd.OutOfMemory;
-        for (var nextLook = Math.Min(maxSteps, StepsBetweenLooks); _depth > 0;)
+        if (_timeline.MomentCount == 0) return SearchEnd.Found;
+
+        InvokeOperations(0, _invokedBefore[0]);
+        TakeForcedSteps();
+        if (IsPastLastReturn) return SearchEnd.Found;
+
+        _rootMoment = _moment;
+        _rootState = _state;
+        if (!TryExpandConfiguration(idleOperation: None, previousState: None)) return SearchEnd.OutOfMemory;
+
+        var nextLimitCheck = Math.Min(maxSteps, StepsBetweenLimitChecks);
+        while (_depth > 0)
         {
-            if (Steps >= nextLook)
+            if (Steps >= nextLimitCheck)
             {
                 if (Steps >= maxSteps) return SearchEnd.OutOfSteps;
-                if (stop?.Invoke() == true) return SearchEnd.Stopped;
-                nextLook = Math.Min(maxSteps, Steps + StepsBetweenLooks);
+                if (shouldStop?.Invoke() == true) return SearchEnd.Stopped;
+                nextLimitCheck = Math.Min(maxSteps, Steps + StepsBetweenLimitChecks);
             }
 
-            var (operation, after, from) = TakeCandidate();
-            Do(operation);
-            _state = after;
-            var idle = !Settle();
-            if (_now == _line.MomentCount) return SearchEnd.Found;
-            if (_seen.Add(_now, _state, _done) && !Arrive(operation, from, idle)) return SearchEnd.OutOfMemory;
+            var candidate = TakeCandidate();
+            var previousState = _state;
+            Linearize(candidate.Operation);
+            _state = candidate.NextState;
+            var hasProgressed = TakeForcedSteps();
+            if (IsPastLastReturn) return SearchEnd.Found;
+
+            var isNewConfiguration = _visited.Add(_moment, _state, _linearizedSlots);
+            if (!isNewConfiguration) continue;
+
+            var idleOperation = hasProgressed ? None : candidate.Operation;
+            if (!TryExpandConfiguration(idleOperation, previousState)) return SearchEnd.OutOfMemory;
         }
 
         return SearchEnd.NoOrder;
     }
 
-    private void Do(int operation)
+    private void Linearize(int operation)
     {
-        var slot = _slot[operation];
-        _done[slot >> 6] |= 1UL << slot;
-        _order[_length++] = operation;
+        AddSlot(_linearizedSlots, _slotOf[operation]);
+        _order[_orderLength] = operation;
+        _orderLength++;
     }
 
     /// <summary>
-    /// Does all pure operations that are possible, and moves past the returns of done operations.
-    /// False if it could do neither.
+    /// Takes the steps that need no choice. It linearizes the read-only operations that the state
+    /// allows, and moves past the returns of linearized operations. False if it could do neither.
     /// </summary>
-    private bool Settle()
+    private bool TakeForcedSteps()
     {
-        var settled = false;
-        for (var word = 0; word < _words; word++)
+        var hasProgressed = false;
+        for (var word = 0; word < _wordCount; word++)
         {
-            for (var left = _open[word] & ~_done[word]; left != 0; left &= left - 1)
+            for (var bits = PendingSlotsIn(word); bits != 0; bits = ClearLowestBit(bits))
             {
-                var slot = (word << 6) + BitOperations.TrailingZeroCount(left);
-                if (slot >= _line.RequiredSlotCount) break;
-                settled |= DoIfPure(_holder[slot]);
+                var slot = LowestSlotIn(word, bits);
+                if (slot >= _timeline.RequiredSlotCount) break;
+                hasProgressed |= TryLinearizeReadOnly(_holderOfSlot[slot]);
             }
         }
 
-        while (IsDone(_returning[_now]))
+        while (IsLinearized(_returningAt[_moment]))
         {
-            settled = true;
-            Close(_returning[_now]);
-            if (++_now == _line.MomentCount) return true;
-            Open(_invokedBefore[_now - 1], _invokedBefore[_now]);
-            for (var invoked = _invokedBefore[_now - 1]; invoked < _invokedBefore[_now]; invoked++) DoIfPure(invoked);
+            hasProgressed = true;
+            FreeSlotOf(_returningAt[_moment]);
+            _moment++;
+            if (IsPastLastReturn) return true;
+
+            var start = _invokedBefore[_moment - 1];
+            var end = _invokedBefore[_moment];
+            InvokeOperations(start, end);
+            for (var operation = start; operation < end; operation++) TryLinearizeReadOnly(operation);
         }
 
-        return settled;
+        return hasProgressed;
     }
 
-    private bool DoIfPure(int operation)
+    private bool TryLinearizeReadOnly(int operation)
     {
-        if (!_isPure[operation]) return false;
+        if (!_isReadOnly[operation]) return false;
+
         Steps++;
-        if (_next.Step(_state, _meaning[operation]) != _state) return false;
-        Do(operation);
+        if (_transitions.Step(_state, _classOf[operation]) != _state) return false;
+        Linearize(operation);
         return true;
     }
 
+    private void InvokeOperations(int start, int end)
+    {
+        for (var operation = start; operation < end; operation++) OpenSlotOf(operation);
+    }
+
+    private void UndoInvocations(int start, int end)
+    {
+        for (var operation = end - 1; operation >= start; operation--)
+        {
+            var slot = _slotOf[operation];
+            RemoveSlot(_openSlots, slot);
+            _holderOfSlot[slot] = _timeline.PreviousSlotHolder[operation];
+        }
+    }
+
+    /// <summary>Goes back to an earlier moment. The caller restores the linearized slots.</summary>
+    private void Backtrack(int moment)
+    {
+        while (_moment > moment)
+        {
+            if (!IsPastLastReturn) UndoInvocations(_invokedBefore[_moment - 1], _invokedBefore[_moment]);
+            _moment--;
+            OpenSlotOf(_returningAt[_moment]);
+        }
+    }
+
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private bool IsDone(int operation) => (_done[_slot[operation] >> 6] >> _slot[operation] & 1) != 0;
-
-    /// <summary>The operations from one number up to another are invoked.</summary>
-    private void Open(int from, int to)
+    private void OpenSlotOf(int operation)
     {
-        for (var operation = from; operation < to; operation++)
-        {
-            var slot = _slot[operation];
-            _open[slot >> 6] |= 1UL << slot;
-            _holder[slot] = operation;
-        }
+        var slot = _slotOf[operation];
+        AddSlot(_openSlots, slot);
+        _holderOfSlot[slot] = operation;
     }
 
-    /// <summary>The operation returns, and its slot is free.</summary>
-    private void Close(int operation)
+    private void FreeSlotOf(int operation)
     {
-        var slot = _slot[operation];
-        _open[slot >> 6] &= ~(1UL << slot);
-        _done[slot >> 6] &= ~(1UL << slot);
+        var slot = _slotOf[operation];
+        RemoveSlot(_openSlots, slot);
+        RemoveSlot(_linearizedSlots, slot);
     }
 
-    /// <summary>Back to an earlier moment; what was done then is restored by the caller.</summary>
-    private void GoBack(int moment)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private bool IsLinearized(int operation)
     {
-        while (_now > moment)
-        {
-            if (_now < _line.MomentCount)
-            {
-                for (var operation = _invokedBefore[_now] - 1; operation >= _invokedBefore[_now - 1]; operation--)
-                {
-                    var slot = _slot[operation];
-                    _open[slot >> 6] &= ~(1UL << slot);
-                    _holder[slot] = _line.PreviousSlotHolder[operation];
-                }
-            }
-
-            var returning = _returning[--_now];
-            _open[_slot[returning] >> 6] |= 1UL << _slot[returning];
-            _holder[_slot[returning]] = returning;
-        }
+        var slot = _slotOf[operation];
+        return (_linearizedSlots[WordOf(slot)] & BitOf(slot)) != 0;
     }
+
+    /// <summary>The slots of one word whose operations are open and not yet linearized.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private ulong PendingSlotsIn(int word) => _openSlots[word] & ~_linearizedSlots[word];
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void AddSlot(ulong[] slots, int slot) => slots[WordOf(slot)] |= BitOf(slot);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void RemoveSlot(ulong[] slots, int slot) => slots[WordOf(slot)] &= ~BitOf(slot);
+
+    private static int WordOf(int slot) => slot >> Log2SlotsPerWord;
+
+    // C# takes the shift count modulo 64.
+    private static ulong BitOf(int slot) => 1UL << slot;
+
+    private static int LowestSlotIn(int word, ulong bits) =>
+        (word * SlotsPerWord) + BitOperations.TrailingZeroCount(bits);
+
+    private static ulong ClearLowestBit(ulong bits) => bits & (bits - 1);
 }

@@ -1,36 +1,41 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// Lets the search look ahead and drop a state that must fail later. It knows when the operations
-/// come that need a certain state, and those that could change it. For example, a put may overwrite
-/// text that a later get must see, or two appends may be in the wrong order.
+/// Lets the search look ahead and drop a state that must fail later. For example, a put may
+/// overwrite text that a later get must see, or two appends may be in the wrong order. An
+/// <em>observation</em> is an operation that is possible in one state only, such as that get. This
+/// class knows when observations return, and which operations could replace the state before then.
 /// </summary>
 internal sealed class Lookahead
 {
     private readonly StateSpace _space;
     private readonly int[] _classOf;
-    private readonly OperationSet _blindWrites, _overwrites;
+    private readonly OperationSet _blindWrites;
+    private readonly OperationSet _overwrites;
     private readonly int[] _nextObservation;
 
     public Lookahead(Timeline timeline, StateSpace space)
     {
-        (_space, _classOf) = (space, timeline.ClassOf);
-        (_blindWrites, _overwrites) = (new(timeline, space.IsBlindWrite), new(timeline, space.MayOverwrite));
+        _space = space;
+        _classOf = timeline.ClassOf;
+        _blindWrites = new(timeline, space.IsBlindWrite);
+        _overwrites = new(timeline, space.MayOverwrite);
+
         _nextObservation = new int[timeline.MomentCount + 1];
         _nextObservation[timeline.MomentCount] = timeline.MomentCount;
         for (var moment = timeline.MomentCount - 1; moment >= 0; moment--)
         {
-            var isNeed = space.IsObservation(timeline.ClassOf[timeline.ReturningAt[moment]]);
-            _nextObservation[moment] = isNeed ? moment : _nextObservation[moment + 1];
+            var isObservation = space.IsObservation(_classOf[timeline.ReturningAt[moment]]);
+            _nextObservation[moment] = isObservation ? moment : _nextObservation[moment + 1];
         }
     }
 
-    /// <summary>The hopeless state.</summary>
+    /// <summary>The one state for all values that no operation sees.</summary>
     public int UnobservedState => _space.UnobservedState;
 
     /// <summary>
-    /// The first moment, from the given one on, at which an operation returns that needs a certain
-    /// state; the number of moments if there is none.
+    /// The first moment, from the given one on, at which an observation returns; the number of
+    /// moments if there is none.
     /// </summary>
     public int FindNextObservation(int moment) => _nextObservation[moment];
 
@@ -53,7 +58,10 @@ internal sealed class Lookahead
         {
             _countBefore = new int[timeline.Count + 1];
             for (var operation = 0; operation < timeline.Count; operation++)
-                _countBefore[operation + 1] = _countBefore[operation] + (includesClass(timeline.ClassOf[operation]) ? 1 : 0);
+            {
+                var isMember = includesClass(timeline.ClassOf[operation]);
+                _countBefore[operation + 1] = _countBefore[operation] + (isMember ? 1 : 0);
+            }
         }
 
         /// <summary>Whether the operation is one of them.</summary>

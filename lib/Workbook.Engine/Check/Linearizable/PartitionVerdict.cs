@@ -24,7 +24,8 @@ internal sealed record PartitionVerdict(SearchEnd End)
     /// <summary>The exception of a reader's model, as a sentence.</summary>
     public string? Failure { get; init; }
 
-    public static PartitionVerdict Of(IReadOnlyList<Operation> partition, Model model, SearchLimits limits, Func<bool>? shouldStop)
+    public static PartitionVerdict Of(
+        IReadOnlyList<Operation> partition, Model model, SearchLimits limits, Func<bool>? shouldStop)
     {
         if (model.CheckWithoutSearch(partition) is { } verdict) return verdict;
         try
@@ -36,8 +37,8 @@ internal sealed record PartitionVerdict(SearchEnd End)
             var order = end == SearchEnd.Found ? search.Order : search.LongestPrefix;
             return new(end)
             {
-                Order = [.. order.ToArray().Select(operation => timeline.Entries[operation].Operation)],
-                Stuck = end == SearchEnd.NoOrder ? timeline.Entries[timeline.ReturningAt[search.LatestMoment]].Operation : null,
+                Order = timeline.ToOperations(order),
+                Stuck = end == SearchEnd.NoOrder ? search.StuckOperation : null,
                 Steps = search.Steps,
                 Configurations = search.ConfigurationCount,
                 WasMemoryFull = search.WasMemoryFull,

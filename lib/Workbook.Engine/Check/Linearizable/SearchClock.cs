@@ -22,26 +22,28 @@ internal sealed class SearchClock(TimeSpan limit)
     /// <summary><see cref="IsOver"/> as a method, to pass as a delegate.</summary>
     public bool HasEnded() => IsOver;
 
-    /// <summary>Whether a part before this one has already decided.</summary>
+    /// <summary>Whether an earlier partition has already decided the verdict.</summary>
     public bool CanSkip(int partition) => partition > _lastNeededPartition;
 
-    /// <summary>Parts after this one need not be searched any more.</summary>
+    /// <summary>Notes that the partitions after this one need no search any more.</summary>
     public void SkipAfter(int partition)
     {
-        for (var last = _lastNeededPartition; partition < last;)
+        // This loop is an atomic minimum.
+        var expected = _lastNeededPartition;
+        while (partition < expected)
         {
-            var seen = Interlocked.CompareExchange(ref _lastNeededPartition, partition, last);
-            if (seen == last) return;
-            last = seen;
+            var actual = Interlocked.CompareExchange(ref _lastNeededPartition, partition, expected);
+            if (actual == expected) return;
+            expected = actual;
         }
     }
 
-    /// <summary>Does the parts one after the other, or several at a time where that pays.</summary>
-    /// <param name="partitions">The number of parts.</param>
+    /// <summary>Searches the partitions in turn, or in parallel if that pays.</summary>
+    /// <param name="partitions">The number of partitions.</param>
     /// <param name="operations">The total number of operations.</param>
     /// <param name="workers">The maximum number of cores.</param>
     /// <param name="search">
-    /// Searches one part. It gets the part's index and the number of cores in use.
+    /// Searches one partition. It gets the partition's index and the number of cores in use.
     /// </param>
     public void SearchPartitions(int partitions, long operations, int? workers, Action<int, int> search)
     {
@@ -52,11 +54,13 @@ internal sealed class SearchClock(TimeSpan limit)
             return;
         }
 
-        var next = -1;
+        var lastClaimedPartition = -1;
         Parallel.For(0, cores, new ParallelOptions { MaxDegreeOfParallelism = cores }, _ =>
         {
-            for (int partition; (partition = Interlocked.Increment(ref next)) < partitions;)
+            while (true)
             {
+                var partition = Interlocked.Increment(ref lastClaimedPartition);
+                if (partition >= partitions) return;
                 if (!CanSkip(partition)) search(partition, cores);
             }
         });

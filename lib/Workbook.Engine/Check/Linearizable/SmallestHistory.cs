@@ -15,6 +15,8 @@ internal sealed class SmallestHistory
     private readonly SearchLimits _limits;
     private readonly SearchClock _clock;
     private readonly List<Operation> _partition;
+
+    // The answered operations, in the order of their returns.
     private readonly List<Operation> _returns;
 
     /// <param name="partition">The operations of an object that has no order.</param>
@@ -22,62 +24,66 @@ internal sealed class SmallestHistory
     /// <param name="limits">The search's limits.</param>
     public SmallestHistory(IEnumerable<Operation> partition, Model model, SearchLimits limits)
     {
-        (_model, _limits, _clock) = (model, limits, new(limits.Time));
+        _model = model;
+        _limits = limits;
+        _clock = new(limits.Time);
         _partition = [.. partition];
-        _returns =
-            [.. _partition.Where(operation => operation.Outcome == Outcome.Ok).OrderBy(operation => operation.Returned)];
+        var answeredOperations = _partition.Where(operation => operation.Outcome == Outcome.Ok);
+        _returns = [.. answeredOperations.OrderBy(operation => operation.Returned)];
     }
 
     public IReadOnlyList<Operation> Find()
     {
-        var last = _returns[CountReturnsUntilStuck() - 1];
-        var known = _returns.TakeWhile(operation => operation != last)
-            .ToHashSet<object>(ReferenceEqualityComparer.Instance);
-        // Remove later operations first, because a write can't go while its readers remain.
-        var others = _partition.FindAll(operation => operation != last);
-        others.Reverse();
-        var isExplained = IsExplained(others);
-        Thinning.Thin(others, group =>
-        {
-            var left = group.ToHashSet<object>(ReferenceEqualityComparer.Instance);
-            var fewer = others.FindAll(operation => !left.Contains(operation));
-            var seen = fewer.ConvertAll(operation => known.Contains(operation) ? operation : ToPending(operation));
-            return SearchForOrder([.. seen, last]) == SearchEnd.NoOrder && SearchForOrder([.. seen, ToPending(last)]) == SearchEnd.Found
-                && (!isExplained || IsExplained(fewer));
-        }, _clock.HasEnded);
-        return [.. others.Append(last).OrderBy(operation => operation.Invoked)];
+        var stuck = _returns[CountReturnsUntilStuck() - 1];
+        var earlierReturns = ToIdentitySet(_returns.TakeWhile(operation => operation != stuck));
 
-        bool IsExplained(List<Operation> by) =>
-            SearchForOrder([last, .. by.Select(operation => ToPending(operation) with { Invoked = long.MinValue })])
-            == SearchEnd.Found;
+        // Remove later operations first, because a write can't go while its readers remain.
+        var others = _partition.FindAll(operation => operation != stuck);
+        others.Reverse();
+        var mustExplainResult = CanExplainResult(stuck, others);
+        Thinning.Thin(others, CanRemove, _clock.HasEnded);
+        return [.. others.Append(stuck).OrderBy(operation => operation.Invoked)];
+
+        bool CanRemove(IReadOnlyList<Operation> group)
+        {
+            var removals = ToIdentitySet(group);
+            var rest = others.FindAll(operation => !removals.Contains(operation));
+            var prefix = KeepOnlyReturns(rest, earlierReturns);
+            if (SearchForOrder([.. prefix, stuck]) != SearchEnd.NoOrder) return false;
+            if (SearchForOrder([.. prefix, stuck.ToPending()]) != SearchEnd.Found) return false;
+            return !mustExplainResult || CanExplainResult(stuck, rest);
+        }
     }
 
-    /// <summary>The number of returns up to the first that no order gets past.</summary>
+    /// <summary>Whether the others can explain the result, if they may come at any time.</summary>
+    private bool CanExplainResult(Operation stuck, List<Operation> others)
+    {
+        var untimedOthers = others.Select(operation => operation.ToPending() with { Invoked = long.MinValue });
+        return SearchForOrder([stuck, .. untimedOthers]) == SearchEnd.Found;
+    }
+
+    /// <summary>Bisects to count the returns up to the first that no order gets past.</summary>
     private int CountReturnsUntilStuck()
     {
-        var possible = 0;
-        var impossible = _returns.Count;
-        while (impossible - possible > 1)
+        var countWithOrder = 0;
+        var countWithoutOrder = _returns.Count;
+        while (countWithoutOrder - countWithOrder > 1)
         {
-            var middle = (possible + impossible) / 2;
-            var known = _returns.Take(middle).ToHashSet<object>(ReferenceEqualityComparer.Instance);
-            if (SearchForOrder(_partition.ConvertAll(operation => known.Contains(operation) ? operation : ToPending(operation)))
-                == SearchEnd.NoOrder)
-            {
-                impossible = middle;
-            }
-            else
-            {
-                possible = middle;
-            }
+            var middle = (countWithOrder + countWithoutOrder) / 2;
+            var prefix = KeepOnlyReturns(_partition, ToIdentitySet(_returns.Take(middle)));
+            if (SearchForOrder(prefix) == SearchEnd.NoOrder) countWithoutOrder = middle;
+            else countWithOrder = middle;
         }
 
-        return impossible;
+        return countWithoutOrder;
     }
 
-    /// <summary>The operation as it was before it returned.</summary>
-    private static Operation ToPending(Operation operation) =>
-        operation with { Returned = Operation.Never, Outcome = Outcome.Unknown, Result = null };
+    /// <summary>Makes all operations pending, except the given ones.</summary>
+    private static List<Operation> KeepOnlyReturns(List<Operation> operations, HashSet<Operation> returns) =>
+        operations.ConvertAll(operation => returns.Contains(operation) ? operation : operation.ToPending());
+
+    private static HashSet<Operation> ToIdentitySet(IEnumerable<Operation> operations) =>
+        new(operations, ReferenceEqualityComparer.Instance);
 
     private SearchEnd SearchForOrder(IReadOnlyList<Operation> operations) =>
         PartitionVerdict.Of(operations, _model, _limits, _clock.HasEnded).End;

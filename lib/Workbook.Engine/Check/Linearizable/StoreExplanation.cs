@@ -19,57 +19,76 @@ internal static class StoreExplanation
     {
         var core = verdict.Core.Where(operation => operation.Outcome == Outcome.Ok)
             .OrderBy(operation => operation.Returned).ToList();
-        var answers = string.Join("; ", core.Select(operation => $"{operation.Client} hears that {DescribeAnswer(operation)}"));
+        var answers = core.Select(operation => $"{operation.Client} hears that {DescribeAnswer(operation)}");
         var sentence = core.Count is > 0 and <= MaxOperations + 1
-            ? $"No order of the requests explains this: {answers}."
+            ? $"No order of the requests explains this: {string.Join("; ", answers)}."
             : verdict.Reason;
         var violation = new Violation(Property.Linearizability, sentence)
         {
             Explains = Answers(core.TakeLast(MaxOperations)),
         };
         if (core is not [.., { Function: "get" } read]) return violation;
-        return core.FindLast(operation => operation.Precedes(read)) switch
+        if (core.FindLast(operation => operation.Precedes(read)) is not { } previous) return violation;
+
+        if (previous.Function == "get" && previous.Result != read.Result)
         {
-            { Function: "get" } earlier when earlier.Result != read.Result => violation with
+            return violation with
             {
                 Headline = $"Two reads of {read.Key} contradict each other",
-                Message = $"{earlier.Client} had already read {FormatValue(earlier.Result)}, "
+                Message = $"{previous.Client} had already read {FormatValue(previous.Result)}, "
                     + $"and no later write explains why {read.Client} gets {FormatValue(read.Result)}.",
-            },
-            { } write when MissesWrite(read, write) => violation with
-            {
-                Headline = $"{read.Client} misses "
-                    + (write.Client == read.Client ? "its own write" : $"{write.Client}'s write"),
-                Message = $"The write of {FormatValue(write.Argument)} to {read.Key} was done before the read began, "
-                    + $"yet {read.Client} gets {FormatValue(read.Result)}.",
-            },
-            _ => violation,
+            };
+        }
+
+        if (!MissesWrite(read, previous)) return violation;
+
+        var missedWrite = previous.Client == read.Client ? "its own write" : $"{previous.Client}'s write";
+        return violation with
+        {
+            Headline = $"{read.Client} misses {missedWrite}",
+            Message = $"The write of {FormatValue(previous.Argument)} to {read.Key} was done before the read began, "
+                + $"yet {read.Client} gets {FormatValue(read.Result)}.",
         };
     }
 
     /// <summary>Explains the messages that bring these operations their answers.</summary>
-    public static Func<TraceRecord, string?> Answers(IEnumerable<Operation> operations) => record => operations
-        .Where(operation => record.Kind == TraceKind.Delivered && record.Time.Ticks == operation.Returned)
-        .Where(operation => operation.Client.StartsWith(record.Node.Name, StringComparison.Ordinal))
-        .Select(operation => $"{record.Peer} tells {record.Node} that {DescribeAnswer(operation)}.")
-        .FirstOrDefault();
-
-    private static bool MissesWrite(Operation read, Operation write) => write is { Argument: { } value, Result: not "false" }
-        && read.Result?.Contains(value, StringComparison.Ordinal) != true;
-
-    private static string DescribeAnswer(Operation operation) => operation switch
+    public static Func<TraceRecord, string?> Answers(IEnumerable<Operation> operations)
     {
-        { Function: "get" } => $"{FormatKey(operation)} holds {FormatValue(operation.Result)}",
-        { Result: "false" } => $"its conditional write of {FormatValue(operation.Argument)} to {FormatKey(operation)} is refused",
-        { Result: "true" } =>
-            $"it changed {FormatKey(operation)} from {FormatValue(operation.Expected)} to {FormatValue(operation.Argument)}",
-        { Function: "append" } => $"its append of {FormatValue(operation.Argument)} to {FormatKey(operation)} is done",
-        _ => $"its write of {FormatValue(operation.Argument)} to {FormatKey(operation)} is done",
-    };
+        return record =>
+        {
+            var operation = operations.FirstOrDefault(operation => IsAnswerTo(record, operation));
+            return operation is null ? null : $"{record.Peer} tells {record.Node} that {DescribeAnswer(operation)}.";
+        };
+    }
+
+    private static bool IsAnswerTo(TraceRecord record, Operation operation) =>
+        record.Kind == TraceKind.Delivered
+        && record.Time.Ticks == operation.Returned
+        && operation.Client.StartsWith(record.Node.Name, StringComparison.Ordinal);
+
+    private static bool MissesWrite(Operation read, Operation write)
+    {
+        if (write.Argument is null || write.Result == "false") return false;
+        return read.Result is null || !read.Result.Contains(write.Argument, StringComparison.Ordinal);
+    }
+
+    private static string DescribeAnswer(Operation operation)
+    {
+        var key = FormatKey(operation);
+        var argument = FormatValue(operation.Argument);
+        return operation switch
+        {
+            { Function: "get" } => $"{key} holds {FormatValue(operation.Result)}",
+            { Result: "false" } => $"its conditional write of {argument} to {key} is refused",
+            { Result: "true" } => $"it changed {key} from {FormatValue(operation.Expected)} to {argument}",
+            { Function: "append" } => $"its append of {argument} to {key} is done",
+            _ => $"its write of {argument} to {key} is done",
+        };
+    }
 
     /// <summary>A key may be a number, and a bare number would read as a value.</summary>
     private static string? FormatKey(Operation operation) =>
-        operation.Key is [>= '0' and <= '9', ..] ? $"key {operation.Key}" : operation.Key;
+        operation.Key is [var first, ..] && char.IsAsciiDigit(first) ? $"key {operation.Key}" : operation.Key;
 
     private static string FormatValue(string? value) =>
         string.IsNullOrEmpty(value) ? "nothing" : $"“{Words.Tail(value.TrimEnd(','), 30)}”";

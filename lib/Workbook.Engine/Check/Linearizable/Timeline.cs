@@ -13,8 +13,8 @@ internal readonly record struct Entry(Operation Operation, bool IsRequired, long
 /// <summary>
 /// The operations of one object, prepared for a search. They are numbered by invocation, and their
 /// returns cut time into moments. An open operation has a slot, which is reused after it returns.
-/// So the set of done operations needs only one bit per open operation, however long the history
-/// is.
+/// So the set of linearized operations needs only one bit per open operation, however long the
+/// history is.
 /// </summary>
 /// <remarks>
 /// Moment m is the time just before the m-th return. An operation with an unknown outcome has no
@@ -23,7 +23,7 @@ internal readonly record struct Entry(Operation Operation, bool IsRequired, long
 /// </remarks>
 internal sealed class Timeline
 {
-    /// <summary>The moment at which an optional operation has to be done.</summary>
+    /// <summary>The return moment of an optional operation, which never returns.</summary>
     public const int NoMoment = int.MaxValue;
 
     private const int None = -1;
@@ -36,14 +36,10 @@ internal sealed class Timeline
         ReturnMomentOf = new int[Count];
         Array.Fill(ReturnMomentOf, NoMoment);
         for (var moment = 0; moment < MomentCount; moment++) ReturnMomentOf[ReturningAt[moment]] = moment;
-        InvokedBefore = new int[MomentCount];
-        for (int moment = 0, invoked = 0; moment < MomentCount; InvokedBefore[moment++] = invoked)
-        {
-            while (invoked < Count && Entries[invoked].Invoked <= Entries[ReturningAt[moment]].Operation.Returned)
-                invoked++;
-        }
+        InvokedBefore = CountInvocationsPerMoment();
 
-        (SlotOf, PreviousSlotHolder) = (new int[Count], new int[Count]);
+        SlotOf = new int[Count];
+        PreviousSlotHolder = new int[Count];
         RequiredSlotCount = AssignSlots();
         PreviousOptionalInClass = LinkOptionalOperations();
     }
@@ -53,7 +49,7 @@ internal sealed class Timeline
 
     public int Count => Entries.Length;
 
-    /// <summary>The meaning of each operation.</summary>
+    /// <summary>The id of each operation's <see cref="OperationClass"/>.</summary>
     public int[] ClassOf { get; }
 
     /// <summary>Whether each operation leaves every state as it is.</summary>
@@ -86,33 +82,42 @@ internal sealed class Timeline
     public int SlotCount { get; private set; }
 
     /// <summary>
-    /// The optional operation of the same meaning that was invoked last before each optional
-    /// operation.
+    /// For each optional operation: the last optional one of its class that was invoked before it.
     /// </summary>
     public int[] PreviousOptionalInClass { get; }
 
-    private static (Entry[] Entries, int[] Meanings) SortByInvocation(Entry[] entries, StateSpace space)
+    /// <summary>The operations with these numbers.</summary>
+    public IReadOnlyList<Operation> ToOperations(ReadOnlySpan<int> numbers) =>
+        [.. numbers.ToArray().Select(number => Entries[number].Operation)];
+
+    private static (Entry[] Entries, int[] Classes) SortByInvocation(Entry[] entries, StateSpace space)
     {
-        var end = long.MinValue;
+        var lastReturn = long.MinValue;
         foreach (var entry in entries)
         {
-            if (entry.IsRequired) end = Math.Max(end, entry.Operation.Returned);
+            if (entry.IsRequired) lastReturn = Math.Max(lastReturn, entry.Operation.Returned);
         }
 
-        // An optional operation can't matter if it changes nothing, or was invoked after the last
-        // return.
-        var kept = new Entry[entries.Length];
-        var meanings = new int[entries.Length];
-        var count = 0;
+        var keptEntries = new List<Entry>(entries.Length);
+        var classes = new List<int>(entries.Length);
         foreach (var entry in entries)
         {
-            var meaning = space.InternClass(entry.Operation);
-            if (entry.IsRequired || (entry.Invoked <= end && !space.IsReadOnly(meaning) && space.MayEnableOthers(meaning)))
-                (kept[count], meanings[count++]) = (entry, meaning);
+            var classId = space.InternClass(entry.Operation);
+            if (!entry.IsRequired && !CanMatter(entry, classId)) continue;
+            keptEntries.Add(entry);
+            classes.Add(classId);
         }
 
-        var order = SortIndexes(count, (left, right) => IntervalOf(kept[left]).CompareTo(IntervalOf(kept[right])));
-        return (Array.ConvertAll(order, index => kept[index]), Array.ConvertAll(order, index => meanings[index]));
+        var order = SortIndexes(keptEntries.Count, CompareIntervals);
+        var sortedEntries = Array.ConvertAll(order, index => keptEntries[index]);
+        var sortedClasses = Array.ConvertAll(order, index => classes[index]);
+        return (sortedEntries, sortedClasses);
+
+        bool CanMatter(Entry optionalEntry, int classId) =>
+            optionalEntry.Invoked <= lastReturn && !space.IsReadOnly(classId) && space.MayEnableOthers(classId);
+
+        int CompareIntervals(int left, int right) =>
+            IntervalOf(keptEntries[left]).CompareTo(IntervalOf(keptEntries[right]));
     }
 
     private static (long, long) IntervalOf(Entry entry) => (entry.Invoked, entry.Operation.Returned);
@@ -125,10 +130,27 @@ internal sealed class Timeline
             if (Entries[index].IsRequired) requiredOperations.Add(index);
         }
 
-        return Array.ConvertAll(
-            SortIndexes(requiredOperations.Count, (left, right) =>
-                Entries[requiredOperations[left]].Operation.Returned.CompareTo(Entries[requiredOperations[right]].Operation.Returned)),
-            place => requiredOperations[place]);
+        var order = SortIndexes(requiredOperations.Count, CompareReturns);
+        return Array.ConvertAll(order, index => requiredOperations[index]);
+
+        int CompareReturns(int left, int right) =>
+            ReturnTimeOf(requiredOperations[left]).CompareTo(ReturnTimeOf(requiredOperations[right]));
+    }
+
+    private long ReturnTimeOf(int operation) => Entries[operation].Operation.Returned;
+
+    private int[] CountInvocationsPerMoment()
+    {
+        var counts = new int[MomentCount];
+        var invokedCount = 0;
+        for (var moment = 0; moment < MomentCount; moment++)
+        {
+            var time = ReturnTimeOf(ReturningAt[moment]);
+            while (invokedCount < Count && Entries[invokedCount].Invoked <= time) invokedCount++;
+            counts[moment] = invokedCount;
+        }
+
+        return counts;
     }
 
     /// <summary>
@@ -141,28 +163,34 @@ internal sealed class Timeline
         for (var number = 0; number < count; number++)
         {
             numbers[number] = number;
-            isInOrder &= number == 0 || compare(number - 1, number) <= 0;
+            if (number > 0 && compare(number - 1, number) > 0) isInOrder = false;
         }
 
-        if (!isInOrder)
-            Array.Sort(
-                numbers, (left, right) => compare(left, right) is var order and not 0 ? order : left.CompareTo(right));
+        if (!isInOrder) Array.Sort(numbers, CompareStably);
         return numbers;
+
+        int CompareStably(int left, int right)
+        {
+            var order = compare(left, right);
+            return order != 0 ? order : left.CompareTo(right);
+        }
     }
 
+    /// <summary>Gives each operation a slot, and returns the number of required slots.</summary>
     private int AssignSlots()
     {
         var freeSlots = new Stack<int>();
         var holderOfSlot = new List<int>();
         var optionalOperations = new List<int>();
-        for (int moment = 0, invoked = 0; moment < MomentCount; moment++)
+        for (var moment = 0; moment < MomentCount; moment++)
         {
-            for (; invoked < InvokedBefore[moment]; invoked++)
+            var firstNewOperation = moment == 0 ? 0 : InvokedBefore[moment - 1];
+            for (var operation = firstNewOperation; operation < InvokedBefore[moment]; operation++)
             {
-                PreviousSlotHolder[invoked] = None;
-                if (ReturnMomentOf[invoked] == NoMoment)
+                PreviousSlotHolder[operation] = None;
+                if (ReturnMomentOf[operation] == NoMoment)
                 {
-                    optionalOperations.Add(invoked);
+                    optionalOperations.Add(operation);
                     continue;
                 }
 
@@ -172,29 +200,31 @@ internal sealed class Timeline
                     holderOfSlot.Add(None);
                 }
 
-                (SlotOf[invoked], PreviousSlotHolder[invoked], holderOfSlot[slot]) = (slot, holderOfSlot[slot], invoked);
+                SlotOf[operation] = slot;
+                PreviousSlotHolder[operation] = holderOfSlot[slot];
+                holderOfSlot[slot] = operation;
             }
 
             freeSlots.Push(SlotOf[ReturningAt[moment]]);
         }
 
-        for (var place = 0; place < optionalOperations.Count; place++) SlotOf[optionalOperations[place]] = holderOfSlot.Count + place;
+        foreach (var (index, operation) in optionalOperations.Index()) SlotOf[operation] = holderOfSlot.Count + index;
         SlotCount = holderOfSlot.Count + optionalOperations.Count;
         return holderOfSlot.Count;
     }
 
     private int[] LinkOptionalOperations()
     {
-        var before = new int[Count];
+        var previousOf = new int[Count];
         var lastInClass = new Dictionary<int, int>();
         for (var index = 0; index < Count; index++)
         {
-            before[index] = None;
+            previousOf[index] = None;
             if (ReturnMomentOf[index] != NoMoment) continue;
-            before[index] = lastInClass.GetValueOrDefault(ClassOf[index], None);
+            previousOf[index] = lastInClass.GetValueOrDefault(ClassOf[index], None);
             lastInClass[ClassOf[index]] = index;
         }
 
-        return before;
+        return previousOf;
     }
 }

@@ -5,50 +5,67 @@ namespace Workbook.Check;
 /// <summary>
 /// Caches the steps of a model, because a search takes the same few steps millions of times. A
 /// table holds the first states. Steps beyond it share a small direct-mapped cache, because a table
-/// of thousands of states by thousands of meanings would take longer to clear than the search
-/// takes.
+/// of thousands of states by thousands of classes would take longer to clear than the search takes.
 /// </summary>
 internal sealed class TransitionCache(StateSpace space)
 {
-    private const int MaxEntries = 1 << 14;
-    private const int PlaceBits = 12;
-    private const int NotAsked = 0, Impossible = 1, FirstState = 2;
-    private const ulong Multiplier = 0x9E37_79B9_7F4A_7C15;
-
-    private readonly int _meanings = Math.Max(1, space.ClassCount);
-    private int[] _table = [];
-    private (long Step, int Next)[] _cache = [];
+    private const int MaxTableLength = 1 << 14;
+    private const int SpareStates = 4;
+    private const int SpareEntries = 64;
+    private const int OverflowIndexBits = 12;
+    private const ulong HashMultiplier = 0x9E37_79B9_7F4A_7C15;
+    private const int EmptyEntry = 0;
 
     /// <summary>
-    /// The state after an operation of that meaning; <see cref="StateSpace.Impossible"/> when it is
+    /// The table adds this to each state, so that even <see cref="StateSpace.Impossible"/> differs
+    /// from an empty entry.
+    /// </summary>
+    private const int StateOffset = 2;
+
+    private readonly int _classCount = Math.Max(1, space.ClassCount);
+    private int[] _table = [];
+    private (long Key, int NextState)[] _overflowCache = [];
+
+    /// <summary>
+    /// The state after an operation of that class; <see cref="StateSpace.Impossible"/> when it is
     /// not possible.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public int Step(int state, int meaning)
+    public int Step(int state, int classId)
     {
-        var step = ((long)state * _meanings) + meaning;
+        var key = ((long)state * _classCount) + classId;
         var table = _table;
-        var entry = (ulong)step < (ulong)table.Length ? table[step] : NotAsked;
-        return entry != NotAsked ? entry - FirstState : Ask(state, meaning, step);
+        var entry = (ulong)key < (ulong)table.Length ? table[key] : EmptyEntry;
+        return entry != EmptyEntry ? entry - StateOffset : HandleTableMiss(state, classId, key);
     }
 
-    private int Ask(int state, int meaning, long step)
+    private int HandleTableMiss(int state, int classId, long key)
     {
-        if (step >= MaxEntries) return AskBeyond(state, meaning, step);
-        var next = space.Step(state, meaning);
-        if (step >= _table.Length)
-            Array.Resize(
-                ref _table, (int)Math.Min(MaxEntries, Math.Max(2 * _table.Length, ((state + 4L) * _meanings) + 64)));
-        _table[step] = next == StateSpace.Impossible ? Impossible : next + FirstState;
-        return next;
+        if (key >= MaxTableLength) return StepWithOverflowCache(state, classId, key);
+
+        var nextState = space.Step(state, classId);
+        if (key >= _table.Length) GrowTable(state);
+        _table[key] = nextState + StateOffset;
+        return nextState;
     }
 
-    private int AskBeyond(int state, int meaning, long step)
+    private void GrowTable(long state)
     {
-        if (_cache.Length == 0) _cache = new (long, int)[1 << PlaceBits];
-        // No step beyond the table has the number 0, which marks a place that was never taken.
-        ref var place = ref _cache[(int)(((ulong)step * Multiplier) >> (64 - PlaceBits))];
-        if (place.Step != step) place = (step, space.Step(state, meaning));
-        return place.Next;
+        var minLength = ((state + SpareStates) * _classCount) + SpareEntries;
+        var newLength = Math.Max(2 * _table.Length, minLength);
+        Array.Resize(ref _table, (int)Math.Min(MaxTableLength, newLength));
+    }
+
+    private int StepWithOverflowCache(int state, int classId, long key)
+    {
+        if (_overflowCache.Length == 0) _overflowCache = new (long, int)[1 << OverflowIndexBits];
+
+        var hash = (ulong)key * HashMultiplier;
+        var index = (int)(hash >> (64 - OverflowIndexBits));
+
+        // An unused entry has the key 0, which no step beyond the table has.
+        ref var entry = ref _overflowCache[index];
+        if (entry.Key != key) entry = (key, space.Step(state, classId));
+        return entry.NextState;
     }
 }

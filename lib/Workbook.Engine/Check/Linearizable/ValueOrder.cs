@@ -10,20 +10,26 @@ internal sealed class ValueOrder
 {
     /// <summary>A cycle among more operations would be too long to read.</summary>
     public const int MaxOperations = 48;
-    private const int Initially = -1, Unknown = -2;
+
+    private const int InitialWriter = -1;
+    private const int UnknownWriter = -2;
 
     private readonly List<Operation> _operations;
     private readonly Access[] _accesses;
-    private readonly int[] _writer;
-    private readonly List<(int From, int To, Constraint Constraint)> _edges = [];
-    private readonly int[,] _edge;
 
-    private ValueOrder(List<Operation> operations, Access[] accesses, int[] writer)
+    // For each read: the index of the write that it saw, or one of the two constants above.
+    private readonly int[] _writerOf;
+
+    // The adjacency matrix: the constraint from one operation to another, if there is one.
+    private readonly Constraint?[,] _constraints;
+    private int _constraintCount;
+
+    private ValueOrder(List<Operation> operations, Access[] accesses, int[] writerOf)
     {
         _operations = operations;
         _accesses = accesses;
-        _writer = writer;
-        _edge = new int[operations.Count, operations.Count];
+        _writerOf = writerOf;
+        _constraints = new Constraint?[operations.Count, operations.Count];
     }
 
     /// <summary>
@@ -35,32 +41,39 @@ internal sealed class ValueOrder
     public static IReadOnlyList<Constraint> FindCycle(
         IReadOnlyList<Operation> core, IReadOnlyList<Operation> partition, Model model)
     {
-        if (core.Count > MaxOperations || partition.Any(operation => FunctionNames.Name(operation) == FunctionNames.Append))
-            return [];
-        var operations = core.Where(
-            operation => model.AccessOf(operation) is { } access && (operation.Outcome == Outcome.Ok || !access.Writes))
-            .ToList();
-        foreach (var read in core.Select(model.AccessOf).OfType<Access>().Where(access => access.Reads))
+        if (core.Count > MaxOperations) return [];
+        if (partition.Any(operation => FunctionNames.Name(operation) == FunctionNames.Append)) return [];
+
+        var operations = core.Where(HasKnownEffect).ToList();
+        foreach (var operation in core)
         {
-            if (FindOnlyWriter(read.ValueRead, partition, model) is { } writer
-                && !operations.Any(known => ReferenceEquals(known, writer)))
-            {
-                operations.Add(writer);
-            }
+            if (model.AccessOf(operation) is not { Reads: true } read) continue;
+            var writer = FindOnlyWriter(read.ValueRead, partition, model);
+            if (writer is not null && IndexOf(writer) < 0) operations.Add(writer);
         }
 
         if (operations.Count > MaxOperations) return [];
+
         Access[] accesses = [.. operations.Select(operation => model.AccessOf(operation)!.Value)];
-        var writers = accesses.Select(access => !access.Reads ? Unknown
-            : FindOnlyWriter(access.ValueRead, partition, model) is { } writer
-                ? operations.FindIndex(operation => ReferenceEquals(operation, writer))
-            : access.ValueRead == model.InitialValue && !FindWriters(access.ValueRead, partition, model).Any() ? Initially : Unknown);
-        return new ValueOrder(operations, accesses, [.. writers]).Find();
+        return new ValueOrder(operations, accesses, Array.ConvertAll(accesses, FindWriterIndex)).DeriveUntilCycle();
+
+        bool HasKnownEffect(Operation operation) =>
+            model.AccessOf(operation) is { } access && (operation.Outcome == Outcome.Ok || !access.Writes);
+
+        int IndexOf(Operation writer) => operations.FindIndex(operation => ReferenceEquals(operation, writer));
+
+        int FindWriterIndex(Access access)
+        {
+            if (!access.Reads) return UnknownWriter;
+            if (FindOnlyWriter(access.ValueRead, partition, model) is { } writer) return IndexOf(writer);
+            if (access.ValueRead != model.InitialValue) return UnknownWriter;
+            return FindWriters(access.ValueRead, partition, model).Any() ? UnknownWriter : InitialWriter;
+        }
     }
 
     /// <summary>The operations that write a value.</summary>
     public static IEnumerable<Operation> FindWriters(string? value, IReadOnlyList<Operation> partition, Model model) =>
-        partition.Where(operation => model.AccessOf(operation) is { Writes: true } access && access.ValueWritten == value);
+        partition.Where(write => model.AccessOf(write) is { Writes: true } access && access.ValueWritten == value);
 
     private static Operation? FindOnlyWriter(string? value, IReadOnlyList<Operation> partition, Model model)
     {
@@ -69,45 +82,45 @@ internal sealed class ValueOrder
         return writers.Count == 1 ? writers[0] : null;
     }
 
-    private IReadOnlyList<Constraint> Find()
+    private IReadOnlyList<Constraint> DeriveUntilCycle()
     {
         for (var from = 0; from < _operations.Count; from++)
         {
             for (var to = 0; to < _operations.Count; to++)
             {
-                if (_operations[from].Precedes(_operations[to]) && Add(from, to, null, []) is { } cycle)
-                    return cycle;
+                if (!_operations[from].Precedes(_operations[to])) continue;
+                var cycle = AddConstraint(from, to, rule: null, premise: []);
+                if (cycle is not null) return cycle;
             }
         }
 
         for (var read = 0; read < _operations.Count; read++)
         {
-            if (_writer[read] >= 0
-                && _writer[read] != read
-                && Add(_writer[read], read, ValueRule.Seen, []) is { } cycle)
-            {
-                return cycle;
-            }
+            if (_writerOf[read] < 0 || _writerOf[read] == read) continue;
+            var cycle = AddConstraint(_writerOf[read], read, ValueRule.Seen, premise: []);
+            if (cycle is not null) return cycle;
         }
 
-        for (var known = -1; known != _edges.Count;)
+        // The second rule is used only when the first one finds nothing new.
+        while (true)
         {
-            known = _edges.Count;
-            if (Derive(OrderAfterRead) is { } cycle) return cycle;
-            if (known == _edges.Count && Derive(OrderBeforeWrite) is { } other) return other;
+            var oldCount = _constraintCount;
+            var cycle = ApplyRule(OrderAfterRead);
+            if (_constraintCount == oldCount) cycle = ApplyRule(OrderBeforeWrite);
+            if (cycle is not null) return cycle;
+            if (_constraintCount == oldCount) return [];
         }
-
-        return [];
     }
 
-    private IReadOnlyList<Constraint>? Derive(Func<int, int, IReadOnlyList<Constraint>?> rule)
+    /// <summary>Applies a rule to each read and each other write, until a cycle closes.</summary>
+    private List<Constraint>? ApplyRule(Func<int, int, List<Constraint>?> rule)
     {
         for (var read = 0; read < _operations.Count; read++)
         {
-            if (_writer[read] == Unknown || _writer[read] == read) continue;
+            if (_writerOf[read] == UnknownWriter || _writerOf[read] == read) continue;
             for (var write = 0; write < _operations.Count; write++)
             {
-                if (!_accesses[write].Writes || write == read || write == _writer[read]) continue;
+                if (!_accesses[write].Writes || write == read || write == _writerOf[read]) continue;
                 if (rule(read, write) is { } cycle) return cycle;
             }
         }
@@ -116,60 +129,68 @@ internal sealed class ValueOrder
     }
 
     /// <summary>A write that follows a value's write also follows the value's read.</summary>
-    private IReadOnlyList<Constraint>? OrderAfterRead(int read, int write)
+    private List<Constraint>? OrderAfterRead(int read, int write)
     {
-        if (_writer[read] == Initially) return Add(read, write, ValueRule.Missed, []);
-        return Path(_writer[read], write) is { } path ? Add(read, write, ValueRule.Overwritten, path) : null;
+        if (_writerOf[read] == InitialWriter) return AddConstraint(read, write, ValueRule.Missed, premise: []);
+        if (FindPath(_writerOf[read], write) is not { } path) return null;
+        return AddConstraint(read, write, ValueRule.Overwritten, path);
     }
 
     /// <summary>A write that precedes a value's read also precedes the value's write.</summary>
-    private IReadOnlyList<Constraint>? OrderBeforeWrite(int read, int write) =>
-        _writer[read] >= 0 && Path(write, read) is { } path
-            ? Add(write, _writer[read], ValueRule.ReadLater, path)
-            : null;
+    private List<Constraint>? OrderBeforeWrite(int read, int write)
+    {
+        if (_writerOf[read] == InitialWriter) return null;
+        if (FindPath(write, read) is not { } path) return null;
+        return AddConstraint(write, _writerOf[read], ValueRule.ReadLater, path);
+    }
 
     /// <summary>
     /// Adds a constraint, which is one of time if it has no rule. Returns the cycle that it closes,
     /// if any.
     /// </summary>
-    private List<Constraint>? Add(int from, int to, ValueRule? rule, List<int> premise)
+    private List<Constraint>? AddConstraint(int from, int to, ValueRule? rule, List<Constraint> premise)
     {
-        if (_edge[from, to] != 0) return null;
+        if (_constraints[from, to] is not null) return null;
+
         var kind = rule is null ? ConstraintKind.Time : ConstraintKind.Value;
-        _edges.Add((from, to, new(_operations[from], _operations[to], kind)
+        var constraint = new Constraint(_operations[from], _operations[to], kind)
         {
             Rule = rule.GetValueOrDefault(),
-            Premise = Constraints(premise),
-        }));
-        _edge[from, to] = _edges.Count;
-        return Path(to, from) is { } back ? Constraints([.. back, _edges.Count - 1]) : null;
+            Premise = premise,
+        };
+        _constraints[from, to] = constraint;
+        _constraintCount++;
+
+        return FindPath(to, from) is { } pathBack ? [.. pathBack, constraint] : null;
     }
 
-    private List<Constraint> Constraints(List<int> edges) => edges.ConvertAll(edge => _edges[edge].Constraint);
-
-    /// <summary>The shortest way from one operation to another.</summary>
-    private List<int>? Path(int from, int to)
+    /// <summary>The shortest path from one operation to another, by breadth-first search.</summary>
+    private List<Constraint>? FindPath(int from, int to)
     {
-        var came = new int[_operations.Count];
-        Array.Fill(came, -1);
-        var waiting = new Queue<int>([from]);
-        while (waiting.TryDequeue(out var at))
+        var predecessorOf = new int[_operations.Count];
+        Array.Fill(predecessorOf, -1);
+        predecessorOf[from] = from;
+
+        var queue = new Queue<int>([from]);
+        while (queue.TryDequeue(out var current))
         {
             for (var next = 0; next < _operations.Count; next++)
             {
-                if (_edge[at, next] == 0 || came[next] >= 0 || next == from) continue;
-                came[next] = _edge[at, next] - 1;
-                if (next == to)
-                {
-                    var path = new List<int>();
-                    for (var back = to; back != from; back = _edges[came[back]].From) path.Insert(0, came[back]);
-                    return path;
-                }
-
-                waiting.Enqueue(next);
+                if (_constraints[current, next] is null || predecessorOf[next] >= 0) continue;
+                predecessorOf[next] = current;
+                if (next == to) return TracePath(from, to, predecessorOf);
+                queue.Enqueue(next);
             }
         }
 
         return null;
+    }
+
+    private List<Constraint> TracePath(int from, int to, int[] predecessorOf)
+    {
+        var path = new List<Constraint>();
+        for (var current = to; current != from; current = predecessorOf[current])
+            path.Insert(0, _constraints[predecessorOf[current], current]!);
+        return path;
     }
 }

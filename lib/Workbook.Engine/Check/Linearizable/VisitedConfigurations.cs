@@ -1,107 +1,136 @@
+using System.Runtime.CompilerServices;
+
 namespace Workbook.Check;
 
 /// <summary>
-/// The situations that a search has reached: the moment, the state, and the open operations that
-/// are done. They are kept in one flat table with open addressing, so that a lookup touches one or
-/// two cache lines and allocates nothing.
+/// The configurations that a search has reached (Lowe 2017): the moment, the state, and the open
+/// operations that are linearized. They are kept in one flat hash table with linear probing, so
+/// that a lookup touches one or two cache lines and allocates nothing.
 /// </summary>
 internal sealed class VisitedConfigurations
 {
     private const ulong HashMultiplier = 0x9E37_79B9_7F4A_7C15;
+    private const int HashBits = 64;
+    private const int InitialIndexBits = 6;
     private const int MaxProbesWhenFull = 16;
+    private const ulong EmptyKey = 0;
 
-    private readonly int _words;
-    private readonly int _stride;
-    private readonly long _mostWords;
+    private readonly int _bitSetWords;
+    private readonly int _bucketWords;
+    private readonly long _maxTableWords;
+
+    // Each bucket holds a key and then a bit set. The key's high half is the moment plus one, so no
+    // key is empty. Its low half is the state.
     private ulong[] _table;
-    private int _shift;
-    private long _count;
 
-    /// <param name="words">Words of bits that say what is done.</param>
-    /// <param name="bytes">The memory limit.</param>
-    public VisitedConfigurations(int words, long bytes)
+    // The table has 2 to the power of this many buckets.
+    private int _indexBits = InitialIndexBits;
+    private long _usedBuckets;
+
+    /// <param name="bitSetWords">The length of the bit set of linearized operations.</param>
+    /// <param name="maxBytes">The memory limit.</param>
+    public VisitedConfigurations(int bitSetWords, long maxBytes)
     {
-        (_words, _stride, _mostWords) = (words, words + 1, Math.Min(bytes / sizeof(ulong), Array.MaxLength));
-        _shift = 64 - 6;
-        _table = new ulong[_stride << 6];
+        _bitSetWords = bitSetWords;
+        _bucketWords = bitSetWords + 1;
+        _maxTableWords = Math.Min(maxBytes / sizeof(ulong), Array.MaxLength);
+        _table = new ulong[_bucketWords << InitialIndexBits];
     }
 
     /// <summary>
-    /// The number of situations added. A forgotten one that comes back counts again.
+    /// The number of configurations added. A forgotten one that comes back counts again.
     /// </summary>
     public long Count { get; private set; }
 
     /// <summary>
-    /// Whether the memory is used up, so that new situations replace old ones. A forgotten
-    /// situation may be searched again. That costs time, but changes no verdict.
+    /// Whether the memory is used up, so that new configurations replace old ones. A forgotten
+    /// configuration may be searched again. That costs time, but changes no verdict.
     /// </summary>
     public bool IsFull { get; private set; }
 
-    /// <summary>Adds a situation; false if it is already there.</summary>
-    public bool Add(int moment, int state, ReadOnlySpan<ulong> done)
+    /// <summary>Adds a configuration; false if it is already there.</summary>
+    public bool Add(int moment, int state, ReadOnlySpan<ulong> linearizedSlots)
     {
-        // No situation has the key 0, which marks an empty place.
         var key = (((ulong)moment + 1) << 32) | (uint)state;
-        var hash = Hash(key, done);
         var table = _table;
-        var mask = (1L << (64 - _shift)) - 1;
-        var place = (long)(hash >> _shift);
-        for (var probe = 0; ; probe++, place = (place + 1) & mask)
+        var indexMask = (1L << _indexBits) - 1;
+        var firstBucket = HashToBucket(key, linearizedSlots);
+
+        var bucket = firstBucket;
+        for (var probes = 0; table[bucket * _bucketWords] != EmptyKey; probes++)
         {
-            var at = place * _stride;
-            if (table[at] == 0) break;
-            if (table[at] == key && done.SequenceEqual(table.AsSpan((int)at + 1, _words))) return false;
-            if (!IsFull || probe < MaxProbesWhenFull) continue;
-            place = (long)(hash >> _shift);
-            _count--;
-            break;
+            if (table[bucket * _bucketWords] == key && linearizedSlots.SequenceEqual(BitSetAt(bucket))) return false;
+            if (IsFull && probes >= MaxProbesWhenFull)
+            {
+                // Evict the configuration in the first bucket.
+                bucket = firstBucket;
+                _usedBuckets--;
+                break;
+            }
+
+            bucket = (bucket + 1) & indexMask;
         }
 
-        table[place * _stride] = key;
-        done.CopyTo(table.AsSpan((int)(place * _stride) + 1, _words));
+        table[bucket * _bucketWords] = key;
+        linearizedSlots.CopyTo(BitSetAt(bucket));
         Count++;
-        if (++_count * 2 > mask) Grow();
+        _usedBuckets++;
+
+        var isHalfUsed = _usedBuckets * 2 > indexMask;
+        if (isHalfUsed) Grow();
         return true;
     }
 
-    /// <summary>
-    /// The state of every situation of that moment which is not forgotten; some more than once.
-    /// </summary>
+    /// <summary>The state of each stored configuration of that moment, with repeats.</summary>
     public IEnumerable<int> StatesAt(int moment)
     {
-        for (var at = 0; at < _table.Length; at += _stride)
+        for (var offset = 0; offset < _table.Length; offset += _bucketWords)
         {
-            if (_table[at] >> 32 == (ulong)moment + 1) yield return (int)_table[at];
+            var key = _table[offset];
+            var storedMoment = (int)(key >> 32) - 1;
+            if (storedMoment == moment) yield return (int)key;
         }
     }
 
-    private ulong Hash(ulong key, ReadOnlySpan<ulong> done)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private Span<ulong> BitSetAt(long bucket) => _table.AsSpan((int)(bucket * _bucketWords) + 1, _bitSetWords);
+
+    /// <summary>Mixes all words by shifting and multiplying, and keeps the top bits.</summary>
+    private long HashToBucket(ulong key, ReadOnlySpan<ulong> linearizedSlots)
     {
         var hash = key * HashMultiplier;
-        foreach (var word in done) hash = ((hash ^ (hash >> 29)) + word) * HashMultiplier;
-        return (hash ^ (hash >> 32)) * HashMultiplier;
+        foreach (var word in linearizedSlots)
+        {
+            hash ^= hash >> 29;
+            hash = (hash + word) * HashMultiplier;
+        }
+
+        hash ^= hash >> 32;
+        hash *= HashMultiplier;
+        return (long)(hash >> (HashBits - _indexBits));
     }
 
     private void Grow()
     {
-        // While growing, the old table and the new one are both there.
-        if (IsFull || _table.LongLength * 3 > _mostWords)
+        // The old table and one of twice its size must fit into memory together.
+        if (IsFull || _table.LongLength * 3 > _maxTableWords)
         {
             IsFull = true;
             return;
         }
 
-        var old = _table;
-        _table = new ulong[old.LongLength * 2];
-        _shift--;
-        var mask = (1L << (64 - _shift)) - 1;
-        for (var from = 0; from < old.Length; from += _stride)
+        var oldTable = _table;
+        _table = new ulong[oldTable.LongLength * 2];
+        _indexBits++;
+
+        var indexMask = (1L << _indexBits) - 1;
+        for (var offset = 0; offset < oldTable.Length; offset += _bucketWords)
         {
-            if (old[from] == 0) continue;
-            var entry = old.AsSpan(from, _stride);
-            var place = (long)(Hash(entry[0], entry[1..]) >> _shift);
-            while (_table[place * _stride] != 0) place = (place + 1) & mask;
-            entry.CopyTo(_table.AsSpan((int)(place * _stride), _stride));
+            if (oldTable[offset] == EmptyKey) continue;
+            var entry = oldTable.AsSpan(offset, _bucketWords);
+            var bucket = HashToBucket(entry[0], entry[1..]);
+            while (_table[bucket * _bucketWords] != EmptyKey) bucket = (bucket + 1) & indexMask;
+            entry.CopyTo(_table.AsSpan((int)(bucket * _bucketWords), _bucketWords));
         }
     }
 }
