@@ -9,14 +9,15 @@ namespace Workbook.Check;
 /// </summary>
 /// <remarks>
 /// A <em>lane</em> is a list of operations that must keep their order. Each client has one for its
-/// answered calls, and each call without an answer has its own. A <em>situation</em> holds the
+/// answered calls, and each call without an answer has its own. A <em>configuration</em> holds the
 /// number of done operations per lane, and then the state per key. None is searched twice.
 /// </remarks>
 internal sealed class Interleavings
 {
-    /// <summary>The bytes that a remembered situation takes, apart from its numbers.</summary>
+    /// <summary>The bytes that a visited configuration takes, apart from its numbers.</summary>
     private const int OverheadBytes = 64;
 
+    // The clients' lanes come first, and then those of the unanswered calls.
     private readonly List<List<Call>> _lanes = [];
     private readonly List<StateSpace> _spaces = [];
     private readonly int _clientCount;
@@ -41,8 +42,10 @@ internal sealed class Interleavings
             var lane = new List<Call>();
             foreach (var operation in client)
             {
-                var space = _spaces[keyIndexOf[operation]];
-                var call = new Call(operation, keyIndexOf[operation], space.InternClass(operation), _lanes.Count, lane.Count);
+                var keyIndex = keyIndexOf[operation];
+                var space = _spaces[keyIndex];
+                var classId = space.InternClass(operation);
+                var call = new Call(operation, keyIndex, classId, ClientLane: _lanes.Count, EarlierCalls: lane.Count);
                 if (operation.Outcome == Outcome.Ok) lane.Add(call);
                 else if (!space.IsReadOnly(call.ClassId)) unansweredLanes.Add([call]);
             }
@@ -50,7 +53,8 @@ internal sealed class Interleavings
             _lanes.Add(lane);
         }
 
-        (_clientCount, _noun) = (_lanes.Count, model.Noun);
+        _clientCount = _lanes.Count;
+        _noun = model.Noun;
         _lanes.AddRange(unansweredLanes);
     }
 
@@ -60,7 +64,8 @@ internal sealed class Interleavings
         get
         {
             var order = new Stack<Operation>();
-            for (var visit = _deepestVisit; visit?.LastCall is { } call; visit = visit.Parent) order.Push(call.Operation);
+            for (var visit = _deepestVisit; visit?.LastCall is { } call; visit = visit.Parent)
+                order.Push(call.Operation);
             return [.. order];
         }
     }
@@ -68,22 +73,29 @@ internal sealed class Interleavings
     public SearchEnd Run(SearchLimits limits, SearchClock clock)
     {
         int[] start = [.. new int[_lanes.Count], .. _spaces.Select(space => space.InitialState)];
-        var answered = _lanes.Take(_clientCount).Sum(lane => lane.Count);
-        var most = limits.Memory / (OverheadBytes + (sizeof(int) * (long)start.Length));
-        var seen = new HashSet<int[]>(new ConfigurationComparer());
-        var open = new Stack<Visit>([_deepestVisit = new(start, null, null, 0)]);
-        while (open.TryPop(out var visit))
+        var answeredCalls = _lanes.Take(_clientCount).Sum(lane => lane.Count);
+        var bytesPerConfiguration = OverheadBytes + (sizeof(int) * (long)start.Length);
+        var maxConfigurations = limits.Memory / bytesPerConfiguration;
+
+        _deepestVisit = new(start, Parent: null, LastCall: null, AnsweredCalls: 0);
+        var visited = new HashSet<int[]>(new ConfigurationComparer());
+        var stack = new Stack<Visit>([_deepestVisit]);
+        while (stack.TryPop(out var visit))
         {
             if (visit.AnsweredCalls > _deepestVisit.AnsweredCalls) _deepestVisit = visit;
-            if (visit.AnsweredCalls == answered) return SearchEnd.Found;
+            if (visit.AnsweredCalls == answeredCalls) return SearchEnd.Found;
             if (_steps >= limits.Steps) return SearchEnd.OutOfSteps;
-            if (seen.Count > most) return SearchEnd.OutOfMemory;
+            if (visited.Count > maxConfigurations) return SearchEnd.OutOfMemory;
             if (clock.IsOver) return SearchEnd.Stopped;
 
             // The stack returns the last one first: an answered call, and of those the earliest.
-            var successors = FindSuccessors(visit).OrderByDescending(next => next.LastCall!.Operation.Outcome)
-                .ThenByDescending(next => next.LastCall!.Operation.Invoked);
-            foreach (var next in successors.Where(next => seen.Add(next.Configuration))) open.Push(next);
+            var successors = FindSuccessors(visit)
+                .OrderByDescending(successor => successor.LastCall!.Operation.Outcome)
+                .ThenByDescending(successor => successor.LastCall!.Operation.Invoked);
+            foreach (var successor in successors)
+            {
+                if (visited.Add(successor.Configuration)) stack.Push(successor);
+            }
         }
 
         return SearchEnd.NoOrder;
@@ -94,16 +106,26 @@ internal sealed class Interleavings
     {
         var configuration = _deepestVisit!.Configuration;
         var order = LongestPrefix;
-        var stuck = Enumerable.Range(0, _clientCount).Select(lane => FindNextCall(configuration, lane)).OfType<Call>().Select(call =>
-            $"{call.Operation.Description} cannot come next, because "
-                + $"{call.Operation.Key ?? $"the {_noun}"} "
-                + $"{_spaces[call.KeyIndex].Describe(configuration[_lanes.Count + call.KeyIndex])}.");
+        var obstacles = Enumerable.Range(0, _clientCount)
+            .Select(lane => FindNextCall(configuration, lane))
+            .OfType<Call>()
+            .Select(call => DescribeBlockedCall(call, configuration));
         var start = order.Count == 0
             ? "No operation can come first."
             : $"The longest attempt is {Linearizability.FormatOrder(order)}.";
         return $"No order keeps each client's own order and explains all results. {start} "
-            + string.Join(' ', stuck.Take(3).Select(Words.Capital));
+            + string.Join(' ', obstacles.Take(3).Select(Words.Capital));
     }
+
+    private string DescribeBlockedCall(Call call, int[] configuration)
+    {
+        var subject = call.Operation.Key ?? $"the {_noun}";
+        var state = _spaces[call.KeyIndex].Describe(configuration[StateIndexOf(call)]);
+        return $"{call.Operation.Description} cannot come next, because {subject} {state}.";
+    }
+
+    /// <summary>The index at which a configuration holds the state of the call's key.</summary>
+    private int StateIndexOf(Call call) => _lanes.Count + call.KeyIndex;
 
     private List<Visit> FindSuccessors(Visit visit)
     {
@@ -112,12 +134,14 @@ internal sealed class Interleavings
         {
             if (FindNextCall(visit.Configuration, lane) is not { } call) continue;
             _steps++;
-            var state = _spaces[call.KeyIndex].Step(visit.Configuration[_lanes.Count + call.KeyIndex], call.ClassId);
+            var state = _spaces[call.KeyIndex].Step(visit.Configuration[StateIndexOf(call)], call.ClassId);
             if (state == StateSpace.Impossible) continue;
-            int[] after = [.. visit.Configuration];
-            after[lane]++;
-            after[_lanes.Count + call.KeyIndex] = state;
-            var next = new Visit(after, visit, call, visit.AnsweredCalls + (lane < _clientCount ? 1 : 0));
+
+            int[] configuration = [.. visit.Configuration];
+            configuration[lane]++;
+            configuration[StateIndexOf(call)] = state;
+            var isAnswered = lane < _clientCount;
+            var next = new Visit(configuration, visit, call, visit.AnsweredCalls + (isAnswered ? 1 : 0));
 
             // A read that fits now changes nothing, so doing it at once rules out no order.
             if (_spaces[call.KeyIndex].IsReadOnly(call.ClassId)) return [next];
@@ -128,18 +152,19 @@ internal sealed class Interleavings
     }
 
     /// <summary>A lane's next call, if its client's earlier calls are done.</summary>
-    private Call? FindNextCall(int[] configuration, int lane) =>
-        _lanes[lane].ElementAtOrDefault(configuration[lane]) is { } call && configuration[call.ClientLane] >= call.EarlierCalls
-            ? call
-            : null;
+    private Call? FindNextCall(int[] configuration, int lane)
+    {
+        if (_lanes[lane].ElementAtOrDefault(configuration[lane]) is not { } call) return null;
+        return configuration[call.ClientLane] >= call.EarlierCalls ? call : null;
+    }
 
     /// <param name="KeyIndex">The number of its key.</param>
-    /// <param name="ClassId">Its meaning in that key's state space.</param>
+    /// <param name="ClassId">Its class in that key's state space.</param>
     /// <param name="ClientLane">The lane of its client.</param>
-    /// <param name="EarlierCalls">The number of answered calls that its client made before it.</param>
+    /// <param name="EarlierCalls">The number of its client's answered calls before it.</param>
     private sealed record Call(Operation Operation, int KeyIndex, int ClassId, int ClientLane, int EarlierCalls);
 
-    /// <summary>A situation, with the way that led to it.</summary>
+    /// <summary>A configuration, with the path that led to it.</summary>
     private sealed record Visit(int[] Configuration, Visit? Parent, Call? LastCall, int AnsweredCalls);
 
     private sealed class ConfigurationComparer : IEqualityComparer<int[]>

@@ -22,7 +22,8 @@ internal sealed class OrderCycle
 
     private OrderCycle(IReadOnlyList<Operation> operations, Model model)
     {
-        (_operations, _accesses) = (operations, [.. operations.Select(model.AccessOf)]);
+        _operations = operations;
+        _accesses = [.. operations.Select(model.AccessOf)];
         _arrows = [.. operations.Select(_ => new List<Arrow>())];
     }
 
@@ -40,10 +41,12 @@ internal sealed class OrderCycle
         foreach (var read in Indexes.Where(read => IsAnswered(read) && _accesses[read] is { Reads: true }))
         {
             // An append makes values that no single operation wrote.
-            if (FindOthersOnKey(read).Any(other => _accesses[other] is null && HistoryGaps.Changes(_operations[other])))
-                continue;
+            if (FindOthersOnKey(read).Any(WritesUnknownValue)) continue;
+
             var valueRead = _accesses[read]!.Value.ValueRead;
-            var sources = FindWritesOnKey(read).Where(write => _accesses[write]!.Value.ValueWritten == valueRead).ToList();
+            var sources = FindWritesOnKey(read)
+                .Where(write => _accesses[write]!.Value.ValueWritten == valueRead)
+                .ToList();
             if (valueRead == initial) sources.Add(InitialValue);
             if (sources.Count == 0) return $"{Words.Capital(NameOf(read))} sees a value that nobody wrote.";
             if (sources.Count == 1) readsFrom.Add((read, sources[0]));
@@ -52,14 +55,26 @@ internal sealed class OrderCycle
         AddClientOrder();
         foreach (var (read, write) in readsFrom.Where(pair => pair.Write != InitialValue))
             AddArrow(new(write, read, $"{NameOf(read)} sees {NameOf(write)}, so it comes after that write."));
+
         while (true)
         {
-            if (Indexes.Select(start => FindPath(start, start)).OfType<List<Arrow>>().MinBy(path => ListSentences(path).Count) is { } cycle)
+            if (FindSimplestCycle() is { } cycle)
                 return $"{string.Join(' ', ListSentences(cycle))} Together these form a cycle, so no order exists.";
+
             var conclusions = readsFrom.SelectMany(pair => DeriveArrows(pair.Read, pair.Write)).ToList();
             if (conclusions.Count == 0) return null;
             conclusions.ForEach(AddArrow);
         }
+    }
+
+    private bool WritesUnknownValue(int operation) =>
+        _accesses[operation] is null && HistoryGaps.Changes(_operations[operation]);
+
+    /// <summary>The cycle that takes the fewest sentences; null if there is none.</summary>
+    private List<Arrow>? FindSimplestCycle()
+    {
+        var cycles = Indexes.Select(start => FindPath(start, start)).OfType<List<Arrow>>();
+        return cycles.MinBy(cycle => ListSentences(cycle).Count);
     }
 
     private void AddClientOrder()
@@ -67,8 +82,12 @@ internal sealed class OrderCycle
         foreach (var first in Indexes.Where(IsAnswered))
         {
             var earlier = _operations[first];
-            foreach (var second in Indexes.Skip(first + 1).Where(pathFromSource => _operations[pathFromSource].Client == earlier.Client))
-                AddArrow(new(first, second, $"{earlier.Caller} calls {earlier} before {_operations[second]}."));
+            for (var second = first + 1; second < _operations.Count; second++)
+            {
+                var later = _operations[second];
+                if (later.Client == earlier.Client)
+                    AddArrow(new(first, second, $"{earlier.Caller} calls {earlier} before {later}."));
+            }
         }
     }
 
@@ -86,15 +105,16 @@ internal sealed class OrderCycle
             else if (FindPath(source, other) is { } pathFromSource)
             {
                 yield return new(read, other,
-                    $"So {NameOf(other)} replaces the value of {_operations[source]}, and must come after {NameOf(read)}.",
+                    $"So {NameOf(other)} replaces the value of {_operations[source]}, "
+                        + $"and must come after {NameOf(read)}.",
                     pathFromSource);
             }
-            else if (FindPath(other, source) is null && FindPath(other, read) is { } earlier)
+            else if (FindPath(other, source) is null && FindPath(other, read) is { } pathToRead)
             {
                 yield return new(other, source,
                     $"{NameOf(read)} sees {NameOf(source)} instead of {_operations[other]}, "
                         + $"so {_operations[other]} comes before {_operations[source]}.",
-                    earlier);
+                    pathToRead);
             }
         }
     }
@@ -102,8 +122,17 @@ internal sealed class OrderCycle
     /// <summary>
     /// The sentences of a chain of arrows, each after those that it follows from.
     /// </summary>
-    private static List<string> ListSentences(IEnumerable<Arrow> arrows) =>
-        [.. arrows.SelectMany(arrow => ListSentences(arrow.Premise ?? []).Append(Words.Capital(arrow.Sentence))).Distinct()];
+    private static List<string> ListSentences(IEnumerable<Arrow> arrows)
+    {
+        var sentences = new List<string>();
+        foreach (var arrow in arrows)
+        {
+            if (arrow.Premise is not null) sentences.AddRange(ListSentences(arrow.Premise));
+            sentences.Add(Words.Capital(arrow.Sentence));
+        }
+
+        return [.. sentences.Distinct()];
+    }
 
     /// <summary>The shortest chain of at least one arrow between two operations.</summary>
     private List<Arrow>? FindPath(int from, int to)
@@ -130,7 +159,8 @@ internal sealed class OrderCycle
     private IEnumerable<int> FindOthersOnKey(int operation) =>
         Indexes.Where(other => other != operation && _operations[other].Key == _operations[operation].Key);
 
-    private IEnumerable<int> FindWritesOnKey(int read) => FindOthersOnKey(read).Where(other => _accesses[other] is { Writes: true });
+    private IEnumerable<int> FindWritesOnKey(int read) =>
+        FindOthersOnKey(read).Where(other => _accesses[other] is { Writes: true });
 
     private bool IsAnswered(int operation) => _operations[operation].Outcome == Outcome.Ok;
 

@@ -17,8 +17,9 @@ public sealed partial class History
     public SequentialConsistency IsSequentiallyConsistent(Model? model = null, SearchLimits? limits = null)
     {
         model ??= Model.Guess(this);
-        if ((model is null ? ExplainMissingModel() : model.Refusal(this)) is { } refusal)
-            return new(Verdict.Unknown, this) { IsRefused = true, Reason = refusal };
+        var refusal = model is null ? ExplainMissingModel() : model.Refusal(this);
+        if (refusal is not null) return new(Verdict.Unknown, this) { IsRefused = true, Reason = refusal };
+
         return Operations.Any(operation => operation.Outcome == Outcome.Ok)
             ? new SequentialCheck(this, model!, limits ?? new()).Run()
             : new(Verdict.Unknown, this) { Reason = HistoryGaps.NoAnswer };
@@ -49,20 +50,25 @@ public sealed partial class CausalHistory
     }
 
     /// <summary>The steps as operations on registers. Each one's time is its index.</summary>
-    internal History AsHistory() => new(Operations.Select((step, index) =>
-        new Operation(step.Session, step.IsPut ? FunctionNames.Write : FunctionNames.Read, index, index)
-        {
-            Key = step.Values[0].Key,
-            Argument = step.IsPut ? step.Values[0].Value : null,
-            Result = step.IsPut ? null : step.Values[0].Value,
-        }));
+    internal History AsHistory() => new(Operations.Select(ToOperation));
+
+    private static Operation ToOperation(CausalOperation step, int time)
+    {
+        var (key, value) = step.Values[0];
+        return step.IsPut
+            ? new(step.Session, FunctionNames.Write, time, time) { Key = key, Argument = value }
+            : new(step.Session, FunctionNames.Read, time, time) { Key = key, Result = value };
+    }
 
     /// <summary>The steps behind some operations of <see cref="AsHistory"/>.</summary>
     internal CausalHistory Only(IEnumerable<Operation> operations) =>
         new(operations.Select(operation => Operations[(int)operation.Invoked]));
 }
 
-/// <summary>One check of one history: the search, and for a no its core and its reason.</summary>
+/// <summary>
+/// One check of one history. It first looks briefly for a linearization, and then searches all
+/// <see cref="Interleavings"/>. After a no, it shrinks the history to a core, and explains that.
+/// </summary>
 internal sealed class SequentialCheck(History history, Model model, SearchLimits limits)
 {
     /// <summary>The steps per operation that the search for a linearization may take.</summary>
@@ -111,7 +117,8 @@ internal sealed class SequentialCheck(History history, Model model, SearchLimits
         var orders = new List<IReadOnlyList<Operation>>();
         foreach (var partition in model.Partition(_operations))
         {
-            var quickLimits = limits with { Steps = Math.Min(limits.Steps, (long)StepsPerOperation * partition.Count) };
+            var maxSteps = Math.Min(limits.Steps, (long)StepsPerOperation * partition.Count);
+            var quickLimits = limits with { Steps = maxSteps };
             var verdict = PartitionVerdict.Of(partition, model, quickLimits, clock.HasEnded);
             if (verdict.End != SearchEnd.Found) return null;
             orders.Add(verdict.Order);
@@ -119,17 +126,23 @@ internal sealed class SequentialCheck(History history, Model model, SearchLimits
 
         // Linearizability may swap two calls of one client if their times touch.
         var order = LinearOrder.Merge(orders);
-        var indexOf = _operations.Index().ToDictionary(
-            object (pair) => pair.Item, pair => pair.Index, ReferenceEqualityComparer.Instance);
+        return KeepsClientOrder(order) ? order : null;
+    }
+
+    private bool KeepsClientOrder(IReadOnlyList<Operation> order)
+    {
+        var indexOf = new Dictionary<Operation, int>(ReferenceEqualityComparer.Instance);
+        foreach (var (index, operation) in _operations.Index()) indexOf.Add(operation, index);
+
         var latestIndexByClient = new Dictionary<string, int>(StringComparer.Ordinal);
         foreach (var operation in order)
         {
             var latestIndex = latestIndexByClient.GetValueOrDefault(operation.Client, -1);
-            if (operation.Outcome == Outcome.Ok && indexOf[operation] < latestIndex) return null;
+            if (operation.Outcome == Outcome.Ok && indexOf[operation] < latestIndex) return false;
             latestIndexByClient[operation.Client] = Math.Max(latestIndex, indexOf[operation]);
         }
 
-        return order;
+        return true;
     }
 
     private SequentialConsistency ExplainViolation(Interleavings fullSearch)
@@ -138,7 +151,9 @@ internal sealed class SequentialCheck(History history, Model model, SearchLimits
         var search = fullSearch;
         var clock = new SearchClock(limits.Time);
         Thinning.Thin(core, TryRemove, clock.HasEnded);
-        return new(Verdict.No, history) { Core = core, Reason = OrderCycle.Explain(core, model) ?? search.DescribeDeadEnd() };
+
+        var reason = OrderCycle.Explain(core, model) ?? search.DescribeDeadEnd();
+        return new(Verdict.No, history) { Core = core, Reason = reason };
 
         bool TryRemove(IReadOnlyList<Operation> group)
         {
@@ -158,11 +173,22 @@ internal sealed class SequentialCheck(History history, Model model, SearchLimits
     /// </summary>
     private bool AreUnobserved(IReadOnlyList<Operation> group, List<Operation> rest)
     {
-        var accesses = rest.Where(operation => HistoryGaps.Changes(operation) || operation.Outcome == Outcome.Ok)
+        var accessesByKey = rest
+            .Where(operation => HistoryGaps.Changes(operation) || operation.Outcome == Outcome.Ok)
             .ToLookup(operation => operation.Key, model.AccessOf);
-        return group.All(operation => !accesses.Contains(operation.Key)
-            || (model.Functions.Count > 0 && !HistoryGaps.Changes(operation))
-            || (model.AccessOf(operation) is { Writes: true } write && accesses[operation.Key].All(
-                other => other is { } access && !(access.Reads && access.ValueRead == write.ValueWritten))));
+        var isBuiltInModel = model.Functions.Count > 0;
+        return group.All(IsUnobserved);
+
+        bool IsUnobserved(Operation operation)
+        {
+            if (!accessesByKey.Contains(operation.Key)) return true;
+            if (isBuiltInModel && !HistoryGaps.Changes(operation)) return true;
+            if (model.AccessOf(operation) is not { Writes: true } write) return false;
+            return !accessesByKey[operation.Key].Any(access => MayRead(access, write.ValueWritten));
+        }
+
+        // An unknown access may read anything.
+        static bool MayRead(Access? access, string? value) =>
+            access is null || (access.Value.Reads && access.Value.ValueRead == value);
     }
 }

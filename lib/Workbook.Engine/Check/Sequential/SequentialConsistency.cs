@@ -10,7 +10,11 @@ namespace Workbook.Check;
 [TypeFormatterSource]
 public sealed record SequentialConsistency : IDisplay
 {
-    internal SequentialConsistency(Verdict verdict, History history) => (Verdict, History) = (verdict, history);
+    internal SequentialConsistency(Verdict verdict, History history)
+    {
+        Verdict = verdict;
+        History = history;
+    }
 
     /// <summary>Yes, no or unknown.</summary>
     public Verdict Verdict { get; }

@@ -8,15 +8,19 @@ namespace Workbook.Check;
 /// </summary>
 internal static class SequentialPicture
 {
+    private const int ColumnWidth = 3;
+    private const int BarWidth = 2;
+
     public static ClientTimeline Of(SequentialConsistency verdict)
     {
-        var all = verdict.History.Operations;
         // In a long history only the core is drawn, because the rest does not explain it.
-        var shown = LinearizabilityPicture.SortIntoRows(
-            verdict.History,
-            (verdict.Core.Count > 0 && all.Count > ClientTimeline.DefaultShown ? verdict.Core : all)
-                .OrderBy(operation => operation.Invoked).Take(LinearizabilityPicture.MaxOperations));
-        var bars = LinearizabilityPicture.CreateBars(shown, verdict.Order, verdict.Core);
+        var totalCount = verdict.History.Operations.Count;
+        var drawsOnlyCore = verdict.Core.Count > 0 && totalCount > ClientTimeline.DefaultShown;
+        var candidates = drawsOnlyCore ? verdict.Core : verdict.History.Operations;
+        var operations = candidates.OrderBy(operation => operation.Invoked).Take(LinearizabilityPicture.MaxOperations);
+        var operationsByRow = LinearizabilityPicture.SortIntoRows(verdict.History, operations);
+        var bars = LinearizabilityPicture.CreateBars(operationsByRow, verdict.Order, verdict.Core);
+
         var (title, note) = verdict.Verdict switch
         {
             Verdict.Yes =>
@@ -24,14 +28,15 @@ internal static class SequentialPicture
             Verdict.No => ("This history is not sequentially consistent", verdict.Reason),
             _ => ("The checker could not decide", verdict.Reason),
         };
-        return new(title, verdict.IsUntimed ? AlignInColumns(bars) : bars)
-        {
-            Note = shown.Count == all.Count ? note
-                : $"{note} Drawn: {Words.Number(shown.Count)} of {Words.Count(all.Count, "operation")}.",
-        };
+        if (bars.Count != totalCount)
+            note += $" Drawn: {Words.Number(bars.Count)} of {Words.Count(totalCount, "operation")}.";
+        return new(title, verdict.IsUntimed ? AlignInColumns(bars) : bars) { Note = note };
     }
 
     /// <summary>Sessions have no times, so all first steps share one column.</summary>
-    private static IEnumerable<TimelineBar> AlignInColumns(List<TimelineBar> bars) => bars.GroupBy(bar => bar.Client)
-        .SelectMany(row => row.Select((bar, column) => bar with { From = 3 * column, To = (3 * column) + 2 }));
+    private static IEnumerable<TimelineBar> AlignInColumns(List<TimelineBar> bars) =>
+        bars.GroupBy(bar => bar.Client).SelectMany(row => row.Select(MoveToColumn));
+
+    private static TimelineBar MoveToColumn(TimelineBar bar, int column) =>
+        bar with { From = ColumnWidth * column, To = (ColumnWidth * column) + BarWidth };
 }
