@@ -1,7 +1,8 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// Finds short cycles, by a breadth-first search from every transaction that is in a cycle.
+/// Finds short cycles, as Elle does. It computes the strongly connected components, and then
+/// searches breadth first from each transaction in one, without leaving that component.
 /// </summary>
 internal sealed class CycleFinder(PrecedenceGraph graph)
 {
@@ -10,15 +11,21 @@ internal sealed class CycleFinder(PrecedenceGraph graph)
     /// </summary>
     private const long MaxEdgeVisits = 60_000_000;
 
+    private const int MinCycleLength = 2;
+    private const int NoLimit = int.MaxValue;
+
+    /// <summary>Most cycles are short, so we try small lengths first.</summary>
+    private static readonly int[] LengthLimits = [MinCycleLength, 3, 5, NoLimit];
+
+    // A node is visited, and its incoming edge is valid, if its last search is the current one.
     private readonly int[] _lastSearchAtNode = new int[graph.NodeCount];
     private readonly Edge[] _incomingEdge = new Edge[graph.NodeCount];
     private long _edgeVisits;
     private int _searchNumber;
 
     /// <summary>
-    /// A shortest cycle with one step of the kind <paramref name="firstKinds"/> and all others of the
-    /// kinds <paramref name="otherKinds"/>. The earliest transaction breaks ties. Null if there is
-    /// none.
+    /// A shortest cycle whose steps have the given kinds. The earliest transaction breaks ties.
+    /// Null if there is none.
     /// </summary>
     /// <param name="firstKinds">Kinds of the one step.</param>
     /// <param name="otherKinds">Kinds of all other steps.</param>
@@ -30,15 +37,18 @@ internal sealed class CycleFinder(PrecedenceGraph graph)
         var componentOf = graph.FindComponents(firstKinds | otherKinds);
         var starts = Enumerable.Range(0, graph.TransactionCount).Where(node => componentOf[node] != 0).ToList();
         _edgeVisits = 0;
-        // Most cycles are short, so we try small depths first.
-        foreach (var maxLength in (int[])[2, 3, 5, int.MaxValue])
+
+        foreach (var lengthLimit in LengthLimits)
         {
             List<Edge>? best = null;
             foreach (var start in starts)
             {
-                best = FindCycleFrom(start, firstKinds, otherKinds, componentOf, best is null ? maxLength : best.Count - 1) ?? best;
-                if (best?.Count == 2 || (_edgeVisits > MaxEdgeVisits && (best is not null || !mustExist || maxLength < int.MaxValue)))
-                    break;
+                var maxLength = best is null ? lengthLimit : best.Count - 1;
+                best = FindCycleFrom(start, firstKinds, otherKinds, componentOf, maxLength) ?? best;
+                if (best?.Count == MinCycleLength) break;
+
+                var mustContinue = mustExist && best is null && lengthLimit == NoLimit;
+                if (_edgeVisits > MaxEdgeVisits && !mustContinue) break;
             }
 
             if (best is not null) return best;
@@ -47,7 +57,8 @@ internal sealed class CycleFinder(PrecedenceGraph graph)
         return null;
     }
 
-    private List<Edge>? FindCycleFrom(int start, PrecedenceKind firstKinds, PrecedenceKind otherKinds, int[] componentOf, int maxLength)
+    private List<Edge>? FindCycleFrom(
+        int start, PrecedenceKind firstKinds, PrecedenceKind otherKinds, int[] componentOf, int maxLength)
     {
         _searchNumber++;
         var current = new List<int> { start };
@@ -64,9 +75,13 @@ internal sealed class CycleFinder(PrecedenceGraph graph)
                 {
                     if ((edge.Kind & kinds) == 0) continue;
                     if (edge.To == start) return TraceCycle(start, edge);
-                    if (_lastSearchAtNode[edge.To] == _searchNumber || componentOf[edge.To] != componentOf[start]) continue;
-                    (_lastSearchAtNode[edge.To], _incomingEdge[edge.To]) = (_searchNumber, edge);
-                    (graph.IsJunction(edge.To) ? current : next).Add(edge.To);
+                    if (_lastSearchAtNode[edge.To] == _searchNumber) continue;
+                    if (componentOf[edge.To] != componentOf[start]) continue;
+
+                    _lastSearchAtNode[edge.To] = _searchNumber;
+                    _incomingEdge[edge.To] = edge;
+                    if (graph.IsJunction(edge.To)) current.Add(edge.To);
+                    else next.Add(edge.To);
                 }
             }
 
@@ -77,16 +92,18 @@ internal sealed class CycleFinder(PrecedenceGraph graph)
         return null;
     }
 
-    /// <summary>The steps from the start round to it, those through junctions as one.</summary>
+    /// <summary>Follows the edges back to the start. A path over junctions is one step.</summary>
     private List<Edge> TraceCycle(int start, Edge last)
     {
         var steps = new List<Edge>();
-        for (var edge = last; ; edge = _incomingEdge[edge.From])
+        var edge = last;
+        while (true)
         {
             var to = edge.To;
             while (graph.IsJunction(edge.From)) edge = _incomingEdge[edge.From];
             steps.Add(edge with { To = to });
             if (edge.From == start) break;
+            edge = _incomingEdge[edge.From];
         }
 
         steps.Reverse();

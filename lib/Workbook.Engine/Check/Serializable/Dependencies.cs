@@ -1,9 +1,9 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// A value that was written to a register without a read, and everything derived from it: its
-/// readers, the reader that wrote the next value, that value's readers, and so on. Two reigns over
-/// one register can't overlap, but nobody saw which came first.
+/// A blind write of a register, and everything derived from it: its readers, the reader that wrote
+/// the next version, that version's readers, and so on. Two chains of one register can't overlap,
+/// but no read shows which came first.
 /// </summary>
 /// <param name="Key">The register.</param>
 /// <param name="Head">The transaction with which it begins.</param>
@@ -12,31 +12,46 @@ namespace Workbook.Check;
 internal sealed record VersionChain(int Key, int Head, int LastWriter, IReadOnlyList<int> Readers)
 {
     /// <summary>
-    /// The node that must follow the last write of the reign before. That is the head, unless the
+    /// The node that must follow the last write of the chain before. That is the head, unless the
     /// graph has a start and a commit for each transaction.
     /// </summary>
     public int Start { get; init; } = Head;
 }
 
+/// <summary>Two transactions that read the same version of a record, and both wrote it.</summary>
+internal sealed record LostUpdate(int First, int Second, int Key);
+
 /// <summary>
-/// The known constraints between transactions, derived from the versions that they read and wrote.
+/// Builds the graph of the dependencies that the reads prove (Adya, Liskov and O'Neil 2000). Edges
+/// lead from a version's writer to its readers (write-read), to the next version's writer
+/// (write-write), and from the readers to that next writer (read-write, an anti-dependency).
 /// </summary>
+/// <remarks>
+/// The order of versions is inferred as in Elle. A list shows the order of its appends, and a
+/// transaction that reads a register and then writes it makes the next version. Blind writes leave
+/// the order open, so they become <see cref="Chains"/> for the search.
+/// </remarks>
 internal sealed class Dependencies
 {
     private readonly TransactionHistory _history;
     private readonly ReadsFrom _readsFrom;
     private readonly int[] _nodeOf;
     private readonly bool _hasSnapshots;
-    private readonly Lazy<(int, int, int)?> _lostUpdate;
+    private readonly Lazy<LostUpdate?> _lostUpdate;
 
     public Dependencies(TransactionHistory history, ReadsFrom readsFrom, bool inRealTime, bool hasSnapshots)
     {
-        (_history, _readsFrom, _hasSnapshots, _lostUpdate) = (history, readsFrom, hasSnapshots, new(FindLostUpdate));
+        _history = history;
+        _readsFrom = readsFrom;
+        _hasSnapshots = hasSnapshots;
+        _lostUpdate = new(FindLostUpdate);
+
         Transactions = [.. Enumerable.Range(0, history.Transactions.Count)
             .Where(readsFrom.HasCommitted)
             .OrderBy(index => history.Transactions[index].Invoked)];
         _nodeOf = new int[history.Transactions.Count];
         foreach (var (node, transaction) in Transactions.Index()) _nodeOf[transaction] = node;
+
         Graph = new(Transactions.Length);
         foreach (var (key, accesses) in GroupAccessesByRecord().Index())
         {
@@ -51,46 +66,50 @@ internal sealed class Dependencies
     public PrecedenceGraph Graph { get; }
 
     /// <summary>
-    /// The transactions that count, by their call: their places are the numbers in the graph.
+    /// The committed transactions in the order of their calls. Each one's index is its node.
     /// </summary>
     public int[] Transactions { get; }
 
-    /// <summary>Values whose order nobody saw, of records that have several.</summary>
+    /// <summary>The version chains whose order no read shows.</summary>
     public List<VersionChain> Chains { get; } = [];
 
-    /// <summary>
-    /// Two transactions that read the same version of a record and both wrote the next: the
-    /// earliest such pair, or null.
-    /// </summary>
-    public (int First, int Second, int Key)? LostUpdate => _lostUpdate.Value;
+    /// <summary>The earliest lost update; null if there is none.</summary>
+    public LostUpdate? LostUpdate => _lostUpdate.Value;
 
     /// <summary>The transaction with this number in the graph.</summary>
     public RecordedTransaction TransactionAt(int node) => _history.Transactions[Transactions[node]];
 
-    private (int, int, int)? FindLostUpdate()
+    private LostUpdate? FindLostUpdate()
     {
-        var updates = new Dictionary<(int Key, int Version), int>();
-        foreach (var access in _readsFrom.Accesses.Where(access => access.Writes && access.VersionRead != RecordAccess.NoVersion)
-            .OrderBy(access => _nodeOf[access.Transaction]))
+        var updaterByVersion = new Dictionary<(int Key, int Version), int>();
+        var updates = _readsFrom.Accesses.Where(access => access.Reads && access.Writes);
+        foreach (var update in updates.OrderBy(update => _nodeOf[update.Transaction]))
         {
-            var node = _nodeOf[access.Transaction];
-            if (!updates.TryAdd((access.Key, access.VersionRead), node))
-                return (updates[(access.Key, access.VersionRead)], node, access.Key);
+            var node = _nodeOf[update.Transaction];
+            var version = (update.Key, update.VersionRead);
+            var isFirstUpdate = updaterByVersion.TryAdd(version, node);
+            if (!isFirstUpdate) return new(updaterByVersion[version], node, update.Key);
         }
 
         return null;
     }
 
+    /// <summary>Groups the accesses with a counting sort, which keeps their order.</summary>
     private ArraySegment<RecordAccess>[] GroupAccessesByRecord()
     {
         var ends = new int[_readsFrom.Records.Count];
         foreach (var access in _readsFrom.Accesses) ends[access.Key]++;
         for (var key = 1; key < ends.Length; key++) ends[key] += ends[key - 1];
-        var sorted = new RecordAccess[_readsFrom.Accesses.Count];
+        var sortedAccesses = new RecordAccess[_readsFrom.Accesses.Count];
         var starts = (int[])ends.Clone();
-        for (var at = sorted.Length - 1; at >= 0; at--)
-            sorted[--starts[_readsFrom.Accesses[at].Key]] = _readsFrom.Accesses[at];
-        return [.. starts.Select((start, key) => new ArraySegment<RecordAccess>(sorted, start, ends[key] - start))];
+        for (var at = sortedAccesses.Length - 1; at >= 0; at--)
+        {
+            var access = _readsFrom.Accesses[at];
+            starts[access.Key]--;
+            sortedAccesses[starts[access.Key]] = access;
+        }
+
+        return [.. starts.Zip(ends, (from, to) => new ArraySegment<RecordAccess>(sortedAccesses, from, to - from))];
     }
 
     private void AddListEdges(int key, ArraySegment<RecordAccess> accesses)
@@ -100,56 +119,70 @@ internal sealed class Dependencies
         var writers = _readsFrom.Records[key].Writers;
         for (var place = 1; place < writers.Count; place++)
             Graph.Add(_nodeOf[writers[place - 1]], _nodeOf[writers[place]], PrecedenceKind.WriteWrite, key);
+
         var readers = new List<int>();
         var laterWriters = new List<int>();
         foreach (var access in accesses)
         {
             var node = _nodeOf[access.Transaction];
             if (access.Writes && _readsFrom.IsUnread(access)) laterWriters.Add(node);
-            if (access.VersionRead == RecordAccess.NoVersion) continue;
+            if (!access.Reads) continue;
+
             readers.Add(node);
-            if (access.VersionRead > 0) Graph.Add(_nodeOf[writers[access.VersionRead - 1]], node, PrecedenceKind.WriteRead, key);
-            if (access.VersionRead < writers.Count) Graph.Add(node, _nodeOf[writers[access.VersionRead]], PrecedenceKind.ReadWrite, key);
+            var length = access.VersionRead;
+            if (length > 0) Graph.Add(_nodeOf[writers[length - 1]], node, PrecedenceKind.WriteRead, key);
+            if (length < writers.Count) Graph.Add(node, _nodeOf[writers[length]], PrecedenceKind.ReadWrite, key);
         }
 
-        AddLaterWriters(key, writers.Count == 0 ? null : _nodeOf[writers[^1]], readers, laterWriters);
+        int? lastWriter = writers.Count == 0 ? null : _nodeOf[writers[^1]];
+        AddLaterWriters(key, lastWriter, readers, laterWriters);
 
         // Unread appends may come in any order. But with snapshots, no two of them may overlap.
-        if (_hasSnapshots && laterWriters.Count > 1) Chains.AddRange(laterWriters.Select(node => new VersionChain(key, node, node, [])));
+        if (!_hasSnapshots || laterWriters.Count < 2) return;
+        foreach (var node in laterWriters) Chains.Add(new(key, Head: node, LastWriter: node, Readers: []));
     }
 
     /// <summary>Adds writers that are only known to come after everything that was read.</summary>
-    private void AddLaterWriters(int key, int? last, List<int> readers, List<int> laterWriters)
+    private void AddLaterWriters(int key, int? lastWriter, List<int> readers, List<int> laterWriters)
     {
         if (laterWriters.Count == 0) return;
-        if (last is { } writer)
-            laterWriters.ForEach(laterWriter => Graph.Add(writer, laterWriter, PrecedenceKind.WriteWrite, key));
+        if (lastWriter is { } writer) AddEdgesToLaterWriters(writer, PrecedenceKind.WriteWrite);
+
         // A reader that is also a later writer precedes the other writers, but not itself. Two such
         // readers already form a cycle.
         var readingWriters = laterWriters.ToHashSet();
         readingWriters.IntersectWith(readers);
-        foreach (var reader in readingWriters.Order().Take(2))
-            laterWriters.ForEach(laterWriter => Graph.Add(reader, laterWriter, PrecedenceKind.ReadWrite, key));
+        foreach (var reader in readingWriters.Order().Take(2)) AddEdgesToLaterWriters(reader, PrecedenceKind.ReadWrite);
+
         var junction = Graph.AddJunction();
         foreach (var reader in readers.Where(reader => !readingWriters.Contains(reader)))
             Graph.Add(reader, junction, PrecedenceKind.ReadWrite, key);
-        laterWriters.ForEach(laterWriter => Graph.Add(junction, laterWriter, PrecedenceKind.ReadWrite, key));
+        AddEdgesToLaterWriters(junction, PrecedenceKind.ReadWrite);
+
+        void AddEdgesToLaterWriters(int from, PrecedenceKind kind)
+        {
+            foreach (var laterWriter in laterWriters) Graph.Add(from, laterWriter, kind, key);
+        }
     }
 
     private void AddRegisterEdges(int key, ArraySegment<RecordAccess> accesses)
     {
         // A transaction that reads a version and writes makes the next version. A second successor
-        // is a lost update.
+        // is a lost update. A version has the number of the transaction that wrote it.
         var nextVersionOf = new Dictionary<int, int>();
         foreach (var access in accesses)
         {
-            if (!access.Writes || access.VersionRead == RecordAccess.NoVersion || nextVersionOf.TryAdd(access.VersionRead, access.Transaction)) continue;
-            Graph.Add(_nodeOf[nextVersionOf[access.VersionRead]], _nodeOf[access.Transaction], PrecedenceKind.ReadWrite, key);
+            if (!access.Reads || !access.Writes) continue;
+            var isFirstUpdate = nextVersionOf.TryAdd(access.VersionRead, access.Transaction);
+            if (isFirstUpdate) continue;
+
+            var firstUpdater = nextVersionOf[access.VersionRead];
+            Graph.Add(_nodeOf[firstUpdater], _nodeOf[access.Transaction], PrecedenceKind.ReadWrite, key);
         }
 
-        var readers = accesses.Where(access => access.VersionRead != RecordAccess.NoVersion)
-            .ToLookup(access => access.VersionRead, access => access.Transaction);
-        foreach (var access in accesses.Where(access => access.VersionRead != RecordAccess.NoVersion))
+        var reads = accesses.Where(access => access.Reads);
+        var readersByVersion = reads.ToLookup(read => read.VersionRead, read => read.Transaction);
+        foreach (var access in reads)
         {
             var node = _nodeOf[access.Transaction];
             if (access.VersionRead >= 0)
@@ -162,27 +195,30 @@ internal sealed class Dependencies
                 Graph.Add(node, _nodeOf[successor], PrecedenceKind.ReadWrite, key);
         }
 
-        var heads = accesses.Where(access => access.Writes && access.VersionRead == RecordAccess.NoVersion)
+        // The chain of the initial version comes before all blind writes.
+        var blindWriters = accesses.Where(access => access.Writes && !access.Reads)
             .Select(access => access.Transaction)
             .ToList();
-        var (last, first) = FollowChain(RecordAccess.InitialVersion);
-        AddLaterWriters(key, last < 0 ? null : _nodeOf[last], first, [.. heads.Select(head => _nodeOf[head])]);
-        if (heads.Count < 2) return;
-        foreach (var head in heads)
+        var initialChain = FollowChain(RecordAccess.InitialVersion);
+        int? lastWriter = initialChain.LastVersion < 0 ? null : _nodeOf[initialChain.LastVersion];
+        AddLaterWriters(key, lastWriter, initialChain.Readers, blindWriters.ConvertAll(writer => _nodeOf[writer]));
+
+        if (blindWriters.Count < 2) return;
+        foreach (var head in blindWriters)
         {
-            var (end, members) = FollowChain(head);
-            Chains.Add(new(key, _nodeOf[head], _nodeOf[end], members));
+            var chain = FollowChain(head);
+            Chains.Add(new(key, _nodeOf[head], _nodeOf[chain.LastVersion], chain.Readers));
         }
 
-        (int Last, List<int> Members) FollowChain(int version)
+        // Versions that follow each other in a cycle belong to no chain, so this loop ends. The
+        // graph has their cycle, too.
+        (int LastVersion, List<int> Readers) FollowChain(int version)
         {
-            var members = new List<int>();
-            // Values that grew from each other in a circle are left by themselves: they are a
-            // circle of transactions, too.
+            var readers = new List<int>();
             while (true)
             {
-                members.AddRange(readers[version].Select(reader => _nodeOf[reader]));
-                if (!nextVersionOf.TryGetValue(version, out var successor)) return (version, members);
+                readers.AddRange(readersByVersion[version].Select(reader => _nodeOf[reader]));
+                if (!nextVersionOf.TryGetValue(version, out var successor)) return (version, readers);
                 version = successor;
             }
         }
@@ -194,23 +230,26 @@ internal sealed class Dependencies
     /// </summary>
     private void AddRealTimeEdges()
     {
-        var all = _history.Transactions;
-        var returns = Transactions.Index()
-            .Where(indexed => all[indexed.Item].Outcome != TransactionOutcome.Unknown)
-            .OrderBy(indexed => all[indexed.Item].Returned)
-            .ToList();
-        var over = 0;
-        var junction = -1;
-        foreach (var (node, transaction) in Transactions.Index())
+        var nodesByReturn = new Queue<int>(Enumerable.Range(0, Transactions.Length)
+            .Where(node => TransactionAt(node).Outcome != TransactionOutcome.Unknown)
+            .OrderBy(node => TransactionAt(node).Returned));
+
+        int? lastJunction = null;
+        for (var node = 0; node < Transactions.Length; node++)
         {
-            for (; over < returns.Count && all[returns[over].Item].Returned < all[transaction].Invoked; over++)
+            var invoked = TransactionAt(node).Invoked;
+            while (nodesByReturn.TryPeek(out var finishedNode) && TransactionAt(finishedNode).Returned < invoked)
             {
-                var next = Graph.AddJunction();
-                if (junction >= 0) Graph.Add(junction, next, PrecedenceKind.RealTime, -1);
-                Graph.Add(returns[over].Index, junction = next, PrecedenceKind.RealTime, -1);
+                nodesByReturn.Dequeue();
+                var junction = Graph.AddJunction();
+                if (lastJunction is not null) AddEdge(lastJunction.Value, junction);
+                AddEdge(finishedNode, junction);
+                lastJunction = junction;
             }
 
-            if (junction >= 0) Graph.Add(junction, node, PrecedenceKind.RealTime, -1);
+            if (lastJunction is not null) AddEdge(lastJunction.Value, node);
         }
+
+        void AddEdge(int from, int to) => Graph.Add(from, to, PrecedenceKind.RealTime, Edge.NoKey);
     }
 }

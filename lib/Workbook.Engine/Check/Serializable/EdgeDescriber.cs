@@ -14,30 +14,44 @@ internal sealed class EdgeDescriber(
                     + $"before {second.Name} began at {history.FormatMoment(second.Invoked)}.");
 
         var record = readsFrom.Records[edge.Key];
-        var earlier = first.Name;
-        var later = second.Name;
-        var key = record.Name;
-        var because = (edge.Kind, record.IsList) switch
+        var cause = DescribeCause(edge.Kind, first, second, record);
+        var consequence = DescribeConsequence(edge.Kind, first.Name, second.Name);
+        var sentence = $"{cause}, so {consequence}.";
+        if (edge.IsAssumed)
         {
-            (PrecedenceKind.WriteRead, false) => $"{later} read {key} = {FormatRead(second, record)}, which {earlier} wrote",
-            (PrecedenceKind.WriteRead, true) =>
-                $"{later} read {key} = {FormatRead(second, record)}, where {earlier} had appended {FormatWrite(first, record)}",
-            (PrecedenceKind.ReadWrite, false) =>
-                $"{earlier} read {key} = {FormatRead(first, record)}, which {later} replaced with {FormatWrite(second, record)}",
-            (PrecedenceKind.ReadWrite, true) =>
-                $"{earlier} read {key} = {FormatRead(first, record)}, to which {later} then appended {FormatWrite(second, record)}",
-            (_, false) =>
-                $"{earlier} wrote {key} = {FormatWrite(first, record)}, which {later} replaced with {FormatWrite(second, record)}",
-            _ =>
-                $"{earlier} appended {FormatWrite(first, record)} to {key}, and {later} then appended {FormatWrite(second, record)}",
+            var assumption = hasSnapshots ? $"{cause}, so that {consequence}" : cause;
+            sentence = $"Suppose that {assumption}; the opposite order leads to a cycle, too.";
+        }
+
+        return new(first, second, edge.Kind, sentence) { Key = record.Name };
+    }
+
+    private static string DescribeCause(
+        PrecedenceKind kind, RecordedTransaction first, RecordedTransaction second, RecordState record)
+    {
+        var key = record.Name;
+        var firstValue = kind == PrecedenceKind.ReadWrite ? FormatRead(first, record) : FormatWrite(first, record);
+        var secondValue = kind == PrecedenceKind.WriteRead ? FormatRead(second, record) : FormatWrite(second, record);
+        return kind switch
+        {
+            PrecedenceKind.WriteRead when record.IsList =>
+                $"{second.Name} read {key} = {secondValue}, where {first.Name} had appended {firstValue}",
+            PrecedenceKind.WriteRead => $"{second.Name} read {key} = {secondValue}, which {first.Name} wrote",
+            PrecedenceKind.ReadWrite when record.IsList =>
+                $"{first.Name} read {key} = {firstValue}, to which {second.Name} then appended {secondValue}",
+            PrecedenceKind.ReadWrite =>
+                $"{first.Name} read {key} = {firstValue}, which {second.Name} replaced with {secondValue}",
+            _ when record.IsList =>
+                $"{first.Name} appended {firstValue} to {key}, and {second.Name} then appended {secondValue}",
+            _ => $"{first.Name} wrote {key} = {firstValue}, which {second.Name} replaced with {secondValue}",
         };
-        var follows = !hasSnapshots ? $"{earlier} must come before {later}"
-            : edge.Kind == PrecedenceKind.ReadWrite ? $"{earlier} must start before {later} commits"
-            : $"{earlier} must commit before {later} starts";
-        var sentence = !edge.IsAssumed ? $"{because}, so {follows}."
-            : $"Suppose that {because}{(hasSnapshots ? $", so that {follows}" : "")}; "
-                + "the opposite order leads to a cycle, too.";
-        return new(first, second, edge.Kind, sentence) { Key = key };
+    }
+
+    private string DescribeConsequence(PrecedenceKind kind, string first, string second)
+    {
+        if (!hasSnapshots) return $"{first} must come before {second}";
+        if (kind == PrecedenceKind.ReadWrite) return $"{first} must start before {second} commits";
+        return $"{first} must commit before {second} starts";
     }
 
     /// <summary>The value of the transaction's first read of the record.</summary>

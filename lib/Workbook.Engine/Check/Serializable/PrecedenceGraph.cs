@@ -25,16 +25,23 @@ public enum PrecedenceKind
 /// <param name="Kind">The reason.</param>
 /// <param name="Key">The record's number.</param>
 /// <param name="IsAssumed">Whether the search assumed this edge, rather than deriving it.</param>
-internal readonly record struct Edge(int From, int To, PrecedenceKind Kind, int Key, bool IsAssumed = false);
+internal readonly record struct Edge(int From, int To, PrecedenceKind Kind, int Key, bool IsAssumed = false)
+{
+    /// <summary>The key of an edge that no record causes.</summary>
+    public const int NoKey = -1;
+}
 
 /// <summary>
-/// The constraints between transactions, which are numbered by the time of their call. If many must
-/// precede many others, a junction node connects them. That keeps the edges about as few as the
-/// operations. A path through junctions counts as one step.
+/// The dependencies between transactions: Adya's direct serialization graph. Transactions are
+/// numbered by the time of their call. If many must precede many others, a <em>junction</em> node
+/// connects them. That keeps the edges about as few as the operations. A path through junctions
+/// counts as one step.
 /// </summary>
 internal sealed class PrecedenceGraph(int transactions)
 {
     private readonly List<Edge> _unsortedEdges = [];
+
+    // Sorted by source. A node's edges end where those of the next node begin.
     private Edge[] _edges = [];
     private int[] _firstEdgeOfNode = [];
 
@@ -56,7 +63,12 @@ internal sealed class PrecedenceGraph(int transactions)
     public void Add(int from, int to, PrecedenceKind kind, int key) => Add(new(from, to, kind, key));
 
     /// <summary>The edges that leave a node. Call <see cref="SortEdges"/> first.</summary>
-    public ReadOnlySpan<Edge> EdgesFrom(int node) => _edges.AsSpan(_firstEdgeOfNode[node], _firstEdgeOfNode[node + 1] - _firstEdgeOfNode[node]);
+    public ReadOnlySpan<Edge> EdgesFrom(int node)
+    {
+        var start = _firstEdgeOfNode[node];
+        var end = _firstEdgeOfNode[node + 1];
+        return _edges.AsSpan(start, end - start);
+    }
 
     /// <summary>The same graph with some edges more.</summary>
     public PrecedenceGraph WithEdges(IEnumerable<Edge> extraEdges)
@@ -78,16 +90,22 @@ internal sealed class PrecedenceGraph(int transactions)
     }
 
     /// <summary>
-    /// Puts the edges of each node beside each other, in the order in which they were added.
+    /// Groups the edges by their source with a counting sort, which keeps their order.
     /// </summary>
     public void SortEdges()
     {
         _firstEdgeOfNode = new int[NodeCount + 1];
         foreach (var edge in _unsortedEdges) _firstEdgeOfNode[edge.From + 1]++;
         for (var node = 0; node < NodeCount; node++) _firstEdgeOfNode[node + 1] += _firstEdgeOfNode[node];
-        var next = _firstEdgeOfNode.AsSpan(0, NodeCount).ToArray();
+
+        var nextIndexOfNode = _firstEdgeOfNode[..NodeCount];
         _edges = new Edge[_unsortedEdges.Count];
-        foreach (var edge in _unsortedEdges) _edges[next[edge.From]++] = edge;
+        foreach (var edge in _unsortedEdges)
+        {
+            _edges[nextIndexOfNode[edge.From]] = edge;
+            nextIndexOfNode[edge.From]++;
+        }
+
         _unsortedEdges.Clear();
         _unsortedEdges.TrimExcess();
     }
@@ -101,59 +119,70 @@ internal sealed class PrecedenceGraph(int transactions)
     /// </summary>
     public int[] FindComponents(PrecedenceKind kinds)
     {
-        var tangle = new int[NodeCount];
-        var low = new int[NodeCount];
-        var number = new int[NodeCount];
-        var path = new Stack<(int Node, int Next)>();
-        var open = new Stack<int>();
-        var count = 0;
-        var tangles = 0;
+        const int unvisited = 0;
+        var componentOf = new int[NodeCount];
+        var lowLink = new int[NodeCount];
+        var visitNumber = new int[NodeCount];
+        var visitCount = 0;
+        var componentCount = 0;
+
+        // An explicit stack replaces recursion, because a path may be as long as the history.
+        var callStack = new Stack<(int Node, int NextEdge)>();
+        var unassignedNodes = new Stack<int>();
         for (var root = 0; root < NodeCount; root++)
         {
-            if (number[root] == 0) Enter(root);
-            while (path.TryPop(out var at))
+            if (visitNumber[root] == unvisited) BeginVisit(root);
+            while (callStack.TryPop(out var frame)) ContinueVisit(frame.Node, frame.NextEdge);
+        }
+
+        return componentOf;
+
+        void BeginVisit(int node)
+        {
+            visitCount++;
+            visitNumber[node] = visitCount;
+            lowLink[node] = visitCount;
+            unassignedNodes.Push(node);
+            callStack.Push((node, NextEdge: 0));
+        }
+
+        void ContinueVisit(int node, int nextEdge)
+        {
+            var edges = EdgesFrom(node);
+            for (var index = nextEdge; index < edges.Length; index++)
             {
-                var (node, next) = at;
-                var edges = EdgesFrom(node);
-                while (next < edges.Length && ((edges[next].Kind & kinds) == 0 || number[edges[next].To] != 0))
+                if ((edges[index].Kind & kinds) == 0) continue;
+
+                var successor = edges[index].To;
+                if (visitNumber[successor] == unvisited)
                 {
-                    // Nodes that are done with are as if numbered last.
-                    if ((edges[next].Kind & kinds) != 0) low[node] = Math.Min(low[node], low[edges[next].To]);
-                    next++;
+                    // Come back to this edge after the successor's visit.
+                    callStack.Push((node, index));
+                    BeginVisit(successor);
+                    return;
                 }
 
-                if (next < edges.Length)
-                {
-                    path.Push((node, next));
-                    Enter(edges[next].To);
-                }
-                else if (low[node] == number[node])
-                {
-                    Close(node);
-                }
+                lowLink[node] = Math.Min(lowLink[node], lowLink[successor]);
             }
+
+            if (lowLink[node] == visitNumber[node]) PopComponent(node);
         }
 
-        return tangle;
-
-        void Enter(int node)
+        void PopComponent(int root)
         {
-            number[node] = low[node] = ++count;
-            open.Push(node);
-            path.Push((node, 0));
-        }
+            var hasCycle = unassignedNodes.Peek() != root;
+            if (hasCycle) componentCount++;
 
-        void Close(int node)
-        {
-            if (open.Peek() != node) tangles++;
-            var name = open.Peek() != node ? tangles : 0;
             int member;
             do
             {
-                member = open.Pop();
-                (tangle[member], low[member]) = (name, int.MaxValue);
+                member = unassignedNodes.Pop();
+                componentOf[member] = hasCycle ? componentCount : 0;
+
+                // A finished node must not lower the link of any other node.
+                lowLink[member] = int.MaxValue;
             }
-            while (member != node);
+            while (member != root);
         }
     }
 }

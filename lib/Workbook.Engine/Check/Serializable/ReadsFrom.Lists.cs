@@ -3,7 +3,10 @@ using System.Runtime.InteropServices;
 
 namespace Workbook.Check;
 
-/// <summary>Lists show in which order they grew.</summary>
+/// <summary>
+/// Reads of lists. As in Elle, the longest list that anybody read gives the order of the appends,
+/// and every other read must be a prefix of it.
+/// </summary>
 internal sealed partial class ReadsFrom
 {
     private void ReadList(ref RecordAccess access, RecordState record, TransactionOperation read)
@@ -11,24 +14,25 @@ internal sealed partial class ReadsFrom
         var reader = access.Transaction;
         var list = read.ElementSpan;
         if (!TryExtendVersionOrder(reader, access.Key, record, read)) return;
-        var before = list.Length - record.OwnAppends.Count;
-        if (before < 0 || !list[before..].SequenceEqual(CollectionsMarshal.AsSpan(record.OwnAppends)!))
+
+        var prefixLength = list.Length - record.OwnAppends.Count;
+        var endsWithOwnAppends = list.EndsWith(CollectionsMarshal.AsSpan(record.OwnAppends)!);
+        var isFirstRead = record.LastReadLength < 0;
+        if (!endsWithOwnAppends)
         {
-            ImpossibleRead = new(
-                "impossible",
-                $"{NameOf(reader)} read {read.Key} = {read.ShortValue}, which does not end with what it had itself appended, {string.Join(' ', record.OwnAppends.Select(Texts.Quoted))}.",
-                [reader]);
+            var ownAppends = string.Join(' ', record.OwnAppends.Select(Texts.Quoted));
+            ReportImpossibleRead(
+                $"{DescribeRead(reader, read)}, which does not end with what it had itself appended, {ownAppends}.",
+                reader);
         }
-        else if (record.LastReadLength >= 0 && record.LastReadLength != before)
+        else if (isFirstRead)
         {
-            ImpossibleRead = new(
-                "impossible",
-                $"{NameOf(reader)} read {read.Key} twice, and somebody else had appended to it in between.",
-                [reader]);
+            access.VersionRead = prefixLength;
         }
-        else if (record.LastReadLength < 0)
+        else if (record.LastReadLength != prefixLength)
         {
-            access.VersionRead = before;
+            ReportImpossibleRead(
+                $"{NameOf(reader)} read {read.Key} twice, and somebody else had appended to it in between.", reader);
         }
 
         record.LastReadLength = list.Length;
@@ -42,42 +46,61 @@ internal sealed partial class ReadsFrom
     {
         var list = read.ElementSpan;
         var longest = record.LongestList;
-        var common = Math.Min(list.Length, longest.Length);
-        var same = list[..common].SequenceEqual(longest.AsSpan(0, common)) ? common : list.CommonPrefixLength(longest);
-        for (var place = same; place < list.Length; place++)
+        var overlap = Math.Min(list.Length, longest.Length);
+        var isCompatible = list[..overlap].SequenceEqual(longest.AsSpan(0, overlap));
+        var commonLength = isCompatible ? overlap : list.CommonPrefixLength(longest);
+
+        for (var index = commonLength; index < list.Length; index++)
         {
-            ref var writers = ref CollectionsMarshal.GetValueRefOrNullRef(_writersByValue, (key, list[place]));
+            var element = list[index];
+            ref var writers = ref CollectionsMarshal.GetValueRefOrNullRef(_writersByValue, (key, element));
             if (Unsafe.IsNullRef(ref writers))
             {
-                return Fails(
-                    $"{NameOf(reader)} read {read.Key} = {read.ShortValue}, but nobody appended {Texts.Quoted(list[place])}.",
-                    reader);
+                ReportImpossibleRead(
+                    $"{DescribeRead(reader, read)}, but nobody appended {Texts.Quoted(element)}.", reader);
+                return false;
             }
 
-            if (writers.Count > 1) throw CreateAmbiguityError(reader, key, list[place], false);
-            if (same < common ? list[..place].Contains(list[place]) : writers.ListPosition > 0)
+            if (writers.Count > 1) throw CreateAmbiguityError(reader, key, element, isInitial: false);
+
+            var isDuplicate = isCompatible ? writers.ListPosition > 0 : list[..index].Contains(element);
+            if (isDuplicate)
             {
-                return Fails(
-                    $"{NameOf(reader)} read {read.Key} = {read.ShortValue}, in which {Texts.Quoted(list[place])} stands twice.",
-                    reader);
+                ReportImpossibleRead(
+                    $"{DescribeRead(reader, read)}, in which {Texts.Quoted(element)} stands twice.", reader);
+                return false;
             }
 
-            if (same < common)
+            if (!isCompatible)
             {
-                var other = new TransactionOperation(TransactionFunction.Read, record.Name) { Elements = longest };
-                return Fails(
-                    $"{NameOf(record.LongestReader)} read {read.Key} = {other.ShortValue} and {NameOf(reader)} read {read.ShortValue}: "
-                        + "no list grows into both (incompatible order).", record.LongestReader, reader);
+                ReportIncompatibleOrder(reader, record, read);
+                return false;
             }
 
-            writers.ListPosition = place + 1;
+            writers.ListPosition = index + 1;
             record.Writers.Add(writers.First);
             TryObserveWriter(reader, writers.First, read);
         }
 
-        if (list.Length > longest.Length) (record.LongestList, record.LongestReader) = ((string[])read.Elements!, reader);
+        if (list.Length > longest.Length)
+        {
+            record.LongestList = (string[])read.Elements!;
+            record.LongestReader = reader;
+        }
+
         return true;
     }
+
+    private void ReportIncompatibleOrder(int reader, RecordState record, TransactionOperation read)
+    {
+        var longestRead = RecreateRead(record, record.LongestList.Length);
+        var sentence = $"{DescribeRead(record.LongestReader, longestRead)} "
+            + $"and {NameOf(reader)} read {read.ShortValue}: no list grows into both (incompatible order).";
+        ReportImpossibleRead(sentence, record.LongestReader, reader);
+    }
+
+    private static TransactionOperation RecreateRead(RecordState record, int length) =>
+        new(TransactionFunction.Read, record.Name) { Elements = record.LongestList[..length] };
 
     /// <summary>Makes the checks that need all reads.</summary>
     private void CheckListReads()
@@ -90,17 +113,15 @@ internal sealed partial class ReadsFrom
             var newest = record.LongestList[access.VersionRead - 1];
             if (writer == access.Transaction)
             {
-                Fails($"{NameOf(writer)} read {newest} in {record.Name} before it had itself appended it.", writer);
+                ReportImpossibleRead(
+                    $"{NameOf(writer)} read {newest} in {record.Name} before it had itself appended it.", writer);
             }
             else if (IntermediateRead is null
                 && _finalWrites[(access.Key, writer)] != newest
                 && _transactions[writer].Outcome != TransactionOutcome.Aborted)
             {
-                ReportIntermediateRead(
-                    access.Transaction,
-                    writer,
-                    access.Key,
-                    new(TransactionFunction.Read, record.Name) { Elements = record.LongestList[..access.VersionRead] });
+                var read = RecreateRead(record, access.VersionRead);
+                ReportIntermediateRead(access.Transaction, writer, access.Key, read);
             }
         }
 
@@ -112,29 +133,24 @@ internal sealed partial class ReadsFrom
     /// </summary>
     private void CheckAppendOrder(int transaction)
     {
-        var places = new Dictionary<string, (int Place, string? Value)>();
-        foreach (var append in _transactions[transaction].Operations.Where(
-            operation => operation.Function == TransactionFunction.Append))
+        var lastAppendByKey = new Dictionary<string, (int Position, string? Value)>();
+        foreach (var operation in _transactions[transaction].Operations)
         {
-            var place = _writersByValue[(_keyByName[append.Key], append.Value)].ListPosition;
+            if (operation.Function != TransactionFunction.Append) continue;
+
+            var position = _writersByValue[(_keyByName[operation.Key], operation.Value)].ListPosition;
             // An element that nobody read comes after all that were read.
-            if (place == 0) place = int.MaxValue;
-            if (places.TryGetValue(append.Key, out var before) && before.Place > place)
+            if (position == 0) position = int.MaxValue;
+            if (lastAppendByKey.TryGetValue(operation.Key, out var lastAppend) && lastAppend.Position > position)
             {
-                var first = Texts.Quoted(before.Value);
-                var second = Texts.Quoted(append.Value);
-                Fails(
-                    $"{NameOf(transaction)} appended {first} to {append.Key} and then {second}, but {second} was read without {first} before it.",
-                    transaction);
+                var first = Texts.Quoted(lastAppend.Value);
+                var second = Texts.Quoted(operation.Value);
+                var sentence = $"{NameOf(transaction)} appended {first} to {operation.Key} and then {second}, "
+                    + $"but {second} was read without {first} before it.";
+                ReportImpossibleRead(sentence, transaction);
             }
 
-            places[append.Key] = (place, append.Value);
+            lastAppendByKey[operation.Key] = (position, operation.Value);
         }
-    }
-
-    private bool Fails(string sentence, params int[] transactions)
-    {
-        ImpossibleRead ??= new("impossible", sentence, transactions);
-        return false;
     }
 }

@@ -10,9 +10,14 @@ internal sealed record ReadAnomaly(string Anomaly, string Sentence, int[] Transa
 }
 
 /// <summary>
-/// Finds the writer of each value read. It covers committed transactions, and those with an unknown
-/// outcome whose values a committed one read. It also finds reads that no order could explain.
+/// The reads-from relation: the writer of each value read. It covers committed transactions, and
+/// those with an unknown outcome whose values a committed one read.
 /// </summary>
+/// <remarks>
+/// A first pass indexes all writes by their values. A second pass replays each committed
+/// transaction, and looks up the values that it read. That also finds the anomalies that need no
+/// cycle, such as Adya's G1a and G1b. Transactions and records are known by their indexes.
+/// </remarks>
 internal sealed partial class ReadsFrom
 {
     private readonly TransactionHistory _history;
@@ -27,21 +32,21 @@ internal sealed partial class ReadsFrom
 
     public ReadsFrom(TransactionHistory history)
     {
-        (_history, _transactions) = (history, history.Transactions);
+        _history = history;
+        _transactions = history.Transactions;
         _hasCommitted = new bool[_transactions.Count];
         for (var transaction = 0; transaction < _transactions.Count; transaction++) IndexWrites(transaction);
-        Refusal = Records.Find(record => record.IsList && record.RegisterUser >= 0) is { } both
-            ? $"{history.FormatLinePrefix(Math.Max(both.ListUser, both.RegisterUser))}{both.Name} is a list to {_transactions[both.ListUser].Name} "
-                + $"and a register to {_transactions[both.RegisterUser].Name}: give them names of their own."
-            : null;
-        if (Refusal is null) CheckAllReads();
+
+        var mixedRecord = Records.Find(record => record.IsList && record.RegisterUser >= 0);
+        if (mixedRecord is null) CheckAllReads();
+        else Refusal = DescribeMixedUse(mixedRecord);
     }
 
     /// <summary>All records, by their numbers.</summary>
     public List<RecordState> Records { get; } = [];
 
     /// <summary>
-    /// The accesses of each transaction that counts, one per record, grouped by transaction.
+    /// The accesses of each committed transaction, one per record, grouped by transaction.
     /// </summary>
     public List<RecordAccess> Accesses { get; } = [];
 
@@ -66,31 +71,50 @@ internal sealed partial class ReadsFrom
     public bool HasCommitted(int transaction) => _hasCommitted[transaction];
 
     /// <summary>Whether a transaction appended something that nobody read.</summary>
-    public bool IsUnread(RecordAccess access) => _writersByValue[(access.Key, _finalWrites[(access.Key, access.Transaction)])].ListPosition == 0;
+    public bool IsUnread(RecordAccess access)
+    {
+        var lastElement = _finalWrites[(access.Key, access.Transaction)];
+        return _writersByValue[(access.Key, lastElement)].ListPosition == 0;
+    }
+
+    private string DescribeMixedUse(RecordState record)
+    {
+        var prefix = _history.FormatLinePrefix(Math.Max(record.ListUser, record.RegisterUser));
+        return $"{prefix}{record.Name} is a list to {NameOf(record.ListUser)} "
+            + $"and a register to {NameOf(record.RegisterUser)}: give them names of their own.";
+    }
+
+    private int InternKey(string name)
+    {
+        if (_keyByName.TryGetValue(name, out var key)) return key;
+
+        key = Records.Count;
+        _keyByName.Add(name, key);
+        Records.Add(new(name));
+        return key;
+    }
 
     /// <summary>Records a transaction's writes, whether it committed or not.</summary>
     private void IndexWrites(int transaction)
     {
         foreach (var operation in _transactions[transaction].Operations)
         {
-            ref var key = ref CollectionsMarshal.GetValueRefOrAddDefault(_keyByName, operation.Key, out var isKnown);
-            if (!isKnown)
-            {
-                key = Records.Count;
-                Records.Add(new(operation.Key));
-            }
-
+            var key = InternKey(operation.Key);
             var isList = operation.Function == TransactionFunction.Append || operation.Elements is not null;
             if (isList)
                 Records[key].ListUser = transaction;
             else if (operation.Function == TransactionFunction.Write || operation.Value is not null)
                 Records[key].RegisterUser = transaction;
             if (operation.Function == TransactionFunction.Read) continue;
-            ref var writers = ref CollectionsMarshal.GetValueRefOrAddDefault(_writersByValue, (key, operation.Value), out _);
+
+            ref var writers =
+                ref CollectionsMarshal.GetValueRefOrAddDefault(_writersByValue, (key, operation.Value), out _);
             if (isList || !writers.Contains(transaction)) writers.Add(transaction);
-            ref var last = ref CollectionsMarshal.GetValueRefOrAddDefault(_finalWrites, (key, transaction), out var isSecond);
-            last = operation.Value;
-            if (isList && isSecond) _repeatedAppenders.Add(transaction);
+
+            ref var finalWrite =
+                ref CollectionsMarshal.GetValueRefOrAddDefault(_finalWrites, (key, transaction), out var wroteBefore);
+            finalWrite = operation.Value;
+            if (isList && wroteBefore) _repeatedAppenders.Add(transaction);
         }
     }
 
@@ -142,46 +166,34 @@ internal sealed partial class ReadsFrom
     private void ReadRegister(ref RecordAccess access, RecordState record, TransactionOperation read)
     {
         var reader = access.Transaction;
-        if (record.LastOperation is not { } known)
+        if (record.LastOperation is not { } previous)
         {
             record.LastOperation = read;
             access.VersionRead = ResolveRead(reader, access.Key, read);
             return;
         }
 
-        var own = known.Function == TransactionFunction.Write;
-        var writer = own ? _transactions[reader].Name : known.Writer;
-        if (read.Value == known.Value && (read.Writer is null || writer is null || read.Writer == writer)) return;
-        ImpossibleRead = new(
-            "impossible",
-            own
-                ? $"{NameOf(reader)} read {read.Key} = {read.ShortValue} after it had itself written {known.ShortValue}."
-                : $"{NameOf(reader)} read {read.Key} twice, and saw {known.ShortValue} and then {read.ShortValue}{(read.Value == known.Value ? " of another transaction" : "")}.",
-            [reader]);
+        // A later read must agree with the transaction's own last access.
+        var followsOwnWrite = previous.Function == TransactionFunction.Write;
+        var expectedWriter = followsOwnWrite ? NameOf(reader) : previous.Writer;
+        var isSameValue = read.Value == previous.Value;
+        var mayBeSameWriter = read.Writer is null || expectedWriter is null || read.Writer == expectedWriter;
+        if (isSameValue && mayBeSameWriter) return;
+
+        var secondValue = isSameValue ? $"{read.ShortValue} of another transaction" : read.ShortValue;
+        var sentence = followsOwnWrite
+            ? $"{DescribeRead(reader, read)} after it had itself written {previous.ShortValue}."
+            : $"{NameOf(reader)} read {read.Key} twice, and saw {previous.ShortValue} and then {secondValue}.";
+        ReportImpossibleRead(sentence, reader);
     }
 
     /// <summary>The transaction whose value was read from a register.</summary>
     private int ResolveRead(int reader, int key, TransactionOperation read)
     {
         var writer = read.Writer is { } name ? FindNamedWriter(name, key, read) : FindOnlyWriter(reader, key, read);
-        if (writer == RecordAccess.NoVersion)
-        {
-            var isOwn = _writersByValue.GetValueOrDefault((key, read.Value)).Contains(reader);
-            var nobody = read.Writer switch
-            {
-                null when isOwn => $"only {NameOf(reader)} itself wrote, and later",
-                null => "nobody wrote",
-                TransactionOperation.Initially => "was not there at first",
-                var named => $"{named} never wrote",
-            };
-            ImpossibleRead ??= new(
-                "impossible", $"{NameOf(reader)} read {read.Key} = {read.ShortValue}, which {nobody}.", [reader])
-            {
-                UnwrittenValue = read.Writer is null && !isOwn ? read.Value : null,
-            };
-        }
+        if (writer == RecordAccess.NoVersion) ReportGarbageRead(reader, key, read);
+        if (writer is RecordAccess.NoVersion or RecordAccess.InitialVersion) return writer;
 
-        if (writer < 0) return writer;
         if (_finalWrites[(key, writer)] != read.Value) ReportIntermediateRead(reader, writer, key, read);
         return TryObserveWriter(reader, writer, read) ? writer : RecordAccess.NoVersion;
     }
@@ -191,25 +203,31 @@ internal sealed partial class ReadsFrom
     {
         var (count, writer) = _writersByValue.GetValueOrDefault((key, read.Value)).CountOthers(reader);
         var isInitial = _history.Initial(read.Key) == read.Value;
-        if (count + (isInitial ? 1 : 0) > 1) throw CreateAmbiguityError(reader, key, read.Value, isInitial);
-        return count == 1 ? writer : isInitial ? RecordAccess.InitialVersion : RecordAccess.NoVersion;
+        var sourceCount = isInitial ? count + 1 : count;
+        if (sourceCount > 1) throw CreateAmbiguityError(reader, key, read.Value, isInitial);
+
+        if (count == 1) return writer;
+        return isInitial ? RecordAccess.InitialVersion : RecordAccess.NoVersion;
     }
 
     private int FindNamedWriter(string name, int key, TransactionOperation read)
     {
         if (name == TransactionOperation.Initially)
             return _history.Initial(read.Key) == read.Value ? RecordAccess.InitialVersion : RecordAccess.NoVersion;
-        _transactionByName ??= _transactions.Index().ToDictionary(indexed => indexed.Item.Name, indexed => indexed.Index);
-        if (!_transactionByName.TryGetValue(name, out var writer) || !_finalWrites.TryGetValue((key, writer), out var last))
-            return RecordAccess.NoVersion;
-        var wrote = last == read.Value || _transactions[writer].Operations.Any(operation =>
+
+        _transactionByName ??= _transactions.Index().ToDictionary(entry => entry.Item.Name, entry => entry.Index);
+        if (!_transactionByName.TryGetValue(name, out var writer)) return RecordAccess.NoVersion;
+        if (!_finalWrites.TryGetValue((key, writer), out var finalWrite)) return RecordAccess.NoVersion;
+        if (finalWrite == read.Value) return writer;
+
+        var wroteValue = _transactions[writer].Operations.Any(operation =>
             operation.Function == TransactionFunction.Write
             && operation.Key == read.Key
             && operation.Value == read.Value);
-        return wrote ? writer : RecordAccess.NoVersion;
+        return wroteValue ? writer : RecordAccess.NoVersion;
     }
 
-    /// <summary>Somebody who counts saw a value: false when its writer had aborted.</summary>
+    /// <summary>Marks the writer of a value read as committed. False if it had aborted.</summary>
     private bool TryObserveWriter(int reader, int writer, TransactionOperation read)
     {
         if (_transactions[writer].Outcome != TransactionOutcome.Aborted)
@@ -219,29 +237,58 @@ internal sealed partial class ReadsFrom
         }
 
         AbortedRead ??= new(
-            "G1a aborted read",
-            $"{NameOf(reader)} read {read.Key} = {read.ShortValue}, but {NameOf(writer)}, which wrote that, was aborted.",
+            Anomalies.AbortedRead,
+            $"{DescribeRead(reader, read)}, but {NameOf(writer)}, which wrote that, was aborted.",
             [writer, reader]);
         return false;
     }
 
-    private void ReportIntermediateRead(int reader, int writer, int key, TransactionOperation read) =>
-        IntermediateRead ??= new("G1b intermediate read", $"{NameOf(reader)} read {read.Key} = {read.ShortValue}, "
-            + (Records[key].IsList
-                ? $"to which {NameOf(writer)} itself then appended {Texts.Quoted(_finalWrites[(key, writer)])}."
-                : $"which {NameOf(writer)} itself then replaced by {Texts.Quoted(_finalWrites[(key, writer)])}."),
-            [writer, reader]);
+    private void ReportImpossibleRead(string sentence, params int[] transactions) =>
+        ImpossibleRead ??= new(Anomalies.ImpossibleRead, sentence, transactions);
+
+    /// <summary>Reports a read of a value that no other transaction wrote.</summary>
+    private void ReportGarbageRead(int reader, int key, TransactionOperation read)
+    {
+        var isOwnValue = _writersByValue.GetValueOrDefault((key, read.Value)).Contains(reader);
+        var problem = read.Writer switch
+        {
+            null when isOwnValue => $"only {NameOf(reader)} itself wrote, and later",
+            null => "nobody wrote",
+            TransactionOperation.Initially => "was not there at first",
+            _ => $"{read.Writer} never wrote",
+        };
+        ImpossibleRead ??= new(Anomalies.ImpossibleRead, $"{DescribeRead(reader, read)}, which {problem}.", [reader])
+        {
+            UnwrittenValue = read.Writer is null && !isOwnValue ? read.Value : null,
+        };
+    }
+
+    private void ReportIntermediateRead(int reader, int writer, int key, TransactionOperation read)
+    {
+        if (IntermediateRead is not null) return;
+
+        var finalValue = Texts.Quoted(_finalWrites[(key, writer)]);
+        var sentence = Records[key].IsList
+            ? $"{DescribeRead(reader, read)}, to which {NameOf(writer)} itself then appended {finalValue}."
+            : $"{DescribeRead(reader, read)}, which {NameOf(writer)} itself then replaced by {finalValue}.";
+        IntermediateRead = new(Anomalies.IntermediateRead, sentence, [writer, reader]);
+    }
 
     private ArgumentException CreateAmbiguityError(int reader, int key, string? value, bool isInitial)
     {
         var writers = _writersByValue[(key, value)];
         var record = Records[key];
-        var who = isInitial ? $"was there at the beginning and was written by {NameOf(writers.CountOthers(reader).One)}"
+        var problem = isInitial
+            ? $"was there at the beginning and was written by {NameOf(writers.CountOthers(reader).Writer)}"
             : $"was written twice, by {NameOf(writers.First)} and by {NameOf(writers.Second)}";
         return new(
-            $"{_history.FormatLinePrefix(reader)}{NameOf(reader)} read {record.Name} = {Texts.Quoted(value)}, which {who}: write each value to a record once, "
+            $"{_history.FormatLinePrefix(reader)}{NameOf(reader)} read {record.Name} = {Texts.Quoted(value)}, "
+                + $"which {problem}: write each value to a record once, "
                 + "or record with each read who wrote what it saw.");
     }
+
+    private string DescribeRead(int reader, TransactionOperation read) =>
+        $"{NameOf(reader)} read {read.Key} = {read.ShortValue}";
 
     private string NameOf(int transaction) => _transactions[transaction].Name;
 }

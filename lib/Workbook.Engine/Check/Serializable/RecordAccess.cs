@@ -17,6 +17,8 @@ internal record struct RecordAccess(int Transaction, int Key)
     /// </summary>
     public int VersionRead { get; set; } = NoVersion;
 
+    public readonly bool Reads => VersionRead != NoVersion;
+
     public bool Writes { get; set; }
 }
 
@@ -99,6 +101,9 @@ internal record struct Writers
     /// The number of writers other than the reader, and one of them. The reader can't have read its
     /// own later write.
     /// </summary>
-    public readonly (int Count, int One) CountOthers(int reader) =>
-        !Contains(reader) ? (Count, First) : (Count - 1, First == reader ? Second : First);
+    public readonly (int Count, int Writer) CountOthers(int reader)
+    {
+        if (!Contains(reader)) return (Count, First);
+        return (Count - 1, First == reader ? Second : First);
+    }
 }

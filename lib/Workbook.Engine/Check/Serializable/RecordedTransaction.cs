@@ -50,7 +50,7 @@ public sealed record TransactionOperation(TransactionFunction Function, string K
     public IReadOnlyList<string>? Elements
     {
         get => _elements;
-        init => _elements = value is null ? null : value as string[] ?? [.. value];
+        init => _elements = value as string[] ?? value?.ToArray();
     }
 
     /// <summary>
@@ -69,10 +69,11 @@ public sealed record TransactionOperation(TransactionFunction Function, string K
     public override string ToString()
     {
         var letter = Function switch { TransactionFunction.Read => "r", TransactionFunction.Write => "w", _ => "a" };
-        return $"{letter} {Texts.Quoted(Key)} {ValueText}{(Writer is null ? "" : $" by {Texts.Quoted(Writer)}")}";
+        var writerPhrase = Writer is null ? "" : $" by {Texts.Quoted(Writer)}";
+        return $"{letter} {Texts.Quoted(Key)} {ValueText}{writerPhrase}";
     }
 
-    /// <summary>The value or the list; of a long list the newest elements.</summary>
+    /// <summary>The value, or the whole list.</summary>
     internal string ValueText =>
         Elements is null ? Texts.Quoted(Value) : $"[{string.Join(' ', Elements.Select(Texts.Quoted))}]";
 

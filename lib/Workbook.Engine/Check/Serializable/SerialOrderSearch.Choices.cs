@@ -1,7 +1,7 @@
 namespace Workbook.Check;
 
 /// <summary>
-/// Chooses the order of two reigns if nobody saw it. Each choice knows the guesses that it rests
+/// Chooses the order of two chains if nobody saw it. Each choice knows the guesses that it rests
 /// on. A contradiction reverses the latest guess behind it, and keeps all choices that do not rest
 /// on that guess (dynamic backtracking, Ginsberg 1993). So a mistake in one part of a long history
 /// does not undo the work on its other parts.
@@ -18,7 +18,7 @@ internal sealed partial class SerialOrderSearch
     public IReadOnlyList<Edge> ForcedEdges => _forcedEdges;
 
     /// <summary>
-    /// Breaks a cycle of waits: at least one pair of reigns in it must swap. False if none can, and
+    /// Breaks a cycle of waits: at least one pair of chains in it must swap. False if none can, and
     /// no guess is to blame.
     /// </summary>
     private bool ResolveDeadlock(List<Wait> deadlock)
@@ -28,45 +28,53 @@ internal sealed partial class SerialOrderSearch
         var forcedOrders = new List<ChainOrder>();
         foreach (var order in deadlock.Select(wait => wait.TentativeOrder).OfType<ChainOrder>().Distinct())
         {
-            switch (FindGuessesAgainst(order), FindGuessesAgainst(order.Swapped))
+            var guessesAgainstOrder = FindGuessesAgainst(order);
+            var guessesAgainstSwap = FindGuessesAgainst(order.Swapped);
+            if (guessesAgainstOrder is not null && guessesAgainstSwap is not null)
+                return Backtrack([.. guessesAgainstOrder, .. guessesAgainstSwap], [order.Swapped]);
+
+            if (guessesAgainstOrder is not null)
             {
-                case ({ } againstOrder, { } againstSwap):
-                    return Backtrack([.. againstOrder, .. againstSwap], [order.Swapped]);
-                case ({ } againstOrder, null):
-                    AssumeOrder(order.Swapped, againstOrder);
-                    return true;
-                case (null, { } againstSwap):
-                    guesses.UnionWith(againstSwap);
-                    forcedOrders.Add(order);
-                    break;
-                default:
-                    possibleSwaps.Add(order.Swapped);
-                    break;
+                AssumeOrder(order.Swapped, guessesAgainstOrder);
+                return true;
+            }
+
+            if (guessesAgainstSwap is not null)
+            {
+                guesses.UnionWith(guessesAgainstSwap);
+                forcedOrders.Add(order);
+            }
+            else
+            {
+                possibleSwaps.Add(order.Swapped);
             }
         }
 
         if (possibleSwaps.Count == 0) return Backtrack(guesses, forcedOrders);
 
         // The best guess is the one that agrees most with the order of the calls.
-        AssumeOrder(possibleSwaps.MinBy(swap => swap.First.Head - swap.Second.Head)!, possibleSwaps.Count == 1 ? guesses : null);
+        var bestSwap = possibleSwaps.MinBy(swap => swap.First.Head - swap.Second.Head)!;
+        var isForced = possibleSwaps.Count == 1;
+        AssumeOrder(bestSwap, isForced ? guesses : null);
         return true;
     }
 
     /// <summary>Answers a contradiction. False if it rests on no guess.</summary>
     /// <param name="guesses">The guesses that it rests on.</param>
-    /// <param name="closingOrders">The orders that follow from those guesses, and close a cycle.</param>
+    /// <param name="closingOrders">The orders that follow from them, and close a cycle.</param>
     private bool Backtrack(HashSet<Choice> guesses, List<ChainOrder> closingOrders)
     {
         if (guesses.MaxBy(guess => guess.Number) is not { } latest)
         {
-            closingOrders.ForEach(order => AssumeOrder(order, []));
+            foreach (var order in closingOrders) AssumeOrder(order, guesses: []);
             return false;
         }
 
         foreach (var choice in latest.Consequences)
         {
-            _assumedWaitsByNode[choice.Order.Second.Start].RemoveAll(wait => wait.Choice == choice);
-            _assumedWaitsByNode.GetValueOrDefault(choice.Order.Second.Head)?.RemoveAll(wait => wait.Choice == choice);
+            var laterChain = choice.Order.Second;
+            _assumedWaitsByNode[laterChain.Start].RemoveAll(wait => wait.Choice == choice);
+            _assumedWaitsByNode.GetValueOrDefault(laterChain.Head)?.RemoveAll(wait => wait.Choice == choice);
         }
 
         guesses.Remove(latest);
@@ -74,75 +82,100 @@ internal sealed partial class SerialOrderSearch
         return true;
     }
 
-    /// <param name="order">The order of two reigns.</param>
+    /// <param name="order">The order of two chains.</param>
     /// <param name="guesses">The guesses from which it follows; null if it is a new guess.</param>
     private void AssumeOrder(ChainOrder order, HashSet<Choice>? guesses)
     {
-        var choice = new Choice(order, _choiceCount++, guesses);
+        var choice = new Choice(order, _choiceCount, guesses);
+        _choiceCount++;
         foreach (var guess in choice.Guesses) guess.Consequences.Add(choice);
         UndoFrom(order.Second.Start);
         foreach (var edge in order.Edges)
         {
-            if (!_assumedWaitsByNode.TryGetValue(edge.To, out var waits)) _assumedWaitsByNode.Add(edge.To, waits = []);
+            if (!_assumedWaitsByNode.TryGetValue(edge.To, out var waits))
+            {
+                waits = [];
+                _assumedWaitsByNode.Add(edge.To, waits);
+            }
+
             waits.Add(new(edge.From, choice));
             if (choice.Guesses.Count == 0) _forcedEdges.Add(edge);
         }
     }
 
-    private IEnumerable<Wait> AssumedWaitsOf(int node) => _assumedWaitsByNode.TryGetValue(node, out var waits) ? waits : [];
+    private IEnumerable<Wait> AssumedWaitsOf(int node) =>
+        _assumedWaitsByNode.TryGetValue(node, out var waits) ? waits : [];
 
     /// <summary>The guesses by which an order closes a cycle; null if it closes none.</summary>
     private HashSet<Choice>? FindGuessesAgainst(ChainOrder order) =>
-        FindGuessesOnPath(order.Second.Head, order.First.Readers) ?? FindGuessesOnPath(order.Second.Start, [order.First.LastWriter]);
+        FindGuessesOnPath(order.Second.Head, order.First.Readers)
+        ?? FindGuessesOnPath(order.Second.Start, [order.First.LastWriter]);
 
     /// <summary>
     /// The guesses on a path from one node to any of the others; null if there is no path. It
     /// searches backwards, and only among the few nodes that ran later or not at all.
     /// </summary>
-    private HashSet<Choice>? FindGuessesOnPath(int from, IReadOnlyList<int> any)
+    private HashSet<Choice>? FindGuessesOnPath(int source, IReadOnlyList<int> targets)
     {
-        var after = HasRun(from) ? _positionOf[from] : int.MaxValue;
-        var reached = new Dictionary<int, (int? Next, Wait By)>();
-        var open = new Queue<int>();
-        foreach (var node in any) Look(new(node), null);
-        while (!reached.ContainsKey(from) && open.TryDequeue(out var node))
+        var sourcePosition = HasRun(source) ? _positionOf[source] : int.MaxValue;
+        var linkByNode = new Dictionary<int, (int? Successor, Wait Wait)>();
+        var queue = new Queue<int>();
+        foreach (var target in targets) VisitBlocker(new Wait(target), successor: null);
+        while (!linkByNode.ContainsKey(source) && queue.TryDequeue(out var node))
         {
-            foreach (var edge in _predecessors.EdgesFrom(node)) Look(new(edge.To), node);
-            foreach (var wait in AssumedWaitsOf(node)) Look(wait, node);
+            foreach (var edge in _predecessors.EdgesFrom(node)) VisitBlocker(new Wait(edge.To), node);
+            foreach (var wait in AssumedWaitsOf(node)) VisitBlocker(wait, node);
         }
 
-        if (!reached.ContainsKey(from)) return null;
+        if (!linkByNode.ContainsKey(source)) return null;
+
         var path = new List<Wait>();
-        for (int? at = from; at is { } node; at = reached[node].Next) path.Add(reached[node].By);
+        int? current = source;
+        while (current is not null)
+        {
+            var link = linkByNode[current.Value];
+            path.Add(link.Wait);
+            current = link.Successor;
+        }
+
         return GuessesOf(path);
 
-        void Look(Wait wait, int? next)
+        void VisitBlocker(Wait wait, int? successor)
         {
-            if ((!HasRun(wait.Blocker) || _positionOf[wait.Blocker] >= after) && reached.TryAdd(wait.Blocker, (next, wait)))
-                open.Enqueue(wait.Blocker);
+            var ranBeforeSource = HasRun(wait.Blocker) && _positionOf[wait.Blocker] < sourcePosition;
+            if (ranBeforeSource) return;
+            if (linkByNode.TryAdd(wait.Blocker, (successor, wait))) queue.Enqueue(wait.Blocker);
         }
     }
 
     private static HashSet<Choice> GuessesOf(List<Wait> waits) =>
         [.. waits.SelectMany(wait => wait.Choice?.Guesses ?? [])];
 
-    /// <summary>One reign comes before another one over the same record.</summary>
+    /// <summary>One version chain comes before another one of the same record.</summary>
     private sealed record ChainOrder(VersionChain First, VersionChain Second)
     {
         public ChainOrder Swapped => new(Second, First);
 
-        public IEnumerable<Edge> Edges =>
-        [
-            new(First.LastWriter, Second.Start, PrecedenceKind.WriteWrite, First.Key, true),
-            .. First.Readers.Select(member => new Edge(member, Second.Head, PrecedenceKind.ReadWrite, First.Key, true)),
-        ];
+        public IEnumerable<Edge> Edges
+        {
+            get
+            {
+                yield return new(First.LastWriter, Second.Start, PrecedenceKind.WriteWrite, First.Key, IsAssumed: true);
+                foreach (var reader in First.Readers)
+                    yield return new(reader, Second.Head, PrecedenceKind.ReadWrite, First.Key, IsAssumed: true);
+            }
+        }
     }
 
     /// <summary>An order that the search has chosen. A guess rests on itself.</summary>
     private sealed class Choice
     {
-        public Choice(ChainOrder order, long number, HashSet<Choice>? guesses) =>
-            (Order, Number, Guesses) = (order, number, guesses ?? [this]);
+        public Choice(ChainOrder order, long number, HashSet<Choice>? guesses)
+        {
+            Order = order;
+            Number = number;
+            Guesses = guesses ?? [this];
+        }
 
         public ChainOrder Order { get; }
 

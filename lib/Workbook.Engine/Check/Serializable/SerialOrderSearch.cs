@@ -3,15 +3,18 @@ namespace Workbook.Check;
 /// <summary>
 /// Searches for an order by running the transactions one at a time, as a store would. The earliest
 /// call goes next, but first all that it waits for: its predecessors, and the readers of each value
-/// that it overwrites. If transactions wait for each other in a cycle, two reigns have begun in the
-/// wrong order. The search then swaps them, and repeats only the steps since the first one began.
+/// that it overwrites. If transactions wait for each other in a cycle, two version chains have
+/// begun in the wrong order. The search then swaps them, and repeats only the steps since the first
+/// one began.
 /// </summary>
 /// <remarks>
 /// For snapshot isolation, the graph's nodes are the starts and commits of the transactions. A
-/// reign's first start then also waits until the reign before it has made its last commit.
+/// chain's first start then also waits until the chain before it has made its last commit.
 /// </remarks>
 internal sealed partial class SerialOrderSearch
 {
+    private const int NotRun = -1;
+
     private readonly PrecedenceGraph _graph;
     private readonly SearchLimits _limits;
 
@@ -19,16 +22,16 @@ internal sealed partial class SerialOrderSearch
     private readonly PrecedenceGraph _predecessors;
     private readonly ILookup<int, LockHold> _holdsByHead;
 
-    /// <summary>
-    /// The nodes that have run, including junctions. Below, each node's place in this list, or -1.
-    /// </summary>
+    /// <summary>The nodes that have run, in order, including junctions.</summary>
     private readonly List<int> _schedule = [];
+
+    /// <summary>Each node's index in the schedule, or <see cref="NotRun"/>.</summary>
     private readonly int[] _positionOf;
 
     /// <summary>The holds on each lock that have begun, with the current one on top.</summary>
     private readonly Dictionary<int, Stack<LockHold>> _holdsByLock = [];
 
-    /// <summary>A chain of nodes, each of which waits for the next one.</summary>
+    /// <summary>A stack of nodes, each of which waits for the one above it.</summary>
     private readonly List<(int Node, IEnumerator<Wait> Waits)> _waitStack = [];
     private readonly bool[] _isWaiting;
 
@@ -40,9 +43,12 @@ internal sealed partial class SerialOrderSearch
 
     public SerialOrderSearch(PrecedenceGraph graph, IReadOnlyList<VersionChain> chains, SearchLimits limits)
     {
-        (_graph, _predecessors, _limits) = (graph, graph.Transpose(), limits);
-        (_positionOf, _isWaiting) = (new int[graph.NodeCount], new bool[graph.NodeCount]);
-        Array.Fill(_positionOf, -1);
+        _graph = graph;
+        _predecessors = graph.Transpose();
+        _limits = limits;
+        _isWaiting = new bool[graph.NodeCount];
+        _positionOf = new int[graph.NodeCount];
+        Array.Fill(_positionOf, NotRun);
         _holdsByHead = chains.SelectMany(LockHold.Of).ToLookup(hold => hold.Head);
     }
 
@@ -57,19 +63,20 @@ internal sealed partial class SerialOrderSearch
             if (HasRun(_nextTransaction))
             {
                 _nextTransaction++;
+                continue;
             }
-            else if (TryToRun(_nextTransaction) is { } deadlock)
-            {
-                if (_steps >= _limits.Steps) return SearchEnd.OutOfSteps;
-                if (clock.IsOver) return SearchEnd.Stopped;
-                if (!ResolveDeadlock(deadlock)) return SearchEnd.NoOrder;
-            }
+
+            var deadlock = TryToRun(_nextTransaction);
+            if (deadlock is null) continue;
+            if (_steps >= _limits.Steps) return SearchEnd.OutOfSteps;
+            if (clock.IsOver) return SearchEnd.Stopped;
+            if (!ResolveDeadlock(deadlock)) return SearchEnd.NoOrder;
         }
 
         return SearchEnd.Found;
     }
 
-    private bool HasRun(int node) => _positionOf[node] >= 0;
+    private bool HasRun(int node) => _positionOf[node] != NotRun;
 
     /// <summary>
     /// Runs a node after all that it waits for. Returns the waits of a cycle if it meets one.
@@ -77,26 +84,20 @@ internal sealed partial class SerialOrderSearch
     private List<Wait>? TryToRun(int goal)
     {
         PushNode(goal);
-        while (_waitStack is [.., var (node, waits)])
+        while (_waitStack.Count > 0)
         {
+            var (node, waits) = _waitStack[^1];
             if (!waits.MoveNext())
             {
                 _waitStack.RemoveAt(_waitStack.Count - 1);
                 _isWaiting[node] = false;
                 RunNode(node);
+                continue;
             }
-            else if (!_isWaiting[waits.Current.Blocker])
-            {
-                PushNode(waits.Current.Blocker);
-            }
-            else
-            {
-                List<Wait> deadlock =
-                    [.. _waitStack.SkipWhile(link => link.Node != waits.Current.Blocker).Select(link => link.Waits.Current)];
-                _waitStack.ForEach(link => _isWaiting[link.Node] = false);
-                _waitStack.Clear();
-                return deadlock;
-            }
+
+            var blocker = waits.Current.Blocker;
+            if (_isWaiting[blocker]) return TakeDeadlock(blocker);
+            PushNode(blocker);
         }
 
         return null;
@@ -108,12 +109,24 @@ internal sealed partial class SerialOrderSearch
         }
     }
 
+    /// <summary>Returns the waits from a node to the top of the stack, and empties it.</summary>
+    private List<Wait> TakeDeadlock(int firstNode)
+    {
+        var cycle = _waitStack.SkipWhile(frame => frame.Node != firstNode);
+        var deadlock = cycle.Select(frame => frame.Waits.Current).ToList();
+
+        foreach (var frame in _waitStack) _isWaiting[frame.Node] = false;
+        _waitStack.Clear();
+        return deadlock;
+    }
+
     /// <summary>The nodes that must run first. The caller runs each before it asks again.</summary>
     private IEnumerator<Wait> WaitsOf(int node)
     {
         for (var at = 0; at < _predecessors.EdgesFrom(node).Length; at++)
         {
-            if (_predecessors.EdgesFrom(node)[at].To is var before && !HasRun(before)) yield return new(before);
+            var predecessor = _predecessors.EdgesFrom(node)[at].To;
+            if (!HasRun(predecessor)) yield return new(predecessor);
         }
 
         foreach (var wait in AssumedWaitsOf(node))
@@ -122,16 +135,18 @@ internal sealed partial class SerialOrderSearch
         }
 
         // While the node waits for one lock, others may take any of its locks.
-        for (var hasWaited = _holdsByHead.Contains(node); hasWaited;)
+        var mustCheckLocks = _holdsByHead.Contains(node);
+        while (mustCheckLocks)
         {
-            hasWaited = false;
-            foreach (var own in _holdsByHead[node])
+            mustCheckLocks = false;
+            foreach (var ownHold in _holdsByHead[node])
             {
-                if (!_holdsByLock.TryGetValue(own.Lock, out var holds) || !holds.TryPeek(out var over)) continue;
-                foreach (var member in over.Releasers.Where(member => !HasRun(member)))
+                if (!_holdsByLock.TryGetValue(ownHold.Lock, out var holds)) continue;
+                if (!holds.TryPeek(out var currentHold)) continue;
+                foreach (var releaser in currentHold.Releasers.Where(releaser => !HasRun(releaser)))
                 {
-                    hasWaited = true;
-                    yield return new(member, TentativeOrder: new(over.Chain, own.Chain));
+                    mustCheckLocks = true;
+                    yield return new(releaser, TentativeOrder: new(currentHold.Chain, ownHold.Chain));
                 }
             }
         }
@@ -144,19 +159,25 @@ internal sealed partial class SerialOrderSearch
         _schedule.Add(node);
         foreach (var hold in _holdsByHead[node])
         {
-            if (!_holdsByLock.TryGetValue(hold.Lock, out var holds)) _holdsByLock.Add(hold.Lock, holds = []);
+            if (!_holdsByLock.TryGetValue(hold.Lock, out var holds))
+            {
+                holds = [];
+                _holdsByLock.Add(hold.Lock, holds);
+            }
+
             holds.Push(hold);
         }
     }
 
-    /// <summary>Takes back what was run from a node on.</summary>
+    /// <summary>Removes a node and all later ones from the schedule.</summary>
     private void UndoFrom(int first)
     {
         while (HasRun(first))
         {
             var node = _schedule[^1];
             _schedule.RemoveAt(_schedule.Count - 1);
-            (_positionOf[node], _nextTransaction) = (-1, Math.Min(_nextTransaction, node));
+            _positionOf[node] = NotRun;
+            _nextTransaction = Math.Min(_nextTransaction, node);
             foreach (var hold in _holdsByHead[node]) _holdsByLock[hold.Lock].Pop();
         }
     }
@@ -164,17 +185,21 @@ internal sealed partial class SerialOrderSearch
     /// <summary>The reason why a node can't run yet; by default, an edge of the graph.</summary>
     /// <param name="Blocker">The node that must run first.</param>
     /// <param name="Choice">The choice that demands this, if any.</param>
-    /// <param name="TentativeOrder">Two reigns, if it is only because the first happened to begin.</param>
+    /// <param name="TentativeOrder">
+    /// Two chains, if the node waits only because the first of them happened to begin earlier.
+    /// </param>
     private readonly record struct Wait(int Blocker, Choice? Choice = null, ChainOrder? TentativeOrder = null);
 
-    /// <summary>A reign holds a lock from one node on, until some others have all run.</summary>
+    /// <summary>A chain holds a lock from its head on, until all releasers have run.</summary>
     private sealed record LockHold(VersionChain Chain, int Lock, int Head, IReadOnlyList<int> Releasers)
     {
         /// <summary>Each record has one lock for its readers, and one for its writers.</summary>
         public static IEnumerable<LockHold> Of(VersionChain chain)
         {
-            yield return new(chain, 2 * chain.Key, chain.Head, chain.Readers);
-            if (chain.Start != chain.Head) yield return new(chain, (2 * chain.Key) + 1, chain.Start, [chain.LastWriter]);
+            var readersLock = 2 * chain.Key;
+            var writersLock = readersLock + 1;
+            yield return new(chain, readersLock, chain.Head, chain.Readers);
+            if (chain.Start != chain.Head) yield return new(chain, writersLock, chain.Start, [chain.LastWriter]);
         }
     }
 }

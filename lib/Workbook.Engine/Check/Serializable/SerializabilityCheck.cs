@@ -38,14 +38,15 @@ internal sealed class SerializabilityCheck(Serializability blankVerdict, SearchL
     protected override SerialOrderSearch CreateSearch(Dependencies dependencies, SearchLimits limits) =>
         new(dependencies.Graph, dependencies.Chains, limits);
 
-    protected override Serializability WithOrder(Serializability verdict, Dependencies dependencies, IEnumerable<int> points) =>
+    protected override Serializability WithOrder(
+        Serializability verdict, Dependencies dependencies, IEnumerable<int> points) =>
         verdict with { Order = [.. points.Select(dependencies.TransactionAt)] };
 
     protected override Edge ToTransactionEdge(Edge edge) => edge;
 
     protected override Anomaly FindG2Cycle(PrecedenceGraph graph, PrecedenceKind timeEdges)
     {
-        var cycle = new CycleFinder(graph).FindShortest(ReadWrite, DataEdges | timeEdges, true)!;
-        return new("G2-item", cycle.Count == 2 ? "write skew" : "", cycle);
+        var cycle = new CycleFinder(graph).FindShortest(ReadWrite, DataEdges | timeEdges, mustExist: true)!;
+        return new(Anomalies.G2Item, cycle, cycle.Count == 2 ? Anomalies.WriteSkew : "");
     }
 }

@@ -4,9 +4,10 @@ using Workbook.Draw;
 namespace Workbook.Check;
 
 /// <summary>
-/// One check of one history. It matches reads with writes, derives constraints, and finds an order
-/// or the anomaly that forbids one. A level of isolation says which cycles it forbids, and which
-/// points of a transaction the order holds.
+/// One check of one history, after Adya (1999) and Elle (Kingsbury and Alvaro 2020). It matches
+/// reads with writes, builds the graph of dependencies, and looks for a forbidden cycle. If there
+/// is none, a search decides the order of the writes that no read shows. A level of isolation says
+/// which cycles it forbids, and which points of a transaction the order holds.
 /// </summary>
 /// <typeparam name="TVerdict">The level's verdict.</typeparam>
 /// <param name="blankVerdict">A verdict that holds only the question.</param>
@@ -14,8 +15,11 @@ namespace Workbook.Check;
 internal abstract class TransactionCheck<TVerdict>(TVerdict blankVerdict, SearchLimits limits)
     where TVerdict : TransactionVerdict
 {
-    protected const PrecedenceKind WriteWrite = PrecedenceKind.WriteWrite, WriteRead = PrecedenceKind.WriteRead,
-        ReadWrite = PrecedenceKind.ReadWrite, DataEdges = WriteWrite | WriteRead | ReadWrite;
+    protected const PrecedenceKind WriteWrite = PrecedenceKind.WriteWrite;
+    protected const PrecedenceKind WriteRead = PrecedenceKind.WriteRead;
+    protected const PrecedenceKind ReadWrite = PrecedenceKind.ReadWrite;
+    protected const PrecedenceKind DataEdges = WriteWrite | WriteRead | ReadWrite;
+    private const PrecedenceKind NoEdges = 0;
 
     private readonly TransactionHistory _history = blankVerdict.History;
 
@@ -28,7 +32,9 @@ internal abstract class TransactionCheck<TVerdict>(TVerdict blankVerdict, Search
         if (readsFrom.Refusal is { } refusal) return blankVerdict with { IsUnsupported = true, Reason = refusal };
         if (!_history.Transactions.Any(transaction => transaction.Outcome == TransactionOutcome.Committed))
             return blankVerdict with { Reason = HistoryGaps.NoCommit };
-        if ((readsFrom.ImpossibleRead ?? readsFrom.AbortedRead ?? readsFrom.IntermediateRead) is { } readAnomaly)
+
+        var readAnomaly = readsFrom.ImpossibleRead ?? readsFrom.AbortedRead ?? readsFrom.IntermediateRead;
+        if (readAnomaly is not null)
         {
             return Reject(readAnomaly.Anomaly, readAnomaly.Sentence) with
             {
@@ -38,30 +44,24 @@ internal abstract class TransactionCheck<TVerdict>(TVerdict blankVerdict, Search
         }
 
         var dependencies = new Dependencies(_history, readsFrom, blankVerdict.IsInRealTime, HasSnapshots);
-        if (IsRefuted(dependencies, dependencies.Graph, PrecedenceKind.RealTime)) return ExplainCycle(dependencies, dependencies.Graph, readsFrom);
-        if ((dependencies.Chains.Count > 0 || HasSnapshots) && !blankVerdict.IsInRealTime && TryRealTimeOrder(readsFrom) is { } order)
-            return order;
-        var search = CreateSearch(dependencies, limits);
-        return search.Find() switch
-        {
-            SearchEnd.Found => Accept(dependencies, search),
-            SearchEnd.NoOrder => ExplainCycle(dependencies, dependencies.Graph.WithEdges(search.ForcedEdges.Select(ToTransactionEdge)), readsFrom),
-            SearchEnd.OutOfSteps => ReportUndecided(string.Create(
-                CultureInfo.InvariantCulture, $"took all of its {limits.Steps:N0} steps and had not decided")),
-            _ => ReportUndecided($"did not end within {Words.Time(limits.Time)}"),
-        };
+        if (IsRefuted(dependencies, dependencies.Graph, PrecedenceKind.RealTime))
+            return ExplainCycle(dependencies, dependencies.Graph, readsFrom);
 
-        TVerdict ReportUndecided(string outcome) => blankVerdict with
-        {
-            Reason = dependencies.Chains.Exists(reign => readsFrom.Records[reign.Key].IsList)
-                ? $"The search for an order of the writes whose order no read shows {outcome}."
-                : $"The search for an order of the values that were written to registers unread {outcome}.",
-        };
+        var hasChoices = dependencies.Chains.Count > 0 || HasSnapshots;
+        if (hasChoices && !blankVerdict.IsInRealTime && TryRealTimeOrder(readsFrom) is { } verdict) return verdict;
+
+        var search = CreateSearch(dependencies, limits);
+        var end = search.Find();
+        if (end == SearchEnd.Found) return Accept(dependencies, search);
+        if (end != SearchEnd.NoOrder) return ReportUndecided(end, dependencies, readsFrom);
+
+        var graph = dependencies.Graph.WithEdges(search.ForcedEdges.Select(ToTransactionEdge));
+        return ExplainCycle(dependencies, graph, readsFrom);
     }
 
     /// <summary>Whether the constraints rule out every order.</summary>
     /// <param name="dependencies">The constraints that the reads show.</param>
-    /// <param name="graph">Their graph, perhaps with edges that the search has supposed.</param>
+    /// <param name="graph">Their graph, perhaps with edges that the search has assumed.</param>
     /// <param name="timeEdges">Real time, if its edges count; else no kind.</param>
     protected abstract bool IsRefuted(Dependencies dependencies, PrecedenceGraph graph, PrecedenceKind timeEdges);
 
@@ -74,15 +74,16 @@ internal abstract class TransactionCheck<TVerdict>(TVerdict blankVerdict, Search
     /// <summary>An edge between two points, as one between their transactions.</summary>
     protected abstract Edge ToTransactionEdge(Edge edge);
 
-    /// <summary>A forbidden cycle, if several of its transactions must miss a write.</summary>
+    /// <summary>Finds a forbidden cycle with several anti-dependencies.</summary>
     protected abstract Anomaly FindG2Cycle(PrecedenceGraph graph, PrecedenceKind timeEdges);
 
-    /// <summary>Names a cycle in which one transaction misses a write.</summary>
+    /// <summary>Names a cycle with one anti-dependency: one transaction misses a write.</summary>
     protected virtual Anomaly ClassifyGSingle(Dependencies dependencies, ReadsFrom readsFrom, List<Edge> cycle) =>
-        new("G-single", "read skew", cycle);
+        new(Anomalies.GSingle, cycle, Anomalies.ReadSkew);
 
     /// <summary>Names two transactions that both replaced the version that they read.</summary>
-    protected virtual Anomaly ClassifyLostUpdate(ReadsFrom readsFrom, List<Edge> cycle) => new("lost update", "", cycle);
+    protected virtual Anomaly ClassifyLostUpdate(ReadsFrom readsFrom, List<Edge> cycle) =>
+        new(Anomalies.LostUpdate, cycle);
 
     /// <summary>
     /// Tries an order that respects real time first. It serves as well as any other, and real time
@@ -96,37 +97,68 @@ internal abstract class TransactionCheck<TVerdict>(TVerdict blankVerdict, Search
         return search.Find() == SearchEnd.Found ? Accept(dependencies, search) : null;
     }
 
-    /// <summary>
-    /// The first anomaly of the list that the graph has; those that need no clock come first.
-    /// </summary>
+    /// <summary>Explains a no. It uses edges of real time only if it has to.</summary>
     private TVerdict ExplainCycle(Dependencies dependencies, PrecedenceGraph graph, ReadsFrom readsFrom)
     {
-        var timeEdges = IsRefuted(dependencies, graph, 0) ? 0
-            : IsRefuted(dependencies, graph, PrecedenceKind.RealTime) ? PrecedenceKind.RealTime
-            : throw new InvalidOperationException(
+        var needsRealTime = !IsRefuted(dependencies, graph, NoEdges);
+        if (needsRealTime && !IsRefuted(dependencies, graph, PrecedenceKind.RealTime))
+            throw new InvalidOperationException(
                 "There is no order, and no circle either: the checker contradicts itself.");
-        var anomaly = Find(new CycleFinder(graph));
-        var cycle = anomaly.Cycle.ConvertAll(new EdgeDescriber(_history, dependencies, readsFrom, HasSnapshots).Describe);
-        var name = timeEdges == 0 ? $"{anomaly.Name} {anomaly.CommonName}".TrimEnd() : $"{anomaly.Name} in real time";
+
+        var timeEdges = needsRealTime ? PrecedenceKind.RealTime : NoEdges;
+        var anomaly = FindAnomaly(dependencies, graph, readsFrom, timeEdges);
+        var qualifier = needsRealTime ? Anomalies.InRealTime : anomaly.CommonName;
+        var name = $"{anomaly.Name} {qualifier}".TrimEnd();
+
+        var describer = new EdgeDescriber(_history, dependencies, readsFrom, HasSnapshots);
+        var cycle = anomaly.Cycle.ConvertAll(describer.Describe);
         return Reject(name, $"{string.Join(' ', cycle)} {anomaly.Conclusion}".TrimEnd()) with
         {
             Cycle = cycle,
             Conclusion = anomaly.Conclusion,
             Core = [.. cycle.Select(step => step.First).Distinct()],
         };
+    }
 
-        Anomaly Find(CycleFinder circles)
+    /// <summary>Finds the graph's most basic anomaly: G0, G1c, lost update, G-single, G2.</summary>
+    private Anomaly FindAnomaly(
+        Dependencies dependencies, PrecedenceGraph graph, ReadsFrom readsFrom, PrecedenceKind timeEdges)
+    {
+        var finder = new CycleFinder(graph);
+        if (graph.HasCycle(WriteWrite | timeEdges))
         {
-            if (graph.HasCycle(WriteWrite | timeEdges))
-                return new("G0", "write cycle", circles.FindShortest(WriteWrite, WriteWrite | timeEdges, true)!);
-            if (graph.HasCycle(WriteWrite | WriteRead | timeEdges))
-                return new("G1c", "circular information", circles.FindShortest(WriteWrite | WriteRead, WriteWrite | WriteRead | timeEdges, true)!);
-            if (dependencies.LostUpdate is var (one, other, key))
-                return ClassifyLostUpdate(readsFrom, [new(one, other, ReadWrite, key), new(other, one, ReadWrite, key)]);
-            return circles.FindShortest(ReadWrite, WriteWrite | WriteRead | timeEdges, false) is { } single
-                ? ClassifyGSingle(dependencies, readsFrom, single)
-                : FindG2Cycle(graph, timeEdges);
+            var cycle = finder.FindShortest(WriteWrite, WriteWrite | timeEdges, mustExist: true)!;
+            return new(Anomalies.G0, cycle, Anomalies.WriteCycle);
         }
+
+        const PrecedenceKind informationFlow = WriteWrite | WriteRead;
+        if (graph.HasCycle(informationFlow | timeEdges))
+        {
+            var cycle = finder.FindShortest(informationFlow, informationFlow | timeEdges, mustExist: true)!;
+            return new(Anomalies.G1c, cycle, Anomalies.CircularInformation);
+        }
+
+        if (dependencies.LostUpdate is { } update)
+        {
+            var edge = new Edge(update.First, update.Second, ReadWrite, update.Key);
+            var edgeBack = new Edge(update.Second, update.First, ReadWrite, update.Key);
+            return ClassifyLostUpdate(readsFrom, [edge, edgeBack]);
+        }
+
+        if (finder.FindShortest(ReadWrite, informationFlow | timeEdges, mustExist: false) is { } gSingleCycle)
+            return ClassifyGSingle(dependencies, readsFrom, gSingleCycle);
+        return FindG2Cycle(graph, timeEdges);
+    }
+
+    private TVerdict ReportUndecided(SearchEnd end, Dependencies dependencies, ReadsFrom readsFrom)
+    {
+        var hasLists = dependencies.Chains.Exists(chain => readsFrom.Records[chain.Key].IsList);
+        var subject = hasLists ? "writes whose order no read shows" : "values that were written to registers unread";
+        var steps = limits.Steps.ToString("N0", CultureInfo.InvariantCulture);
+        var outcome = end == SearchEnd.OutOfSteps
+            ? $"took all of its {steps} steps and had not decided"
+            : $"did not end within {Words.Time(limits.Time)}";
+        return blankVerdict with { Reason = $"The search for an order of the {subject} {outcome}." };
     }
 
     private TVerdict Accept(Dependencies dependencies, SerialOrderSearch search) =>
@@ -137,8 +169,8 @@ internal abstract class TransactionCheck<TVerdict>(TVerdict blankVerdict, Search
 
     /// <summary>A forbidden cycle with its name.</summary>
     /// <param name="Name">Its name in the literature: <c>G-single</c>.</param>
-    /// <param name="CommonName">Its everyday name, if it has one: <c>read skew</c>.</param>
     /// <param name="Cycle">Its edges.</param>
+    /// <param name="CommonName">Its everyday name, if it has one: <c>read skew</c>.</param>
     /// <param name="Conclusion">Why it is forbidden, where its steps do not show that.</param>
-    protected sealed record Anomaly(string Name, string CommonName, List<Edge> Cycle, string? Conclusion = null);
+    protected sealed record Anomaly(string Name, List<Edge> Cycle, string CommonName = "", string? Conclusion = null);
 }

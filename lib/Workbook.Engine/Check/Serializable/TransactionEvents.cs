@@ -23,10 +23,16 @@ internal static class TransactionEvents
         value is { Kind: DatumKind.List, Items: { Length: > 0 } items } && Array.TrueForAll(items, IsOperation);
 
     /// <summary>Whether the first event that says anything is about a transaction.</summary>
-    public static bool CanParse(string text) => EventPairs.ReadEvents(text)
-        .Where(logEvent => !logEvent.IsNemesis && (logEvent.Value is { IsNil: false } || IsAboutTransaction(logEvent)))
-        .Select(IsAboutTransaction)
-        .FirstOrDefault();
+    public static bool CanParse(string text)
+    {
+        foreach (var logEvent in ReadClientEvents(text))
+        {
+            if (IsAboutTransaction(logEvent)) return true;
+            if (logEvent.Value is { IsNil: false }) return false;
+        }
+
+        return false;
+    }
 
     public static TransactionHistory Read(string text)
     {
@@ -39,50 +45,66 @@ internal static class TransactionEvents
             transactions.Add(ParseTransaction(pair, transactions.Count + 1));
         }
 
-        return TransactionHistory.Of(transactions, [], null, isInTicks: false);
+        return TransactionHistory.Of(transactions, initialValues: [], defaultValue: null, isInTicks: false);
     }
 
     /// <summary>
     /// If the log has only results and no calls, times are unknown, so all transactions are
     /// concurrent.
     /// </summary>
-    public static IEnumerable<EventPairs.Pair> ReadPairs(string text) =>
-        EventPairs.ReadEvents(text).FirstOrDefault(logEvent => !logEvent.IsNemesis)
-            is { Process: not null, Type: not EventType.Invoke }
-            ? EventPairs.ReadEvents(text).Where(logEvent => !logEvent.IsNemesis)
-                .Select(PairWithItself)
-            : EventPairs.Of(EventPairs.ReadEvents(text));
+    public static IEnumerable<EventPairs.Pair> ReadPairs(string text)
+    {
+        var events = ReadClientEvents(text);
+        var beginsWithResult = events.Take(1).Any(first => first.Type != EventType.Invoke);
+        return beginsWithResult ? events.Select(PairWithItself) : EventPairs.Of(events);
+    }
+
+    private static IEnumerable<RecordedEvent> ReadClientEvents(string text) =>
+        EventPairs.ReadEvents(text).Where(logEvent => !logEvent.IsNemesis);
 
     /// <summary>Jepsen's long-fork test calls its transactions read and write.</summary>
     private static bool IsAboutTransaction(RecordedEvent logEvent) =>
         FunctionNames.Name(logEvent.Function) == FunctionNames.Transaction || IsTransaction(logEvent.Value);
 
-    private static EventPairs.Pair PairWithItself(RecordedEvent result) => result.Type != EventType.Invoke
-        ? new(result, 0) { Returned = 0, End = result }
-        : throw new HistoryFormatException(
-            result.Line, "this is a call, but the first result had none; give every transaction its invoke, or none.");
+    private static EventPairs.Pair PairWithItself(RecordedEvent result)
+    {
+        if (result.Type == EventType.Invoke)
+            throw new HistoryFormatException(result.Line,
+                "this is a call, but the first result had none; give every transaction its invoke, or none.");
+        return new(result, Invoked: 0) { Returned = 0, End = result };
+    }
 
     /// <summary>A result repeats its call's writes, and a commit fills in every read.</summary>
     private static void CheckAnswer(EventPairs.Pair pair)
     {
         if (pair.End is not { } end) return;
         var isOk = end.Type == EventType.Ok;
-        var asked = Steps(pair.Call);
-        var answered = Steps(end);
-        var fits = answered is null ? !isOk || asked?.Exists(step => step.Function == TransactionFunction.Read) != true
-            : asked is null || asked.SequenceEqual(answered);
-        if (!fits)
-            throw new HistoryFormatException(end.Line,
-                $"this result does not repeat the operations of its call in line {pair.Call.Line}; only the values of reads may differ.");
+        var callSteps = ParseRepeatedSteps(pair.Call, includesReads: isOk);
+        var resultSteps = ParseRepeatedSteps(end, includesReads: isOk);
+        if (callSteps is null) return;
 
-        List<(TransactionFunction Function, string Key, string? Value)>? Steps(RecordedEvent logEvent) =>
-            logEvent.Value is not { Kind: DatumKind.List, Items: { } items } ? null :
-            [
-                .. items.Select(item => ParseOperation(item, logEvent.Line))
-                    .Where(step => isOk || step.Function != TransactionFunction.Read)
-                    .Select(step =>
-                        (step.Function, step.Key, step.Function == TransactionFunction.Read ? null : step.Value)),
-            ];
+        var needsReadValues = callSteps.Exists(step => step.Function == TransactionFunction.Read);
+        var matchesCall = resultSteps is null ? !needsReadValues : callSteps.SequenceEqual(resultSteps);
+        if (!matchesCall)
+            throw new HistoryFormatException(end.Line,
+                $"this result does not repeat the operations of its call in line {pair.Call.Line}; "
+                    + "only the values of reads may differ.");
+    }
+
+    /// <summary>An event's operations without the values read; null if it has no list.</summary>
+    private static List<TransactionOperation>? ParseRepeatedSteps(RecordedEvent logEvent, bool includesReads)
+    {
+        if (logEvent.Value is not { Kind: DatumKind.List, Items: { } items }) return null;
+
+        var steps = new List<TransactionOperation>();
+        foreach (var item in items)
+        {
+            var step = ParseOperation(item, logEvent.Line);
+            if (step.Function != TransactionFunction.Read) steps.Add(step);
+            else if (includesReads) steps.Add(new(TransactionFunction.Read, step.Key));
+        }
+
+        return steps;
     }
 
     private static RecordedTransaction ParseTransaction(EventPairs.Pair pair, int number)
@@ -101,8 +123,7 @@ internal static class TransactionEvents
         if (source.Value is not { Kind: DatumKind.List, Items: { } items })
             throw new HistoryFormatException(source.Line,
                 "the value of a transaction is a list of its operations, [[:r :x 1] [:w :x 2] [:append :y 3]].");
-        // Logs often omit the reads of a transaction that did not commit, so nil means unknown
-        // there.
+
         var operations = Array.ConvertAll(items, item => ParseOperation(item, source.Line));
         foreach (var (item, operation) in items.Zip(operations))
         {
@@ -112,6 +133,8 @@ internal static class TransactionEvents
                     source.Line, $"'{Texts.Shown(item.ToText())}' has no value; write one, or nil for nothing.");
         }
 
+        // Logs often omit the reads of a transaction that did not commit, so nil means unknown
+        // there.
         if (outcome != TransactionOutcome.Committed)
         {
             operations = Array.FindAll(
@@ -119,8 +142,8 @@ internal static class TransactionEvents
                 operation => operation is not { Function: TransactionFunction.Read, Value: null, Elements: null });
         }
 
-        return new(
-            string.Create(CultureInfo.InvariantCulture, $"T{number}"), pair.Call.Process, pair.Invoked, pair.Returned)
+        var name = string.Create(CultureInfo.InvariantCulture, $"T{number}");
+        return new(name, pair.Call.Process, pair.Invoked, pair.Returned)
         {
             Outcome = outcome,
             Operations = operations,
@@ -128,9 +151,15 @@ internal static class TransactionEvents
         };
     }
 
-    private static bool IsOperation(Datum item) =>
-        item is { Kind: DatumKind.List, Items: [var name, { IsNil: false }, ..] and { Length: <= 3 } }
-            && name.Kind is DatumKind.Keyword or DatumKind.Quoted && ParseFunction(name.Text) is not null;
+    private static bool IsOperation(Datum item)
+    {
+        if (item.Kind != DatumKind.List || item.Items!.Length is not (2 or 3)) return false;
+
+        var name = item.Items[0];
+        var key = item.Items[1];
+        if (key.IsNil || name.Kind is not (DatumKind.Keyword or DatumKind.Quoted)) return false;
+        return ParseFunction(name.Text) is not null;
+    }
 
     private static TransactionOperation ParseOperation(Datum item, int line)
     {
@@ -140,8 +169,10 @@ internal static class TransactionEvents
         var function = ParseFunction(item.Items![0].Text)!.Value;
         var record = item.Items[1].ToText()!;
         var value = item.Items.Length > 2 ? item.Items[2] : Datum.Nil;
-        return function == TransactionFunction.Read && value is { Kind: DatumKind.List, Items: { } elements }
-            ? new(function, record) { Elements = Array.ConvertAll(elements, element => element.ToText() ?? "nil") }
-            : new(function, record, value.ToText());
+        var readsList = function == TransactionFunction.Read && value.Kind == DatumKind.List;
+        if (!readsList) return new(function, record, value.ToText());
+
+        var elements = Array.ConvertAll(value.Items!, element => element.ToText() ?? "nil");
+        return new(function, record) { Elements = elements };
     }
 }

@@ -16,7 +16,9 @@ internal sealed class TransactionExplanation(Func<Message, string, bool> returns
         if (verdict.Verdict == Verdict.Yes || verdict.Reason == HistoryGaps.NoCommit) return null;
         if (verdict.IsUnsupported) return run.WithViolation(new("the history can be checked", verdict.Reason));
         if (verdict.Verdict == Verdict.Unknown) return run.Undecided();
-        var violation = new Violation(property, verdict.Reason) { Headline = Anomalies.WriteHeadline(verdict, MachineOf) };
+
+        var headline = Anomalies.WriteHeadline(verdict, MachineOf);
+        var violation = new Violation(property, verdict.Reason) { Headline = headline };
         return run.WithViolation(violation).ShownBy(trace => FindEvidence(trace, verdict, run.Run.View));
     }
 
@@ -29,19 +31,27 @@ internal sealed class TransactionExplanation(Func<Message, string, bool> returns
             _ => [],
         }).ToList();
         var ends = verdict.Core
-            .Where(transaction => transaction.Returned != Operation.Never && (reads.Count == 0 || HasWrites(transaction)))
-            .SelectMany(transaction => FindRecordsDuring(transaction).Where(step => view.Describes(step) is not null).TakeLast(1));
+            .Where(transaction => transaction.Returned != Operation.Never)
+            .Where(transaction => reads.Count == 0 || HasWrites(transaction))
+            .SelectMany(FindLastStep);
         List<TraceRecord> proof = [.. reads, .. ends];
         if (proof.Count == 0) return [];
+
         var last = proof.MaxBy(record => record.Index);
         var traceSoFar = trace.FindAll(record => record.Index <= last.Index);
         var causes = FindCauses(traceSoFar, verdict, reads.Select(read => read.Peer.Name));
 
         // A crash matters if it hit a machine that made a mistake, or one that never came back.
-        var crashes = traceSoFar.Crashes().Reverse().DistinctBy(crash => crash.Node).Where(crash =>
-            causes.Exists(cause => cause.Node == crash.Node)
-            || !trace.Exists(record => record.Node == crash.Node && record.Event is NodeRestarted));
+        var lastCrashes = traceSoFar.Crashes().Reverse().DistinctBy(crash => crash.Node);
+        var crashes = lastCrashes.Where(crash => IsCulprit(crash.Node) || !HasRestarted(crash.Node));
         return [last, .. causes, .. crashes.Take(2), .. proof];
+
+        bool IsCulprit(NodeId node) => causes.Exists(cause => cause.Node == node);
+
+        bool HasRestarted(NodeId node) => trace.Exists(record => record.Node == node && record.Event is NodeRestarted);
+
+        IEnumerable<TraceRecord> FindLastStep(RecordedTransaction transaction) =>
+            FindRecordsDuring(transaction).Where(step => view.Describes(step) is not null).TakeLast(1);
 
         IEnumerable<TraceRecord> FindRead(RecordedTransaction transaction, string key) =>
             FindRecordsDuring(transaction).Arrivals(message => returnsKey(message, key)).Take(1);
@@ -60,8 +70,9 @@ internal sealed class TransactionExplanation(Func<Message, string, bool> returns
         var unusualRemarks = trace.Remarks().Where(remark => !isRoutine(remark));
         var names = verdict.Core.Select(transaction => transaction.Name);
         var keys = verdict.Cycle.Select(step => step.Key);
-        var named = unusualRemarks.Reverse().RemarksOn(names, keys.Concat(servers)).OnePerVerb().Take(2).ToList();
-        return named.Count > 0 ? named : [.. unusualRemarks.RemarksOn(keys).Take(1)];
+        var remarksOnTransactions = unusualRemarks.Reverse().RemarksOn(names, keys.Concat(servers));
+        var causes = remarksOnTransactions.OnePerVerb().Take(2).ToList();
+        return causes.Count > 0 ? causes : [.. unusualRemarks.RemarksOn(keys).Take(1)];
     }
 
     private static bool HasWrites(RecordedTransaction transaction) =>

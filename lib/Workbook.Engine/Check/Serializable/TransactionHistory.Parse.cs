@@ -16,11 +16,11 @@ public sealed partial class TransactionHistory
     public static TransactionHistory Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
-        if (text.StartsWith('\uFEFF')) text = text[1..];
+        if (text.StartsWith(Texts.ByteOrderMark)) text = text[1..];
         var history = TransactionLine.CanParse(text) ? TransactionLine.Read(text) : TransactionEvents.Read(text);
-        return history.Transactions.Count > 0 ? history
-            : throw new HistoryFormatException(
-                1, "there is no transaction here; one is written T1 0-8: r x 10, w x 11, or as an event with :f :txn.");
+        if (history.Transactions.Count > 0) return history;
+        throw new HistoryFormatException(
+            1, "there is no transaction here; one is written T1 0-8: r x 10, w x 11, or as an event with :f :txn.");
     }
 
     /// <summary>
@@ -31,12 +31,16 @@ public sealed partial class TransactionHistory
     public string Excerpt(string text, IEnumerable<RecordedTransaction> transactions)
     {
         ArgumentNullException.ThrowIfNull(text);
-        text = text.TrimStart('\uFEFF');
+        text = text.TrimStart(Texts.ByteOrderMark);
         var keptTransactions = transactions.ToHashSet();
-        return TransactionLine.CanParse(text)
-            ? TransactionLine.CopyExcerpt(text, keptTransactions.Select(transaction => transaction.Line).ToHashSet().Contains)
-            : Check.Excerpt.OfEvents(
-                text, TransactionEvents.ReadPairs(text), number => keptTransactions.Contains(Transactions[number]));
+        if (TransactionLine.CanParse(text))
+        {
+            var keptLines = keptTransactions.Select(transaction => transaction.Line).ToHashSet();
+            return TransactionLine.CopyExcerpt(text, keptLines.Contains);
+        }
+
+        var pairs = TransactionEvents.ReadPairs(text);
+        return Check.Excerpt.OfEvents(text, pairs, index => keptTransactions.Contains(Transactions[index]));
     }
 
     /// <summary>
@@ -44,45 +48,45 @@ public sealed partial class TransactionHistory
     /// <see cref="History.Parse(string)"/> reads.
     /// </summary>
     /// <exception cref="HistoryFormatException">It is neither.</exception>
-    public static bool LooksTransactional(string text) => TransactionLine.CanParse(text) || TransactionEvents.CanParse(text);
+    public static bool LooksTransactional(string text) =>
+        TransactionLine.CanParse(text) || TransactionEvents.CanParse(text);
 
     internal static TransactionHistory Of(
-        List<RecordedTransaction> transactions, Dictionary<string, string> initially, string? others, bool isInTicks) =>
-        FindError(transactions) is { } flaw ? throw new HistoryFormatException(transactions[flaw.Index].Line, flaw.Message)
-            : new(transactions) { Initially = initially, InitialValue = others, IsInTicks = isInTicks };
+        List<RecordedTransaction> transactions,
+        Dictionary<string, string> initialValues,
+        string? defaultValue,
+        bool isInTicks)
+    {
+        if (FindError(transactions) is { } error)
+            throw new HistoryFormatException(transactions[error.Index].Line, error.Message);
+        return new(transactions) { Initially = initialValues, InitialValue = defaultValue, IsInTicks = isInTicks };
+    }
 
     /// <summary>One line per transaction, which <see cref="Parse"/> reads back.</summary>
     public override string ToString()
     {
+        var initialValues = new List<string>();
+        if (InitialValue != "0") initialValues.Add(Texts.Quoted(InitialValue));
+        foreach (var (key, value) in Initially) initialValues.Add($"{Texts.Quoted(key)} {Texts.Quoted(value)}");
+
         var text = new StringBuilder();
-        if (InitialValue != "0" || Initially.Count > 0)
-        {
-            var others = InitialValue == "0" ? [] : new[] { Texts.Quoted(InitialValue) };
-            text.Append(TransactionOperation.Initially)
-                .Append(' ')
-                .AppendJoin(
-                    ", ", others.Concat(Initially.Select(register => $"{Texts.Quoted(register.Key)} {Texts.Quoted(register.Value)}")))
-                .Append('\n');
-        }
+        if (initialValues.Count > 0)
+            text.Append(TransactionOperation.Initially).Append(' ').AppendJoin(", ", initialValues).Append('\n');
 
         foreach (var transaction in Transactions)
         {
             var client = transaction.Client == transaction.Name ? "" : $" {Texts.Quoted(transaction.Client)}";
-            text.Append(Texts.Quoted(transaction.Name))
-                .Append(client)
-                .Append(' ')
-                .Append(FormatTime(transaction.Invoked))
-                .Append('-')
-                .Append(transaction.Returned == Operation.Never ? "" : FormatTime(transaction.Returned))
-                .Append(": ")
-                .AppendJoin(", ", transaction.Operations)
-                .Append(transaction.Ending)
-                .Append('\n');
+            var end = transaction.Returned == Operation.Never ? "" : FormatTime(transaction.Returned);
+            var heading = $"{Texts.Quoted(transaction.Name)}{client} {FormatTime(transaction.Invoked)}-{end}: ";
+            text.Append(heading).AppendJoin(", ", transaction.Operations).Append(transaction.Ending).Append('\n');
         }
 
         return text.ToString();
 
-        string FormatTime(long time) => (IsInTicks ? time / (decimal)TimeSpan.TicksPerMillisecond : time)
-            .ToString("0.####", CultureInfo.InvariantCulture);
+        string FormatTime(long time)
+        {
+            var number = IsInTicks ? time / (decimal)TimeSpan.TicksPerMillisecond : time;
+            return number.ToString("0.####", CultureInfo.InvariantCulture);
+        }
     }
 }

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Workbook.Draw;
-using Workbook.Sim;
 
 namespace Workbook.Check;
 
@@ -67,17 +66,23 @@ public sealed partial class TransactionHistory
     internal string? Initial(string key) => Initially.GetValueOrDefault(key, InitialValue!);
 
     /// <summary>The prefix <c>line N: </c> for a sentence about a transaction.</summary>
-    internal string FormatLinePrefix(int transaction) =>
-        Transactions[transaction].Line is > 0 and var line
-            ? string.Create(CultureInfo.InvariantCulture, $"line {line}: ")
-            : "";
+    internal string FormatLinePrefix(int transaction)
+    {
+        var line = Transactions[transaction].Line;
+        return line > 0 ? string.Create(CultureInfo.InvariantCulture, $"line {line}: ") : "";
+    }
 
     /// <summary>
     /// A point in time, as sentences name it: <c>8 ms</c>, or <c>8</c> where times are counts.
     /// </summary>
-    internal string FormatMoment(long time) => !IsInTicks ? time.ToString(CultureInfo.InvariantCulture)
-        : time is > 0 and < TimeSpan.TicksPerMillisecond ? Words.Time(TimeSpan.FromTicks(time))
-        : (time / (double)1.Milliseconds().Ticks).ToString("#,0.####", CultureInfo.InvariantCulture) + " ms";
+    internal string FormatMoment(long time)
+    {
+        if (!IsInTicks) return time.ToString(CultureInfo.InvariantCulture);
+        if (time is > 0 and < TimeSpan.TicksPerMillisecond) return Words.Time(TimeSpan.FromTicks(time));
+
+        var milliseconds = time / (double)TimeSpan.TicksPerMillisecond;
+        return milliseconds.ToString("#,0.####", CultureInfo.InvariantCulture) + " ms";
+    }
 
     /// <summary>Finds the first flaw in a list of transactions; null if there is none.</summary>
     internal static HistoryError? FindError(IReadOnlyList<RecordedTransaction> transactions)
@@ -85,16 +90,18 @@ public sealed partial class TransactionHistory
         var names = new HashSet<string>(transactions.Count);
         for (var index = 0; index < transactions.Count; index++)
         {
-            if (DescribeError(transactions[index], names) is { } sentence) return new(index, sentence);
+            var isNameTaken = !names.Add(transactions[index].Name);
+            if (DescribeError(transactions[index], isNameTaken) is { } sentence) return new(index, sentence);
         }
 
         var lastByClient = new Dictionary<string, RecordedTransaction>();
-        foreach (var (index, next) in transactions.Index()
-            .OrderBy(indexed => indexed.Item.Invoked)
-            .ThenBy(indexed => indexed.Item.Returned))
+        var entriesByTime = transactions.Index()
+            .OrderBy(entry => entry.Item.Invoked)
+            .ThenBy(entry => entry.Item.Returned);
+        foreach (var (index, next) in entriesByTime)
         {
-            if (lastByClient.TryGetValue(next.Client, out var before) && before.Returned > next.Invoked)
-                return new(index, $"Client {next.Client} begins {next.Name} while its {before.Name} is still open: "
+            if (lastByClient.TryGetValue(next.Client, out var previous) && previous.Returned > next.Invoked)
+                return new(index, $"Client {next.Client} begins {next.Name} while its {previous.Name} is still open: "
                     + "a client has one transaction at a time, so give each thread a name of its own, or say when the client gave up.");
 
             lastByClient[next.Client] = next;
@@ -103,13 +110,12 @@ public sealed partial class TransactionHistory
         return null;
     }
 
-    private static string? DescribeError(RecordedTransaction transaction, HashSet<string> names) => transaction switch
+    private static string? DescribeError(RecordedTransaction transaction, bool isNameTaken) => transaction switch
     {
         { Name: null or "" or TransactionOperation.Initially } =>
             $"A transaction cannot be named '{transaction.Name}': give it a name of its own.",
         { Client: null or "" } => $"{transaction.Name} has no client: name who ran it.",
-        _ when !names.Add(transaction.Name) =>
-            $"Two transactions are named {transaction.Name}: give each a name of its own.",
+        _ when isNameTaken => $"Two transactions are named {transaction.Name}: give each a name of its own.",
         { Returned: var returned, Invoked: var invoked } when returned < invoked =>
             $"{transaction.Name} is over at {returned}, before it begins at {invoked}.",
         { Outcome: TransactionOutcome.Committed, Returned: Operation.Never } =>

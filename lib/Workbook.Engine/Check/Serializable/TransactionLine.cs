@@ -1,5 +1,4 @@
 using System.Globalization;
-using Workbook.Sim;
 
 namespace Workbook.Check;
 
@@ -13,6 +12,12 @@ internal sealed class TransactionLine
     private const string Example = "T1 0-8: r x 10, w x 11, a log 3, r log [1 3]";
     private const string Punctuation = ",[]";
 
+    /// <summary>A heading has a name, a client and the times.</summary>
+    private const int MaxHeadingWords = 3;
+
+    /// <summary>Times stay below this limit, so that their ticks fit into 64 bits.</summary>
+    private const decimal MaxMilliseconds = 1e14m;
+
     private readonly int _lineNumber;
     private readonly List<Token> _tokens = [];
     private int _position;
@@ -23,15 +28,15 @@ internal sealed class TransactionLine
     private TransactionLine(int number, ReadOnlySpan<char> line)
     {
         _lineNumber = number;
-        for (var at = 0; at < line.Length;)
+        var at = 0;
+        while (at < line.Length && line[at] != '#')
         {
-            if (line[at] == '#') break;
             if (char.IsWhiteSpace(line[at])) at++;
-            else if (Punctuation.Contains(line[at])) _tokens.Add(new(line[at++].ToString(), false));
-            else if (line[at] == '"') _tokens.Add(new(ReadQuoted(line, ref at), true));
-            else _tokens.Add(new(ReadWord(line, ref at), false));
+            else _tokens.Add(ReadToken(line, ref at));
         }
     }
+
+    private bool IsAtEnd => _position >= _tokens.Count;
 
     /// <summary>Whether the first line that says anything looks like one of these.</summary>
     public static bool CanParse(string text)
@@ -39,13 +44,15 @@ internal sealed class TransactionLine
         var first = Texts.Lines(text)
             .Select(line => line.Line.ToString().Trim())
             .FirstOrDefault(line => line.Length > 0 && line[0] != '#') ?? "";
-        return first.StartsWith(TransactionOperation.Initially, StringComparison.Ordinal)
-            || (FindColon(first) is > 0 and var colon
-                && (colon == first.Length - 1 || first[colon + 1] == ' ')
-                && Texts.Pieces(first.AsSpan(0, colon), " ").Count <= 3
-                && first[0] is not ('{' or '[' or '(' or ';')
-                && !DrawingReader.HasBars(first)
-                && !LogEvents.IsLog(text));
+        if (first.StartsWith(TransactionOperation.Initially, StringComparison.Ordinal)) return true;
+
+        var colon = FindColon(first);
+        if (colon <= 0) return false;
+        if (colon + 1 < first.Length && first[colon + 1] != ' ') return false;
+        if (Texts.Pieces(first.AsSpan(0, colon), " ").Count > MaxHeadingWords) return false;
+
+        var isEdnOrJson = first[0] is '{' or '[' or '(' or ';';
+        return !isEdnOrJson && !DrawingReader.HasBars(first) && !LogEvents.IsLog(text);
     }
 
     /// <summary>Some of the lines, and those that say how things stood at first.</summary>
@@ -58,7 +65,7 @@ internal sealed class TransactionLine
     {
         var transactions = new List<RecordedTransaction>();
         var initialValues = new Dictionary<string, string>();
-        var defaultValue = (string?)"0";
+        string? defaultValue = "0";
         foreach (var (number, line) in Texts.Lines(text))
         {
             var colon = FindColon(line.Span);
@@ -66,30 +73,48 @@ internal sealed class TransactionLine
             if (head._tokens.Count == 0 && colon < 0) continue;
             if (head._tokens is [{ Text: TransactionOperation.Initially }, ..])
             {
-                if (transactions.Count > 0) throw head.CreateError("what was there initially stands before all transactions");
+                if (transactions.Count > 0)
+                    throw head.CreateError("what was there initially stands before all transactions");
                 if (colon >= 0) head._tokens.AddRange(new TransactionLine(number, line.Span[(colon + 1)..])._tokens);
                 head.ParseInitialValues(initialValues, ref defaultValue);
                 continue;
             }
 
-            if (colon < 0) throw head.CreateError($"'{Texts.Shown(line.Span)}' has no colon after the transaction's name");
-            transactions.Add(new TransactionLine(number, line.Span[(colon + 1)..]).ParseOperations(head.ParseHeading()));
+            if (colon < 0)
+                throw head.CreateError($"'{Texts.Shown(line.Span)}' has no colon after the transaction's name");
+            var body = new TransactionLine(number, line.Span[(colon + 1)..]);
+            transactions.Add(body.ParseOperations(head.ParseHeading()));
         }
 
         return TransactionHistory.Of(transactions, initialValues, defaultValue, isInTicks: true);
     }
 
     /// <summary>Parses the initial values of registers: <c>0</c>, or <c>x 10, y 10</c>.</summary>
-    public static (Dictionary<string, string> Initially, string? Others) ReadInitially(string values, string? defaultValue)
+    public static (Dictionary<string, string> InitialValues, string? DefaultValue) ReadInitially(
+        string values, string? defaultValue)
     {
         var initialValues = new Dictionary<string, string>();
-        new TransactionLine(1, $"{TransactionOperation.Initially} {values}").ParseInitialValues(initialValues, ref defaultValue);
+        var line = new TransactionLine(number: 1, $"{TransactionOperation.Initially} {values}");
+        line.ParseInitialValues(initialValues, ref defaultValue);
         return (initialValues, defaultValue);
     }
 
     /// <summary>The colon that ends the heading; -1 when there is none.</summary>
-    private static int FindColon(ReadOnlySpan<char> line) =>
-        Texts.IndexOfAny(line, ":#") is >= 0 and var at && line[at] == ':' ? at : -1;
+    private static int FindColon(ReadOnlySpan<char> line)
+    {
+        var colonOrComment = Texts.IndexOfAny(line, ":#");
+        return colonOrComment >= 0 && line[colonOrComment] == ':' ? colonOrComment : -1;
+    }
+
+    private Token ReadToken(ReadOnlySpan<char> line, ref int at)
+    {
+        var letter = line[at];
+        if (letter == '"') return new(ReadQuoted(line, ref at), IsQuoted: true);
+        if (!Punctuation.Contains(letter)) return new(ReadWord(line, ref at), IsQuoted: false);
+
+        at++;
+        return new(letter.ToString(), IsQuoted: false);
+    }
 
     private static string ReadWord(ReadOnlySpan<char> line, ref int at)
     {
@@ -107,7 +132,7 @@ internal sealed class TransactionLine
         {
             var name = ExpectWord("a register and its value");
             // A value alone is that of all registers that are not named.
-            if (_position == _tokens.Count || IsAt(","))
+            if (IsAtEnd || IsAt(","))
             {
                 defaultValue = name;
             }
@@ -115,82 +140,78 @@ internal sealed class TransactionLine
             {
                 throw CreateError("lists begin empty, so only registers stand here");
             }
-            else if (!initialValues.TryAdd(
-                name ?? "nil", ExpectWord("a value") ?? throw CreateError("nothing is said by 'initially nil'")))
+            else
             {
-                throw CreateError($"{name} has two first values");
+                var value = ExpectWord("a value") ?? throw CreateError("nothing is said by 'initially nil'");
+                if (!initialValues.TryAdd(name ?? "nil", value)) throw CreateError($"{name} has two first values");
             }
 
-            if (_position < _tokens.Count && !IsAt(","))
-                throw CreateError($"'{Texts.Shown(_tokens[_position].Text)}' stands where a comma should be");
+            if (!IsAtEnd && !IsAt(",")) throw CreateTokenError("where a comma should be");
         }
     }
 
     private RecordedTransaction ParseHeading()
     {
         var words = _tokens.ConvertAll(token => token.Text);
-        var from = 0L;
-        var to = 0L;
-        var isTimed = words.Count > 1 && TryParseInterval(words[^1], out _, out _);
-        if (isTimed)
-        {
-            TryParseInterval(words[^1], out from, out to);
-            words.RemoveAt(words.Count - 1);
-        }
-
+        var interval = words.Count > 1 ? TryParseInterval(words[^1]) : null;
+        if (interval is not null) words.RemoveAt(words.Count - 1);
         if (words.Count is 0 or > 2) throw CreateError("before the colon stand a name and, if known, client and times");
-        return new(words[0], words[^1], from, to) { Line = _lineNumber };
+
+        var (invoked, returned) = interval ?? (0, 0);
+        return new(Name: words[0], Client: words[^1], invoked, returned) { Line = _lineNumber };
     }
 
-    private static bool TryParseInterval(string word, out long from, out long to)
+    /// <summary>Parses <c>0-8</c>, <c>0-</c> or <c>0-?</c>.</summary>
+    private static (long Invoked, long Returned)? TryParseInterval(string word)
     {
-        var parts = word.Split('-');
-        to = Operation.Never;
-        return TryParseTime(parts[0], out from) & (parts.Length == 2 && (parts[1] is "" or "?" || TryParseTime(parts[1], out to)));
+        if (word.Split('-') is not [var start, var end]) return null;
+        if (TryParseTicks(start) is not { } invoked) return null;
+        if (end is "" or "?") return (invoked, Operation.Never);
+        return TryParseTicks(end) is { } returned ? (invoked, returned) : null;
     }
 
-    private static bool TryParseTime(string text, out long ticks)
+    private static long? TryParseTicks(string text)
     {
-        var isTime = decimal.TryParse(
-            text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var milliseconds)
-            && milliseconds < 1e14m;
-        ticks = isTime ? (long)(milliseconds * 1.Milliseconds().Ticks) : 0;
-        return isTime;
+        if (!decimal.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var milliseconds))
+            return null;
+        return milliseconds < MaxMilliseconds ? (long)(milliseconds * TimeSpan.TicksPerMillisecond) : null;
     }
 
     private RecordedTransaction ParseOperations(RecordedTransaction heading)
     {
         var operations = new List<TransactionOperation>();
         var outcome = heading.Returned == Operation.Never ? TransactionOutcome.Unknown : TransactionOutcome.Committed;
-        while (_position < _tokens.Count)
+        while (!IsAtEnd)
         {
             if (PeekOutcome() is { } ending)
             {
                 outcome = ending;
-                if (++_position < _tokens.Count)
-                    throw CreateError($"'{Texts.Shown(_tokens[_position].Text)}' stands after the end of the transaction");
+                _position++;
+                if (!IsAtEnd) throw CreateTokenError("after the end of the transaction");
                 break;
             }
 
             operations.Add(ParseOperation());
-            if (_position < _tokens.Count && IsAt(","))
-                _position++;
-            else if (_position < _tokens.Count && PeekOutcome() is null)
-                throw CreateError($"'{Texts.Shown(_tokens[_position].Text)}' stands where a comma should be");
+            if (IsAt(",")) _position++;
+            else if (!IsAtEnd && PeekOutcome() is null) throw CreateTokenError("where a comma should be");
         }
 
         return heading with { Outcome = outcome, Operations = operations };
     }
 
-    private TransactionOutcome? PeekOutcome() => _tokens[_position] is { IsQuoted: false } token
-        ? token.Text switch { "aborted" => TransactionOutcome.Aborted, "?" => TransactionOutcome.Unknown, _ => null }
-        : null;
+    private TransactionOutcome? PeekOutcome()
+    {
+        if (IsAt("aborted")) return TransactionOutcome.Aborted;
+        if (IsAt("?")) return TransactionOutcome.Unknown;
+        return null;
+    }
 
     private TransactionOperation ParseOperation()
     {
         var name = ExpectWord("an operation");
         var function = TransactionEvents.ParseFunction(name)
-            ?? throw CreateError($"'{Texts.Shown(name)}' is no operation; there are r (read), w (write) and a (append)");
+            ?? throw CreateError(
+                $"'{Texts.Shown(name)}' is no operation; there are r (read), w (write) and a (append)");
         var key = ExpectWord("a record") ?? throw CreateError("nil is no record");
         if (function == TransactionFunction.Read && IsAt("[")) return new(function, key) { Elements = ParseList() };
         var value = ExpectWord("a value");
@@ -202,7 +223,8 @@ internal sealed class TransactionLine
     private List<string> ParseList()
     {
         var elements = new List<string>();
-        for (_position++; !IsAt("]");)
+        _position++;
+        while (!IsAt("]"))
         {
             if (IsAt(",")) _position++;
             else elements.Add(ExpectWord("the end of the list, ]") ?? "nil");
@@ -212,21 +234,23 @@ internal sealed class TransactionLine
         return elements;
     }
 
-    private bool IsAt(string mark) => _position < _tokens.Count && _tokens[_position] == new Token(mark, false);
+    private bool IsAt(string text) => !IsAtEnd && _tokens[_position] == new Token(text, IsQuoted: false);
 
     /// <summary>The next word; null for nil.</summary>
     private string? ExpectWord(string expectation)
     {
-        if (_position == _tokens.Count
-            || (!_tokens[_position].IsQuoted && Punctuation.Contains(_tokens[_position].Text, StringComparison.Ordinal)))
-        {
-            throw CreateError(
-                $"{(_position == _tokens.Count ? "the line ends" : $"'{_tokens[_position].Text}' stands")} where {expectation} should be");
-        }
+        if (IsAtEnd) throw CreateError($"the line ends where {expectation} should be");
 
-        var token = _tokens[_position++];
+        var token = _tokens[_position];
+        var isPunctuation = !token.IsQuoted && Punctuation.Contains(token.Text, StringComparison.Ordinal);
+        if (isPunctuation) throw CreateTokenError($"where {expectation} should be");
+
+        _position++;
         return token is { IsQuoted: false, Text: "nil" } ? null : token.Text;
     }
+
+    private HistoryFormatException CreateTokenError(string location) =>
+        CreateError($"'{Texts.Shown(_tokens[_position].Text)}' stands {location}");
 
     private HistoryFormatException CreateError(string sentence) =>
         new(_lineNumber, $"{sentence}; a transaction is written {Example}.");

@@ -4,7 +4,7 @@ namespace Workbook.Check;
 
 /// <summary>
 /// A verdict as a timeline of the clients: for a yes the order, for a no what makes it impossible,
-/// with arrows round the circle.
+/// with arrows along the cycle.
 /// </summary>
 internal static class TransactionPicture
 {
@@ -13,27 +13,40 @@ internal static class TransactionPicture
     /// </summary>
     private const int MaxTransactions = 20_000;
 
+    private const int MaxOperationsPerLabel = 4;
+
     public static ClientTimeline Of(TransactionVerdict verdict)
     {
         var core = verdict.Core.Select(transaction => transaction.Name).ToHashSet();
-        var all = verdict.History.Transactions;
+
         // In a long history only the cycle is drawn, because the rest does not explain it.
-        var shown = (core.Count > 0 && all.Count > ClientTimeline.DefaultShown ? verdict.Core : all)
-            .OrderBy(transaction => transaction.Invoked).Take(MaxTransactions).ToList();
-        var numbers = shown.Index().ToDictionary(indexed => indexed.Item.Name, indexed => indexed.Index);
-        var places = verdict.Order.Index().ToDictionary(indexed => indexed.Item.Name, indexed => indexed.Index + 1);
-        var origin = shown.Count > 0 ? shown[0].Invoked : 0;
-        var arrows = verdict.Cycle.Select(step => new TimelineArrow(numbers[step.First.Name], numbers[step.Second.Name],
-            step.Kind == PrecedenceKind.RealTime ? TimelineArrowKind.Time : TimelineArrowKind.Value));
-        return new(WriteTitle(verdict), shown.Select(CreateBar), arrows) { Note = WriteNote(verdict, shown.Count) };
+        var drawsOnlyCore = core.Count > 0 && verdict.History.Transactions.Count > ClientTimeline.DefaultShown;
+        var candidates = drawsOnlyCore ? verdict.Core : verdict.History.Transactions;
+        var transactions = candidates.OrderBy(transaction => transaction.Invoked).Take(MaxTransactions).ToList();
+
+        var barByName = transactions.Index().ToDictionary(entry => entry.Item.Name, entry => entry.Index);
+        var placeByName = verdict.Order.Index().ToDictionary(entry => entry.Item.Name, entry => entry.Index + 1);
+        var origin = transactions.Count > 0 ? transactions[0].Invoked : 0;
+        return new(WriteTitle(verdict), transactions.Select(CreateBar), verdict.Cycle.Select(CreateArrow))
+        {
+            Note = WriteNote(verdict, transactions.Count),
+        };
+
+        TimelineArrow CreateArrow(Precedence step)
+        {
+            var kind = step.Kind == PrecedenceKind.RealTime ? TimelineArrowKind.Time : TimelineArrowKind.Value;
+            return new(barByName[step.First.Name], barByName[step.Second.Name], kind);
+        }
+
+        double ToOffset(long time) => (double)((Int128)time - origin);
 
         TimelineBar CreateBar(RecordedTransaction transaction) => new(
             transaction.Client,
-            (double)((Int128)transaction.Invoked - origin),
-            transaction.Returned == Operation.Never ? null : (double)((Int128)transaction.Returned - origin),
+            ToOffset(transaction.Invoked),
+            transaction.Returned == Operation.Never ? null : ToOffset(transaction.Returned),
             WriteLabel(transaction))
         {
-            Place = places.TryGetValue(transaction.Name, out var place) ? place : null,
+            Place = placeByName.TryGetValue(transaction.Name, out var place) ? place : null,
             StandsOut = core.Contains(transaction.Name),
             GaveUp = transaction.Outcome == TransactionOutcome.Unknown,
             Detail = transaction.ToString(),
@@ -45,25 +58,35 @@ internal static class TransactionPicture
     /// </summary>
     public static ClientTimeline OfSteps(SnapshotIsolation verdict)
     {
-        var moments = verdict.Steps.Index().ToLookup(step => step.Item.Transaction.Name, step => step.Index);
-        var bars = verdict.Order.Take(MaxTransactions).Select(transaction => new TimelineBar(
-            transaction.Client, moments[transaction.Name].First(), moments[transaction.Name].Last(), WriteLabel(transaction))
-        {
-            Detail = transaction.ToString(),
-        }).OrderBy(bar => bar.From).ToList();
+        var placesByName = verdict.Steps.Index().ToLookup(step => step.Item.Transaction.Name, step => step.Index);
+        var bars = verdict.Order.Take(MaxTransactions).Select(CreateBar).OrderBy(bar => bar.From).ToList();
         return new(WriteTitle(verdict), bars)
         {
             Note = "Each bar runs from a transaction's start, where it reads, to its commit, where it writes. "
                 + $"These are places in the order found, and not the recorded times. {WriteNote(verdict, bars.Count)}",
         };
+
+        TimelineBar CreateBar(RecordedTransaction transaction)
+        {
+            var start = placesByName[transaction.Name].First();
+            var commit = placesByName[transaction.Name].Last();
+            return new(transaction.Client, start, commit, WriteLabel(transaction)) { Detail = transaction.ToString() };
+        }
     }
 
-    private static string WriteLabel(RecordedTransaction transaction) =>
-        $"{transaction.Name}: {string.Join(", ", transaction.Operations.Take(4).Select(WriteLabel))}{(transaction.Operations.Count > 4 ? ", …" : "")}{transaction.Ending}";
+    private static string WriteLabel(RecordedTransaction transaction)
+    {
+        var operations = string.Join(", ", transaction.Operations.Take(MaxOperationsPerLabel).Select(WriteLabel));
+        var ellipsis = transaction.Operations.Count > MaxOperationsPerLabel ? ", …" : "";
+        return $"{transaction.Name}: {operations}{ellipsis}{transaction.Ending}";
+    }
 
-    private static string WriteLabel(TransactionOperation operation) => operation.Writer == TransactionOperation.Initially
-        ? $"{operation with { Writer = null }} (initial)"
-        : $"{operation}";
+    private static string WriteLabel(TransactionOperation operation)
+    {
+        if (operation.Writer != TransactionOperation.Initially) return operation.ToString();
+        var withoutWriter = operation with { Writer = null };
+        return $"{withoutWriter} (initial)";
+    }
 
     private static string WriteTitle(TransactionVerdict verdict) => verdict.Verdict switch
     {
@@ -86,6 +109,7 @@ internal static class TransactionPicture
             _ => verdict.Reason,
         };
         var totalCount = verdict.History.Transactions.Count;
-        return shownCount == totalCount ? text : $"{text} Drawn: {Words.Number(shownCount)} of {Words.Count(totalCount, "transaction")}.";
+        if (shownCount == totalCount) return text;
+        return $"{text} Drawn: {Words.Number(shownCount)} of {Words.Count(totalCount, "transaction")}.";
     }
 }

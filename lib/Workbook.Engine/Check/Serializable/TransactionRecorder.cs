@@ -25,7 +25,10 @@ public sealed class TransactionRecorder(Func<Instant>? now = null)
     /// A recorder for clients in a run: it takes the run's time, and a machine that crashes ends
     /// its open transaction with an unknown outcome.
     /// </summary>
-    public TransactionRecorder(Simulation run) : this(() => run.Now) => run.Crashed += machine => GiveUp(machine.Name);
+    public TransactionRecorder(Simulation run) : this(() => run.Now)
+    {
+        run.Crashed += machine => GiveUp(machine.Name);
+    }
 
     /// <summary>The number of transactions begun so far.</summary>
     public int Count => _transactions.Count;
@@ -53,15 +56,13 @@ public sealed class TransactionRecorder(Func<Instant>? now = null)
                 nameof(client));
         }
 
-        var begun = new Open(
-            this,
-            new(name ?? string.Create(CultureInfo.InvariantCulture, $"T{Count + 1}"), client, TakeTimestamp(), Operation.Never)
-            {
-                Outcome = TransactionOutcome.Unknown,
-            });
-        _transactions.Add(begun);
-        _openByClient.Add(client, begun);
-        return begun;
+        name ??= string.Create(CultureInfo.InvariantCulture, $"T{Count + 1}");
+        var invoked = TakeTimestamp();
+        var transaction = new Open(
+            this, new(name, client, invoked, Operation.Never) { Outcome = TransactionOutcome.Unknown });
+        _transactions.Add(transaction);
+        _openByClient.Add(client, transaction);
+        return transaction;
     }
 
     /// <summary>
@@ -81,7 +82,8 @@ public sealed class TransactionRecorder(Func<Instant>? now = null)
     public void GiveUp(string client)
     {
         using var lockScope = _gate.EnterScope();
-        foreach (var name in _openByClient.Keys.Where(name => ProgramName.IsOn(client, name)).ToList()) _openByClient[name].GiveUp();
+        foreach (var name in _openByClient.Keys.Where(name => ProgramName.IsOn(client, name)).ToList())
+            _openByClient[name].GiveUp();
     }
 
     /// <summary>
@@ -98,7 +100,12 @@ public sealed class TransactionRecorder(Func<Instant>? now = null)
         };
     }
 
-    private long TakeTimestamp() => _lastTimestamp = Math.Max(now?.Invoke().Ticks ?? 0, _lastTimestamp + 1);
+    private long TakeTimestamp()
+    {
+        var clockTicks = now?.Invoke().Ticks ?? 0;
+        _lastTimestamp = Math.Max(clockTicks, _lastTimestamp + 1);
+        return _lastTimestamp;
+    }
 
     /// <summary>
     /// An open transaction. After it commits, aborts or is given up, further calls change nothing.
@@ -109,8 +116,11 @@ public sealed class TransactionRecorder(Func<Instant>? now = null)
         private readonly List<TransactionOperation> _operations = [];
         private RecordedTransaction _transaction;
 
-        internal Open(TransactionRecorder recorder, RecordedTransaction transaction) =>
-            (_recorder, _transaction) = (recorder, transaction);
+        internal Open(TransactionRecorder recorder, RecordedTransaction transaction)
+        {
+            _recorder = recorder;
+            _transaction = transaction;
+        }
 
         /// <summary>
         /// Its name. A store that keeps it beside each value can tell readers whose value they see.

@@ -53,7 +53,8 @@ public abstract record TransactionVerdict : IDisplay
     public string Anomaly { get; init; } = "";
 
     /// <summary>No: the anomaly in plain words, such as <c>An update of x is lost</c>.</summary>
-    public string Headline => Verdict == Verdict.No ? Anomalies.WriteHeadline(this, transaction => transaction.Name) : "";
+    public string Headline =>
+        Verdict == Verdict.No ? Anomalies.WriteHeadline(this, transaction => transaction.Name) : "";
 
     /// <summary>
     /// No: a cycle of constraints, as short as bounded effort can find; empty if the reason is not
@@ -107,15 +108,20 @@ public abstract record TransactionVerdict : IDisplay
     public IReadOnlyList<RecordedTransaction> Smallest(SearchLimits? limits = null)
     {
         if (Verdict != Verdict.No) return [];
-        var kept = History.Transactions.Reverse().ToList();
-        var clock = new SearchClock((limits ?? new()).Time);
-        Thinning.Thin(kept, group => IsAlike(CheckAtSameLevel(History.WithTransactions(kept.Except(group)), limits)), clock.HasEnded);
-        return kept;
 
-        // Without its writer a value is read that nobody wrote, which is another anomaly, or
-        // another sentence.
-        bool IsAlike(TransactionVerdict fewer) =>
-            fewer.Anomaly == Anomaly && (Cycle.Count > 0 || fewer.Reason == Reason);
+        limits ??= new();
+        var transactions = History.Transactions.Reverse().ToList();
+        var clock = new SearchClock(limits.Time);
+        Thinning.Thin(transactions, HasSameAnomalyWithout, clock.HasEnded);
+        return transactions;
+
+        // Removing a writer leaves a read of a value that nobody wrote. That shows as another
+        // anomaly, or as another reason.
+        bool HasSameAnomalyWithout(IReadOnlyList<RecordedTransaction> group)
+        {
+            var verdict = CheckAtSameLevel(History.WithTransactions(transactions.Except(group)), limits);
+            return verdict.Anomaly == Anomaly && (Cycle.Count > 0 || verdict.Reason == Reason);
+        }
     }
 
     /// <summary>
@@ -125,18 +131,20 @@ public abstract record TransactionVerdict : IDisplay
     /// <param name="limits">The search's limits; 30 seconds by default.</param>
     public string? PossibleStart(SearchLimits? limits = null)
     {
-        // If somebody also writes the value, nobody can say which of the two was read.
-        if (UnwrittenValue is null || History.Transactions.Any(transaction => transaction.Operations.Any(operation =>
-            operation.Function == TransactionFunction.Write && operation.Value == UnwrittenValue)))
-        {
-            return null;
-        }
+        if (UnwrittenValue is null) return null;
 
-        return CheckAtSameLevel(History.StartingAt(Texts.Quoted(UnwrittenValue)), limits).Verdict == Verdict.Yes ? UnwrittenValue : null;
+        // If somebody also writes the value, nobody can say which of the two was read.
+        var isWritten = History.Transactions
+            .SelectMany(transaction => transaction.Operations)
+            .Any(operation => operation.Function == TransactionFunction.Write && operation.Value == UnwrittenValue);
+        if (isWritten) return null;
+
+        var otherHistory = History.StartingAt(Texts.Quoted(UnwrittenValue));
+        return CheckAtSameLevel(otherHistory, limits).Verdict == Verdict.Yes ? UnwrittenValue : null;
     }
 
     /// <summary>
-    /// The transactions over time: with their order for a yes, with the circle for a no.
+    /// The transactions over time: with their order for a yes, with the cycle for a no.
     /// </summary>
     public virtual ClientTimeline Drawing() => TransactionPicture.Of(this);
 
@@ -156,7 +164,10 @@ public abstract record TransactionVerdict : IDisplay
     /// <summary>The verdict on another history, at the same level.</summary>
     private protected abstract TransactionVerdict CheckAtSameLevel(TransactionHistory other, SearchLimits? limits);
 
-    private protected string FormatOrder(IEnumerable<string> steps, string separator) =>
-        string.Join(separator, steps.Take(MaxListedSteps))
-        + (steps.Skip(MaxListedSteps).Any() ? $" … ({Words.Count(Order.Count, "transaction")})" : "");
+    private protected string FormatOrder(IEnumerable<string> steps, string separator)
+    {
+        var text = string.Join(separator, steps.Take(MaxListedSteps));
+        var hasMoreSteps = steps.Skip(MaxListedSteps).Any();
+        return hasMoreSteps ? $"{text} … ({Words.Count(Order.Count, "transaction")})" : text;
+    }
 }

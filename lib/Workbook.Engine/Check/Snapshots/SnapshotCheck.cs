@@ -27,7 +27,7 @@ public sealed partial class TransactionHistory
 /// <summary>
 /// Splits each transaction into two points, its start and its commit, and then orders the points as
 /// serializability orders transactions. A transaction that misses a write must start before the
-/// writer commits. Every other constraint leads from a commit to a start.
+/// writer commits (Adya's anti-dependency). Every other constraint leads from a commit to a start.
 /// </summary>
 /// <remarks>
 /// Two misses in a row therefore do not chain: the first ends at a commit, and the second begins at
@@ -43,19 +43,15 @@ internal sealed class SnapshotCheck(SnapshotIsolation blankVerdict, SearchLimits
     protected override bool IsRefuted(Dependencies dependencies, PrecedenceGraph graph, PrecedenceKind timeEdges) =>
         dependencies.LostUpdate is not null || SplitIntoPoints(graph).HasCycle(DataEdges | timeEdges);
 
-    protected override SerialOrderSearch CreateSearch(Dependencies dependencies, SearchLimits limits) => new(
-        SplitIntoPoints(dependencies.Graph),
-        dependencies.Chains.ConvertAll(reign =>
-            new VersionChain(reign.Key, CommitOf(reign.Head), CommitOf(reign.LastWriter), [.. reign.Readers.Select(StartOf)])
-            {
-                Start = StartOf(reign.Head),
-            }),
-        limits);
+    protected override SerialOrderSearch CreateSearch(Dependencies dependencies, SearchLimits limits) =>
+        new(SplitIntoPoints(dependencies.Graph), dependencies.Chains.ConvertAll(ToPointChain), limits);
 
-    protected override SnapshotIsolation WithOrder(SnapshotIsolation verdict, Dependencies dependencies, IEnumerable<int> points)
+    protected override SnapshotIsolation WithOrder(
+        SnapshotIsolation verdict, Dependencies dependencies, IEnumerable<int> points)
     {
-        List<SnapshotStep> steps =
-            [.. points.Select(point => new SnapshotStep(dependencies.TransactionAt(point / 2), IsCommit: point % 2 == 1))];
+        var steps = points
+            .Select(point => new SnapshotStep(dependencies.TransactionAt(TransactionOf(point)), IsCommit(point)))
+            .ToList();
         return verdict with
         {
             Steps = steps,
@@ -63,38 +59,61 @@ internal sealed class SnapshotCheck(SnapshotIsolation blankVerdict, SearchLimits
         };
     }
 
-    protected override Edge ToTransactionEdge(Edge edge) => edge with { From = edge.From / 2, To = edge.To / 2 };
+    protected override Edge ToTransactionEdge(Edge edge) =>
+        edge with { From = TransactionOf(edge.From), To = TransactionOf(edge.To) };
 
     protected override Anomaly ClassifyLostUpdate(ReadsFrom readsFrom, List<Edge> cycle) =>
-        new("lost update", "", cycle, ExplainFirstCommitterWins(readsFrom, cycle[0].Key));
+        new(Anomalies.LostUpdate, cycle, Conclusion: ExplainFirstCommitterWins(readsFrom, cycle[0].Key));
 
     /// <summary>
     /// If two writers of one record miss each other, neither order of their writes works. That is
     /// easier to understand than a cycle through one of those orders.
     /// </summary>
-    protected override Anomaly ClassifyGSingle(Dependencies dependencies, ReadsFrom readsFrom, List<Edge> cycle) =>
-        cycle is [{ IsAssumed: false } miss, { Kind: WriteWrite } write]
-        && FindAntiDependency(dependencies.Graph, write.From, write.To) is { } back
-            ? new("write conflict", "", [miss, back], ExplainFirstCommitterWins(readsFrom, write.Key))
-            : base.ClassifyGSingle(dependencies, readsFrom, cycle);
+    protected override Anomaly ClassifyGSingle(Dependencies dependencies, ReadsFrom readsFrom, List<Edge> cycle)
+    {
+        var miss = cycle[0];
+        var edgeBack = cycle[^1];
+        var areTwoWriters = cycle.Count == 2 && !miss.IsAssumed && edgeBack.Kind == WriteWrite;
+        if (areTwoWriters && FindAntiDependency(dependencies.Graph, edgeBack.From, edgeBack.To) is { } missBack)
+        {
+            var conclusion = ExplainFirstCommitterWins(readsFrom, edgeBack.Key);
+            return new(Anomalies.WriteConflict, [miss, missBack], Conclusion: conclusion);
+        }
+
+        return base.ClassifyGSingle(dependencies, readsFrom, cycle);
+    }
 
     protected override Anomaly FindG2Cycle(PrecedenceGraph graph, PrecedenceKind timeEdges)
     {
-        var points = new CycleFinder(SplitIntoPoints(graph)).FindShortest(ReadWrite, DataEdges | timeEdges, true)!;
-        var cycle = points.ConvertAll(ToTransactionEdge).FindAll(edge => edge.From != edge.To);
-        return cycle.Select(edge => edge.Kind).ToList() switch
-        {
-            [ReadWrite, WriteRead, ReadWrite, WriteRead] => new("G-nonadjacent", "long fork", cycle),
+        var finder = new CycleFinder(SplitIntoPoints(graph));
+        var pointCycle = finder.FindShortest(ReadWrite, DataEdges | timeEdges, mustExist: true)!;
+        var cycle = pointCycle.ConvertAll(ToTransactionEdge).FindAll(edge => edge.From != edge.To);
 
-            // In a huge graph, the search for a cycle with one miss may have given up.
-            var kinds when kinds.Count(kind => kind == ReadWrite) == 1 => new("G-single", "read skew", cycle),
-            _ => new("G-nonadjacent", "", cycle),
-        };
+        var kinds = cycle.ConvertAll(edge => edge.Kind);
+        if (kinds is [ReadWrite, WriteRead, ReadWrite, WriteRead])
+            return new(Anomalies.GNonadjacent, cycle, Anomalies.LongFork);
+
+        // In a huge graph, the search for a cycle with one miss may have given up.
+        if (kinds.Count(kind => kind == ReadWrite) == 1) return new(Anomalies.GSingle, cycle, Anomalies.ReadSkew);
+        return new(Anomalies.GNonadjacent, cycle);
     }
 
     private static int StartOf(int transaction) => 2 * transaction;
 
     private static int CommitOf(int transaction) => (2 * transaction) + 1;
+
+    private static int TransactionOf(int point) => point / 2;
+
+    private static bool IsCommit(int point) => point % 2 == 1;
+
+    /// <summary>A chain's writes happen at commits, and its reads at starts.</summary>
+    private static VersionChain ToPointChain(VersionChain chain) => chain with
+    {
+        Start = StartOf(chain.Head),
+        Head = CommitOf(chain.Head),
+        LastWriter = CommitOf(chain.LastWriter),
+        Readers = [.. chain.Readers.Select(StartOf)],
+    };
 
     /// <summary>The same constraints, between starts and commits.</summary>
     private static PrecedenceGraph SplitIntoPoints(PrecedenceGraph graph)
@@ -104,19 +123,26 @@ internal sealed class SnapshotCheck(SnapshotIsolation blankVerdict, SearchLimits
         {
             // A transaction starts before it commits. Any kind but a miss would do for that edge.
             if (graph.IsJunction(node)) points.AddJunction();
-            else points.Add(StartOf(node), CommitOf(node), WriteWrite, -1);
+            else points.Add(StartOf(node), CommitOf(node), WriteWrite, Edge.NoKey);
+
             foreach (var edge in graph.EdgesFrom(node))
             {
                 var isMiss = edge.Kind == ReadWrite;
-                points.Add(edge with { From = PointOf(edge.From, !isMiss), To = PointOf(edge.To, isMiss) });
+                var from = PointOf(edge.From, isCommit: !isMiss);
+                var to = PointOf(edge.To, isCommit: isMiss);
+                points.Add(edge with { From = from, To = to });
             }
         }
 
         points.SortEdges();
         return points;
 
-        int PointOf(int node, bool isCommit) =>
-            graph.IsJunction(node) ? graph.TransactionCount + node : isCommit ? CommitOf(node) : StartOf(node);
+        int PointOf(int node, bool isCommit)
+        {
+            // Junctions are numbered after all points.
+            if (graph.IsJunction(node)) return graph.TransactionCount + node;
+            return isCommit ? CommitOf(node) : StartOf(node);
+        }
     }
 
     /// <summary>The step by which a reader misses a writer; null if there is none.</summary>
@@ -125,8 +151,9 @@ internal sealed class SnapshotCheck(SnapshotIsolation blankVerdict, SearchLimits
         foreach (var edge in graph.EdgesFrom(reader))
         {
             if (edge.Kind != ReadWrite) continue;
-            if (edge.To == writer || (graph.IsJunction(edge.To) && FindAntiDependency(graph, edge.To, writer) is not null))
-                return edge with { To = writer };
+            var leadsToWriter = edge.To == writer
+                || (graph.IsJunction(edge.To) && FindAntiDependency(graph, edge.To, writer) is not null);
+            if (leadsToWriter) return edge with { To = writer };
         }
 
         return null;
