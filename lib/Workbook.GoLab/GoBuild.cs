@@ -16,54 +16,70 @@ internal static class GoBuild
     /// <summary>The first Go that can export a function from WebAssembly.</summary>
     private static readonly Version OldestGo = new(1, 24);
 
-    private static readonly string[] Places = ["", "raft1", "raft", "src/raft1", "src/raft"];
+    /// <summary>A process that a signal ends exits with this plus the signal's number.</summary>
+    private const int SignalExitCodeBase = 128;
+
+    private static readonly string[] RaftSubfolders = ["", "raft1", "raft", "src/raft1", "src/raft"];
 
     /// <summary>The folder with Raft's <c>Make</c>: this one, or the skeleton's in it.</summary>
-    public static string FindRaft(string folder) => Places
-        .Select(place => Path.Combine(folder, place))
-        .Where(place => Directory.Exists(place) && Directory.EnumerateFiles(place, "*.go")
-            .Any(file => Path.GetFileName(file)[0] != '.' && Regex.IsMatch(File.ReadAllText(file), @"func\s+Make\b")))
-        .Select(place => Path.TrimEndingDirectorySeparator(Path.GetFullPath(place)))
-        .FirstOrDefault()
-        ?? throw new BadInputException($"“{folder}” has no Go file with Raft's Make: name the folder of your raft.go.");
+    public static string FindRaft(string folder)
+    {
+        foreach (var subfolder in RaftSubfolders)
+        {
+            var candidate = Path.Combine(folder, subfolder);
+            if (Directory.Exists(candidate) && Directory.EnumerateFiles(candidate, "*.go").Any(HasMakeFunction))
+                return Path.TrimEndingDirectorySeparator(Path.GetFullPath(candidate));
+        }
+
+        throw new BadInputException($"“{folder}” has no Go file with Raft's Make: name the folder of your raft.go.");
+    }
 
     public static Module Compile(string folder, GoCache cache, TextWriter output)
     {
-        var copy = Directory.CreateTempSubdirectory("workbook-go-").FullName;
+        var workFolder = Directory.CreateTempSubdirectory("workbook-go-").FullName;
 
         // A signal ends the program without running any finally block.
-        using PosixSignalRegistration interrupt = DiscardOn(PosixSignal.SIGINT),
-            hangUp = DiscardOn(PosixSignal.SIGHUP), termination = DiscardOn(PosixSignal.SIGTERM);
+        using var interrupt = DiscardOn(PosixSignal.SIGINT);
+        using var hangUp = DiscardOn(PosixSignal.SIGHUP);
+        using var termination = DiscardOn(PosixSignal.SIGTERM);
         try
         {
-            var version = CheckVersion(Go(copy, isForWasm: false, "version"));
+            var version = CheckVersion(RunGo(workFolder, isForWasm: false, "version"));
             output.WriteLine($"Compiling {folder} with Go {version}…");
-            var ours = Path.Combine(AppContext.BaseDirectory, "go");
-            Go(ours, isForWasm: false, "run", "./rewrite", folder, copy);
-            var name = $"{Hash(copy, version)}.cwasm";
-            if (Cached(cache.PathOf(name)) is { } known) return known;
-            Go(copy, isForWasm: true, "build", "-buildmode=c-shared", "-o", "raft.wasm", ".");
-            var module = Module.FromFile(GoMachine.Engine, Path.Combine(copy, "raft.wasm"));
+            var toolFolder = Path.Combine(AppContext.BaseDirectory, "go");
+            RunGo(toolFolder, isForWasm: false, "run", "./rewrite", folder, workFolder);
+
+            var name = $"{HashSources(workFolder, version)}.cwasm";
+            if (LoadCachedModule(cache.PathOf(name)) is { } cachedModule) return cachedModule;
+
+            RunGo(workFolder, isForWasm: true, "build", "-buildmode=c-shared", "-o", "raft.wasm", ".");
+            var module = Module.FromFile(GoMachine.Engine, Path.Combine(workFolder, "raft.wasm"));
             cache.Add(name, module.Serialize(), GoCache.MaxModules);
             return module;
         }
         finally
         {
-            BusyFiles.Discard(copy);
+            BusyFiles.Discard(workFolder);
         }
 
         PosixSignalRegistration DiscardOn(PosixSignal signal) =>
-            PosixSignalRegistration.Create(signal, _ => BusyFiles.Discard(copy));
+            PosixSignalRegistration.Create(signal, _ => BusyFiles.Discard(workFolder));
     }
 
     /// <summary>Reads the answer of <c>go version</c>.</summary>
-    public static Version CheckVersion(string answer) =>
-        Version.TryParse(Regex.Match(answer, @"\d+\.\d+(\.\d+)?").Value, out var version) && version >= OldestGo
-            ? version
-            : throw new BadInputException(
-                $"Go {version} is too old: install {OldestGo} or later from https://go.dev/dl, and keep your go.mod.");
+    public static Version CheckVersion(string answer)
+    {
+        var number = Regex.Match(answer, @"\d+\.\d+(\.\d+)?").Value;
+        if (Version.TryParse(number, out var version) && version >= OldestGo) return version;
 
-    private static Module? Cached(string file)
+        throw new BadInputException(
+            $"Go {version} is too old: install {OldestGo} or later from https://go.dev/dl, and keep your go.mod.");
+    }
+
+    private static bool HasMakeFunction(string file) =>
+        !Path.GetFileName(file).StartsWith('.') && Regex.IsMatch(File.ReadAllText(file), @"func\s+Make\b");
+
+    private static Module? LoadCachedModule(string file)
     {
         try
         {
@@ -76,26 +92,36 @@ internal static class GoBuild
         }
     }
 
-    private static string Hash(string copy, Version go)
+    private static string HashSources(string workFolder, Version goVersion)
     {
-        var files = Directory.GetFiles(copy, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
-            .Select(file => $"\0{Path.GetRelativePath(copy, file)}\0{File.ReadAllText(file)}");
-        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(go + string.Concat(files))))[..24];
+        var files = Directory.GetFiles(workFolder, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
+            .Select(file => $"\0{Path.GetRelativePath(workFolder, file)}\0{File.ReadAllText(file)}");
+        var bytes = Encoding.UTF8.GetBytes(goVersion + string.Concat(files));
+        return Convert.ToHexStringLower(SHA256.HashData(bytes))[..24];
     }
 
-    private static string Go(string folder, bool isForWasm, params string[] arguments)
+    private static string RunGo(string folder, bool isForWasm, params string[] arguments)
     {
+        var environment = new Dictionary<string, string?>
+        {
+            ["GOOS"] = isForWasm ? "wasip1" : null,
+            ["GOARCH"] = isForWasm ? "wasm" : null,
+            ["GOFLAGS"] = arguments is ["version"] ? null : "-trimpath -buildvcs=false -mod=mod",
+            ["GO111MODULE"] = "on",
+            ["GOWORK"] = "off",
+            ["CGO_ENABLED"] = "0",
+        };
+        var command = new Command("go")
+            .WithArguments(arguments)
+            .WithWorkingDirectory(folder)
+            .WithEnvironmentVariables(environment)
+            .WithValidation(CommandResultValidation.None);
+
         try
         {
-            var result = new Command("go").WithArguments(arguments).WithWorkingDirectory(folder)
-                .WithEnvironmentVariables(variables => variables
-                    .Set("GOOS", isForWasm ? "wasip1" : null).Set("GOARCH", isForWasm ? "wasm" : null)
-                    .Set("GOFLAGS", arguments is ["version"] ? null : "-trimpath -buildvcs=false -mod=mod")
-                    .Set("GO111MODULE", "on").Set("GOWORK", "off").Set("CGO_ENABLED", "0"))
-                .WithValidation(CommandResultValidation.None)
-                .ExecuteBufferedAsync(Encoding.UTF8).GetAwaiter().GetResult();
+            var result = command.ExecuteBufferedAsync(Encoding.UTF8).GetAwaiter().GetResult();
             if (result.IsSuccess) return result.StandardOutput;
-            if (result.ExitCode > 128 || result.StandardError is "")
+            if (result.ExitCode > SignalExitCodeBase || result.StandardError is "")
                 throw new BadInputException("Go was stopped before it had finished, so run the command again.");
 
             // The copy has other folders and columns than the student's files.

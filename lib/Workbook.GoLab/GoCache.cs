@@ -8,21 +8,27 @@ namespace Workbook.GoLab;
 /// </summary>
 internal sealed class GoCache(string? parent)
 {
-    public const int MaxModules = 4, MaxReplays = 30;
+    public const int MaxModules = 4;
+    public const int MaxReplays = 30;
 
-    public string PathOf(string name) => Path.GetFullPath(Path.Combine(parent ?? Profile(), "workbook-go", name));
+    public string PathOf(string name) =>
+        Path.GetFullPath(Path.Combine(parent ?? GetProfileFolder(), "workbook-go", name));
 
     /// <summary>Stores a file, and deletes the oldest ones with its extension.</summary>
-    public string Add(string name, byte[] content, int keep)
+    public string Add(string name, byte[] content, int maxFiles)
     {
-        var (file, draft) = (PathOf(name), PathOf($"{Guid.NewGuid():n}{Path.GetExtension(name)}"));
+        var file = PathOf(name);
+        var temporaryFile = PathOf($"{Guid.NewGuid():n}{Path.GetExtension(name)}");
         try
         {
             var folder = Directory.CreateDirectory(PathOf(""));
-            File.WriteAllBytes(draft, content);
-            BusyFiles.MoveFile(draft, file);
-            var alike = folder.GetFiles($"*{Path.GetExtension(name)}").Where(other => other.Name != name);
-            foreach (var old in alike.OrderByDescending(other => other.LastWriteTimeUtc).Skip(keep - 1)) old.Delete();
+            File.WriteAllBytes(temporaryFile, content);
+            BusyFiles.MoveFile(temporaryFile, file);
+
+            var othersNewestFirst = folder.GetFiles($"*{Path.GetExtension(name)}")
+                .Where(other => other.Name != name)
+                .OrderByDescending(other => other.LastWriteTimeUtc);
+            foreach (var oldFile in othersNewestFirst.Skip(maxFiles - 1)) oldFile.Delete();
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -34,6 +40,6 @@ internal sealed class GoCache(string? parent)
         return file;
     }
 
-    private static string Profile() => Environment.GetFolderPath(
+    private static string GetProfileFolder() => Environment.GetFolderPath(
         Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify);
 }

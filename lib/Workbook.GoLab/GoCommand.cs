@@ -9,7 +9,11 @@ internal sealed class BadInputException(string message) : Exception(message);
 /// <summary>The command line of <c>workbook-go</c>.</summary>
 internal static class GoCommand
 {
-    public const int Passed = 0, Failed = 1, BadInput = 2, NotJudged = 3;
+    // The exit codes.
+    public const int Passed = 0;
+    public const int Failed = 1;
+    public const int BadInput = 2;
+    public const int NotJudged = 3;
 
     public static int Run(string[] arguments, TextWriter output, TextWriter errors)
     {
@@ -23,32 +27,36 @@ internal static class GoCommand
         {
             folder, tests, seeds, seed, variables, cache,
         };
-        command.SetAction(given =>
+
+        command.SetAction(options =>
         {
-            var count = given.GetValue(seeds) ?? (given.GetValue(seed) is null ? 2u : 1);
-            if (count is < 1 or > 100_000) throw new BadInputException("Give --seeds a number from 1 to 100000.");
-            var environment = given.GetValue(variables) ?? [];
+            var firstSeed = options.GetValue(seed);
+            var defaultSeedCount = firstSeed is null ? 2u : 1u;
+            var seedCount = options.GetValue(seeds) ?? defaultSeedCount;
+            if (seedCount is < 1 or > 100_000) throw new BadInputException("Give --seeds a number from 1 to 100000.");
+
+            var environment = options.GetValue(variables) ?? [];
             if (environment.Any(variable => variable.IndexOf('=') < 1))
                 throw new BadInputException("Give --env a name and a value, such as --env VERBOSE=1.");
-            var chosen = GoSuite.Choose(given.GetValue(tests) ?? []);
-            var raft = GoBuild.FindRaft(given.GetRequiredValue(folder));
-            var files = new GoCache(given.GetValue(cache));
-            var inside = Path.GetFullPath(given.GetRequiredValue(folder) + Path.DirectorySeparatorChar);
-            if (given.GetValue(cache) is not null && files.PathOf("").StartsWith(inside, StringComparison.Ordinal))
+
+            var chosenTests = GoSuite.ChooseTests(options.GetValue(tests) ?? []);
+            var raftFolder = GoBuild.FindRaft(options.GetRequiredValue(folder));
+
+            var cacheFolder = options.GetValue(cache);
+            var goCache = new GoCache(cacheFolder);
+            var studentFolder = Path.GetFullPath(options.GetRequiredValue(folder) + Path.DirectorySeparatorChar);
+            if (cacheFolder is not null && goCache.PathOf("").StartsWith(studentFolder, StringComparison.Ordinal))
                 throw new BadInputException("Give --cache a place outside the folder of your Raft.");
-            using var module = GoBuild.Compile(raft, files, output);
-            string[] repeat =
-            [
-                .. Program(), raft, .. environment.SelectMany(variable => new[] { "--env", variable }),
-                .. given.GetValue(cache) is { } place ? new[] { "--cache", place.TrimEnd('\\') } : [],
-            ];
-            var report = new GoReport(output, files, string.Join(' ', repeat.Select(Quoted)));
-            return GoSuite.Run(new(module, environment), chosen, given.GetValue(seed) ?? 0, (int)count, report);
+
+            using var module = GoBuild.Compile(raftFolder, goCache, output);
+            var report = new GoReport(output, goCache, FormatCommandLine(raftFolder, environment, cacheFolder));
+            return GoSuite.Run(new GoProgram(module, environment), chosenTests, firstSeed ?? 0, (int)seedCount, report);
         });
+
         try
         {
             var parsed = command.Parse(arguments);
-            if (parsed.Errors is [var wrong, ..]) throw new BadInputException($"{wrong.Message} See --help.");
+            if (parsed.Errors is [var parseError, ..]) throw new BadInputException($"{parseError.Message} See --help.");
             return parsed.Invoke(new() { Output = output, Error = errors, EnableDefaultExceptionHandler = false });
         }
         catch (Exception error) when (error is BadInputException or IOException or UnauthorizedAccessException)
@@ -58,11 +66,23 @@ internal static class GoCommand
         }
     }
 
-    private static string[] Program() => Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "workbook-go"
-        ? ["workbook-go"]
-        : ["dotnet", typeof(GoCommand).Assembly.Location];
+    /// <summary>The command line that repeats this one, without tests and seeds.</summary>
+    private static string FormatCommandLine(string raftFolder, string[] environment, string? cacheFolder)
+    {
+        var isInstalled = Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "workbook-go";
+        List<string> words = isInstalled ? ["workbook-go"] : ["dotnet", typeof(GoCommand).Assembly.Location];
+        words.Add(raftFolder);
+        foreach (var variable in environment) words.AddRange(["--env", variable]);
+        if (cacheFolder is not null) words.AddRange(["--cache", cacheFolder.TrimEnd('\\')]);
+        return string.Join(' ', words.Select(QuoteForShell));
+    }
 
-    private static string Quoted(string word) => Regex.IsMatch(word, @"^[\w./=:-]+$") ? word
-        : OperatingSystem.IsWindows() ? $"\"{word}\""
-        : $"'{word.Replace("'", @"'\''")}'";
+    private static string QuoteForShell(string word)
+    {
+        if (Regex.IsMatch(word, @"^[\w./=:-]+$")) return word;
+        if (OperatingSystem.IsWindows()) return $"\"{word}\"";
+
+        var escapedWord = word.Replace("'", @"'\''");
+        return $"'{escapedWord}'";
+    }
 }

@@ -12,6 +12,19 @@ internal enum GoEvent { Boot, Timer, Request, Reply, Snapshot, Start, GetState, 
 /// <summary>A compiled Raft, and its environment variables as <c>NAME=VALUE</c>.</summary>
 internal sealed record GoProgram(Module Module, string[] Environment);
 
+/// <summary>The kinds of failure that only a Go program has.</summary>
+internal static class GoFailures
+{
+    public const string Blocked = "Blocked";
+    public const string Deadlock = "Deadlock";
+    public const string EndlessLoop = "Endless loop";
+    public const string EndlessRecursion = "Endless recursion";
+    public const string Exit = "Exit";
+    public const string OutOfMemory = "Out of memory";
+    public const string Panic = "Panic";
+    public const string Refused = "Refused";
+}
+
 /// <summary>A Go program can't go on. The message follows its server's name.</summary>
 internal sealed class GoCrashException(string kind, string message) : Exception(message)
 {
@@ -25,13 +38,20 @@ internal sealed class GoCrashException(string kind, string message) : Exception(
 internal sealed class GoMachine(GoProgram program, Rng random) : IDisposable
 {
     /// <summary>Instructions per event. Unlike a watchdog, this limit repeats exactly.</summary>
-    private const ulong Fuel = 3_000_000_000;
-    private const int MaxMegabytes = 256, MaxPrinted = 2 << 20;
-    private const int IdleFile = 9, TryAgain = 6, BadFile = 8;
+    private const ulong FuelPerEvent = 3_000_000_000;
+    private const int MaxMegabytes = 256;
+    private const int MaxOutputLength = 2 << 20;
+    private const int IdleFile = 9;
+    private const string LoopActivity = "loop";
     private const string Wasi = "wasi_snapshot_preview1";
 
+    // WASI's result codes.
+    private const int Success = 0;
+    private const int TryAgain = 6;
+    private const int BadFile = 8;
+
     private readonly Store _store = new(Engine);
-    private readonly StringBuilder _printed = new();
+    private readonly StringBuilder _output = new();
     private Action<int, int, int, int> _step = null!;
     private Memory _memory = null!;
     private GoEvent _event;
@@ -60,40 +80,37 @@ internal sealed class GoMachine(GoProgram program, Rng random) : IDisposable
     {
         DefineSystemCalls();
         _store.SetLimits(memorySize: MaxMegabytes << 20);
-        _store.Fuel = Fuel;
+        _store.Fuel = FuelPerEvent;
         var instance = Imports.Instantiate(_store, program.Module);
-        (_memory, _step) = (instance.GetMemory("memory")!, instance.GetAction<int, int, int, int>("step")!);
-        Enter(instance.GetAction("_initialize")!);
+        _memory = instance.GetMemory("memory")!;
+        _step = instance.GetAction<int, int, int, int>("step")!;
+        RunGoCode(instance.GetAction("_initialize")!);
     }
 
     /// <summary>Handles an event, and returns when every goroutine waits.</summary>
-    public void Step(GoEvent what, int a = 0, int b = 0, int c = 0)
+    public void Step(GoEvent goEvent, int argument1 = 0, int argument2 = 0, int argument3 = 0)
     {
-        _event = what;
-        Enter(() => _step((int)what, a, b, c));
+        _event = goEvent;
+        RunGoCode(() => _step((int)goEvent, argument1, argument2, argument3));
     }
 
-    public byte[] Bytes(int at, int length) => _memory.GetSpan(at, length).ToArray();
+    public byte[] ReadBytes(int address, int length) => _memory.GetSpan(address, length).ToArray();
 
-    public string Text(int at, int length) => Encoding.UTF8.GetString(_memory.GetSpan(at, length));
+    public string ReadText(int address, int length) => Encoding.UTF8.GetString(_memory.GetSpan(address, length));
 
     /// <summary>Says what the student's goroutines do, and at which lines.</summary>
-    public string Goroutines()
+    public (string Description, bool IsAnyLooping) InspectGoroutines()
     {
         Step(GoEvent.Stacks);
-        var doings =
-            from stack in $"{_printed}".Split("\n\n")
-            where Place(stack) != ""
-            group Place(stack) by Regex.Match(stack, @"\[([^\],]+)").Groups[1].Value switch
-            {
-                _ when stack.Contains("sim.Spin(") => "loop",
-                _ when stack.Contains("ClientEnd).Call(") => "wait for an RPC",
-                "chan send" => "send on a channel",
-                "sleep" => "sleep",
-                var state => state.Contains("Mutex") ? "wait for a lock" : "wait for a signal",
-            };
-        return "Goroutines " + string.Join("; ", doings.OrderBy(doing => doing.Key, StringComparer.Ordinal)
-            .Select(doing => $"{doing.Key} at {Words.List(doing.Distinct())}"));
+        var stacks = _output.ToString().Split("\n\n");
+        var linesByActivity = stacks
+            .Where(stack => FindStudentLines(stack) != "")
+            .ToLookup(DescribeActivity, FindStudentLines);
+
+        var clauses = linesByActivity
+            .OrderBy(lines => lines.Key, StringComparer.Ordinal)
+            .Select(lines => $"{lines.Key} at {Words.List(lines.Distinct())}");
+        return ("Goroutines " + string.Join("; ", clauses), linesByActivity.Contains(LoopActivity));
     }
 
     public void Dispose()
@@ -102,123 +119,189 @@ internal sealed class GoMachine(GoProgram program, Rng random) : IDisposable
         Imports.Dispose();
     }
 
-    /// <summary>The student's three innermost lines in a stack trace.</summary>
-    private static string Place(string stack) => string.Join(" from ",
-        Regex.Matches(stack.Split("created by")[0], @"\tlab/own/\d+/(?!workbook\.gen)(.+\.go:\d+)")
-            .Take(3).Select(line => line.Groups[1].Value));
-
-    private void Enter(Action code)
+    private static string DescribeActivity(string stack)
     {
-        _printed.Clear();
-        _store.Fuel = Fuel;
+        if (stack.Contains("sim.Spin(")) return LoopActivity;
+        if (stack.Contains("ClientEnd).Call(")) return "wait for an RPC";
+
+        // A stack begins like "goroutine 7 [chan send, 2 minutes]:".
+        var state = Regex.Match(stack, @"\[([^\],]+)").Groups[1].Value;
+        if (state == "chan send") return "send on a channel";
+        if (state == "sleep") return "sleep";
+        return state.Contains("Mutex") ? "wait for a lock" : "wait for a signal";
+    }
+
+    /// <summary>The student's three innermost lines in a stack trace.</summary>
+    private static string FindStudentLines(string stack)
+    {
+        var frames = stack.Split("created by")[0];
+        var studentLines = Regex.Matches(frames, @"\tlab/own/\d+/(?!workbook\.gen)(.+\.go:\d+)");
+        return string.Join(" from ", studentLines.Take(3).Select(line => line.Groups[1].Value));
+    }
+
+    private void RunGoCode(Action code)
+    {
+        _output.Clear();
+        _store.Fuel = FuelPerEvent;
         try
         {
             code();
         }
         catch (WasmtimeException error) when (error.InnerException is null or GoCrashException or BadInputException)
         {
-            throw error.InnerException as BadInputException ?? Explain(error.Message, $"{_printed}".TrimEnd());
+            if (error.InnerException is BadInputException refusal) throw refusal;
+            throw ExplainTrap(error.Message, _output.ToString().TrimEnd());
         }
     }
 
-    private Exception Explain(string trap, string printed)
+    private Exception ExplainTrap(string trap, string output)
     {
-        var own = Regex.Match(trap, @"lab.own.\d+\.(?:__\w+_\.)?(?!workbook)(\S+)");
-        var function = own.Success ? $" in {own.Groups[1]}" : "";
-        var panic = Regex.Match(printed, @"(?ms)^(?:panic|fatal error): ([^\n]*).*");
-        var place = Place(panic.Value) is [_, ..] lines ? $" at {lines}" : function;
-        var words = Words.Cut(panic.Success ? panic.Groups[1].Value : printed.Split('\n')[^1], 300);
-        if (words.Contains("Bad file number"))
+        var studentFunction = Regex.Match(trap, @"lab.own.\d+\.(?:__\w+_\.)?(?!workbook)(\S+)");
+        var inFunction = studentFunction.Success ? $" in {studentFunction.Groups[1]}" : "";
+        var panic = Regex.Match(output, @"(?ms)^(?:panic|fatal error): ([^\n]*).*");
+        var panicLines = FindStudentLines(panic.Value);
+        var location = panicLines.Length > 0 ? $" at {panicLines}" : inFunction;
+        var fullMessage = panic.Success ? panic.Groups[1].Value : output.Split('\n')[^1];
+        var message = Words.Cut(fullMessage, 300);
+
+        if (message.Contains("Bad file number"))
             return new BadInputException(
-                $"Your Raft gets no files and no network here, so let it print its log: “{words}”.");
-        if (words.Contains("interface {} is string, not int"))
-            return new BadInputException($"Commands are strings here, so remove the assertion .(int){place}.");
+                $"Your Raft gets no files and no network here, so let it print its log: “{message}”.");
+        if (message.Contains("interface {} is string, not int"))
+            return new BadInputException($"Commands are strings here, so remove the assertion .(int){location}.");
         if (_event == GoEvent.Boot && !panic.Success && trap.Contains("os.Exit"))
             return new BadInputException(
-                $"Your Raft exits at its start, perhaps because it gets no files and no network here: “{words}”.");
-        var (kind, sentence) =
-            _store.Fuel == 0 ? ("Endless loop", $"loops{function} without ever waiting: check the loop's condition")
-            : trap.Contains("call stack exhausted") ? ("Endless recursion", $"overflows its stack{function}")
-            : words.Contains("out of memory")
-                ? ("Out of memory", $"needs more than {MaxMegabytes} MB{place}: look for data that keeps growing")
-            : panic.Success ? ("Panic", $"panics{place}: {words}")
-            : ("Exit", $"exits{function}{(words == "" ? "" : $" after it prints “{words}”")}");
-        return new GoCrashException(kind, sentence);
+                $"Your Raft exits at its start, perhaps because it gets no files and no network here: “{message}”.");
+
+        if (_store.Fuel == 0)
+            return new GoCrashException(GoFailures.EndlessLoop,
+                $"loops{inFunction} without ever waiting: check the loop's condition");
+        if (trap.Contains("call stack exhausted"))
+            return new GoCrashException(GoFailures.EndlessRecursion, $"overflows its stack{inFunction}");
+        if (message.Contains("out of memory"))
+            return new GoCrashException(GoFailures.OutOfMemory,
+                $"needs more than {MaxMegabytes} MB{location}: look for data that keeps growing");
+        if (panic.Success) return new GoCrashException(GoFailures.Panic, $"panics{location}: {message}");
+
+        var afterPrinting = message == "" ? "" : $" after it prints “{message}”";
+        return new GoCrashException(GoFailures.Exit, $"exits{inFunction}{afterPrinting}");
     }
 
     private void DefineSystemCalls()
     {
+        // Every system call fails, unless a later definition shadows this one.
         foreach (var call in program.Module.Imports.OfType<FunctionImport>().Where(call => call.ModuleName == Wasi))
             Imports.DefineFunction(Wasi, call.Name, (_, _, error) => error[0] = BadFile, call.Parameters, call.Results);
+
         Imports.DefineFunction("lab", "size", () => Inputs.Peek().Length);
-        Imports.DefineFunction("lab", "take", (int at) => Inputs.Dequeue().CopyTo(Memory[at..]));
-
-        // The course's servers share one generator. Here, rand.Seed(1) would give all the same one.
-        var variables = program.Environment.Append("GODEBUG=randseednop=1")
-            .Select(variable => Encoding.UTF8.GetBytes($"{variable}\0")).ToArray();
-        Imports.DefineFunction(Wasi, "environ_sizes_get", (int count, int size) =>
-            Put(count, variables.Length) + Put(size, variables.Sum(variable => variable.Length)));
-        Imports.DefineFunction(Wasi, "environ_get", (int pointers, int at) =>
+        Imports.DefineFunction("lab", "take", (int address) => Inputs.Dequeue().CopyTo(Memory[address..]));
+        DefineEnvironment();
+        Imports.DefineFunction(Wasi, "sched_yield", () => Success);
+        Imports.DefineFunction(Wasi, "proc_exit", void (int _) => throw new GoCrashException(GoFailures.Exit, "exits"));
+        Imports.DefineFunction(Wasi, "clock_time_get", (int clockId, long _, int address) =>
         {
-            for (var place = 0; place < variables.Length; at += variables[place++].Length)
-            {
-                Put(pointers + 4 * place, at);
-                variables[place].CopyTo(Memory[at..]);
-            }
-
-            return 0;
+            const int WallClock = 0;
+            Clock++;
+            return WriteResult(address, clockId == WallClock ? Epoch + Clock : Clock);
         });
-
-        // Loggers read os.Args[0], so the program has a name: the empty one.
-        Imports.DefineFunction(Wasi, "args_sizes_get", (int count, int size) => Put(count, 1) + Put(size, 1));
-        Imports.DefineFunction(Wasi, "args_get", (int pointers, int at) => Put(pointers, at));
-        Imports.DefineFunction(Wasi, "sched_yield", () => 0);
-        Imports.DefineFunction(Wasi, "proc_exit", void (int _) => throw new GoCrashException("Exit", "exits"));
-        Imports.DefineFunction(Wasi, "clock_time_get", (int clock, long _, int at) =>
-            Put(at, ++Clock + (clock == 0 ? Epoch : 0)));
-        Imports.DefineFunction(Wasi, "random_get", (int at, int length) =>
+        Imports.DefineFunction(Wasi, "random_get", (int address, int length) =>
         {
-            foreach (ref var part in _memory.GetSpan(at, length)) part = (byte)random.Next(256);
-            return 0;
+            foreach (ref var value in _memory.GetSpan(address, length)) value = (byte)random.Next(256);
+            return Success;
         });
-        Imports.DefineFunction(Wasi, "fd_write", (int _, int piece, int _, int written) =>
+        Imports.DefineFunction(Wasi, "fd_write", (int _, int ioVector, int _, int countAddress) =>
         {
-            var length = _memory.ReadInt32(piece + 4);
-            var text = Text(_memory.ReadInt32(piece), length);
-            if (_printed.Length > MaxPrinted) _printed.Remove(0, _printed.Length - MaxPrinted / 2);
-            _printed.Append(text);
+            // An I/O vector holds an address and a length.
+            var length = _memory.ReadInt32(ioVector + sizeof(int));
+            var text = ReadText(_memory.ReadInt32(ioVector), length);
+            if (_output.Length > MaxOutputLength) _output.Remove(0, _output.Length - MaxOutputLength / 2);
+            _output.Append(text);
 
             // The harness keeps a server's console for the replay.
             if (_event != GoEvent.Stacks) Console.Write(text);
-            return Put(written, length);
+            return WriteResult(countAddress, length);
         });
         DefineIdleFile();
+    }
+
+    private void DefineEnvironment()
+    {
+        // The course's servers share one generator. Here, rand.Seed(1) would give all the same one.
+        var variables = program.Environment.Append("GODEBUG=randseednop=1")
+            .Select(variable => Encoding.UTF8.GetBytes($"{variable}\0")).ToArray();
+        Imports.DefineFunction(Wasi, "environ_sizes_get", (int countAddress, int sizeAddress) =>
+        {
+            _memory.Write(countAddress, variables.Length);
+            return WriteResult(sizeAddress, variables.Sum(variable => variable.Length));
+        });
+        Imports.DefineFunction(Wasi, "environ_get", (int pointers, int address) =>
+        {
+            foreach (var (index, variable) in variables.Index())
+            {
+                _memory.Write(pointers + sizeof(int) * index, address);
+                variable.CopyTo(Memory[address..]);
+                address += variable.Length;
+            }
+
+            return Success;
+        });
+
+        // Loggers read os.Args[0], so the program has a name: the empty one.
+        Imports.DefineFunction(Wasi, "args_sizes_get", (int countAddress, int sizeAddress) =>
+        {
+            _memory.Write(countAddress, 1);
+            return WriteResult(sizeAddress, 1);
+        });
+        Imports.DefineFunction(Wasi, "args_get", (int pointers, int address) => WriteResult(pointers, address));
     }
 
     /// <summary>The idle file is a stream that gets a byte whenever Go asks to sleep.</summary>
     private void DefineIdleFile()
     {
-        const int NonBlockingStream = 0x4_0006, Terminal = 2, SubscriptionBytes = 48;
-        const byte OfClock = 0, OfReading = 1;
-        const long Minute = 60_000_000_000;
-        Imports.DefineFunction(Wasi, "fd_fdstat_get", (int file, int at) =>
-            Put(at, file == IdleFile ? NonBlockingStream : Terminal));
-        Imports.DefineFunction(Wasi, "fd_read", (int file, int _, int _, int read) =>
-            file != IdleFile ? BadFile : Interlocked.Exchange(ref _isIdle, false) ? Put(read, 1) : TryAgain);
-        Imports.DefineFunction(Wasi, "poll_oneoff", (int first, int events, int count, int ready) =>
+        const int NonBlockingStream = 0x4_0006;
+        const int Terminal = 2;
+        Imports.DefineFunction(Wasi, "fd_fdstat_get", (int file, int address) =>
+            WriteResult(address, file == IdleFile ? NonBlockingStream : Terminal));
+        Imports.DefineFunction(Wasi, "fd_read", (int file, int _, int _, int countAddress) =>
         {
-            var timeout = _memory.ReadByte(first + 8) == OfClock ? _memory.ReadInt64(first + 24) : Minute;
-            var last = first + SubscriptionBytes * (count - 1);
-            if (timeout == 0 || _memory.ReadByte(last + 8) == OfClock) return Put(ready, 0);
-            (_isIdle, NextTimer) = (true, Clock + Math.Min(timeout, Minute));
-            return Put(events, _memory.ReadInt64(last)) + Put(events + 10, OfReading) + Put(ready, 1);
+            if (file != IdleFile) return BadFile;
+            if (!_isIdle) return TryAgain;
+
+            _isIdle = false;
+            return WriteResult(countAddress, 1);
         });
+        Imports.DefineFunction<int, int, int, int, int>(Wasi, "poll_oneoff", PollIdleFile);
+    }
+
+    /// <summary>Notes how long Go wants to sleep, and reports the idle file as readable.</summary>
+    private int PollIdleFile(int firstSubscription, int eventAddress, int subscriptionCount, int eventCountAddress)
+    {
+        // The layout of WASI's subscriptions and events. Both begin with the caller's own data.
+        const int SubscriptionBytes = 48;
+        const int SubscriptionTypeOffset = 8;
+        const int TimeoutOffset = 24;
+        const int EventTypeOffset = 10;
+        const byte ClockType = 0;
+        const byte ReadType = 1;
+        const long Minute = 60_000_000_000;
+
+        var timeout = IsForClock(firstSubscription) ? _memory.ReadInt64(firstSubscription + TimeoutOffset) : Minute;
+        var lastSubscription = firstSubscription + SubscriptionBytes * (subscriptionCount - 1);
+        if (timeout == 0 || IsForClock(lastSubscription)) return WriteResult(eventCountAddress, 0);
+
+        _isIdle = true;
+        NextTimer = Clock + Math.Min(timeout, Minute);
+        _memory.Write(eventAddress, _memory.ReadInt64(lastSubscription));
+        _memory.Write(eventAddress + EventTypeOffset, ReadType);
+        return WriteResult(eventCountAddress, 1);
+
+        bool IsForClock(int subscription) => _memory.ReadByte(subscription + SubscriptionTypeOffset) == ClockType;
     }
 
     /// <summary>Writes a result, and returns WASI's code for success.</summary>
-    private int Put<T>(int at, T value) where T : unmanaged
+    private int WriteResult<T>(int address, T value) where T : unmanaged
     {
-        _memory.Write(at, value);
-        return 0;
+        _memory.Write(address, value);
+        return Success;
     }
 }

@@ -7,10 +7,10 @@ namespace Workbook.GoLab;
 // RPCs. The simulator sees the paper's messages, and Go's own bytes travel beside them.
 internal sealed partial class GoPeer
 {
-    private readonly SortedDictionary<int, Rpc> _calls = [];
-    private readonly Dictionary<int, (Rpc Call, Sender From)> _handling = [];
+    private readonly SortedDictionary<int, Rpc> _outgoingById = [];
+    private readonly Dictionary<int, (Rpc Call, Sender From)> _incomingById = [];
     private readonly Queue<Action> _outbox = [];
-    private int _lastRequest;
+    private int _lastRequestId;
 
     protected override void Receive(Message message, Sender from)
     {
@@ -18,56 +18,70 @@ internal sealed partial class GoPeer
         if (ReferenceEquals(message, call.Request))
         {
             call.HasArrived = true;
-            _handling[++_lastRequest] = (call, from);
+            _lastRequestId++;
+            _incomingById[_lastRequestId] = (call, from);
             _go.Inputs.Enqueue(Encoding.UTF8.GetBytes(call.Method));
             _go.Inputs.Enqueue(data);
-            Handle(() => _go.Step(GoEvent.Request, _lastRequest));
+            RunEvent(() => _go.Step(GoEvent.Request, _lastRequestId));
         }
         else if (call.Caller == this && call.Timeout.IsPending)
         {
-            Handle(() => Finish(call, data));
+            RunEvent(() => FinishCall(call, data));
         }
     }
 
     private void DefineNetwork()
     {
         Harness.Run.Network.Dropped += OnDropped;
-        var imports = _go.Imports;
-        imports.DefineFunction("lab", "request", (int id, int to, int name, int length, int at, int size, long args) =>
-        {
-            var (method, fields) = (_go.Text(name, length), _values.Read(args));
-            var request = GoMessages.Request(method, fields, Self) ?? Unknown(method, fields, size);
-            if (request is AppendEntries && fields.Find(field => field.Value is true).Name is { } flag)
-                Harness.Monitor?.GiveUp($"Figure 2 does not say what {flag} means in {method}");
-            var timeout = After(Random.Next(3.Seconds(), 7.Seconds()), () => Handle(() => Finish(_calls[id], [])));
-            var call = _calls[id] = new Rpc(this, id, Harness.Servers[to], method, request, args, timeout);
-            if (IsTraced) Note($"calls {method} on {call.To}: {GoMessages.Show(fields)}");
-            Harness.Payloads.Add(request, new Payload(call, _go.Bytes(at, size)));
-            _outbox.Enqueue(() => Send(call.To, request));
-        });
-        imports.DefineFunction("lab", "reply", (int id, int at, int size, long result) =>
-        {
-            var ((call, from), fields) = (_handling[id], _values.Read(result));
-            _handling.Remove(id);
-            var reply = GoMessages.Reply(call.Request, fields, HandedOver)
-                ?? Unknown($"the reply to {call.Method}", fields, size);
-            if (IsTraced) Note($"replies to {from}: {GoMessages.Show(fields)}");
-            Harness.Payloads.Add(reply, new Payload(call, _go.Bytes(at, size)));
-            _outbox.Enqueue(() => from.Reply(reply));
-        });
+        _go.Imports.DefineFunction<int, int, int, int, int, int, long>("lab", "request", QueueRequest);
+        _go.Imports.DefineFunction<int, int, int, long>("lab", "reply", QueueReply);
     }
 
-    private GoMessage Unknown(string name, Fields fields, int bytes)
+    private void QueueRequest(
+        int id, int receiver, int methodAddress, int methodLength, int dataAddress, int dataLength, long arguments)
+    {
+        var method = _go.ReadText(methodAddress, methodLength);
+        var fields = _values.Read(arguments);
+        var request = GoMessages.RecognizeRequest(method, fields, Self)
+            ?? WrapUnknownMessage(method, fields, dataLength);
+        if (request is AppendEntries && fields.Find(field => field.Value is true).Name is { } flag)
+            Harness.Monitor?.GiveUp($"Figure 2 does not say what {flag} means in {method}");
+
+        var timeout = After(Random.Next(3.Seconds(), 7.Seconds()), FailCall);
+        var call = new Rpc(this, id, Harness.Servers[receiver], method, request, arguments, timeout);
+        _outgoingById[id] = call;
+
+        if (IsTraced) Note($"calls {method} on {call.To}: {GoMessages.FormatFields(fields)}");
+        Harness.Payloads.Add(request, new Payload(call, _go.ReadBytes(dataAddress, dataLength)));
+        _outbox.Enqueue(() => Send(call.To, request));
+
+        void FailCall() => RunEvent(() => FinishCall(_outgoingById[id], reply: []));
+    }
+
+    private void QueueReply(int id, int dataAddress, int dataLength, long result)
+    {
+        var (call, from) = _incomingById[id];
+        var fields = _values.Read(result);
+        _incomingById.Remove(id);
+        var reply = GoMessages.RecognizeReply(call.Request, fields, HandedOver)
+            ?? WrapUnknownMessage($"the reply to {call.Method}", fields, dataLength);
+
+        if (IsTraced) Note($"replies to {from}: {GoMessages.FormatFields(fields)}");
+        Harness.Payloads.Add(reply, new Payload(call, _go.ReadBytes(dataAddress, dataLength)));
+        _outbox.Enqueue(() => from.Reply(reply));
+    }
+
+    private GoMessage WrapUnknownMessage(string name, Fields fields, int bytes)
     {
         var names = string.Join(", ", fields.Select(field => field.Name));
         run.Obstacle ??= $"the fields of {name} ({names}) differ from those of Figures 2 and 13";
         Harness.Monitor?.GiveUp();
-        return new(GoMessages.Term(fields) ?? 0, name, bytes);
+        return new(GoMessages.FindTerm(fields) ?? 0, name, bytes);
     }
 
     private void SendMessages()
     {
-        if (_handling.Count > 0) Harness.Monitor?.GiveUp("an RPC handler sometimes has to wait");
+        if (_incomingById.Count > 0) Harness.Monitor?.GiveUp("an RPC handler sometimes has to wait");
         while (_outbox.TryDequeue(out var send)) send();
     }
 
@@ -77,19 +91,25 @@ internal sealed partial class GoPeer
     /// </summary>
     private void OnDropped(Message message)
     {
-        if (PayloadOf(message).Call is not { Timeout.IsPending: true } call || call.Caller != this) return;
+        var call = PayloadOf(message).Call;
+        if (!call.Timeout.IsPending || call.Caller != this) return;
+
         var isLost = call.HasArrived || (Harness.Run[call.To].IsUp && Harness.Run.Network.Connects(Self, call.To));
         call.Timeout.Restart(Random.Next(TimeSpan.Zero, isLost ? 27.Milliseconds() : 7.Seconds()));
     }
 
     /// <summary>Lets a Call return. Without a reply, it returns false.</summary>
-    private void Finish(Rpc call, byte[] reply)
+    private void FinishCall(Rpc call, byte[] reply)
     {
         // Nobody has seen this request. So a slow goroutine could have encoded it only now.
-        if (!run.SharesEntries && call is { HasArrived: false, Request: AppendEntries { Entries: [_, ..] sent } })
-            run.SharesEntries = GoMessages.Entries(_values.Read(call.Arguments))?.SequenceEqual(sent) == false;
+        if (!run.SharesEntries && !call.HasArrived && call.Request is AppendEntries { Entries.Count: > 0 } request)
+        {
+            var currentEntries = GoMessages.FindEntries(_values.Read(call.Arguments));
+            run.SharesEntries = currentEntries is not null && !currentEntries.SequenceEqual(request.Entries);
+        }
+
         call.Timeout.Cancel();
-        _calls.Remove(call.Id);
+        _outgoingById.Remove(call.Id);
         _go.Inputs.Enqueue(reply);
         _go.Step(GoEvent.Reply, call.Id);
     }

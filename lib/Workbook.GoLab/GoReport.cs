@@ -12,100 +12,146 @@ namespace Workbook.GoLab;
 /// <param name="command">The command line, without tests and seeds.</param>
 internal sealed class GoReport(TextWriter output, GoCache cache, string command)
 {
-    private const string SharedEntries = "The entries of an AppendEntries request change during its Call, so a "
+    private const string SharedEntriesWarning = "The entries of an AppendEntries request change during its Call, so a "
         + "follower may get entries of another leader. Copy them out of the log before you unlock.";
 
     private readonly List<GoRun> _runs = [];
-    private int _passed, _failed, _notJudged;
+    private int _passedCount;
+    private int _failedCount;
+    private int _unjudgedCount;
 
     /// <summary>Takes all runs of one test.</summary>
     public void Add(List<GoRun> runs)
     {
         _runs.AddRange(runs);
-        var (wrong, ended) = (runs.FindAll(run => run.IsWrong), runs.FindAll(run => run.Failure is not null));
-        var all = Words.Count(runs.Count, "run");
-        if (wrong.Count > 0) Row(ref _failed, "✗", $"fails {ended.Count} of {all}: {Headline(wrong)}");
-        else if (ended.Count > 0) Row(ref _notJudged, "?", $"no verdict in {ended.Count} of {all}");
-        else Row(ref _passed, "✓", all);
+        var convictingRuns = runs.FindAll(run => run.IsRaftAtFault);
+        var failureCount = runs.Count(run => run.Failure is not null);
+        var allRuns = Words.Count(runs.Count, "run");
 
-        static string Headline(List<GoRun> failed) => failed.MinBy(run => run.Seed)!.Failure!.Headline;
-
-        void Row(ref int count, string mark, string words)
+        if (convictingRuns.Count > 0)
         {
-            count++;
-            output.WriteLine($"{mark} {GoSuite.PartOf(runs[0].Test)} {runs[0].Test,-30} {words}");
+            _failedCount++;
+            var firstFailure = convictingRuns.MinBy(run => run.Seed)!.Failure!;
+            PrintRow("✗", $"fails {failureCount} of {allRuns}: {firstFailure.Headline}");
         }
+        else if (failureCount > 0)
+        {
+            _unjudgedCount++;
+            PrintRow("?", $"no verdict in {failureCount} of {allRuns}");
+        }
+        else
+        {
+            _passedCount++;
+            PrintRow("✓", allRuns);
+        }
+
+        void PrintRow(string mark, string result) =>
+            output.WriteLine($"{mark} {GoSuite.PartOf(runs[0].Test)} {runs[0].Test,-30} {result}");
     }
 
     /// <summary>Explains the findings, and returns the exit code.</summary>
     public int Finish(string? note)
     {
         // The best example of a finding has a hint, and is short.
-        var runs = _runs.OrderBy(run => (!run.IsWrong, RuleOf(run) is null, run.HasStalls, run.Events))
-            .ThenBy(run => (run.Test, run.Seed)).ToList();
-        foreach (var kind in runs.Where(run => run.Failure is not null).GroupBy(run => run.Failure!.Kind))
+        var runs = _runs
+            .OrderByDescending(run => run.IsRaftAtFault)
+            .ThenByDescending(run => RuleOf(run) is not null)
+            .ThenBy(run => (run.HasStalls, run.Events, run.Test, run.Seed))
+            .ToList();
+        foreach (var sameKind in runs.Where(run => run.Failure is not null).GroupBy(run => run.Failure!.Kind))
         {
-            foreach (var alike in kind.GroupBy(run => RuleOf(run) ?? RuleOf(kind.First()))) ExplainFailure([.. alike]);
+            var likeliestRule = RuleOf(sameKind.First());
+            foreach (var sameRule in sameKind.GroupBy(run => RuleOf(run) ?? likeliestRule))
+                ExplainFailure([.. sameRule]);
         }
 
-        var warned = runs.Where(run => run.Warning is not null)
-            .ExceptBy(runs.Where(run => run.IsWrong).Select(RuleOf), run => run.Warning!.Rules[^1])
-            .Select(run => (Run: run, Text: Hint(run.Warning!)))
-            .Concat(runs.Where(run => run.SharesEntries).Take(1).Select(run => (Run: run, Text: SharedEntries)))
-            .ToList();
-        foreach (var (run, text) in warned) Explain(run, Record(run), "!", [$"A warning. {text}"]);
-        if (_runs is [{ Failure: null } only] && warned is []) Explain(only, Record(only), "✓", ["It passes."]);
+        var warnings = CollectWarnings(runs);
+        foreach (var (run, text) in warnings) PrintFinding(run, RecordRun(run), "!", [$"A warning. {text}"]);
+        if (runs.Count == 1 && runs[0].Failure is null && warnings.Count == 0)
+            PrintFinding(runs[0], RecordRun(runs[0]), "✓", ["It passes."]);
 
         output.WriteLine();
-        if (runs.Find(run => run.Obstacle is not null && !run.HasCrashed) is { Obstacle: var obstacle })
-            output.WriteLine($"Some hints and warnings may be missing, because {obstacle}.");
+        var obstacle = runs.Find(run => run.Obstacle is not null && !run.HasCrashed)?.Obstacle;
+        if (obstacle is not null) output.WriteLine($"Some hints and warnings may be missing, because {obstacle}.");
         if (note is not null) output.WriteLine(note);
-        output.WriteLine($"{_passed} passed, {_failed} failed, {_notJudged} without a verdict, "
-            + $"{Words.Count(warned.Count, "warning")}. You still need go test -race.");
-        return _failed > 0 ? GoCommand.Failed : _notJudged > 0 ? GoCommand.NotJudged : GoCommand.Passed;
+        output.WriteLine($"{_passedCount} passed, {_failedCount} failed, {_unjudgedCount} without a verdict, "
+            + $"{Words.Count(warnings.Count, "warning")}. You still need go test -race.");
+
+        if (_failedCount > 0) return GoCommand.Failed;
+        return _unjudgedCount > 0 ? GoCommand.NotJudged : GoCommand.Passed;
     }
 
-    private static string? RuleOf(GoRun run) => (run.Failure?.Cause ?? run.Failure?.Breach)?.Rules[^1];
+    /// <summary>One warning per broken rule, unless a failure names that rule already.</summary>
+    private static List<(GoRun Run, string Text)> CollectWarnings(List<GoRun> runs)
+    {
+        var rulesOfFailures = runs.Where(run => run.IsRaftAtFault).Select(RuleOf);
+        var warnings = runs.Where(run => run.Warning is not null)
+            .ExceptBy(rulesOfFailures, run => run.Warning!.GeneralRule)
+            .Select(run => (run, FormatHint(run.Warning!)))
+            .ToList();
+        if (runs.Find(run => run.SharesEntries) is { } sharingRun) warnings.Add((sharingRun, SharedEntriesWarning));
+        return warnings;
+    }
 
-    private static LabRun Record(GoRun run) => new GoRun(run.Program, run.Test, run.Seed).Play(isRecorded: true);
+    private static string? RuleOf(GoRun run) => run.Failure?.LikeliestBreach?.GeneralRule;
 
-    private static string Hint(Breach breach) =>
-        $"{Words.Capital(breach.Fact)}. {KnownMistakes.Of(2, breach.Rules[0])}";
+    private static LabRun RecordRun(GoRun run) => new GoRun(run.Program, run.Test, run.Seed).Play(isRecorded: true);
 
-    private static string? Hint(LabFailure failure) => (failure.Kind, failure.Cause ?? failure.Breach) switch
+    private static string FormatHint(Breach breach) =>
+        $"{Words.Capital(breach.Fact)}. {KnownMistakes.Of(lab: 2, breach.Rules[0])}";
+
+    private static string? FormatHint(LabFailure failure)
     {
         // The monitor can't tell a wrong count from goroutines that overtake each other.
-        ("Out of order" or "Applied twice", not { Rules: ["LeaveOutNoOp"] }) or ("Back in time", null) =>
-            "Figure 2 applies entries once, and in order. Check lastApplied, also after a snapshot or a restart. "
-            + "Commands and snapshots must not overtake each other on their way to applyCh.",
-        (_, { } breach) => $"The first sign of trouble: {breach.Fact}. {KnownMistakes.Of(2, breach.Rules[0])}",
-        _ => null,
-    };
+        var breach = failure.LikeliestBreach;
+        var mayBeOvertaking = failure.Kind switch
+        {
+            RaftFailures.OutOfOrder or RaftFailures.AppliedTwice => breach?.Rules is not ["LeaveOutNoOp"],
+            RaftFailures.BackInTime => breach is null,
+            _ => false,
+        };
+        if (mayBeOvertaking)
+        {
+            return "Figure 2 applies entries once, and in order. "
+                + "Check lastApplied, also after a snapshot or a restart. "
+                + "Commands and snapshots must not overtake each other on their way to applyCh.";
+        }
 
-    private void ExplainFailure(List<GoRun> alike)
-    {
-        var (run, recorded) = (alike[0], Record(alike[0]));
-        if (recorded.Message != run.Failure!.Sentence)
-            throw new InvalidOperationException($"{run.Test} did not repeat from seed {run.Seed}. That is our bug.");
-        var others = alike.Select(other => other.Test).Except([run.Test]).ToList();
-        var names = others.Count > 4 ? $"{others.Count} more tests" : Words.List(others);
-        Explain(run, recorded, run.IsWrong ? "✗" : "?",
-        [
-            recorded.Message,
-            run.IsWrong ? Hint(recorded.Failure!) : $"Your Raft may be correct: {run.Doubt}.",
-            run is { IsWrong: true, HasStalls: true } ? "Goroutines stall in this seed, so this may be a race." : null,
-            others is [] ? null : $"The same kind of failure ends {names}.",
-        ]);
+        if (breach is null) return null;
+        return $"The first sign of trouble: {breach.Fact}. {KnownMistakes.Of(lab: 2, breach.Rules[0])}";
     }
 
-    private void Explain(GoRun run, LabRun recorded, string mark, string?[] sentences)
+    private void ExplainFailure(List<GoRun> similarRuns)
+    {
+        var run = similarRuns[0];
+        var recording = RecordRun(run);
+        if (recording.Message != run.Failure!.Sentence)
+            throw new InvalidOperationException($"{run.Test} did not repeat from seed {run.Seed}. That is our bug.");
+
+        var advice = run.IsRaftAtFault
+            ? FormatHint(recording.Failure!)
+            : $"Your Raft may be correct: {run.ReasonForDoubt}.";
+        List<string?> sentences = [recording.Message, advice];
+        if (run.IsRaftAtFault && run.HasStalls) sentences.Add("Goroutines stall in this seed, so this may be a race.");
+
+        var otherTests = similarRuns.Select(other => other.Test).Except([run.Test]).ToList();
+        var names = otherTests.Count > 4 ? $"{otherTests.Count} more tests" : Words.List(otherTests);
+        if (otherTests.Count > 0) sentences.Add($"The same kind of failure ends {names}.");
+
+        PrintFinding(run, recording, run.IsRaftAtFault ? "✗" : "?", [.. sentences]);
+    }
+
+    private void PrintFinding(GoRun run, LabRun recording, string mark, string?[] sentences)
     {
         var title = $"{run.Test}, seed {run.Seed}";
         string[] lines = [.. sentences.OfType<string>(), $"Repeat: {command} --test {run.Test} --seed {run.Seed}"];
 
         // The steps would show our own C# as their source.
-        var replay = recorded.Replay();
+        var replay = recording.Replay();
         replay = new(replay.Title, replay.Nodes, replay.Steps.Select(step => step with { Source = null }));
+
+        var paragraphs = lines.Append(recording.DescribeSteps())
+            .Select(line => $"<p>{WebUtility.HtmlEncode(line)}</p>");
         var page = $$"""
             <!DOCTYPE html>
             <html lang="en">
@@ -118,9 +164,9 @@ internal sealed class GoReport(TextWriter output, GoCache cache, string command)
             body > p, body > details pre { white-space: pre-wrap; overflow-wrap: anywhere; }
             </style>
             <h1>{{title}}</h1>
-            {{string.Concat(lines.Append(recorded.Steps()).Select(line => $"<p>{WebUtility.HtmlEncode(line)}</p>"))}}
+            {{string.Concat(paragraphs)}}
             {{replay.ToMimeBundle().Html}}
-            {{recorded.PrintedFold()}}
+            {{recording.RenderPrintedLines()}}
             </html>
             """;
 

@@ -33,10 +33,13 @@ internal sealed class GoRun(GoProgram program, string test, ulong seed)
     /// <summary>Whether GetState had to wait, so that the test saw an old answer.</summary>
     public bool HasStaleState { get; set; }
 
+    /// <summary>
+    /// The reason why this Raft can't be tested at all, if the run has found one.
+    /// </summary>
     public BadInputException? Refusal { get; set; }
 
     /// <summary>A reason why a correct Raft may be too slow in this run.</summary>
-    public string? Doubt { get; set; }
+    public string? ReasonForDoubt { get; set; }
 
     /// <inheritdoc cref="RuleMonitor.Obstacle"/>
     public string? Obstacle { get; set; }
@@ -49,30 +52,35 @@ internal sealed class GoRun(GoProgram program, string test, ulong seed)
     public long Events { get; private set; }
 
     /// <summary>Whether the run has failed, and the Raft is to blame.</summary>
-    public bool IsWrong => Failure is not null && (Failure.IsCertain || Doubt is null);
+    public bool IsRaftAtFault => Failure is not null && (Failure.IsCertain || ReasonForDoubt is null);
 
     /// <summary>Plays the run. Fuel ends endless loops, so it needs no watchdog.</summary>
     /// <param name="isRecorded">Whether to keep a replay, and to monitor to the very end.</param>
     public LabRun Play(bool isRecorded = false)
     {
-        var played = Lab2.Parts.Single(part => part.Tests.Contains(test)).Test(test, _ => new GoPeer(this))
-            .Play(new HarnessOptions(seed)
-            {
-                Warns = !HasStalls,
-                IsMonitored = isRecorded && !HasStalls,
-                Trace = isRecorded ? TraceLimit.Unlimited : TraceLimit.Off,
-            });
+        var part = Lab2.Parts.Single(part => part.Tests.Contains(test));
+        var options = new HarnessOptions(seed)
+        {
+            LooksForWarnings = !HasStalls,
+            IsMonitored = isRecorded && !HasStalls,
+            Trace = isRecorded ? TraceLimit.Unlimited : TraceLimit.Off,
+        };
+        var result = part.Test(test, _ => new GoPeer(this)).Play(options);
         Disks.Clear();
         Snapshots.Clear();
         if (Refusal is not null) throw Refusal;
-        if (HasStaleState) Doubt ??= "GetState had to wait, so the test saw its last answer";
-        if (HasStalls) Doubt ??= "goroutines stall in odd seeds";
-        Failure = played.Failure is { } failure ? failure with { Verdict = null } : null;
+
+        if (HasStaleState) ReasonForDoubt ??= "GetState had to wait, so the test saw its last answer";
+        if (HasStalls) ReasonForDoubt ??= "goroutines stall in odd seeds";
+        Failure = result.Failure is { } failure ? failure with { Verdict = null } : null;
 
         // These two scripts take a vote's term from GetState.
-        if (HasStaleState && Failure is { Kind: "Late votes are counted" or "Votes add up" })
+        if (HasStaleState && Failure is { Kind: RaftFailures.LateVotes or RaftFailures.VotesAddUp })
             Failure = Failure with { IsCertain = false };
-        (Warning, Events, Obstacle) = (played.Warning, played.Scenario.Run.Events, Obstacle ?? played.Obstacle);
-        return played;
+
+        Warning = result.Warning;
+        Events = result.Scenario.Run.Events;
+        Obstacle ??= result.Obstacle;
+        return result;
     }
 }

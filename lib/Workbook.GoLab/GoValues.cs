@@ -8,50 +8,88 @@ namespace Workbook.GoLab;
 internal sealed class GoValues(GoMachine machine)
 {
     private const int MaxDepth = 7;
+    private const int WordBytes = 8;
 
-    private readonly Dictionary<int, GoType> _types = [];
+    private readonly Dictionary<int, GoType> _typesById = [];
 
     /// <summary>Takes a line from <c>describe</c> in <c>go/sim/host.go</c>.</summary>
-    public void Learn(string[] layout) => _types[int.Parse(layout[0])] = new(layout[1], int.Parse(layout[2]),
-        [.. layout[3..].Chunk(3).Select(part => new Part(part[0], int.Parse(part[1]), int.Parse(part[2])))]);
+    /// <param name="layout">
+    /// The ID, kind and size. Each part adds its name, type and offset.
+    /// </param>
+    public void AddType(string[] layout)
+    {
+        var typeId = int.Parse(layout[0]);
+        var parts = layout[3..].Chunk(3)
+            .Select(words => new Part(Name: words[0], TypeId: int.Parse(words[1]), Offset: int.Parse(words[2])));
+        _typesById[typeId] = new GoType(Kind: layout[1], Size: int.Parse(layout[2]), [.. parts]);
+    }
 
     /// <summary>A struct's fields. Inner structs give names like <c>log.entries</c>.</summary>
-    /// <param name="place">The type in the upper half, and the address in the lower half.</param>
-    public Fields Read(long place) =>
-        Read(machine.Memory, _types[(int)(place >> 32)], (int)place, (int)place, MaxDepth) as Fields ?? [];
+    /// <param name="reference">
+    /// The type in the upper half, and the address in the lower one.
+    /// </param>
+    public Fields Read(long reference)
+    {
+        var type = _typesById[(int)(reference >> 32)];
+        var address = (int)reference;
+        return Read(machine.Memory, type, address, root: address, MaxDepth) as Fields ?? [];
+    }
 
     /// <summary>The content of the <c>[]byte</c> at an address.</summary>
-    public Span<byte> Bytes(int at) => machine.Memory.Slice(Word(machine.Memory, at), Word(machine.Memory, at + 8));
+    public Span<byte> ReadBytes(int address) => ReadBytes(machine.Memory, address);
 
-    private static int Word(Span<byte> memory, int at) => BitConverter.ToInt32(memory[at..]);
+    private static Span<byte> ReadBytes(Span<byte> memory, int address) =>
+        memory.Slice(ReadInt32(memory, address), ReadLength(memory, address));
 
-    private object? Read(Span<byte> memory, GoType type, int at, int root, int depth) => type.Kind switch
+    private static int ReadInt32(Span<byte> memory, int address) => BitConverter.ToInt32(memory[address..]);
+
+    /// <summary>A string or a slice begins with a pointer, and its length follows.</summary>
+    private static int ReadLength(Span<byte> memory, int address) => ReadInt32(memory, address + WordBytes);
+
+    private object? ReadScalar(Span<byte> memory, GoType type, int address) =>
+        Read(memory, type, address, root: 0, depth: 1);
+
+    /// <summary>Reads any value. It follows no pointer back to the root struct.</summary>
+    private object? Read(Span<byte> memory, GoType type, int address, int root, int depth) => type.Kind switch
     {
-        _ when at == 0 || depth == 0 => null,
-        "bool" => memory[at] != 0,
-        "int8" => (long)(sbyte)memory[at],
-        "uint8" => (long)memory[at],
-        "int16" => (long)BitConverter.ToInt16(memory[at..]),
-        "uint16" => (long)BitConverter.ToUInt16(memory[at..]),
-        "int32" => (long)Word(memory, at),
-        "uint32" => (long)(uint)Word(memory, at),
-        "int" or "uint" or "int64" or "uint64" => BitConverter.ToInt64(memory[at..]),
-        "string" => Encoding.UTF8.GetString(memory.Slice(Word(memory, at), Word(memory, at + 8))),
-        "interface" when _types.GetValueOrDefault(Word(memory, at)) is { Kind: "string" } text =>
-            Read(memory, text, Word(memory, at + 8), root, 1),
-        "ptr" when Word(memory, at) != root => Read(memory, Item(type), Word(memory, at), root, depth - 1),
-        "slice" when Item(type).Kind != "uint8" =>
-            ReadLog(memory, Item(type), at) ?? (object?)ReadList(memory, Item(type), at),
-        "struct" => ReadStruct(memory, type, at, root, depth),
+        _ when address == 0 || depth == 0 => null,
+        "bool" => memory[address] != 0,
+        "int8" => (long)(sbyte)memory[address],
+        "uint8" => (long)memory[address],
+        "int16" => (long)BitConverter.ToInt16(memory[address..]),
+        "uint16" => (long)BitConverter.ToUInt16(memory[address..]),
+        "int32" => (long)ReadInt32(memory, address),
+        "uint32" => (long)(uint)ReadInt32(memory, address),
+        "int" or "uint" or "int64" or "uint64" => BitConverter.ToInt64(memory[address..]),
+        "string" => Encoding.UTF8.GetString(ReadBytes(memory, address)),
+        "interface" => ReadInterface(memory, address),
+        "ptr" when ReadInt32(memory, address) != root =>
+            Read(memory, ItemTypeOf(type), ReadInt32(memory, address), root, depth - 1),
+        "slice" => ReadSlice(memory, ItemTypeOf(type), address),
+        "struct" => ReadStruct(memory, type, address, root, depth),
         _ => null,
     };
 
-    private object? ReadStruct(Span<byte> memory, GoType type, int at, int root, int depth)
+    /// <summary>An interface holds a type and a pointer. Only a string in it is read.</summary>
+    private object? ReadInterface(Span<byte> memory, int address)
+    {
+        var type = _typesById.GetValueOrDefault(ReadInt32(memory, address));
+        return type?.Kind == "string" ? ReadScalar(memory, type, ReadInt32(memory, address + WordBytes)) : null;
+    }
+
+    private object? ReadSlice(Span<byte> memory, GoType itemType, int address)
+    {
+        if (itemType.Kind == "uint8") return null;
+        if (ReadLog(memory, itemType, address) is { } log) return log;
+        return ReadList(memory, itemType, address);
+    }
+
+    private object? ReadStruct(Span<byte> memory, GoType type, int address, int root, int depth)
     {
         Fields fields = [];
         foreach (var (name, part, offset) in type.Parts)
         {
-            var value = Read(memory, _types[part], at + offset, root, depth - 1);
+            var value = Read(memory, _typesById[part], address + offset, root, depth - 1);
             if (value is Fields inner) fields.AddRange(inner.Select(field => ($"{name}.{field.Name}", field.Value)));
             else if (value is not null) fields.Add((name, value));
         }
@@ -60,43 +98,54 @@ internal sealed class GoValues(GoMachine machine)
         return fields is [("v", var atomic)] ? atomic : fields;
     }
 
-    private List<object?>? ReadList(Span<byte> memory, GoType item, int at)
+    private List<object?>? ReadList(Span<byte> memory, GoType itemType, int address)
     {
-        if (item.Kind is not ("bool" or "string") && !item.IsNumber) return null;
+        if (itemType.Kind is not ("bool" or "string") && !itemType.IsNumber) return null;
+
         List<object?> items = [];
-        for (var place = 0; place < Word(memory, at + 8); place++)
-            items.Add(Read(memory, item, Word(memory, at) + place * item.Size, 0, 1));
+        for (var index = 0; index < ReadLength(memory, address); index++)
+            items.Add(ReadScalar(memory, itemType, ReadInt32(memory, address) + index * itemType.Size));
         return items;
     }
 
     /// <summary>An entry has one interface, its command, and a number that is its term.</summary>
-    private List<LogEntry>? ReadLog(Span<byte> memory, GoType item, int at)
+    private List<LogEntry>? ReadLog(Span<byte> memory, GoType itemType, int address)
     {
-        var parts = (item.Kind == "ptr" ? Item(item) : item).Parts;
-        var terms = parts.FindAll(part => _types[part.Type].IsNumber);
-        if (terms.Count > 1) terms = terms.FindAll(part => GoMessages.Is(part.Name, "(?<!snapshot)term"));
-        if (terms is not [var term] || GoMessages.Is(term.Name, "index")
-            || parts.FindAll(part => _types[part.Type].Kind == "interface") is not [var command])
-            return null;
+        var entryType = itemType.Kind == "ptr" ? ItemTypeOf(itemType) : itemType;
+        var termFields = entryType.Parts.FindAll(part => _typesById[part.TypeId].IsNumber);
+        if (termFields.Count > 1)
+            termFields = termFields.FindAll(part => GoMessages.IsMatch(part.Name, "(?<!snapshot)term"));
+        if (termFields is not [var termField] || GoMessages.IsMatch(termField.Name, "index")) return null;
+
+        var commandFields = entryType.Parts.FindAll(part => _typesById[part.TypeId].Kind == "interface");
+        if (commandFields is not [var commandField]) return null;
+
         List<LogEntry> log = [];
-        for (var place = 0; place < Word(memory, at + 8); place++)
+        for (var index = 0; index < ReadLength(memory, address); index++)
         {
-            var entry = Word(memory, at) + place * item.Size;
-            if (item.Kind == "ptr") entry = Word(memory, entry);
-            log.Add(entry == 0 ? new(0, "") : new(
-                (long)Read(memory, _types[term.Type], entry + term.Offset, 0, 1)!,
-                Read(memory, _types[command.Type], entry + command.Offset, 0, 1) as string ?? ""));
+            var entryAddress = ReadInt32(memory, address) + index * itemType.Size;
+            if (itemType.Kind == "ptr") entryAddress = ReadInt32(memory, entryAddress);
+            if (entryAddress == 0)
+            {
+                log.Add(new LogEntry(0, ""));
+                continue;
+            }
+
+            var term = (long)ReadScalar(memory, _typesById[termField.TypeId], entryAddress + termField.Offset)!;
+            var command = ReadScalar(memory, _typesById[commandField.TypeId], entryAddress + commandField.Offset);
+            log.Add(new LogEntry(term, command as string ?? ""));
         }
 
         return log;
     }
 
-    private GoType Item(GoType type) => _types[type.Parts[0].Type];
+    private GoType ItemTypeOf(GoType type) => _typesById[type.Parts[0].TypeId];
 
     private sealed record GoType(string Kind, int Size, List<Part> Parts)
     {
-        public bool IsNumber { get; } = GoMessages.Is(Kind, @"^u?int\d*$");
+        public bool IsNumber { get; } = GoMessages.IsMatch(Kind, @"^u?int\d*$");
     }
 
-    private sealed record Part(string Name, int Type, int Offset);
+    /// <summary>A field of a struct, or the item of a pointer or a slice.</summary>
+    private sealed record Part(string Name, int TypeId, int Offset);
 }

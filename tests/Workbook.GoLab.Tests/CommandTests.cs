@@ -113,10 +113,10 @@ public sealed class CommandTests(Sample sample)
     public void The_cache_keeps_only_the_newest_files_of_a_kind()
     {
         var cache = new GoCache(sample.NewFolder());
-        cache.Add("other.html", [], keep: 2);
+        cache.Add("other.html", [], maxFiles: 2);
 
         for (var day = 1; day <= 4; day++)
-            File.SetLastWriteTimeUtc(cache.Add($"{day}.cwasm", [], keep: 2), DateTime.UnixEpoch.AddDays(day));
+            File.SetLastWriteTimeUtc(cache.Add($"{day}.cwasm", [], maxFiles: 2), DateTime.UnixEpoch.AddDays(day));
 
         Assert.Equal(
             ["3.cwasm", "4.cwasm", "other.html"],

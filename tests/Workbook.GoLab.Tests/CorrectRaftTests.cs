@@ -5,7 +5,7 @@ namespace Workbook.GoLab.Tests;
 /// <summary>A correct Raft gets no failure and no warning, whatever its style.</summary>
 public sealed class CorrectRaftTests(Sample sample)
 {
-    private static readonly string[] All = GoSuite.Choose([]);
+    private static readonly string[] All = GoSuite.ChooseTests([]);
 
     [Fact]
     public void The_sample_passes_every_test_and_the_monitor_follows_it()

@@ -48,7 +48,7 @@ public sealed class Sample : IDisposable
     {
         using var output = new StringWriter();
         var report = new GoReport(output, new GoCache(NewFolder()), "workbook-go");
-        var exitCode = GoSuite.Run(new(_module, [$"VARIANT={variant}"]), GoSuite.Choose(tests), 0, seeds, report);
+        var exitCode = GoSuite.Run(new(_module, [$"VARIANT={variant}"]), GoSuite.ChooseTests(tests), 0, seeds, report);
         return (exitCode, $"{output}");
     }
 

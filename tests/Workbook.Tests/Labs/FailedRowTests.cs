@@ -48,7 +48,7 @@ public sealed class FailedRowTests
     {
         var run = LockLab.A.Test("TestPutConcurrentReliable", () => new Careless()).Run(0);
 
-        var (first, second) = (run.Shrunk(), run.Shrunk());
+        var (first, second) = (run.Shrink(), run.Shrink());
 
         Assert.True(first.Scenario.Run.Events < run.Scenario.Run.Events);
         Assert.Equal((first.Message, first.Scenario.Run.Events), (second.Message, second.Scenario.Run.Events));
@@ -86,7 +86,7 @@ public sealed class FailedRowTests
     {
         var run = Lab2.A.Test("TestInitialElection", servers => new Talkative(servers, lines: 5000)).Run(0);
 
-        Assert.Contains("The last 2,000 lines", run.PrintedFold());
+        Assert.Contains("The last 2,000 lines", run.RenderPrintedLines());
         Assert.EndsWith("s3  wakes up", run.ToString());
     }
 

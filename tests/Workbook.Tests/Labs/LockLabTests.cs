@@ -63,7 +63,7 @@ public sealed class LockLabTests
         Assert.Equal("Not linearizable", VersionJudge.JudgeAll(calls)?.Kind);
 
         VersionCall Call(NodeId client, PutVersion? put, VersionReply answer) =>
-            new(client, "k", put, new(++order, 0, default)) { Returned = new(++order, 0, default), Answer = answer };
+            new(client, "k", put, new(++order, 0, default)) { ReturnedAt = new(++order, 0, default), Answer = answer };
     }
 
     [Fact]

@@ -91,15 +91,16 @@ public sealed class MonitorTests
     [Fact]
     public void Records_of_a_reader_are_understood_if_they_have_the_names_of_the_paper()
     {
-        var request = Assert.IsType<AppendEntries>(OwnRecords.Message(new OwnAppend(3, 1, 2, [new(3, "x")], 1)));
+        var request =
+            Assert.IsType<AppendEntries>(StudentRecords.RecognizeMessage(new OwnAppend(3, 1, 2, [new(3, "x")], 1)));
 
         Assert.Equal((3, 1, 2, 1), (request.Term, request.PrevLogIndex, request.PrevLogTerm, request.LeaderCommit));
         Assert.Equal([new LogEntry(3, "x")], request.Entries);
-        Assert.Equal(new RequestVoteReply(3, true), OwnRecords.Message(new OwnVote(3, true)));
-        Assert.Null(OwnRecords.Message(new OwnPing(3)));
+        Assert.Equal(new RequestVoteReply(3, true), StudentRecords.RecognizeMessage(new OwnVote(3, true)));
+        Assert.Null(StudentRecords.RecognizeMessage(new OwnPing(3)));
         Assert.Equal(
             [new LogEntry(1, "a"), new LogEntry(2, "b")],
-            Assert.Single(OwnRecords.Lists(new OwnState(new() { [10] = new(2, "b"), [9] = new(1, "a") }))));
+            Assert.Single(StudentRecords.FindLogs(new OwnState(new() { [10] = new(2, "b"), [9] = new(1, "a") }))));
     }
 
     [Fact]

@@ -145,7 +145,7 @@ public sealed class WrongShardsTests
     [Fact]
     public void The_picture_of_a_wrong_value_follows_only_its_key()
     {
-        var hasty = LabShards.On(ShardedKeyValueRules.All with { CheckShardWhenApplied = false });
+        var hasty = LabShards.With(ShardedKeyValueRules.All with { CheckShardWhenApplied = false });
         var failed = Enumerable.Range(0, 5).Select(seed => Lab4.B.Test("TestJoinLeave", hasty).Run((ulong)seed));
 
         var labels = failed.First(run => !run.Passed).SpaceTime().Arrows.Select(arrow => arrow.Label);

@@ -39,7 +39,8 @@ public sealed class WrongStoreTests
     [Fact]
     public void A_server_that_forgets_who_has_asked_appends_twice()
     {
-        var store = LabStore.On(KeyValueOptions.Lab with { Rules = KeyValueRules.All with { DuplicateTable = false } });
+        var store =
+            LabStore.With(KeyValueOptions.Lab with { Rules = KeyValueRules.All with { DuplicateTable = false } });
         var outcome = Lab3.A.Test("TestUnreliableOneKey", store).Explore(10).Outcomes[0];
         Assert.Equal("Appended twice", outcome.Counterexample?.Scenario.Property);
     }

@@ -15,22 +15,25 @@ internal sealed class CommitHarness : PacketHarness
     public static readonly NodeId Coordinator = TransactionCoordinator.Group;
 
     /// <summary>Every record before the first transaction.</summary>
-    public static readonly Cell Initially = new(10);
+    public static readonly Cell InitialCell = new(10);
 
     /// <summary>Without faults, a transaction must commit after this long at the latest.</summary>
-    private static readonly TimeSpan LongestRecovery = 8.Seconds();
+    private static readonly TimeSpan RecoveryTimeout = 8.Seconds();
 
     private readonly LabBank _bank;
     private readonly Func<CommitHarness, Task> _script;
     private readonly TransactionRecorder _history;
-    private Func<Packet, TimeSpan?>? _crashes;
 
-    public CommitHarness(HarnessOptions setting, LabBank bank, Func<CommitHarness, Task> script)
-        : base(setting, TransactionDiagrams.View with { Shows = _ => true, Label = CommitLog.Label })
+    /// <summary>Says how long a packet's sender crashes for; null if it does not crash.</summary>
+    private Func<Packet, TimeSpan?>? _crashRule;
+
+    public CommitHarness(HarnessOptions options, LabBank bank, Func<CommitHarness, Task> script)
+        : base(options, TransactionDiagrams.View with { Shows = _ => true, Label = CommitLog.LabelOf })
     {
-        (_bank, _script) = (bank, script);
+        _bank = bank;
+        _script = script;
         _history = new TransactionRecorder(Run);
-        foreach (var key in Keys) _history.Initially(key, $"{Initially.Number}");
+        foreach (var key in Keys) _history.Initially(key, $"{InitialCell.Number}");
         Judge = new CommitJudge(this, _history);
     }
 
@@ -54,18 +57,18 @@ internal sealed class CommitHarness : PacketHarness
     public static NodeId ServerOf(string key) => key switch { "y" => "B", "z" => "C", _ => "A" };
 
     /// <summary>Begins a transaction, and does its first steps.</summary>
-    public async Task<LabTransaction> Open(NodeId client, params Step[] steps)
+    public async Task<LabTransaction> OpenTransaction(NodeId client, params Step[] steps)
     {
         var transaction = new LabTransaction(this, client, _history);
         await transaction.Open();
-        await transaction.Do(steps);
+        await transaction.RunSteps(steps);
         return transaction;
     }
 
     /// <summary>Tries a whole transaction once.</summary>
-    public async Task<LabTransaction> Transact(NodeId client, params Step[] steps)
+    public async Task<LabTransaction> RunTransaction(NodeId client, params Step[] steps)
     {
-        var transaction = await Open(client, steps);
+        var transaction = await OpenTransaction(client, steps);
         await transaction.Commit();
         return transaction;
     }
@@ -75,10 +78,15 @@ internal sealed class CommitHarness : PacketHarness
     /// </summary>
     public async Task RunWithRetry(NodeId client, params Step[] steps)
     {
-        var end = Run.Now + LongestRecovery;
-        while (await Transact(client, steps) is { IsCommitted: not true } failed)
+        var deadline = Run.Now + RecoveryTimeout;
+        while (true)
         {
-            if (Run.Now > end) new CommitProgress(this).Stuck(failed, $"has tried for {Words.Time(LongestRecovery)}");
+            var attempt = await RunTransaction(client, steps);
+            if (attempt.IsCommitted == true) return;
+
+            if (Run.Now > deadline)
+                new CommitProgress(this).ReportStuckTransaction(
+                    attempt, $"has tried for {Words.Time(RecoveryTimeout)}");
             await Sleep(Random.Next(100.Milliseconds(), 300.Milliseconds()));
         }
     }
@@ -86,22 +94,23 @@ internal sealed class CommitHarness : PacketHarness
     /// <summary>
     /// Fails the test unless the transaction has committed, and lets its locks go.
     /// </summary>
-    public async Task MustCommit(LabTransaction transaction)
+    public async Task RequireCommit(LabTransaction transaction)
     {
-        if (transaction.IsCommitted != true) new CommitProgress(this).Stuck(transaction, "has no rival");
+        if (transaction.IsCommitted != true)
+            new CommitProgress(this).ReportStuckTransaction(transaction, "has no rival");
         await Sleep(20.Milliseconds());
     }
 
     /// <summary>
-    /// Sends a request from a client; null if no reply that counts has come in time.
+    /// Sends a request from a client, and returns the reply; null if none is accepted in time.
     /// </summary>
-    public Task<Message?> Ask(NodeId client, NodeId server, Message request, Func<Message, bool> counts) =>
-        On(client, () => Run.Process<BankClient>(client).Ask(server, request, counts));
+    public Task<Message?> SendRequest(NodeId client, NodeId server, Message request, Func<Message, bool> isAccepted) =>
+        RunOnNode(client, () => Run.Process<BankClient>(client).SendRequest(server, request, isAccepted));
 
     /// <summary>Crashes a server now, and restarts it later.</summary>
-    public void CrashFor(NodeId server, TimeSpan down)
+    public void CrashFor(NodeId server, TimeSpan downtime)
     {
-        if (Step($"crash {server} for {Words.Time(down)}")) Stop(server, down);
+        if (ShouldTakeStep($"crash {server} for {Words.Time(downtime)}")) CrashAndRestart(server, downtime);
     }
 
     /// <summary>
@@ -109,83 +118,96 @@ internal sealed class CommitHarness : PacketHarness
     /// the sender's next line of code has no effect.
     /// </summary>
     /// <param name="step">The server and the moment, in words.</param>
-    /// <param name="down">The time until the restart.</param>
-    /// <param name="picks">The rule. It sees only messages of servers.</param>
-    public void CrashAfter(string step, TimeSpan down, Func<Packet, bool> picks)
+    /// <param name="downtime">The time until the restart.</param>
+    /// <param name="filter">The rule. It sees only messages of servers.</param>
+    public void CrashAfter(string step, TimeSpan downtime, Func<Packet, bool> filter)
     {
-        if (!Step($"crash {step}, for {Words.Time(down)}")) return;
-        _crashes = packet =>
+        if (!ShouldTakeStep($"crash {step}, for {Words.Time(downtime)}")) return;
+        _crashRule = packet =>
         {
-            if (!picks(packet)) return null;
-            _crashes = null;
-            return down;
+            if (!filter(packet)) return null;
+            _crashRule = null;
+            return downtime;
         };
     }
 
     /// <summary>Repairs all faults, and reads the records that were used.</summary>
-    /// <param name="writes">Also writes them. Readers may share a lock, so only that shows that all
-    /// locks are free.</param>
-    public async Task Audit(bool writes)
+    /// <param name="alsoWrites">
+    /// Readers may share a lock, so only writing the records shows that all locks are free.
+    /// </param>
+    public async Task AuditRecords(bool alsoWrites)
     {
         // The last messages of a transaction are sent after its client has its answer.
         await Sleep(20.Milliseconds());
-        _crashes = null;
+        _crashRule = null;
         StopLosing();
-        Use(Reliable);
-        await Until(() => Machines.All(machine => Run[machine].IsUp), TestTimeout);
+        UseNetwork(Reliable);
+        await WaitUntil(() => Machines.All(machine => Run[machine].IsUp), TestTimeout);
         await Sleep(20.Milliseconds());
-        string[] keys = [.. Keys.Where(key => Log.Used.Contains(key) && !(HasRefuser && key == "z"))];
+
+        var keys = Keys.Where(Log.UsedKeys.Contains).ToList();
+        if (HasRefuser) keys.Remove("z");
         await RunWithRetry("auditor", [.. keys.Select(key => new Step(Verb.Get, key))]);
-        if (writes) await RunWithRetry("auditor", [.. keys.Select(key => new Step(Verb.Add, key, 1))]);
+        if (alsoWrites) await RunWithRetry("auditor", [.. keys.Select(key => new Step(Verb.Add, key, 1))]);
     }
 
-    protected override void Boot()
+    protected override void BootNodes()
     {
         foreach (var client in (NodeId[])["c1", "c2", "c3", "auditor"])
             Run.Add(client, () => new BankClient(ClientsResend));
-        Run.Add(Coordinator, () => Made(_bank.Coordinator(), "coordinator"));
-        foreach (var server in Machines.Skip(1))
-        {
-            Run.Add(server, () => HasRefuser && server == "C" ? new Refuser() : Made(
-                _bank.Participant(Keys.Where(key => ServerOf(key) == server).ToDictionary(key => key, _ => Initially)),
-                "participant"));
-        }
+        Run.Add(Coordinator, () => RequireInstance(_bank.Coordinator(), "coordinator"));
+        foreach (var server in Machines.Skip(1)) Run.Add(server, () => CreateParticipant(server));
 
         // The network asks this after the trace has the message, so the crash is drawn after it.
         Run.Network.Hold(sent =>
         {
-            if (Machines.Contains(sent.From) && _crashes?.Invoke(Packets[^1]) is { } down) Stop(sent.From, down);
+            if (!Machines.Contains(sent.From)) return false;
+
+            var downtime = _crashRule?.Invoke(Packets[^1]);
+            if (downtime is not null) CrashAndRestart(sent.From, downtime.Value);
             return false;
         });
     }
 
-    protected override async Task Script()
+    protected override async Task RunScript()
     {
         await _script(this);
-        await Audit(writes: true);
+        await AuditRecords(alsoWrites: true);
     }
 
-    protected override void Sending(Packet packet) => Log.Add(packet);
+    protected override void OnSend(Packet packet) => Log.Add(packet);
 
-    protected override void Arriving(Packet packet) => Judge.Arriving(packet);
+    protected override void OnArrival(Packet packet) => Judge.OnArrival(packet);
 
-    protected override IEnumerable<(string Field, ReplayView View)> Fields(Process process) =>
-        process is Replica { Service: TransactionServer server }
-            ?
-            [
-                ("records", ReplayView.List(server.Records.Select(record => $"{record.Key}={record.Value.Number}"))),
-                ("locks", ReplayView.List(server.Held.Select(held => $"{held.Key}={held.Holder}"))),
-                ("promises", ReplayView.List(server.Promises)),
-            ]
-            : ProcessFields.OfReaders(process);
+    protected override IEnumerable<(string Field, ReplayView View)> FieldsOf(Process process)
+    {
+        if (process is not Replica { Service: TransactionServer server }) return ProcessFields.OfStudentClass(process);
 
-    private void Stop(NodeId server, TimeSpan down)
+        var records = server.Records.Select(record => $"{record.Key}={record.Value.Number}");
+        var locks = server.Held.Select(heldLock => $"{heldLock.Key}={heldLock.Holder}");
+        return
+        [
+            ("records", ReplayView.List(records)),
+            ("locks", ReplayView.List(locks)),
+            ("promises", ReplayView.List(server.Promises)),
+        ];
+    }
+
+    private Process CreateParticipant(NodeId server)
+    {
+        if (HasRefuser && server == "C") return new Refuser();
+
+        var records = Keys.Where(key => ServerOf(key) == server).ToDictionary(key => key, _ => InitialCell);
+        return RequireInstance(_bank.Participant(records), "participant");
+    }
+
+    private void CrashAndRestart(NodeId server, TimeSpan downtime)
     {
         if (!Run[server].IsUp) return;
-        Reach("a crash");
-        Log.Crashes.Add((server, Next()));
+        MarkReached("a crash");
+        Log.Crashes.Add((server, NextMoment()));
         Run.Crash(server);
-        Run.At((Run.Now + down).SinceStart, () => Run.Restart(server));
+        Run.At((Run.Now + downtime).SinceStart, () => Run.Restart(server));
     }
 
     /// <summary>A participant that does every step, and then votes no.</summary>
@@ -193,8 +215,9 @@ internal sealed class CommitHarness : PacketHarness
     {
         protected override void Receive(Message message, Sender from) => from.Reply(message switch
         {
-            Execute execute => new Executed(execute.Step.On(Initially, execute.Transaction), Initially, "1", execute),
-            Prepare => new Vote(false),
+            Execute execute =>
+                new Executed(execute.Step.On(InitialCell, execute.Transaction), InitialCell, Session: "1", execute),
+            Prepare => new Vote(IsYes: false),
             _ => new Acknowledged(),
         });
     }

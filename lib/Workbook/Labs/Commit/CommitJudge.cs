@@ -23,123 +23,156 @@ internal sealed class CommitJudge(CommitHarness harness, TransactionRecorder his
     private static readonly Property UniqueNames = new(
         "Unique names", "No two transactions have the same name.", "Two transactions get one name");
 
-    private readonly Dictionary<string, (LabTransaction Transaction, Packet Begun)> _named = [];
+    private readonly Dictionary<string, (LabTransaction Transaction, Packet Begun)> _transactionsByName = [];
 
     private CommitLog Log => harness.Log;
 
-    /// <summary>Whether a new transaction has a name of its own; the test fails if not.</summary>
-    public bool Admits(LabTransaction transaction)
+    /// <summary>Registers a new transaction. If its name is taken, the test fails.</summary>
+    public bool TryRegister(LabTransaction transaction)
     {
-        var (name, begun) = (transaction.Name, transaction.Latest!);
-        if (_named.TryAdd(name, (transaction, begun))) return true;
-        var first = _named[name].Begun;
-        var crash = Log.Crash(begun.From, first.Sent, begun.Sent);
-        harness.Break(
+        var name = transaction.Name;
+        var begun = transaction.LatestPacket!;
+        if (_transactionsByName.TryAdd(name, (transaction, begun))) return true;
+
+        var first = _transactionsByName[name].Begun;
+        var crash = Log.FindCrash(begun.From, first.SentAt, begun.SentAt);
+        var reuse = begun.ToCaption($"{begun.From} gives {begun.To}'s new transaction the same name.");
+        harness.ReportViolation(
             crash is null ? "One name" : "One name after a crash",
             new(UniqueNames, $"the coordinator calls a second transaction {name}."),
-            [Told(first), crash, begun.Told($"{begun.From} gives {begun.To}'s new transaction the same name.")],
-            [first.Request ?? first, begun.Request ?? begun]);
+            [CaptionOf(first), crash, reuse],
+            [first.RequestOrSelf, begun.RequestOrSelf]);
         return false;
     }
 
-    public void Arriving(Packet packet)
+    public void OnArrival(Packet packet)
     {
-        if (packet.Arrivals.Count > 1 || NameOf(packet) is not { } name) return;
-        if (packet is { Message: Executed done, Request.Message: Execute execute }) CheckStep(packet, execute, done);
-        if (Decision(packet) == true) CheckCommit(packet, name);
+        if (packet.Arrivals.Count > 1 || TransactionOf(packet) is not { } name) return;
 
-        // Once a server knows of the commit, the coordinator may forget it and presume an abort.
-        if (Decision(packet) == false && packet.Message is Decide
-            && Log.Heard(name, packet.To, commit: true)?.Arrived!.IsBefore(packet.Sent) != true)
+        if (packet.Message is Executed answer && packet.Request?.Message is Execute execute)
+            CheckStep(packet, execute, answer);
+        if (DecisionOf(packet) == true) CheckCommit(packet, name);
+        if (DecisionOf(packet) == false && packet.Message is Decide)
         {
-            CheckAbort(packet, name);
+            // Once a server has the commit, the coordinator may forget it and presume an abort.
+            var commit = Log.FindDeliveredDecision(name, packet.To, commit: true);
+            var knewOfCommit = commit is not null && commit.ArrivedAt!.IsBefore(packet.SentAt);
+            if (!knewOfCommit) CheckAbort(packet, name);
         }
     }
 
-    public void Ended(LabTransaction transaction)
+    public void OnTransactionEnd(LabTransaction transaction)
     {
-        if (transaction.IsCommitted == false) CheckAbort(transaction.Latest!, transaction.Name);
+        if (transaction.IsCommitted == false) CheckAbort(transaction.LatestPacket!, transaction.Name);
         if (transaction.IsCommitted == true) CheckHistory();
     }
 
-    private void CheckStep(Packet reply, Execute execute, Executed done)
+    private void CheckStep(Packet reply, Execute execute, Executed answer)
     {
         var (name, _, step) = execute;
-        if (done.Before is null || done.Result != step.On(done.Before, name))
+        if (answer.Before is null || answer.Result != step.On(answer.Before, name))
         {
-            Break("Wrong result", new(Isolation, $"{reply.From}'s answer to “{step}” has Before = {Text(done.Before)} "
-                + $"and Result = {Text(done.Result)}. The result must be Step.On(Before, Transaction).")
-            {
-                Headline = "A step has a wrong result",
-            }, reply.From, [Told(reply.Request), Told(reply)], name);
+            var sentence = $"{reply.From}'s answer to “{step}” has Before = {FormatCell(answer.Before)} "
+                + $"and Result = {FormatCell(answer.Result)}. The result must be Step.On(Before, Transaction).";
+            var violation = new Violation(Isolation, sentence) { Headline = "A step has a wrong result" };
+            ReportViolation("Wrong result", violation, reply.From, [CaptionOf(reply.Request), CaptionOf(reply)], name);
             return;
         }
 
-        if (step.Verb == Verb.Put || done.Before.Writer is not { } writer || writer == name) return;
-        if (Log.Decided(writer, commit: true)?.Sent.IsBefore(reply.Sent) == true) return;
-        var write = Log.Of(writer).FindLast(packet => packet.From == reply.From && packet.Sent.IsBefore(reply.Sent)
-            && packet is { Message: Executed, Request.Message: Execute other } && other.Step.Key == step.Key);
-        var (yes, abort) = (Log.Yes(writer, reply.From), Log.Heard(writer, reply.From, commit: false));
-        var crash = Log.Crash(reply.From, write?.Sent, reply.Sent);
-        Break(
-            abort is not null ? "Aborted write is read" : crash is not null ? "Dirty read after a crash"
-                : yes is not null ? "Dirty read after yes" : "Dirty read",
-            new(Isolation, $"{name} sees {step.Key} = {done.Before.Number}, which {writer} has written. "
-                + $"But the coordinator has not committed {writer}.")
-            {
-                Headline = $"{name} sees a change that is not committed",
-            },
-            reply.From,
-            [Told(write), Told(yes), crash, Told(abort), Told(reply)],
-            name,
-            writer);
+        var writer = answer.Before.Writer;
+        if (step.Verb == Verb.Put || writer is null || writer == name) return;
+        if (!IsSentBefore(Log.FindDecision(writer, commit: true), reply))
+            ReportDirtyRead(new RecordAccess(name, step.Key, answer, reply), writer);
+    }
+
+    private void ReportDirtyRead(RecordAccess read, string writer)
+    {
+        var server = read.Reply.From;
+        var write = Log.PacketsOf(writer)
+            .Where(packet => packet.From == server && IsSentBefore(packet, read.Reply))
+            .LastOrDefault(packet => IsAccessTo(read.Key, packet));
+        var yesVote = Log.FindYesVote(writer, server);
+        var abort = Log.FindDeliveredDecision(writer, server, commit: false);
+        var crash = Log.FindCrash(server, write?.SentAt, read.Reply.SentAt);
+
+        var sentence = $"{read.Transaction} sees {read.Key} = {read.Answer.Before.Number}, which {writer} has written. "
+            + $"But the coordinator has not committed {writer}.";
+        var violation = new Violation(Isolation, sentence)
+        {
+            Headline = $"{read.Transaction} sees a change that is not committed",
+        };
+        Caption?[] captions = [CaptionOf(write), CaptionOf(yesVote), crash, CaptionOf(abort), CaptionOf(read.Reply)];
+        ReportViolation(ChooseKind(), violation, server, captions, read.Transaction, writer);
+
+        string ChooseKind()
+        {
+            if (abort is not null) return "Aborted write is read";
+            if (crash is not null) return "Dirty read after a crash";
+            return yesVote is not null ? "Dirty read after yes" : "Dirty read";
+        }
     }
 
     private void CheckCommit(Packet commit, string name)
     {
-        var servers = _named.TryGetValue(name, out var known) ? known.Transaction.Servers : [];
-        foreach (var server in servers.Where(server => Log.Yes(name, server)?.Sent.IsBefore(commit.Sent) != true))
+        var servers = _transactionsByName.TryGetValue(name, out var entry) ? entry.Transaction.Servers : [];
+        foreach (var server in servers)
         {
-            var no = Log.Of(name).Find(packet => packet.From == server && packet.Message is Vote { IsYes: false });
-            var asked = Log.Of(name).Find(packet => packet.To == server && packet.Message is Prepare);
-            var inquiry = commit.Request?.Message is Inquire ? commit.Request : null;
-            Break(
-                inquiry is not null ? "Commit is presumed" : no is not null ? "Commit despite a no"
-                    : asked is null ? "Commit without asking" : "Commit without a vote",
-                new(Unanimity, $"the coordinator commits {name}, although {server} has "
-                    + (no is not null ? "voted no." : asked is null ? "not been asked to prepare." : "not voted."))
-                {
-                    Headline = $"{name} commits without {server}'s yes",
-                },
-                commit.From,
-                [Told(no ?? asked), Told(inquiry), Told(commit)],
-                name);
+            if (!IsSentBefore(Log.FindYesVote(name, server), commit)) ReportMissingVote(commit, name, server);
         }
 
-        if (Log.Decided(name, commit: false) is { } abort && abort.Sent.IsBefore(Log.Decided(name, true)!.Sent))
-            Contradicts(abort, commit, name);
+        var abort = Log.FindDecision(name, commit: false);
+        if (abort is not null && IsSentBefore(abort, Log.FindDecision(name, commit: true)!))
+            ReportContradiction(abort, commit, name);
+    }
+
+    private void ReportMissingVote(Packet commit, string name, NodeId server)
+    {
+        var packets = Log.PacketsOf(name);
+        var noVote = packets.Find(packet => packet.From == server && packet.Message is Vote { IsYes: false });
+        var prepare = packets.Find(packet => packet.To == server && packet.Message is Prepare);
+        var inquiry = InquiryOf(commit);
+        var (kind, reason) = ClassifyVote();
+        if (inquiry is not null) kind = "Commit is presumed";
+
+        var violation = new Violation(Unanimity, $"the coordinator commits {name}, although {server} has {reason}.")
+        {
+            Headline = $"{name} commits without {server}'s yes",
+        };
+        Caption?[] captions = [CaptionOf(noVote ?? prepare), CaptionOf(inquiry), CaptionOf(commit)];
+        ReportViolation(kind, violation, commit.From, captions, name);
+
+        (string Kind, string Reason) ClassifyVote()
+        {
+            if (noVote is not null) return ("Commit despite a no", "voted no");
+            if (prepare is null) return ("Commit without asking", "not been asked to prepare");
+            return ("Commit without a vote", "not voted");
+        }
     }
 
     private void CheckAbort(Packet abort, string name)
     {
-        if (Log.Decided(name, commit: true) is { } commit && commit.Sent.IsBefore(abort.Sent))
-            Contradicts(commit, abort, name);
+        if (Log.FindDecision(name, commit: true) is { } commit && commit.SentAt.IsBefore(abort.SentAt))
+            ReportContradiction(commit, abort, name);
     }
 
-    private void Contradicts(Packet first, Packet second, string name)
+    private void ReportContradiction(Packet first, Packet second, string name)
     {
-        var crash = Log.Crash(first.From, first.Sent, second.Sent);
-        var missed = Log.Of(name).Find(packet => packet.To == second.To && Decision(packet) == Decision(first));
-        var (was, now) = Decision(first) == true ? ("commit", "abort") : ("abort", "commit");
-        Break(
-            (second.Message is Ended ? "Client hears " : "Turns to ") + now + (crash is null ? "" : " after a crash"),
-            new(OneDecision, $"the coordinator has said “{was}” for {name}, and now tells {second.To} “{now}”."),
-            first.From,
-            [
-                Told(first.Request?.Message is Inquire ? first.Request : null), Told(first), Told(missed), crash,
-                Told(second.Request), Told(second),
-            ],
-            name);
+        var crash = Log.FindCrash(first.From, first.SentAt, second.SentAt);
+        var missedDecision = Log.PacketsOf(name)
+            .Find(packet => packet.To == second.To && DecisionOf(packet) == DecisionOf(first));
+        var oldDecision = DecisionOf(first) == true ? "commit" : "abort";
+        var newDecision = DecisionOf(first) == true ? "abort" : "commit";
+
+        var kind = second.Message is Ended ? $"Client hears {newDecision}" : $"Turns to {newDecision}";
+        if (crash is not null) kind += " after a crash";
+        var sentence =
+            $"the coordinator has said “{oldDecision}” for {name}, and now tells {second.To} “{newDecision}”.";
+        Caption?[] captions =
+        [
+            CaptionOf(InquiryOf(first)), CaptionOf(first), CaptionOf(missedDecision), crash,
+            CaptionOf(second.Request), CaptionOf(second),
+        ];
+        ReportViolation(kind, new(OneDecision, sentence), first.From, captions, name);
     }
 
     /// <summary>
@@ -149,135 +182,199 @@ internal sealed class CommitJudge(CommitHarness harness, TransactionRecorder his
     /// </summary>
     private void CheckHistory()
     {
-        var writes = new Dictionary<string, Use>();
-        var committed = new HashSet<(string Key, Cell Cell)>();
-        foreach (var (transaction, _) in _named.Values
-            .Where(named => named.Transaction.Ending is not null)
-            .Where(named => Log.Decided(named.Transaction.Name, commit: true) is not null)
-            .OrderBy(named => named.Transaction.Ending!.Order))
+        var lastWriteByKey = new Dictionary<string, RecordAccess>();
+        var committedVersions = new HashSet<(string Key, Cell Cell)>();
+        var commitOrder = _transactionsByName.Values
+            .Select(entry => entry.Transaction)
+            .Where(transaction => transaction.CommitRequestedAt is not null)
+            .Where(transaction => Log.FindDecision(transaction.Name, commit: true) is not null)
+            .OrderBy(transaction => transaction.CommitRequestedAt!.Order);
+
+        foreach (var transaction in commitOrder)
         {
-            foreach (var (step, done, reply) in transaction.Steps)
+            foreach (var (step, answer, reply) in transaction.Steps)
             {
-                var use = new Use(transaction.Name, step.Key, done, reply);
-                var write = writes.GetValueOrDefault(step.Key);
-                if (step.Verb != Verb.Put && done.Before != (write?.Done.Result ?? CommitHarness.Initially))
+                var access = new RecordAccess(transaction.Name, step.Key, answer, reply);
+                var write = lastWriteByKey.GetValueOrDefault(step.Key);
+                if (step.Verb != Verb.Put && answer.Before != CellAfter(write))
                 {
-                    var isOld = done.Before == CommitHarness.Initially || committed.Contains((step.Key, done.Before));
-                    if (!isOld || write is null || write.Name == use.Name) WrongValue(use, write, isOld);
+                    var isOld = answer.Before == CommitHarness.InitialCell
+                        || committedVersions.Contains((step.Key, answer.Before));
+                    if (!isOld || write is null || write.Transaction == access.Transaction)
+                        ReportWrongValue(access, write, isOld);
                     else if (history.ToHistory().IsStrictlySerializable(SearchLimits.ForRuns).Verdict != Verdict.Yes)
-                        Missed(use, write);
+                        ReportMissedWrite(access, write);
                     return;
                 }
 
-                if (step.Verb != Verb.Get) writes[step.Key] = use;
+                if (step.Verb != Verb.Get) lastWriteByKey[step.Key] = access;
             }
 
-            committed.UnionWith(writes.Select(write => (write.Key, write.Value.Done.Result)));
+            foreach (var (key, write) in lastWriteByKey) committedVersions.Add((key, write.Answer.Result));
         }
     }
 
     /// <summary>
     /// A step saw a value that no transaction has left, or missed its own change.
     /// </summary>
-    private void WrongValue(Use use, Use? write, bool isOld)
+    private void ReportWrongValue(RecordAccess access, RecordAccess? write, bool isOld)
     {
-        var (server, writer) = (use.Reply.From, isOld ? use.Name : use.Done.Before.Writer);
-        var steps = Log.Of(writer).FindAll(packet => packet.To == server && packet.Arrived is not null
-            && packet.Message is Execute { Step: { Verb: not Verb.Get } step } && step.Key == use.Key);
-        var copies = steps.SelectMany(packet => packet.Arrivals.Select(at => (Packet: packet, At: at)))
-            .Where(copy => copy.At.IsBefore(use.Reply.Sent)).OrderBy(copy => copy.At.Order)
-            .GroupBy(copy => copy.Packet.Message).FirstOrDefault(same => same.Count() > 1)?.ToList();
-        var crash = Log.Crash(server, steps.FirstOrDefault()?.Arrived, Log.Yes(writer, server)?.Sent);
-        var said = $"{use.Name} sees {use.Key} = {use.Done.Before.Number}, but should see "
-            + $"{(write?.Done.Result ?? CommitHarness.Initially).Number}.";
+        var server = access.Reply.From;
+        var writer = isOld ? access.Transaction : access.Answer.Before.Writer;
+        var steps = Log.PacketsOf(writer)
+            .Where(packet => packet.To == server && packet.ArrivedAt is not null)
+            .Where(packet => packet.Message is Execute { Step: { Verb: not Verb.Get } step } && step.Key == access.Key)
+            .ToList();
+        var yesVote = Log.FindYesVote(writer, server);
+        var crash = Log.FindCrash(server, steps.FirstOrDefault()?.ArrivedAt, yesVote?.SentAt);
+        var seenValue = $"{access.Key} = {access.Answer.Before.Number}";
+
         if (crash is not null)
         {
             Fail("Steps are lost", $"{writer} commits without one of its steps",
-                Told(steps[0]), crash, Told(Log.Yes(writer, server)));
+                CaptionOf(steps[0]), crash, CaptionOf(yesVote));
         }
-        else if (!isOld && copies is [var first, .., var last])
+        else if (!isOld && FindRepeatedStep(steps, before: access.Reply.SentAt) is { } repeat)
         {
-            var told = Log.Heard(writer, server, commit: true);
-            var isLate = told?.Arrived!.IsBefore(last.At) == true;
-            Fail(isLate ? "Late copy is executed" : "Step is executed twice", $"{writer}'s step is executed twice",
-                Told(first.Packet), Told(isLate ? told : null), new(last.At, $"The same step reaches {server} again."));
+            var commit = Log.FindDeliveredDecision(writer, server, commit: true);
+            var headline = $"{writer}'s step is executed twice";
+            var secondArrival = new Caption(repeat.LastArrival, $"The same step reaches {server} again.");
+            if (commit is not null && commit.ArrivedAt!.IsBefore(repeat.LastArrival))
+                Fail("Late copy is executed", headline, CaptionOf(repeat.Step), CaptionOf(commit), secondArrival);
+            else
+                Fail("Step is executed twice", headline, CaptionOf(repeat.Step), secondArrival);
         }
         else
         {
-            Fail(isOld ? "Own write is missed" : "Wrong value",
-                isOld ? $"{use.Name} does not see its own change" : Isolation.Headline,
-                Told(write?.Reply),
-                new(use.Reply.Sent, $"{server} begins a later step from {use.Key} = {use.Done.Before.Number}."));
+            var kind = isOld ? "Own write is missed" : LabFailures.WrongValue;
+            var headline = isOld ? $"{access.Transaction} does not see its own change" : Isolation.Headline;
+            var laterStep = new Caption(access.Reply.SentAt, $"{server} begins a later step from {seenValue}.");
+            Fail(kind, headline, CaptionOf(write?.Reply), laterStep);
         }
 
-        void Fail(string kind, string headline, params Caption?[] captions) =>
-            Break(kind, new(Isolation, said) { Headline = headline }, server, [.. captions, Told(use.Reply)],
-                use.Name, writer);
+        void Fail(string kind, string headline, params Caption?[] captions)
+        {
+            var sentence = $"{access.Transaction} sees {seenValue}, but should see {CellAfter(write).Number}.";
+            var violation = new Violation(Isolation, sentence) { Headline = headline };
+            ReportViolation(
+                kind, violation, server, [.. captions, CaptionOf(access.Reply)], access.Transaction, writer);
+        }
+    }
+
+    /// <summary>The first step that has arrived more than once before that moment.</summary>
+    private static (Packet Step, Moment LastArrival)? FindRepeatedStep(List<Packet> steps, Moment before)
+    {
+        var arrivals =
+            from packet in steps
+            from moment in packet.Arrivals
+            where moment.IsBefore(before)
+            orderby moment.Order
+            select (Packet: packet, At: moment);
+        var copies = arrivals.GroupBy(arrival => arrival.Packet.Message).FirstOrDefault(group => group.Count() > 1);
+        return copies is null ? null : (copies.First().Packet, copies.Last().At);
     }
 
     /// <summary>A step saw an old value, and missed a committed change.</summary>
-    private void Missed(Use use, Use write)
+    private void ReportMissedWrite(RecordAccess access, RecordAccess write)
     {
-        var (server, key, seen) = (use.Reply.From, use.Key, use.Done.Before.Number);
-        var told = Log.Heard(write.Name, server, commit: true);
-        if (told is not null && use.Reply.Sent.IsBefore(told.Arrived)) told = null;
-        var (kind, vote, cause) = WhyMissed(use, write, told);
-        var decision = told ?? Log.Of(write.Name).Find(packet => packet.To == server && Decision(packet) == true)
-            ?? Log.Decided(write.Name, commit: true);
+        var server = access.Reply.From;
+        var knownCommit = Log.FindDeliveredDecision(write.Transaction, server, commit: true);
+        if (knownCommit is not null && access.Reply.SentAt.IsBefore(knownCommit.ArrivedAt)) knownCommit = null;
+        var (kind, vote, cause) = FindCauseOfMiss(access, write, knownCommit);
+        var decision = knownCommit
+            ?? FindCommits(write.Transaction, server).FirstOrDefault()
+            ?? Log.FindDecision(write.Transaction, commit: true);
 
         // A decision after both steps is no part of the cause.
-        if (use.Reply.Sent.IsBefore(decision!.Sent)) decision = null;
-        var done = $"{write.Name} changes {key} to {write.Done.Result.Number} and commits";
-        var violation = told is null
-            ? new Violation(Property.StrictSerializability, $"{done}. {use.Name} sees {key} = {seen}, and commits, "
-                + "too. No order of the transactions explains all that they have seen.")
+        if (IsSentBefore(access.Reply, decision!)) decision = null;
+
+        var violation = DescribeMissedWrite(access, write, wasCommitKnown: knownCommit is not null);
+        Caption?[] captions =
+            [CaptionOf(write.Reply), CaptionOf(vote), cause, CaptionOf(decision), CaptionOf(access.Reply)];
+        ReportViolation(kind, violation, server, captions, access.Transaction, write.Transaction);
+    }
+
+    private static Violation DescribeMissedWrite(RecordAccess access, RecordAccess write, bool wasCommitKnown)
+    {
+        var writeClause = $"{write.Transaction} changes {access.Key} to {write.Answer.Result.Number} and commits";
+        var readClause = $"{access.Transaction} sees {access.Key} = {access.Answer.Before.Number}";
+        if (wasCommitKnown)
+        {
+            return new Violation(TransactionProperties.Atomicity, $"{writeClause}. But afterwards {readClause}.")
             {
-                Headline = $"{use.Name} misses {write.Name}'s change of {key}",
-            }
-            : new Violation(TransactionProperties.Atomicity, $"{done}. But afterwards {use.Name} sees {key} = {seen}.")
-            {
-                Headline = $"{write.Name}'s committed change of {key} is lost",
+                Headline = $"{write.Transaction}'s committed change of {access.Key} is lost",
             };
-        Break(kind, violation, server, [Told(write.Reply), Told(vote), cause, Told(decision), Told(use.Reply)],
-            use.Name, write.Name);
+        }
+
+        var sentence = $"{writeClause}. {readClause}, and commits, too. "
+            + "No order of the transactions explains all that they have seen.";
+        return new Violation(Property.StrictSerializability, sentence)
+        {
+            Headline = $"{access.Transaction} misses {write.Transaction}'s change of {access.Key}",
+        };
     }
 
     /// <summary>The events at the server between the change and the step say why.</summary>
-    /// <param name="use">The step.</param>
+    /// <param name="access">The step.</param>
     /// <param name="write">The change that it has missed.</param>
-    /// <param name="told">The change's commit, if it reached the server before the step.</param>
-    private (string Kind, Packet? Vote, Caption? Cause) WhyMissed(Use use, Use write, Packet? told)
+    /// <param name="commit">The change's commit, if it reached the server before the step.</param>
+    private Finding FindCauseOfMiss(RecordAccess access, RecordAccess write, Packet? commit)
     {
-        var (server, seen) = (use.Reply.From, use.Reply.Sent);
-        var (yes, ownYes) = (Log.Yes(write.Name, server), Log.Yes(use.Name, server));
-        if (Log.Crash(server, write.Reply.Sent, yes?.Sent) is { } early) return ("Steps are lost", yes, early);
-        if (Log.Crash(server, seen, ownYes?.Sent) is { } own) return ("Lock is lost in a crash", ownYes, own);
-        if (Log.Crash(server, yes?.Sent, told?.Arrived ?? seen) is { } crash)
+        var server = access.Reply.From;
+        var readAt = access.Reply.SentAt;
+        var writerVote = Log.FindYesVote(write.Transaction, server);
+        var readerVote = Log.FindYesVote(access.Transaction, server);
+
+        if (Log.FindCrash(server, write.Reply.SentAt, writerVote?.SentAt) is { } crashAfterWrite)
+            return new("Steps are lost", writerVote, crashAfterWrite);
+        if (Log.FindCrash(server, readAt, readerVote?.SentAt) is { } crashAfterRead)
+            return new("Lock is lost in a crash", readerVote, crashAfterRead);
+        if (Log.FindCrash(server, writerVote?.SentAt, commit?.ArrivedAt ?? readAt) is { } crashAfterVote)
         {
             // A server that still knew of its promise would have asked for the decision by now.
-            var isForgotten = told is not null || seen.Time - crash.At.Time > 2.Seconds();
-            return (isForgotten ? "Promise is forgotten" : "Promise has no lock", yes, crash);
+            var isForgotten = commit is not null || readAt.Time - crashAfterVote.At.Time > 2.Seconds();
+            return new(isForgotten ? "Promise is forgotten" : "Promise has no lock", writerVote, crashAfterVote);
         }
 
-        if (told?.Arrived is { } heard)
+        if (commit?.ArrivedAt is { } committedAt)
         {
-            if (Log.Crash(server, heard, seen) is { } late) return ("Commit is forgotten", yes, late);
-            var stale = Log.Of(use.Done.Before.Writer).Where(packet => packet.To == server && Decision(packet) == true)
-                .SelectMany(packet => packet.Arrivals).LastOrDefault(at => heard.IsBefore(at) && at.IsBefore(seen));
-            return stale is null ? ("Commit is not applied", yes, null)
-                : ("Old commit is repeated", yes, new(stale, $"A copy of an older commit reaches {server}."));
+            if (Log.FindCrash(server, committedAt, readAt) is { } crashAfterCommit)
+                return new("Commit is forgotten", writerVote, crashAfterCommit);
+
+            var staleArrival = FindCommits(access.Answer.Before.Writer, server)
+                .SelectMany(packet => packet.Arrivals)
+                .LastOrDefault(arrival => committedAt.IsBefore(arrival) && arrival.IsBefore(readAt));
+            if (staleArrival is null) return new("Commit is not applied", writerVote);
+
+            var staleCommit = new Caption(staleArrival, $"A copy of an older commit reaches {server}.");
+            return new("Old commit is repeated", writerVote, staleCommit);
         }
 
-        if (yes?.Sent.IsBefore(seen) == true) return ("Unlocked after yes", yes, null);
-        if (write.Reply.Sent.IsBefore(seen)) return ("Lock is ignored", null, null);
-        return (use.Done.Result == use.Done.Before ? "Read has no lock" : "Write has no lock", null, null);
+        if (IsSentBefore(writerVote, access.Reply)) return new("Unlocked after yes", writerVote);
+        if (IsSentBefore(write.Reply, access.Reply)) return new("Lock is ignored");
+        return new(access.Answer.Result == access.Answer.Before ? "Read has no lock" : "Write has no lock");
     }
 
-    private static string Text(Cell? cell) => cell is null ? "null" : $"({cell.Number}, {cell.Writer ?? "null"})";
+    private IEnumerable<Packet> FindCommits(string? name, NodeId server) =>
+        Log.PacketsOf(name).Where(packet => packet.To == server && DecisionOf(packet) == true);
 
-    private void Break(string kind, Violation violation, NodeId server, Caption?[] captions, params string?[] names) =>
-        harness.Break(kind, violation, captions, Log.Context(server, names));
+    private static bool IsSentBefore(Packet? packet, Packet other) =>
+        packet is not null && packet.SentAt.IsBefore(other.SentAt);
 
-    /// <summary>One step of a committed transaction.</summary>
-    private sealed record Use(string Name, string Key, Executed Done, Packet Reply);
+    /// <summary>The inquiry that a decision answers, if any.</summary>
+    private static Packet? InquiryOf(Packet decision) => decision.Request?.Message is Inquire ? decision.Request : null;
+
+    private static Cell CellAfter(RecordAccess? write) => write?.Answer.Result ?? CommitHarness.InitialCell;
+
+    private static string FormatCell(Cell? cell) => cell is null ? "null" : $"({cell.Number}, {cell.Writer ?? "null"})";
+
+    private void ReportViolation(
+        string kind, Violation violation, NodeId server, Caption?[] captions, params string?[] names) =>
+        harness.ReportViolation(kind, violation, captions, Log.SelectContext(server, names));
+
+    /// <summary>A kind of failure, with the vote and the event that show it.</summary>
+    private sealed record Finding(string Kind, Packet? Vote = null, Caption? Cause = null);
+
+    /// <summary>One executed step of a transaction.</summary>
+    private sealed record RecordAccess(string Transaction, string Key, Executed Answer, Packet Reply);
 }

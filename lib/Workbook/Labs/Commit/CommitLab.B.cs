@@ -10,250 +10,290 @@ public static partial class CommitLab
     /// <summary>Two-phase commit with faults.</summary>
     public static LabPart<LabBank> B { get; } = new("Commit B", "CommitLab.B", LabBank.Library,
     [
-        Faulty("TestDuplicates", "every message arrives twice, and each step is executed once", Duplicates),
-        Faulty("TestLostReplies", "a client that asks again gets the same answer", LostReplies),
-        Faulty("TestRepeatsWhileWaiting",
-            "a step that is repeated while it waits for a lock is executed once", RepeatsWhileWaiting),
-        Faulty("TestLateCopies", "copies of old requests change nothing, and hold no lock forever", LateCopies),
-        Faulty("TestClientVanishes",
-            "a transaction whose client is gone loses its locks", harness => harness.Open("c1", Add("x", -1))),
-        Faulty("TestCrashBeforeVote", "a participant that has lost steps in a crash votes no", CrashBeforeVote),
-        Faulty("TestCrashAndLateCopy",
-            "it also votes no if a late copy has opened the transaction again", CrashAndLateCopy),
-        Faulty("TestCrashAfterYes", "a participant that has voted yes can commit after a crash", CrashAfterYes),
-        Faulty("TestRivalAfterCrash", "after that crash, its records are still locked", RivalAfterCrash),
-        Faulty("TestCrashAfterAck", "an acknowledged commit survives a crash", CrashAfterAck),
-        Faulty("TestParticipantDown",
-            "a missing vote counts as no, and does not block the others", ParticipantDown),
-        Faulty("TestLostDecision", "a participant that misses the decision for 5 s still commits", LostDecision),
-        Faulty("TestLostDecisionAndCrash",
-            "it also commits if the coordinator restarts meanwhile", LostDecisionAndCrash),
-        Faulty("TestEarlyInquiry",
-            "one participant asks for the decision before the other has voted", EarlyInquiry),
-        Faulty("TestCrashAfterOnePrepare",
-            "the coordinator crashes after asking only one participant, so all abort", CrashAfterOnePrepare),
-        Faulty("TestCrashBeforeDecision",
-            "the coordinator crashes before it decides, and all locks are freed", PresumedAbort),
-        Faulty("TestBothCrash", "a participant restarts as well, and still finds out the decision", BothCrash),
-        Faulty("TestCoordinatorCrash",
+        DefineFaultTest(
+            "TestDuplicates", "every message arrives twice, and each step is executed once", TestDuplicates),
+        DefineFaultTest("TestLostReplies", "a client that asks again gets the same answer", TestLostReplies),
+        DefineFaultTest("TestRepeatsWhileWaiting",
+            "a step that is repeated while it waits for a lock is executed once", TestRepeatsWhileWaiting),
+        DefineFaultTest(
+            "TestLateCopies", "copies of old requests change nothing, and hold no lock forever", TestLateCopies),
+        DefineFaultTest("TestClientVanishes",
+            "a transaction whose client is gone loses its locks",
+            harness => harness.OpenTransaction("c1", Add("x", -1))),
+        DefineFaultTest(
+            "TestCrashBeforeVote", "a participant that has lost steps in a crash votes no", TestCrashBeforeVote),
+        DefineFaultTest("TestCrashAndLateCopy",
+            "it also votes no if a late copy has opened the transaction again", TestCrashAndLateCopy),
+        DefineFaultTest(
+            "TestCrashAfterYes", "a participant that has voted yes can commit after a crash", TestCrashAfterYes),
+        DefineFaultTest("TestRivalAfterCrash", "after that crash, its records are still locked", TestRivalAfterCrash),
+        DefineFaultTest("TestCrashAfterAck", "an acknowledged commit survives a crash", TestCrashAfterAck),
+        DefineFaultTest("TestParticipantDown",
+            "a missing vote counts as no, and does not block the others", TestParticipantDown),
+        DefineFaultTest(
+            "TestLostDecision", "a participant that misses the decision for 5 s still commits", TestLostDecision),
+        DefineFaultTest("TestLostDecisionAndCrash",
+            "it also commits if the coordinator restarts meanwhile", TestLostDecisionAndCrash),
+        DefineFaultTest("TestEarlyInquiry",
+            "one participant asks for the decision before the other has voted", TestEarlyInquiry),
+        DefineFaultTest("TestCrashAfterOnePrepare",
+            "the coordinator crashes after asking only one participant, so all abort", TestCrashAfterOnePrepare),
+        DefineFaultTest("TestCrashBeforeDecision",
+            "the coordinator crashes before it decides, and all locks are freed", TestCrashBeforeDecision),
+        DefineFaultTest(
+            "TestBothCrash", "a participant restarts as well, and still finds out the decision", TestBothCrash),
+        DefineFaultTest("TestCoordinatorCrash",
             "the coordinator crashes after one “commit”, and keeps its word",
-            harness => CoordinatorCrash(harness, Briefly)),
-        Faulty("TestLongSilence",
-            "it stays down for 10 s, and the participants wait", harness => CoordinatorCrash(harness, 10.Seconds())),
-        Faulty("TestCrashEverywhere", "one crash after each message of a transfer, in turn", CrashEverywhere),
-        Faulty("TestUnreliable", "three clients, with lost, late and repeated messages", Unreliable),
-        Faulty("TestChaos", "the same, and servers crash", Chaos),
+            harness => TestCoordinatorCrash(harness, ShortDelay)),
+        DefineFaultTest("TestLongSilence",
+            "it stays down for 10 s, and the participants wait",
+            harness => TestCoordinatorCrash(harness, 10.Seconds())),
+        DefineFaultTest(
+            "TestCrashEverywhere", "one crash after each message of a transfer, in turn", TestCrashEverywhere),
+        DefineFaultTest("TestUnreliable", "three clients, with lost, late and repeated messages", TestUnreliable),
+        DefineFaultTest("TestChaos", "the same, and servers crash", TestChaos),
     ]);
 
-    private static TimeSpan Briefly => 10.Milliseconds();
+    private static TimeSpan ShortDelay => 10.Milliseconds();
 
-    private static NetworkOptions Lossy =>
-        new() { Loss = 0.1, Duplication = 0.1, Reordering = 0.1, ReorderDelay = Delay.Uniform(Briefly, 6 * Briefly) };
-
-    private static Task Duplicates(CommitHarness harness)
+    private static NetworkOptions LossyNetwork => new()
     {
-        harness.Use(Harness.Reliable with { Duplication = 1 });
+        Loss = 0.1,
+        Duplication = 0.1,
+        Reordering = 0.1,
+        ReorderDelay = Delay.Uniform(ShortDelay, 6 * ShortDelay),
+    };
+
+    private static Task TestDuplicates(CommitHarness harness)
+    {
+        harness.UseNetwork(Harness.Reliable with { Duplication = 1 });
         return harness.RunWithRetry("c1", Add("x", -1), Add("y", 1));
     }
 
-    private static Task LostReplies(CommitHarness harness)
+    private static Task TestLostReplies(CommitHarness harness)
     {
-        HashSet<Message> answered = [];
-        harness.Lose("lose the first reply to each step and to each request to commit",
-            packet => packet.Request?.Message is Execute or TryToCommit && answered.Add(packet.Request.Message));
+        HashSet<Message> answeredRequests = [];
+        harness.LoseMessages("lose the first reply to each step and to each request to commit", packet =>
+        {
+            if (packet.Request?.Message is not (Execute or TryToCommit)) return false;
+            var isFirstReply = answeredRequests.Add(packet.Request.Message);
+            return isFirstReply;
+        });
         return harness.RunWithRetry("c1", Add("x", -1), Add("y", 1));
     }
 
     /// <summary>
     /// Repeats keep a transaction from looking idle, so a deadlock needs its own timeout.
     /// </summary>
-    private static async Task RepeatsWhileWaiting(CommitHarness harness)
+    private static async Task TestRepeatsWhileWaiting(CommitHarness harness)
     {
-        harness.Use(Harness.Reliable with { Duplication = 1 });
-        await LostUpdate(harness);
-        harness.Use(Harness.Reliable);
-        await harness.Sleep(2 * Briefly);
-        await Opposite(harness, "x", "u");
+        harness.UseNetwork(Harness.Reliable with { Duplication = 1 });
+        await TestLostUpdate(harness);
+        harness.UseNetwork(Harness.Reliable);
+        await harness.Sleep(2 * ShortDelay);
+        await TestDeadlock(harness, "x", "u");
     }
 
-    private static async Task LateCopies(CommitHarness harness)
+    private static async Task TestLateCopies(CommitHarness harness)
     {
-        var first = await harness.Transact("c1", Add("x", 1));
-        await harness.Sleep(Briefly);
-        List<Packet> old = [.. harness.Log.Of(first.Name)];
-        await harness.Transact("c2", Add("x", 2));
-        await harness.Sleep(Briefly);
-        if (!harness.Step($"deliver the requests of {first.Name} again")) return;
-        foreach (var packet in old.Where(packet => packet.Message is Execute or TryToCommit or Prepare or Decide))
+        var first = await harness.RunTransaction("c1", Add("x", 1));
+        await harness.Sleep(ShortDelay);
+        List<Packet> oldPackets = [.. harness.Log.PacketsOf(first.Name)];
+        await harness.RunTransaction("c2", Add("x", 2));
+        await harness.Sleep(ShortDelay);
+        if (!harness.ShouldTakeStep($"deliver the requests of {first.Name} again")) return;
+        var oldRequests = oldPackets.Where(packet => packet.Message is Execute or TryToCommit or Prepare or Decide);
+        foreach (var packet in oldRequests)
         {
-            harness.Repeat(packet);
-            await harness.Sleep(Briefly);
+            harness.Redeliver(packet);
+            await harness.Sleep(ShortDelay);
         }
     }
 
-    private static async Task CrashBeforeVote(CommitHarness harness)
+    private static async Task TestCrashBeforeVote(CommitHarness harness)
     {
-        foreach (var more in (Step[][])[[], [Add("u", 1)]])
+        Step[][] variants = [[], [Add("u", 1)]];
+        foreach (var stepsAfterCrash in variants)
         {
-            var transaction = await harness.Open("c1", Add("y", -1), Add("x", 1));
-            harness.CrashFor("A", Briefly);
-            await harness.Sleep(2 * Briefly);
-            await transaction.Do(more);
+            var transaction = await harness.OpenTransaction("c1", Add("y", -1), Add("x", 1));
+            harness.CrashFor("A", ShortDelay);
+            await harness.Sleep(2 * ShortDelay);
+            await transaction.RunSteps(stepsAfterCrash);
             await transaction.Commit();
-            await harness.Sleep(2 * Briefly);
+            await harness.Sleep(2 * ShortDelay);
         }
     }
 
     /// <summary>The copy makes A's count of steps right again. Only the session differs.</summary>
-    private static async Task CrashAndLateCopy(CommitHarness harness)
+    private static async Task TestCrashAndLateCopy(CommitHarness harness)
     {
-        var reader = await harness.Open("c1", Get("x"));
-        harness.CrashFor("A", Briefly);
-        await harness.Sleep(2 * Briefly);
-        await harness.Transact("c2", Get("y"), Add("x", 1));
-        await harness.Sleep(Briefly);
-        if (reader.Steps is [{ Reply.Request: { } get }] && harness.Step("deliver c1's get again")) harness.Repeat(get);
-        await reader.Do(Put("y", 0));
+        var reader = await harness.OpenTransaction("c1", Get("x"));
+        harness.CrashFor("A", ShortDelay);
+        await harness.Sleep(2 * ShortDelay);
+        await harness.RunTransaction("c2", Get("y"), Add("x", 1));
+        await harness.Sleep(ShortDelay);
+
+        var get = reader.Steps.Count == 1 ? reader.Steps[0].Reply.Request : null;
+        if (get is not null && harness.ShouldTakeStep("deliver c1's get again")) harness.Redeliver(get);
+        await reader.RunSteps(Put("y", 0));
         await reader.Commit();
     }
 
     /// <summary>Nobody asks for y until B has had time to learn the decision.</summary>
-    private static async Task CrashAfterYes(CommitHarness harness)
+    private static async Task TestCrashAfterYes(CommitHarness harness)
     {
-        harness.CrashAfter("B after its yes", Briefly, IsYesOfB);
-        await Transfer(harness);
+        harness.CrashAfter("B after its yes", ShortDelay, IsYesOfB);
+        await RunTransfer(harness);
         await harness.Sleep(3.Seconds());
     }
 
-    private static async Task RivalAfterCrash(CommitHarness harness)
+    private static async Task TestRivalAfterCrash(CommitHarness harness)
     {
-        harness.CrashAfter("B after its yes", Briefly, IsYesOfB);
-        harness.Lose("lose the decisions for B", TellsB);
-        var transfer = Transfer(harness);
-        await harness.Sleep(4 * Briefly);
-        await harness.Within(harness.Transact("c2", Add("y", 5)), 10 * Briefly);
+        harness.CrashAfter("B after its yes", ShortDelay, IsYesOfB);
+        harness.LoseMessages("lose the decisions for B", IsDecisionForB);
+        var transfer = RunTransfer(harness);
+        await harness.Sleep(4 * ShortDelay);
+        await harness.WaitFor(harness.RunTransaction("c2", Add("y", 5)), 10 * ShortDelay);
         harness.StopLosing();
         await transfer;
     }
 
     /// <summary>The coordinator restarts, too, so that it knows only what it must.</summary>
-    private static async Task CrashAfterAck(CommitHarness harness)
+    private static async Task TestCrashAfterAck(CommitHarness harness)
     {
-        harness.CrashAfter("B after its acknowledgment", 5 * Briefly,
+        harness.CrashAfter("B after its acknowledgment", 5 * ShortDelay,
             packet => packet.From == "B" && packet.Message is Acknowledged);
-        await Transfer(harness);
-        await harness.Sleep(2 * Briefly);
-        harness.CrashFor(CommitHarness.Coordinator, Briefly);
+        await RunTransfer(harness);
+        await harness.Sleep(2 * ShortDelay);
+        harness.CrashFor(CommitHarness.Coordinator, ShortDelay);
     }
 
-    private static async Task ParticipantDown(CommitHarness harness)
+    private static async Task TestParticipantDown(CommitHarness harness)
     {
-        var transfer = await harness.Open("c1", Add("x", -1), Add("y", 1));
+        var transfer = await harness.OpenTransaction("c1", Add("x", -1), Add("y", 1));
         harness.CrashFor("B", 20.Seconds());
         await transfer.Commit();
         await harness.RunWithRetry("c2", Get("x"));
     }
 
-    private static async Task LostDecision(CommitHarness harness)
+    private static async Task TestLostDecision(CommitHarness harness)
     {
-        harness.Lose("lose the decisions for B, for 5 s", TellsB);
-        await Transfer(harness);
+        harness.LoseMessages("lose the decisions for B, for 5 s", IsDecisionForB);
+        await RunTransfer(harness);
         await harness.Sleep(5.Seconds());
     }
 
-    private static async Task LostDecisionAndCrash(CommitHarness harness)
+    private static async Task TestLostDecisionAndCrash(CommitHarness harness)
     {
-        harness.Lose("lose the decisions for B", TellsB);
-        await Transfer(harness);
+        harness.LoseMessages("lose the decisions for B", IsDecisionForB);
+        await RunTransfer(harness);
         await harness.Sleep(2.Seconds());
-        harness.CrashFor(CommitHarness.Coordinator, Briefly);
+        harness.CrashFor(CommitHarness.Coordinator, ShortDelay);
     }
 
     /// <summary>The test asks in A's name, because A may ask at any time after its yes.</summary>
-    private static async Task EarlyInquiry(CommitHarness harness)
+    private static async Task TestEarlyInquiry(CommitHarness harness)
     {
-        var transfer = await harness.Open("c1", Add("x", -1), Add("y", 1));
+        var transfer = await harness.OpenTransaction("c1", Add("x", -1), Add("y", 1));
         harness.Run.Network.SetDelay("B", CommitHarness.Coordinator, Delay.Constant(25.Milliseconds()));
         var committing = transfer.Commit();
-        if (await harness.Until(() => harness.Log.Yes(transfer.Name, "A") is not null, 10 * Briefly))
-            _ = harness.Run["A"].Host!.Call(CommitHarness.Coordinator, new Inquire(transfer.Name), Briefly);
+        var hasVoted =
+            await harness.WaitUntil(() => harness.Log.FindYesVote(transfer.Name, "A") is not null, 10 * ShortDelay);
+        if (hasVoted)
+            _ = harness.Run["A"].Host!.Call(CommitHarness.Coordinator, new Inquire(transfer.Name), ShortDelay);
         await committing;
         harness.Run.Network.SetDelay("B", CommitHarness.Coordinator, null);
     }
 
-    private static Task CrashAfterOnePrepare(CommitHarness harness)
+    private static Task TestCrashAfterOnePrepare(CommitHarness harness)
     {
-        harness.CrashAfter("tc after its first “prepare”", Briefly, packet => packet.Message is Prepare);
-        return Transfer(harness);
+        harness.CrashAfter("tc after its first “prepare”", ShortDelay, packet => packet.Message is Prepare);
+        return RunTransfer(harness);
     }
 
-    private static async Task CrashBeforeDecision(CommitHarness harness)
+    private static async Task CrashCoordinatorInVote(CommitHarness harness)
     {
-        var asked = new HashSet<NodeId>();
-        harness.CrashAfter("tc after it has asked both to prepare", 5.Seconds(),
-            packet => packet.Message is Prepare && asked.Add(packet.To) && asked.Count == 2);
-        await Transfer(harness);
+        var askedServers = new HashSet<NodeId>();
+        harness.CrashAfter("tc after it has asked both to prepare", 5.Seconds(), packet =>
+        {
+            if (packet.Message is Prepare) askedServers.Add(packet.To);
+            return askedServers.Count == 2;
+        });
+        await RunTransfer(harness);
     }
 
     /// <summary>The coordinator has said “abort”, but both would still vote yes.</summary>
-    private static async Task PresumedAbort(CommitHarness harness)
+    private static async Task TestCrashBeforeDecision(CommitHarness harness)
     {
-        harness.Lose("lose every “abort”", packet => CommitLog.Decision(packet) == false);
-        await CrashBeforeDecision(harness);
+        harness.LoseMessages("lose every “abort”", packet => CommitLog.DecisionOf(packet) == false);
+        await CrashCoordinatorInVote(harness);
         await harness.Sleep(5.Seconds());
         var request = harness.Packets.FirstOrDefault(packet => packet.Message is TryToCommit);
-        if (request is not null && harness.Step("deliver the request to commit again")) harness.Repeat(request);
+        if (request is not null && harness.ShouldTakeStep("deliver the request to commit again"))
+            harness.Redeliver(request);
     }
 
     /// <summary>B restarts, too, and must begin to ask again.</summary>
-    private static async Task BothCrash(CommitHarness harness)
+    private static async Task TestBothCrash(CommitHarness harness)
     {
-        await CrashBeforeDecision(harness);
-        harness.CrashFor("B", Briefly);
+        await CrashCoordinatorInVote(harness);
+        harness.CrashFor("B", ShortDelay);
     }
 
-    private static async Task CoordinatorCrash(CommitHarness harness, TimeSpan down)
+    private static async Task TestCoordinatorCrash(CommitHarness harness, TimeSpan downtime)
     {
-        harness.CrashAfter("tc after its first “commit”", down, packet => CommitLog.Decision(packet) == true);
-        await Transfer(harness);
+        harness.CrashAfter("tc after its first “commit”", downtime, packet => CommitLog.DecisionOf(packet) == true);
+        await RunTransfer(harness);
     }
 
-    private static async Task CrashEverywhere(CommitHarness harness)
+    private static async Task TestCrashEverywhere(CommitHarness harness)
     {
         // The servers send about ten messages for one transfer.
         foreach (var round in harness.Rounds(11))
         {
-            var left = round;
-            var down = harness.Random.Next(TimeSpan.Zero, 6 * Briefly);
-            harness.CrashAfter($"the sender of message {round + 1}", down, _ => left-- == 0);
-            await Transfer(harness);
-            await harness.Audit(writes: false);
+            var downtime = harness.Random.Next(TimeSpan.Zero, 6 * ShortDelay);
+            harness.CrashAfter($"the sender of message {round + 1}", downtime, PickMessageAt(round));
+            await RunTransfer(harness);
+            await harness.AuditRecords(alsoWrites: false);
         }
     }
 
-    private static Task Unreliable(CommitHarness harness)
+    private static Task TestUnreliable(CommitHarness harness)
     {
-        harness.Use(Lossy);
-        return Load(harness, 5);
+        harness.UseNetwork(LossyNetwork);
+        return RunWorkload(harness, rounds: 5);
     }
 
-    private static async Task Chaos(CommitHarness harness)
+    private static async Task TestChaos(CommitHarness harness)
     {
-        var load = Unreliable(harness);
+        var load = TestUnreliable(harness);
         foreach (var _ in harness.Rounds(8).TakeWhile(_ => !load.IsCompleted))
         {
-            var left = harness.Random.Next(15);
-            harness.CrashAfter("a server", harness.Random.Next(TimeSpan.Zero, 6 * Briefly), _ => left-- == 0);
-            await harness.Within(load, 10 * Briefly);
+            var messageIndex = harness.Random.Next(15);
+            var downtime = harness.Random.Next(TimeSpan.Zero, 6 * ShortDelay);
+            harness.CrashAfter("a server", downtime, PickMessageAt(messageIndex));
+            await harness.WaitFor(load, 10 * ShortDelay);
         }
 
         await load;
     }
 
+    /// <summary>A filter that skips so many messages, and picks the next one.</summary>
+    private static Func<Packet, bool> PickMessageAt(int index)
+    {
+        var messagesSeen = 0;
+        return _ =>
+        {
+            messagesSeen++;
+            return messagesSeen == index + 1;
+        };
+    }
+
     private static bool IsYesOfB(Packet packet) => packet.From == "B" && packet.Message is Vote { IsYes: true };
 
-    private static bool TellsB(Packet packet) => packet.To == "B" && CommitLog.Decision(packet) is not null;
+    private static bool IsDecisionForB(Packet packet) => packet.To == "B" && CommitLog.DecisionOf(packet) is not null;
 
-    private static LabScript<LabBank> Faulty(string name, string asks, Func<CommitHarness, Task> script) =>
-        new(name, asks, (setting, bank) => new CommitHarness(setting, bank, script) { ClientsResend = true });
+    private static LabScript<LabBank> DefineFaultTest(
+        string name, string requirement, Func<CommitHarness, Task> script) =>
+        new(name, requirement, (options, bank) => new CommitHarness(options, bank, script) { ClientsResend = true });
 }

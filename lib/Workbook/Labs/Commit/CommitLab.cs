@@ -29,8 +29,8 @@ public static partial class CommitLab
     internal static IReadOnlyList<LabPart<LabBank>> Parts => [A, B];
 
     /// <summary>Moves 1 from x, on server A, to y, on server B.</summary>
-    private static Task<LabTransaction> Transfer(CommitHarness harness, string client = "c1") =>
-        harness.Transact(client, Add("x", -1), Add("y", 1));
+    private static Task<LabTransaction> RunTransfer(CommitHarness harness, string client = "c1") =>
+        harness.RunTransaction(client, Add("x", -1), Add("y", 1));
 
     private static Step Get(string key) => new(Verb.Get, key);
 
@@ -39,19 +39,22 @@ public static partial class CommitLab
     private static Step Add(string key, long number) => new(Verb.Add, key, number);
 
     /// <summary>Three clients run transfers and audits on all servers, each tried once.</summary>
-    private static Task Load(CommitHarness harness, int rounds) =>
-        harness.InRounds(["c1", "c2", "c3"], rounds, async (client, random) =>
+    private static Task RunWorkload(CommitHarness harness, int rounds) =>
+        harness.RunClientRounds(["c1", "c2", "c3"], rounds, async (client, random) =>
         {
             // Long timeouts are slow but not wrong, so they must not use up the test's time.
             if (harness.Run.Now.SinceStart > 30.Seconds()) return;
             await harness.Sleep(random.Next(TimeSpan.Zero, 30.Milliseconds()));
-            var (first, second) = (random.Pick(CommitHarness.Keys), random.Pick(CommitHarness.Keys));
-            var transaction = await harness.Transact(client, random.Next(4) switch
+            var firstKey = random.Pick(CommitHarness.Keys);
+            var secondKey = random.Pick(CommitHarness.Keys);
+            Step[] steps = random.Next(4) switch
             {
-                0 => [Get(first), Get(second)],
-                1 => [Get(first), Put(second, random.Next(20))],
-                _ => [Add(first, -1), Add(second, 1)],
-            });
-            harness.Reach(transaction.IsCommitted == true ? "a commit under load" : "an abort under load");
+                0 => [Get(firstKey), Get(secondKey)],
+                1 => [Get(firstKey), Put(secondKey, random.Next(20))],
+                _ => [Add(firstKey, -1), Add(secondKey, 1)],
+            };
+
+            var transaction = await harness.RunTransaction(client, steps);
+            harness.MarkReached(transaction.IsCommitted == true ? "a commit under load" : "an abort under load");
         });
 }

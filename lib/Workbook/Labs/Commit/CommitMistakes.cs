@@ -3,38 +3,43 @@ namespace Workbook.Labs;
 /// <summary>The hints of the commit lab, as the end of “This behaves like …”.</summary>
 internal static class CommitMistakes
 {
-    private const string A = ". See “Part A”", B = ". See “Part B”";
+    private const string SeePartA = ". See “Part A”";
+    private const string SeePartB = ". See “Part B”";
 
     public static string? Of(string rule) => rule switch
     {
-        "HoldLocksToEnd" => "a participant that does not hold each lock until it knows the outcome" + A,
-        "LockReads" => "a participant that takes no lock for a get" + A,
-        "BreakDeadlocks" => "a participant that lets a step wait for a lock forever" + A,
-        "LockEachRecord" => "a participant that has one lock for all its records" + A,
-        "ChangeCopies" => "a participant whose records change although the transaction has not committed" + A,
-        "ReadOwnWrites" => "a participant that reads the record, and not the transaction's own copy" + A,
-        "ReportStep" => "a participant whose Result is not Step.On(Before, Transaction)" + A,
-        "ApplyCommits" => "a participant that does not copy a committed transaction's changes to its records" + A,
-        "UnlockAtEnd" => "a participant that keeps a transaction's locks after it has ended" + A,
-        "NeedEveryYes" => "a coordinator that commits without a yes from every participant. Silence is a no" + A,
-        "FilterDuplicates" => "a participant that does not answer a repeated step with its earlier reply" + B,
-        "DropIdleTransactions" => "a participant that keeps the locks of a silent client forever" + B,
+        "HoldLocksToEnd" => "a participant that does not hold each lock until it knows the outcome" + SeePartA,
+        "LockReads" => "a participant that takes no lock for a get" + SeePartA,
+        "BreakDeadlocks" => "a participant that lets a step wait for a lock forever" + SeePartA,
+        "LockEachRecord" => "a participant that has one lock for all its records" + SeePartA,
+        "ChangeCopies" => "a participant whose records change although the transaction has not committed" + SeePartA,
+        "ReadOwnWrites" => "a participant that reads the record, and not the transaction's own copy" + SeePartA,
+        "ReportStep" => "a participant whose Result is not Step.On(Before, Transaction)" + SeePartA,
+        "ApplyCommits" =>
+            "a participant that does not copy a committed transaction's changes to its records" + SeePartA,
+        "UnlockAtEnd" => "a participant that keeps a transaction's locks after it has ended" + SeePartA,
+        "NeedEveryYes" => "a coordinator that commits without a yes from every participant. Silence is a no" + SeePartA,
+        "FilterDuplicates" => "a participant that does not answer a repeated step with its earlier reply" + SeePartB,
+        "DropIdleTransactions" => "a participant that keeps the locks of a silent client forever" + SeePartB,
         "NoticeRestarts" => "a participant that votes yes although its session or its number of steps differs from "
-            + "the Share, or although it does not know the transaction, or that uses a session twice" + B,
-        "ForcePrepared" => "a participant that does not save its promise before it votes yes, or does not load it" + B,
-        "RestoreLocks" => "a participant that restarts without the locks of its promises" + B,
-        "BlockAfterYes" => "a participant that ends a transaction by itself after it has voted yes" + B,
+            + "the Share, or although it does not know the transaction, or that uses a session twice" + SeePartB,
+        "ForcePrepared" =>
+            "a participant that does not save its promise before it votes yes, or does not load it" + SeePartB,
+        "RestoreLocks" => "a participant that restarts without the locks of its promises" + SeePartB,
+        "BlockAfterYes" => "a participant that ends a transaction by itself after it has voted yes" + SeePartB,
         "ForceOutcomeBeforeAck" => "a participant that does not save a commit before it acknowledges, or does not "
-            + "load its records" + B,
-        "AskForDecision" => "a participant that does not keep asking for the decision, also after a restart" + B,
-        "CommitOnce" => "a participant that applies a commit again when a late copy arrives" + B,
-        "StopWaitingForVotes" => "a coordinator that waits for a vote forever" + B,
-        "ForceDecision" => "a coordinator that does not save a commit before it tells anybody, or does not load it" + B,
-        "ForgetAfterAllAcks" => "a coordinator that forgets a commit before all participants have acknowledged it" + B,
+            + "load its records" + SeePartB,
+        "AskForDecision" => "a participant that does not keep asking for the decision, also after a restart" + SeePartB,
+        "CommitOnce" => "a participant that applies a commit again when a late copy arrives" + SeePartB,
+        "StopWaitingForVotes" => "a coordinator that waits for a vote forever" + SeePartB,
+        "ForceDecision" =>
+            "a coordinator that does not save a commit before it tells anybody, or does not load it" + SeePartB,
+        "ForgetAfterAllAcks" =>
+            "a coordinator that forgets a commit before all participants have acknowledged it" + SeePartB,
         "AnswerInquiries" => "a coordinator that answers Inquire wrongly, or not at all. It says nothing while votes "
-            + "are coming in, and “abort” for a transaction that it does not know" + B,
-        "UniqueNames" => "a coordinator that uses a name again after a restart" + B,
-        "DecideOnce" => "a coordinator that collects votes again when a client repeats TryToCommit" + B,
+            + "are coming in, and “abort” for a transaction that it does not know" + SeePartB,
+        "UniqueNames" => "a coordinator that uses a name again after a restart" + SeePartB,
+        "DecideOnce" => "a coordinator that collects votes again when a client repeats TryToCommit" + SeePartB,
         _ => null,
     };
 }

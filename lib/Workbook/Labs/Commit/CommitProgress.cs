@@ -11,113 +11,145 @@ internal sealed class CommitProgress(CommitHarness harness)
     private CommitLog Log => harness.Log;
 
     /// <param name="transaction">The transaction, or its latest attempt.</param>
-    /// <param name="effort">Says why it should have committed: <c>has no rival</c>.</param>
-    public void Stuck(LabTransaction transaction, string effort)
+    /// <param name="circumstance">Says why it should have committed: <c>has no rival</c>.</param>
+    public void ReportStuckTransaction(LabTransaction transaction, string circumstance)
     {
-        var latest = transaction.Latest!;
+        var latest = transaction.LatestPacket!;
         var isAnswered = latest.To == transaction.Client;
-        var request = isAnswered ? latest.Request ?? latest : latest;
-        var asked = request.Message is Execute(_, _, var step) ? $"“{step}”" : request.Message.GetType().Name;
-        var said = $"{transaction.Client} {effort}, but cannot commit: " + (!isAnswered
-            ? $"{request.To} does not answer {asked}."
-            : latest.Message is Ended ? $"{latest.From} aborts the transaction." : $"{latest.From} refuses {asked}.");
-        var own = Log.Of(transaction.Name);
-        if (!isAnswered && own.Find(reply => reply.Request?.Message == request.Message) is { } lost)
+        var request = isAnswered ? latest.RequestOrSelf : latest;
+        var sentence = $"{transaction.Client} {circumstance}, but cannot commit: {DescribeLastExchange()}";
+
+        var packets = Log.PacketsOf(transaction.Name);
+        if (!isAnswered && packets.Find(reply => reply.Request?.Message == request.Message) is { } lostReply)
         {
-            var again = own.Find(packet => packet.Message == request.Message
-                && packet.Arrived is not null && lost.Sent.IsBefore(packet.Sent));
-            Break("Repeat is ignored", "A repeated request gets no answer", said,
-                [Told(lost), again?.Told($"{again.From} asks again, but {again.To} does not answer.")], []);
+            var retry = packets
+                .Where(packet => packet.Message == request.Message && packet.ArrivedAt is not null)
+                .FirstOrDefault(packet => lostReply.SentAt.IsBefore(packet.SentAt));
+            var retryCaption = retry?.ToCaption($"{retry.From} asks again, but {retry.To} does not answer.");
+            ReportViolation("Repeat is ignored", "A repeated request gets no answer", sentence,
+                [CaptionOf(lostReply), retryCaption], context: []);
             return;
         }
 
-        if (request.Message is Execute execute && LastUse(execute) is { } use)
+        if (request.Message is Execute execute && FindLastAccess(execute) is { } lastAccess)
         {
-            Locked(use, execute.Step.Key, said);
+            ReportHeldLock(lastAccess, execute.Step.Key, sentence);
             return;
         }
 
-        var packets = own.FindAll(packet => packet.Message is Prepare or Vote);
-        var silent = packets.Find(sent => sent.Message is Prepare && !packets.Exists(vote => vote.From == sent.To));
-        var no = packets.Find(packet => packet.Message is Vote { IsYes: false });
-        Break(
-            isAnswered ? "Needless abort" : "No answer",
-            isAnswered ? "A transaction aborts for no reason" : Property.Answered.Headline,
-            said,
-            [
-                isAnswered ? Told(latest) : request.Told($"{request.To} gets the request, but does not answer it."),
-                silent?.Told($"{silent.To} is asked to prepare, but does not vote."), Told(no),
-            ],
-            [request, .. packets]);
+        var voting = packets.FindAll(packet => packet.Message is Prepare or Vote);
+        var voters = voting.Select(packet => packet.From).ToHashSet();
+        var ignoredPrepare = voting.Find(packet => packet.Message is Prepare && !voters.Contains(packet.To));
+        var noVote = voting.Find(packet => packet.Message is Vote { IsYes: false });
+        Caption?[] captions =
+        [
+            isAnswered
+                ? CaptionOf(latest)
+                : request.ToCaption($"{request.To} gets the request, but does not answer it."),
+            ignoredPrepare?.ToCaption($"{ignoredPrepare.To} is asked to prepare, but does not vote."),
+            CaptionOf(noVote),
+        ];
+        var kind = isAnswered ? "Needless abort" : LabFailures.NoAnswer;
+        var headline = isAnswered ? "A transaction aborts for no reason" : Property.Answered.Headline;
+        ReportViolation(kind, headline, sentence, captions, context: [request, .. voting]);
+
+        string DescribeLastExchange()
+        {
+            var label = request.Message is Execute { Step: var step } ? $"“{step}”" : request.Message.GetType().Name;
+            if (!isAnswered) return $"{request.To} does not answer {label}.";
+            if (latest.Message is Ended) return $"{latest.From} aborts the transaction.";
+            return $"{latest.From} refuses {label}.";
+        }
     }
 
     /// <summary>Each of the two waits for a record that the other has.</summary>
-    public void Deadlock(LabTransaction first, LabTransaction second, TimeSpan waited)
+    public void ReportDeadlock(LabTransaction first, LabTransaction second, TimeSpan waitingTime)
     {
-        LabTransaction[] both = [first, second];
-        var waits = both.Select(transaction => Log.Of(transaction.Name)
-            .Where(packet => packet.Message is Execute).DistinctBy(packet => packet.Message).Last());
-        Break(
+        Packet[] lockGrants = [first.Steps[0].Reply, second.Steps[0].Reply];
+        ReportViolation(
             "Deadlock",
             "Two transactions wait for each other",
-            $"neither {first.Name} nor {second.Name} has had an answer for {Words.Time(waited)}.",
-            [
-                .. both.Select(transaction => Told(transaction.Steps[0].Reply)),
-                .. waits.Select(wait => wait.Told($"{NameOf(wait)} waits for {((Execute)wait.Message).Step.Key}.")),
-            ],
-            both.Select(transaction => transaction.Steps[0].Reply.Request).OfType<Packet>());
+            $"neither {first.Name} nor {second.Name} has had an answer for {Words.Time(waitingTime)}.",
+            [.. lockGrants.Select(CaptionOf), DescribeWait(first), DescribeWait(second)],
+            context: lockGrants.Select(grant => grant.Request).OfType<Packet>());
+    }
+
+    private Caption DescribeWait(LabTransaction transaction)
+    {
+        var lastRequest = Log.PacketsOf(transaction.Name)
+            .Where(packet => packet.Message is Execute)
+            .DistinctBy(packet => packet.Message)
+            .Last();
+        var execute = (Execute)lastRequest.Message;
+        return lastRequest.ToCaption($"{transaction.Name} waits for {execute.Step.Key}.");
     }
 
     /// <summary>The last transaction that got the record probably still holds its lock.</summary>
-    private void Locked(Packet use, string key, string said)
+    private void ReportHeldLock(Packet access, string key, string sentence)
     {
-        var (server, holder) = (use.From, NameOf(use));
-        var later = Log.Of(holder).FindAll(packet => (packet.From == server || packet.To == server)
-            && use.Sent.IsBefore(packet.Arrivals.LastOrDefault() ?? packet.Sent));
-        var (yes, told) = (later.Find(packet => packet.Message is Vote { IsYes: true }),
-            later.Find(packet => packet is { Message: Decide, Arrived: not null }));
-        var inquiry = later.FindLast(packet => packet is { Message: Inquire, Arrived: not null });
-        var crash = Log.Crash(server, use.Sent, null);
-        var unanswered = Log.Of(holder).Find(packet => packet.Message is Prepare && !harness.Run[packet.To].IsUp);
-        var (kind, headline) = (told?.Message, yes, inquiry) switch
+        var server = access.From;
+        var holder = TransactionOf(access);
+        var laterPackets = Log.PacketsOf(holder)
+            .Where(packet => packet.From == server || packet.To == server)
+            .Where(packet => access.SentAt.IsBefore(packet.Arrivals.LastOrDefault() ?? packet.SentAt))
+            .ToList();
+        var yesVote = laterPackets.Find(packet => packet.Message is Vote { IsYes: true });
+        var decision = laterPackets.Find(packet => packet is { Message: Decide, ArrivedAt: not null });
+        var inquiry = laterPackets.FindLast(packet => packet is { Message: Inquire, ArrivedAt: not null });
+        var crash = Log.FindCrash(server, access.SentAt, until: null);
+        var lostPrepare = Log.PacketsOf(holder)
+            .Find(packet => packet.Message is Prepare && !harness.Run[packet.To].IsUp);
+
+        List<Caption?> captions = [CaptionOf(access), CaptionOf(yesVote), crash, CaptionOf(decision)];
+        if (decision is null)
         {
-            (Decide decide, _, _) => (
-                $"Locked after {(crash is not null ? "a crash" : decide.IsCommitted ? "commit" : "abort")}",
-                $"{key} stays locked after {holder} has ended"),
-            (_, null, _) => ("Locked for nobody", $"{key} stays locked for {holder}, which never votes"),
-            (_, _, null) => (
-                crash is null ? "Never asks" : "Never asks after a crash",
-                $"{server} never learns the outcome of {holder}"),
-            _ when unanswered is not null && Log.Decided(holder, commit: false) is null =>
-                ("Waits for a vote", $"{key} stays locked while {unanswered.To} is down"),
-            _ => ("Inquiry is ignored", $"{server} never learns the outcome of {holder}"),
-        };
-        var missed = later.Find(packet => packet.Message is Decide) ?? unanswered;
-        var next = harness.Packets.FirstOrDefault(packet => packet.Message is Execute other && other.Step.Key == key
-            && other.Transaction != holder && packet.Arrived is not null
-            && (told?.Arrived ?? crash?.At ?? use.Sent).IsBefore(packet.Sent));
-        Break(
-            kind,
-            headline,
-            said,
-            [
-                Told(use), Told(yes), crash, Told(told ?? missed),
-                told is null ? Log.Crash(CommitHarness.Coordinator, use.Sent, null) : null,
-                told is null ? inquiry?.Told($"{server} asks for the outcome of {holder}, but gets no answer.") : null,
-                next?.Told($"{NameOf(next)} asks for {key}. No transaction gets it any more."),
-            ],
-            Log.Context(server, holder));
+            var lostDecision = laterPackets.Find(packet => packet.Message is Decide);
+            captions.Add(CaptionOf(lostDecision ?? lostPrepare));
+            captions.Add(Log.FindCrash(CommitHarness.Coordinator, access.SentAt, until: null));
+            captions.Add(inquiry?.ToCaption($"{server} asks for the outcome of {holder}, but gets no answer."));
+        }
+
+        var stuckSince = decision?.ArrivedAt ?? crash?.At ?? access.SentAt;
+        var nextRequest = harness.Packets
+            .Where(packet => packet.Message is Execute other && other.Step.Key == key && other.Transaction != holder)
+            .FirstOrDefault(packet => packet.ArrivedAt is not null && stuckSince.IsBefore(packet.SentAt));
+        captions.Add(
+            nextRequest?.ToCaption($"{TransactionOf(nextRequest)} asks for {key}. No transaction gets it any more."));
+
+        var (kind, headline) = ClassifyFailure();
+        ReportViolation(kind, headline, sentence, captions, Log.SelectContext(server, holder));
+
+        (string Kind, string Headline) ClassifyFailure()
+        {
+            if (decision?.Message is Decide decide)
+            {
+                var staysLocked = $"{key} stays locked after {holder} has ended";
+                if (crash is not null) return ("Locked after a crash", staysLocked);
+                return (decide.IsCommitted ? "Locked after commit" : "Locked after abort", staysLocked);
+            }
+
+            if (yesVote is null) return ("Locked for nobody", $"{key} stays locked for {holder}, which never votes");
+
+            var neverLearns = $"{server} never learns the outcome of {holder}";
+            if (inquiry is null) return (crash is null ? "Never asks" : "Never asks after a crash", neverLearns);
+            if (lostPrepare is not null && Log.FindDecision(holder, commit: false) is null)
+                return ("Waits for a vote", $"{key} stays locked while {lostPrepare.To} is down");
+            return ("Inquiry is ignored", neverLearns);
+        }
     }
 
     /// <summary>The server's last answer that gave the record to another transaction.</summary>
-    private Packet? LastUse(Execute execute) => harness.Packets.LastOrDefault(packet =>
-        packet is { Message: Executed, Request.Message: Execute other }
-        && other.Step.Key == execute.Step.Key && other.Transaction != execute.Transaction);
+    private Packet? FindLastAccess(Execute execute) => harness.Packets.LastOrDefault(
+        packet => IsAccessTo(execute.Step.Key, packet) && TransactionOf(packet) != execute.Transaction);
 
-    private void Break(string kind, string headline, string said, Caption?[] captions, IEnumerable<Packet> context) =>
-        harness.Break(
-            kind,
-            new(TransactionProperties.Progress, said) { Headline = headline, IsLiveness = true },
-            captions,
-            context);
+    private void ReportViolation(
+        string kind, string headline, string sentence, IEnumerable<Caption?> captions, IEnumerable<Packet> context)
+    {
+        var violation = new Violation(TransactionProperties.Progress, sentence)
+        {
+            Headline = headline,
+            IsLiveness = true,
+        };
+        harness.ReportViolation(kind, violation, captions, context);
+    }
 }

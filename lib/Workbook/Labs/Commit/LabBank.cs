@@ -27,25 +27,26 @@ public sealed record LabBank
     /// Creates a participant, given its records as they were before any transaction.
     /// </summary>
     public Func<IReadOnlyDictionary<string, Cell>, Process> Participant { get; init; } =
-        records => LibraryParticipant(records, TransactionRules.All);
+        records => CreateLibraryParticipant(records, TransactionRules.All);
 
     /// <summary>Creates the coordinator.</summary>
-    public Func<Process> Coordinator { get; init; } = () => LibraryCoordinator(TransactionRules.All);
+    public Func<Process> Coordinator { get; init; } = () => CreateLibraryCoordinator(TransactionRules.All);
 
     private static Groups Machines => new(CommitHarness.Machines.ToDictionary(
         machine => machine.Name, machine => (IReadOnlyList<NodeId>)[machine]));
 
     /// <summary>The library's two halves, with the given rules.</summary>
-    public static LabBank On(TransactionRules rules) => new()
+    public static LabBank With(TransactionRules rules) => new()
     {
-        Participant = records => LibraryParticipant(records, rules),
-        Coordinator = () => LibraryCoordinator(rules),
+        Participant = records => CreateLibraryParticipant(records, rules),
+        Coordinator = () => CreateLibraryCoordinator(rules),
     };
 
-    private static Replica LibraryParticipant(IReadOnlyDictionary<string, Cell> records, TransactionRules rules) =>
+    private static Replica CreateLibraryParticipant(
+        IReadOnlyDictionary<string, Cell> records, TransactionRules rules) =>
         new(new OneDisk(), new TransactionServer(Machines, records, rules, new TransactionOptions()));
 
-    private static Replica LibraryCoordinator(TransactionRules rules) =>
+    private static Replica CreateLibraryCoordinator(TransactionRules rules) =>
         new(new OneDisk(), new TransactionCoordinator(Machines, rules, new TransactionOptions()));
 }
 
@@ -55,7 +56,7 @@ public sealed record LabBank
 /// </summary>
 public abstract class BankServer : Process
 {
-    private const string File = "state";
+    private const string StateFile = "state";
 
     /// <summary>The coordinator's node.</summary>
     protected static NodeId Coordinator => CommitHarness.Coordinator;
@@ -67,12 +68,16 @@ public abstract class BankServer : Process
     /// <param name="state">A record, list or dictionary, which may contain more of these.</param>
     protected void Save(object state)
     {
-        Disk.Write(File, Encoding.UTF8.GetBytes(RecordText.Of(state)));
+        Disk.Write(StateFile, Encoding.UTF8.GetBytes(RecordText.Of(state)));
         Disk.Flush();
     }
 
     /// <summary>The state that was saved last; null if none ever was.</summary>
     /// <typeparam name="T">The type of the saved state.</typeparam>
     protected T? Load<T>()
-        where T : class => Disk.Read(File) is { } bytes ? RecordText.Parse<T>(Encoding.UTF8.GetString(bytes)) : null;
+        where T : class
+    {
+        var bytes = Disk.Read(StateFile);
+        return bytes is null ? null : RecordText.Parse<T>(Encoding.UTF8.GetString(bytes));
+    }
 }

@@ -4,14 +4,20 @@ using Workbook.Transactions;
 
 namespace Workbook.Labs;
 
+/// <summary>A step, the server's answer to it, and the packet that carried the answer.</summary>
+internal sealed record ExecutedStep(Step Step, Executed Answer, Packet Reply);
+
 /// <summary>
 /// A transaction that a test runs step by step. It aborts when a step is refused or unanswered, and
 /// further steps then do nothing.
 /// </summary>
 internal sealed class LabTransaction(CommitHarness harness, NodeId client, TransactionRecorder history)
 {
-    private readonly Dictionary<NodeId, Share> _shares = [];
-    private TransactionRecorder.Open? _recorded;
+    /// <summary>
+    /// The session and the number of steps at each server, which it checks to vote.
+    /// </summary>
+    private readonly Dictionary<NodeId, Share> _sharesByServer = [];
+    private TransactionRecorder.Open? _historyEntry;
 
     public NodeId Client => client;
 
@@ -19,62 +25,74 @@ internal sealed class LabTransaction(CommitHarness harness, NodeId client, Trans
     public string Name { get; private set; } = "";
 
     /// <summary>Each step that was done, with the reply that the client took.</summary>
-    public List<(Step Step, Executed Done, Packet Reply)> Steps { get; } = [];
+    public List<ExecutedStep> Steps { get; } = [];
 
     /// <summary>The servers that it has asked for a step.</summary>
-    public IReadOnlyCollection<NodeId> Servers => _shares.Keys;
+    public IReadOnlyCollection<NodeId> Servers => _sharesByServer.Keys;
 
     /// <summary>The moment at which it asked to commit. It held all its locks then.</summary>
-    public Moment? Ending { get; private set; }
+    public Moment? CommitRequestedAt { get; private set; }
 
     /// <summary>The outcome as the client knows it; null while it knows none.</summary>
     public bool? IsCommitted { get; private set; }
 
     /// <summary>The reply to its latest request, or the request itself if none came.</summary>
-    public Packet? Latest { get; private set; }
+    public Packet? LatestPacket { get; private set; }
 
-    private bool IsOpen => _recorded is not null && IsCommitted is null && Ending is null;
+    private bool IsOpen => _historyEntry is not null && IsCommitted is null && CommitRequestedAt is null;
 
     public async Task Open()
     {
-        if (await Ask(CommitHarness.Coordinator, new Begin(), reply => reply is Begun) is not Begun begun) return;
+        var answer = await SendRequest(CommitHarness.Coordinator, new Begin(), reply => reply is Begun);
+        if (answer is not Begun begun) return;
+
         Name = begun.Transaction ?? "";
-        if (harness.Judge.Admits(this)) _recorded = history.Begin(history.UnusedClientName(client.Name), Name);
+        if (harness.Judge.TryRegister(this))
+            _historyEntry = history.Begin(history.UnusedClientName(client.Name), Name);
     }
 
-    public async Task Do(params IEnumerable<Step> steps)
+    public async Task RunSteps(params IEnumerable<Step> steps)
     {
-        foreach (var step in steps.TakeWhile(_ => IsOpen))
+        foreach (var step in steps)
         {
+            if (!IsOpen) return;
+
             var server = CommitHarness.ServerOf(step.Key);
-            var share = _shares.GetValueOrDefault(server) ?? new Share(server.Name, null, 0);
-            _shares[server] = share = share with { Operations = share.Operations + 1 };
+            var share = _sharesByServer.GetValueOrDefault(server)
+                ?? new Share(server.Name, Session: null, Operations: 0);
+            share = share with { Operations = share.Operations + 1 };
+            _sharesByServer[server] = share;
+
             var execute = new Execute(Name, share.Operations, step);
-            if (await Ask(server, execute, reply => reply is Executed or Refused) is not Executed done)
+            var answer = await SendRequest(server, execute, reply => reply is Executed or Refused);
+            if (answer is not Executed execution)
             {
                 Abort();
                 return;
             }
 
-            var isSame = share.Operations == 1 || share.Session == done.Session;
-            _shares[server] = share with { Session = isSame ? done.Session : null };
-            Steps.Add((step, done, Latest!));
-            var writer = done.Before.Writer ?? TransactionOperation.Initially;
-            if (step.Verb != Verb.Put) _recorded!.Read(step.Key, $"{done.Before.Number}", writer);
-            if (step.Verb != Verb.Get) _recorded!.Write(step.Key, $"{done.Result.Number}");
+            var isSameSession = share.Operations == 1 || share.Session == execution.Session;
+            _sharesByServer[server] = share with { Session = isSameSession ? execution.Session : null };
+            Steps.Add(new ExecutedStep(step, execution, LatestPacket!));
+
+            var writer = execution.Before.Writer ?? TransactionOperation.Initially;
+            if (step.Verb != Verb.Put) _historyEntry!.Read(step.Key, $"{execution.Before.Number}", writer);
+            if (step.Verb != Verb.Get) _historyEntry!.Write(step.Key, $"{execution.Result.Number}");
         }
     }
 
     public async Task Commit()
     {
         if (!IsOpen) return;
-        Ending = harness.Next();
-        var request = new TryToCommit(Name, [.. _shares.Values]);
-        IsCommitted = (await Ask(CommitHarness.Coordinator, request, reply => reply is Ended) as Ended)?.IsCommitted;
-        if (IsCommitted is null) _recorded!.GiveUp();
-        else if (IsCommitted.Value) _recorded!.Commit();
-        else _recorded!.Abort();
-        harness.Judge.Ended(this);
+        CommitRequestedAt = harness.NextMoment();
+        var request = new TryToCommit(Name, [.. _sharesByServer.Values]);
+        var answer = await SendRequest(CommitHarness.Coordinator, request, reply => reply is Ended);
+        IsCommitted = (answer as Ended)?.IsCommitted;
+
+        if (IsCommitted is null) _historyEntry!.GiveUp();
+        else if (IsCommitted.Value) _historyEntry!.Commit();
+        else _historyEntry!.Abort();
+        harness.Judge.OnTransactionEnd(this);
     }
 
     /// <summary>The client tells the servers itself, since nobody has been asked to vote.</summary>
@@ -82,18 +100,19 @@ internal sealed class LabTransaction(CommitHarness harness, NodeId client, Trans
     {
         if (!IsOpen) return;
         IsCommitted = false;
-        _recorded!.Abort();
+        _historyEntry!.Abort();
         foreach (var server in Servers)
-            _ = harness.Ask(client, server, new Decide(Name, false), reply => reply is Acknowledged);
+            _ = harness.SendRequest(
+                client, server, new Decide(Name, IsCommitted: false), reply => reply is Acknowledged);
     }
 
-    private async Task<Message?> Ask(NodeId server, Message request, Func<Message, bool> counts)
+    private async Task<Message?> SendRequest(NodeId server, Message request, Func<Message, bool> isAccepted)
     {
-        var reply = await harness.Ask(client, server, request, counts);
-        Latest = reply is null
+        var reply = await harness.SendRequest(client, server, request, isAccepted);
+        var receivedPackets = harness.Packets.Where(packet => packet.To == client && packet.ArrivedAt is not null);
+        LatestPacket = reply is null
             ? harness.Packets.First(packet => ReferenceEquals(packet.Message, request))
-            : harness.Packets.Last(packet => ReferenceEquals(packet.Message, reply) && packet.To == client
-                && packet.Arrived is not null);
+            : receivedPackets.Last(packet => ReferenceEquals(packet.Message, reply));
         return reply;
     }
 }
@@ -106,12 +125,14 @@ internal sealed class BankClient(bool resends) : Process
 
     private TimeSpan RetryAfter => resends ? 40.Milliseconds() : Timeout;
 
-    public async Task<Message?> Ask(NodeId server, Message request, Func<Message, bool> counts)
+    public async Task<Message?> SendRequest(NodeId server, Message request, Func<Message, bool> isAccepted)
     {
-        var (until, attempts) = (Now + Timeout, new RetriedCall(counts));
-        while (Now < until)
+        var deadline = Now + Timeout;
+        var attempts = new RetriedCall(isAccepted);
+        while (Now < deadline)
         {
-            if (await Call<Message>(server, request, RetryAfter, attempts) is { } reply && counts(reply)) return reply;
+            var reply = await Call<Message>(server, request, RetryAfter, attempts);
+            if (reply is not null && isAccepted(reply)) return reply;
         }
 
         return null;

@@ -42,11 +42,11 @@ public abstract class Clerk : Process
 /// <summary>A client of the library as a clerk.</summary>
 internal sealed class LibraryClerk(StoreClient client) : Clerk
 {
-    public override async Task<string> Get(string key) => (await Free.Get(key)).Value ?? "";
+    public override async Task<string> Get(string key) => (await IdleClient.Get(key)).Value ?? "";
 
-    public override Task Put(string key, string value) => Free.Put(key, value);
+    public override Task Put(string key, string value) => IdleClient.Put(key, value);
 
-    public override Task Append(string key, string value) => Free.Append(key, value);
+    public override Task Append(string key, string value) => IdleClient.Append(key, value);
 
     protected override void Start() => client.Boot(OwnHost);
 
@@ -56,6 +56,8 @@ internal sealed class LibraryClerk(StoreClient client) : Clerk
     /// The client, if it is idle. The labs' tests make one request at a time, so a busy client
     /// means that a clerk forgot an await.
     /// </summary>
-    private StoreClient Free => !client.IsWaiting ? client : throw new InvalidOperationException(
-        $"{Self} has a request open; a client has one at a time (lecture 7). Await it, or use another client.");
+    private StoreClient IdleClient => !client.IsWaiting
+        ? client
+        : throw new InvalidOperationException(
+            $"{Self} has a request open; a client has one at a time (lecture 7). Await it, or use another client.");
 }

@@ -17,16 +17,16 @@ public abstract class ClerkHarness : GroupHarness
 
     private readonly HistoryRecorder _history;
     private readonly List<StoreClerk> _clerks = [];
-    private readonly Queue<OpenRequest> _open = [];
+    private readonly Queue<OpenRequest> _openRequests = [];
 
     /// <summary>A harness whose servers have not booted yet.</summary>
-    private protected ClerkHarness(HarnessOptions setting, IReadOnlyList<IReadOnlyList<NodeId>> groups)
-        : base(setting, groups) => _history = new HistoryRecorder(Run);
+    private protected ClerkHarness(HarnessOptions options, IReadOnlyList<IReadOnlyList<NodeId>> groups)
+        : base(options, groups) => _history = new HistoryRecorder(Run);
 
     /// <summary>The clerks' history so far.</summary>
     public History History => _history.ToHistory();
 
-    private protected override History? Seen => History;
+    private protected override History? ClientHistory => History;
 
     private StoreMonitor? StoreMonitor => Monitor as StoreMonitor;
 
@@ -35,29 +35,33 @@ public abstract class ClerkHarness : GroupHarness
     {
         var clerk = new StoreClerk(this, new NodeId($"c{_clerks.Count + 1}"));
         _clerks.Add(clerk);
-        Run.Add(clerk.Name, () => Guarded(Made(MakeClerk(), "clerk")));
+        Run.Add(clerk.Name, () => GuardMessagesOf(RequireInstance(MakeClerk(), "clerk")));
         return clerk;
     }
 
     /// <summary>
     /// Shortens a value to fit in a sentence. It keeps the end, which has the latest appends.
     /// </summary>
-    internal static string Short(string value) => value.Length > 40 ? "…" + value[^40..] : value;
+    internal static string Abbreviate(string value) => value.Length > 40 ? "…" + value[^40..] : value;
+
+    /// <summary><c>get(x)</c>, or <c>append(x, “1”)</c></summary>
+    internal static string FormatCall(string function, string key, string? argument) =>
+        argument is null ? $"{function}({key})" : $"{function}({key}, “{Abbreviate(argument)}”)";
 
     /// <summary>
     /// Runs a request on the clerk's own node, so that its awaits and exceptions belong to that
     /// node.
     /// </summary>
-    internal Task<string?> Ask(
-        StoreClerk clerk, string function, string key, string? argument, Func<Clerk, Task<string?>> question)
+    internal Task<string?> RunRequest(
+        StoreClerk clerk, string function, string key, string? argument, Func<Clerk, Task<string?>> send)
     {
         var call = _history.Invoke(clerk.Name.Name, function, key, argument);
-        StoreMonitor?.Begins(clerk.Name, function, key, argument);
-        return Ask(clerk.Name, $"{function}({key}{(argument is null ? "" : $", “{Short(argument)}”")})", async () =>
+        StoreMonitor?.OnCall(clerk.Name, function, key, argument);
+        return RunRequest(clerk.Name, FormatCall(function, key, argument), async () =>
         {
-            var answer = await question((Clerk)Run[clerk.Name].Process!);
+            var answer = await send((Clerk)Run[clerk.Name].Process!);
             call.Return(answer);
-            StoreMonitor?.Returns(clerk.Name, answer);
+            StoreMonitor?.OnReturn(clerk.Name, answer);
             return answer;
         });
     }
@@ -67,78 +71,80 @@ public abstract class ClerkHarness : GroupHarness
     /// </summary>
     /// <param name="client">The client that asks.</param>
     /// <param name="request">The request in words: <c>append(x, “1”)</c>.</param>
-    /// <param name="question">Asks, and waits for the answer.</param>
-    private protected Task<T> Ask<T>(NodeId client, string request, Func<Task<T>> question)
+    /// <param name="send">Asks, and waits for the answer.</param>
+    private protected Task<T> RunRequest<T>(NodeId client, string request, Func<Task<T>> send)
     {
-        var open = new OpenRequest($"{client}'s {request}", Run.Now);
-        _open.Enqueue(open);
-        var answered = new TaskCompletionSource<T>();
+        var openRequest = new OpenRequest($"{client}'s {request}", Run.Now);
+        _openRequests.Enqueue(openRequest);
+        var completion = new TaskCompletionSource<T>();
         Run[client].Host!.Spawn(async () =>
         {
-            var answer = await question();
-            open.IsAnswered = true;
-            answered.SetResult(answer);
+            var answer = await send();
+            openRequest.IsAnswered = true;
+            completion.SetResult(answer);
         });
-        return answered.Task;
+        return completion.Task;
     }
 
     /// <summary>
     /// Checks the requests of a reader's clerk or server for changes after they were sent.
     /// </summary>
-    private protected T Guarded<T>(T process)
+    private protected T GuardMessagesOf<T>(T process)
         where T : Process
     {
-        if (Setting.GuardMessages && !CodePlace.IsLibrarys(process.GetType())) Traffic.Guard();
+        if (Options.GuardMessages && !CodePlace.IsLibrarys(process.GetType())) Traffic.GuardMessages();
         return process;
     }
 
     private protected abstract Clerk MakeClerk();
 
     /// <summary>Names the current leaders, as the end of a sentence.</summary>
-    private protected abstract string WhoLeads();
+    private protected abstract string DescribeLeaders();
 
     /// <summary>The test's own code.</summary>
-    private protected abstract Task Test();
+    private protected abstract Task RunTestBody();
 
     /// <inheritdoc/>
-    protected sealed override async Task Script()
+    protected sealed override async Task RunScript()
     {
-        await Test();
-        AtTheEnd();
+        await RunTestBody();
+        CheckResults();
     }
 
     /// <inheritdoc/>
     protected override void AfterEvent()
     {
         base.AfterEvent();
-        while (_open.TryPeek(out var oldest) && oldest.IsAnswered) _open.Dequeue();
-        if (!_open.TryPeek(out var waiting) || Run.Now - waiting.Since < RequestTimeout) return;
-        Report(
-            "No answer",
-            $"{waiting.What} has had no answer for {RequestTimeout.TotalSeconds:0} s, and no crash or partition explains that; "
-                + $"{WhoLeads()}.",
+        while (_openRequests.TryPeek(out var oldest) && oldest.IsAnswered) _openRequests.Dequeue();
+        if (!_openRequests.TryPeek(out var longestWaiting) || Run.Now - longestWaiting.Since < RequestTimeout) return;
+
+        ReportFailure(
+            LabFailures.NoAnswer,
+            $"{longestWaiting.Description} has had no answer for {RequestTimeout.TotalSeconds:0} s, "
+                + $"and no crash or partition explains that; {DescribeLeaders()}.",
             isCertain: false);
     }
 
     /// <inheritdoc/>
-    protected override void AtTheEnd()
+    protected override void CheckResults()
     {
-        if (LookAtHistory() is { } seen) Report(seen.Property.Name, seen.ToString(), verdict: seen);
+        if (CheckHistory() is { } violation)
+            ReportFailure(violation.Property.Name, violation.ToString(), verdict: violation);
     }
 
     /// <summary>
     /// Checks that the clerks' history is linearizable. The labs use Porcupine for this.
     /// </summary>
-    private Violation? LookAtHistory()
+    private Violation? CheckHistory()
     {
         var (violation, gaveUp) = StoreJudge.Judge(History);
-        if (gaveUp) Reach("the checker gave up");
+        if (gaveUp) MarkReached("the checker gave up");
         return violation;
     }
 
-    private sealed class OpenRequest(string what, Instant since)
+    private sealed class OpenRequest(string description, Instant since)
     {
-        public string What => what;
+        public string Description => description;
 
         public Instant Since => since;
 

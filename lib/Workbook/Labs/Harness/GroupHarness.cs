@@ -13,65 +13,67 @@ namespace Workbook.Labs;
 public abstract class GroupHarness : Harness
 {
     private readonly NodeId[] _servers;
-    private readonly Dictionary<NodeId, (int Group, List<Node> Nodes)> _groups = [];
-    private readonly Dictionary<NodeId, long> _leaderTerms = [];
-    private readonly Dictionary<(int Group, long Term), NodeId> _leaders = [];
-    private readonly List<RaftSafety> _safety = [];
-    private Violation? _broken;
-    private long _brokenAt;
+    private readonly Dictionary<NodeId, (int Group, List<Node> Nodes)> _groupByServer = [];
+    private readonly Dictionary<NodeId, long> _lastLedTermByServer = [];
+    private readonly Dictionary<(int Group, long Term), NodeId> _leaderByTerm = [];
+    private readonly List<RaftSafety> _safetyCheckers = [];
+    private Violation? _violation;
+    private long _eventsAtViolation;
 
     /// <summary>A harness whose servers have not booted yet.</summary>
-    internal GroupHarness(HarnessOptions setting, int servers)
-        : this(setting, [Named(servers)])
+    internal GroupHarness(HarnessOptions options, int servers)
+        : this(options, [NameServers(servers)])
     {
     }
 
     /// <summary>A harness of several groups, of which each has a Raft of its own.</summary>
-    private protected GroupHarness(HarnessOptions setting, IReadOnlyList<IReadOnlyList<NodeId>> groups)
-        : base(setting)
+    private protected GroupHarness(HarnessOptions options, IReadOnlyList<IReadOnlyList<NodeId>> groups)
+        : base(options)
     {
         Run.View = KeyValueDiagrams.View;
         _servers = [.. groups.SelectMany(group => group)];
-        var keepsStates = setting.Trace == TraceLimit.Unlimited;
+        var keepsStates = options.Trace == TraceLimit.Unlimited;
         foreach (var (number, group) in groups.Index())
         {
             var nodes = new List<Node>();
-            foreach (var server in group) _groups.Add(server, (number, nodes));
-            if (setting.Figure3 != Figure3Mode.Off || keepsStates) _safety.Add(new RaftSafety(nodes));
+            foreach (var server in group) _groupByServer.Add(server, (number, nodes));
+            if (options.Figure3 != Figure3Mode.Off || keepsStates) _safetyCheckers.Add(new RaftSafety(nodes));
         }
 
         if (!keepsStates) return;
-        var logs = new OwnLogs(Run);
-        Recorder = RaftDiagrams.Record(Run, process => ProcessFields.Of(process, logs)).Landmark(
-            "leader",
-            step => step.Changes.Any(change => change is { Field: "says", View: ReplayText { IsLeader: true } }));
+
+        var logs = new StudentLogs(Run);
+        var recorder = RaftDiagrams.Record(Run, process => ProcessFields.Of(process, logs));
+        Recorder = recorder.Landmark("leader", step => step.Changes.Any(
+            change => change.Field == ProcessFields.RoleField && change.View is ReplayText { IsLeader: true }));
     }
 
     /// <inheritdoc/>
     public override IReadOnlyList<NodeId> Servers => _servers;
 
     /// <summary>The servers that are up and can reach others.</summary>
-    public IEnumerable<NodeId> Connected => _servers.Where(IsConnected);
+    public IEnumerable<NodeId> ConnectedServers => _servers.Where(IsConnected);
 
     private protected override ReplayRecorder? Recorder { get; }
 
-    private protected override (string? Property, long Events) Figure3 => (_broken?.Property.Name, _brokenAt);
+    private protected override (string? Property, long Events) Figure3 =>
+        (_violation?.Property.Name, _eventsAtViolation);
 
     /// <summary>
     /// The server that is that many places after this one, wrapping around at the end.
     /// </summary>
-    public NodeId After(NodeId server, int places) =>
+    public NodeId ServerAfter(NodeId server, int places) =>
         _servers[(Array.IndexOf(_servers, server) + places) % _servers.Length];
 
     /// <summary>One of the servers.</summary>
-    public NodeId AnyServer() => Random.Pick(_servers);
+    public NodeId PickServer() => Random.Pick(_servers);
 
     /// <summary>Asks a server for its term, and whether it leads.</summary>
-    public (long Term, bool IsLeader) GetState(NodeId server) => Ask(server, static peer => peer.GetState());
+    public (long Term, bool IsLeader) GetState(NodeId server) => CallPeer(server, static peer => peer.GetState());
 
     /// <summary>
-    /// Waits until one of the connected servers leads, up to about 5 s as in the labs; the leader
-    /// of the latest term.
+    /// Waits until one of the connected servers leads, up to about 5 s as in the labs. Returns the
+    /// leader of the latest term.
     /// </summary>
     public async Task<NodeId> CheckOneLeader()
     {
@@ -79,111 +81,137 @@ public abstract class GroupHarness : Harness
         for (var attempt = 0; attempt < 10; attempt++)
         {
             await Sleep(Random.Next(450.Milliseconds(), 550.Milliseconds()));
-            var leaders = Connected.Select(server => (Server: server, State: GetState(server)))
+            var leaders = ConnectedServers.Select(server => (Server: server, State: GetState(server)))
                 .Where(answer => answer.State.IsLeader)
                 .ToList();
-            foreach (var (server, _) in leaders) Remark(server, "says that it leads");
+            foreach (var (server, _) in leaders) NoteAnswer(server, "says that it leads");
             if (leaders.Count > 0) return leaders.MaxBy(answer => answer.State.Term).Server;
         }
 
-        foreach (var server in Connected) Remark(server, "still does not lead");
-        Fail("No leader", $"the test waited {Words.Time(Run.Now - since)} and found no leader, "
-            + $"although {Names(Connected)} are connected ({Terms()}).");
+        foreach (var server in ConnectedServers) NoteAnswer(server, "still does not lead");
+        Fail(RaftFailures.NoLeader, $"the test waited {Words.Time(Run.Now - since)} and found no leader, "
+            + $"although {JoinNames(ConnectedServers)} are connected ({DescribeTerms()}).");
         return default;
     }
 
     /// <summary>The largest log on any server's disk, in bytes.</summary>
-    public long LogBytes() => _servers.Max(LogBytes);
+    public long MeasureLogBytes() => _servers.Max(MeasureLogBytes);
 
     /// <summary>The log on a server's disk, in bytes.</summary>
-    public long LogBytes(NodeId server) => Ask(server, static peer => peer.LogBytes);
+    public long MeasureLogBytes(NodeId server) => CallPeer(server, static peer => peer.LogBytes);
 
     /// <summary>The peer on that server; null while it is down.</summary>
-    internal RaftPeer? Peer(NodeId server) => (Run[server].Process as Replica)?.Raft;
+    internal RaftPeer? PeerOf(NodeId server) => (Run[server].Process as Replica)?.Raft;
+
+    /// <summary>The leader of the latest term; the group's first server if none leads.</summary>
+    internal NodeId FindLatestLeader(IEnumerable<NodeId> group) => group.MaxBy(server =>
+    {
+        var (term, isLeader) = GetState(server);
+        return isLeader ? term : 0;
+    });
+
+    /// <summary>Whether the server leads a later term than this one.</summary>
+    internal bool IsLeaderAfter(NodeId server, long term)
+    {
+        var state = GetState(server);
+        return state.IsLeader && state.Term > term;
+    }
 
     /// <summary>The place of a server's group among the groups, from 0.</summary>
-    internal int GroupOf(NodeId server) => _groups[server].Group;
+    internal int GroupOf(NodeId server) => _groupByServer[server].Group;
 
     /// <summary>A server: its peer, and the service above it.</summary>
-    private protected abstract Replica Make(NodeId server);
+    private protected abstract Replica CreateReplica(NodeId server);
 
     /// <inheritdoc/>
-    protected override void Begin()
+    protected override void BootServers()
     {
-        foreach (var server in _servers) _groups[server].Nodes.Add(Run.Add(server, () => Boot(server)));
+        foreach (var server in _servers)
+        {
+            var node = Run.Add(server, () => BootServer(server));
+            _groupByServer[server].Nodes.Add(node);
+        }
+
         // Figure 3's properties cannot be checked inside a reader's own Raft.
-        if (_groups[_servers[0]].Nodes[0].Process is Replica { Raft: RaftServer }) Recorder?.Watch(_safety[0]);
+        if (PeerOf(_servers[0]) is RaftServer) Recorder?.Watch(_safetyCheckers[0]);
     }
 
     /// <inheritdoc/>
     protected override void AfterEvent()
     {
-        if (Run.LastRan is { Process: Replica { Raft: var peer } } node) LookAtLeader(node.Id, peer);
-        if (_broken is not null) return;
-        foreach (var safety in _safety) _broken ??= safety.Check();
-        if (_broken is null) return;
-        _brokenAt = Run.Events;
-        if (Setting.Figure3 == Figure3Mode.Required)
-            Report(_broken.Property.Name, _broken.ToString(), verdict: _broken);
+        if (Run.LastRan is { Process: Replica replica } node) CheckElectionSafety(node.Id, replica.Raft);
+        if (_violation is not null) return;
+
+        foreach (var safety in _safetyCheckers) _violation ??= safety.Check();
+        if (_violation is null) return;
+
+        _eventsAtViolation = Run.Events;
+        if (Options.Figure3 == Figure3Mode.Required)
+            ReportFailure(_violation.Property.Name, _violation.ToString(), verdict: _violation);
     }
 
     /// <summary>
     /// Calls a peer on its own node, so that its awaits and exceptions belong to that node.
     /// </summary>
-    private protected T? Ask<T>(NodeId server, Func<RaftPeer, T> question)
+    private protected T? CallPeer<T>(NodeId server, Func<RaftPeer, T> call)
     {
         T? answer = default;
-        if (Peer(server) is { } peer) Run[server].Host!.Enter(() => answer = question(peer));
+        if (PeerOf(server) is { } peer) Run[server].Host!.Enter(() => answer = call(peer));
         return answer;
     }
 
     /// <summary>s1, s2…</summary>
-    private protected static IReadOnlyList<NodeId> Named(int servers) =>
+    private protected static IReadOnlyList<NodeId> NameServers(int servers) =>
         [.. Enumerable.Range(1, servers).Select(number => new NodeId($"s{number}"))];
 
     /// <summary>The term of each connected server, for a sentence.</summary>
-    private protected string Terms() =>
-        string.Join(", ", Connected.Select(server => $"{server} in term {GetState(server).Term}"));
+    private protected string DescribeTerms() =>
+        string.Join(", ", ConnectedServers.Select(server => $"{server} in term {GetState(server).Term}"));
 
     /// <summary><c>s1, s2 and s3</c></summary>
-    private protected static string Names(IEnumerable<NodeId> servers)
+    private protected static string JoinNames(IEnumerable<NodeId> servers)
     {
         var names = servers.Select(server => server.Name).ToList();
         return names.Count < 2 ? string.Concat(names) : $"{string.Join(", ", names.SkipLast(1))} and {names[^1]}";
     }
 
-    private Replica Boot(NodeId server)
+    private Replica BootServer(NodeId server)
     {
-        var replica = Make(server);
-        (Monitor as StoreMonitor)?.Boots(server, replica.Raft);
+        var replica = CreateReplica(server);
+        (Monitor as StoreMonitor)?.OnBoot(server, replica.Raft);
         return replica;
     }
 
     /// <summary>Draws the answer of a reader's peer, which may not label its own roles.</summary>
-    private void Remark(NodeId server, string answer)
+    private void NoteAnswer(NodeId server, string answer)
     {
-        if (Peer(server) is not RaftServer) Run[server].Host?.Note(TraceKind.Note, answer);
+        if (PeerOf(server) is not RaftServer) Run[server].Host?.Note(TraceKind.Note, answer);
     }
 
-    private void LookAtLeader(NodeId server, RaftPeer peer)
+    private void CheckElectionSafety(NodeId server, RaftPeer peer)
     {
         // This runs after every event. The library's own peer is safe to call from outside its
         // node.
         var (term, isLeader) = peer is RaftServer ? peer.GetState() : GetState(server);
-        if (!isLeader || _leaderTerms.GetValueOrDefault(server) == term) return;
-        _leaderTerms[server] = term;
-        var inGroup = (_groups[server].Group, term);
-        if (_leaders.TryAdd(inGroup, server))
+        if (!isLeader || _lastLedTermByServer.GetValueOrDefault(server) == term) return;
+
+        _lastLedTermByServer[server] = term;
+        var group = GroupOf(server);
+        if (!_leaderByTerm.TryGetValue((group, term), out var firstLeader))
         {
-            if (_leaders.Keys.Count(led => led.Group == inGroup.Group) == 2) Reach("a second leader");
+            _leaderByTerm[(group, term)] = server;
+            var termsWithLeader = _leaderByTerm.Keys.Count(key => key.Group == group);
+            if (termsWithLeader == 2) MarkReached("a second leader");
             return;
         }
 
-        if (_leaders[inGroup] == server) return;
-        var sentence = $"{server} says that it leads term {term}, which {_leaders[inGroup]} has led already.";
-        Report("Two leaders", sentence, verdict: new(RaftProperties.ElectionSafety, sentence)
+        if (firstLeader == server) return;
+
+        var sentence = $"{server} says that it leads term {term}, which {firstLeader} has led already.";
+        var violation = new Violation(RaftProperties.ElectionSafety, sentence)
         {
-            Explains = Explanation.Captions(new RaftExplanation(Run).TwoLeaders(_leaders[inGroup], server, term)),
-        });
+            Explains = Explanation.Captions(new RaftExplanation(Run).TwoLeaders(firstLeader, server, term)),
+        };
+        ReportFailure("Two leaders", sentence, verdict: violation);
     }
 }

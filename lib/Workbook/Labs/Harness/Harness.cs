@@ -35,28 +35,28 @@ public abstract class Harness
     private readonly ScriptContext _context;
     private LabFailure? _failure;
     private ReplayRecorder? _recorder;
-    private long _second;
-    private long _eventsBefore;
+    private long _currentSecond;
+    private long _eventsAtSecondStart;
 
     private readonly HashSet<NodeId> _disconnected = [];
     private readonly List<LabStep> _steps = [];
-    private int _next;
+    private int _nextStepNumber;
 
     static Harness()
     {
-        if (OperatingSystem.IsBrowser()) LabRunner.TellPageOfEvents();
+        if (OperatingSystem.IsBrowser()) LabRunner.PublishCurrentEvent();
     }
 
     /// <summary>A harness without servers yet.</summary>
-    protected Harness(HarnessOptions setting)
+    protected Harness(HarnessOptions options)
     {
-        Setting = setting;
-        Run = new Simulation(setting.Schedule, Reliable) { OwnThread = Environment.CurrentManagedThreadId };
+        Options = options;
+        Run = new Simulation(options.Schedule, Reliable) { OwnThread = Environment.CurrentManagedThreadId };
         Random = Run.Random.Fork("test");
         _context = new ScriptContext(Run);
         Traffic = new Traffic(this);
         PrintedLines.Catch(Run);
-        setting.Watchdog?.Enter(this);
+        options.Watchdog?.BeginRun(this);
     }
 
     /// <summary>The run underneath: network, disks, trace.</summary>
@@ -77,28 +77,28 @@ public abstract class Harness
     public Traffic Traffic { get; }
 
     /// <summary>The real time that a server may take for one event.</summary>
-    internal TimeSpan EventTimeout => Setting.EventTimeout;
+    internal TimeSpan EventTimeout => Options.EventTimeout;
 
     /// <summary>
     /// The real time that a whole run may take. Most runs take a few milliseconds.
     /// </summary>
-    internal TimeSpan LongTimeout => 15 * EventTimeout;
+    internal TimeSpan RunTimeout => 15 * EventTimeout;
 
     /// <summary>The settings of this run.</summary>
-    internal HarnessOptions Setting { get; }
+    internal HarnessOptions Options { get; }
 
     /// <summary>
     /// Records the servers' state after each event, if the whole trace is kept. By default, it
     /// shows the fields of the reader's classes.
     /// </summary>
     private protected virtual ReplayRecorder? Recorder =>
-        _recorder ??= Setting.Trace == TraceLimit.Unlimited ? new(Run, ProcessFields.Of) : null;
+        _recorder ??= Options.Trace == TraceLimit.Unlimited ? new(Run, ProcessFields.Of) : null;
 
     /// <summary>The first failure so far; null while there is none.</summary>
     internal LabFailure? Failure => _failure;
 
     /// <summary>The clients' history; null in a test without clients.</summary>
-    private protected virtual History? Seen => null;
+    private protected virtual History? ClientHistory => null;
 
     /// <summary>The situations that the test reached: its <em>sometimes</em> properties.</summary>
     protected List<string> SometimesReached { get; } = [];
@@ -110,10 +110,10 @@ public abstract class Harness
     private protected virtual RuleMonitor? NewMonitor() => null;
 
     /// <summary>Boots the servers.</summary>
-    protected abstract void Begin();
+    protected abstract void BootServers();
 
     /// <summary>The test.</summary>
-    protected abstract Task Script();
+    protected abstract Task RunScript();
 
     /// <summary>Looks at the servers after each event.</summary>
     protected virtual void AfterEvent()
@@ -123,12 +123,12 @@ public abstract class Harness
     /// <summary>
     /// Checks the results so far, when the run has ended or was cut off to shrink it.
     /// </summary>
-    protected virtual void AtTheEnd()
+    protected virtual void CheckResults()
     {
     }
 
     /// <summary>Frees the servers' resources, however the run has ended.</summary>
-    private protected virtual void Release()
+    private protected virtual void ReleaseResources()
     {
     }
 
@@ -136,18 +136,18 @@ public abstract class Harness
     public Task Sleep(TimeSpan length) => _context.Sleep(length);
 
     /// <summary>Several pieces of the test at once; completes with the last of them.</summary>
-    public Task WhenAll(IEnumerable<Func<Task>> pieces) => Task.WhenAll([.. pieces.Select(piece => piece())]);
+    public Task WhenAll(IEnumerable<Func<Task>> actions) => Task.WhenAll([.. actions.Select(action => action())]);
 
     /// <summary>
     /// Waits until the condition holds, and looks every 10 ms; says whether it came to hold in
     /// time.
     /// </summary>
-    public async Task<bool> Until(Func<bool> condition, TimeSpan atMost)
+    public async Task<bool> WaitUntil(Func<bool> condition, TimeSpan timeout)
     {
-        var end = Run.Now + atMost;
+        var deadline = Run.Now + timeout;
         while (!condition())
         {
-            if (Run.Now >= end) return false;
+            if (Run.Now >= deadline) return false;
             await Sleep(10.Milliseconds());
         }
 
@@ -163,7 +163,7 @@ public abstract class Harness
     [DoesNotReturn]
     public void Fail(string kind, string sentence, bool isCertain = false)
     {
-        Report(kind, sentence, isCertain);
+        ReportFailure(kind, sentence, isCertain);
         throw new LabFailedException(sentence);
     }
 
@@ -177,13 +177,13 @@ public abstract class Harness
     /// <param name="isCertain">Whether it is a failure no matter what the test did before.</param>
     /// <param name="verdict">A checker's verdict, whose headline and evidence the picture
     /// shows.</param>
-    internal void Report(string kind, string sentence, bool isCertain = true, Violation? verdict = null) =>
-        _failure ??= new LabFailure(kind, $"At {Seconds(Run.Now)} s: {sentence}", isCertain) { Verdict = verdict };
+    internal void ReportFailure(string kind, string sentence, bool isCertain = true, Violation? verdict = null) =>
+        _failure ??= new LabFailure(kind, PrefixTime(sentence), isCertain) { Verdict = verdict };
 
     /// <summary>
     /// Notes something that the test came across: a <em>sometimes</em> property that came true.
     /// </summary>
-    public void Reach(string what) => SometimesReached.Add(what);
+    public void MarkReached(string description) => SometimesReached.Add(description);
 
     /// <summary>Plays the test to its end.</summary>
     internal LabRun Play(LabTest test)
@@ -191,42 +191,43 @@ public abstract class Harness
         var recorder = Recorder;
         try
         {
-            if (Setting.Shrinkage is null && (Setting.IsMonitored || (Setting.Warns && this is RaftHarness)))
-                Monitor = NewMonitor();
-            Begin();
+            var needsMonitor = Options.IsMonitored || (Options.LooksForWarnings && this is RaftHarness);
+            if (needsMonitor && Options.ShrinkSearch is null) Monitor = NewMonitor();
+            BootServers();
+
             Task? script = null;
-            _context.Enter(() => script = Script());
-            while (!script!.IsCompleted && _failure is null) Step();
-            if (_failure is null && script.Exception is { } wrong) ExceptionDispatchInfo.Throw(wrong.InnerException!);
+            _context.Enter(() => script = RunScript());
+            while (!script!.IsCompleted && _failure is null) RunNextEvent();
+            if (_failure is null && script.Exception is { } error) ExceptionDispatchInfo.Throw(error.InnerException!);
         }
         catch (SimulationException error)
         {
-            Report("Exception", Thrown.Sentence(error));
-            _failure = _failure! with { WhatWasThrown = Thrown.Headline(error) };
-            if (error.InnerException is InsufficientExecutionStackException or { Source: "endless loop" })
+            ReportFailure(LabFailures.Exception, ExceptionText.SentenceOf(error));
+            _failure = _failure! with { ExceptionHeadline = ExceptionText.HeadlineOf(error) };
+            if (error.InnerException is InsufficientExecutionStackException || ExceptionText.IsEndlessLoop(error))
                 _failure = _failure with { CanBeRepeated = false };
         }
         finally
         {
             Run.OwnThread = 0;
-            Release();
+            ReleaseResources();
         }
 
         var failure = _failure is not null && Monitor is not null ? Monitor.Explain(_failure) : _failure;
-        return Result(test, failure, recorder);
+        return BuildResult(test, failure, recorder);
     }
 
     /// <summary>Boots the servers for a stage, which runs them in place of a test.</summary>
-    internal ICluster HandOver()
+    internal ICluster BootForStage()
     {
-        var cluster = new HandedOver(Run, Recorder);
+        var cluster = new StageCluster(Run, Recorder);
         Run.OwnThread = 0;
-        Begin();
+        BootServers();
         Run.AfterEach += AfterEvent;
         return cluster;
     }
 
-    private sealed record HandedOver(Simulation Run, ReplayRecorder? Recorder) : ICluster
+    private sealed record StageCluster(Simulation Run, ReplayRecorder? Recorder) : ICluster
     {
         public string? UnrecoverableReason => null;
 
@@ -238,29 +239,28 @@ public abstract class Harness
     /// <summary>
     /// The result of a run that the watching thread gave up, because it hung or was far too slow.
     /// </summary>
-    internal LabRun GivenUp(LabTest test, bool isSlow)
+    internal LabRun AbandonRun(LabTest test, bool isSlow)
     {
         var server = Run.LastRan is { } node ? $"{node.Id}" : "a machine";
-        if (isSlow)
+        var kind = isSlow ? "Too slow" : LabFailures.Standstill;
+        var sentence = isSlow ? DescribeSlowRun(server) : DescribeStandstill(server);
+        var failure = new LabFailure(kind, PrefixTime(sentence), IsCertain: true)
         {
-            return Result(test, new LabFailure(
-                "Too slow",
-                FormattableString.Invariant(
-                    $"At {Seconds(Run.Now)} s: the run has taken {LongTimeout.TotalSeconds:0.#} s of real time so far. ")
-                    + $"Machines sleep in real time (use await Sleep), or compute for long; the last one was {server}. "
-                    + "Or this computer is very busy: then run the test again.",
-                IsCertain: true)
-            { CanBeRepeated = false, IsAbandoned = true });
-        }
-
-        return Result(test, new LabFailure(
-            "Standstill",
-            FormattableString.Invariant(
-                $"At {Seconds(Run.Now)} s: {server} has not come back from its own code for {EventTimeout.TotalSeconds:0.#} s of real time, and virtual time stands still meanwhile. ")
-                + "It loops without ever awaiting, or blocks the one thread there is (.Result, .Wait(), a thread put to sleep, a lock): use await, Sleep, After.",
-            IsCertain: true)
-        { CanBeRepeated = false, IsAbandoned = true });
+            CanBeRepeated = false,
+            IsAbandoned = true,
+        };
+        return BuildResult(test, failure);
     }
+
+    private string DescribeSlowRun(string server) =>
+        $"the run has taken {FormatSeconds(RunTimeout)} s of real time so far. "
+        + $"Machines sleep in real time (use await Sleep), or compute for long; the last one was {server}. "
+        + "Or this computer is very busy: then run the test again.";
+
+    private string DescribeStandstill(string server) =>
+        $"{server} has not come back from its own code for {FormatSeconds(EventTimeout)} s of real time, "
+        + "and virtual time stands still meanwhile. It loops without ever awaiting, or blocks the one thread there is "
+        + "(.Result, .Wait(), a thread put to sleep, a lock): use await, Sleep, After.";
 
     /// <summary>
     /// The property of Figure 3 that broke first, and after how many events; for the table of
@@ -271,47 +271,56 @@ public abstract class Harness
     /// <summary>
     /// Returns the object that the reader's function made, and throws if it is null.
     /// </summary>
-    private protected static T Made<T>([NotNull] T? made, string what) =>
-        made ?? throw new InvalidOperationException($"No {what} was made: the function that makes them returned null.");
+    private protected static T RequireInstance<T>([NotNull] T? instance, string role) => instance
+        ?? throw new InvalidOperationException($"No {role} was made: the function that makes them returned null.");
 
-    private static string Seconds(Instant time) =>
-        time.SinceStart.TotalSeconds.ToString("0.000", CultureInfo.InvariantCulture);
+    private static string FormatSeconds(TimeSpan time) =>
+        time.TotalSeconds.ToString("0.#", CultureInfo.InvariantCulture);
 
-    private void Step()
+    private string PrefixTime(string sentence) =>
+        FormattableString.Invariant($"At {Run.Now.SinceStart.TotalSeconds:0.000} s: {sentence}");
+
+    private void RunNextEvent()
     {
-        Setting.Watchdog?.ThrowIfStopped();
+        Options.Watchdog?.ThrowIfStopped();
         if (!Run.Step())
         {
-            AtTheEnd();
-            Report("Silence", "nothing is left to happen, and the test still waits.");
+            CheckResults();
+            ReportFailure(LabFailures.Silence, "nothing is left to happen, and the test still waits.");
             return;
         }
 
-        if (Run.Now.Ticks / TimeSpan.TicksPerSecond != _second)
-            (_second, _eventsBefore) = (Run.Now.Ticks / TimeSpan.TicksPerSecond, Run.Events);
-        if (Run.Events - _eventsBefore > MaxEventsInOneSecond)
+        var second = Run.Now.Ticks / TimeSpan.TicksPerSecond;
+        if (second != _currentSecond)
         {
-            Report(
-                "Circles",
-                $"more than {MaxEventsInOneSecond:N0} events in one second of virtual time, the last on {Run.LastRan?.Id.Name ?? "no server"}: "
+            _currentSecond = second;
+            _eventsAtSecondStart = Run.Events;
+        }
+
+        if (Run.Events - _eventsAtSecondStart > MaxEventsInOneSecond)
+        {
+            var server = Run.LastRan?.Id.Name ?? "no server";
+            ReportFailure(
+                LabFailures.EventStorm,
+                $"more than {MaxEventsInOneSecond:N0} events in one second of virtual time, the last on {server}: "
                     + "servers answer each other in circles, old timers are never canceled, "
                     + "or a loop sleeps again and again without letting time pass.");
         }
         else if (Run.Now.SinceStart > TestTimeout)
         {
-            Report("120 s", "the test has taken more than 120 s of virtual time.", isCertain: false);
+            ReportFailure(
+                LabFailures.OutOfTime, "the test has taken more than 120 s of virtual time.", isCertain: false);
         }
         else
         {
             AfterEvent();
             Monitor?.AfterEvent();
-            if (Run.Events >= MaxEventsForWarning && !Setting.IsMonitored) Monitor?.GiveUp();
+            if (Run.Events >= MaxEventsForWarning && !Options.IsMonitored) Monitor?.GiveUp();
         }
     }
 
-    private LabRun Result(LabTest test, LabFailure? failure, ReplayRecorder? recorder = null)
+    private LabRun BuildResult(LabTest test, LabFailure? failure, ReplayRecorder? recorder = null)
     {
-        var shrinkage = failure is null ? null : Setting.Shrinkage ?? new Shrinkage(failure, Run.Events);
         var scenario = new ScenarioRun(failure?.Sentence, Run)
         {
             Property = failure?.Kind,
@@ -319,23 +328,34 @@ public abstract class Harness
             IsSafety = failure?.IsCertain == true,
             SometimesReached = SometimesReached,
             Faults = [.. _steps],
-            History = failure is null ? null : Seen,
-            SeenBy = failure is null || Seen is not { } history ? null
-                : () => StoreJudge.SeenBy(history, failure.Kind),
-            BeforeShrinking = shrinkage is null ? null : () => shrinkage.Restart(Run.Events),
-            WithFaults = shrinkage is null ? null
-                : kept => test.Smaller(shrinkage, Setting with { LeftOut = LeftOut(kept), Trace = TraceLimit.Off }),
-            WithSchedule =
-                shrinkage is null ? null : schedule => test.Smaller(shrinkage, Setting with { Schedule = schedule }),
             Recorded = recorder is null ? null : recorder.ToReplay,
         };
+        if (failure is not null) scenario = ToCounterexample(scenario, test, failure);
+
         return new LabRun(test.Name, Run.Seed, scenario)
         {
             Failure = failure,
             Warning = failure is null ? Monitor?.Warning : null,
             Obstacle = Monitor?.Obstacle,
             Figure3 = Figure3,
-            Origin = (test, Setting),
+            Origin = (test, Options),
+        };
+    }
+
+    /// <summary>Adds the clients' history to a failed run, and the means to shrink it.</summary>
+    private ScenarioRun ToCounterexample(ScenarioRun scenario, LabTest test, LabFailure failure)
+    {
+        var search = Options.ShrinkSearch ?? new ShrinkSearch(failure, Run.Events);
+        var history = ClientHistory;
+        return scenario with
+        {
+            History = history,
+            SeenBy = history is null ? null : () => StoreJudge.SeenBy(history, failure.Kind),
+            BeforeShrinking = () => search.Restart(Run.Events),
+            WithFaults = keptSteps =>
+                test.TrySmallerRun(
+                    search, Options with { LeftOut = SkipStepsExcept(keptSteps), Trace = TraceLimit.Off }),
+            WithSchedule = schedule => test.TrySmallerRun(search, Options with { Schedule = schedule }),
         };
     }
 
@@ -365,10 +385,10 @@ public abstract class Harness
     /// <summary>
     /// Whether the test takes all its steps. A check that relies on them is void in a shrunk run.
     /// </summary>
-    internal bool TakesAllSteps => Setting.LeftOut.Count == 0;
+    internal bool TakesAllSteps => Options.LeftOut.Count == 0;
 
     /// <summary>Changes the network from now on.</summary>
-    public void Use(NetworkOptions network) => Run.Network.Options = network;
+    public void UseNetwork(NetworkOptions network) => Run.Network.Options = network;
 
     /// <summary>Whether the server is up and can reach others.</summary>
     public bool IsConnected(NodeId server) => Run[server].IsUp && !_disconnected.Contains(server);
@@ -378,7 +398,7 @@ public abstract class Harness
     {
         foreach (var server in servers)
         {
-            if (!_disconnected.Contains(server) && Step($"disconnect {server}")) Isolate(server);
+            if (!_disconnected.Contains(server) && ShouldTakeStep($"disconnect {server}")) Isolate(server);
         }
     }
 
@@ -387,7 +407,7 @@ public abstract class Harness
     {
         foreach (var server in servers)
         {
-            if (!_disconnected.Contains(server) || !Step($"connect {server}")) continue;
+            if (!_disconnected.Contains(server) || !ShouldTakeStep($"connect {server}")) continue;
             _disconnected.Remove(server);
             Run.Network.Heal($"{server} alone");
         }
@@ -400,7 +420,7 @@ public abstract class Harness
     {
         foreach (var server in servers)
         {
-            if (Run[server].IsUp && Step($"crash {server}")) Run.Crash(server);
+            if (Run[server].IsUp && ShouldTakeStep($"crash {server}")) Run.Crash(server);
         }
     }
 
@@ -409,7 +429,7 @@ public abstract class Harness
     {
         foreach (var server in servers)
         {
-            if (!Step($"restart {server}")) continue;
+            if (!ShouldTakeStep($"restart {server}")) continue;
             Run.Crash(server);
             Run.Restart(server);
         }
@@ -418,28 +438,28 @@ public abstract class Harness
     /// <summary>The rounds of a test's loop, from 0, except those that are left out.</summary>
     public IEnumerable<int> Rounds(int count)
     {
-        var draws = Random;
+        var outerRandom = Random;
         for (var round = 0; round < count; round++)
         {
-            if (!Step($"round {round + 1}")) continue;
-            Random = draws.Fork(round);
+            if (!ShouldTakeStep($"round {round + 1}")) continue;
+            Random = outerRandom.Fork(round);
             yield return round;
         }
 
-        Random = draws;
+        Random = outerRandom;
     }
 
     /// <summary>All servers up and connected, and a network that loses nothing.</summary>
     public void EndFaults()
     {
-        Use(Reliable);
+        UseNetwork(Reliable);
         Run.Network.Hold(null);
         Restart(Servers.Where(server => !Run[server].IsUp));
         Connect(Servers);
     }
 
     /// <summary>All messages that are sent during a piece of the test, oldest first.</summary>
-    internal async Task<List<HeldMessage>> Overhear(Func<Task> piece)
+    internal async Task<List<HeldMessage>> CaptureMessages(Func<Task> action)
     {
         List<HeldMessage> sent = [];
         Run.Network.Hold(message =>
@@ -447,7 +467,7 @@ public abstract class Harness
             sent.Add(message);
             return false;
         });
-        await piece();
+        await action();
         Run.Network.Hold(null);
         return sent;
     }
@@ -455,7 +475,12 @@ public abstract class Harness
     /// <summary>
     /// Numbers a step of the test, and returns whether to take it. A shrunk run may leave it out.
     /// </summary>
-    protected internal bool Step(string what) => Step(_next++, what);
+    protected internal bool ShouldTakeStep(string description)
+    {
+        var number = _nextStepNumber;
+        _nextStepNumber++;
+        return ShouldTakeStep(number, description);
+    }
 
     /// <summary>
     /// A step with a fixed number, for work that runs in parallel to the test's main course.
@@ -463,22 +488,23 @@ public abstract class Harness
     /// </summary>
     /// <param name="number">A number that no other step of the test has; those of the main course
     /// begin at 0.</param>
-    /// <param name="what">A description of the step.</param>
-    internal bool Step(int number, string what)
+    /// <param name="description">A description of the step.</param>
+    internal bool ShouldTakeStep(int number, string description)
     {
-        if (Setting.LeftOut.Contains(number)) return false;
-        _steps.Add(new LabStep(Run.Now.SinceStart, number, what));
+        if (Options.LeftOut.Contains(number)) return false;
+        _steps.Add(new LabStep(Run.Now.SinceStart, number, description));
         return true;
     }
 
     /// <summary>
     /// The steps that were already left out, plus all steps so far except the kept ones.
     /// </summary>
-    private HashSet<int> LeftOut(IEnumerable<PlannedFault> kept) =>
-    [
-        .. Setting.LeftOut,
-        .. _steps.Select(step => step.Number).Except(kept.OfType<LabStep>().Select(step => step.Number)),
-    ];
+    private HashSet<int> SkipStepsExcept(IEnumerable<PlannedFault> keptSteps)
+    {
+        var keptNumbers = keptSteps.OfType<LabStep>().Select(step => step.Number);
+        var droppedNumbers = _steps.Select(step => step.Number).Except(keptNumbers);
+        return [.. Options.LeftOut, .. droppedNumbers];
+    }
 
     private void Isolate(NodeId server)
     {

@@ -58,7 +58,7 @@ public sealed record HarnessOptions
     internal bool IsMonitored { get; init; }
 
     /// <summary>Whether lab 2's monitor watches the run, to warn even if the test passes.</summary>
-    internal bool Warns { get; init; }
+    internal bool LooksForWarnings { get; init; }
 
     /// <summary>Lets another thread watch the run; null if none does.</summary>
     internal WatchdogHandle? Watchdog { get; init; }
@@ -66,5 +66,5 @@ public sealed record HarnessOptions
     /// <summary>
     /// The search for a smaller run that this one belongs to; null for a run of its own.
     /// </summary>
-    internal Shrinkage? Shrinkage { get; init; }
+    internal ShrinkSearch? ShrinkSearch { get; init; }
 }

@@ -11,12 +11,17 @@ namespace Workbook.Labs;
 public sealed class LabPart<TMake> : IDisplay
     where TMake : class
 {
-    private readonly string _code;
-    private readonly TMake _own;
+    private readonly string _partExpression;
+    private readonly TMake _libraryFactory;
     private readonly IReadOnlyList<LabScript<TMake>> _scripts;
 
-    internal LabPart(string name, string code, TMake own, IReadOnlyList<LabScript<TMake>> scripts) =>
-        (Name, _code, _own, _scripts) = (name, code, own, scripts);
+    internal LabPart(string name, string partExpression, TMake libraryFactory, IReadOnlyList<LabScript<TMake>> scripts)
+    {
+        Name = name;
+        _partExpression = partExpression;
+        _libraryFactory = libraryFactory;
+        _scripts = scripts;
+    }
 
     /// <summary>The part's name: <c>2A</c>, or <c>Lock A</c>.</summary>
     public string Name { get; }
@@ -34,7 +39,7 @@ public sealed class LabPart<TMake> : IDisplay
     /// </param>
     public LabReport Run(
         TMake? make = null, int seeds = 20, [CallerArgumentExpression(nameof(make))] string expression = "") =>
-        LabReport.Of(Title, [.. _scripts.Select(script => On(script, make, expression))], seeds);
+        LabReport.Of(Title, [.. _scripts.Select(script => BindScript(script, make, expression))], seeds);
 
     /// <summary>One of the tests in this part.</summary>
     /// <param name="name">The test's name.</param>
@@ -44,19 +49,21 @@ public sealed class LabPart<TMake> : IDisplay
     /// </param>
     /// <exception cref="ArgumentException">The part has no such test.</exception>
     public LabTest Test(
-        string name, TMake? make = null, [CallerArgumentExpression(nameof(make))] string expression = "") => On(
-            _scripts.FirstOrDefault(script => script.Name == name)
-                ?? throw new ArgumentException($"{Title} has no {name}; it has {string.Join(", ", Tests)}."),
-            make, expression);
+        string name, TMake? make = null, [CallerArgumentExpression(nameof(make))] string expression = "")
+    {
+        var script = _scripts.FirstOrDefault(script => script.Name == name)
+            ?? throw new ArgumentException($"{Title} has no {name}; it has {string.Join(", ", Tests)}.");
+        return BindScript(script, make, expression);
+    }
 
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() =>
-        Draw.Table.Of(Title, _scripts, ("test", script => script.Name), ("asks for", script => script.Asks))
+        Draw.Table.Of(Title, _scripts, ("test", script => script.Name), ("asks for", script => script.Requirement))
             .ToMimeBundle();
 
     /// <summary><c>Lab 2A: TestInitialElection, TestReElection, TestManyElections</c></summary>
     public override string ToString() => $"{Title}: {string.Join(", ", Tests)}";
 
-    internal LabTest On(LabScript<TMake> script, TMake? make, string expression) =>
-        script.On(make ?? _own, _own, _code, Name, make is null ? "" : expression);
+    internal LabTest BindScript(LabScript<TMake> script, TMake? make, string expression) =>
+        script.Bind(make ?? _libraryFactory, _libraryFactory, _partExpression, Name, make is null ? "" : expression);
 }

@@ -15,7 +15,7 @@ internal static class LabRunner
     /// A run with fewer events when its time is up must be sleeping in real time, or computing for
     /// long. A normal run has that many in a moment.
     /// </summary>
-    private const long FewEvents = 10_000;
+    private const long MinExpectedEvents = 10_000;
 
     /// <summary>The same everywhere, and so small that endless recursion ends soon.</summary>
     private const int StackBytes = 1 << 20;
@@ -23,24 +23,20 @@ internal static class LabRunner
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
     /// <summary>A poll takes longer only if the computer stalls, and that does not count.</summary>
-    private static readonly TimeSpan LongestPoll = 5 * PollInterval;
+    private static readonly TimeSpan MaxPollTime = 5 * PollInterval;
 
-    private static readonly List<Thread> LeftBehind = [];
+    private static readonly List<Thread> AbandonedThreads = [];
 
     /// <summary>
     /// Whether abandoned threads are still computing on all cores. Further runs would then wrongly
     /// seem to hang.
     /// </summary>
-    public static bool IsSkipped
+    public static bool AreCoresBlocked
     {
         get
         {
-            lock (LeftBehind)
-            {
-                return LeftBehind.Count(
-                    thread => thread.IsAlive && !thread.ThreadState.HasFlag(System.Threading.ThreadState.WaitSleepJoin))
-                    >= Math.Max(2, Environment.ProcessorCount);
-            }
+            lock (AbandonedThreads)
+                return AbandonedThreads.Count(IsComputing) >= Math.Max(2, Environment.ProcessorCount);
         }
     }
 
@@ -48,51 +44,61 @@ internal static class LabRunner
     /// A page has no watchdog, so its loops watch themselves (<c>Browser/CellLine.cs</c>). This
     /// tells them which event of a lab's run is under way, or that none is.
     /// </summary>
-    public static void TellPageOfEvents() => AppContext.SetData("Workbook.CurrentEvent", new Func<object?>(
-        () => SynchronizationContext.Current is SimulatedHost { Node.Simulation: { Printed: not null } run }
-            ? (run, run.Events)
-            : null));
+    public static void PublishCurrentEvent() =>
+        AppContext.SetData("Workbook.CurrentEvent", new Func<object?>(IdentifyCurrentEvent));
 
     /// <summary>One run.</summary>
-    public static LabRun Play(LabTest test, HarnessOptions setting) => Play(test, [setting])[0]!;
+    public static LabRun Play(LabTest test, HarnessOptions options) => Play(test, [options])[0]!;
 
     /// <summary>
     /// Plays many runs of one test on all cores, and returns the results in the order of the
     /// settings. After one run is given up, no more are started, and their results are null.
     /// </summary>
-    public static IReadOnlyList<LabRun?> Play(LabTest test, IReadOnlyList<HarnessOptions> settings)
+    public static IReadOnlyList<LabRun?> Play(LabTest test, IReadOnlyList<HarnessOptions> optionsPerRun)
     {
-        var results = new LabRun?[settings.Count];
-        var work = new Work(test, settings, results);
+        var results = new LabRun?[optionsPerRun.Count];
+        var queue = new RunQueue(test, optionsPerRun, results);
         if (OperatingSystem.IsBrowser() || Debugger.IsAttached)
         {
             // A browser has no threads, and a watchdog would take a breakpoint for an endless loop.
             // In both cases, the reader stops a run that hangs.
-            work.PlayAll(new WatchdogHandle(), _ => { });
+            queue.PlayAll(new WatchdogHandle(), onStart: _ => { });
         }
         else
         {
             // An endless loop usually shows with the first seed. Playing that seed alone blocks one
             // core instead of all.
-            PlaySome(players: 1, upTo: 1);
-            PlaySome(Math.Min(Environment.ProcessorCount, settings.Count - 1), settings.Count);
+            PlayOnThreads(threads: 1, upTo: 1);
+            PlayOnThreads(Math.Min(Environment.ProcessorCount, optionsPerRun.Count - 1), optionsPerRun.Count);
         }
 
-        work.Error?.Throw();
+        queue.Error?.Throw();
         return results;
 
-        void PlaySome(int players, int upTo)
+        void PlayOnThreads(int threads, int upTo)
         {
-            work.End = upTo;
-            List<Player> all = [.. Enumerable.Range(0, players).Select(_ => new Player(work))];
-            foreach (var player in all) player.Look();
+            queue.EndIndex = upTo;
+            List<Worker> workers = [.. Enumerable.Range(0, threads).Select(_ => new Worker(queue))];
+            foreach (var worker in workers) worker.WatchThread();
         }
     }
 
-    /// <summary>The runs that are waiting to be played.</summary>
-    private sealed class Work(LabTest test, IReadOnlyList<HarnessOptions> settings, LabRun?[] results)
+    private static bool IsComputing(Thread thread) =>
+        thread.IsAlive && !thread.ThreadState.HasFlag(System.Threading.ThreadState.WaitSleepJoin);
+
+    private static object? IdentifyCurrentEvent()
     {
-        private int _next;
+        if (SynchronizationContext.Current is not SimulatedHost host) return null;
+
+        var run = host.Node.Simulation;
+        var isLabRun = run.Printed is not null;
+        return isLabRun ? (run, run.Events) : null;
+    }
+
+    /// <summary>The runs that are waiting to be played.</summary>
+    private sealed class RunQueue(LabTest test, IReadOnlyList<HarnessOptions> optionsPerRun, LabRun?[] results)
+    {
+        private int _nextIndex;
         private volatile bool _isGivenUp;
 
         public ExceptionDispatchInfo? Error { get; private set; }
@@ -100,36 +106,36 @@ internal static class LabRunner
         /// <summary>
         /// The number of runs to play by the end of this phase, including earlier phases.
         /// </summary>
-        public int End { get; set; } = settings.Count;
+        public int EndIndex { get; set; } = optionsPerRun.Count;
 
         /// <summary>Plays one run after another, while there are any.</summary>
-        /// <param name="retried">A run to play again first.</param>
-        public void PlayAll(WatchdogHandle watchdog, Action<int> begin, int? retried = null)
+        /// <param name="retryIndex">A run to play again first.</param>
+        public void PlayAll(WatchdogHandle watchdog, Action<int> onStart, int? retryIndex = null)
         {
-            if (retried is { } first) PlayOne(first);
-            while (!watchdog.IsStopped && Take(out var index)) PlayOne(index);
+            if (retryIndex is { } first) PlayOne(first);
+            while (!watchdog.IsStopped && TryTakeRun(out var index)) PlayOne(index);
 
             void PlayOne(int index)
             {
-                begin(index);
+                onStart(index);
                 Play(index, watchdog);
-                watchdog.Leave();
+                watchdog.EndRun();
             }
         }
 
         public void GiveUp(int index, Harness harness, bool isSlow)
         {
             _isGivenUp = true;
-            results[index] = harness.GivenUp(test, isSlow);
+            results[index] = harness.AbandonRun(test, isSlow);
         }
 
-        private bool Take(out int index)
+        private bool TryTakeRun(out int index)
         {
             lock (results)
             {
-                index = _next;
-                if (_isGivenUp || index >= End) return false;
-                _next++;
+                index = _nextIndex;
+                if (_isGivenUp || index >= EndIndex) return false;
+                _nextIndex++;
                 return true;
             }
         }
@@ -138,7 +144,7 @@ internal static class LabRunner
         {
             try
             {
-                results[index] = test.Play(settings[index] with { Watchdog = watchdog });
+                results[index] = test.Play(optionsPerRun[index] with { Watchdog = watchdog });
 
                 // Endless recursion takes long to unwind, and the other seeds would show the same.
                 if (index == 0 && results[0]!.Failure is { CanBeRepeated: false }) _isGivenUp = true;
@@ -154,19 +160,19 @@ internal static class LabRunner
     }
 
     /// <summary>A thread that plays runs, and its watchdog.</summary>
-    private sealed class Player
+    private sealed class Worker
     {
-        private readonly Work _work;
+        private readonly RunQueue _queue;
         private readonly WatchdogHandle _watchdog = new();
         private readonly Thread _thread;
-        private readonly int? _retried;
+        private readonly int? _retryIndex;
         private volatile int _index;
 
-        public Player(Work work, int? retried = null)
+        public Worker(RunQueue queue, int? retryIndex = null)
         {
-            _work = work;
-            _retried = retried;
-            _thread = new Thread(() => _work.PlayAll(_watchdog, index => _index = index, retried), StackBytes)
+            _queue = queue;
+            _retryIndex = retryIndex;
+            _thread = new Thread(PlayRuns, StackBytes)
             {
                 IsBackground = true,
                 Name = "lab test",
@@ -174,26 +180,32 @@ internal static class LabRunner
             _thread.Start();
         }
 
-        /// <summary>Comes back when the thread is done, or given up.</summary>
-        public void Look()
+        private void PlayRuns() => _queue.PlayAll(_watchdog, onStart: index => _index = index, _retryIndex);
+
+        /// <summary>Returns when the thread is done, or has been given up.</summary>
+        public void WatchThread()
         {
-            Harness? seen = null;
+            Harness? lastHarness = null;
             var events = 0L;
-            var inRun = TimeSpan.Zero;
-            var inEvent = TimeSpan.Zero;
+            var timeInRun = TimeSpan.Zero;
+            var timeInEvent = TimeSpan.Zero;
             while (true)
             {
                 var start = Stopwatch.GetTimestamp();
                 if (_thread.Join(PollInterval)) return;
                 if (_watchdog.Harness is not { } harness) continue;
+
                 var waited = Stopwatch.GetElapsedTime(start);
-                if (waited > LongestPoll) waited = LongestPoll;
-                inRun = harness == seen ? inRun + waited : TimeSpan.Zero;
-                inEvent = harness == seen && harness.Run.Events == events ? inEvent + waited : TimeSpan.Zero;
-                seen = harness;
+                if (waited > MaxPollTime) waited = MaxPollTime;
+                var isSameRun = harness == lastHarness;
+                var isSameEvent = isSameRun && harness.Run.Events == events;
+                timeInRun = isSameRun ? timeInRun + waited : TimeSpan.Zero;
+                timeInEvent = isSameEvent ? timeInEvent + waited : TimeSpan.Zero;
+                lastHarness = harness;
                 events = harness.Run.Events;
-                var isSlow = events < FewEvents && inRun > harness.LongTimeout;
-                if (isSlow || (inEvent > harness.EventTimeout && StandsStill(harness, events)))
+
+                var isSlow = events < MinExpectedEvents && timeInRun > harness.RunTimeout;
+                if (isSlow || (timeInEvent > harness.EventTimeout && IsStuck(harness, events)))
                 {
                     StopRun(harness, isSlow);
                     return;
@@ -208,14 +220,15 @@ internal static class LabRunner
         private void StopRun(Harness harness, bool isSlow)
         {
             _watchdog.Stop();
-            if (_index != _retried && _thread.Join(harness.EventTimeout))
+            var isFirstAttempt = _index != _retryIndex;
+            if (isFirstAttempt && _thread.Join(harness.EventTimeout))
             {
-                new Player(_work, _index).Look();
+                new Worker(_queue, _index).WatchThread();
                 return;
             }
 
-            _work.GiveUp(_index, harness, isSlow);
-            lock (LeftBehind) LeftBehind.Add(_thread);
+            _queue.GiveUp(_index, harness, isSlow);
+            lock (AbandonedThreads) AbandonedThreads.Add(_thread);
         }
 
         /// <summary>
@@ -223,9 +236,9 @@ internal static class LabRunner
         /// computes, too. Once it has had its share of the cores, the player has had a similar
         /// share.
         /// </summary>
-        private bool StandsStill(Harness harness, long events)
+        private bool IsStuck(Harness harness, long events)
         {
-            for (var had = TimeSpan.Zero; had < harness.EventTimeout / 4; had += BusyWork.Piece)
+            for (var cpuTime = TimeSpan.Zero; cpuTime < harness.EventTimeout / 4; cpuTime += BusyWork.PieceDuration)
             {
                 BusyWork.DoPiece();
                 if (_watchdog.Harness != harness || harness.Run.Events != events) return false;
@@ -246,16 +259,17 @@ internal static class LabRunner
         /// The time that one piece takes on a free core. It is the shortest of several attempts,
         /// because the others were interrupted.
         /// </summary>
-        public static TimeSpan Piece { get; } = Enumerable.Range(0, 20).Select(_ => Length()).Min();
+        public static TimeSpan PieceDuration { get; } = Enumerable.Range(0, 20).Select(_ => MeasurePiece()).Min();
 
         public static void DoPiece()
         {
+            // Any arithmetic will do, as long as the compiler can't remove it.
             var hash = s_result;
             for (var round = 0; round < Rounds; round++) hash = hash * 16777619 ^ 2166136261;
             s_result = hash;
         }
 
-        private static TimeSpan Length()
+        private static TimeSpan MeasurePiece()
         {
             var start = Stopwatch.GetTimestamp();
             DoPiece();

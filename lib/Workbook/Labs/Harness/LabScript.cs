@@ -6,23 +6,31 @@ namespace Workbook.Labs;
 /// peer.
 /// </typeparam>
 /// <param name="Name">Its name in the lab.</param>
-/// <param name="Asks">The test's requirement, in one line.</param>
-/// <param name="Harness">The harness with such servers.</param>
-internal sealed record LabScript<TMake>(string Name, string Asks, Func<HarnessOptions, TMake, Harness> Harness)
+/// <param name="Requirement">The test's requirement, in one line.</param>
+/// <param name="CreateHarness">Creates the harness, whose servers come from that factory.</param>
+internal sealed record LabScript<TMake>(
+    string Name, string Requirement, Func<HarnessOptions, TMake, Harness> CreateHarness)
     where TMake : class
 {
-    /// <summary>The test on servers made so.</summary>
+    /// <summary>Binds the test to the servers that a factory makes.</summary>
     /// <param name="make">Makes the servers.</param>
-    /// <param name="fair">Makes servers that pass.</param>
-    /// <param name="code">The C# that names its part: <c>Lab2.A</c>.</param>
+    /// <param name="makeReference">Makes servers that pass.</param>
+    /// <param name="partExpression">The C# that names its part: <c>Lab2.A</c>.</param>
     /// <param name="part">The name of its part.</param>
     /// <param name="expression">
     /// The source text of the argument that makes the servers; empty for the library's own.
     /// </param>
-    public LabTest On(TMake make, TMake fair, string code, string part, string expression) => new(
-        Name, Asks, setting => Harness(setting, make), setting => Harness(setting, fair),
-        seed => $"{code}.Test(\"{Name}\"{(expression.Length > 0 ? $", {expression}" : "")}).Run({seed})")
+    public LabTest Bind(TMake make, TMake makeReference, string partExpression, string part, string expression)
     {
-        Part = part,
-    };
+        var arguments = expression.Length > 0 ? $"\"{Name}\", {expression}" : $"\"{Name}\"";
+        return new LabTest(
+            Name,
+            Requirement,
+            options => CreateHarness(options, make),
+            options => CreateHarness(options, makeReference),
+            seed => $"{partExpression}.Test({arguments}).Run({seed})")
+        {
+            Part = part,
+        };
+    }
 }

@@ -5,22 +5,29 @@ namespace Workbook.Labs;
 /// <summary>A test of a lab on servers of one kind: a function of the seed.</summary>
 public sealed class LabTest
 {
-    private readonly Func<HarnessOptions, Harness> _harness;
-    private readonly Func<HarnessOptions, Harness> _fair;
+    private readonly Func<HarnessOptions, Harness> _createHarness;
+    private readonly Func<HarnessOptions, Harness> _createReferenceHarness;
 
     /// <param name="name">Its name in the lab.</param>
-    /// <param name="asks">The test's requirement, in one line.</param>
-    /// <param name="harness">The harness with the servers to be tested.</param>
-    /// <param name="fair">The same with servers that pass, to know whether a smaller test can be
-    /// passed at all.</param>
-    /// <param name="repeat">The line that repeats a run of a seed.</param>
+    /// <param name="requirement">The test's requirement, in one line.</param>
+    /// <param name="createHarness">The harness with the servers to be tested.</param>
+    /// <param name="createReferenceHarness">
+    /// The same with servers that pass, to know whether a smaller test can be passed at all.
+    /// </param>
+    /// <param name="formatReproCode">The line that repeats a run of a seed.</param>
     internal LabTest(
         string name,
-        string asks,
-        Func<HarnessOptions, Harness> harness,
-        Func<HarnessOptions, Harness> fair,
-        Func<ulong, string> repeat) =>
-        (Name, Requirement, _harness, _fair, Repeat) = (name, asks, harness, fair, repeat);
+        string requirement,
+        Func<HarnessOptions, Harness> createHarness,
+        Func<HarnessOptions, Harness> createReferenceHarness,
+        Func<ulong, string> formatReproCode)
+    {
+        Name = name;
+        Requirement = requirement;
+        _createHarness = createHarness;
+        _createReferenceHarness = createReferenceHarness;
+        FormatReproCode = formatReproCode;
+    }
 
     /// <summary>Its name in the lab: <c>TestBasicAgree</c>.</summary>
     public string Name { get; }
@@ -39,13 +46,14 @@ public sealed class LabTest
         _ => Part[0] - '0',
     };
 
-    internal Func<ulong, string> Repeat { get; }
+    internal Func<ulong, string> FormatReproCode { get; }
 
     /// <summary>Runs it from one seed; the whole run is kept.</summary>
-    public LabRun Run(ulong seed) => Run(new HarnessOptions(seed) { Trace = Sim.TraceLimit.Unlimited, Warns = true });
+    public LabRun Run(ulong seed) =>
+        Run(new HarnessOptions(seed) { Trace = Sim.TraceLimit.Unlimited, LooksForWarnings = true });
 
     /// <summary>Runs it once.</summary>
-    public LabRun Run(HarnessOptions setting) => LabRunner.Play(this, setting);
+    public LabRun Run(HarnessOptions options) => LabRunner.Play(this, options);
 
     /// <summary>Runs the test with many seeds, on all cores.</summary>
     /// <param name="seeds">The number of seeds, which are 0, 1, 2…</param>
@@ -56,28 +64,32 @@ public sealed class LabTest
     /// <summary><c>TestBasicAgree: 3 entries at the expected indices…</c></summary>
     public override string ToString() => $"{Name}: {Requirement}";
 
-    internal LabRun Play(HarnessOptions setting) => _harness(setting).Play(this);
+    internal LabRun Play(HarnessOptions options) => _createHarness(options).Play(this);
 
     /// <summary>
     /// Plays a smaller run, without some steps or messages. Its failure counts only if it is of the
     /// same kind, and if correct servers still pass.
     /// </summary>
-    internal ScenarioRun Smaller(Shrinkage shrinkage, HarnessOptions setting)
+    internal ScenarioRun TrySmallerRun(ShrinkSearch search, HarnessOptions options)
     {
         // The final run, which is drawn, is always played.
-        if (shrinkage.IsOver && setting.Trace.MaxRecords == 0) return Nothing;
-        var run = LabRunner.Play(this, setting with { Shrinkage = shrinkage });
-        if (!shrinkage.Accepts(run)) return Nothing;
+        if (search.IsBudgetSpent && options.Trace.MaxRecords == 0) return NoFailure;
+
+        var run = LabRunner.Play(this, options with { ShrinkSearch = search });
+        search.ChargeBudget(run);
+        if (!search.IsAcceptable(run)) return NoFailure;
         if (!run.Failure!.IsCertain)
         {
-            var fair = _fair(setting with { Trace = Sim.TraceLimit.Off, Watchdog = null }).Play(this);
-            shrinkage.Played(fair);
-            if (!fair.Passed) return Nothing;
+            var referenceHarness =
+                _createReferenceHarness(options with { Trace = Sim.TraceLimit.Off, Watchdog = null });
+            var referenceRun = referenceHarness.Play(this);
+            search.ChargeBudget(referenceRun);
+            if (!referenceRun.Passed) return NoFailure;
         }
 
-        shrinkage.Took(run);
+        search.RecordSmallest(run);
         return run.Scenario;
     }
 
-    private static ScenarioRun Nothing { get; } = new(null, new Sim.Simulation(0));
+    private static ScenarioRun NoFailure { get; } = new(null, new Sim.Simulation(0));
 }

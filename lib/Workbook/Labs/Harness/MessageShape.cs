@@ -12,85 +12,90 @@ namespace Workbook.Labs;
 /// </summary>
 internal static class MessageShape
 {
-    private const int Deepest = 8;
+    private const int MaxDepth = 8;
+    private const int WordBytes = 8;
 
-    private static readonly ConcurrentDictionary<Type, FieldInfo[]> Fields = new();
-    private static readonly ConcurrentDictionary<Type, bool> Fixed = new();
+    private const BindingFlags DeclaredInstanceFields =
+        BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+
+    private static readonly ConcurrentDictionary<Type, FieldInfo[]> FieldsByType = new();
+    private static readonly ConcurrentDictionary<Type, bool> ImmutabilityByType = new();
 
     /// <summary>The estimated size of a message: 8 bytes per number, and 1 per character.</summary>
-    public static long Bytes(Message message) => Bytes(message, 0);
+    public static long EstimateBytes(Message message) => EstimateBytes(message, depth: 0);
 
     /// <summary>The estimated size of the fields that a process has added to its base.</summary>
-    public static long StateBytes(Process process) => FieldsOf(process.GetType())
-        .Where(field => field.DeclaringType != typeof(Process)).Sum(field => Bytes(field.GetValue(process), 0));
+    public static long EstimateStateBytes(Process process) => FieldsOf(process.GetType())
+        .Where(field => field.DeclaringType != typeof(Process))
+        .Sum(field => EstimateBytes(field.GetValue(process), depth: 0));
 
     /// <summary>
     /// A hash of the content, valid within one process; 0 for immutable messages.
     /// </summary>
-    public static ulong Fingerprint(Message message)
+    public static ulong ComputeFingerprint(Message message)
     {
-        if (IsFixed(message.GetType())) return 0;
+        if (IsImmutable(message.GetType())) return 0;
         var hash = 17UL;
-        Mix(message, 0, ref hash);
+        AddToHash(message, depth: 0, ref hash);
         return hash == 0 ? 1 : hash;
     }
 
-    private static long Bytes(object? value, int depth) => value switch
+    private static long EstimateBytes(object? value, int depth) => value switch
     {
         null => 1,
         string text => text.Length,
         NodeId node => node.Name?.Length ?? 0,
         // These lead into the simulator.
-        IHost or Process or TimerHandle or Task or Delegate => 8,
-        _ when depth > Deepest || value.GetType().IsPrimitive || value is Enum => 8,
-        IEnumerable items => items.Cast<object?>().Sum(item => Bytes(item, depth + 1)),
-        _ => FieldsOf(value.GetType()).Sum(field => Bytes(field.GetValue(value), depth + 1)),
+        IHost or Process or TimerHandle or Task or Delegate => WordBytes,
+        _ when depth > MaxDepth || value.GetType().IsPrimitive || value is Enum => WordBytes,
+        IEnumerable items => items.Cast<object?>().Sum(item => EstimateBytes(item, depth + 1)),
+        _ => FieldsOf(value.GetType()).Sum(field => EstimateBytes(field.GetValue(value), depth + 1)),
     };
 
-    private static void Mix(object? value, int depth, ref ulong hash)
+    private static void AddToHash(object? value, int depth, ref ulong hash)
     {
-        if (value is null || depth > Deepest)
+        if (value is null || depth > MaxDepth)
         {
-            hash = Step(hash, 0);
+            hash = CombineHash(hash, 0);
         }
-        else if (IsFixed(value.GetType()))
+        else if (IsImmutable(value.GetType()))
         {
             // An immutable object is hashed by its identity. Two equal objects may differ here, but
             // a message is only compared with itself.
-            hash = Step(
-                hash, (uint)(value is ValueType or string ? value.GetHashCode() : RuntimeHelpers.GetHashCode(value)));
+            var hashCode = value is ValueType or string ? value.GetHashCode() : RuntimeHelpers.GetHashCode(value);
+            hash = CombineHash(hash, (uint)hashCode);
         }
         else if (value is IEnumerable items)
         {
-            foreach (var item in items) Mix(item, depth + 1, ref hash);
+            foreach (var item in items) AddToHash(item, depth + 1, ref hash);
         }
         else
         {
-            foreach (var field in FieldsOf(value.GetType())) Mix(field.GetValue(value), depth + 1, ref hash);
+            foreach (var field in FieldsOf(value.GetType())) AddToHash(field.GetValue(value), depth + 1, ref hash);
         }
     }
 
-    private static ulong Step(ulong hash, ulong value) => (hash ^ value) * 0x9E3779B97F4A7C15 + 1;
+    private static ulong CombineHash(ulong hash, ulong value) => (hash ^ value) * 0x9E3779B97F4A7C15 + 1;
 
     /// <summary>All fields of a type's objects, inherited and private ones too.</summary>
-    public static FieldInfo[] FieldsOf(Type type) => Fields.GetOrAdd(type, static type => [.. Ancestry(type)
-        .SelectMany(ancestor => ancestor.GetFields(
-            BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly))]);
+    public static FieldInfo[] FieldsOf(Type type) => FieldsByType.GetOrAdd(type, CollectFields);
 
-    private static IEnumerable<Type> Ancestry(Type type)
+    private static FieldInfo[] CollectFields(Type type)
     {
-        for (var current = type; current is not null && current != typeof(object); current = current.BaseType!)
-            yield return current;
+        List<FieldInfo> fields = [];
+        for (var ancestor = type; ancestor is not null; ancestor = ancestor.BaseType)
+            fields.AddRange(ancestor.GetFields(DeclaredInstanceFields));
+        return [.. fields];
     }
 
     /// <summary>
     /// Whether an object of exactly that type is immutable: a number, a string, or a sealed type
     /// with only read-only fields of such types.
     /// </summary>
-    private static bool IsFixed(Type type) =>
-        Fixed.TryGetValue(type, out var known) ? known : Fixed[type] = IsFixed(type, []);
+    private static bool IsImmutable(Type type) =>
+        ImmutabilityByType.GetOrAdd(type, static type => IsImmutable(type, visitedTypes: []));
 
-    private static bool IsFixed(Type type, HashSet<Type> inside)
+    private static bool IsImmutable(Type type, HashSet<Type> visitedTypes)
     {
         if (type.IsPrimitive || type.IsEnum
             || type == typeof(string) || type == typeof(decimal) || type == typeof(NodeId))
@@ -98,12 +103,16 @@ internal static class MessageShape
             return true;
         }
 
-        if (Nullable.GetUnderlyingType(type) is { } inner) return IsFixed(inner, inside);
+        if (Nullable.GetUnderlyingType(type) is { } inner) return IsImmutable(inner, visitedTypes);
 
-        // A type that contains itself is looked into each time.
-        if (type.IsArray || type.IsInterface || type.IsAbstract || !inside.Add(type)) return false;
+        if (type.IsArray || type.IsInterface || type.IsAbstract) return false;
+
+        // A type that contains itself counts as mutable, which is the safe answer.
+        if (visitedTypes.Contains(type)) return false;
+
+        visitedTypes.Add(type);
         return FieldsOf(type).All(field => field.IsInitOnly
             && (field.FieldType.IsValueType || field.FieldType.IsSealed)
-            && IsFixed(field.FieldType, inside));
+            && IsImmutable(field.FieldType, visitedTypes));
     }
 }

@@ -17,9 +17,9 @@ internal sealed record Caption(Moment At, string Sentence);
 
 /// <summary>One message on the network, and its fate.</summary>
 /// <param name="delivery">The message with its two ends.</param>
-/// <param name="sent">The moment at which it was sent.</param>
+/// <param name="sentAt">The moment at which it was sent.</param>
 /// <param name="request">The request that it answers, if any.</param>
-internal sealed class Packet(Delivery delivery, Moment sent, Packet? request)
+internal sealed class Packet(Delivery delivery, Moment sentAt, Packet? request)
 {
     public NodeId From => delivery.From.Id;
 
@@ -29,15 +29,18 @@ internal sealed class Packet(Delivery delivery, Moment sent, Packet? request)
 
     public Message Message => delivery.Message;
 
-    public Moment Sent => sent;
+    public Moment SentAt => sentAt;
 
     public Packet? Request => request;
+
+    /// <summary>The request of this exchange, whether this is that request or its reply.</summary>
+    public Packet RequestOrSelf => request ?? this;
 
     /// <summary>Empty while it travels, or if it is lost. A duplicate arrives twice.</summary>
     public List<Moment> Arrivals { get; } = [];
 
-    public Moment? Arrived => Arrivals.FirstOrDefault();
+    public Moment? ArrivedAt => Arrivals.FirstOrDefault();
 
     /// <summary>A caption at the arrow's head, or at its tail if it has not arrived.</summary>
-    public Caption Told(string sentence) => new(Arrived ?? Sent, sentence);
+    public Caption ToCaption(string sentence) => new(ArrivedAt ?? SentAt, sentence);
 }

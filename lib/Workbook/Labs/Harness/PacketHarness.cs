@@ -12,21 +12,27 @@ namespace Workbook.Labs;
 internal abstract class PacketHarness : Harness
 {
     /// <summary>A report draws 40 events, and an arrow has two. The rest are remarks.</summary>
-    private const int MaxArrows = 16, MaxRemarks = 3;
+    private const int MaxArrows = 16;
+    private const int MaxRemarks = 3;
+
+    /// <summary>A message with more attempts than this is not drawn as context.</summary>
+    private const int MaxAttemptsDrawn = 3;
+
+    private const int StepNumbersPerClient = 1000;
 
     private readonly List<Packet> _packets = [];
-    private readonly Dictionary<long, Packet> _byId = [];
-    private readonly Dictionary<(NodeId Caller, NodeId Callee, long Call), Packet> _requests = [];
+    private readonly Dictionary<long, Packet> _packetsById = [];
+    private readonly Dictionary<(NodeId Caller, NodeId Callee, long Call), Packet> _requestsByCall = [];
     private readonly HashSet<long> _ownRemarks = [];
-    private Func<Packet, bool>? _loses;
-    private long _moments;
-    private bool _isBroken;
+    private Func<Packet, bool>? _lossFilter;
+    private long _momentCount;
+    private bool _hasFailed;
 
-    protected PacketHarness(HarnessOptions setting, TraceView view)
-        : base(setting)
+    protected PacketHarness(HarnessOptions options, TraceView view)
+        : base(options)
     {
         Run.View = view;
-        if (setting.Trace == TraceLimit.Unlimited) Recorder = new ReplayRecorder(Run, Fields);
+        if (options.Trace == TraceLimit.Unlimited) Recorder = new ReplayRecorder(Run, FieldsOf);
     }
 
     /// <summary>All messages so far, in the order in which they were sent.</summary>
@@ -36,61 +42,69 @@ internal abstract class PacketHarness : Harness
 
     /// <summary>From now on, the network loses the messages that the rule picks.</summary>
     /// <param name="step">The rule in words, for the list of the test's steps.</param>
-    /// <param name="picks">The rule.</param>
-    public void Lose(string step, Func<Packet, bool> picks)
+    /// <param name="filter">The rule.</param>
+    public void LoseMessages(string step, Func<Packet, bool> filter)
     {
-        if (Step(step)) _loses = picks;
+        if (ShouldTakeStep(step)) _lossFilter = filter;
     }
 
     /// <summary>Loses only the next message that the rule picks.</summary>
-    /// <inheritdoc cref="Lose" path="/param"/>
-    public void LoseOne(string step, Func<Packet, bool> picks) => Lose(step, packet =>
+    /// <inheritdoc cref="LoseMessages" path="/param"/>
+    public void LoseNextMessage(string step, Func<Packet, bool> filter) => LoseMessages(step, packet =>
     {
-        if (!picks(packet)) return false;
+        if (!filter(packet)) return false;
         StopLosing();
         return true;
     });
 
-    /// <summary>Ends <see cref="Lose"/>.</summary>
-    public void StopLosing() => _loses = null;
+    /// <summary>Ends <see cref="LoseMessages"/>.</summary>
+    public void StopLosing() => _lossFilter = null;
 
     /// <summary>Delivers one more copy of a message, now.</summary>
-    public void Repeat(Packet packet) => Run.Plan(Run.Now, packet.Delivery.Again());
+    public void Redeliver(Packet packet) => Run.Plan(Run.Now, packet.Delivery.Again());
 
     /// <summary>Waits for a task, and says whether it has ended in time.</summary>
-    public async Task<bool> Within(Task task, TimeSpan atMost) =>
-        task.IsCompleted || await Task.WhenAny(task, Sleep(atMost)) == task;
+    public async Task<bool> WaitFor(Task task, TimeSpan timeout) =>
+        task.IsCompleted || await Task.WhenAny(task, Sleep(timeout)) == task;
 
     /// <summary>
     /// Several clients at once, each with its own rounds. Every round is a step with its own random
     /// numbers. If shrinking leaves one out, its client stops there.
     /// </summary>
-    public Task InRounds(IEnumerable<NodeId> clients, int rounds, Func<NodeId, Rng, Task> play) =>
-        WhenAll(clients.Select((client, place) => (Func<Task>)(async () =>
+    public Task RunClientRounds(IEnumerable<NodeId> clients, int rounds, Func<NodeId, Rng, Task> play)
+    {
+        return Task.WhenAll([.. clients.Select(RunClient)]);
+
+        async Task RunClient(NodeId client, int clientIndex)
         {
             for (var round = 1; round <= rounds; round++)
             {
-                var number = 1000 * (place + 1) + round;
-                if (!Step(number, $"round {round} of {client}")) return;
-                await play(client, Random.Fork(number));
+                var stepNumber = StepNumbersPerClient * (clientIndex + 1) + round;
+                if (!ShouldTakeStep(stepNumber, $"round {round} of {client}")) return;
+                await play(client, Random.Fork(stepNumber));
             }
-        })));
+        }
+    }
 
     /// <summary>Runs code on a node, so that its awaits and exceptions belong there.</summary>
-    public Task<T> On<T>(NodeId node, Func<Task<T>> code)
+    public Task<T> RunOnNode<T>(NodeId node, Func<Task<T>> code)
     {
-        var done = new TaskCompletionSource<T>();
-        Run[node].Host!.Spawn(async () => done.SetResult(await code()));
-        return done.Task;
+        var completion = new TaskCompletionSource<T>();
+        Run[node].Host!.Spawn(async () => completion.SetResult(await code()));
+        return completion.Task;
     }
 
     /// <summary>The moment of the next event that the trace records.</summary>
-    public Moment Next() => new(++_moments, Run.Trace.Total, Run.Now);
+    public Moment NextMoment()
+    {
+        _momentCount++;
+        return new(_momentCount, Run.Trace.Total, Run.Now);
+    }
 
     /// <summary>Writes a remark beside a node's line.</summary>
-    public Moment Remark(NodeId node, string text)
+    public Moment AddRemark(NodeId node, string text)
     {
-        var moment = Next();
+        var moment = NextMoment();
         _ownRemarks.Add(moment.Record);
         Run[node].Host!.Note(TraceKind.Note, text);
         return moment;
@@ -104,99 +118,134 @@ internal abstract class PacketHarness : Harness
     /// <param name="violation">The broken property, the headline, and one sentence.</param>
     /// <param name="captions">The events that show the cause. The latest gets the ring.</param>
     /// <param name="context">Further messages, which are drawn if there is room.</param>
-    public void Break(string kind, Violation violation, IEnumerable<Caption?> captions, IEnumerable<Packet> context)
+    public void ReportViolation(
+        string kind, Violation violation, IEnumerable<Caption?> captions, IEnumerable<Packet> context)
     {
-        if (_isBroken) return;
-        _isBroken = true;
-        List<Caption> told = [.. captions.OfType<Caption>().DistinctBy(caption => caption.At.Order)];
-        var sentences = told.DistinctBy(caption => caption.At.Record).ToDictionary(caption => caption.At.Record);
-        if (Run.Trace.IsOn && told.Count > 0) Focus(told, context);
-        Report(kind, violation.Message, isCertain: false, violation with
-        {
-            Explains = record => sentences.GetValueOrDefault(record.Index)?.Sentence,
-        });
+        if (_hasFailed) return;
+        _hasFailed = true;
+
+        var distinctCaptions = captions.OfType<Caption>().DistinctBy(caption => caption.At.Order).ToList();
+        if (Run.Trace.IsOn && distinctCaptions.Count > 0) FocusPicture(distinctCaptions, context);
+
+        var sentenceByRecord = new Dictionary<long, string>();
+        foreach (var caption in distinctCaptions) sentenceByRecord.TryAdd(caption.At.Record, caption.Sentence);
+        var verdict = violation with { Explains = record => sentenceByRecord.GetValueOrDefault(record.Index) };
+        ReportFailure(kind, violation.Message, isCertain: false, verdict);
     }
 
     /// <summary>Boots the nodes.</summary>
-    protected abstract void Boot();
+    protected abstract void BootNodes();
 
     /// <summary>Looks at a message as it leaves.</summary>
-    protected virtual void Sending(Packet packet)
+    protected virtual void OnSend(Packet packet)
     {
     }
 
     /// <summary>Looks at a message just before its receiver does.</summary>
-    protected virtual void Arriving(Packet packet)
+    protected virtual void OnArrival(Packet packet)
     {
     }
 
     /// <summary>The fields that a replay shows for a process.</summary>
-    protected abstract IEnumerable<(string Field, ReplayView View)> Fields(Process process);
+    protected abstract IEnumerable<(string Field, ReplayView View)> FieldsOf(Process process);
 
     /// <inheritdoc/>
-    protected sealed override void Begin()
+    protected sealed override void BootServers()
     {
-        if (Setting.GuardMessages) Traffic.Guard();
+        if (Options.GuardMessages) Traffic.GuardMessages();
         Run.Network.Sending += NoteSending;
         Run.Network.Arriving += NoteArrival;
-        Boot();
+        BootNodes();
     }
 
     private void NoteSending(Delivery delivery)
     {
-        var request = delivery.Kind == DeliveryKind.Request ? null
-            : _requests.GetValueOrDefault((delivery.To.Id, delivery.From.Id, delivery.Call));
-        var packet = _byId[delivery.MessageId] = new Packet(delivery, Next(), request);
+        var request = delivery.Kind == DeliveryKind.Request
+            ? null
+            : _requestsByCall.GetValueOrDefault((delivery.To.Id, delivery.From.Id, delivery.Call));
+        var packet = new Packet(delivery, NextMoment(), request);
+        _packetsById[delivery.MessageId] = packet;
         _packets.Add(packet);
-        Sending(packet);
-        if (_loses?.Invoke(packet) == true) (delivery.Link.Lost ??= []).Add(delivery.Number);
+        OnSend(packet);
+
+        if (_lossFilter is not null && _lossFilter(packet))
+        {
+            delivery.Link.Lost ??= [];
+            delivery.Link.Lost.Add(delivery.Number);
+        }
     }
 
     private void NoteArrival(Delivery delivery)
     {
-        var packet = _byId[delivery.MessageId];
-        packet.Arrivals.Add(Next());
-        if (delivery.Kind != DeliveryKind.Reply) _requests[(packet.From, packet.To, delivery.Call)] = packet;
-        Arriving(packet);
+        var packet = _packetsById[delivery.MessageId];
+        packet.Arrivals.Add(NextMoment());
+        if (delivery.Kind != DeliveryKind.Reply) _requestsByCall[(packet.From, packet.To, delivery.Call)] = packet;
+        OnArrival(packet);
     }
 
-    private void Focus(List<Caption> captions, IEnumerable<Packet> context)
+    /// <summary>
+    /// Narrows the run's picture to the packets with captions. It adds context, the latest first,
+    /// for as long as there is room.
+    /// </summary>
+    private void FocusPicture(List<Caption> captions, IEnumerable<Packet> context)
     {
         var moments = captions.Select(caption => caption.At).ToHashSet();
-        var last = moments.MaxBy(moment => moment.Order)!;
-        var drawn = _packets.FindAll(packet => moments.Contains(packet.Sent) || packet.Arrivals.Any(moments.Contains));
+        var end = moments.MaxBy(moment => moment.Order)!;
+        var drawnPackets =
+            _packets.FindAll(packet => moments.Contains(packet.SentAt) || packet.Arrivals.Any(moments.Contains));
 
         // A view picks messages, not packets, and all attempts of a request may share one message.
-        var attempts = _packets.ToLookup(packet => (object)packet.Message, ReferenceEqualityComparer.Instance);
-        var shown = new HashSet<object>(ReferenceEqualityComparer.Instance);
-        foreach (var packet in context.Where(packet => packet.Sent.IsBefore(last))
-            .OrderByDescending(packet => packet.Sent.Order))
+        var attemptsByMessage = _packets.ToLookup(packet => (object)packet.Message, ReferenceEqualityComparer.Instance);
+        var contextMessages = new HashSet<object>(ReferenceEqualityComparer.Instance);
+        var candidates = context
+            .Where(packet => packet.SentAt.IsBefore(end))
+            .OrderByDescending(packet => packet.SentAt.Order);
+        foreach (var candidate in candidates)
         {
-            List<Packet> more = [.. drawn.Union(attempts[packet.Message])];
-            if (more.Count - drawn.Count > 3 || more.Sum(all => Math.Max(1, all.Arrivals.Count)) > MaxArrows) continue;
-            drawn = more;
-            shown.Add(packet.Message);
+            var newPackets = attemptsByMessage[candidate.Message].Except(drawnPackets).ToList();
+            var arrowCount = drawnPackets.Concat(newPackets).Sum(packet => Math.Max(1, packet.Arrivals.Count));
+            if (newPackets.Count > MaxAttemptsDrawn || arrowCount > MaxArrows) continue;
+
+            drawnPackets.AddRange(newPackets);
+            contextMessages.Add(candidate.Message);
         }
 
-        var first = moments.Concat(drawn.Select(packet => packet.Sent)).MinBy(moment => moment.Order)!;
-        var remarks = Run.Trace.Records
-            .Where(record => record.Kind is TraceKind.Note or TraceKind.State && !_ownRemarks.Contains(record.Index))
-            .Where(record => record.Index >= first.Record && record.Index <= last.Record)
-            .Where(record => drawn.Exists(packet => packet.From == record.Node))
-            .Select(record => record.Index).TakeLast(MaxRemarks)
-            .Concat(moments.Select(moment => moment.Record)).ToHashSet();
-        List<NodeId> lanes = [.. Run.Nodes.Select(node => node.Id)
-            .Where(node => drawn.Exists(packet => packet.From == node || packet.To == node))];
-
-        // A single server goes between its clients, so that their arrows do not cross.
-        if (Servers is [var server] && lanes.Count > 1 && lanes.Remove(server)) lanes.Insert(1, server);
+        var start = moments.Concat(drawnPackets.Select(packet => packet.SentAt)).MinBy(moment => moment.Order)!;
+        var markedRecords = moments.Select(moment => moment.Record).ToHashSet();
+        markedRecords.UnionWith(FindRemarks(drawnPackets, start, end).TakeLast(MaxRemarks));
         Run.View = Run.View with
         {
-            Nodes = [.. lanes.Select(node => node.Name)],
-            Begins = first.Time.SinceStart,
-            Shows = shown.Contains,
-            Mark = record => remarks.Contains(record.Index) ? record.Text : null,
-            IsFatal = record => record.Index == last.Record,
+            Nodes = [.. ChooseLanes(drawnPackets).Select(node => node.Name)],
+            Begins = start.Time.SinceStart,
+            Shows = contextMessages.Contains,
+            Mark = record => markedRecords.Contains(record.Index) ? record.Text : null,
+            IsFatal = record => record.Index == end.Record,
         };
+    }
+
+    /// <summary>The indices of the notes that these packets' senders wrote in that time.</summary>
+    private IEnumerable<long> FindRemarks(List<Packet> packets, Moment start, Moment end) =>
+        from record in Run.Trace.Records
+        where record.Kind is TraceKind.Note or TraceKind.State
+        where !_ownRemarks.Contains(record.Index)
+        where record.Index >= start.Record && record.Index <= end.Record
+        where packets.Exists(packet => packet.From == record.Node)
+        select record.Index;
+
+    private List<NodeId> ChooseLanes(List<Packet> packets)
+    {
+        var lanes = Run.Nodes
+            .Select(node => node.Id)
+            .Where(node => packets.Exists(packet => packet.From == node || packet.To == node))
+            .ToList();
+
+        // A single server goes between its clients, so that their arrows do not cross.
+        if (Servers is [var server] && lanes.Count > 1 && lanes.Contains(server))
+        {
+            lanes.Remove(server);
+            lanes.Insert(1, server);
+        }
+
+        return lanes;
     }
 }

@@ -13,15 +13,15 @@ internal sealed class ScriptContext(Simulation run) : RunContext(run)
     /// <summary>Runs code whose <c>await</c>s come back here.</summary>
     public void Enter(Action code)
     {
-        using var visit = Begin();
+        using var scope = Begin();
         code();
     }
 
     public Task Sleep(TimeSpan length)
     {
-        var awake = new TaskCompletionSource();
-        Simulation.At((Simulation.Now + length).SinceStart, () => Enter(awake.SetResult));
-        return awake.Task;
+        var completion = new TaskCompletionSource();
+        Simulation.At((Simulation.Now + length).SinceStart, () => Enter(completion.SetResult));
+        return completion.Task;
     }
 
     /// <summary>

@@ -10,45 +10,45 @@ namespace Workbook.Labs;
 internal sealed class ScriptedNetwork(GroupHarness harness, IReadOnlyList<NodeId> group)
 {
     /// <summary>Whether a message answers a request. It may be of a reader's own type.</summary>
-    public static bool IsAnswer(HeldMessage sent) => sent.Delivery.IsAnswer
-        || sent.Message is RequestVoteReply or AppendEntriesReply or InstallSnapshotReply;
+    public static bool IsAnswer(HeldMessage message) => message.Delivery.IsAnswer
+        || message.Message is RequestVoteReply or AppendEntriesReply or InstallSnapshotReply;
 
     /// <summary>Whether the sender and the receiver are both among these servers.</summary>
-    public static bool IsAmong(HeldMessage sent, params NodeId[] servers) =>
-        servers.Contains(sent.From) && servers.Contains(sent.To);
+    public static bool IsAmong(HeldMessage message, params NodeId[] servers) =>
+        servers.Contains(message.From) && servers.Contains(message.To);
 
     /// <summary>From now on, Raft's messages arrive only if the rule lets them pass.</summary>
     /// <param name="step">The rule in words, for the list of the test's steps.</param>
-    /// <param name="passes">The rule.</param>
+    /// <param name="isAllowed">The rule.</param>
     /// <returns>The messages that this rule stops. The list grows while the rule holds.</returns>
-    public List<HeldMessage> Pass(string step, Func<HeldMessage, bool> passes)
+    public List<HeldMessage> AllowOnly(string step, Func<HeldMessage, bool> isAllowed)
     {
-        List<HeldMessage> stopped = [];
-        if (!harness.Step(step)) return stopped;
-        harness.Run.Network.Hold(sent =>
+        List<HeldMessage> heldMessages = [];
+        if (!harness.ShouldTakeStep(step)) return heldMessages;
+        harness.Run.Network.Hold(message =>
         {
-            if (sent.Message is not RaftMessage || !group.Contains(sent.From) || passes(sent)) return false;
-            stopped.Add(sent);
+            if (message.Message is not RaftMessage || !group.Contains(message.From) || isAllowed(message)) return false;
+            heldMessages.Add(message);
             return true;
         });
-        return stopped;
+        return heldMessages;
     }
 
     /// <summary>Only these servers reach each other.</summary>
-    public List<HeldMessage> Join(params NodeId[] servers) =>
-        Pass($"connect only {string.Join(" ", servers)}", sent => IsAmong(sent, servers));
+    public List<HeldMessage> ConnectOnly(params NodeId[] servers) =>
+        AllowOnly($"connect only {string.Join(" ", servers)}", message => IsAmong(message, servers));
 
     /// <summary>No message arrives.</summary>
-    public List<HeldMessage> Stop() => Pass("stop all messages", _ => false);
+    public List<HeldMessage> HoldAll() => AllowOnly("stop all messages", _ => false);
 
     /// <summary>All new messages arrive again. The stopped ones stay lost.</summary>
-    public void Heal() => Pass("let all messages pass", _ => true);
+    public void Heal() => AllowOnly("let all messages pass", _ => true);
 
     /// <summary>Delivers stopped messages in their order, and lets their receivers react.</summary>
-    public async Task Deliver(string what, IEnumerable<HeldMessage> stopped)
+    public async Task Deliver(string description, IEnumerable<HeldMessage> heldMessages)
     {
-        if (!harness.Step($"deliver {what}")) return;
-        foreach (var message in stopped.ToList())
+        if (!harness.ShouldTakeStep($"deliver {description}")) return;
+        foreach (var message in heldMessages.ToList())
         {
             harness.Run.Network.Release(message);
             await harness.Sleep(2.Milliseconds());
@@ -62,16 +62,18 @@ internal sealed class ScriptedNetwork(GroupHarness harness, IReadOnlyList<NodeId
     /// may ask for votes, which keeps their terms close, but only this one gets answers. No leader
     /// is heard, not even the winner, until the rule changes.
     /// </summary>
-    public Task<bool> Elect(NodeId candidate, NodeId[] voters, TimeSpan atMost)
+    public Task<bool> TryElect(NodeId candidate, NodeId[] voters, TimeSpan timeout)
     {
-        var before = harness.GetState(candidate).Term;
-        Pass(
-            $"let only {candidate} collect votes, from {string.Join(" ", voters)}",
-            sent => IsAmong(sent, [candidate, .. voters]) && (IsAnswer(sent) ? sent.To == candidate : !Leads(sent)));
-        return harness.Until(() => harness.GetState(candidate) is (var term, true) && term > before, atMost);
+        var oldTerm = harness.GetState(candidate).Term;
+        AllowOnly($"let only {candidate} collect votes, from {string.Join(" ", voters)}", message =>
+        {
+            if (!IsAmong(message, [candidate, .. voters])) return false;
+            return IsAnswer(message) ? message.To == candidate : !IsFromLeader(message);
+        });
+        return harness.WaitUntil(() => harness.IsLeaderAfter(candidate, oldTerm), timeout);
     }
 
     /// <summary>Whether a leader sends this, even one that has not yet noted its win.</summary>
-    public bool Leads(HeldMessage sent) =>
-        sent.Message is AppendEntries or InstallSnapshot || harness.Peer(sent.From)!.GetState().IsLeader;
+    public bool IsFromLeader(HeldMessage message) =>
+        message.Message is AppendEntries or InstallSnapshot || harness.PeerOf(message.From)!.GetState().IsLeader;
 }

@@ -9,19 +9,21 @@ namespace Workbook.Labs;
 /// </summary>
 public sealed class Traffic
 {
-    private const int MaxInOneEvent = 10_000;
-    private const int Remembered = 64;
+    private const int MaxMessagesPerEvent = 10_000;
+    private const int RingSize = 64;
 
     private readonly Harness _harness;
-    private readonly Delivery?[] _received = new Delivery?[Remembered];
-    private int _nextReceived;
-    private long _event;
-    private int _inOneEvent;
+
+    /// <summary>A ring of the latest mutable messages, which receivers may still change.</summary>
+    private readonly Delivery?[] _recentDeliveries = new Delivery?[RingSize];
+    private int _nextSlot;
+    private long _currentEvent;
+    private int _messagesInEvent;
 
     internal Traffic(Harness harness)
     {
         _harness = harness;
-        harness.Run.Network.Sending = Count;
+        harness.Run.Network.Sending = CountMessage;
     }
 
     /// <summary>Requests sent so far, from all servers.</summary>
@@ -32,45 +34,61 @@ public sealed class Traffic
     /// </summary>
     public long Bytes { get; private set; }
 
-    internal void Guard()
+    internal void GuardMessages()
     {
         _harness.Run.Network.Sending = delivery =>
         {
-            Count(delivery);
-            delivery.Fingerprint = MessageShape.Fingerprint(delivery.Message);
+            CountMessage(delivery);
+            delivery.Fingerprint = MessageShape.ComputeFingerprint(delivery.Message);
         };
-        _harness.Run.Network.Arriving = Received;
+        _harness.Run.Network.Arriving = OnArrival;
     }
 
-    private void Count(Delivery delivery)
+    private void CountMessage(Delivery delivery)
     {
-        if (_event != _harness.Run.Events) (_event, _inOneEvent) = (_harness.Run.Events, 0);
-        if (++_inOneEvent > MaxInOneEvent)
-            throw new InvalidOperationException(
-                $"It sends more than {MaxInOneEvent:N0} messages at one moment: a loop that goes on forever needs an `await Sleep(…)`.");
-        _harness.Monitor?.Sent(delivery);
+        if (_currentEvent != _harness.Run.Events)
+        {
+            _currentEvent = _harness.Run.Events;
+            _messagesInEvent = 0;
+        }
+
+        _messagesInEvent++;
+        if (_messagesInEvent > MaxMessagesPerEvent)
+        {
+            throw new InvalidOperationException($"It sends more than {MaxMessagesPerEvent:N0} messages at one moment: "
+                + "a loop that goes on forever needs an `await Sleep(…)`.");
+        }
+
+        _harness.Monitor?.ObserveSend(delivery);
         if (delivery.IsAnswer || delivery.From == delivery.To) return;
+
         Requests++;
         var bytes = delivery.Message.WireBytes();
-        Bytes += bytes > 0 ? bytes : MessageShape.Bytes(delivery.Message);
+        Bytes += bytes > 0 ? bytes : MessageShape.EstimateBytes(delivery.Message);
     }
 
-    private void Received(Delivery delivery)
+    private void OnArrival(Delivery delivery)
     {
-        Check(delivery);
+        CheckUnchanged(delivery);
         if (delivery.Fingerprint == 0) return;
-        if (_received[_nextReceived] is { } old) Check(old);
-        if (_received[(_nextReceived + Remembered - 1) % Remembered] is { } latest) Check(latest);
-        _received[_nextReceived] = delivery;
-        _nextReceived = (_nextReceived + 1) % Remembered;
+
+        var latestSlot = (_nextSlot + RingSize - 1) % RingSize;
+        if (_recentDeliveries[_nextSlot] is { } oldest) CheckUnchanged(oldest);
+        if (_recentDeliveries[latestSlot] is { } latest) CheckUnchanged(latest);
+
+        _recentDeliveries[_nextSlot] = delivery;
+        _nextSlot = (_nextSlot + 1) % RingSize;
     }
 
-    private void Check(Delivery delivery)
+    private void CheckUnchanged(Delivery delivery)
     {
-        if (delivery.Fingerprint == 0 || MessageShape.Fingerprint(delivery.Message) == delivery.Fingerprint) return;
-        _harness.Report(
+        if (delivery.Fingerprint == 0 || MessageShape.ComputeFingerprint(delivery.Message) == delivery.Fingerprint)
+            return;
+        _harness.ReportFailure(
             "Changed message",
-            $"the {delivery.Message.GetType().Name} from {delivery.From.Id} to {delivery.To.Id} was changed after it was sent. "
-                + "A message is handed over as it is: put a copy of a list into it ([.. list]), and change none that you were given.");
+            $"the {delivery.Message.GetType().Name} from {delivery.From.Id} to {delivery.To.Id} "
+                + "was changed after it was sent. "
+                + "A message is handed over as it is: put a copy of a list into it ([.. list]), "
+                + "and change none that you were given.");
     }
 }

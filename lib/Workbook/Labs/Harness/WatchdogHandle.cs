@@ -11,9 +11,9 @@ internal sealed class WatchdogHandle
 
     public bool IsStopped => _isStopped;
 
-    public void Enter(Harness harness) => _harness = harness;
+    public void BeginRun(Harness harness) => _harness = harness;
 
-    public void Leave() => _harness = null;
+    public void EndRun() => _harness = null;
 
     /// <summary>The run ends at its next event, should it ever come to one.</summary>
     public void Stop() => _isStopped = true;

@@ -11,21 +11,21 @@ namespace Workbook.Labs;
 public sealed record Diagnosis(string Rule, string Message)
 {
     /// <summary>A known mistake must be this much like the results, from 0 to 1.</summary>
-    private const double LeastLikeness = 0.7;
+    private const double MinSimilarity = 0.7;
 
     /// <summary>Every other mistake must be this much less like them.</summary>
-    private const double LeastLead = 0.12;
+    private const double MinLead = 0.12;
 
     /// <summary>
     /// One seed of the known mistake must fail this many of the tests, on average. Many mistakes
     /// cause a rare failure somewhere, so such a failure names none of them.
     /// </summary>
-    private const double LeastFailures = 0.25;
+    private const double MinFailuresPerSeed = 0.25;
 
     /// <summary>
     /// Other common mistakes fail the same tests in the same way, so only a monitor may name these.
     /// </summary>
-    private static readonly string[] Confusable =
+    private static readonly string[] ConfusableRules =
     [
         "RandomizedTimeouts", "HeartbeatsResetTimer", "OneVotePerTerm", "WinByMajority", "ElectionRestriction",
         "ConsistencyCheck", "TruncateOnlyOnConflict", "KeepLogAfterSnapshot", "AskUntilDone",
@@ -37,106 +37,146 @@ public sealed record Diagnosis(string Rule, string Message)
     /// <summary>The hint for these results; null when the evidence is weak.</summary>
     internal static Diagnosis? Of(IReadOnlyList<LabOutcome> outcomes, IEnumerable<Symptoms> table)
     {
-        var failed = outcomes.Where(outcome => outcome.Counterexample?.Failure is not null).ToList();
-        var alike = FromTable(outcomes, table);
-        if (FromBreaches(failed, alike?.Rule) is { } seen) return seen;
-        return alike is null || Confusable.Contains(alike.Rule)
-            || failed.TrueForAll(outcome => Failure(outcome).KeptRules.Contains(alike.Rule))
-            ? null
-            : alike;
+        var failedTests = outcomes.Where(outcome => outcome.Counterexample?.Failure is not null).ToList();
+        var tableDiagnosis = FromTable(outcomes, table);
+        if (FromBreaches(failedTests, tableDiagnosis?.Rule) is { } monitorDiagnosis) return monitorDiagnosis;
+        if (tableDiagnosis is null || ConfusableRules.Contains(tableDiagnosis.Rule)) return null;
+
+        var wasRuleKept = failedTests.TrueForAll(outcome => FailureOf(outcome).KeptRules.Contains(tableDiagnosis.Rule));
+        return wasRuleKept ? null : tableDiagnosis;
     }
 
     /// <summary>A rule with the moment that shows its absence; null for an unknown rule.</summary>
-    internal static Diagnosis? Seen(string rule, LabTest test, ulong seed, string fact) =>
-        KnownMistakes.Of(test.Lab, rule) is { } known
-            ? new(rule, $"{known.Message} In {test.Name} with seed {seed}, {fact}.")
+    internal static Diagnosis? FromFact(string rule, LabTest test, ulong seed, string fact) =>
+        KnownMistakes.Of(test.Lab, rule) is { } mistake
+            ? new(rule, $"{mistake.Message} In {test.Name} with seed {seed}, {fact}.")
             : null;
 
     /// <summary>One warning per general rule that was broken in a run that passed.</summary>
     /// <param name="outcomes">The results.</param>
-    /// <param name="hinted">The rule of the report's hint, which needs no warning.</param>
-    internal static IEnumerable<Diagnosis> Warnings(IEnumerable<LabOutcome> outcomes, string? hinted) =>
-        from outcome in outcomes
-        where outcome.Warning is { } warning && !warning.Rules.Contains(hinted)
-        group outcome by outcome.Warning!.Rules[^1] into alike
-        let first = alike.First()
-        let rule = first.Warning!.Rules.First(name => alike.All(other => other.Warning!.Rules.Contains(name)))
-        select Seen(rule, first.Test, 0, first.Warning!.Fact)!;
-
-    /// <summary>Names the rule that explains the most failed runs.</summary>
-    /// <param name="failed">The tests that failed.</param>
-    /// <param name="alike">The table's rule. It wins if it explains most of them, too.</param>
-    private static Diagnosis? FromBreaches(List<LabOutcome> failed, string? alike)
+    /// <param name="hintedRule">The rule of the report's hint, which needs no warning.</param>
+    internal static IEnumerable<Diagnosis> CollectWarnings(IEnumerable<LabOutcome> outcomes, string? hintedRule)
     {
-        var breaches = failed.Where(outcome => Failure(outcome).Breach is not null)
-            .Select(outcome => (Outcome: outcome, Breach: Failure(outcome).Cause ?? Failure(outcome).Breach!))
-            .Select(seen => (seen.Outcome, seen.Breach.Fact, seen.Breach.Rules))
-            .ToList();
-
-        // Where nothing works yet, a breach in one or two tests is the smallest problem.
-        if (breaches.Count == 0 || (2 * breaches.Count < failed.Count && failed.Count > 2 && failed.All(DoesNothing)))
-            return null;
-        var counts = breaches.SelectMany(breach => breach.Rules).CountBy(rule => rule).ToDictionary();
-        var most = counts.Values.Max();
-        var isAlike = alike is not null && 2 * counts.GetValueOrDefault(alike) > most;
-        var (outcome, fact, rules) = breaches.Find(breach => breach.Rules.Any(IsBest));
-
-        // A special rule needs the support of the table, or of half of the failed tests.
-        var rule = rules.First(IsBest);
-        if (rule != rules[^1] && !isAlike && 2 * most < failed.Count) return null;
-        return Seen(rule, outcome.Test, outcome.Counterexample!.Seed, fact);
-
-        bool IsBest(string other) => isAlike ? other == alike : counts[other] == most;
+        var outcomesByRule = outcomes
+            .Where(outcome => outcome.Warning is { } warning && !warning.Rules.Contains(hintedRule))
+            .GroupBy(outcome => outcome.Warning!.GeneralRule);
+        foreach (var group in outcomesByRule)
+        {
+            var warnings = group.Select(outcome => outcome.Warning!).ToList();
+            var sharedRule = warnings[0].Rules.First(rule => warnings.All(warning => warning.Rules.Contains(rule)));
+            yield return FromFact(sharedRule, group.First().Test, seed: 0, warnings[0].Fact)!;
+        }
     }
 
-    /// <summary>Compares the results with those of known wrong solutions.</summary>
+    /// <summary>Names the rule that explains the most failed runs.</summary>
+    /// <param name="failedTests">The tests that failed.</param>
+    /// <param name="tableRule">The table's rule. It wins if it explains most of them, too.</param>
+    private static Diagnosis? FromBreaches(List<LabOutcome> failedTests, string? tableRule)
+    {
+        var testsWithBreach = failedTests.FindAll(outcome => FailureOf(outcome).Breach is not null);
+        if (testsWithBreach.Count == 0) return null;
+
+        // Where nothing works yet, a breach in one or two tests is the smallest problem.
+        var areBreachesRare = 2 * testsWithBreach.Count < failedTests.Count;
+        if (areBreachesRare && failedTests.Count > 2 && failedTests.All(IsUnimplemented)) return null;
+
+        var suspectedRules = testsWithBreach.SelectMany(outcome => BreachOf(outcome).Rules);
+        var countByRule = suspectedRules.CountBy(rule => rule).ToDictionary();
+        var maxCount = countByRule.Values.Max();
+        var isTableConfirmed = tableRule is not null && 2 * countByRule.GetValueOrDefault(tableRule) > maxCount;
+        var example = testsWithBreach.First(outcome => BreachOf(outcome).Rules.Any(IsBest));
+        var breach = BreachOf(example);
+        var bestRule = breach.Rules.First(IsBest);
+
+        // A special rule needs the support of the table, or of half of the failed tests.
+        var isSupported = isTableConfirmed || 2 * maxCount >= failedTests.Count;
+        if (bestRule != breach.GeneralRule && !isSupported) return null;
+        return FromFact(bestRule, example.Test, example.Counterexample!.Seed, breach.Fact);
+
+        bool IsBest(string rule) => isTableConfirmed ? rule == tableRule : countByRule[rule] == maxCount;
+
+        static Breach BreachOf(LabOutcome outcome) => FailureOf(outcome).LikeliestBreach!;
+    }
+
+    /// <summary>
+    /// Finds the nearest neighbor among the known wrong solutions. Each solution's results become a
+    /// vector, with one weight per test and kind of failure. The most similar vector names the
+    /// rule, if it is similar enough, and if the next rule is clearly behind.
+    /// </summary>
     internal static Diagnosis? FromTable(IReadOnlyList<LabOutcome> outcomes, IEnumerable<Symptoms> table)
     {
         // Parts that are not written yet say nothing, and a single test or failure says too little.
-        var evidence = outcomes.Where(outcome => outcome.Runs > 0)
+        var writtenParts = outcomes.Where(outcome => outcome.Runs > 0)
             .GroupBy(outcome => outcome.Test.Part)
-            .Where(part => !part.All(DoesNothing))
-            .SelectMany(part => part)
+            .Where(part => !part.All(IsUnimplemented));
+        var evidence = writtenParts.SelectMany(part => part)
             .DistinctBy(outcome => (outcome.Test.Lab, outcome.Test.Name))
             .ToList();
-        if (evidence.Count < 2 || evidence.Exists(outcome => outcome.Test.Lab != evidence[0].Test.Lab)) return null;
-        var lab = evidence[0].Test.Lab;
-        var tests = evidence.Select(outcome => outcome.Test.Name).ToHashSet();
-        var seen = Weights(evidence.SelectMany(outcome => outcome.Kinds.Select(
-            kind => (outcome.Test.Name, kind.Key, (double)kind.Value / outcome.Runs))));
-        if (evidence.Sum(outcome => outcome.Failed) < 2) return null;
+        if (evidence.Count < 2 || evidence.Sum(outcome => outcome.Failed) < 2) return null;
 
-        var ranked = table.Where(row => row.Lab == lab)
-            .Select(row => (row.Rule, Known: Weights(row.Failures
-                .Where(failure => tests.Contains(failure.Test))
-                .Select(failure => (failure.Test, failure.Kind, (double)failure.Runs / row.Seeds)))))
-            .Select(row => (row.Rule, row.Known, Likeness: Likeness(seen, row.Known)))
-            .OrderByDescending(match => match.Likeness)
-            .DistinctBy(match => match.Rule)
+        var lab = evidence[0].Test.Lab;
+        if (evidence.Exists(outcome => outcome.Test.Lab != lab)) return null;
+
+        var observedFailures = new FailureVector();
+        foreach (var outcome in evidence)
+        {
+            foreach (var (kind, failedRuns) in outcome.FailuresByKind)
+                observedFailures.Add(outcome.Test.Name, kind, failedRuns, outcome.Runs);
+        }
+
+        var tests = evidence.Select(outcome => outcome.Test.Name).ToHashSet();
+        var ranking = table.Where(row => row.Lab == lab)
+            .Select(row => ScoreRow(row, observedFailures, tests))
+            .OrderByDescending(candidate => candidate.Similarity)
+            .DistinctBy(candidate => candidate.Rule)
             .ToList();
-        return ranked is [var best, var next, ..]
-            && best.Likeness >= LeastLikeness && best.Likeness - next.Likeness >= LeastLead
-            && best.Known.Values.Sum(weight => weight * weight) >= LeastFailures
-            ? KnownMistakes.Of(lab, best.Rule)
-            : null;
+        if (ranking is not [var best, var runnerUp, ..]) return null;
+
+        var isConvincing = best.Similarity >= MinSimilarity
+            && best.Similarity - runnerUp.Similarity >= MinLead
+            && best.FailuresPerSeed >= MinFailuresPerSeed;
+        return isConvincing ? KnownMistakes.Of(lab, best.Rule) : null;
     }
 
-    private static LabFailure Failure(LabOutcome outcome) => outcome.Counterexample!.Failure!;
+    private static Candidate ScoreRow(Symptoms row, FailureVector observedFailures, HashSet<string> tests)
+    {
+        var knownFailures = new FailureVector();
+        foreach (var failure in row.Failures.Where(failure => tests.Contains(failure.Test)))
+            knownFailures.Add(failure.Test, failure.Kind, failure.Runs, row.Seeds);
+        return new Candidate(row.Rule, observedFailures.MeasureSimilarity(knownFailures), knownFailures.SquaredLength);
+    }
 
-    private static bool DoesNothing(LabOutcome outcome) => outcome.Failed == outcome.Runs && outcome.Kinds.Keys.All(
-        kind => kind is "Not done" or "No output" or "No leader" or "No agreement" or "No answer" or "Exception");
+    private static LabFailure FailureOf(LabOutcome outcome) => outcome.Counterexample!.Failure!;
 
-    /// <summary>
-    /// Takes the square root of each share, because two solutions with the same mistake agree on
-    /// where they fail much more than on how often.
-    /// </summary>
-    private static Dictionary<(string Test, string Kind), double> Weights(
-        IEnumerable<(string Test, string Kind, double Share)> failures) =>
-        failures.ToDictionary(failure => (failure.Test, failure.Kind), failure => Math.Sqrt(failure.Share));
+    private static bool IsUnimplemented(LabOutcome outcome) =>
+        outcome.Failed == outcome.Runs && outcome.FailuresByKind.Keys.All(IsTypicalOfMissingCode);
 
-    /// <summary>Dice's coefficient: 1 for the same failures, and 0 when none is shared.</summary>
-    private static double Likeness(
-        Dictionary<(string Test, string Kind), double> seen, Dictionary<(string Test, string Kind), double> known) =>
-        2 * seen.Sum(failure => failure.Value * known.GetValueOrDefault(failure.Key))
-            / seen.Values.Concat(known.Values).Sum(weight => weight * weight);
+    private static bool IsTypicalOfMissingCode(string kind) => kind
+        is JobFailures.NotDone or JobFailures.NoOutput
+        or RaftFailures.NoLeader or RaftFailures.NoAgreement
+        or LabFailures.NoAnswer or LabFailures.Exception;
+
+    private sealed record Candidate(string Rule, double Similarity, double FailuresPerSeed);
+
+    private sealed class FailureVector
+    {
+        private readonly Dictionary<(string Test, string Kind), double> _weights = [];
+
+        public double SquaredLength => _weights.Values.Sum(weight => weight * weight);
+
+        /// <summary>
+        /// The weight is the square root of the share of failed runs, because two solutions with
+        /// the same mistake agree on where they fail much more than on how often.
+        /// </summary>
+        public void Add(string test, string kind, int failedRuns, int allRuns) =>
+            _weights.Add((test, kind), Math.Sqrt((double)failedRuns / allRuns));
+
+        /// <summary>Dice's coefficient: 1 for the same failures, and 0 if none is shared.</summary>
+        public double MeasureSimilarity(FailureVector other)
+        {
+            var dotProduct = _weights.Sum(pair => pair.Value * other._weights.GetValueOrDefault(pair.Key));
+            var sumOfSquares = _weights.Values.Concat(other._weights.Values).Sum(weight => weight * weight);
+            return 2 * dotProduct / sumOfSquares;
+        }
+    }
 }

@@ -9,118 +9,158 @@ namespace Workbook.Labs;
 /// </summary>
 internal sealed class JobMonitor(MapReduceHarness harness, IReadOnlyList<string> inputs) : RuleMonitor(harness.Run)
 {
-    private static readonly string[] WrongOutput =
-        ["Reduce starts too early", "No output", "Wrong output", "A line is repeated", "A line is missing"];
+    private static readonly string[] OutputFailures =
+    [
+        JobFailures.EarlyReduce, JobFailures.NoOutput, JobFailures.WrongOutput,
+        JobFailures.RepeatedLine, JobFailures.MissingLine,
+    ];
 
     private readonly List<Attempt> _attempts = [];
-    private readonly Dictionary<NodeId, Attempt> _latest = [];
-    private readonly Dictionary<string, List<Attempt>> _writers = [];
+    private readonly Dictionary<NodeId, Attempt> _lastAttemptByWorker = [];
+    private readonly Dictionary<string, List<Attempt>> _writersByFile = [];
 
-    protected override IReadOnlyList<string> Watched => _attempts.Exists(attempt => attempt.ReportedAt is not null)
+    protected override IReadOnlyList<string> WatchedRules => _attempts.Exists(attempt => attempt.ReportedAt is not null)
         ? ["CountEachTaskOnce", "ReduceAfterAllMaps", "ReissueTasks", "WaitBeforeReissue"]
         : [];
 
     /// <summary>A worker calls Map with a file, or Reduce with a key.</summary>
-    public void Computes(NodeId worker, bool isMap, string item)
+    public void OnComputeStart(NodeId worker, bool isMap, string item)
     {
         if (IsOver) return;
-        if (isMap && _attempts.FindLast(other => other.IsMap && other.Items.Contains(item)) is { } earlier)
+
+        if (isMap) CheckMapIsNew(worker, item);
+        else if (_attempts.TrueForAll(other => other.IsMap)) CheckMapsAreDone(worker);
+
+        // A map task makes one call, and a reduce task makes one call per key.
+        var attempt = LiveAttemptOf(worker);
+        if (attempt is null || attempt.ReportedAt is not null || isMap || attempt.IsMap)
         {
-            Suspect(["Too many maps"],
-                $"{worker} maps {item}, only {Words.Time(Run.Now - earlier.Since)} after {earlier.Worker} began to",
-                earlier.ReportedAt < Run.Now - 20.Milliseconds() ? "RememberDoneTasks" : "WaitBeforeReissue");
+            attempt = new Attempt(worker, Run[worker].Host!, isMap, Run.Now);
+            _lastAttemptByWorker[worker] = attempt;
+            _attempts.Add(attempt);
         }
 
-        if (!isMap && _attempts.TrueForAll(other => other.IsMap) && inputs.FirstOrDefault(IsUnmapped) is { } open)
-        {
-            var twice = ReportedTwice(isMap: true);
-            Suspect(WrongOutput, $"{worker} begins to reduce, but nobody has finished the map of {open}{twice}",
-                If(twice.Length > 0, "CountEachTaskOnce"), "ReduceAfterAllMaps");
-        }
-
-        if (Current(worker) is not { ReportedAt: null } attempt || isMap || attempt.IsMap)
-            _attempts.Add(_latest[worker] = attempt = new Attempt(worker, Run[worker].Host!, isMap, Run.Now));
         attempt.Items.Add(item);
         attempt.IsComputing = true;
     }
 
-    public void Computed(NodeId worker) => Current(worker)?.IsComputing = false;
+    public void OnComputeEnd(NodeId worker) => LiveAttemptOf(worker)?.IsComputing = false;
 
-    public void Appends(NodeId worker, string file, string text)
+    public void OnAppend(NodeId worker, string file, string text)
     {
-        if (IsOver || string.IsNullOrEmpty(text) || Current(worker) is not { } attempt) return;
-        if (!_writers.TryGetValue(file, out var writers)) _writers[file] = writers = [];
+        if (IsOver || string.IsNullOrEmpty(text) || LiveAttemptOf(worker) is not { } attempt) return;
+
+        _writersByFile.TryAdd(file, []);
+        var writers = _writersByFile[file];
         if (writers.Contains(attempt)) return;
-        if (writers.Find(attempt.Repeats) is { } earlier)
-            Suspect(WrongOutput, $"{worker} appends to {file}, which holds lines from {earlier.Worker}'s attempt at "
-                + "the same task", "FreshTemporaryFiles");
+
+        if (writers.Find(attempt.IsSameTask) is { } earlier)
+            AddSuspicion(
+                OutputFailures,
+                $"{worker} appends to {file}, which holds lines from {earlier.Worker}'s attempt at the same task",
+                "FreshTemporaryFiles");
         writers.Add(attempt);
     }
 
-    public void Renames(string file, string newName)
+    public void OnRename(string file, string newName)
     {
-        _writers.Remove(file, out var writers);
-        _writers[newName] = writers ?? [];
+        _writersByFile.Remove(file, out var writers);
+        _writersByFile[newName] = writers ?? [];
     }
 
     protected override void OnSend(Delivery delivery)
     {
-        if (Current(delivery.From.Id) is { IsComputing: false } attempt) attempt.ReportedAt ??= Run.Now;
+        if (LiveAttemptOf(delivery.From.Id) is { IsComputing: false } attempt) attempt.ReportedAt ??= Run.Now;
     }
 
     protected override void OnFailure(string kind)
     {
-        var open = _attempts.Find(attempt => !_attempts.Exists(
-            other => other.ReportedAt is not null && other.Repeats(attempt)));
-        if (open is null) return;
-        if (kind != "Not done")
-        {
-            var twice = ReportedTwice(isMap: false);
-            var firstReduce = _attempts.Find(attempt => !attempt.IsMap)?.Since;
-            var late = _attempts.Find(attempt => attempt.IsMap && attempt.ReportedAt > firstReduce);
-            var lateMap = late is null ? "" : $". {late.Worker} has reported {late} during the reduce phase";
-            if (!open.IsMap)
-                Suspect(WrongOutput, $"IsDone is true, but nobody has finished {open}{twice}{lateMap}",
-                    If(twice.Length > 0, "CountEachTaskOnce"), If(late is not null, "KeepPhasesApart"),
-                    "DoneAfterAllReduces");
-        }
-        else if (open.Life.IsOver && _attempts.FindLast(open.Repeats) is { Life.IsOver: true } last)
-        {
-            var lost = $"{last} is still open, because {last.Worker} has crashed in it";
-            if (harness.Servers.Skip(1).All(harness.HasLeft))
-                Suspect([kind], $"{lost}, and all workers have exited", "WaitWhenIdle");
-            else
-                Suspect([kind], $"{lost}, and no other worker has begun it", "ReissueTasks");
-        }
+        var openAttempt = _attempts.Find(attempt => !IsTaskReported(attempt));
+        if (openAttempt is null) return;
+
+        if (kind == JobFailures.NotDone) CheckTaskIsReissued(openAttempt);
+        else if (!openAttempt.IsMap) SuspectEarlyEnd(openAttempt);
     }
 
-    private Attempt? Current(NodeId worker) =>
-        _latest.GetValueOrDefault(worker) is { Life.IsOver: false } attempt ? attempt : null;
+    private void CheckMapIsNew(NodeId worker, string file)
+    {
+        var earlier = _attempts.FindLast(attempt => attempt.IsMap && attempt.Items.Contains(file));
+        if (earlier is null) return;
+
+        var hasReportArrived = earlier.ReportedAt < Run.Now - 20.Milliseconds();
+        var interval = Words.Time(Run.Now - earlier.StartedAt);
+        AddSuspicion([JobFailures.TooManyMaps],
+            $"{worker} maps {file}, only {interval} after {earlier.Worker} began to",
+            hasReportArrived ? "RememberDoneTasks" : "WaitBeforeReissue");
+    }
+
+    private void CheckMapsAreDone(NodeId reducer)
+    {
+        if (inputs.FirstOrDefault(IsUnmapped) is not { } file) return;
+
+        var doubleReport = DescribeDoubleReport(isMap: true);
+        AddSuspicion(OutputFailures,
+            $"{reducer} begins to reduce, but nobody has finished the map of {file}{doubleReport}",
+            RuleIf(doubleReport.Length > 0, "CountEachTaskOnce"),
+            "ReduceAfterAllMaps");
+    }
+
+    private void CheckTaskIsReissued(Attempt openAttempt)
+    {
+        if (!openAttempt.Host.IsOver) return;
+        var lastAttempt = _attempts.FindLast(openAttempt.IsSameTask);
+        if (lastAttempt is null || !lastAttempt.Host.IsOver) return;
+
+        var fact = $"{lastAttempt} is still open, because {lastAttempt.Worker} has crashed in it";
+        if (harness.Workers.All(harness.HasExited))
+            AddSuspicion([JobFailures.NotDone], $"{fact}, and all workers have exited", "WaitWhenIdle");
+        else
+            AddSuspicion([JobFailures.NotDone], $"{fact}, and no other worker has begun it", "ReissueTasks");
+    }
+
+    private void SuspectEarlyEnd(Attempt openReduce)
+    {
+        var doubleReport = DescribeDoubleReport(isMap: false);
+        var reducePhaseStart = _attempts.Find(attempt => !attempt.IsMap)?.StartedAt;
+        var lateMap = _attempts.Find(attempt => attempt.IsMap && attempt.ReportedAt > reducePhaseStart);
+        var lateReport = lateMap is null ? "" : $". {lateMap.Worker} has reported {lateMap} during the reduce phase";
+        AddSuspicion(OutputFailures,
+            $"IsDone is true, but nobody has finished {openReduce}{doubleReport}{lateReport}",
+            RuleIf(doubleReport.Length > 0, "CountEachTaskOnce"),
+            RuleIf(lateMap is not null, "KeepPhasesApart"),
+            "DoneAfterAllReduces");
+    }
+
+    private bool IsTaskReported(Attempt attempt) =>
+        _attempts.Exists(other => other.ReportedAt is not null && other.IsSameTask(attempt));
+
+    private Attempt? LiveAttemptOf(NodeId worker) =>
+        _lastAttemptByWorker.GetValueOrDefault(worker) is { Host.IsOver: false } attempt ? attempt : null;
 
     private bool IsUnmapped(string file) =>
         !_attempts.Exists(attempt => attempt is { IsMap: true, IsComputing: false } && attempt.Items.Contains(file));
 
     /// <summary>A sentence about a task with two reports; empty if there is none.</summary>
-    private string ReportedTwice(bool isMap)
+    private string DescribeDoubleReport(bool isMap)
     {
         var reports = _attempts.FindAll(attempt => attempt.IsMap == isMap && attempt.ReportedAt is not null);
-        var pairs = from first in reports
+        var sentences = from first in reports
                     from second in reports
-                    where first.Since < second.Since && first.Repeats(second)
+                    where first.StartedAt < second.StartedAt && first.IsSameTask(second)
                     select $". Before that, both {first.Worker} and {second.Worker} have reported {first}";
-        return pairs.FirstOrDefault("");
+        return sentences.FirstOrDefault("");
     }
 
     /// <summary>One worker's attempt at one task.</summary>
-    private sealed class Attempt(NodeId worker, SimulatedHost life, bool isMap, Instant since)
+    private sealed class Attempt(NodeId worker, SimulatedHost host, bool isMap, Instant startedAt)
     {
         public NodeId Worker => worker;
 
-        public SimulatedHost Life => life;
+        public SimulatedHost Host => host;
 
         public bool IsMap => isMap;
 
-        public Instant Since => since;
+        public Instant StartedAt => startedAt;
 
         /// <summary>Its input file, or the keys that it has begun to reduce.</summary>
         public List<string> Items { get; } = [];
@@ -129,7 +169,7 @@ internal sealed class JobMonitor(MapReduceHarness harness, IReadOnlyList<string>
 
         public Instant? ReportedAt { get; set; }
 
-        public bool Repeats(Attempt other) => isMap == other.IsMap && Items.Exists(other.Items.Contains);
+        public bool IsSameTask(Attempt other) => isMap == other.IsMap && Items.Exists(other.Items.Contains);
 
         public override string ToString() =>
             isMap ? $"the map of {Items[0]}" : $"the reduce task with the key “{Items[0]}”";

@@ -5,19 +5,19 @@ internal static class KnownMistakes
 {
     /// <summary>The diagnosis for a rule; null for an unknown one.</summary>
     public static Diagnosis? Of(int lab, string rule) =>
-        Words(lab, rule) is { } words ? new(rule, $"This behaves like {words}.") : null;
+        DescribeMistake(lab, rule) is { } description ? new(rule, $"This behaves like {description}.") : null;
 
-    private static string? Words(int lab, string rule) => lab switch
+    private static string? DescribeMistake(int lab, string rule) => lab switch
     {
-        1 => OfLab1(rule),
-        2 => OfLab2(rule),
-        3 => OfLab3(rule),
+        1 => DescribeLab1Mistake(rule),
+        2 => DescribeLab2Mistake(rule),
+        3 => DescribeLab3Mistake(rule),
         LockLab.Number => LockMistakes.Of(rule),
         CommitLab.Number => CommitMistakes.Of(rule),
-        _ => OfLab4(rule),
+        _ => DescribeLab4Mistake(rule),
     };
 
-    private static string? OfLab1(string rule) => rule switch
+    private static string? DescribeLab1Mistake(string rule) => rule switch
     {
         "CountEachTaskOnce" => "a coordinator that counts a task twice when two workers report it. See §3.3",
         "ReduceAfterAllMaps" => "a coordinator that hands out reduce tasks before all maps are done. See §3.1",
@@ -32,7 +32,7 @@ internal static class KnownMistakes
         _ => null,
     };
 
-    private static string? OfLab2(string rule) => rule switch
+    private static string? DescribeLab2Mistake(string rule) => rule switch
     {
         "IgnoreOldVotes" => "a Raft that counts votes of earlier terms. See §5.2",
         "ResetTimerSparingly" => "a Raft that restarts its election timer for requests that it refuses. See §5.2",
@@ -91,7 +91,7 @@ internal static class KnownMistakes
         _ => null,
     };
 
-    private static string? OfLab3(string rule) => rule switch
+    private static string? DescribeLab3Mistake(string rule) => rule switch
     {
         "ReplyAfterCommit" => "a server that replies before the request is committed. See §8",
         "CheckEntryIsMine" => "a server that replies without checking whose entry was applied. See §8",
@@ -114,7 +114,7 @@ internal static class KnownMistakes
         _ => null,
     };
 
-    private static string? OfLab4(string rule) => rule switch
+    private static string? DescribeLab4Mistake(string rule) => rule switch
     {
         "BreakTiesByNumber" => "a controller whose servers break ties in different ways. See “Your controller”",
         "KeepOldConfigurations" => "a controller that changes its old configurations. See “Your controller”",
@@ -133,6 +133,6 @@ internal static class KnownMistakes
         "CheckEntryIsMine" => "a server that replies without checking whose entry was applied. See lab 3",
         "DuplicateTableInSnapshot" => "a group whose snapshots lack the duplicate tables. See lab 3",
         "MovesInSnapshot" => "a group whose snapshots lack a configuration or a move. See “Your groups”",
-        _ => OfLab3(rule),
+        _ => DescribeLab3Mistake(rule),
     };
 }

@@ -7,210 +7,284 @@ namespace Workbook.Labs;
 internal sealed partial class RaftMonitor
 {
     /// <summary>A server that repeats itself this often is stuck, and not just unlucky.</summary>
-    private const int ManyTimes = 15;
+    private const int StuckThreshold = 15;
 
     /// <summary>The entries that some server has applied, from index 1.</summary>
-    private readonly List<LogEntry> _applied = [];
+    private readonly List<LogEntry> _appliedEntries = [];
 
     /// <summary>The last index that a leader has had the right to commit.</summary>
-    private long _committed;
+    private long _commitIndex;
 
-    public void Applied(NodeId id, long index, string command) => Touch(id).Applying.Add((index, command));
+    private bool IsNetworkReliable => Run.Network.Options == Harness.Reliable;
 
-    public void Restored(NodeId id, long index)
+    public void OnApply(NodeId id, long index, string command) => MarkActive(id).NewlyApplied.Add((index, command));
+
+    public void OnRestore(NodeId id, long index)
     {
-        var server = Touch(id);
-        if (index < server.Applied)
-            Broke($"{server} installs a snapshot up to index {index}, but it has applied index {server.Applied}",
+        var server = MarkActive(id);
+        if (index < server.LastApplied)
+            ReportBreach(
+                $"{server} installs a snapshot up to index {index}, but it has applied index {server.LastApplied}",
                 "IgnoreOldSnapshots");
-        server.Applied = server.Restored = index;
+
+        server.RestoredIndex = index;
+        server.LastApplied = index;
     }
 
     private void CountCopies(Server server, NodeId follower, RaftMessage request, RaftMessage reply)
     {
-        if (!_knowsLogs || server.Office is not { } office || reply.Term > office.Term) return;
+        if (!_knowsLogs || server.Leadership is not { } leadership || reply.Term > leadership.Term) return;
 
         // Copies from its own term prove a commit even to a leader that has stepped down since.
-        if (!server.Leads && (request.Term != office.Term || reply is not AppendEntriesReply { Success: true })) return;
-        var end = request is AppendEntries entries
+        var isSuccessInOwnTerm = request.Term == leadership.Term && reply is AppendEntriesReply { Success: true };
+        if (!server.IsLeader && !isSuccessInOwnTerm) return;
+
+        var endIndex = request is AppendEntries entries
             ? entries.PrevLogIndex + entries.Entries.Count
             : ((InstallSnapshot)request).LastIncludedIndex;
         if (reply is AppendEntriesReply { Success: false })
         {
-            if (request.Term == office.Term) Refused(server, office, follower, ((AppendEntries)request).PrevLogIndex);
+            if (request.Term == leadership.Term)
+                CountRefusal(server, leadership, follower, ((AppendEntries)request).PrevLogIndex);
             return;
         }
 
-        if (request.Term < office.Term)
+        if (request.Term < leadership.Term)
         {
-            if (reply.Term == request.Term) Raise(office.FromEarlierTerms, end);
+            if (reply.Term == request.Term) RaiseMatchIndex(leadership.MatchIfOldRepliesCount, endIndex);
             return;
         }
 
         // A follower may confirm more than the request, if it has those entries of this leader.
-        if (reply is AppendEntriesReply { MatchIndex: var said } && _servers[follower].At(said)?.Term == office.Term)
-            end = Math.Max(end, said);
-        Raise(office.Confirmed, end);
-        Raise(request is AppendEntries ? office.LastAtReply : office.LastAtSnapshotReply, server.Last);
-        office.Refusals.Remove(follower);
-        var reached = Reached(server, office.Confirmed);
-        if (server.At(reached)?.Term == office.Term)
+        if (reply is AppendEntriesReply success
+            && _servers[follower].EntryAt(success.MatchIndex)?.Term == leadership.Term)
+            endIndex = Math.Max(endIndex, success.MatchIndex);
+        RaiseMatchIndex(leadership.MatchIndex, endIndex);
+        if (request is AppendEntries) RaiseMatchIndex(leadership.MatchIfWholeLogCounts, server.LastIndex);
+        else RaiseMatchIndex(leadership.MatchIfSnapshotCoversLog, server.LastIndex);
+        leadership.RefusalsByFollower.Remove(follower);
+
+        var majorityIndex = FindMajorityIndex(server, leadership.MatchIndex);
+        if (server.EntryAt(majorityIndex)?.Term == leadership.Term)
         {
-            _committed = Math.Max(_committed, reached);
-            if (server.Leads) Learns(server, reached);
+            _commitIndex = Math.Max(_commitIndex, majorityIndex);
+            if (server.IsLeader) CountCommitNotice(server, majorityIndex);
         }
 
-        void Raise(Dictionary<NodeId, long> match, long index) =>
+        void RaiseMatchIndex(Dictionary<NodeId, long> match, long index) =>
             match[follower] = Math.Max(match.GetValueOrDefault(follower), index);
     }
 
-    private void Refused(Server server, Office office, NodeId follower, long previous)
+    private void CountRefusal(Server server, Leadership leadership, NodeId follower, long prevIndex)
     {
-        var last = office.Refusals.GetValueOrDefault(follower);
-        var (since, times) = last.Times > 0 && last.Previous == previous ? (last.Since, last.Times + 1) : (Run.Now, 1);
-        office.Refusals[follower] = (previous, since, times);
-        if (times >= ManyTimes && Run.Now - since > 1.Seconds() && Run.Network.Options == Harness.Reliable)
+        var streak = leadership.RefusalsByFollower.GetValueOrDefault(follower);
+        if (streak is null || streak.PrevLogIndex != prevIndex) streak = new RefusalStreak(prevIndex, Run.Now);
+        streak.Count++;
+        leadership.RefusalsByFollower[follower] = streak;
+
+        if (streak.Count >= StuckThreshold && Run.Now - streak.Since > 1.Seconds() && IsNetworkReliable)
         {
-            Suspect(Stuck, $"{follower} has refused {server}'s entries after index {previous} {times} times in a row",
+            AddSuspicion(LivenessFailures,
+                $"{follower} has refused {server}'s entries after index {prevIndex} {streak.Count} times in a row",
                 "BackUpAfterRefusal");
-            office.Refusals.Remove(follower);
+            leadership.RefusalsByFollower.Remove(follower);
         }
     }
 
     /// <summary>A message has told the server that this index is committed.</summary>
-    private void Learns(Server server, long commit)
+    private void CountCommitNotice(Server server, long commit)
     {
-        if (commit > server.Applied && ++server.Reminders == ManyTimes && Run.Network.Options == Harness.Reliable)
-            Suspect(Stuck, $"{server} has learned {ManyTimes} times that index {commit} is committed, but its service "
-                + $"is still at index {server.Applied}", "ApplyCommitted");
+        if (commit <= server.LastApplied) return;
+
+        server.IgnoredCommitNotices++;
+        if (server.IgnoredCommitNotices != StuckThreshold || !IsNetworkReliable) return;
+        AddSuspicion(LivenessFailures,
+            $"{server} has learned {StuckThreshold} times that index {commit} is committed, "
+                + $"but its service is still at index {server.LastApplied}",
+            "ApplyCommitted");
     }
 
-    private void CheckLeaderCommit(Server server, Office office, long commit)
+    private void CheckLeaderCommit(Server server, Leadership leadership, long commit)
     {
         CheckCommit(server, commit);
-        if (commit < server.Applied && server.Applied > server.Restored && ++office.LowCommits == ManyTimes)
-            Suspect(Stuck, $"{server} has applied index {server.Applied}, but sends {commit} as leaderCommit",
-                "SendCommitIndex");
+        var isHidingCommit = commit < server.LastApplied && server.LastApplied > server.RestoredIndex;
+        if (!isHidingCommit) return;
+
+        leadership.StaleCommitCount++;
+        if (leadership.StaleCommitCount != StuckThreshold) return;
+        AddSuspicion(LivenessFailures,
+            $"{server} has applied index {server.LastApplied}, but sends {commit} as leaderCommit",
+            "SendCommitIndex");
     }
 
     /// <summary>The leader treats this index as committed.</summary>
     private void CheckCommit(Server server, long index)
     {
-        if (index <= _committed || server.Office is not { } office) return;
-        var copies = 1 + office.Confirmed.Values.Count(match => match >= index);
+        if (index <= _commitIndex || server.Leadership is not { } leadership) return;
+        var copies = 1 + leadership.MatchIndex.Values.Count(match => match >= index);
         if (copies == _servers.Count)
         {
             // An entry that all servers have is safe, whatever its term (§5.4.2).
-            _committed = index;
+            _commitIndex = index;
         }
-        else if (copies >= Majority && server.At(index) is { } entry)
+        else if (copies >= Majority && server.EntryAt(index) is { } entry)
         {
-            Broke($"{server} leads term {office.Term}, and commits entry {index} of term {entry.Term} by counting its "
-                + "copies", "CommitOnlyOwnTerm");
+            ReportBreach(
+                $"{server} leads term {leadership.Term}, "
+                    + $"and commits entry {index} of term {entry.Term} by counting its copies",
+                "CommitOnlyOwnTerm");
         }
         else
         {
-            Broke($"{server} commits index {index} in term {office.Term}, but replies of that term prove only {copies} "
-                + $"of {_servers.Count} copies, counting its own",
-                If(Explains(office.FromEarlierTerms), "IgnoreEarlierTerms"),
-                If(Explains(office.Earlier), "ResetLeaderState"),
-                If(Explains(office.LastAtReply), "IgnoreOldReplies"),
-                If(Explains(office.LastAtSnapshotReply), "MatchSentSnapshot"),
+            ReportBreach(
+                $"{server} commits index {index} in term {leadership.Term}, "
+                    + $"but replies of that term prove only {copies} of {_servers.Count} copies, counting its own",
+                RuleIf(HasMajorityWith(leadership.MatchIfOldRepliesCount), "IgnoreEarlierTerms"),
+                RuleIf(HasMajorityWith(leadership.MatchIfNotReset), "ResetLeaderState"),
+                RuleIf(HasMajorityWith(leadership.MatchIfWholeLogCounts), "IgnoreOldReplies"),
+                RuleIf(HasMajorityWith(leadership.MatchIfSnapshotCoversLog), "MatchSentSnapshot"),
                 "CommitByMajority");
         }
 
         // Would the leader have a majority if it counted these, too?
-        bool Explains(Dictionary<NodeId, long>? wrong) => wrong is not null
-            && 1 + office.Confirmed.Concat(wrong).Where(match => match.Value >= index)
-                .DistinctBy(match => match.Key).Count() >= Majority;
+        bool HasMajorityWith(Dictionary<NodeId, long>? wrongMatchIndex)
+        {
+            if (wrongMatchIndex is null) return false;
+            var followers = leadership.MatchIndex.Concat(wrongMatchIndex)
+                .Where(match => match.Value >= index)
+                .Select(match => match.Key)
+                .Distinct();
+            return 1 + followers.Count() >= Majority;
+        }
     }
 
-    private void CheckApplied(Server server)
+    private void CheckAppliedEntries(Server server)
     {
-        if (_knowsLogs && server.Applying.Count > 0 && server.Leads) CheckCommit(server, server.Applying[^1].Index);
-        foreach (var (index, command) in server.Applying)
+        if (_knowsLogs && server.NewlyApplied.Count > 0 && server.IsLeader)
+            CheckCommit(server, server.NewlyApplied[^1].Index);
+
+        foreach (var (index, command) in server.NewlyApplied)
         {
-            if (_firstNoOp <= index && !harness.HasGiven(command))
-                Broke($"{server} applies an entry at index {index} that did not come from Start", "LeaveOutNoOp");
-            else if (_firstNoOp == server.Applied + 1 && index > _firstNoOp && harness.Agreed < _firstNoOp)
-                Broke($"{server} skips the no-op at index {_firstNoOp}, and applies index {index}", "LeaveOutNoOp");
-            else if (index != server.Applied + 1)
-                Broke($"{server} applies index {index} when its service is at index {server.Applied}",
-                    index > server.Start && server.Applied < server.Start ? "KeepSnapshotWithState"
-                    : server.Restored > 0 && server.Applied == server.Restored ? "CountFromSnapshot"
-                    : "ApplyInOrder");
+            var expectedIndex = server.LastApplied + 1;
+            var isSkippingNoOp = _firstNoOp == expectedIndex && index > expectedIndex;
+            if (_firstNoOp <= index && !harness.WasSubmitted(command))
+                ReportBreach(
+                    $"{server} applies an entry at index {index} that did not come from Start", "LeaveOutNoOp");
+            else if (isSkippingNoOp && harness.LastAgreedIndex < _firstNoOp)
+                ReportBreach(
+                    $"{server} skips the no-op at index {_firstNoOp}, and applies index {index}", "LeaveOutNoOp");
+            else if (index != expectedIndex)
+                ReportBreach($"{server} applies index {index} when its service is at index {server.LastApplied}",
+                    ChooseOrderRule(server, index));
             else if (_knowsLogs)
-                CheckApplied(server, index, command);
-            (server.Applied, server.Reminders) = (index, 0);
+                CheckAppliedEntry(server, index, command);
+
+            server.LastApplied = index;
+            server.IgnoredCommitNotices = 0;
         }
 
-        server.Applying.Clear();
+        server.NewlyApplied.Clear();
     }
 
-    private void CheckApplied(Server server, long index, string command)
+    /// <summary>
+    /// The rule that a server probably lacks if it applies this index out of turn.
+    /// </summary>
+    private static string ChooseOrderRule(Server server, long index)
     {
-        if (server.At(index) is not { } entry || entry.Command != command)
-            Broke($"{server} applies a command at index {index} that its log does not have there",
-                server.Start > 0 ? "CountFromSnapshot" : "CountFromOne");
-        else if (index > _committed)
-            Broke($"{server} applies index {index}, although no leader has committed it", "CommitOnlyCheckedEntries");
-        else if (index > _applied.Count)
-            _applied.Add(entry);
-        else if (_applied[(int)index - 1] is var right && right.Term != entry.Term)
-            Broke($"{server} applies its entry {index} of term {entry.Term}, which no request has checked. The "
-                + $"committed entry has term {right.Term}", "CommitOnlyCheckedEntries");
+        if (server.LastApplied < server.SnapshotIndex && server.SnapshotIndex < index) return "KeepSnapshotWithState";
+        if (server.RestoredIndex > 0 && server.LastApplied == server.RestoredIndex) return "CountFromSnapshot";
+        return "ApplyInOrder";
+    }
+
+    private void CheckAppliedEntry(Server server, long index, string command)
+    {
+        var entry = server.EntryAt(index);
+        if (entry is null || entry.Command != command)
+        {
+            ReportBreach($"{server} applies a command at index {index} that its log does not have there",
+                server.SnapshotIndex > 0 ? "CountFromSnapshot" : "CountFromOne");
+        }
+        else if (index > _commitIndex)
+        {
+            ReportBreach(
+                $"{server} applies index {index}, although no leader has committed it", "CommitOnlyCheckedEntries");
+        }
+        else if (index > _appliedEntries.Count)
+        {
+            _appliedEntries.Add(entry);
+        }
+        else
+        {
+            var committedTerm = _appliedEntries[(int)index - 1].Term;
+            if (committedTerm == entry.Term) return;
+            ReportBreach(
+                $"{server} applies its entry {index} of term {entry.Term}, which no request has checked. "
+                    + $"The committed entry has term {committedTerm}",
+                "CommitOnlyCheckedEntries");
+        }
     }
 
     /// <summary>The last index that a majority has, the leader included.</summary>
-    private long Reached(Server leader, Dictionary<NodeId, long> match) =>
-        match.Where(copy => copy.Key != leader.Id).Select(copy => copy.Value).Append(leader.Last)
-            .OrderDescending().ElementAtOrDefault(Majority - 1);
+    private long FindMajorityIndex(Server leader, Dictionary<NodeId, long> matchIndex)
+    {
+        var followerIndices = matchIndex.Where(match => match.Key != leader.Id).Select(match => match.Value);
+        return followerIndices.Append(leader.LastIndex).OrderDescending().ElementAtOrDefault(Majority - 1);
+    }
 
     private sealed partial class Server
     {
         /// <summary>Its latest term as the leader, since it booted.</summary>
-        public Office? Office { get; set; }
+        public Leadership? Leadership { get; set; }
 
         /// <summary>The commands that it has applied in the present event.</summary>
-        public List<(long Index, string Command)> Applying { get; } = [];
+        public List<(long Index, string Command)> NewlyApplied { get; } = [];
 
-        public long Applied { get; set; }
+        public long LastApplied { get; set; }
 
         /// <summary>The index of the last snapshot that its service got since the boot.</summary>
-        public long Restored { get; set; }
+        public long RestoredIndex { get; set; }
 
         /// <summary>How often it has heard of a committed entry, and has not applied it.</summary>
-        public int Reminders { get; set; }
+        public int IgnoredCommitNotices { get; set; }
     }
 
     /// <summary>
     /// One term of a leader: the right <c>matchIndex</c>, and what common mistakes make of it.
     /// </summary>
-    private sealed class Office(long term, Office? earlier)
+    private sealed class Leadership(long term, Leadership? earlier)
     {
         public long Term => term;
 
-        public Dictionary<NodeId, long> Confirmed { get; } = [];
+        public Dictionary<NodeId, long> MatchIndex { get; } = [];
 
         /// <summary>The result if <c>matchIndex</c> is not reset; null in a first term.</summary>
-        public Dictionary<NodeId, long>? Earlier { get; } = earlier?.Confirmed.Concat(earlier.Earlier ?? [])
-            .GroupBy(match => match.Key, match => match.Value)
-            .ToDictionary(matches => matches.Key, matches => matches.Max());
+        public Dictionary<NodeId, long>? MatchIfNotReset { get; } = earlier?.MergeWithEarlierTerms();
 
         /// <summary>The result if replies to requests of earlier terms count.</summary>
-        public Dictionary<NodeId, long> FromEarlierTerms { get; } = [];
+        public Dictionary<NodeId, long> MatchIfOldRepliesCount { get; } = [];
 
         /// <summary>The result if a reply counts for the leader's whole log.</summary>
-        public Dictionary<NodeId, long> LastAtReply { get; } = [];
+        public Dictionary<NodeId, long> MatchIfWholeLogCounts { get; } = [];
 
         /// <summary>The same for replies to InstallSnapshot.</summary>
-        public Dictionary<NodeId, long> LastAtSnapshotReply { get; } = [];
+        public Dictionary<NodeId, long> MatchIfSnapshotCoversLog { get; } = [];
 
         /// <summary>The number of requests that hid a committed entry from a follower.</summary>
-        public int LowCommits { get; set; }
+        public int StaleCommitCount { get; set; }
 
-        public Dictionary<NodeId, Instant> SentAt { get; } = [];
+        public Dictionary<NodeId, Instant> LastSendByFollower { get; } = [];
 
-        public Dictionary<NodeId, (long Previous, Instant Since, int Times)> Refusals { get; } = [];
+        public Dictionary<NodeId, RefusalStreak> RefusalsByFollower { get; } = [];
+
+        /// <summary>Each follower's highest <c>matchIndex</c> in this term or before.</summary>
+        private Dictionary<NodeId, long> MergeWithEarlierTerms() => MatchIndex.Concat(MatchIfNotReset ?? [])
+            .GroupBy(match => match.Key, match => match.Value)
+            .ToDictionary(indices => indices.Key, indices => indices.Max());
+    }
+
+    /// <summary>A follower's refusals in a row, of requests that begin at the same index.</summary>
+    private sealed record RefusalStreak(long PrevLogIndex, Instant Since)
+    {
+        public int Count { get; set; }
     }
 }

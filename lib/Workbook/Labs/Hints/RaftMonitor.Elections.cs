@@ -8,167 +8,235 @@ namespace Workbook.Labs;
 internal sealed partial class RaftMonitor
 {
     /// <summary>The labs allow ten heartbeats per second, so no timeout may be shorter.</summary>
-    private static readonly TimeSpan Heartbeat = 100.Milliseconds();
+    private static readonly TimeSpan HeartbeatInterval = 100.Milliseconds();
 
     private (long Term, NodeId Candidate, Instant At) _lastCampaign;
-    private int _ties;
+    private int _simultaneousCampaigns;
 
     protected override void OnFailure(string kind)
     {
-        if (kind != "No leader" || _lastCampaign.Term == 0) return;
-        string[] kinds = [kind];
-        if (_ties >= 5 && Run.Now - _lastCampaign.At < 2.Seconds())
-            Suspect(kinds, $"servers have started an election at the same instant {_ties} times", "RandomizedTimeouts");
-        var quiet = Run.Now - harness.Connected.Select(id => _servers[id].Campaign?.At ?? default)
-            .DefaultIfEmpty(Run.Now).Max();
-        if (quiet > 3.Seconds() && harness.Connected.Select(id => _servers[id]).All(IsLeftAlone))
-            Suspect(kinds, $"nobody leads, and no connected server has started an election for {Words.Time(quiet)}",
+        if (kind != RaftFailures.NoLeader || _lastCampaign.Term == 0) return;
+
+        if (_simultaneousCampaigns >= 5 && Run.Now - _lastCampaign.At < 2.Seconds())
+            AddSuspicion(
+                [kind], $"servers have started an election at the same instant {_simultaneousCampaigns} times",
+                "RandomizedTimeouts");
+
+        var connectedServers = harness.ConnectedServers.Select(id => _servers[id]).ToList();
+        if (connectedServers.Count == 0) return;
+
+        var quietTime = Run.Now - connectedServers.Max(server => server.Campaign?.At ?? default);
+        if (quietTime > 3.Seconds() && !connectedServers.Exists(HasRecentLeader))
+            AddSuspicion([kind],
+                $"nobody leads, and no connected server has started an election for {Words.Time(quietTime)}",
                 "KeepTimerRunning");
 
-        bool IsLeftAlone(Server server) => server.Heard is not { } heard || Run.Now - heard.At > 3.Seconds();
+        bool HasRecentLeader(Server server) => server.LastContact is { } contact && Run.Now - contact.At <= 3.Seconds();
     }
 
-    private void Campaigns(Server server, RequestVote request)
+    private void OnCampaign(Server server, RequestVote request)
     {
         if (server.Campaign?.Term == request.Term) return;
 
         // A server may still retry a request of an earlier election.
         if (request.Term < server.Campaign?.Term && request.Term < server.Term) return;
-        if (server.Campaign is { IsWon: false } lost && lost.Voters.Count >= Majority && lost.Term == server.Term
-            && lost.LastVoteAt - lost.At < Heartbeat && server.Heard?.Term != lost.Term)
-        {
-            Suspect(["No leader"],
-                $"{server} gives up term {lost.Term}, although it got {lost.Voters.Count} of {_servers.Count} votes",
-                "TakeOffice");
-        }
 
-        if (request.Term < 1 || (server.Vote is { } vote && vote.Term >= request.Term && vote.Life == server.Life))
-            Broke($"{server} starts an election in term {request.Term}, which is not a new term", "NewTermPerElection");
+        CheckAbandonedCampaign(server);
+        var hasVotedInTerm = server.Vote is { } vote && vote.Term >= request.Term && vote.BootCount == server.BootCount;
+        if (request.Term < 1 || hasVotedInTerm)
+            ReportBreach(
+                $"{server} starts an election in term {request.Term}, which is not a new term", "NewTermPerElection");
         CheckTimer(server);
         CheckLastEntry(server, request);
-        var hadVotes = server.Campaign is { } last && (last.Voters.Count > 1 || last.HadVotesBefore);
+
+        var hadVotes = server.Campaign is { } previous && (previous.Voters.Count > 1 || previous.HadVotesBefore);
         server.Campaign = new Campaign(request.Term, Run.Now, hadVotes) { Voters = { server.Id } };
-        Votes(server, server.Id, request.Term);
-        if (_lastCampaign.At == Run.Now && _lastCampaign.Candidate != server.Id) _ties++;
+        RecordVote(server, server.Id, request.Term);
+
+        if (_lastCampaign.At == Run.Now && _lastCampaign.Candidate != server.Id) _simultaneousCampaigns++;
         _lastCampaign = (request.Term, server.Id, Run.Now);
+    }
+
+    /// <summary>A candidate that got a majority in good time must not start again.</summary>
+    private void CheckAbandonedCampaign(Server server)
+    {
+        var campaign = server.Campaign;
+        if (campaign is null || campaign.IsWon || campaign.Term != server.Term) return;
+
+        var votes = campaign.Voters.Count;
+        var hadMajorityInTime = votes >= Majority && campaign.LastVoteAt - campaign.At < HeartbeatInterval;
+        var hasOtherLeader = server.LastContact?.Term == campaign.Term;
+        if (!hadMajorityInTime || hasOtherLeader) return;
+        AddSuspicion([RaftFailures.NoLeader],
+            $"{server} gives up term {campaign.Term}, although it got {votes} of {_servers.Count} votes",
+            "TakeOffice");
     }
 
     private void CheckTimer(Server server)
     {
-        string[] kinds = ["Needless election"];
-        if (server.Leads)
+        string[] kinds = [RaftFailures.NeedlessElection];
+        if (server.IsLeader)
         {
-            Suspect(kinds, $"{server} leads term {server.Term}, but starts an election", "LeaderHasNoTimer");
-        }
-        else if (server.Heard is var (leader, term, at) && term == server.Term)
-        {
-            var silence = Words.Time(Run.Now - at);
-            if (Run.Now - at < Heartbeat)
-                Suspect(kinds, $"{server} starts an election only {silence} after it has heard from its leader",
-                    "HeartbeatsResetTimer");
-            else if (Run.Now - at > 2 * Heartbeat && Run[leader].IsUp
-                && _servers[leader] is { Leads: true, Office: { } office }
-                && office.SentAt.GetValueOrDefault(server.Id) <= at)
-                Suspect(kinds, $"{server} starts an election, because {leader} has sent it nothing for {silence}",
-                    "SendHeartbeats");
-        }
-    }
-
-    private void Voted(Server server, NodeId candidate, RequestVote request, RequestVoteReply reply)
-    {
-        var (theirs, ours) = ((Term: Math.Max(0, request.LastLogTerm), Index: request.LastLogIndex), server.LastEntry);
-        var logs = theirs == ours
-            ? "Their logs are equally up to date"
-            : $"The candidate's log {Ends(theirs)}, and the voter's {Ends(ours)}";
-        var lostSnapshot = If(server.Start > 0 && server.Start == server.Last, "RememberLastIncluded");
-        if (reply.VoteGranted)
-        {
-            if (request.Term < server.Term)
-                Broke($"{server} is in term {server.Term}, but votes for {candidate} in term {request.Term}",
-                    "RefuseOldTerms");
-
-            // A voter may repeat its vote, although its log has grown since.
-            var isRepeated = server.Vote is { } given && (given.Term, given.For) == (request.Term, candidate);
-            Votes(server, candidate, request.Term);
-            if (_knowsLogs && !isRepeated && theirs.CompareTo(ours) < 0)
-                Broke($"{server} votes for {candidate}, whose log is older. {logs}",
-                    lostSnapshot, "ElectionRestriction");
+            AddSuspicion(kinds, $"{server} leads term {server.Term}, but starts an election", "LeaderHasNoTimer");
             return;
         }
 
-        // A server may also refuse while it hears from a leader (§6).
-        var hasReason = request.Term < server.Term || server.Vote?.Term >= request.Term || server.Leads
-            || (server.Heard is { } heard && (heard.Term == request.Term || Run.Now - heard.At < 3 * Heartbeat))
-            || (reply.Term < request.Term && server is not { Heard: null, Life: 1, Office: null })
-            || !_knowsLogs || theirs.CompareTo(ours) < 0;
-        if (hasReason) return;
-        var refuses = $"{server} refuses to vote for {candidate} in term {request.Term}, although it has not voted in "
-            + $"that term. {logs}";
-        if (reply.Term < request.Term)
-            Suspect(Stuck, $"{server} stays in term {reply.Term} after a request of term {request.Term}", "StepDown");
-        else
-            Suspect(Stuck, refuses,
-                If(server.Vote is not null && theirs.Index >= ours.Index, "ClearVoteInNewTerm"), "GrantVotes");
+        if (server.LastContact is not { } contact || contact.Term != server.Term) return;
+
+        var silence = Run.Now - contact.At;
+        if (silence < HeartbeatInterval)
+        {
+            AddSuspicion(kinds,
+                $"{server} starts an election only {Words.Time(silence)} after it has heard from its leader",
+                "HeartbeatsResetTimer");
+        }
+        else if (silence > 2 * HeartbeatInterval && IsLeaderSilentSince(contact, server.Id))
+        {
+            AddSuspicion(kinds,
+                $"{server} starts an election, because {contact.Leader} has sent it nothing for {Words.Time(silence)}",
+                "SendHeartbeats");
+        }
     }
 
-    private void Votes(Server server, NodeId candidate, long term)
+    private bool IsLeaderSilentSince(LeaderContact contact, NodeId follower)
     {
-        if (server.Vote is { } vote && vote.Term == term && vote.For != candidate)
+        var leader = _servers[contact.Leader];
+        if (!Run[contact.Leader].IsUp || !leader.IsLeader || leader.Leadership is null) return false;
+        return leader.Leadership.LastSendByFollower.GetValueOrDefault(follower) <= contact.At;
+    }
+
+    private void CheckVoteReply(Server server, NodeId candidate, RequestVote request, RequestVoteReply reply)
+    {
+        var candidateLogEnd = (Term: Math.Max(0, request.LastLogTerm), Index: request.LastLogIndex);
+        var voterLogEnd = server.LastEntry;
+        var isCandidateBehind = candidateLogEnd.CompareTo(voterLogEnd) < 0;
+        var comparison = candidateLogEnd == voterLogEnd
+            ? "Their logs are equally up to date"
+            : $"The candidate's log {DescribeLogEnd(candidateLogEnd)}, and the voter's {DescribeLogEnd(voterLogEnd)}";
+
+        if (reply.VoteGranted)
         {
-            var hasRestarted = vote.Life != server.Life;
-            var between = hasRestarted ? ", with a restart in between"
-                : server.HasHeardSinceVote ? ", with a leader's request in between"
-                : "";
-            Broke($"{server} votes for {candidate} in term {term}, after its vote for {vote.For} in that term{between}",
-                If(hasRestarted, "PersistVote"), If(!hasRestarted && server.HasHeardSinceVote, "KeepVoteForTerm"),
-                "OneVotePerTerm");
+            if (request.Term < server.Term)
+                ReportBreach($"{server} is in term {server.Term}, but votes for {candidate} in term {request.Term}",
+                    "RefuseOldTerms");
+
+            // A voter may repeat its vote, although its log has grown since.
+            var isRepeated = server.Vote is { } vote && vote.Term == request.Term && vote.Candidate == candidate;
+            RecordVote(server, candidate, request.Term);
+            if (_knowsLogs && !isRepeated && isCandidateBehind)
+                ReportBreach($"{server} votes for {candidate}, whose log is older. {comparison}",
+                    RuleIf(server.IsSnapshotEnd(server.LastIndex), "RememberLastIncluded"),
+                    "ElectionRestriction");
+            return;
         }
 
-        (server.Vote, server.HasHeardSinceVote) = ((term, candidate, server.Life), false);
+        if (!_knowsLogs || isCandidateBehind || CanRefuseVote(server, request, reply)) return;
+        if (reply.Term < request.Term)
+        {
+            AddSuspicion(
+                LivenessFailures, $"{server} stays in term {reply.Term} after a request of term {request.Term}",
+                "StepDown");
+            return;
+        }
+
+        AddSuspicion(LivenessFailures,
+            $"{server} refuses to vote for {candidate} in term {request.Term}, "
+                + $"although it has not voted in that term. {comparison}",
+            RuleIf(server.Vote is not null && candidateLogEnd.Index >= voterLogEnd.Index, "ClearVoteInNewTerm"),
+            "GrantVotes");
+    }
+
+    /// <summary>
+    /// Whether the server has a reason to refuse, other than the candidate's log.
+    /// </summary>
+    private bool CanRefuseVote(Server server, RequestVote request, RequestVoteReply reply)
+    {
+        if (request.Term < server.Term || server.Vote?.Term >= request.Term || server.IsLeader) return true;
+
+        // A server may also refuse while it hears from a leader, and then it keeps its term (§6).
+        var contact = server.LastContact;
+        if (contact is not null && contact.Term == request.Term) return true;
+        if (contact is not null && Run.Now - contact.At < 3 * HeartbeatInterval) return true;
+
+        var hasNeverHadLeader = contact is null && server.BootCount == 1 && server.Leadership is null;
+        return reply.Term < request.Term && !hasNeverHadLeader;
+    }
+
+    private void RecordVote(Server server, NodeId candidate, long term)
+    {
+        if (server.Vote is { } vote && vote.Term == term && vote.Candidate != candidate)
+        {
+            var fact = $"{server} votes for {candidate} in term {term}, "
+                + $"after its vote for {vote.Candidate} in that term";
+            if (vote.BootCount != server.BootCount)
+                ReportBreach($"{fact}, with a restart in between", "PersistVote", "OneVotePerTerm");
+            else if (server.HasHeardSinceVote)
+                ReportBreach($"{fact}, with a leader's request in between", "KeepVoteForTerm", "OneVotePerTerm");
+            else
+                ReportBreach(fact, "OneVotePerTerm");
+        }
+
+        server.Vote = new CastVote(term, candidate, server.BootCount);
+        server.HasHeardSinceVote = false;
     }
 
     private void CountVote(Server server, NodeId voter, long term, RequestVoteReply reply)
     {
         if (server.Campaign is not { } campaign) return;
-        if (!reply.VoteGranted) campaign.Refusals += term == campaign.Term ? 1 : 0;
-        else if (term != campaign.Term) campaign.OldVotes++;
-        else if (campaign.Voters.Add(voter)) campaign.LastVoteAt = Run.Now;
+
+        if (term != campaign.Term)
+        {
+            if (reply.VoteGranted) campaign.OldVotes++;
+        }
+        else if (!reply.VoteGranted)
+        {
+            campaign.Refusals++;
+        }
+        else
+        {
+            var isNewVoter = campaign.Voters.Add(voter);
+            if (isNewVoter) campaign.LastVoteAt = Run.Now;
+        }
     }
 
     /// <summary>The server says that it leads, or sends what only a leader may send.</summary>
-    private void Leads(Server server, long term)
+    private void CheckLeadership(Server server, long term)
     {
-        if (server.Office?.Term >= term) return;
+        if (server.Leadership?.Term >= term) return;
         if (server.Campaign is not { } campaign || campaign.Term < term)
         {
             // A class that holds no elections at all is not finished.
-            if (server.Campaign is null) IsLost = true;
-            Broke($"{server} acts as the leader of term {term}, but it was never a candidate in that term",
-                If(server.Office is null || server.Campaign is { IsWon: false }, "IgnoreOldVotes"), "StepDown");
+            if (server.Campaign is null) HasLostTrack = true;
+            ReportBreach($"{server} acts as the leader of term {term}, but it was never a candidate in that term",
+                RuleIf(server.Leadership is null || server.Campaign is { IsWon: false }, "IgnoreOldVotes"), "StepDown");
         }
         else if (campaign.Term == term && campaign.Voters.Count < Majority)
         {
             var votes = campaign.Voters.Count;
             var isByOldVotes = votes + campaign.OldVotes >= Majority;
-            var isByRefusal = _arrived?.Message is RequestVoteReply { VoteGranted: false }
+            var isByRefusal = _arrival?.Message is RequestVoteReply { VoteGranted: false }
                 || votes + campaign.Refusals >= Majority;
-            Broke($"{server} leads term {term} with {votes} of {_servers.Count} votes from that term, counting its own",
-                If(isByOldVotes, "IgnoreOldVotes"),
-                If(!isByOldVotes && !isByRefusal && campaign.HadVotesBefore, "CountVotesAnew"), "WinByMajority");
+            ReportBreach(
+                $"{server} leads term {term} with {votes} of {_servers.Count} votes from that term, counting its own",
+                RuleIf(isByOldVotes, "IgnoreOldVotes"),
+                RuleIf(!isByOldVotes && !isByRefusal && campaign.HadVotesBefore, "CountVotesAnew"), "WinByMajority");
         }
         else
         {
-            campaign.IsWon |= campaign.Term == term;
-            server.Office = new Office(term, server.Office);
+            if (campaign.Term == term) campaign.IsWon = true;
+            server.Leadership = new Leadership(term, server.Leadership);
         }
     }
 
-    private static string Ends((long Term, long Index) last) =>
+    private static string DescribeLogEnd((long Term, long Index) last) =>
         last.Index == 0 ? "is empty" : $"ends at index {last.Index} in term {last.Term}";
+
+    /// <summary>A vote, and the voter's number of boots at that time.</summary>
+    private sealed record CastVote(long Term, NodeId Candidate, int BootCount);
 
     private sealed partial class Server
     {
-        public (long Term, NodeId For, int Life)? Vote { get; set; }
+        public CastVote? Vote { get; set; }
 
         public bool HasHeardSinceVote { get; set; }
 

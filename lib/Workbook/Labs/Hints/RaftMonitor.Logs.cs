@@ -20,213 +20,298 @@ internal sealed partial class RaftMonitor
     private long? _firstNoOp;
 
     /// <summary>The test is about to give the server a command.</summary>
-    public void Starting(NodeId id, string command)
+    public void BeforeStart(NodeId id, string command)
     {
-        if (Touch(id) is { Leads: true } server) server.Log.Add(new LogEntry(server.Term, command));
+        var server = MarkActive(id);
+        if (server.IsLeader) server.Log.Add(new LogEntry(server.Term, command));
     }
 
-    public void Started(NodeId id, string command, long index, bool isLeader) => Watch(() =>
+    public void AfterStart(NodeId id, string command, long index, bool isLeader) => RunCheck(() =>
     {
         var server = _servers[id];
         if (!_knowsLogs || !Run[id].IsUp) return;
-        if (!isLeader && !server.Leads)
+        if (!isLeader && !server.IsLeader)
         {
-            if (!server.Log.Exists(IsIt) && Lists(server).Any(list => list.Any(IsIt)))
-                Broke($"{server} does not lead, but Start adds the command to its log", "OnlyLeaderStarts");
+            if (!server.Log.Exists(HasCommand) && FindLogs(server).Any(list => list.Any(HasCommand)))
+                ReportBreach($"{server} does not lead, but Start adds the command to its log", "OnlyLeaderStarts");
             return;
         }
 
-        if (isLeader != server.Leads) _knowsLogs = false;
+        if (isLeader != server.IsLeader) _knowsLogs = false;
         else if (!HasLog(server, server.Log))
             GiveUpLogs($"after Start, no list in {server}'s fields ends with an entry with that Term and Command");
-        else if (index != server.Last)
-            Broke($"{server} stores a command at index {server.Last}, but Start returns {index}",
-                server.Start > 0 ? "CountFromSnapshot" : "CountFromOne");
+        else if (index != server.LastIndex)
+            ReportBreach($"{server} stores a command at index {server.LastIndex}, but Start returns {index}",
+                server.SnapshotIndex > 0 ? "CountFromSnapshot" : "CountFromOne");
         _hasSeenEntries = true;
 
-        bool IsIt(LogEntry? entry) => entry?.Command == command;
+        bool HasCommand(LogEntry? entry) => entry?.Command == command;
     });
 
     /// <summary>The service is about to hand the server a snapshot.</summary>
-    public void Snapshotting(NodeId id, long index)
+    public void BeforeSnapshot(NodeId id, long index)
     {
-        var server = Touch(id);
-        (server.Start, server.HasTrimmed, server.IsTrimmed) = (Math.Max(server.Start, index), true, null);
+        var server = MarkActive(id);
+        server.SnapshotIndex = Math.Max(server.SnapshotIndex, index);
+        server.HasNewSnapshot = true;
+        server.IsTrimmed = null;
     }
 
-    private void GiveUpLogs(string obstacle) => (_knowsLogs, Obstacle) = (false, obstacle);
+    private void GiveUpLogs(string obstacle)
+    {
+        _knowsLogs = false;
+        Obstacle = obstacle;
+    }
 
     /// <summary>A leader may add a no-op (§8), if it hides that entry from its service.</summary>
-    private void LookForNoOp(Server leader, long term, IEnumerable<LogEntry> sent)
+    private void LookForNoOp(Server leader, long term, IEnumerable<LogEntry> sentEntries)
     {
         if (!_knowsLogs) return;
-        if (leader.LastEntry.Term < term) sent = sent.Concat(Lists(leader).SelectMany(list => list.TakeLast(1)));
-        if (!sent.Any(entry => entry?.Term == term && !harness.HasGiven(entry.Command))) return;
-        _firstNoOp = leader.Last + 1;
+
+        var candidates = sentEntries;
+        if (leader.LastEntry.Term < term)
+        {
+            var lastStoredEntries = FindLogs(leader).SelectMany(list => list.TakeLast(1));
+            candidates = candidates.Concat(lastStoredEntries);
+        }
+
+        if (!candidates.Any(entry => entry?.Term == term && !harness.WasSubmitted(entry.Command))) return;
+
+        _firstNoOp = leader.LastIndex + 1;
         GiveUpLogs($"{leader}'s log has an entry that did not come from Start, such as a no-op");
     }
 
     private void CheckLastEntry(Server server, RequestVote request)
     {
-        var said = (Term: Math.Max(0, request.LastLogTerm), Index: request.LastLogIndex);
-        if (!_knowsLogs || said == server.LastEntry) return;
-        if (server.Last == 0) GiveUpLogs($"{server}'s log is empty, but its LastLogIndex or LastLogTerm is not 0");
+        var claimedEnd = (Term: Math.Max(0, request.LastLogTerm), Index: request.LastLogIndex);
+        if (!_knowsLogs || claimedEnd == server.LastEntry) return;
+        if (server.LastIndex == 0)
+        {
+            GiveUpLogs($"{server}'s log is empty, but its LastLogIndex or LastLogTerm is not 0");
+            return;
+        }
+
+        var fact = $"{server} tells the voters that its log {DescribeLogEnd(claimedEnd)}, "
+            + $"but it {DescribeLogEnd(server.LastEntry)}";
+        if (server.SnapshotIndex == server.LastIndex)
+            ReportBreach(fact, "RememberLastIncluded");
+        else if (server.SnapshotIndex > 0 && claimedEnd.Index != server.LastIndex)
+            ReportBreach(fact, "CountFromSnapshot");
         else
-            Broke($"{server} tells the voters that its log {Ends(said)}, but it {Ends(server.LastEntry)}",
-                server.Start == server.Last ? "RememberLastIncluded"
-                : server.Start > 0 && said.Index != server.Last ? "CountFromSnapshot"
-                : "ElectionRestriction");
+            ReportBreach(fact, "ElectionRestriction");
     }
 
     /// <summary>A leader's request must describe the leader's own log.</summary>
-    private void Replicates(Server server, RaftMessage message)
+    private void CheckLeaderRequest(Server server, RaftMessage message)
     {
-        LookForNoOp(server, message.Term, (message as AppendEntries)?.Entries ?? []);
-        if (!_knowsLogs || server.Office?.Term != message.Term || server.Term > message.Term) return;
-        var (index, term, entries) = message is AppendEntries request
-            ? (request.PrevLogIndex, request.PrevLogTerm, request.Entries)
-            : (((InstallSnapshot)message).LastIncludedIndex, ((InstallSnapshot)message).LastIncludedTerm, []);
-        var numbering = server.Start == 0 ? "CountFromOne"
-            : message is AppendEntries && index < server.Start && server.IsTrimmed != false ? "SendSnapshotAtBorder"
-            : "CountFromSnapshot";
-        if (index < 0 || (index > 0 && server.Last == 0))
-            GiveUpLogs($"{server} sends {index} as PrevLogIndex, while its log {Ends(server.LastEntry)}");
-        else if (index > server.Last)
-            Broke($"{server} sends entries after index {index}, but its log {Ends(server.LastEntry)}",
-                server.Office.Earlier is null ? numbering : "ResetLeaderState");
-        else if ((server.At(index)?.Term ?? 0) is var right && right != Math.Max(0, term))
-            Broke($"{server} tells a follower that index {index} has term {term}, but it has term {right}",
-                index > 0 && index == server.Start ? "RememberLastIncluded" : numbering);
+        var request = message as AppendEntries;
+        var entries = request?.Entries ?? [];
+        LookForNoOp(server, message.Term, entries);
+        if (!_knowsLogs || server.Leadership?.Term != message.Term || server.Term > message.Term) return;
+
+        // Both kinds of request name one entry of the leader's log.
+        var index = request?.PrevLogIndex ?? ((InstallSnapshot)message).LastIncludedIndex;
+        var term = request?.PrevLogTerm ?? ((InstallSnapshot)message).LastIncludedTerm;
+        var expectedTerm = server.EntryAt(index)?.Term ?? 0;
+        var numberingRule = ChooseNumberingRule(server, request);
+        if (index < 0 || (index > 0 && server.LastIndex == 0))
+        {
+            GiveUpLogs($"{server} sends {index} as PrevLogIndex, while its log {DescribeLogEnd(server.LastEntry)}");
+        }
+        else if (index > server.LastIndex)
+        {
+            ReportBreach($"{server} sends entries after index {index}, but its log {DescribeLogEnd(server.LastEntry)}",
+                server.Leadership.MatchIfNotReset is null ? numberingRule : "ResetLeaderState");
+        }
+        else if (Math.Max(0, term) != expectedTerm)
+        {
+            ReportBreach(
+                $"{server} tells a follower that index {index} has term {term}, but it has term {expectedTerm}",
+                server.IsSnapshotEnd(index) ? "RememberLastIncluded" : numberingRule);
+        }
         else if (!entries.SequenceEqual(server.Log.Skip((int)index).Take(entries.Count)))
-            Broke($"{server} sends entries for index {index + 1} onwards that its log does not have there", numbering);
-        else if (message is AppendEntries { LeaderCommit: var commit })
-            CheckLeaderCommit(server, server.Office, commit);
+        {
+            ReportBreach($"{server} sends entries for index {index + 1} onwards that its log does not have there",
+                numberingRule);
+        }
+        else if (request is not null)
+        {
+            CheckLeaderCommit(server, server.Leadership, request.LeaderCommit);
+        }
 
         // A leader may send entries before it stores them, so only a failed run makes that suspect.
-        var promised = index + entries.Count;
-        if (!harness.Setting.IsMonitored) promised = Math.Min(promised, server.Applied);
-        server.Promised = Math.Max(server.Promised, promised);
+        var promisedIndex = index + entries.Count;
+        if (!harness.Options.IsMonitored) promisedIndex = Math.Min(promisedIndex, server.LastApplied);
+        server.PromisedIndex = Math.Max(server.PromisedIndex, promisedIndex);
     }
 
-    private void Appended(Server server, AppendEntries request, AppendEntriesReply? reply)
+    /// <summary>The rule that a leader probably lacks if its request has a wrong index.</summary>
+    private static string ChooseNumberingRule(Server leader, AppendEntries? request)
+    {
+        if (leader.SnapshotIndex == 0) return "CountFromOne";
+
+        var isInsideSnapshot = request is not null && request.PrevLogIndex < leader.SnapshotIndex;
+        return isInsideSnapshot && leader.IsTrimmed != false ? "SendSnapshotAtBorder" : "CountFromSnapshot";
+    }
+
+    private void CheckAppendReply(Server server, AppendEntries request, AppendEntriesReply? reply)
     {
         if (!_knowsLogs) return;
-        var (previous, end) = (request.PrevLogIndex, request.PrevLogIndex + request.Entries.Count);
-        var fits = previous <= server.StartBefore || server.At(previous)?.Term == request.PrevLogTerm;
-        var after = $"entries that follow index {previous} of term {request.PrevLogTerm}";
+
+        var prevIndex = request.PrevLogIndex;
+        var endIndex = prevIndex + request.Entries.Count;
+        var isConsistent = prevIndex <= server.SnapshotIndexAtArrival
+            || server.EntryAt(prevIndex)?.Term == request.PrevLogTerm;
+        var requestText = $"entries that follow index {prevIndex} of term {request.PrevLogTerm}";
         if (reply is not { Success: true })
         {
-            if (reply is not null && fits && previous == server.Last)
-                Suspect(Stuck, $"{server} refuses {after}, although its log ends with that entry",
-                    previous > 0 && previous == server.Start ? "RememberLastIncluded" : "AcceptMatchingEntries");
+            if (reply is not null && isConsistent && prevIndex == server.LastIndex)
+                AddSuspicion(LivenessFailures, $"{server} refuses {requestText}, although its log ends with that entry",
+                    server.IsSnapshotEnd(prevIndex) ? "RememberLastIncluded" : "AcceptMatchingEntries");
 
             // A follower may delete an entry as soon as it knows that it conflicts.
             if (HasLog(server, server.Log)) return;
-            if (!fits && previous <= server.Last) server.Keep(previous - 1);
+            if (!isConsistent && prevIndex <= server.LastIndex) server.TruncateAfter(prevIndex - 1);
             _knowsLogs = HasLog(server, server.Log);
         }
-        else if (!fits)
+        else if (!isConsistent)
         {
-            var own = server.At(previous) is { } entry
-                ? $"own entry {previous} has term {entry.Term}"
-                : $"log {Ends(server.LastEntry)}";
-            Broke($"{server} accepts {after}, although its {own}", "ConsistencyCheck");
+            var mismatch = server.EntryAt(prevIndex) is { } entry
+                ? $"own entry {prevIndex} has term {entry.Term}"
+                : $"log {DescribeLogEnd(server.LastEntry)}";
+            ReportBreach($"{server} accepts {requestText}, although its {mismatch}", "ConsistencyCheck");
         }
         else
         {
-            Stored(server, request, reply.MatchIndex);
-            server.Promised = Math.Max(server.Promised, Math.Min(end, server.Last));
-            Learns(server, Math.Min(request.LeaderCommit, end));
+            CheckStoredEntries(server, request, reply.MatchIndex);
+            server.PromisedIndex = Math.Max(server.PromisedIndex, Math.Min(endIndex, server.LastIndex));
+            CountCommitNotice(server, Math.Min(request.LeaderCommit, endIndex));
         }
     }
 
-    /// <summary>Steps 3 and 4 of AppendEntries in Figure 2.</summary>
-    private void Stored(Server server, AppendEntries request, long match)
+    /// <summary>
+    /// Works out the log that steps 3 and 4 of AppendEntries in Figure 2 give. If the follower has
+    /// another, this compares it with the logs that common mistakes give.
+    /// </summary>
+    private void CheckStoredEntries(Server server, AppendEntries request, long matchIndex)
     {
-        var (previous, end) = (request.PrevLogIndex, request.PrevLogIndex + request.Entries.Count);
-        var known = request.Entries.TakeWhile((entry, at) => server.At(previous + at + 1)?.Term == entry.Term).Count();
-        var (firstNew, hasNew) = (previous + known + 1, known < request.Entries.Count);
-        var right = hasNew ? [.. server.Log.Take((int)firstNew - 1), .. request.Entries.Skip(known)] : server.Log;
-        if (HasLog(server, right))
+        var prevIndex = request.PrevLogIndex;
+        var endIndex = prevIndex + request.Entries.Count;
+        var newEntries = request.Entries
+            .SkipWhile((entry, offset) => server.EntryAt(prevIndex + 1 + offset)?.Term == entry.Term)
+            .ToList();
+        var firstNewIndex = endIndex - newEntries.Count + 1;
+        var hasNewEntries = newEntries.Count > 0;
+        var expectedLog = hasNewEntries ? [.. server.Log.Take((int)firstNewIndex - 1), .. newEntries] : server.Log;
+        if (HasLog(server, expectedLog))
         {
-            if (hasNew) server.Promised = Math.Min(server.Promised, firstNew - 1);
-            server.Log = right;
+            if (hasNewEntries) server.PromisedIndex = Math.Min(server.PromisedIndex, firstNewIndex - 1);
+            server.Log = expectedLog;
             return;
         }
 
         // A follower may ignore a request that begins among its committed entries, if it says so.
-        if (previous < Math.Max(server.StartBefore, server.Applied) && match < end && HasLog(server, server.Log))
-            return;
-        var sent = Words.Count(request.Entries.Count, "entry", "entries");
-        var answers = $"{server} accepts {sent} after index {previous}";
-        var shortened = server.Log[..(int)Math.Min(end, server.Last)];
-        if (!hasNew && end < server.Last && HasLog(server, shortened))
+        var isAmongCommitted = prevIndex < Math.Max(server.SnapshotIndexAtArrival, server.LastApplied);
+        if (isAmongCommitted && matchIndex < endIndex && HasLog(server, server.Log)) return;
+
+        var entryCount = Words.Count(request.Entries.Count, "entry", "entries");
+        var fact = $"{server} accepts {entryCount} after index {prevIndex}";
+        var truncatedLog = server.Log[..(int)Math.Min(endIndex, server.LastIndex)];
+        var oldTail = server.Log[truncatedLog.Count..];
+        if (!hasNewEntries && oldTail.Count > 0 && HasLog(server, truncatedLog))
         {
             // Entries of earlier terms beyond the request may be stale, and then no harm is done.
-            if (server.Log[^1].Term < request.Term && end >= _committed) server.Keep(end);
-            else Broke($"{answers}, and deletes its entries from index {end + 1} on, although none conflicts",
-                "TruncateOnlyOnConflict");
+            if (oldTail[^1].Term < request.Term && endIndex >= _commitIndex)
+                server.TruncateAfter(endIndex);
+            else
+                ReportBreach($"{fact}, and deletes its entries from index {endIndex + 1} on, although none conflicts",
+                    "TruncateOnlyOnConflict");
         }
-        else if (previous < server.StartBefore)
-            Broke($"{answers}, and stores them wrongly. Its snapshot ends at index {server.StartBefore}",
+        else if (prevIndex < server.SnapshotIndexAtArrival)
+        {
+            ReportBreach($"{fact}, and stores them wrongly. Its snapshot ends at index {server.SnapshotIndexAtArrival}",
                 "SkipEntriesInSnapshot");
-        else if (hasNew && server.At(firstNew) is { } old && Lists(server).Any(list => list.Contains(old)))
-            Broke($"{answers}, but keeps its entry {firstNew} of term {old.Term}. The leader's has term "
-                + $"{request.Entries[known].Term}", "DeleteConflicts");
-        else if (hasNew && firstNew <= server.Last && end < server.Last
-            && HasLog(server, [.. right, .. server.Log.Skip((int)end)]))
-            Broke($"{answers}, and replaces its conflicting entry {firstNew}, but keeps its old entries after {end}",
+        }
+        else if (hasNewEntries && server.EntryAt(firstNewIndex) is { } oldEntry && HasEntry(server, oldEntry))
+        {
+            ReportBreach(
+                $"{fact}, but keeps its entry {firstNewIndex} of term {oldEntry.Term}. "
+                    + $"The leader's has term {newEntries[0].Term}",
                 "DeleteConflicts");
-        else if (server.HasTrimmed)
-            CheckLogAfterSnapshot(server, right);
+        }
+        else if (hasNewEntries && oldTail.Count > 0 && HasLog(server, [.. expectedLog, .. oldTail]))
+        {
+            ReportBreach(
+                $"{fact}, and replaces its conflicting entry {firstNewIndex}, "
+                    + $"but keeps its old entries after {endIndex}",
+                "DeleteConflicts");
+        }
+        else if (server.HasNewSnapshot)
+        {
+            CheckLogAfterSnapshot(server, expectedLog);
+        }
         else
-            Broke($"{answers}. Its log should then end at index {right.Count}, and agree with the request. It does not",
-                If(server.Start > 0, "CountFromSnapshot"), "StoreEachEntryOnce");
+        {
+            ReportBreach(
+                $"{fact}. Its log should then end at index {expectedLog.Count}, and agree with the request. "
+                    + "It does not",
+                RuleIf(server.SnapshotIndex > 0, "CountFromSnapshot"),
+                "StoreEachEntryOnce");
+        }
     }
 
-    private void Installed(Server server, InstallSnapshot request)
+    private void CheckInstalledSnapshot(Server server, InstallSnapshot request)
     {
         var index = request.LastIncludedIndex;
-        if (!_knowsLogs || index <= server.Start) return;
+        if (!_knowsLogs || index <= server.SnapshotIndex) return;
         server.IsTrimmed = null;
-        if (server.At(index)?.Term == request.LastIncludedTerm)
+        if (server.EntryAt(index)?.Term == request.LastIncludedTerm)
         {
-            server.Start = index;
+            server.SnapshotIndex = index;
             if (!HasLog(server, server.Log))
-                Broke($"{server} installs a snapshot up to index {index}, and loses its entries up to {server.Last}",
+                ReportBreach(
+                    $"{server} installs a snapshot up to index {index}, and loses its entries up to {server.LastIndex}",
                     "KeepLogAfterSnapshot");
             return;
         }
 
         // The entries after a conflict should go, but keeping them does no harm.
-        _knowsLogs = index <= _applied.Count
-            && !(server.Last > index && Lists(server).Any(list => list.Contains(server.Log[^1])));
-        if (_knowsLogs) (server.Log, server.Start, server.Promised) = (_applied[..(int)index], index, index);
+        if (index > _appliedEntries.Count || (server.LastIndex > index && HasEntry(server, server.Log[^1])))
+        {
+            _knowsLogs = false;
+            return;
+        }
+
+        server.Log = _appliedEntries[..(int)index];
+        server.SnapshotIndex = index;
+        server.PromisedIndex = index;
 
         // A server may install a snapshot later, or piece by piece.
-        _knowsLogs &= server.Restored == index;
+        if (server.RestoredIndex != index) _knowsLogs = false;
     }
 
-    private void CheckLogAfterSnapshot(Server server, List<LogEntry>? right = null)
+    private void CheckLogAfterSnapshot(Server server, List<LogEntry>? expectedLog = null)
     {
-        right ??= server.Log;
-        if (_knowsLogs && !HasLog(server, right))
-            Broke($"{server} takes a snapshot up to index {server.Start}, and no longer has entries "
-                + $"{server.Start + 1} to {right.Count}", "CountFromSnapshot");
+        expectedLog ??= server.Log;
+        if (_knowsLogs && !HasLog(server, expectedLog))
+            ReportBreach($"{server} takes a snapshot up to index {server.SnapshotIndex}, and no longer has entries "
+                + $"{server.SnapshotIndex + 1} to {expectedLog.Count}", "CountFromSnapshot");
     }
 
     private void CheckLogAfterBoot(Server server)
     {
         // A snapshot that did not reach the disk is left to the table of symptoms.
-        if (server.Restored < server.Start) _knowsLogs = false;
+        if (server.RestoredIndex < server.SnapshotIndex) _knowsLogs = false;
         if (!_knowsLogs) return;
 
         // A leader may lose entries of which it has told nobody.
-        while (!HasLog(server, server.Log) && server.Last > Math.Max(server.Promised, server.Start))
-            server.Keep(server.Last - 1);
+        while (!HasLog(server, server.Log) && server.LastIndex > Math.Max(server.PromisedIndex, server.SnapshotIndex))
+            server.TruncateAfter(server.LastIndex - 1);
         if (!HasLog(server, server.Log))
-            Broke($"{server} restarts without the log that it has told others about, which {Ends(server.LastEntry)}",
-                If(server.Start > 0, "KeepSnapshotWithState"), "PersistLog");
+            ReportBreach(
+                $"{server} restarts without the log that it has told others about, "
+                    + $"which {DescribeLogEnd(server.LastEntry)}",
+                RuleIf(server.SnapshotIndex > 0, "KeepSnapshotWithState"), "PersistLog");
     }
 
     /// <summary>
@@ -235,16 +320,31 @@ internal sealed partial class RaftMonitor
     /// </summary>
     private bool HasLog(Server server, List<LogEntry> log)
     {
-        var count = (int)Math.Max(0, log.Count - server.Start);
-        return (log.Count == 0 && !_hasSeenEntries) || Lists(server).Any(list =>
-            list.Count >= count && list.Count <= (server.IsTrimmed == true ? count : log.Count) + 1
-            && (list.Count <= log.Count || list[0] is not { Term: > 0 })
-            && Enumerable.Range(1, count).All(back => list[^back] == log[^back]));
+        if (log.Count == 0 && !_hasSeenEntries) return true;
+
+        var tailLength = (int)Math.Max(0, log.Count - server.SnapshotIndex);
+        var maxEntries = server.IsTrimmed == true ? tailLength : log.Count;
+        return FindLogs(server).Any(IsMatch);
+
+        bool IsMatch(IReadOnlyList<LogEntry> list)
+        {
+            if (list.Count < tailLength || list.Count > maxEntries + 1) return false;
+
+            // One extra entry must be the dummy, which has no term.
+            if (list.Count > log.Count && list[0] is { Term: > 0 }) return false;
+            return Enumerable.Range(1, tailLength).All(fromEnd => list[^fromEnd] == log[^fromEnd]);
+        }
     }
 
-    private IEnumerable<IReadOnlyList<LogEntry>> Lists(Server server) => harness.Peer(server.Id) is ForeignPeer peer
-        ? peer.Fields.Select(field => field.Value).OfType<IReadOnlyList<LogEntry>>()
-        : OwnRecords.Lists(harness.Peer(server.Id)!);
+    private bool HasEntry(Server server, LogEntry entry) => FindLogs(server).Any(list => list.Contains(entry));
+
+    private IEnumerable<IReadOnlyList<LogEntry>> FindLogs(Server server)
+    {
+        var peer = harness.PeerOf(server.Id)!;
+        return peer is ForeignPeer foreignPeer
+            ? foreignPeer.Fields.Select(field => field.Value).OfType<IReadOnlyList<LogEntry>>()
+            : StudentRecords.FindLogs(peer);
+    }
 
     private sealed partial class Server
     {
@@ -252,26 +352,32 @@ internal sealed partial class RaftMonitor
         public List<LogEntry> Log { get; set; } = [];
 
         /// <summary>The last index of its snapshot.</summary>
-        public long Start { get; set; }
+        public long SnapshotIndex { get; set; }
 
-        /// <summary><see cref="Start"/> when the present message arrived.</summary>
-        public long StartBefore { get; set; }
+        /// <summary><see cref="SnapshotIndex"/> when the present message arrived.</summary>
+        public long SnapshotIndexAtArrival { get; set; }
 
         /// <summary>Whether its service has taken a snapshot in the present event.</summary>
-        public bool HasTrimmed { get; set; }
+        public bool HasNewSnapshot { get; set; }
 
         /// <summary>Whether it dropped what its snapshot covers; null if not yet known.</summary>
         public bool? IsTrimmed { get; set; }
 
         /// <summary>It has told others that it has the entries up to this index.</summary>
-        public long Promised { get; set; }
+        public long PromisedIndex { get; set; }
 
-        public long Last => Log.Count;
+        public long LastIndex => Log.Count;
 
-        public (long Term, long Index) LastEntry => (At(Last)?.Term ?? 0, Last);
+        public (long Term, long Index) LastEntry => (EntryAt(LastIndex)?.Term ?? 0, LastIndex);
 
-        public LogEntry? At(long index) => index >= 1 && index <= Last ? Log[(int)index - 1] : null;
+        public LogEntry? EntryAt(long index) => index >= 1 && index <= LastIndex ? Log[(int)index - 1] : null;
 
-        public void Keep(long last) => (Log, Promised) = (Log[..(int)last], Math.Min(Promised, last));
+        public bool IsSnapshotEnd(long index) => index > 0 && index == SnapshotIndex;
+
+        public void TruncateAfter(long index)
+        {
+            Log = Log[..(int)index];
+            PromisedIndex = Math.Min(PromisedIndex, index);
+        }
     }
 }

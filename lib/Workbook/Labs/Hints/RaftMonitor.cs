@@ -11,27 +11,36 @@ namespace Workbook.Labs;
 internal sealed partial class RaftMonitor(RaftHarness harness) : RuleMonitor(harness.Run)
 {
     /// <summary>The failures in which servers leave something undone.</summary>
-    private static readonly string[] Stuck = ["No leader", "No agreement", "120 s"];
+    private static readonly string[] LivenessFailures =
+        [RaftFailures.NoLeader, RaftFailures.NoAgreement, LabFailures.OutOfTime];
 
     private readonly Dictionary<NodeId, Server> _servers = harness.Servers.ToDictionary(id => id, id => new Server(id));
-    private readonly List<Server> _touched = [];
+
+    /// <summary>The servers that the present event involves. They are checked at its end.</summary>
+    private readonly List<Server> _activeServers = [];
 
     /// <summary>The request that each reply answers, by the reply's number.</summary>
-    private readonly Dictionary<long, RaftMessage> _answered = [];
+    private readonly Dictionary<long, RaftMessage> _requestByReplyId = [];
 
-    private (NodeId From, NodeId To, RaftMessage? Message)? _arrived;
+    // The message that has arrived in the present event, and the reply to it.
+    private Arrival? _arrival;
     private RaftMessage? _reply;
 
-    protected override IReadOnlyList<string> Watched =>
+    protected override IReadOnlyList<string> WatchedRules =>
         ["IgnoreOldVotes", "CountVotesAnew", "KeepVoteForTerm", "PersistVote", .. _knowsLogs ? LogRules : []];
 
     private int Majority => (_servers.Count / 2) + 1;
 
-    public void Booted(NodeId id)
+    public void OnBoot(NodeId id)
     {
-        var server = Touch(id);
-        (server.Life, server.IsBooting, server.Leads, server.Office) = (server.Life + 1, true, false, null);
-        (server.Applied, server.Restored, server.Reminders) = (0, 0, 0);
+        var server = MarkActive(id);
+        server.BootCount++;
+        server.IsBooting = true;
+        server.IsLeader = false;
+        server.Leadership = null;
+        server.LastApplied = 0;
+        server.RestoredIndex = 0;
+        server.IgnoredCommitNotices = 0;
         server.IsTrimmed = null;
     }
 
@@ -45,129 +54,165 @@ internal sealed partial class RaftMonitor(RaftHarness harness) : RuleMonitor(har
         or "SkipEntriesInSnapshot" or "KeepLogAfterSnapshot" or "RememberLastIncluded" or "SendSnapshotAtBorder"
         or "ResetLeaderState";
 
-    protected override string[] RulesBehind(string kind) => kind switch
+    protected override string[] GetPossibleRules(string kind) => kind switch
     {
-        "Back in time" => ["IgnoreOldSnapshots"],
-        "Late votes are counted" => ["IgnoreOldVotes", "WinByMajority"],
-        "Votes add up" => ["CountVotesAnew", "WinByMajority"],
-        "No timer runs out" => ["ResetTimerSparingly", "RefuseOldTerms", "NewTermPerElection", "OneVotePerTerm"],
-        "Impossible index" or "Applied twice" or "Out of order" =>
+        RaftFailures.BackInTime => ["IgnoreOldSnapshots"],
+        RaftFailures.LateVotes => ["IgnoreOldVotes", "WinByMajority"],
+        RaftFailures.VotesAddUp => ["CountVotesAnew", "WinByMajority"],
+        RaftFailures.NoTimerRunsOut =>
+            ["ResetTimerSparingly", "RefuseOldTerms", "NewTermPerElection", "OneVotePerTerm"],
+        RaftFailures.ImpossibleIndex or RaftFailures.AppliedTwice or RaftFailures.OutOfOrder =>
             ["ApplyInOrder", "CountFromOne", "CountFromSnapshot", "KeepSnapshotWithState", "LeaveOutNoOp"],
         _ => [],
     };
 
     protected override void OnArrival(Delivery delivery)
     {
-        var (server, sender) = (Touch(delivery.To.Id), delivery.From.Id);
-        var message = OwnRecords.Message(delivery.Message);
-        (_arrived, server.StartBefore) = ((sender, server.Id, message), server.Start);
-        if (!_answered.TryGetValue(delivery.MessageId, out var request)) return;
+        var server = MarkActive(delivery.To.Id);
+        var sender = delivery.From.Id;
+        var message = StudentRecords.RecognizeMessage(delivery.Message);
+        _arrival = new Arrival(sender, server.Id, message);
+        server.SnapshotIndexAtArrival = server.SnapshotIndex;
+
+        if (!_requestByReplyId.TryGetValue(delivery.MessageId, out var request)) return;
         if (message is RequestVoteReply vote) CountVote(server, sender, request.Term, vote);
         else CountCopies(server, sender, request, message!);
     }
 
     protected override void OnSend(Delivery delivery)
     {
-        var server = Touch(delivery.From.Id);
-        var message = OwnRecords.Message(delivery.Message);
+        var server = MarkActive(delivery.From.Id);
+        var message = StudentRecords.RecognizeMessage(delivery.Message);
         switch (message)
         {
             case RequestVote { IsPreVote: true } or RequestVoteReply { IsPreVote: true }:
                 return;
             case RequestVote request:
-                Campaigns(server, request);
+                OnCampaign(server, request);
                 break;
             case AppendEntries { Entries: not null } or InstallSnapshot:
-                Leads(server, message.Term);
-                server.Office?.SentAt[delivery.To.Id] = Run.Now;
-                Replicates(server, message);
+                CheckLeadership(server, message.Term);
+                server.Leadership?.LastSendByFollower[delivery.To.Id] = Run.Now;
+                CheckLeaderRequest(server, message);
                 break;
             case not null when IsReplyToArrival(delivery, message):
-                (_reply, _answered[delivery.MessageId]) = (message, _arrived!.Value.Message!);
+                _reply = message;
+                _requestByReplyId[delivery.MessageId] = _arrival!.Message!;
                 break;
             case null:
-                GiveUp(OwnRecords.Unreadable(
-                    delivery.Message, _arrived?.From == delivery.To.Id ? _arrived?.Message : null));
+                var likelyRequest = _arrival?.From == delivery.To.Id ? _arrival?.Message : null;
+                GiveUp(StudentRecords.DescribeUnreadable(delivery.Message, likelyRequest));
+                return;
+            case AppendEntries:
+                GiveUp($"{server} sends an AppendEntries whose Entries are null");
                 return;
             default:
-                GiveUp(message is AppendEntries
-                    ? $"{server} sends an AppendEntries whose Entries are null"
-                    : $"{server} sends {delivery.Message.GetType().Name}, but not at once in reply to a request");
+                GiveUp($"{server} sends {delivery.Message.GetType().Name}, but not at once in reply to a request");
                 return;
         }
 
-        server.SpokenTerm = Math.Max(server.SpokenTerm, message.Term);
+        server.HighestSentTerm = Math.Max(server.HighestSentTerm, message.Term);
     }
 
     protected override void OnEventEnd()
     {
-        if (Run.LastRan is { } node) Touch(node.Id);
-        if (_arrived is { } arrived) Handled(_servers[arrived.To], arrived.From, arrived.Message);
-        foreach (var server in _touched.Where(server => Run[server.Id].IsUp).ToList())
-        {
-            var (term, isLeader) = harness.GetState(server.Id);
-            if (server.IsBooting && term < server.SpokenTerm)
-                Broke($"{server} restarts in term {term}, but it has sent messages in term {server.SpokenTerm}",
-                    "PersistVote");
-            if (!IsOver && server.Campaign?.Term > term)
-                GiveUp($"{server} asks for votes in a term that it has not begun");
-            if (isLeader) Leads(server, term);
-            if (isLeader) LookForNoOp(server, term, []);
-            (server.Term, server.Leads) = (term, isLeader);
-            if (server.IsBooting) CheckLogAfterBoot(server);
-            else if (server.HasTrimmed) CheckLogAfterSnapshot(server);
-            CheckApplied(server);
-            if (_knowsLogs && server.Start > 0)
-                server.IsTrimmed ??= Lists(server).All(list => list.Count <= server.Last - server.Start + 1);
-            server.IsBooting = server.HasTrimmed = false;
-        }
+        if (Run.LastRan is { } node) MarkActive(node.Id);
+        if (_arrival is { } arrival) CheckHandledRequest(_servers[arrival.To], arrival.From, arrival.Message);
+        foreach (var server in _activeServers.FindAll(server => Run[server.Id].IsUp)) CheckServer(server);
 
-        _touched.Clear();
-        (_arrived, _reply) = (null, null);
+        _activeServers.Clear();
+        _arrival = null;
+        _reply = null;
     }
 
-    private bool IsReplyToArrival(Delivery sent, RaftMessage reply) =>
-        _reply is null && _arrived is { } arrived && (arrived.From, arrived.To) == (sent.To.Id, sent.From.Id)
-        && (arrived.Message, reply) is (RequestVote, RequestVoteReply) or (AppendEntries, AppendEntriesReply)
-            or (InstallSnapshot, InstallSnapshotReply);
-
-    private void Handled(Server server, NodeId sender, RaftMessage? message)
+    private void CheckServer(Server server)
     {
-        if (message is RequestVote { IsPreVote: false } ballot && _reply is RequestVoteReply vote)
-            Voted(server, sender, ballot, vote);
-        if (message is not ((AppendEntries or InstallSnapshot) and var request)) return;
+        var (term, isLeader) = harness.GetState(server.Id);
+        if (server.IsBooting && term < server.HighestSentTerm)
+            ReportBreach($"{server} restarts in term {term}, but it has sent messages in term {server.HighestSentTerm}",
+                "PersistVote");
+        if (!IsOver && server.Campaign?.Term > term) GiveUp($"{server} asks for votes in a term that it has not begun");
+
+        if (isLeader)
+        {
+            CheckLeadership(server, term);
+            LookForNoOp(server, term, sentEntries: []);
+        }
+
+        server.Term = term;
+        server.IsLeader = isLeader;
+
+        if (server.IsBooting) CheckLogAfterBoot(server);
+        else if (server.HasNewSnapshot) CheckLogAfterSnapshot(server);
+        CheckAppliedEntries(server);
+
+        if (_knowsLogs && server.SnapshotIndex > 0)
+        {
+            var trimmedLengthWithDummy = server.LastIndex - server.SnapshotIndex + 1;
+            server.IsTrimmed ??= FindLogs(server).All(list => list.Count <= trimmedLengthWithDummy);
+        }
+
+        server.IsBooting = false;
+        server.HasNewSnapshot = false;
+    }
+
+    private bool IsReplyToArrival(Delivery delivery, RaftMessage reply)
+    {
+        if (_reply is not null || _arrival is null) return false;
+        if (delivery.To.Id != _arrival.From || delivery.From.Id != _arrival.To) return false;
+        return _arrival.Message switch
+        {
+            RequestVote => reply is RequestVoteReply,
+            AppendEntries => reply is AppendEntriesReply,
+            InstallSnapshot => reply is InstallSnapshotReply,
+            _ => false,
+        };
+    }
+
+    private void CheckHandledRequest(Server server, NodeId sender, RaftMessage? request)
+    {
+        if (request is RequestVote { IsPreVote: false } voteRequest && _reply is RequestVoteReply vote)
+            CheckVoteReply(server, sender, voteRequest, vote);
+        if (request is not (AppendEntries or InstallSnapshot)) return;
+
         if (request.Term >= server.Term)
         {
-            (server.Heard, server.HasHeardSinceVote) = ((sender, request.Term, Run.Now), true);
-            if (request is AppendEntries entries) Appended(server, entries, _reply as AppendEntriesReply);
-            else Installed(server, (InstallSnapshot)request);
+            server.LastContact = new LeaderContact(sender, request.Term, Run.Now);
+            server.HasHeardSinceVote = true;
+            if (request is AppendEntries entries) CheckAppendReply(server, entries, _reply as AppendEntriesReply);
+            else CheckInstalledSnapshot(server, (InstallSnapshot)request);
         }
         else if (_reply is AppendEntriesReply { Success: true })
         {
-            Broke($"{server} is in term {server.Term}, but accepts {sender}'s AppendEntries of term {request.Term}",
+            ReportBreach(
+                $"{server} is in term {server.Term}, but accepts {sender}'s AppendEntries of term {request.Term}",
                 "RefuseOldTerms");
         }
         else if (_knowsLogs && !HasLog(server, server.Log))
         {
-            Broke($"{server} is in term {server.Term}, but changes its log for a request of term {request.Term}",
+            ReportBreach($"{server} is in term {server.Term}, but changes its log for a request of term {request.Term}",
                 "RefuseOldTerms");
         }
     }
 
-    private Server Touch(NodeId id)
+    private Server MarkActive(NodeId id)
     {
         var server = _servers[id];
-        if (!_touched.Contains(server)) _touched.Add(server);
+        if (!_activeServers.Contains(server)) _activeServers.Add(server);
         return server;
     }
 
-    /// <summary>What the monitor knows of one server.</summary>
+    private sealed record Arrival(NodeId From, NodeId To, RaftMessage? Message);
+
+    private sealed record LeaderContact(NodeId Leader, long Term, Instant At);
+
+    /// <summary>The monitor's model of one server.</summary>
     private sealed partial class Server(NodeId id)
     {
         public NodeId Id => id;
 
         /// <summary>The number of its boots.</summary>
-        public int Life { get; set; }
+        public int BootCount { get; set; }
 
         public bool IsBooting { get; set; }
 
@@ -175,13 +220,13 @@ internal sealed partial class RaftMonitor(RaftHarness harness) : RuleMonitor(har
         public long Term { get; set; }
 
         /// <summary>Whether it led before the present event.</summary>
-        public bool Leads { get; set; }
+        public bool IsLeader { get; set; }
 
         /// <summary>The latest term in its messages.</summary>
-        public long SpokenTerm { get; set; }
+        public long HighestSentTerm { get; set; }
 
         /// <summary>The last request that it got from a leader whose term was not over.</summary>
-        public (NodeId Leader, long Term, Instant At)? Heard { get; set; }
+        public LeaderContact? LastContact { get; set; }
 
         public override string ToString() => id.Name;
     }

@@ -8,9 +8,13 @@ namespace Workbook.Labs;
 /// <param name="Fact">What happened, with the server and the virtual time.</param>
 /// <param name="Rules">
 /// The rules whose absence would explain it, the likeliest first. A general rule comes last.
+/// <see cref="KnownMistakes"/> has a sentence for each of these names.
 /// </param>
 /// <param name="At">The virtual time of the fact.</param>
-internal sealed record Breach(string Fact, IReadOnlyList<string> Rules, Instant At);
+internal sealed record Breach(string Fact, IReadOnlyList<string> Rules, Instant At)
+{
+    public string GeneralRule => Rules[^1];
+}
 
 /// <summary>
 /// Watches a run from outside, and finds the first moment at which a rule was broken. A test fails
@@ -20,19 +24,19 @@ internal sealed record Breach(string Fact, IReadOnlyList<string> Rules, Instant 
 internal abstract class RuleMonitor
 {
     private readonly List<(string[] Kinds, Breach Breach)> _suspicions = [];
-    private Breach? _first;
+    private Breach? _firstBreach;
 
     protected RuleMonitor(Simulation run)
     {
         Run = run;
         run.BeforeEach += next =>
         {
-            if (next is Delivery { To.IsUp: true } delivery) Watch(() => OnArrival(delivery));
+            if (next is Delivery { To.IsUp: true } delivery) RunCheck(() => OnArrival(delivery));
         };
     }
 
     /// <summary>The first breach, if it is certain even without a failure.</summary>
-    public Breach? Warning => _first is { } first && IsCertain(first.Rules[^1]) ? first : null;
+    public Breach? Warning => _firstBreach is not null && IsCertain(_firstBreach.GeneralRule) ? _firstBreach : null;
 
     /// <summary>Something in the reader's code that the monitor could not follow.</summary>
     public string? Obstacle { get; protected set; }
@@ -40,32 +44,36 @@ internal abstract class RuleMonitor
     protected Simulation Run { get; }
 
     /// <summary>Whether the monitor has found a breach, or has lost track of the servers.</summary>
-    protected bool IsOver => _first is not null || IsLost;
+    protected bool IsOver => _firstBreach is not null || HasLostTrack;
 
     /// <summary>The rules whose breach it would have noticed in this run.</summary>
-    protected abstract IReadOnlyList<string> Watched { get; }
+    protected abstract IReadOnlyList<string> WatchedRules { get; }
 
     /// <summary>Whether the servers work in a way that the monitor cannot follow.</summary>
-    protected bool IsLost { get; set; }
+    protected bool HasLostTrack { get; set; }
 
-    public void Sent(Delivery delivery) => Watch(() => OnSend(delivery));
+    public void ObserveSend(Delivery delivery) => RunCheck(() => OnSend(delivery));
 
-    public void AfterEvent() => Watch(OnEventEnd);
+    public void AfterEvent() => RunCheck(OnEventEnd);
 
     /// <summary>Ends the watch.</summary>
     /// <param name="obstacle">The reason, if the reader should hear it.</param>
-    public void GiveUp(string? obstacle = null) => (IsLost, Obstacle) = (true, obstacle ?? Obstacle);
+    public void GiveUp(string? obstacle = null)
+    {
+        HasLostTrack = true;
+        if (obstacle is not null) Obstacle = obstacle;
+    }
 
     /// <summary>Adds what the monitor has seen to the run's failure.</summary>
     public LabFailure Explain(LabFailure failure)
     {
-        Watch(() => OnFailure(failure.Kind));
+        RunCheck(() => OnFailure(failure.Kind));
         return failure with
         {
-            Breach = _first ?? _suspicions.Find(suspicion => suspicion.Kinds.Contains(failure.Kind)).Breach,
+            Breach = _firstBreach ?? _suspicions.Find(suspicion => suspicion.Kinds.Contains(failure.Kind)).Breach,
             Cause = CauseOf(failure),
             // An exception ends a handler before its mistake can show.
-            KeptRules = IsLost || failure.Kind == "Exception" ? [] : Watched,
+            KeptRules = HasLostTrack || failure.Kind == LabFailures.Exception ? [] : WatchedRules,
         };
     }
 
@@ -73,12 +81,12 @@ internal abstract class RuleMonitor
     /// Takes one step, unless the watch is over. A wrong server's messages and fields may hold
     /// anything, and its getters may throw. That must cost only the hint, and not change the run.
     /// </summary>
-    protected void Watch(Action step)
+    protected void RunCheck(Action check)
     {
         if (IsOver) return;
         try
         {
-            step();
+            check();
         }
         catch (Exception error) when (error is not SimulationException)
         {
@@ -94,7 +102,7 @@ internal abstract class RuleMonitor
     /// <summary>
     /// The only rules that can explain this kind of failure, likeliest first; empty if many can.
     /// </summary>
-    protected virtual string[] RulesBehind(string kind) => [];
+    protected virtual string[] GetPossibleRules(string kind) => [];
 
     protected abstract void OnSend(Delivery delivery);
 
@@ -112,33 +120,41 @@ internal abstract class RuleMonitor
     }
 
     /// <summary>Notes a breach that ends the watch: all later ones may follow from it.</summary>
-    protected void Broke(string fact, params IEnumerable<string?> rules) => Broke(Now(fact, rules));
+    protected void ReportBreach(string fact, params IEnumerable<string?> rules) =>
+        ReportBreach(CreateBreach(fact, rules));
 
-    protected void Broke(Breach? breach)
+    protected void ReportBreach(Breach? breach)
     {
-        if (!IsOver) _first = breach;
+        if (!IsOver) _firstBreach = breach;
     }
 
     /// <summary>Notes something that counts only if the test fails in one of these ways.</summary>
-    protected void Suspect(string[] kinds, string fact, params IEnumerable<string?> rules) =>
-        Suspect(kinds, Now(fact, rules));
+    protected void AddSuspicion(string[] kinds, string fact, params IEnumerable<string?> rules) =>
+        AddSuspicion(kinds, CreateBreach(fact, rules));
 
-    protected void Suspect(string[] kinds, Breach breach)
+    protected void AddSuspicion(string[] kinds, Breach breach)
     {
         if (!IsOver) _suspicions.Add((kinds, breach));
     }
 
     /// <summary>A breach at the present time. Rules that are null are left out.</summary>
-    protected Breach Now(string fact, params IEnumerable<string?> rules) => new(
+    protected Breach CreateBreach(string fact, params IEnumerable<string?> rules) => new(
         string.Create(CultureInfo.InvariantCulture, $"at {Run.Now.SinceStart.TotalSeconds:0.000} s, {fact}"),
         [.. rules.OfType<string>()],
         Run.Now);
 
     /// <summary>The rule, if the run fits its absence.</summary>
-    protected static string? If(bool fits, string rule) => fits ? rule : null;
+    protected static string? RuleIf(bool isPlausible, string rule) => isPlausible ? rule : null;
 
-    private Breach? CauseOf(LabFailure failure) =>
-        RulesBehind(failure.Kind) is [var rule, ..] rules && _first is { } first && !first.Rules.Intersect(rules).Any()
-            ? Now($"{failure.Sentence.Split(": ", 2)[^1]} Another rule was broken earlier: {first.Fact}", rule)
-            : null;
+    /// <summary>The failure itself as a breach, if the first breach cannot explain it.</summary>
+    private Breach? CauseOf(LabFailure failure)
+    {
+        var possibleRules = GetPossibleRules(failure.Kind);
+        if (_firstBreach is null || possibleRules.Length == 0) return null;
+        if (_firstBreach.Rules.Intersect(possibleRules).Any()) return null;
+
+        var sentenceWithoutTime = failure.Sentence.Split(": ", 2)[^1];
+        return CreateBreach(
+            $"{sentenceWithoutTime} Another rule was broken earlier: {_firstBreach.Fact}", possibleRules[0]);
+    }
 }

@@ -10,154 +10,225 @@ namespace Workbook.Labs;
 /// </summary>
 internal sealed class ShardMonitor(ShardHarness harness) : StoreMonitor(harness)
 {
-    private readonly Dictionary<long, (Configuration Configuration, string Text, SimulatedHost From)> _known = [];
-    private readonly List<(Entry Entry, Configuration Configuration)> _taken = [];
-    private readonly HashSet<(int Group, long Num)> _asked = [];
-    private Breach? _movedOn;
+    /// <summary>
+    /// The controller is the harness's first group, and the store's groups follow.
+    /// </summary>
+    private const int ControllerGroup = 0;
+
+    private readonly Dictionary<long, Announcement> _announcementsByNum = [];
+
+    /// <summary>Each entry with which a group has adopted a configuration, oldest first.</summary>
+    private readonly List<(Entry Entry, Configuration Configuration)> _adoptions = [];
+    private readonly HashSet<(int Group, long Num)> _queries = [];
+
+    /// <summary>The first time that a group moved on before its shards had arrived.</summary>
+    private Breach? _earlyAdoption;
 
     protected override void OnSend(Delivery delivery)
     {
         base.OnSend(delivery);
         var sender = delivery.From.Id;
-        if (delivery.Message is Configuration { Shards.Count: Configuration.ShardCount, Groups: not null } made
-            && harness.Controller.Contains(sender))
+        if (delivery.Message is Configuration configuration && harness.Controller.Contains(sender))
         {
-            Announced(delivery.From.Host!, made);
+            var isWellFormed = configuration is { Shards.Count: Configuration.ShardCount, Groups: not null };
+            if (isWellFormed) RecordAnnouncement(delivery.From.Host!, configuration);
         }
-        else if (delivery.Message is Query { Num: > 2 and var next } && HoldsKeys(sender)
-            && _asked.Add((harness.GroupOf(sender), next)))
+        else if (delivery.Message is Query { Num: > 2 } query && IsDataServer(sender))
         {
-            CheckArrived(harness.GroupOf(sender), next - 2);
+            // A group that asks for n has adopted n - 1, so it must have the shards of n - 2.
+            var group = harness.GroupOf(sender);
+            var isFirstQuery = _queries.Add((group, query.Num));
+            if (isFirstQuery) CheckShardsArrived(group, query.Num - 2);
         }
     }
 
-    protected override bool HoldsKeys(NodeId node) => base.HoldsKeys(node) && !harness.Controller.Contains(node);
+    protected override bool IsDataServer(NodeId node) => base.IsDataServer(node) && !harness.Controller.Contains(node);
 
     protected override void OnCommit(Entry entry)
     {
-        if (entry.Group == 0 || entry.Operation is not null) return;
-        var current = At(entry).Num;
-        var next = _known.Values.FirstOrDefault(known => known.Configuration.Num > current && Holds(entry, known.Text));
-        if (next.Configuration is not { } taken) return;
-        _taken.Add((entry, taken));
+        if (entry.Group == ControllerGroup || entry.Operation is not null) return;
+
+        var currentNum = ConfigurationAt(entry).Num;
+        var next = FindConfigurationsIn(entry).FirstOrDefault(configuration => configuration.Num > currentNum);
+        if (next is null) return;
+        _adoptions.Add((entry, next));
 
         // A group may skip the configurations from before it joined.
-        if (taken.Num > current + 1 && (current > 0 || taken.Shards.Contains(Id(entry.Group))))
-            Broke($"group {Id(entry.Group)} goes from configuration {current} straight to {taken.Num}",
-                If(HasRestored(entry.Group, since: 0), "MovesInSnapshot"), "OneConfigurationAtATime");
+        var hasJoined = currentNum > 0 || next.Shards.Contains(IdOf(entry.Group));
+        if (next.Num > currentNum + 1 && hasJoined)
+            ReportBreach($"group {IdOf(entry.Group)} goes from configuration {currentNum} straight to {next.Num}",
+                RuleIf(HasRestored(entry.Group, since: 0), "MovesInSnapshot"),
+                "OneConfigurationAtATime");
     }
 
-    protected override Breach? Lost(Operation write, Operation get, string fact)
+    protected override Breach? ExplainLostWrite(Operation write, Operation get, string fact)
     {
-        var (written, read) = (Answered(write), Answered(get));
-        if (!_taken.Exists(taken => taken.Entry.Group == read.Group)) return null;
-        foreach (var entry in (Entry[])[written, read])
-        {
-            if (Owns(entry)) continue;
-            if (entry == written && write.Entries.Exists(Owns)) continue;
-            return Now($"{fact}. Group {Id(entry.Group)} has served {entry.Operation} at index {entry.Index}, where "
-                + $"configuration {At(entry).Num} gives the shard to another group", "CheckShardWhenApplied");
-        }
+        var writeEntry = FindAnsweredEntry(write);
+        var getEntry = FindAnsweredEntry(get);
+        var group = getEntry.Group;
+        if (!_adoptions.Exists(adoption => adoption.Entry.Group == group)) return null;
 
-        if (_movedOn is not null) return _movedOn;
-        var log = LogOf(read.Group);
-        var gained = _taken.FindLast(taken => taken.Entry.Group == read.Group && taken.Entry.Index < read.Index
-            && !Owns(taken.Entry, write.Key)).Entry;
-        var snapshot = If(HasRestored(read.Group, gained.At), "MovesInSnapshot");
-        var since = log[(int)gained.Index..(int)(read.Index - 1)].FindAll(entry => entry.Operation is null);
-        if (written.At < gained.At || written.Group != read.Group)
+        if (!write.Entries.Exists(IsInOwnersLog)) return ExplainWrongOwner(writeEntry, fact);
+        if (!IsInOwnersLog(getEntry)) return ExplainWrongOwner(getEntry, fact);
+        if (_earlyAdoption is not null) return _earlyAdoption;
+
+        // The group has gained the key with the last configuration before which it did not own it.
+        var (gainEntry, _) = _adoptions
+            .Where(adoption => adoption.Entry.Group == group && adoption.Entry.Index < getEntry.Index)
+            .LastOrDefault(adoption => !IsOwnerAt(adoption.Entry, write.Key));
+        var snapshotRule = RuleIf(HasRestored(group, gainEntry.AppliedAt), "MovesInSnapshot");
+        var log = LogOf(group);
+        var entriesSinceGain = log[(int)gainEntry.Index..(int)(getEntry.Index - 1)];
+        var internalEntries = entriesSinceGain.FindAll(entry => entry.Operation is null);
+        var prefix = $"{fact}. Group {IdOf(group)}";
+
+        var isWrittenBeforeMove = writeEntry.AppliedAt < gainEntry.AppliedAt || writeEntry.Group != group;
+        if (isWrittenBeforeMove)
         {
             // A group that applies a configuration twice may lose shards in the same way.
-            var hasRepeated = since.Exists(entry => _known.Values.Any(
-                known => known.Configuration.Num <= At(entry).Num && Holds(entry, known.Text)));
-            var hasArrived = log.Take((int)read.Index)
-                .Any(entry => entry.Operation is null && write.IsIn(entry.Command));
-            return hasRepeated || hasArrived
-                ? null
-                : Now($"{fact}. Group {Id(read.Group)} has answered before that write had reached its log",
-                    snapshot, "ServeOnlyArrivedShards");
+            if (internalEntries.Exists(IsRepeatedConfiguration)) return null;
+
+            var hasArrived = log.Take((int)getEntry.Index)
+                .Any(entry => entry.Operation is null && write.IsValueIn(entry.Command));
+            if (hasArrived) return null;
+            return CreateBreach($"{prefix} has answered before that write had reached its log",
+                snapshotRule, "ServeOnlyArrivedShards");
         }
 
-        var copies = since.FindAll(entry => Holds(entry, $"\"{write.Key}\"") && !write.IsIn(entry.Command));
-        if (copies.FindLast(copy => copy.Index > written.Index) is not { } late) return null;
-        return copies[0].Index < written.Index
-            ? Now($"{fact}. Group {Id(read.Group)} has logged the shard at {copies[0].Index}, the write at "
-                + $"{written.Index}, and the shard again at {late.Index}", "InstallOnce")
-            : Now($"{fact}. Group {Id(read.Group)} has logged the write at {written.Index}, and the shard only at "
-                + $"{late.Index}", snapshot, "ServeOnlyArrivedShards");
+        var staleShards =
+            internalEntries.FindAll(entry => HasText(entry, $"\"{write.Key}\"") && !write.IsValueIn(entry.Command));
+        var lateShard = staleShards.FindLast(shard => shard.Index > writeEntry.Index);
+        if (lateShard is null) return null;
+        if (staleShards[0].Index < writeEntry.Index)
+        {
+            return CreateBreach(
+                $"{prefix} has logged the shard at {staleShards[0].Index}, the write at {writeEntry.Index}, "
+                    + $"and the shard again at {lateShard.Index}",
+                "InstallOnce");
+        }
+
+        return CreateBreach(
+            $"{prefix} has logged the write at {writeEntry.Index}, and the shard only at {lateShard.Index}",
+            snapshotRule,
+            "ServeOnlyArrivedShards");
     }
 
-    protected override Breach? Repeated(Operation append, IReadOnlyList<Entry> entries, string fact)
+    protected override Breach? ExplainRepeatedAppend(Operation append, IReadOnlyList<Entry> entries, string fact)
     {
-        if (entries.Where(Owns).ToList() is not [var first, .., var last]) return null;
-        var hasMoved = first.Group != last.Group
-            || LogOf(first.Group)[(int)first.Index..(int)last.Index].Exists(entry => !Owns(entry, append.Key));
-        return !hasMoved
-            ? base.Repeated(append, [first, last], fact)
-            : Now($"{fact}. Group {Id(first.Group)} has applied it before the shard moved, and group "
-                    + $"{Id(last.Group)} afterwards",
-                "MoveDuplicateTable",
-                If(HasRestored(first.Group, first.At) || HasRestored(last.Group, first.At), "DuplicateTableInSnapshot"),
-                "DuplicateTable");
+        var executedEntries = entries.Where(IsInOwnersLog).ToList();
+        if (executedEntries is not [var first, .., var last]) return null;
+        if (!HasMovedBetween(first, last, append.Key)) return base.ExplainRepeatedAppend(append, [first, last], fact);
+
+        var hasRestored = HasRestored(first.Group, first.AppliedAt) || HasRestored(last.Group, first.AppliedAt);
+        return CreateBreach(
+            $"{fact}. Group {IdOf(first.Group)} has applied it before the shard moved, "
+                + $"and group {IdOf(last.Group)} afterwards",
+            "MoveDuplicateTable",
+            RuleIf(hasRestored, "DuplicateTableInSnapshot"),
+            "DuplicateTable");
     }
 
-    private void Announced(SimulatedHost controller, Configuration made)
+    private Breach ExplainWrongOwner(Entry entry, string fact) => CreateBreach(
+        $"{fact}. Group {IdOf(entry.Group)} has served {entry.Operation} at index {entry.Index}, "
+            + $"where configuration {ConfigurationAt(entry).Num} gives the shard to another group",
+        "CheckShardWhenApplied");
+
+    private bool HasMovedBetween(Entry first, Entry last, string key)
     {
-        if (!_known.TryGetValue(made.Num, out var known))
+        if (first.Group != last.Group) return true;
+        var entriesBetween = LogOf(first.Group)[(int)first.Index..(int)last.Index];
+        return entriesBetween.Exists(entry => !IsOwnerAt(entry, key));
+    }
+
+    private void RecordAnnouncement(SimulatedHost controller, Configuration configuration)
+    {
+        if (!_announcementsByNum.TryGetValue(configuration.Num, out var first))
         {
             // Inside another record, the text lacks the record's name.
-            var text = RecordText.Of(made);
-            _known[made.Num] = (made with { Shards = [.. made.Shards] }, text.Split(',', 2)[1], controller);
+            var textWithoutName = RecordText.Of(configuration).Split(',', 2)[1];
+            var copy = configuration with { Shards = [.. configuration.Shards] };
+            _announcementsByNum[configuration.Num] = new Announcement(copy, textWithoutName, controller);
         }
-        else if (!known.Configuration.Shards.SequenceEqual(made.Shards))
+        else if (!first.Configuration.Shards.SequenceEqual(configuration.Shards))
         {
-            if (known.From == controller)
-                Broke($"{controller.Self} gives configuration {made.Num} other owners than it did before",
+            if (first.Sender == controller)
+                ReportBreach(
+                    $"{controller.Self} gives configuration {configuration.Num} other owners than it did before",
                     "KeepOldConfigurations");
-            IsLost = true;
+            HasLostTrack = true;
         }
     }
 
-    /// <summary>The group has taken the configuration after this one.</summary>
-    private void CheckArrived(int group, long num)
+    /// <summary>The group has adopted the configuration after this one.</summary>
+    private void CheckShardsArrived(int group, long num)
     {
-        var start = _taken.Find(taken => taken.Entry.Group == group && taken.Configuration.Num == num);
-        if (_movedOn is not null || start.Entry is not { } entry) return;
-        var missing = Due(entry.At, key => !Owns(entry, key) && Owner(start.Configuration, key) == Id(group))
-            .FirstOrDefault(write => write.Entries.Count > 0 && write.Entries.TrueForAll(
-                    copy => Owns(copy) && At(copy).Num < num)
-                && !LogOf(group).Exists(other => write.IsIn(other.Command)));
-        if (missing is null) return;
+        var (adoptionEntry, configuration) =
+            _adoptions.Find(adoption => adoption.Entry.Group == group && adoption.Configuration.Num == num);
+        if (_earlyAdoption is not null || adoptionEntry is null) return;
+
+        var missingWrite = FindRequiredWrites(adoptionEntry.AppliedAt, IsGained)
+            .FirstOrDefault(write => IsFromEarlierOwner(write) && !HasArrived(write));
+        if (missingWrite is null) return;
 
         // If something has arrived, the old owner may have sent too little.
-        var hasNothing = LogOf(group).Skip((int)entry.Index).TakeWhile(other => At(other).Num == num)
-            .All(other => other.Operation is not null || _known.Values.Any(known => Holds(other, known.Text)));
-        _movedOn = Now(
-            $"group {Id(group)} has gone on to configuration {num + 1}, but {missing} has not arrived yet. Its "
-                + $"shard belongs to that group in configuration {num}",
-            If(HasRestored(group, entry.At), "MovesInSnapshot"), If(!hasNothing, "ServeOnlyArrivedShards"),
+        var hasAnyShardArrived = LogOf(group)
+            .Skip((int)adoptionEntry.Index)
+            .TakeWhile(entry => ConfigurationAt(entry).Num == num)
+            .Any(entry => entry.Operation is null && !FindConfigurationsIn(entry).Any());
+        _earlyAdoption = CreateBreach(
+            $"group {IdOf(group)} has gone on to configuration {num + 1}, but {missingWrite} has not arrived yet. "
+                + $"Its shard belongs to that group in configuration {num}",
+            RuleIf(HasRestored(group, adoptionEntry.AppliedAt), "MovesInSnapshot"),
+            RuleIf(hasAnyShardArrived, "ServeOnlyArrivedShards"),
             "FinishBeforeNext");
-        if (hasNothing) Suspect(["No answer"], _movedOn);
+        if (!hasAnyShardArrived) AddSuspicion([LabFailures.NoAnswer], _earlyAdoption);
+
+        bool IsGained(string key) => !IsOwnerAt(adoptionEntry, key) && OwnerOf(key, configuration) == IdOf(group);
+
+        bool IsFromEarlierOwner(Operation write) => write.Entries.Count > 0
+            && write.Entries.TrueForAll(entry => IsInOwnersLog(entry) && ConfigurationAt(entry).Num < num);
+
+        bool HasArrived(Operation write) => LogOf(group).Exists(entry => write.IsValueIn(entry.Command));
     }
 
-    /// <summary>The entry of an operation that its answer stands for.</summary>
-    private Entry Answered(Operation operation) =>
-        operation.Entries.FindLast(entry => operation.Answer is var (server, _, sentAt)
-            && entry.Group == harness.GroupOf(server) && entry.At <= sentAt) ?? operation.Entries[^1];
+    /// <summary>The entry that the operation's answer is about, or else its last one.</summary>
+    private Entry FindAnsweredEntry(Operation operation)
+    {
+        if (operation.Answer is not { } answer) return operation.Entries[^1];
+
+        var group = harness.GroupOf(answer.Server);
+        return operation.Entries.FindLast(entry => entry.Group == group && entry.AppliedAt <= answer.SentAt)
+            ?? operation.Entries[^1];
+    }
+
+    private IEnumerable<Configuration> FindConfigurationsIn(Entry entry) => _announcementsByNum.Values
+        .Where(announcement => HasText(entry, announcement.Text))
+        .Select(announcement => announcement.Configuration);
+
+    private bool IsRepeatedConfiguration(Entry entry) =>
+        FindConfigurationsIn(entry).Any(configuration => configuration.Num <= ConfigurationAt(entry).Num);
 
     /// <summary>The latest configuration that is in the log before this entry.</summary>
-    private Configuration At(Entry entry) =>
-        _taken.FindLast(taken => taken.Entry.Group == entry.Group && taken.Entry.Index < entry.Index).Configuration
-        ?? Configuration.First;
+    private Configuration ConfigurationAt(Entry entry)
+    {
+        var (_, configuration) =
+            _adoptions.FindLast(adoption => adoption.Entry.Group == entry.Group && adoption.Entry.Index < entry.Index);
+        return configuration ?? Configuration.First;
+    }
 
-    private bool Owns(Entry entry) => Owns(entry, entry.Operation!.Key);
+    private bool IsInOwnersLog(Entry entry) => IsOwnerAt(entry, entry.Operation!.Key);
 
-    private bool Owns(Entry entry, string key) => entry.Group > 0 && Owner(At(entry), key) == Id(entry.Group);
+    /// <summary>Whether the entry's group owns the key just before that entry.</summary>
+    private bool IsOwnerAt(Entry entry, string key) =>
+        entry.Group != ControllerGroup && OwnerOf(key, ConfigurationAt(entry)) == IdOf(entry.Group);
 
-    private GroupId Id(int group) => group > 0 ? harness.Groups[group - 1].Id : GroupId.Nobody;
+    private GroupId IdOf(int group) => group == ControllerGroup ? GroupId.Nobody : harness.Groups[group - 1].Id;
 
-    private static GroupId Owner(Configuration configuration, string key) =>
+    private static GroupId OwnerOf(string key, Configuration configuration) =>
         configuration.Shards[Configuration.ShardOf(key)];
 
-    private static bool Holds(Entry entry, string text) => entry.Command.Contains(text, StringComparison.Ordinal);
+    private static bool HasText(Entry entry, string text) => entry.Command.Contains(text, StringComparison.Ordinal);
+
+    /// <summary>A configuration as the controller first sent it, with its text in a log.</summary>
+    private sealed record Announcement(Configuration Configuration, string Text, SimulatedHost Sender);
 }

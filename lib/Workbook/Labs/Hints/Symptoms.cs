@@ -16,22 +16,26 @@ internal sealed record Symptoms(
     /// <summary>
     /// The stored table. The project's tests compute it again, and check that it is current.
     /// </summary>
-    public static IReadOnlyList<Symptoms> Table { get; } = Read();
+    public static IReadOnlyList<Symptoms> Table { get; } = ReadTable();
 
     public static Symptoms Parse(string line)
     {
         var cells = line.Split('\t');
-        return new(Number(cells[0]), cells[1], cells[2], Number(cells[3]),
-            [.. cells.Skip(4).Select(cell => cell.Split(':')).Select(parts => (parts[0], parts[1], Number(parts[2])))]);
+        var failures = cells.Skip(4)
+            .Select(cell => cell.Split(':'))
+            .Select(parts => (Test: parts[0], Kind: parts[1], Runs: ParseNumber(parts[2])));
+        return new Symptoms(
+            Lab: ParseNumber(cells[0]), Rule: cells[1], Solution: cells[2], Seeds: ParseNumber(cells[3]),
+            [.. failures]);
 
-        static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
+        static int ParseNumber(string text) => int.Parse(text, CultureInfo.InvariantCulture);
     }
 
     /// <summary>The row as it is stored.</summary>
     public override string ToString() => $"{Lab}\t{Rule}\t{Solution}\t{Seeds}"
         + string.Concat(Failures.Select(failure => $"\t{failure.Test}:{failure.Kind}:{failure.Runs}"));
 
-    private static Symptoms[] Read()
+    private static Symptoms[] ReadTable()
     {
         using var table = new StreamReader(typeof(Symptoms).Assembly.GetManifestResourceStream("symptoms.tsv")!);
         return [.. table.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(Parse)];

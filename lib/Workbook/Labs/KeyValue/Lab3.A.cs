@@ -9,46 +9,46 @@ public static partial class Lab3
 
     private static LabScript<LabStore>[] PartA =>
     [
-        Script("TestBasic", "one client appends and gets", new StoreLoad { Clients = 1 }),
-        Script("TestSpeed", "1,000 appends, at least three per heartbeat interval", 3, Speed),
-        Script("TestConcurrent", "five clients", new StoreLoad { Clients = 5 }),
-        Script(
+        DefineTest("TestBasic", "one client appends and gets", new StoreLoad { Clients = 1 }),
+        DefineTest("TestSpeed", "1,000 appends, at least three per heartbeat interval", servers: 3, TestSpeed),
+        DefineTest("TestConcurrent", "five clients", new StoreLoad { Clients = 5 }),
+        DefineTest(
             "TestUnreliable",
             "five clients, and a network that loses one message in ten",
             new StoreLoad { Clients = 5, IsUnreliable = true }),
-        Script(
+        DefineTest(
             "TestUnreliableOneKey",
             "five clients append to one key over such a network: nothing lost, doubled or out of order",
-            3,
-            UnreliableOneKey),
-        Script(
+            servers: 3,
+            TestUnreliableOneKey),
+        DefineTest(
             "TestOnePartition",
             "progress in a majority, none in a minority, and all requests finish after the partition",
-            5,
-            OnePartition),
-        Script(
+            servers: 5,
+            TestOnePartition),
+        DefineTest(
             "TestManyPartitionsOneClient",
             "a new partition every second",
             new StoreLoad { Clients = 1, IsPartitioned = true }),
-        Script(
+        DefineTest(
             "TestManyPartitionsManyClients",
             "the same with five clients",
             new StoreLoad { Clients = 5, IsPartitioned = true }),
-        Script(
+        DefineTest(
             "TestPersistOneClient",
             "all servers crash and restart",
             new StoreLoad { Clients = 1, Crashes = true }),
-        Script(
+        DefineTest(
             "TestPersistConcurrent", "the same with five clients", new StoreLoad { Clients = 5, Crashes = true }),
-        Script("TestPersistConcurrentUnreliable", "the same over a network that loses one message in ten",
+        DefineTest("TestPersistConcurrentUnreliable", "the same over a network that loses one message in ten",
             new StoreLoad { Clients = 5, Crashes = true, IsUnreliable = true }),
-        Script(
+        DefineTest(
             "TestPersistPartition",
             "crashes and partitions",
             new StoreLoad { Clients = 5, Crashes = true, IsPartitioned = true }),
-        Script("TestPersistPartitionUnreliable", "crashes, partitions and losses",
+        DefineTest("TestPersistPartitionUnreliable", "crashes, partitions and losses",
             new StoreLoad { Clients = 5, Crashes = true, IsPartitioned = true, IsUnreliable = true }),
-        Script(
+        DefineTest(
             "TestPersistPartitionUnreliableLinearizable",
             "the same with 7 servers and 15 clients who share their keys",
             new StoreLoad
@@ -60,112 +60,129 @@ public static partial class Lab3
                 IsUnreliable = true,
                 SharesKeys = true,
             }),
-        Script(
+        DefineTest(
             "TestOverwrittenEntry",
             "a client waits at a deposed leader, whose entries are overwritten",
-            3,
-            OverwrittenEntry),
-        Script(
+            servers: 3,
+            TestOverwrittenEntry),
+        DefineTest(
             "TestOldWaiters",
             "clients still wait when their deposed leader is elected again",
-            3,
-            harness => OldWaiters.OnKeys(harness, harness.Servers)),
+            servers: 3,
+            harness => OldWaiters.PlayOnStore(harness, harness.Servers)),
     ];
 
     // The scripts of the tests that are more than a StoreLoad.
 
-    private static async Task Speed(StoreHarness harness)
+    private static async Task TestSpeed(StoreHarness harness)
     {
         var clerk = harness.NewClerk();
 
         // The first request waits for the first election.
         await clerk.Get("x");
-        var began = harness.Run.Now;
-        List<string> appended = [];
+        var startTime = harness.Run.Now;
+        List<string> appends = [];
         for (var count = 0; count < SpeedRequests; count++)
         {
-            appended.Add($"x 0 {count} y");
-            await clerk.Append("x", appended[^1]);
+            appends.Add($"x 0 {count} y");
+            await clerk.Append("x", appends[^1]);
         }
 
-        var each = (harness.Run.Now - began) / SpeedRequests;
-        CheckAppends(harness, clerk, "x", await clerk.Get("x"), appended, areAll: true);
-        if (each > 100.Milliseconds() / 3)
-            harness.Fail("Too slow", FormattableString.Invariant(
-                $"an append takes {each.TotalMilliseconds:0.0} ms, and three should fit between two heartbeats, into 100 ms: send entries when they come, not with the next heartbeat."));
+        var timePerAppend = (harness.Run.Now - startTime) / SpeedRequests;
+        CheckAppends(harness, clerk, "x", await clerk.Get("x"), appends, isOnlyWriter: true);
+        if (timePerAppend > 100.Milliseconds() / 3)
+        {
+            var duration = FormattableString.Invariant($"{timePerAppend.TotalMilliseconds:0.0} ms");
+            harness.Fail("Too slow",
+                $"an append takes {duration}, and three should fit between two heartbeats, into 100 ms: "
+                    + "send entries when they come, not with the next heartbeat.");
+        }
     }
 
-    private static async Task UnreliableOneKey(StoreHarness harness)
+    private static async Task TestUnreliableOneKey(StoreHarness harness)
     {
-        harness.Use(Harness.Unreliable);
+        harness.UseNetwork(Harness.Unreliable);
         var clerk = harness.NewClerk();
         await clerk.Put("k", "");
-        List<(StoreClerk Clerk, string[] Appended)> clients =
-            [.. Enumerable.Range(0, 5).Select(number =>
-                (harness.NewClerk(), Enumerable.Range(0, 10).Select(count => $"x {number} {count} y").ToArray()))];
-        await harness.WhenAll(clients.Select(client => (Func<Task>)(async () =>
+
+        List<(StoreClerk Clerk, string[] Values)> clients = [];
+        for (var number = 0; number < 5; number++)
         {
-            foreach (var value in client.Appended) await client.Clerk.Append("k", value);
-        })));
-        var found = await clerk.Get("k");
-        foreach (var client in clients) CheckAppends(harness, client.Clerk, "k", found, client.Appended, areAll: false);
+            var values = Enumerable.Range(0, 10).Select(count => $"x {number} {count} y").ToArray();
+            clients.Add((harness.NewClerk(), values));
+        }
+
+        await Task.WhenAll([.. clients.Select(client => AppendAll(client.Clerk, client.Values))]);
+        var actual = await clerk.Get("k");
+        foreach (var client in clients)
+            CheckAppends(harness, client.Clerk, "k", actual, client.Values, isOnlyWriter: false);
+
+        static async Task AppendAll(StoreClerk writer, string[] values)
+        {
+            foreach (var value in values) await writer.Append("k", value);
+        }
     }
 
-    private static async Task OnePartition(StoreHarness harness)
+    private static async Task TestOnePartition(StoreHarness harness)
     {
         var clerk = harness.NewClerk();
         await clerk.Put("1", "13");
 
         var (majority, minority) = harness.MakePartition();
         harness.Partition(majority);
-        var inside = harness.NewClerk(majority);
-        var (putter, getter) = (harness.NewClerk(minority), harness.NewClerk(minority));
-        await inside.Put("1", "14");
-        await inside.Check("1", "14");
+        var majorityClerk = harness.NewClerk(majority);
+        var putter = harness.NewClerk(minority);
+        var getter = harness.NewClerk(minority);
+        await majorityClerk.Put("1", "14");
+        await majorityClerk.CheckValue("1", "14");
 
-        var (put, get) = (putter.Put("1", "15"), getter.Get("1"));
+        var put = putter.Put("1", "15");
+        var get = getter.Get("1");
         await harness.Sleep(Harness.ElectionTimeout);
+        var reachableServers = $"{string.Join(" and ", minority)} of five servers";
         if (put.IsCompleted)
-            harness.Fail("Progress in a minority",
-                $"{putter.Name} was told that its put was done, and reaches only {string.Join(" and ", minority)} of five servers.");
+            harness.Fail(StoreFailures.ProgressInMinority,
+                $"{putter.Name} was told that its put was done, and reaches only {reachableServers}.");
         if (get.IsCompleted)
-            harness.Fail("Progress in a minority",
-                $"{getter.Name} got “{await get}”, and reaches only {string.Join(" and ", minority)} of five servers.");
-        await inside.Check("1", "14");
-        await inside.Put("1", "16");
-        await inside.Check("1", "16");
+            harness.Fail(StoreFailures.ProgressInMinority,
+                $"{getter.Name} got “{await get}”, and reaches only {reachableServers}.");
+
+        await majorityClerk.CheckValue("1", "14");
+        await majorityClerk.Put("1", "16");
+        await majorityClerk.CheckValue("1", "16");
 
         harness.ConnectAll();
-        harness.Reach(putter, harness.Servers);
-        harness.Reach(getter, harness.Servers);
+        harness.ConnectClerk(putter, harness.Servers);
+        harness.ConnectClerk(getter, harness.Servers);
         await harness.Sleep(Harness.ElectionTimeout);
         await put;
         await get;
-        await clerk.Check("1", "15");
+        await clerk.CheckValue("1", "15");
     }
 
     /// <summary>Checks that the value has each append exactly once, in the clerk's order.</summary>
     /// <param name="clerk">The clerk that appended.</param>
-    /// <param name="found">The key's value.</param>
-    /// <param name="appended">The appends, in order; none is part of another.</param>
-    /// <param name="areAll">Whether the value must contain nothing else.</param>
+    /// <param name="actual">The key's value.</param>
+    /// <param name="appends">The appends, in order; none is part of another.</param>
+    /// <param name="isOnlyWriter">Whether the value must contain nothing else.</param>
     internal static void CheckAppends(
-        Harness harness, StoreClerk clerk, string key, string found, IReadOnlyList<string> appended, bool areAll)
+        Harness harness, StoreClerk clerk, string key, string actual, IReadOnlyList<string> appends, bool isOnlyWriter)
     {
-        if (areAll && found == string.Concat(appended)) return;
-        var last = -1;
-        foreach (var value in appended)
+        if (isOnlyWriter && actual == string.Concat(appends)) return;
+        var previousPosition = -1;
+        foreach (var value in appends)
         {
-            var at = found.IndexOf(value, StringComparison.Ordinal);
-            if (at < 0)
+            var position = actual.IndexOf(value, StringComparison.Ordinal);
+            if (position < 0)
             {
                 harness.Fail(
                     "Lost append",
-                    $"{clerk.Name} was told that its append of “{value}” to {key} was done, and it is not there: “{ClerkHarness.Short(found)}”.",
+                    $"{clerk.Name} was told that its append of “{value}” to {key} was done, and it is not there: "
+                        + $"“{ClerkHarness.Abbreviate(actual)}”.",
                     isCertain: true);
             }
 
-            if (found.IndexOf(value, at + 1, StringComparison.Ordinal) >= 0)
+            if (actual.IndexOf(value, position + 1, StringComparison.Ordinal) >= 0)
             {
                 harness.Fail(
                     "Appended twice",
@@ -173,7 +190,7 @@ public static partial class Lab3
                     isCertain: true);
             }
 
-            if (at < last)
+            if (position < previousPosition)
             {
                 harness.Fail(
                     "Out of order",
@@ -181,14 +198,15 @@ public static partial class Lab3
                     isCertain: true);
             }
 
-            last = at;
+            previousPosition = position;
         }
 
-        if (areAll && found.Length != appended.Sum(value => value.Length))
+        if (isOnlyWriter && actual.Length != appends.Sum(value => value.Length))
         {
             harness.Fail(
-                "Wrong value",
-                $"key {key} holds more than its only writer, {clerk.Name}, appended: “{ClerkHarness.Short(found)}”.",
+                LabFailures.WrongValue,
+                $"key {key} holds more than its only writer, {clerk.Name}, appended: "
+                    + $"“{ClerkHarness.Abbreviate(actual)}”.",
                 isCertain: true);
         }
     }

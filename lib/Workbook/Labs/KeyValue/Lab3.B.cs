@@ -7,44 +7,48 @@ public static partial class Lab3
     /// The labs' <c>maxraftstate</c>, in bytes: the servers take a snapshot when the log is that
     /// long.
     /// </summary>
-    private const long MaxLog = 1000;
+    private const long MaxLogBytes = 1000;
 
-    private const long LargestSnapshot = 500;
+    private const long MaxSnapshotBytes = 500;
 
     private static LabScript<LabStore>[] PartB =>
     [
-        Script(
+        DefineTest(
             "TestSnapshotRPC",
             "a server that was cut off gets a snapshot, and logs stay short",
-            3,
-            SnapshotRpc,
-            MaxLog),
-        Script("TestSnapshotSize", "snapshots are no larger than what the store holds", 3, SnapshotSize, MaxLog),
-        Script("TestSpeed3B", "1,000 appends with snapshots, three per heartbeat interval", 3, Speed, MaxLog),
-        Script(
+            servers: 3,
+            TestSnapshotRPC,
+            MaxLogBytes),
+        DefineTest(
+            "TestSnapshotSize", "snapshots are no larger than what the store holds", servers: 3, TestSnapshotSize,
+            MaxLogBytes),
+        DefineTest(
+            "TestSpeed3B", "1,000 appends with snapshots, three per heartbeat interval", servers: 3, TestSpeed,
+            MaxLogBytes),
+        DefineTest(
             "TestSnapshotRecover",
             "all servers crash and come back from snapshots",
-            new StoreLoad { Clients = 1, Crashes = true, MaxRaftState = MaxLog }),
-        Script(
+            new StoreLoad { Clients = 1, Crashes = true, MaxRaftState = MaxLogBytes }),
+        DefineTest(
             "TestSnapshotRecoverManyClients",
             "the same with 20 clients",
-            new StoreLoad { Clients = 20, Crashes = true, MaxRaftState = MaxLog }),
-        Script("TestSnapshotUnreliable", "five clients, and a network that loses one message in ten",
-            new StoreLoad { Clients = 5, IsUnreliable = true, MaxRaftState = MaxLog }),
-        Script(
+            new StoreLoad { Clients = 20, Crashes = true, MaxRaftState = MaxLogBytes }),
+        DefineTest("TestSnapshotUnreliable", "five clients, and a network that loses one message in ten",
+            new StoreLoad { Clients = 5, IsUnreliable = true, MaxRaftState = MaxLogBytes }),
+        DefineTest(
             "TestSnapshotUnreliableRecover",
             "the same with crashes",
-            new StoreLoad { Clients = 5, IsUnreliable = true, Crashes = true, MaxRaftState = MaxLog }),
-        Script("TestSnapshotUnreliableRecoverConcurrentPartition", "the same with crashes and partitions",
+            new StoreLoad { Clients = 5, IsUnreliable = true, Crashes = true, MaxRaftState = MaxLogBytes }),
+        DefineTest("TestSnapshotUnreliableRecoverConcurrentPartition", "the same with crashes and partitions",
             new StoreLoad
             {
                 Clients = 5,
                 IsUnreliable = true,
                 Crashes = true,
                 IsPartitioned = true,
-                MaxRaftState = MaxLog,
+                MaxRaftState = MaxLogBytes,
             }),
-        Script(
+        DefineTest(
             "TestSnapshotUnreliableRecoverConcurrentPartitionLinearizable",
             "the same with 7 servers and 15 clients who share their keys",
             new StoreLoad
@@ -55,24 +59,24 @@ public static partial class Lab3
                 Crashes = true,
                 IsPartitioned = true,
                 SharesKeys = true,
-                MaxRaftState = MaxLog,
+                MaxRaftState = MaxLogBytes,
             }),
-        Script(
+        DefineTest(
             "TestSnapshotLateRetry",
             "a retry arrives after all servers have restarted from snapshots",
-            3,
-            SnapshotLateRetry,
+            servers: 3,
+            TestSnapshotLateRetry,
             maxRaftState: 1000),
     ];
 
     // The scripts of the tests that are more than a StoreLoad.
 
-    private static async Task SnapshotRpc(StoreHarness harness)
+    private static async Task TestSnapshotRPC(StoreHarness harness)
     {
         var servers = harness.Servers;
         var clerk = harness.NewClerk();
         await clerk.Put("a", "A");
-        await clerk.Check("a", "A");
+        await clerk.CheckValue("a", "A");
 
         // A majority goes on without the third.
         harness.Partition(servers[0], servers[1]);
@@ -89,36 +93,40 @@ public static partial class Lab3
         await second.Put("c", "C");
         await second.Put("d", "D");
         foreach (var (key, value) in new[] { ("a", "A"), ("b", "B"), ("1", "1"), ("49", "49") })
-            await second.Check(key, value);
+            await second.CheckValue(key, value);
 
         harness.ConnectAll();
         await clerk.Put("e", "E");
-        foreach (var (key, value) in new[] { ("c", "C"), ("e", "E"), ("1", "1") }) await clerk.Check(key, value);
+        foreach (var (key, value) in new[] { ("c", "C"), ("e", "E"), ("1", "1") }) await clerk.CheckValue(key, value);
     }
 
-    private static async Task SnapshotSize(StoreHarness harness)
+    private static async Task TestSnapshotSize(StoreHarness harness)
     {
         var clerk = harness.NewClerk();
         foreach (var _ in harness.Rounds(200))
         {
             await clerk.Put("x", "0");
-            await clerk.Check("x", "0");
+            await clerk.CheckValue("x", "0");
             await clerk.Put("x", "1");
-            await clerk.Check("x", "1");
+            await clerk.CheckValue("x", "1");
         }
 
         CheckLogSize(harness);
-        if (harness.SnapshotBytes() is > LargestSnapshot and var bytes)
+        var bytes = harness.SnapshotBytes();
+        if (bytes > MaxSnapshotBytes)
             harness.Fail("Snapshot too large",
-                $"a snapshot has {bytes:N0} bytes, {LargestSnapshot} at the most are asked for: the store holds one key, and one client's last request.");
+                $"a snapshot has {bytes:N0} bytes, {MaxSnapshotBytes} at the most are asked for: "
+                    + "the store holds one key, and one client's last request.");
     }
 
     /// <summary>No log is longer than eight times what it should be.</summary>
     internal static void CheckLogSize(StoreHarness harness)
     {
-        var (bytes, most) = (harness.LogBytes(), 8 * harness.MaxRaftState);
-        if (bytes > most)
+        var bytes = harness.MeasureLogBytes();
+        var maxBytes = 8 * harness.MaxRaftState;
+        if (bytes > maxBytes)
             harness.Fail("Log too large",
-                $"a log has {bytes:N0} bytes; with a snapshot at {harness.MaxRaftState:N0} it stays under {most:N0}.");
+                $"a log has {bytes:N0} bytes; with a snapshot at {harness.MaxRaftState:N0} it stays under "
+                    + $"{maxBytes:N0}.");
     }
 }

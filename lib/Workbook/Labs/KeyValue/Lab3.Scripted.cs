@@ -7,52 +7,55 @@ namespace Workbook.Labs;
 /// </summary>
 public static partial class Lab3
 {
-    private static async Task OverwrittenEntry(StoreHarness harness)
+    private static async Task TestOverwrittenEntry(StoreHarness harness)
     {
-        var (waiter, writer) = (harness.NewClerk(), harness.NewClerk());
-        List<string> appended = [];
+        var waiter = harness.NewClerk();
+        var writer = harness.NewClerk();
+        List<string> appends = [];
         foreach (var round in harness.Rounds(3))
         {
             await waiter.Get("k");
             var (majority, minority) = harness.MakePartition();
             harness.Partition(majority);
-            harness.Reach(waiter, minority);
-            harness.Reach(writer, majority);
-            appended.Add($"x 0 {round} y");
-            var append = waiter.Append("k", appended[^1]);
+            harness.ConnectClerk(waiter, minority);
+            harness.ConnectClerk(writer, majority);
+            appends.Add($"x 0 {round} y");
+            var append = waiter.Append("k", appends[^1]);
 
             // These take the indices at which the old leader has put the append and its retries.
             for (var count = 0; count < 20; count++) await writer.Put("other", $"{count}");
 
             // The partition ends right after a retry, so that the clerk still waits for the answer.
-            for (var end = harness.Run.Now + 2.Seconds(); harness.Run.Now < end;)
+            var deadline = harness.Run.Now + 2.Seconds();
+            while (harness.Run.Now < deadline)
             {
-                var sent = await harness.Overhear(() => harness.Sleep(10.Milliseconds()));
+                var sent = await harness.CaptureMessages(() => harness.Sleep(10.Milliseconds()));
                 if (sent.Exists(message => message.From == waiter.Name && minority.Contains(message.To))) break;
             }
 
             harness.ConnectAll();
             await harness.Sleep(Harness.ElectionTimeout);
-            harness.Reach(waiter, harness.Servers);
+            harness.ConnectClerk(waiter, harness.Servers);
             await append;
-            CheckAppends(harness, waiter, "k", await waiter.Get("k"), appended, areAll: true);
+            CheckAppends(harness, waiter, "k", await waiter.Get("k"), appends, isOnlyWriter: true);
         }
     }
 
-    private static async Task SnapshotLateRetry(StoreHarness harness)
+    private static async Task TestSnapshotLateRetry(StoreHarness harness)
     {
-        var (waiter, writer) = (harness.NewClerk(), harness.NewClerk());
+        var waiter = harness.NewClerk();
+        var writer = harness.NewClerk();
         await waiter.Put("k", "");
         foreach (var server in harness.Servers) harness.Run.CutOneWay(server, waiter.Name);
         var append = waiter.Append("k", "x 0 0 y");
         await harness.Sleep(Harness.ElectionTimeout);
-        harness.Reach(waiter, []);
+        harness.ConnectClerk(waiter, []);
 
         // The append is done, but its answer was lost. Now a snapshot replaces its entry.
         for (var count = 0; count < 50; count++) await writer.Put("other", $"{count}");
         await harness.RestartAll();
-        harness.Reach(waiter, harness.Servers);
+        harness.ConnectClerk(waiter, harness.Servers);
         await append;
-        CheckAppends(harness, waiter, "k", await waiter.Get("k"), ["x 0 0 y"], areAll: true);
+        CheckAppends(harness, waiter, "k", await waiter.Get("k"), ["x 0 0 y"], isOnlyWriter: true);
     }
 }

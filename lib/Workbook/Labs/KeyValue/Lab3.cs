@@ -8,17 +8,17 @@ namespace Workbook.Labs;
 /// <see cref="LabStore"/>.
 /// </summary>
 /// <example><code>
-/// var mine = new LabStore { Server = most => new MyServer(most) };
+/// var mine = new LabStore { Server = limit => new MyServer(limit) };
 /// Lab3.A.Run(mine)                               // 20 seeds per test
 /// Lab3.A.Test("TestOnePartition", mine).Run(7)   // one test, seed 7
 /// </code></example>
 public static partial class Lab3
 {
     /// <summary>The store without snapshots.</summary>
-    public static LabPart<LabStore> A { get; } = Part("3A", "Lab3.A", PartA);
+    public static LabPart<LabStore> A { get; } = DefinePart("3A", "Lab3.A", PartA);
 
     /// <summary>The store with snapshots.</summary>
-    public static LabPart<LabStore> B { get; } = Part("3B", "Lab3.B", PartB);
+    public static LabPart<LabStore> B { get; } = DefinePart("3B", "Lab3.B", PartB);
 
     /// <summary>Runs all tests of both parts, each from many seeds.</summary>
     /// <param name="store">The store's parts; the library's own when left out.</param>
@@ -30,13 +30,13 @@ public static partial class Lab3
 
     internal static IReadOnlyList<LabPart<LabStore>> Parts => [A, B];
 
-    private static LabPart<LabStore> Part(string name, string code, IReadOnlyList<LabScript<LabStore>> scripts) =>
+    private static LabPart<LabStore> DefinePart(string name, string code, IReadOnlyList<LabScript<LabStore>> scripts) =>
         new(name, code, LabStore.Library, scripts);
 
-    private static LabScript<LabStore> Script(
-        string name, string asks, int servers, Func<StoreHarness, Task> script, long? maxRaftState = null) =>
-        new(name, asks, (setting, store) => new StoreHarness(setting, servers, store, maxRaftState, script));
+    private static LabScript<LabStore> DefineTest(
+        string name, string requirement, int servers, Func<StoreHarness, Task> script, long? maxRaftState = null) =>
+        new(name, requirement, (options, store) => new StoreHarness(options, servers, store, maxRaftState, script));
 
-    private static LabScript<LabStore> Script(string name, string asks, StoreLoad load) =>
-        Script(name, asks, load.Servers, load.Play, load.MaxRaftState);
+    private static LabScript<LabStore> DefineTest(string name, string requirement, StoreLoad load) =>
+        DefineTest(name, requirement, load.Servers, load.Play, load.MaxRaftState);
 }

@@ -11,7 +11,7 @@ namespace Workbook.Labs;
 /// <example><code>
 /// var mine = new LabStore
 /// {
-///     Server = most => new MyServer(most),
+///     Server = limit => new MyServer(limit),
 ///     Clerk = servers => new MyClerk(servers),
 /// };
 /// Lab3.A.Run(mine)
@@ -28,7 +28,7 @@ public sealed record LabStore
     /// which has no snapshots.
     /// </summary>
     public Func<long?, ReplicatedService> Server { get; init; } =
-        most => new KeyValueServer(KeyValueOptions.Lab with { MaxRaftState = most });
+        maxRaftState => new KeyValueServer(KeyValueOptions.Lab with { MaxRaftState = maxRaftState });
 
     /// <summary>Creates one clerk, given the names of the servers.</summary>
     public Func<IReadOnlyList<NodeId>, Clerk> Clerk { get; init; } =
@@ -39,9 +39,9 @@ public sealed record LabStore
         servers => new RaftServer(servers, RaftOptions.Lab);
 
     /// <summary>The library's three parts, with the given rules and timing.</summary>
-    public static LabStore On(KeyValueOptions options) => new()
+    public static LabStore With(KeyValueOptions options) => new()
     {
-        Server = most => new KeyValueServer(options with { MaxRaftState = most }),
+        Server = maxRaftState => new KeyValueServer(options with { MaxRaftState = maxRaftState }),
         Clerk = servers => new LibraryClerk(new KeyValueClient(servers, options)),
         Raft = servers => new RaftServer(servers, options.Raft),
     };

@@ -6,31 +6,34 @@ namespace Workbook.Labs;
 /// A client that keeps working during faults. It appends to its own key, reads it, and remembers
 /// the expected value. With shared keys, it uses any key.
 /// </summary>
-internal sealed class LoadClient(ClerkHarness harness, int number, int clients, bool sharesKeys, TimeSpan thought)
+internal sealed class LoadClient(ClerkHarness harness, int number, int clients, bool sharesKeys, TimeSpan thinkTime)
 {
-    /// <summary>
-    /// A client's steps are numbered by round, client and position, so that leaving one out does
-    /// not renumber the others.
-    /// </summary>
-    private const int FirstStep = 1_000_000, StepsInRound = 1_000_000, StepsOfClient = 10_000;
+    // A client's steps are numbered by round, client and position, so that leaving one out does not
+    // renumber the others.
+    private const int FirstStep = 1_000_000;
+    private const int StepsPerRound = 1_000_000;
+    private const int StepsPerClient = 10_000;
 
     private readonly StoreClerk _clerk = harness.NewClerk();
-    private readonly List<string> _appended = [];
+    private readonly List<string> _appends = [];
 
     public int Number => number;
 
     private string Key => $"{number}";
 
-    /// <summary>Asks for one thing after the other until it is over.</summary>
-    public async Task Work(int round, Rng random, Func<bool> isOver)
+    /// <summary>Sends one request after another, until the round is over.</summary>
+    public async Task RunRound(int round, Rng random, Func<bool> isOver)
     {
-        var step = FirstStep + round * StepsInRound + number * StepsOfClient;
-        if (!sharesKeys && harness.Step(step, $"{_clerk.Name} put {Key} “”")) await Put("");
+        var step = FirstStep + round * StepsPerRound + number * StepsPerClient;
+        if (!sharesKeys && harness.ShouldTakeStep(step, $"{_clerk.Name} put {Key} “”")) await ClearOwnKey();
+
         for (var count = 0; !isOver(); count++)
         {
-            var (what, key, pause) =
-                (random.NextDouble(), $"{random.Next(clients)}", random.Next(TimeSpan.Zero, 2 * thought));
-            await Ask(++step, what, sharesKeys ? key : Key, $"x {number} {round}.{count} y");
+            var roll = random.NextDouble();
+            var key = $"{random.Next(clients)}";
+            var pause = random.Next(TimeSpan.Zero, 2 * thinkTime);
+            step++;
+            await SendRequest(step, roll, sharesKeys ? key : Key, $"x {number} {round}.{count} y");
             await harness.Sleep(pause);
         }
     }
@@ -39,32 +42,35 @@ internal sealed class LoadClient(ClerkHarness harness, int number, int clients, 
     public async Task CheckAppends()
     {
         if (sharesKeys) return;
-        var found = await _clerk.Get(Key);
-        Lab3.CheckAppends(harness, _clerk, Key, found, _appended, areAll: true);
+        var actual = await _clerk.Get(Key);
+        Lab3.CheckAppends(harness, _clerk, Key, actual, _appends, isOnlyWriter: true);
     }
 
-    private async Task Ask(int step, double what, string key, string value)
+    /// <summary>
+    /// Half of the requests append, 5 % put if keys are shared, and the rest get.
+    /// </summary>
+    private async Task SendRequest(int step, double roll, string key, string value)
     {
-        if (what < 0.5)
+        if (roll < 0.5)
         {
-            if (!harness.Step(step, $"{_clerk.Name} append {key} “{value}”")) return;
+            if (!harness.ShouldTakeStep(step, $"{_clerk.Name} append {key} “{value}”")) return;
             await _clerk.Append(key, value);
-            _appended.Add(value);
+            _appends.Add(value);
         }
-        else if (what < 0.55 && sharesKeys)
+        else if (roll < 0.55 && sharesKeys)
         {
-            if (harness.Step(step, $"{_clerk.Name} put {key} “{value}”")) await _clerk.Put(key, value);
+            if (harness.ShouldTakeStep(step, $"{_clerk.Name} put {key} “{value}”")) await _clerk.Put(key, value);
         }
-        else if (harness.Step(step, $"{_clerk.Name} get {key}"))
+        else if (harness.ShouldTakeStep(step, $"{_clerk.Name} get {key}"))
         {
             if (sharesKeys) await _clerk.Get(key);
-            else await _clerk.Check(key, string.Concat(_appended));
+            else await _clerk.CheckValue(key, string.Concat(_appends));
         }
     }
 
-    private async Task Put(string value)
+    private async Task ClearOwnKey()
     {
-        await _clerk.Put(Key, value);
-        _appended.Clear();
+        await _clerk.Put(Key, "");
+        _appends.Clear();
     }
 }

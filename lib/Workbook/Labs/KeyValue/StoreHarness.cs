@@ -14,8 +14,13 @@ public sealed class StoreHarness : ClerkHarness
 
     /// <summary>A harness whose servers have not booted yet.</summary>
     internal StoreHarness(
-        HarnessOptions setting, int servers, LabStore store, long? maxRaftState, Func<StoreHarness, Task> script)
-        : base(setting, [Named(servers)]) => (_store, MaxRaftState, _script) = (store, maxRaftState, script);
+        HarnessOptions options, int servers, LabStore store, long? maxRaftState, Func<StoreHarness, Task> script)
+        : base(options, [NameServers(servers)])
+    {
+        _store = store;
+        MaxRaftState = maxRaftState;
+        _script = script;
+    }
 
     /// <summary>
     /// The size of Raft's log in bytes at which a server takes a snapshot; null in part 3A, which
@@ -26,67 +31,71 @@ public sealed class StoreHarness : ClerkHarness
     /// <summary>
     /// The server that says it leads, of the latest term; the first one when none does.
     /// </summary>
-    public NodeId Leader() => Servers.Where(server => GetState(server).IsLeader)
+    public NodeId FindLeader() => Servers.Where(server => GetState(server).IsLeader)
         .OrderByDescending(server => GetState(server).Term)
         .FirstOrDefault(Servers[0]);
 
     /// <summary>A new clerk, which reaches these servers; all of them when left out.</summary>
-    public StoreClerk NewClerk(params IReadOnlyList<NodeId> reached)
+    public StoreClerk NewClerk(params IReadOnlyList<NodeId> servers)
     {
         var clerk = base.NewClerk();
-        if (reached.Count > 0) Reach(clerk, reached);
+        if (servers.Count > 0) ConnectClerk(clerk, servers);
         return clerk;
     }
 
     /// <summary>The clerk reaches these servers from now on, and no others.</summary>
-    public void Reach(StoreClerk clerk, IReadOnlyList<NodeId> reached)
+    public void ConnectClerk(StoreClerk clerk, IReadOnlyList<NodeId> servers)
     {
-        foreach (var server in Servers) Link(clerk.Name, server, reached.Contains(server));
+        foreach (var server in Servers) SetLink(clerk.Name, server, servers.Contains(server));
     }
 
     /// <summary>
     /// The largest snapshot on any server's disk, in bytes; 0 when there is none.
     /// </summary>
-    public long SnapshotBytes() => Servers.Max(server => Ask(server, static peer => peer.SnapshotBytes));
+    public long SnapshotBytes() => Servers.Max(server => CallPeer(server, static peer => peer.SnapshotBytes));
 
     private protected override RuleMonitor NewMonitor() => new StoreMonitor(this);
 
     private protected override Clerk MakeClerk() => _store.Clerk(Servers);
 
-    private protected override Replica Make(NodeId server) =>
-        new(Guarded(Made(_store.Raft(Servers), "Raft peer")), Guarded(Made(_store.Server(MaxRaftState), "server")));
+    private protected override Replica CreateReplica(NodeId server)
+    {
+        var raft = GuardMessagesOf(RequireInstance(_store.Raft(Servers), "Raft peer"));
+        var service = GuardMessagesOf(RequireInstance(_store.Server(MaxRaftState), "server"));
+        return new Replica(raft, service);
+    }
 
-    private protected override string WhoLeads() =>
-        Connected.Where(server => GetState(server).IsLeader)
+    private protected override string DescribeLeaders() =>
+        ConnectedServers.Where(server => GetState(server).IsLeader)
             .Select(server => $"{server} leads")
             .DefaultIfEmpty("no server leads")
             .First();
 
-    private protected override Task Test() => _script(this);
+    private protected override Task RunTestBody() => _script(this);
 
     // Servers that cannot reach each other, while clerks still reach them all.
 
     /// <summary>
     /// Divides the servers into these and the others, in place of any earlier division.
     /// </summary>
-    public void Partition(params IReadOnlyList<NodeId> chosen)
+    public void Partition(params IReadOnlyList<NodeId> firstSide)
     {
-        NodeId[] other = [.. Servers.Except(chosen)];
-        var sides = string.Join(
-            " | ", new[] { chosen, other }.Where(side => side.Count > 0).Select(side => string.Join(" ", side)));
-        if (!Step($"partition {sides}")) return;
-        if (chosen.Count > 0 && other.Length > 0) Reach("a partition");
+        IReadOnlyList<NodeId>[] sides = [firstSide, [.. Servers.Except(firstSide)]];
+        var sideNames = sides.Where(side => side.Count > 0).Select(side => string.Join(" ", side)).ToList();
+        if (!ShouldTakeStep($"partition {string.Join(" | ", sideNames)}")) return;
+        if (sideNames.Count == 2) MarkReached("a partition");
+
         foreach (var from in Servers)
         {
             foreach (var to in Servers.Where(to => to != from))
-                Link(from, to, chosen.Contains(from) == chosen.Contains(to));
+                SetLink(from, to, isConnected: firstSide.Contains(from) == firstSide.Contains(to));
         }
     }
 
     /// <summary>A majority without the leader, and the leader with the rest.</summary>
     public (IReadOnlyList<NodeId> Majority, IReadOnlyList<NodeId> Minority) MakePartition()
     {
-        var leader = Leader();
+        var leader = FindLeader();
         NodeId[] majority = [.. Servers.Where(server => server != leader).Take(Servers.Count / 2 + 1)];
         return (majority, [.. Servers.Except(majority)]);
     }
@@ -103,9 +112,9 @@ public sealed class StoreHarness : ClerkHarness
         ConnectAll();
     }
 
-    private void Link(NodeId node, NodeId other, bool isWhole)
+    private void SetLink(NodeId node, NodeId other, bool isConnected)
     {
-        if (isWhole) Run.Heal(node, other);
+        if (isConnected) Run.Heal(node, other);
         else Run.Cut(node, other);
     }
 }

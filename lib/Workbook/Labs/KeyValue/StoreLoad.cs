@@ -39,29 +39,35 @@ internal sealed record StoreLoad
     /// A client's average pause between requests. The labs' clients never pause, and send thousands
     /// of requests. Hundreds are enough, because only the requests in flight during a fault matter.
     /// </summary>
-    private TimeSpan Thought => Clients * 40.Milliseconds();
+    private TimeSpan ThinkTime => Clients * 40.Milliseconds();
 
     public async Task Play(StoreHarness harness)
     {
-        if (IsUnreliable) harness.Use(Harness.Unreliable);
+        if (IsUnreliable) harness.UseNetwork(Harness.Unreliable);
         List<LoadClient> clients = [.. Enumerable.Range(0, Clients)
-            .Select(number => new LoadClient(harness, number, Clients, SharesKeys, Thought))];
+            .Select(number => new LoadClient(harness, number, Clients, SharesKeys, ThinkTime))];
         foreach (var round in harness.Rounds(3))
         {
             var end = harness.Run.Now + 5.Seconds();
-            List<Task> working = [.. clients.Select(
-                client => client.Work(round, harness.Random.Fork(client.Number), () => harness.Run.Now >= end))];
-            if (IsPartitioned) await Divide(harness, end);
+            List<Task> clientTasks = [];
+            foreach (var client in clients)
+            {
+                var random = harness.Random.Fork(client.Number);
+                clientTasks.Add(client.RunRound(round, random, isOver: () => harness.Run.Now >= end));
+            }
+
+            if (IsPartitioned) await PartitionRepeatedly(harness, end);
             else await harness.Sleep(end - harness.Run.Now);
             if (Crashes) await harness.RestartAll();
-            await Task.WhenAll(working);
+
+            await Task.WhenAll(clientTasks);
             foreach (var client in clients) await client.CheckAppends();
             CheckSizes(harness);
         }
     }
 
-    /// <summary>Divides the servers at random, again and again, and then no longer.</summary>
-    private static async Task Divide(StoreHarness harness, Instant end)
+    /// <summary>Partitions the servers at random, again and again, and then heals them.</summary>
+    private static async Task PartitionRepeatedly(StoreHarness harness, Instant end)
     {
         var random = harness.Random.Fork("partitions");
         await harness.Sleep(1.Seconds());
@@ -78,8 +84,13 @@ internal sealed record StoreLoad
     private static void CheckSizes(StoreHarness harness)
     {
         if (harness.MaxRaftState is not null)
+        {
             Lab3.CheckLogSize(harness);
-        else if (harness.SnapshotBytes() is > 0 and var bytes)
+            return;
+        }
+
+        var bytes = harness.SnapshotBytes();
+        if (bytes > 0)
             harness.Fail(
                 "Needless snapshot", $"a server has a snapshot of {bytes:N0} bytes, and was told to take none.");
     }

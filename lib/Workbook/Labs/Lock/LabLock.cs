@@ -27,7 +27,7 @@ public abstract class LabLock
     /// <summary>Waits for the given length of virtual time.</summary>
     protected Task Sleep(TimeSpan length) => Host.Sleep(length);
 
-    internal LabLock On(IHost host)
+    internal LabLock AttachTo(IHost host)
     {
         _host = host;
         return this;
@@ -44,13 +44,23 @@ internal sealed class LibraryLock(VersionClerk clerk, string name) : LabLock
             // After Maybe, the next round finds out whether the put has happened.
             var (_, holder, version) = await clerk.Get(name);
             if (holder == clerk.Self.Name) return;
-            if (holder.Length > 0) await Sleep(20.Milliseconds());
-            else if (await clerk.Put(name, clerk.Self.Name, version) == VersionResult.Done) return;
+            if (holder.Length > 0)
+            {
+                await Sleep(20.Milliseconds());
+                continue;
+            }
+
+            var result = await clerk.Put(name, clerk.Self.Name, version);
+            if (result == VersionResult.Done) return;
         }
     }
 
     /// <summary>
     /// Only the holder changes a taken lock, so Maybe means that the put happened.
     /// </summary>
-    public override async Task Release() => await clerk.Put(name, "", (await clerk.Get(name)).Version);
+    public override async Task Release()
+    {
+        var reply = await clerk.Get(name);
+        await clerk.Put(name, "", reply.Version);
+    }
 }

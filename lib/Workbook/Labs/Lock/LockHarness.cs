@@ -9,14 +9,14 @@ namespace Workbook.Labs;
 /// client holds a lock from the return of <c>Acquire</c> to the call of <c>Release</c>.
 /// </summary>
 internal sealed class LockHarness(
-    HarnessOptions setting, Func<VersionClerk, string, LabLock> make, Func<LockHarness, Task> script)
-    : PacketHarness(setting, LockLabView.View with { Title = "A lock" })
+    HarnessOptions options, Func<VersionClerk, string, LabLock> make, Func<LockHarness, Task> script)
+    : PacketHarness(options, LockLabView.View with { Title = "A lock" })
 {
     /// <summary>The name of the lock in tests that have only one.</summary>
-    public const string Door = "door";
+    public const string DefaultLock = "door";
 
     /// <summary>A lock may stay free for this long while a client waits for it.</summary>
-    private static readonly TimeSpan LongestWait = 5.Seconds();
+    private static readonly TimeSpan MaxWait = 5.Seconds();
 
     private static readonly Property MutualExclusion = new(
         "Mutual exclusion", "At most one client holds a lock.", "Two clients hold the lock");
@@ -33,215 +33,283 @@ internal sealed class LockHarness(
     /// <summary>Boots one more client: c1, c2…</summary>
     public NodeId NewClient() => Run.Add($"c{Run.Nodes.Count}", () => new LibraryVersionClerk()).Id;
 
-    public async Task Acquire(NodeId client, string name = Door)
+    public async Task Acquire(NodeId client, string name = DefaultLock)
     {
-        var turn = new Turn(client, name, Next());
+        var turn = new Turn(client, name, NextMoment());
         _turns.Add(turn);
-        var acquiring = On(client, async () =>
+        var acquiring = RunOnNode(client, async () =>
         {
             await LockOf(client, name).Acquire();
-            var holder = Holder(name);
-            turn.Acquired = Remark(client, $"holds {name}");
-            if (holder is not null) TwoHolders(holder, turn);
+            var holder = HolderOf(name);
+            turn.AcquiredAt = AddRemark(client, $"holds {name}");
+            if (holder is not null) ReportTwoHolders(holder, turn);
             return true;
         });
-        while (!await Within(acquiring, 1.Seconds()))
+        while (!await WaitFor(acquiring, 1.Seconds()))
         {
-            var free = _turns.Where(other => other.Name == name).Max(other => other.Released?.Time) ?? turn.Asked.Time;
-            if (Holder(name) is null && Run.Now - free >= LongestWait && Run.Now - turn.Asked.Time >= LongestWait)
-                Stuck(turn);
+            var lastRelease = _turns.Where(other => other.Name == name).Max(other => other.ReleasedAt?.Time);
+            var waitingTime = Run.Now - turn.AskedAt.Time;
+            var freeTime = Run.Now - (lastRelease ?? turn.AskedAt.Time);
+            if (HolderOf(name) is null && freeTime >= MaxWait && waitingTime >= MaxWait) ReportStuckClient(turn);
         }
     }
 
-    public async Task Release(NodeId client, string name = Door)
+    public async Task Release(NodeId client, string name = DefaultLock)
     {
-        var turn = _turns.FindLast(turn => (turn.Client, turn.Name) == (client, name))!;
-        turn.Released = Remark(client, $"releases {name}");
-        var releasing = On(client, async () =>
+        var turn = _turns.FindLast(turn => turn.Client == client && turn.Name == name)!;
+        turn.ReleasedAt = AddRemark(client, $"releases {name}");
+        var releasing = RunOnNode(client, async () =>
         {
             await LockOf(client, name).Release();
             return true;
         });
-        if (await Within(releasing, LongestWait)) return;
-        List<Packet> packets = [.. Of(client, turn.Released, null).Take(8)];
-        Break(
-            "Release never returns",
-            new(Property.Answered, $"{client}'s Release has not returned for {Words.Time(LongestWait)}.")
-            {
-                Headline = "Release never returns",
-                IsLiveness = true,
-            },
-            [new(turn.Released, $"{client} calls Release."), .. LockLabView.Loss(packets)],
-            packets);
+        if (await WaitFor(releasing, MaxWait)) return;
+
+        var packets = PacketsOf(client, turn.ReleasedAt, until: null).Take(8).ToList();
+        var sentence = $"{client}'s Release has not returned for {Words.Time(MaxWait)}.";
+        var violation = new Violation(Property.Answered, sentence)
+        {
+            Headline = "Release never returns",
+            IsLiveness = true,
+        };
+        Caption[] captions = [new(turn.ReleasedAt, $"{client} calls Release."), .. LockLabView.DescribeLoss(packets)];
+        ReportViolation("Release never returns", violation, captions, packets);
     }
 
     /// <summary>Acquires the lock, holds it for a while, and releases it.</summary>
-    public async Task TakeTurn(NodeId client, TimeSpan hold, string name = Door)
+    public async Task TakeTurn(NodeId client, TimeSpan holdTime, string name = DefaultLock)
     {
         await Acquire(client, name);
-        await Sleep(hold);
+        await Sleep(holdTime);
         await Release(client, name);
     }
 
-    protected override void Boot() => Run.Add(VersionHarness.Server, () => new VersionServer());
+    protected override void BootNodes() => Run.Add(VersionHarness.Server, () => new VersionServer());
 
-    protected override Task Script() => script(this);
+    protected override Task RunScript() => script(this);
 
-    protected override IEnumerable<(string Field, ReplayView View)> Fields(Process process) =>
-    [
-        .. LockLabView.Fields(process),
-        .. from own in _locks
-           where own.Key.Client == process.Self
-           from field in ProcessFields.OfReaders(own.Value)
-           select ($"{own.Key.Name}.{field.Field}", field.View),
-    ];
+    protected override IEnumerable<(string Field, ReplayView View)> FieldsOf(Process process)
+    {
+        var fields = LockLabView.FieldsOf(process).ToList();
+        foreach (var (key, handle) in _locks)
+        {
+            if (key.Client != process.Self) continue;
+            foreach (var (field, view) in ProcessFields.OfStudentClass(handle))
+                fields.Add(($"{key.Name}.{field}", view));
+        }
 
-    private static bool IsDonePut(Packet packet) =>
+        return fields;
+    }
+
+    private static bool IsPutReply(Packet packet) => packet.Request?.Message is PutVersion;
+
+    private static bool IsGetReply(Packet packet) => packet.Request?.Message is GetVersion;
+
+    private static bool IsDeliveredGetReply(Packet packet) => IsGetReply(packet) && packet.ArrivedAt is not null;
+
+    /// <summary>Without a retry, a call has only a request and a reply.</summary>
+    private static bool HasRetry(List<Packet> callPackets) => callPackets.Count > 2;
+
+    private static bool IsSuccessfulPut(Packet packet) =>
         packet is { Request.Message: PutVersion, Message: VersionReply { Result: VersionResult.Done } };
 
     private static PutVersion PutOf(Packet reply) => (PutVersion)reply.Request!.Message;
 
-    private static Caption? Written(Packet? reply) => reply?.Request!.Told(
-        $"{reply.To} puts “{PutOf(reply).Value}” into {PutOf(reply).Key}, which now has version "
-            + $"{PutOf(reply).Version + 1}.");
+    private static Caption? DescribePut(Packet? reply)
+    {
+        if (reply is null) return null;
 
-    private static Caption? Read(Packet? reply) => reply is { Request.Message: GetVersion get }
-        ? reply.Told($"{reply.To} reads {get.Key}, and gets {LockLabView.Label(reply.Message)}.")
+        var put = PutOf(reply);
+        return reply.Request!.ToCaption(
+            $"{reply.To} puts “{put.Value}” into {put.Key}, which now has version {put.Version + 1}.");
+    }
+
+    private static Caption? DescribeGet(Packet? reply) => reply is { Request.Message: GetVersion get }
+        ? reply.ToCaption($"{reply.To} reads {get.Key}, and gets {LockLabView.LabelOf(reply.Message)}.")
         : null;
 
-    private static Packet? LastRead(IEnumerable<Packet> packets) =>
-        packets.LastOrDefault(packet => packet is { Request.Message: GetVersion, Arrived: not null });
+    private LabLock LockOf(NodeId client, string name)
+    {
+        if (_locks.TryGetValue((client, name), out var handle)) return handle;
 
-    private LabLock LockOf(NodeId client, string name) => _locks.TryGetValue((client, name), out var known) ? known
-        : _locks[(client, name)] = Made(make(Run.Process<VersionClerk>(client), name), "lock").On(Run[client].Host!);
+        var clerk = Run.Process<VersionClerk>(client);
+        handle = RequireInstance(make(clerk, name), "lock").AttachTo(Run[client].Host!);
+        _locks[(client, name)] = handle;
+        return handle;
+    }
 
-    private Turn? Holder(string name) =>
-        _turns.Find(turn => turn.Name == name && turn is { Acquired: not null, Released: null });
+    private Turn? HolderOf(string name) =>
+        _turns.Find(turn => turn.Name == name && turn is { AcquiredAt: not null, ReleasedAt: null });
 
     /// <summary>A client's requests between two moments, and the replies to them.</summary>
-    private List<Packet> Of(NodeId client, Moment since, Moment? until) =>
+    private List<Packet> PacketsOf(NodeId client, Moment since, Moment? until) =>
     [
         .. from packet in Packets
-           let request = packet.Request ?? packet
-           where request.From == client && since.IsBefore(request.Sent) && request.Sent.IsBefore(until)
+           let request = packet.RequestOrSelf
+           where request.From == client && since.IsBefore(request.SentAt) && request.SentAt.IsBefore(until)
            select packet,
     ];
 
-    private List<Packet> Of(Turn turn) => Of(turn.Client, turn.Asked, turn.Acquired);
+    private List<Packet> PacketsOf(Turn turn) => PacketsOf(turn.Client, turn.AskedAt, turn.AcquiredAt);
 
     /// <summary>
     /// Either one holder has never written the key, or somebody has overwritten it.
     /// </summary>
-    private void TwoHolders(Turn first, Turn second)
+    private void ReportTwoHolders(Turn first, Turn second)
     {
-        var (earlier, later) = (Of(first).FindLast(IsDonePut), Of(second).FindLast(IsDonePut));
-        var (kind, cause, context) = later is null ? WithoutPut(second, earlier)
-            : earlier is null ? WithoutPut(first, later)
-            : Overwritten(earlier, later, second);
-        Break(
-            kind,
-            new(MutualExclusion, $"{second.Client}'s Acquire returns while {first.Client} still holds {first.Name}."),
-            [
-                Written(earlier), Written(later), .. cause,
-                new(first.Acquired!, $"{first.Client}'s Acquire returns."),
-                new(second.Acquired!, $"{second.Client}'s Acquire returns, too."),
-            ],
-            [.. context, .. new[] { earlier, later }.OfType<Packet>()]);
+        var firstPut = PacketsOf(first).FindLast(IsSuccessfulPut);
+        var secondPut = PacketsOf(second).FindLast(IsSuccessfulPut);
+        var finding = FindCause();
+
+        var sentence = $"{second.Client}'s Acquire returns while {first.Client} still holds {first.Name}.";
+        Caption?[] captions =
+        [
+            DescribePut(firstPut),
+            DescribePut(secondPut),
+            .. finding.Captions,
+            new(first.AcquiredAt!, $"{first.Client}'s Acquire returns."),
+            new(second.AcquiredAt!, $"{second.Client}'s Acquire returns, too."),
+        ];
+        Packet?[] context = [.. finding.Context, firstPut, secondPut];
+        ReportViolation(finding.Kind, new(MutualExclusion, sentence), captions, context.OfType<Packet>());
+
+        Finding FindCause()
+        {
+            if (secondPut is null) return ExplainMissingPut(second, rivalPut: firstPut);
+            if (firstPut is null) return ExplainMissingPut(first, rivalPut: secondPut);
+            return ExplainOverwrite(firstPut, secondPut, second);
+        }
     }
 
-    private (string Kind, Caption?[] Cause, IEnumerable<Packet> Context) WithoutPut(Turn turn, Packet? rival)
+    private Finding ExplainMissingPut(Turn turn, Packet? rivalPut)
     {
-        var packets = Of(turn);
-        if (packets.Count == 0) return ("Two holders, no request", [], []);
-        var last = packets[^1];
-        var puts = packets.FindAll(packet => (packet.Request ?? packet).Message is PutVersion);
-        var attempts =
-            puts.FindAll(packet => ReferenceEquals((packet.Request ?? packet).Message, last.Request?.Message));
-        if (attempts.Count > 2)
-            return ("Two holders after Maybe", [.. LockLabView.Loss(attempts)], attempts.TakeLast(3));
+        var packets = PacketsOf(turn);
+        if (packets.Count == 0) return new("Two holders, no request", Captions: [], Context: []);
+
+        var lastPacket = packets[^1];
+        var puts = packets.FindAll(packet => packet.RequestOrSelf.Message is PutVersion);
+        var lastRequest = lastPacket.Request?.Message;
+        var attempts = puts.FindAll(packet => ReferenceEquals(packet.RequestOrSelf.Message, lastRequest));
+        if (HasRetry(attempts))
+            return new("Two holders after Maybe", [.. LockLabView.DescribeLoss(attempts)], attempts.TakeLast(3));
         if (attempts.Count > 0)
-            return ("Two holders after a refusal", [last.Told($"The server refuses {turn.Client}'s put.")], attempts);
-        var own = Packets.Where(packet => packet.From == turn.Client).Select(packet => packet.Message);
-        var isSameName = rival is not null && own.OfType<PutVersion>().Any(put => put.Value == PutOf(rival).Value);
-        return (
+        {
+            var refusal = lastPacket.ToCaption($"The server refuses {turn.Client}'s put.");
+            return new("Two holders after a refusal", [refusal], attempts);
+        }
+
+        var ownMessages = Packets.Where(packet => packet.From == turn.Client).Select(packet => packet.Message);
+        var ownValues = ownMessages.OfType<PutVersion>().Select(put => put.Value);
+        var isSameName = rivalPut is not null && ownValues.Contains(PutOf(rivalPut).Value);
+        return new(
             isSameName ? "Two holders, one name" : "Two holders without a put",
-            [.. LockLabView.Loss(puts), Read(LastRead(packets))],
+            [.. LockLabView.DescribeLoss(puts), DescribeGet(packets.FindLast(IsDeliveredGetReply))],
             packets.TakeLast(2));
     }
 
-    private (string Kind, Caption?[] Cause, IEnumerable<Packet> Context) Overwritten(
-        Packet earlier, Packet later, Turn second)
+    private Finding ExplainOverwrite(Packet firstPut, Packet secondPut, Turn secondTurn)
     {
-        if (PutOf(earlier).Key != PutOf(later).Key) return ("Two holders, two keys", [], []);
-        var between = Packets.LastOrDefault(packet => IsDonePut(packet) && PutOf(packet).Key == PutOf(later).Key
-            && earlier.Sent.IsBefore(packet.Sent) && packet.Sent.IsBefore(later.Sent));
-        if (between is null)
-            return ("Holder is overwritten", [Read(LastRead(Of(second)))], Of(second).TakeLast(4));
-        var released = _turns.FindLast(turn => turn.Client == between.To && turn.Released is not null)?.Released;
-        var packets = released is null ? [] : Of(between.To, released, between.Request!.Sent);
-        return ("Freed by another", [.. LockLabView.Loss(packets), Written(between)], [between]);
+        var key = PutOf(secondPut).Key;
+        if (PutOf(firstPut).Key != key) return new("Two holders, two keys", Captions: [], Context: []);
+
+        var putBetween = Packets
+            .Where(packet => IsSuccessfulPut(packet) && PutOf(packet).Key == key)
+            .LastOrDefault(
+                packet => firstPut.SentAt.IsBefore(packet.SentAt) && packet.SentAt.IsBefore(secondPut.SentAt));
+        if (putBetween is null)
+        {
+            var packets = PacketsOf(secondTurn);
+            var lastRead = packets.FindLast(IsDeliveredGetReply);
+            return new("Holder is overwritten", [DescribeGet(lastRead)], packets.TakeLast(4));
+        }
+
+        var releaser = putBetween.To;
+        var releasedAt = _turns.FindLast(turn => turn.Client == releaser && turn.ReleasedAt is not null)?.ReleasedAt;
+        var releasePackets = releasedAt is null ? [] : PacketsOf(releaser, releasedAt, putBetween.Request!.SentAt);
+        Caption?[] captions = [.. LockLabView.DescribeLoss(releasePackets), DescribePut(putBetween)];
+        return new("Freed by another", captions, [putBetween]);
     }
 
     /// <summary>The last put into the key that the client reads says why it waits.</summary>
-    private void Stuck(Turn turn)
+    private void ReportStuckClient(Turn waiter)
     {
-        var read = LastRead(Of(turn));
-        var put = Packets.LastOrDefault(packet => IsDonePut(packet)
-            && (read is null || PutOf(packet).Key == ((GetVersion)read.Request!.Message).Key));
-        var writer = _turns.FindLast(other => other.Client == put?.To && other.Asked.IsBefore(put.Request!.Sent));
-        var since = put is null ? Of(turn) : Of(turn).FindAll(packet => put.Sent.IsBefore(packet.Sent));
-        var again = since.Find(packet => packet is { Request.Message: GetVersion, Arrived: not null });
-        var said = $"{turn.Client} has waited {Words.Time(LongestWait)} for {turn.Name}, which nobody holds.";
-        if (writer is { Acquired: null })
+        var packets = PacketsOf(waiter);
+        var lastGet = packets.FindLast(IsDeliveredGetReply)?.Request!.Message as GetVersion;
+        var put = Packets.Where(IsSuccessfulPut)
+            .LastOrDefault(reply => lastGet is null || PutOf(reply).Key == lastGet.Key);
+        var writer = _turns.FindLast(turn => turn.Client == put?.To && turn.AskedAt.IsBefore(put.Request!.SentAt));
+        var packetsSincePut = packets.FindAll(packet => put is null || put.SentAt.IsBefore(packet.SentAt));
+        var nextRead = packetsSincePut.Find(IsDeliveredGetReply);
+
+        if (writer is { AcquiredAt: null })
         {
-            var attempts = Of(writer).FindAll(packet => (packet.Request ?? packet).Message == PutOf(put!));
-            var own = Of(writer)
-                .Find(packet => packet.Request?.Message is GetVersion && put!.Sent.IsBefore(packet.Sent));
-            Fail(attempts.Count > 2 ? "Waits for itself" : "Ignores its success", $"{writer.Client} waits for itself",
-                [Written(put), .. LockLabView.Loss(attempts), Read(own)], attempts);
+            Fail($"{writer.Client} waits for itself", ExplainUnnoticedPut(writer, put!));
         }
-        else if (writer is { Released: null })
+        else if (writer is { ReleasedAt: null })
         {
-            Fail("Locks share a key", "One lock blocks another",
-                [Written(put), new(writer.Acquired, $"{writer.Client} holds {writer.Name}."), Read(again)], []);
+            var otherLock = new Caption(writer.AcquiredAt, $"{writer.Client} holds {writer.Name}.");
+            Fail("One lock blocks another", new("Locks share a key", [otherLock, DescribeGet(nextRead)], Context: []));
         }
-        else if (writer is not null && put!.Request!.Sent.IsBefore(writer.Released))
+        else if (writer is not null && put!.Request!.SentAt.IsBefore(writer.ReleasedAt))
         {
-            var next = _turns.Find(other => other.Client == writer.Client && writer.Released.IsBefore(other.Asked));
-            var release = Of(writer.Client, writer.Released, next?.Asked);
-            var refusal = release.FindLast(packet => packet.Request?.Message is PutVersion);
-            var after = since.Find(packet => packet.Request?.Message is GetVersion
-                && (refusal?.Sent ?? writer.Released).IsBefore(packet.Sent));
-            Fail(refusal is null ? "Release puts nothing" : "Release is refused", "Release does not free the lock",
-                [
-                    Written(put), new(writer.Released, $"{writer.Client} calls Release."),
-                    refusal?.Told($"The server answers its put for version {PutOf(refusal).Version} with "
-                        + $"{LockLabView.Label(refusal.Message)}."),
-                    Read(after),
-                ],
-                release);
+            var finding = ExplainFailedRelease(writer.Client, writer.ReleasedAt, packetsSincePut);
+            Fail("Release does not free the lock", finding);
+        }
+        else if (packetsSincePut.Find(IsPutReply) is { } refusal)
+        {
+            var sentence = $"The server refuses {waiter.Client}'s put for version {PutOf(refusal).Version}.";
+            Caption?[] captions = [DescribeGet(nextRead), refusal.ToCaption(sentence)];
+            Fail(Progress.Headline, new("Acquire is refused", captions, packetsSincePut.Take(6)));
         }
         else
         {
-            var refusal = since.Find(packet => packet.Request?.Message is PutVersion);
-            Fail(refusal is not null ? "Acquire is refused" : put is null ? "New lock is not taken" : "Stays free",
-                Progress.Headline,
-                [
-                    Written(put), Read(again),
-                    refusal?.Told($"The server refuses {turn.Client}'s put for version {PutOf(refusal).Version}."),
-                ],
-                since.Take(6));
+            var kind = put is null ? "New lock is not taken" : "Stays free";
+            Fail(Progress.Headline, new(kind, [DescribeGet(nextRead)], packetsSincePut.Take(6)));
         }
 
-        void Fail(string kind, string headline, Caption?[] captions, IEnumerable<Packet> context) =>
-            Break(kind, new(Progress, said) { Headline = headline, IsLiveness = true }, captions, context);
+        void Fail(string headline, Finding finding)
+        {
+            var sentence = $"{waiter.Client} has waited {Words.Time(MaxWait)} for {waiter.Name}, "
+                + "which nobody holds.";
+            var violation = new Violation(Progress, sentence) { Headline = headline, IsLiveness = true };
+            ReportViolation(finding.Kind, violation, [DescribePut(put), .. finding.Captions], finding.Context);
+        }
     }
 
-    /// <summary>One client's use of a lock, from its call of <c>Acquire</c>.</summary>
-    private sealed record Turn(NodeId Client, string Name, Moment Asked)
+    private Finding ExplainUnnoticedPut(Turn writer, Packet put)
     {
-        public Moment? Acquired { get; set; }
+        var packets = PacketsOf(writer);
+        var attempts = packets.FindAll(packet => packet.RequestOrSelf.Message == PutOf(put));
+        var nextRead = packets.Find(packet => IsGetReply(packet) && put.SentAt.IsBefore(packet.SentAt));
+        var kind = HasRetry(attempts) ? "Waits for itself" : "Ignores its success";
+        return new(kind, [.. LockLabView.DescribeLoss(attempts), DescribeGet(nextRead)], attempts);
+    }
 
-        public Moment? Released { get; set; }
+    private Finding ExplainFailedRelease(NodeId holder, Moment releasedAt, List<Packet> waiterPackets)
+    {
+        var nextTurn = _turns.Find(turn => turn.Client == holder && releasedAt.IsBefore(turn.AskedAt));
+        var releasePackets = PacketsOf(holder, releasedAt, nextTurn?.AskedAt);
+        var refusal = releasePackets.FindLast(IsPutReply);
+        var releaseEnd = refusal?.SentAt ?? releasedAt;
+        var nextRead = waiterPackets.Find(packet => IsGetReply(packet) && releaseEnd.IsBefore(packet.SentAt));
+        Caption?[] captions =
+        [
+            new(releasedAt, $"{holder} calls Release."),
+            refusal?.ToCaption($"The server answers its put for version {PutOf(refusal).Version} with "
+                + $"{LockLabView.LabelOf(refusal.Message)}."),
+            DescribeGet(nextRead),
+        ];
+        return new(refusal is null ? "Release puts nothing" : "Release is refused", captions, releasePackets);
+    }
+
+    /// <summary>A kind of failure, the events that show it, and further packets to draw.</summary>
+    private sealed record Finding(string Kind, Caption?[] Captions, IEnumerable<Packet> Context);
+
+    /// <summary>One client's use of a lock, from its call of <c>Acquire</c>.</summary>
+    private sealed record Turn(NodeId Client, string Name, Moment AskedAt)
+    {
+        public Moment? AcquiredAt { get; set; }
+
+        public Moment? ReleasedAt { get; set; }
     }
 }

@@ -10,33 +10,34 @@ public static partial class LockLab
     /// <summary>The server.</summary>
     public static LabPart<Func<Process>> A { get; } = new("Lock A", "LockLab.A", () => new VersionServer(),
     [
-        OfServer("TestReliablePut",
-            "a get returns the last value, and each put adds 1 to the version", ReliablePut),
-        OfServer("TestWrongVersions",
-            "a put with any other version is refused, and changes nothing", WrongVersions),
-        OfServer("TestMissingKey", "a missing key gives NoKey, and only version 0 creates it", MissingKey),
-        OfServer("TestTwoKeys", "each key has its own value and version", TwoKeys),
-        OfServer("TestSameValue", "an empty or unchanged value counts like any other", SameValue),
-        OfServer("TestPutConcurrentReliable",
-            "five clients race for one key; each version has one winner", harness => Race(harness, 5, 5)),
-        OfServer("TestMemPutManyClientsReliable",
-            "the server does not grow with the number of clients", ManyClerks),
+        DefineServerTest("TestReliablePut",
+            "a get returns the last value, and each put adds 1 to the version", TestReliablePut),
+        DefineServerTest("TestWrongVersions",
+            "a put with any other version is refused, and changes nothing", TestWrongVersions),
+        DefineServerTest("TestMissingKey", "a missing key gives NoKey, and only version 0 creates it", TestMissingKey),
+        DefineServerTest("TestTwoKeys", "each key has its own value and version", TestTwoKeys),
+        DefineServerTest("TestSameValue", "an empty or unchanged value counts like any other", TestSameValue),
+        DefineServerTest("TestPutConcurrentReliable",
+            "five clients race for one key; each version has one winner",
+            harness => RunRace(harness, clients: 5, rounds: 5)),
+        DefineServerTest("TestMemPutManyClientsReliable",
+            "the server does not grow with the number of clients", TestMemPutManyClientsReliable),
     ]);
 
-    private static async Task ReliablePut(VersionHarness harness)
+    private static async Task TestReliablePut(VersionHarness harness)
     {
         var client = harness.NewClerk();
-        await harness.Put(client, Key, "old", 0);
+        await harness.Put(client, Key, "old", version: 0);
         await harness.Get(client, Key);
-        await harness.Put(client, Key, "new", 1);
+        await harness.Put(client, Key, "new", version: 1);
         await harness.Get(client, Key);
     }
 
-    private static async Task WrongVersions(VersionHarness harness)
+    private static async Task TestWrongVersions(VersionHarness harness)
     {
         var client = harness.NewClerk();
-        await harness.Put(client, Key, "old", 0);
-        await harness.Put(client, Key, "new", 1);
+        await harness.Put(client, Key, "old", version: 0);
+        await harness.Put(client, Key, "new", version: 1);
         foreach (var (value, version) in new[] { ("late", 1), ("early", 3), ("again", 0) })
         {
             await harness.Put(client, Key, value, version);
@@ -44,17 +45,17 @@ public static partial class LockLab
         }
     }
 
-    private static async Task MissingKey(VersionHarness harness)
+    private static async Task TestMissingKey(VersionHarness harness)
     {
         var client = harness.NewClerk();
         await harness.Get(client, Key);
-        await harness.Put(client, Key, "early", 1);
+        await harness.Put(client, Key, "early", version: 1);
         await harness.Get(client, Key);
-        await harness.Put(client, Key, "new", 0);
+        await harness.Put(client, Key, "new", version: 0);
         await harness.Get(client, Key);
     }
 
-    private static async Task TwoKeys(VersionHarness harness)
+    private static async Task TestTwoKeys(VersionHarness harness)
     {
         var client = harness.NewClerk();
         foreach (var (key, value, version) in new[] { ("a", "one", 0), ("b", "two", 0), ("a", "three", 1) })
@@ -63,37 +64,44 @@ public static partial class LockLab
         await harness.Get(client, "b");
     }
 
-    private static async Task SameValue(VersionHarness harness)
+    private static async Task TestSameValue(VersionHarness harness)
     {
-        var (first, second) = (harness.NewClerk(), harness.NewClerk());
-        await harness.Put(first, Key, "same", 0);
-        await harness.Put(second, Key, "same", 0);
-        await harness.Put(second, Key, "same", 1);
+        var first = harness.NewClerk();
+        var second = harness.NewClerk();
+        await harness.Put(first, Key, "same", version: 0);
+        await harness.Put(second, Key, "same", version: 0);
+        await harness.Put(second, Key, "same", version: 1);
         await harness.Get(first, Key);
-        await harness.Put(first, Key, "", 2);
+        await harness.Put(first, Key, "", version: 2);
         await harness.Get(first, Key);
     }
 
-    private static async Task Race(VersionHarness harness, int clients, int rounds)
+    private static async Task RunRace(VersionHarness harness, int clients, int rounds)
     {
         NodeId[] racers = [.. Enumerable.Range(0, clients).Select(_ => harness.NewClerk())];
-        await harness.InRounds(racers, rounds, (client, _) => harness.Update(client, Key));
+        await harness.RunClientRounds(racers, rounds, (client, _) => harness.Update(client, Key));
         await harness.Get(racers[0], Key);
     }
 
-    private static async Task ManyClerks(VersionHarness harness)
+    private static async Task TestMemPutManyClientsReliable(VersionHarness harness)
     {
-        const int Few = 10, More = 20;
-        var before = 0L;
-        for (var version = 0; version < Few + More; version++)
+        const int WarmUpClerks = 10;
+        const int MeasuredClerks = 20;
+        var bytesBefore = 0L;
+        for (var version = 0; version < WarmUpClerks + MeasuredClerks; version++)
         {
-            if (version == Few) before = harness.ServerBytes;
+            if (version == WarmUpClerks) bytesBefore = harness.ServerBytes;
             await harness.Put(harness.NewClerk(), Key, $"v{version:00}", version);
         }
 
-        if (harness.ServerBytes - before >= More) harness.Grew(harness.ServerBytes - before, More);
+        // Even one byte per clerk is too much.
+        var addedBytes = harness.ServerBytes - bytesBefore;
+        if (addedBytes >= MeasuredClerks) harness.ReportGrowth(addedBytes, MeasuredClerks);
     }
 
-    private static LabScript<Func<Process>> OfServer(string name, string asks, Func<VersionHarness, Task> script) =>
-        new(name, asks, (setting, make) => new VersionHarness(setting, make, () => new LibraryVersionClerk(), script));
+    private static LabScript<Func<Process>> DefineServerTest(
+        string name, string requirement, Func<VersionHarness, Task> script) =>
+        new(
+            name, requirement,
+            (options, make) => new VersionHarness(options, make, () => new LibraryVersionClerk(), script));
 }

@@ -10,100 +10,108 @@ public static partial class LockLab
     public static LabPart<Func<VersionClerk>> B { get; } =
         new("Lock B", "LockLab.B", () => new LibraryVersionClerk(),
     [
-        OfClerk("TestNoLoss", "without losses, the clerk returns the server's answer", NoLoss),
-        OfClerk("TestLostRequest", "a lost request is sent again, and its answer is sure", LostRequest),
-        OfClerk("TestLostReply",
-            "a put whose reply is lost happens once, and is not reported as failed", LostReply),
-        OfClerk("TestOvertaken", "a retry that loses to another client is not reported as done", Overtaken),
-        OfClerk("TestOverwritten",
-            "a put that another client has overwritten is not reported as failed", Overwritten),
-        OfClerk("TestLongOutage", "the clerk keeps trying through 10 s without a network", LongOutage),
-        OfClerk("TestUnreliableNet",
-            "one client puts 30 times, and one message in ten is lost", harness => LossyRace(harness, 1, 30)),
-        OfClerk("TestPutConcurrentUnreliable",
-            "three clients race, and one message in ten is lost", harness => LossyRace(harness, 3, 8)),
+        DefineClerkTest("TestNoLoss", "without losses, the clerk returns the server's answer", TestNoLoss),
+        DefineClerkTest("TestLostRequest", "a lost request is sent again, and its answer is sure", TestLostRequest),
+        DefineClerkTest("TestLostReply",
+            "a put whose reply is lost happens once, and is not reported as failed", TestLostReply),
+        DefineClerkTest("TestOvertaken", "a retry that loses to another client is not reported as done", TestOvertaken),
+        DefineClerkTest("TestOverwritten",
+            "a put that another client has overwritten is not reported as failed", TestOverwritten),
+        DefineClerkTest("TestLongOutage", "the clerk keeps trying through 10 s without a network", TestLongOutage),
+        DefineClerkTest("TestUnreliableNet",
+            "one client puts 30 times, and one message in ten is lost",
+            harness => RunLossyRace(harness, clients: 1, rounds: 30)),
+        DefineClerkTest("TestPutConcurrentUnreliable",
+            "three clients race, and one message in ten is lost",
+            harness => RunLossyRace(harness, clients: 3, rounds: 8)),
     ]);
 
-    private static async Task NoLoss(VersionHarness harness)
+    private static async Task TestNoLoss(VersionHarness harness)
     {
         var client = harness.NewClerk();
-        await harness.Put(client, Key, "old", 0);
+        await harness.Put(client, Key, "old", version: 0);
         await harness.Get(client, Key);
-        await harness.Put(client, Key, "late", 0);
-        await harness.Put(client, "k2", "early", 1);
+        await harness.Put(client, Key, "late", version: 0);
+        await harness.Put(client, "k2", "early", version: 1);
         await harness.Get(client, "k2");
     }
 
-    private static async Task LostRequest(VersionHarness harness)
+    private static async Task TestLostRequest(VersionHarness harness)
     {
         var client = harness.NewClerk();
-        harness.LoseOne("lose the put", IsPut);
-        await harness.Put(client, Key, "new", 0);
-        harness.LoseOne("lose the get", packet => packet.Message is GetVersion);
+        harness.LoseNextMessage("lose the put", IsPut);
+        await harness.Put(client, Key, "new", version: 0);
+        harness.LoseNextMessage("lose the get", packet => packet.Message is GetVersion);
         await harness.Get(client, Key);
-        harness.LoseOne("lose the put", IsPut);
-        await harness.Put(client, "k2", "early", 1);
+        harness.LoseNextMessage("lose the put", IsPut);
+        await harness.Put(client, "k2", "early", version: 1);
 
         // The retries of earlier calls say nothing about this one.
-        await harness.Put(client, Key, "late", 0);
+        await harness.Put(client, Key, "late", version: 0);
     }
 
-    private static async Task LostReply(VersionHarness harness)
+    private static async Task TestLostReply(VersionHarness harness)
     {
         var client = harness.NewClerk();
-        harness.LoseOne("lose the reply", AnswersPut);
-        await harness.Put(client, Key, "new", 0);
+        harness.LoseNextMessage("lose the reply", IsPutReply);
+        await harness.Put(client, Key, "new", version: 0);
         await harness.Get(client, Key);
     }
 
     /// <summary>
     /// Both put the same value, so a look at the key cannot tell whose put it was.
     /// </summary>
-    private static async Task Overtaken(VersionHarness harness)
+    private static async Task TestOvertaken(VersionHarness harness)
     {
-        var (slow, quick) = (harness.NewClerk(), harness.NewClerk());
-        harness.Lose($"lose {slow}'s puts until {quick} is done", packet => IsPut(packet) && packet.From == slow);
-        var putting = harness.Put(slow, Key, "same", 0);
-        await harness.Put(quick, Key, "same", 0);
+        var slowClerk = harness.NewClerk();
+        var quickClerk = harness.NewClerk();
+        harness.LoseMessages(
+            $"lose {slowClerk}'s puts until {quickClerk} is done", packet => IsPut(packet) && packet.From == slowClerk);
+        var putting = harness.Put(slowClerk, Key, "same", version: 0);
+        await harness.Put(quickClerk, Key, "same", version: 0);
         harness.StopLosing();
         await putting;
-        await harness.Get(quick, Key);
+        await harness.Get(quickClerk, Key);
     }
 
     /// <summary>The put has happened, but the key no longer shows it.</summary>
-    private static async Task Overwritten(VersionHarness harness)
+    private static async Task TestOverwritten(VersionHarness harness)
     {
-        var (slow, quick) = (harness.NewClerk(), harness.NewClerk());
-        harness.Lose($"lose the replies to {slow} until {quick} is done", packet => packet.To == slow);
-        var putting = harness.Put(slow, Key, "old", 0);
+        var slowClerk = harness.NewClerk();
+        var quickClerk = harness.NewClerk();
+        harness.LoseMessages(
+            $"lose the replies to {slowClerk} until {quickClerk} is done", packet => packet.To == slowClerk);
+        var putting = harness.Put(slowClerk, Key, "old", version: 0);
         await harness.Sleep(5.Milliseconds());
-        await harness.Update(quick, Key);
+        await harness.Update(quickClerk, Key);
         harness.StopLosing();
         await putting;
-        await harness.Get(quick, Key);
+        await harness.Get(quickClerk, Key);
     }
 
-    private static async Task LongOutage(VersionHarness harness)
+    private static async Task TestLongOutage(VersionHarness harness)
     {
-        var (writer, reader) = (harness.NewClerk(), harness.NewClerk());
-        harness.Lose("lose all messages for 10 s", _ => true);
-        var both = Task.WhenAll(harness.Put(writer, Key, "new", 0), harness.Get(reader, Key));
+        var writer = harness.NewClerk();
+        var reader = harness.NewClerk();
+        harness.LoseMessages("lose all messages for 10 s", _ => true);
+        var bothCalls = Task.WhenAll(harness.Put(writer, Key, "new", version: 0), harness.Get(reader, Key));
         await harness.Sleep(10.Seconds());
         harness.StopLosing();
-        await both;
+        await bothCalls;
         await harness.Get(reader, Key);
     }
 
-    private static Task LossyRace(VersionHarness harness, int clients, int rounds)
+    private static Task RunLossyRace(VersionHarness harness, int clients, int rounds)
     {
-        harness.Use(Harness.Unreliable);
-        return Race(harness, clients, rounds);
+        harness.UseNetwork(Harness.Unreliable);
+        return RunRace(harness, clients, rounds);
     }
 
     private static bool IsPut(Packet packet) => packet.Message is PutVersion;
 
-    private static bool AnswersPut(Packet packet) => packet.Request?.Message is PutVersion;
+    private static bool IsPutReply(Packet packet) => packet.Request?.Message is PutVersion;
 
-    private static LabScript<Func<VersionClerk>> OfClerk(string name, string asks, Func<VersionHarness, Task> script) =>
-        new(name, asks, (setting, make) => new VersionHarness(setting, () => new VersionServer(), make, script));
+    private static LabScript<Func<VersionClerk>> DefineClerkTest(
+        string name, string requirement, Func<VersionHarness, Task> script) =>
+        new(name, requirement, (options, make) => new VersionHarness(options, () => new VersionServer(), make, script));
 }

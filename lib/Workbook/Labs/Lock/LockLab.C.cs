@@ -9,111 +9,124 @@ public static partial class LockLab
     public static LabPart<Func<VersionClerk, string, LabLock>> C { get; } =
         new("Lock C", "LockLab.C", (clerk, name) => new LibraryLock(clerk, name),
     [
-        OfLock("TestReliableBasic", "a second client waits until the first has released the lock", ReliableBasic),
-        OfLock("TestReliableNested", "locks with different names do not block each other", ReliableNested),
-        OfLock("TestLongHold", "a client waits for as long as it takes", LongHold),
-        OfLock("TestMaybeMine", "a put returns Maybe, and has taken the lock", MaybeMine),
-        OfLock("TestMaybeTheirs", "a put returns Maybe, but another client has taken the lock", MaybeTheirs),
-        OfLock("TestMaybeReleased",
-            "a release returns Maybe, and the next client already holds the lock", MaybeReleased),
-        OfLock("TestOneClientReliable", "one client takes the lock again and again", Turns(1, Harness.Reliable)),
-        OfLock("TestManyClientsReliable", "four clients take turns", Turns(4, Harness.Reliable)),
-        OfLock("TestOneClientUnreliable",
-            "one client, and one message in ten is lost", Turns(1, Harness.Unreliable)),
-        OfLock("TestManyClientsUnreliable",
-            "four clients, and one message in ten is lost", Turns(4, Harness.Unreliable)),
+        DefineLockTest(
+            "TestReliableBasic", "a second client waits until the first has released the lock", TestReliableBasic),
+        DefineLockTest("TestReliableNested", "locks with different names do not block each other", TestReliableNested),
+        DefineLockTest("TestLongHold", "a client waits for as long as it takes", TestLongHold),
+        DefineLockTest("TestMaybeMine", "a put returns Maybe, and has taken the lock", TestMaybeMine),
+        DefineLockTest(
+            "TestMaybeTheirs", "a put returns Maybe, but another client has taken the lock", TestMaybeTheirs),
+        DefineLockTest("TestMaybeReleased",
+            "a release returns Maybe, and the next client already holds the lock", TestMaybeReleased),
+        DefineLockTest("TestOneClientReliable",
+            "one client takes the lock again and again", harness => TakeTurns(harness, clients: 1, Harness.Reliable)),
+        DefineLockTest("TestManyClientsReliable",
+            "four clients take turns", harness => TakeTurns(harness, clients: 4, Harness.Reliable)),
+        DefineLockTest("TestOneClientUnreliable",
+            "one client, and one message in ten is lost",
+            harness => TakeTurns(harness, clients: 1, Harness.Unreliable)),
+        DefineLockTest("TestManyClientsUnreliable",
+            "four clients, and one message in ten is lost",
+            harness => TakeTurns(harness, clients: 4, Harness.Unreliable)),
     ]);
 
-    private static TimeSpan Briefly => 5.Milliseconds();
+    private static TimeSpan ShortHold => 5.Milliseconds();
 
-    private static async Task ReliableBasic(LockHarness harness)
+    private static async Task TestReliableBasic(LockHarness harness)
     {
-        var (first, second) = (harness.NewClient(), harness.NewClient());
-        await Contend(harness, first, second, 30.Milliseconds());
-        await Contend(harness, second, first, 30.Milliseconds());
+        var first = harness.NewClient();
+        var second = harness.NewClient();
+        await ContendForLock(harness, first, second, 30.Milliseconds());
+        await ContendForLock(harness, second, first, 30.Milliseconds());
     }
 
-    private static async Task ReliableNested(LockHarness harness)
+    private static async Task TestReliableNested(LockHarness harness)
     {
-        var (first, second) = (harness.NewClient(), harness.NewClient());
+        var first = harness.NewClient();
+        var second = harness.NewClient();
         await harness.Acquire(first);
-        await harness.TakeTurn(second, Briefly, "gate");
-        await harness.TakeTurn(first, Briefly, "gate");
-        var waiting = harness.TakeTurn(second, Briefly);
+        await harness.TakeTurn(second, ShortHold, "gate");
+        await harness.TakeTurn(first, ShortHold, "gate");
+        var pendingTurn = harness.TakeTurn(second, ShortHold);
         await harness.Sleep(30.Milliseconds());
         await harness.Release(first);
-        await waiting;
+        await pendingTurn;
     }
 
-    private static async Task MaybeMine(LockHarness harness)
+    private static async Task TestMaybeMine(LockHarness harness)
     {
-        var (client, other) = await AfterOneTurn(harness);
-        harness.LoseOne($"lose the reply to {client}'s put", AnswersPut);
-        await harness.TakeTurn(client, Briefly);
-        await harness.TakeTurn(other, Briefly);
+        var (client, other) = await CreateClientsAndKey(harness);
+        harness.LoseNextMessage($"lose the reply to {client}'s put", IsPutReply);
+        await harness.TakeTurn(client, ShortHold);
+        await harness.TakeTurn(other, ShortHold);
     }
 
-    private static async Task MaybeTheirs(LockHarness harness)
+    private static async Task TestMaybeTheirs(LockHarness harness)
     {
-        var (slow, quick) = await AfterOneTurn(harness);
-        harness.Lose($"lose {slow}'s puts until {quick} has the lock", packet => IsPut(packet) && packet.From == slow);
-        var waiting = harness.TakeTurn(slow, Briefly);
+        var (slowClient, quickClient) = await CreateClientsAndKey(harness);
+        harness.LoseMessages(
+            $"lose {slowClient}'s puts until {quickClient} has the lock",
+            packet => IsPut(packet) && packet.From == slowClient);
+        var pendingTurn = harness.TakeTurn(slowClient, ShortHold);
         await harness.Sleep(10.Milliseconds());
-        await harness.Acquire(quick);
+        await harness.Acquire(quickClient);
         harness.StopLosing();
         await harness.Sleep(500.Milliseconds());
-        await harness.Release(quick);
-        await waiting;
+        await harness.Release(quickClient);
+        await pendingTurn;
     }
 
-    private static async Task MaybeReleased(LockHarness harness)
+    private static async Task TestMaybeReleased(LockHarness harness)
     {
-        var (first, second, third) = (harness.NewClient(), harness.NewClient(), harness.NewClient());
+        var first = harness.NewClient();
+        var second = harness.NewClient();
+        var third = harness.NewClient();
         await harness.Acquire(first);
-        harness.LoseOne($"lose the reply to {first}'s put", AnswersPut);
+        harness.LoseNextMessage($"lose the reply to {first}'s put", IsPutReply);
         var releasing = harness.Release(first);
         await harness.Sleep(10.Milliseconds());
         await harness.Acquire(second);
-        await harness.Within(releasing, 1.Seconds());
-        var waiting = harness.TakeTurn(third, Briefly);
+        await harness.WaitFor(releasing, 1.Seconds());
+        var pendingTurn = harness.TakeTurn(third, ShortHold);
         await harness.Sleep(100.Milliseconds());
         await harness.Release(second);
-        await Task.WhenAll(releasing, waiting);
+        await Task.WhenAll(releasing, pendingTurn);
     }
 
     /// <summary>Two clients, of which the first has used the lock. So its key exists.</summary>
-    private static async Task<(NodeId First, NodeId Second)> AfterOneTurn(LockHarness harness)
+    private static async Task<(NodeId First, NodeId Second)> CreateClientsAndKey(LockHarness harness)
     {
-        var clients = (First: harness.NewClient(), Second: harness.NewClient());
-        await harness.TakeTurn(clients.First, Briefly);
-        return clients;
+        var first = harness.NewClient();
+        var second = harness.NewClient();
+        await harness.TakeTurn(first, ShortHold);
+        return (first, second);
     }
 
     /// <summary>
     /// One client holds the lock for that long, while another waits for its turn.
     /// </summary>
-    private static async Task Contend(LockHarness harness, NodeId holder, NodeId waiter, TimeSpan hold)
+    private static async Task ContendForLock(LockHarness harness, NodeId holder, NodeId waiter, TimeSpan holdTime)
     {
         await harness.Acquire(holder);
-        var waiting = harness.TakeTurn(waiter, Briefly);
-        await harness.Sleep(hold);
+        var pendingTurn = harness.TakeTurn(waiter, ShortHold);
+        await harness.Sleep(holdTime);
         await harness.Release(holder);
-        await waiting;
+        await pendingTurn;
     }
 
-    private static Task LongHold(LockHarness harness) =>
-        Contend(harness, harness.NewClient(), harness.NewClient(), 10.Seconds());
+    private static Task TestLongHold(LockHarness harness) =>
+        ContendForLock(harness, harness.NewClient(), harness.NewClient(), 10.Seconds());
 
-    private static Func<LockHarness, Task> Turns(int clients, NetworkOptions network) => harness =>
+    private static Task TakeTurns(LockHarness harness, int clients, NetworkOptions network)
     {
-        harness.Use(network);
-        return harness.InRounds(
-            [.. Enumerable.Range(0, clients).Select(_ => harness.NewClient())],
-            clients == 1 ? 15 : 4,
-            (client, random) => harness.TakeTurn(client, random.Next(Briefly, 10 * Briefly)));
-    };
+        harness.UseNetwork(network);
+        var clientIds = Enumerable.Range(0, clients).Select(_ => harness.NewClient()).ToList();
+        var rounds = clients == 1 ? 15 : 4;
+        return harness.RunClientRounds(
+            clientIds, rounds, (client, random) => harness.TakeTurn(client, random.Next(ShortHold, 10 * ShortHold)));
+    }
 
-    private static LabScript<Func<VersionClerk, string, LabLock>> OfLock(
-        string name, string asks, Func<LockHarness, Task> script) =>
-        new(name, asks, (setting, make) => new LockHarness(setting, make, script));
+    private static LabScript<Func<VersionClerk, string, LabLock>> DefineLockTest(
+        string name, string requirement, Func<LockHarness, Task> script) =>
+        new(name, requirement, (options, make) => new LockHarness(options, make, script));
 }

@@ -11,12 +11,12 @@ internal static class LockLabView
     {
         Title = "A store with versions",
         Label = message => message is VersionReply { Result: VersionResult.Done, Version: > 0 }
-            ? $"Done: {Label(message)}"
-            : Label(message),
+            ? $"Done: {LabelOf(message)}"
+            : LabelOf(message),
         Colors = [("put", message => message is PutVersion), ("get", message => message is GetVersion)],
     };
 
-    public static string Label(Message message) => message switch
+    public static string LabelOf(Message message) => message switch
     {
         GetVersion get => $"get {get.Key}",
         PutVersion put => $"put “{put.Value}” if version {put.Version}",
@@ -26,33 +26,39 @@ internal static class LockLabView
     };
 
     /// <summary>Tells the first loss among one client's messages, and the retry after it.</summary>
-    public static IEnumerable<Caption> Loss(IReadOnlyList<Packet> packets)
+    public static IEnumerable<Caption> DescribeLoss(IReadOnlyList<Packet> packets)
     {
-        var lost = packets.FirstOrDefault(packet => packet.Arrived is null && IsAboutPut(packet))
-            ?? packets.FirstOrDefault(packet => packet.Arrived is null);
-        if (lost is null) yield break;
-        var request = lost.Request ?? lost;
-        yield return lost.Told(lost.Message is VersionReply reply
-            ? $"The server answers {lost.To}'s {Verb(request)} with {reply.Result}, but the reply is lost."
-            : $"{lost.From}'s {Verb(request)} is lost on its way to the server.");
-        var retry = packets.LastOrDefault(packet => packet.Request?.Message.GetType() == request.Message.GetType());
-        if (retry is { Message: VersionReply answer, Request.Message: var again } && lost.Sent.IsBefore(retry.Sent))
-        {
-            yield return retry.Told(again is PutVersion put && put != request.Message
-                ? $"{retry.To} then sends a put for version {put.Version}, and the server answers {answer.Result}."
-                : $"{retry.To} tries again, and the server answers {answer.Result}.");
-        }
+        var lostPacket = packets.FirstOrDefault(packet => packet.ArrivedAt is null && IsAboutPut(packet))
+            ?? packets.FirstOrDefault(packet => packet.ArrivedAt is null);
+        if (lostPacket is null) yield break;
+
+        var request = lostPacket.RequestOrSelf;
+        yield return lostPacket.ToCaption(lostPacket.Message is VersionReply reply
+            ? $"The server answers {lostPacket.To}'s {OperationOf(request)} with {reply.Result}, but the reply is lost."
+            : $"{lostPacket.From}'s {OperationOf(request)} is lost on its way to the server.");
+
+        var lastReply = packets.LastOrDefault(packet => packet.Request?.Message.GetType() == request.Message.GetType());
+        if (lastReply?.Message is not VersionReply answer || !lostPacket.SentAt.IsBefore(lastReply.SentAt)) yield break;
+
+        var action = lastReply.Request!.Message is PutVersion put && put != request.Message
+            ? $"then sends a put for version {put.Version}"
+            : "tries again";
+        yield return lastReply.ToCaption($"{lastReply.To} {action}, and the server answers {answer.Result}.");
     }
 
     /// <summary>
     /// The library's server shows its keys, and a reader's class shows its fields.
     /// </summary>
-    public static IEnumerable<(string Field, ReplayView View)> Fields(Process process) =>
-        process is VersionServer { Data: var data }
-            ? [("data", ReplayView.List(data.Select(key => $"{key.Key}=“{key.Value.Value}” v{key.Value.Version}")))]
-            : ProcessFields.OfReaders(process);
+    public static IEnumerable<(string Field, ReplayView View)> FieldsOf(Process process)
+    {
+        if (process is not VersionServer server) return ProcessFields.OfStudentClass(process);
 
-    private static bool IsAboutPut(Packet packet) => (packet.Request ?? packet).Message is PutVersion;
+        List<string> lines = [];
+        foreach (var (key, record) in server.Data) lines.Add($"{key}=“{record.Value}” v{record.Version}");
+        return [("data", ReplayView.List(lines))];
+    }
 
-    private static string Verb(Packet request) => request.Message is PutVersion ? "put" : "get";
+    private static bool IsAboutPut(Packet packet) => packet.RequestOrSelf.Message is PutVersion;
+
+    private static string OperationOf(Packet request) => request.Message is PutVersion ? "put" : "get";
 }

@@ -6,8 +6,8 @@ namespace Workbook.Labs;
 /// <summary>One call of a clerk's <c>Get</c> or <c>Put</c>.</summary>
 /// <param name="client">The client that calls.</param>
 /// <param name="put">The arguments of a put; null for a get.</param>
-/// <param name="invoked">The moment of the call.</param>
-internal sealed class VersionCall(NodeId client, string key, PutVersion? put, Moment invoked)
+/// <param name="invokedAt">The moment of the call.</param>
+internal sealed class VersionCall(NodeId client, string key, PutVersion? put, Moment invokedAt)
 {
     public NodeId Client => client;
 
@@ -15,9 +15,9 @@ internal sealed class VersionCall(NodeId client, string key, PutVersion? put, Mo
 
     public PutVersion? Put => put;
 
-    public Moment Invoked => invoked;
+    public Moment InvokedAt => invokedAt;
 
-    public Moment? Returned { get; set; }
+    public Moment? ReturnedAt { get; set; }
 
     /// <summary>Null until the call returns. A put has only a result.</summary>
     public VersionReply? Answer { get; set; }
@@ -28,8 +28,18 @@ internal sealed class VersionCall(NodeId client, string key, PutVersion? put, Mo
     /// <summary>Whether the client was told that nothing has changed.</summary>
     public bool IsRefused => Answer?.Result is VersionResult.WrongVersion or VersionResult.NoKey;
 
+    /// <summary>The number of puts that the clerk has sent during the call.</summary>
+    public int PutAttempts => Packets.Count(packet => packet.Message is PutVersion);
+
     /// <summary>The version that the key has surely reached when this call returns.</summary>
-    public long Proves => Answer?.Result != VersionResult.Done ? 0 : put is null ? Answer.Version : put.Version + 1;
+    public long ProvenVersion
+    {
+        get
+        {
+            if (Answer?.Result != VersionResult.Done) return 0;
+            return put is null ? Answer.Version : put.Version + 1;
+        }
+    }
 
     /// <summary><c>“a”, version 1</c>, or <c>NoKey</c>.</summary>
     public string Outcome => put is null && Answer?.Result == VersionResult.Done
@@ -37,9 +47,9 @@ internal sealed class VersionCall(NodeId client, string key, PutVersion? put, Mo
         : Answer?.Result.ToString() ?? "null";
 
     /// <summary>A caption for the call's return, or for its request if it is still open.</summary>
-    public Caption? Told => Returned is { } returned
-        ? new(returned, $"{this} returns {Outcome}.")
-        : Packets.FirstOrDefault()?.Told($"{this} is under way.");
+    public Caption? Caption => ReturnedAt is { } returnedAt
+        ? new(returnedAt, $"{this} returns {Outcome}.")
+        : Packets.FirstOrDefault()?.ToCaption($"{this} is under way.");
 
     /// <summary><c>c1's Put(k, “a”, 0)</c></summary>
     public override string ToString() =>

@@ -44,7 +44,8 @@ internal sealed class LibraryVersionClerk : VersionClerk
     public override async Task<VersionResult> Put(string key, string value, long version)
     {
         var put = new PutVersion(key, value, version);
-        if (await Call<VersionReply>(Server, put, RetryAfter) is { } first) return first.Result;
+        var firstReply = await Call<VersionReply>(Server, put, RetryAfter);
+        if (firstReply is not null) return firstReply.Result;
 
         // The first attempt may have changed the version.
         var retry = await CallWithRetry<VersionReply>(Server, put, RetryAfter);

@@ -11,70 +11,91 @@ internal static class Lab1View
     public static TraceView Of(Simulation run) => new()
     {
         Title = "A MapReduce job",
-        Shows = message => message is not
-            (AskForTask or LabTask { File: not null } or LabTask { Number: < 0 } or TaskIsDone { Task.File: not null }),
-        Label = Label,
-        Explains = record => Explain(run, record),
+        Shows = IsDrawn,
+        Label = LabelOf,
+        Explains = record => ExplainRecord(run, record),
     };
 
     /// <summary>For a job that never ends: also says where each worker got stuck.</summary>
-    public static TraceView OfUnfinished(Simulation run) =>
-        Of(run) with { Explains = record => Explain(run, record) ?? ExplainEnd(run, record) };
+    public static TraceView ForUnfinishedJob(Simulation run) =>
+        Of(run) with { Explains = record => ExplainRecord(run, record) ?? ExplainEnd(run, record) };
+
+    private static bool IsDrawn(Message message) => message switch
+    {
+        AskForTask => false,
+        LabTask task => task.File is null && task.Number != LabTask.AllDone,
+        TaskIsDone report => report.Task.File is null,
+        _ => true,
+    };
 
     private static string? ExplainEnd(Simulation run, TraceRecord record)
     {
-        var later = run.Trace.Records.Where(other => other.Index > record.Index);
-        return record switch
+        if (record is { Kind: TraceKind.Delivered, Message: { } request }
+            && record.Node == MapReduceHarness.Coordinator)
         {
-            { Kind: TraceKind.Delivered, Message: { } request } when record.Node == MapReduceHarness.Coordinator
-                && !later.Any(other => other.Peer == record.Peer) =>
-                $"The coordinator does not answer {record.Peer}'s last message, {Label(request)}.",
-            { Event: LabWorkerExited } => $"{record.Node} exits, although the job is not done.",
-            _ => null,
-        };
+            var isAnswered = run.Trace.Records.Any(other => other.Index > record.Index && other.Peer == record.Peer);
+            if (!isAnswered)
+                return $"The coordinator does not answer {record.Peer}'s last message, {LabelOf(request)}.";
+        }
+
+        return record.Event is LabWorkerExited ? $"{record.Node} exits, although the job is not done." : null;
     }
 
     /// <summary>A reader's message shows its first number, which is usually the task's.</summary>
-    private static string Label(Message message) => message switch
+    private static string LabelOf(Message message) => message switch
     {
-        LabTask { Number: < 0 } => "all done",
-        LabTask task => $"{(task.File is null ? "reduce" : "map")} {task.Number}",
-        TaskIsDone report => $"{Label(report.Task)} is done",
-        _ => $"{message.GetType().Name} {FirstNumber(message)}".TrimEnd(),
+        LabTask { Number: LabTask.AllDone } => "all done",
+        LabTask { File: null } task => $"reduce {task.Number}",
+        LabTask task => $"map {task.Number}",
+        TaskIsDone report => $"{LabelOf(report.Task)} is done",
+        _ => $"{message.GetType().Name} {FirstNumberOf(message)}".TrimEnd(),
     };
 
-    private static object? FirstNumber(Message message) => message.GetType().GetProperties()
-        .Where(property => property.PropertyType == typeof(int) && property.GetIndexParameters().Length == 0)
-        .MinBy(property => property.MetadataToken)?.GetValue(message);
+    private static object? FirstNumberOf(Message message)
+    {
+        var numberProperties = message.GetType().GetProperties()
+            .Where(property => property.PropertyType == typeof(int) && property.GetIndexParameters().Length == 0);
+        var firstDeclared = numberProperties.MinBy(property => property.MetadataToken);
+        return firstDeclared?.GetValue(message);
+    }
 
     /// <summary>
     /// Follows the tasks that are handed out twice, and the lines appended twice.
     /// </summary>
-    private static string? Explain(Simulation run, TraceRecord record)
+    private static string? ExplainRecord(Simulation run, TraceRecord record)
     {
-        var same = run.Trace.Records.Where(
+        var isWorkerCrash = record.Event is NodeCrashed && record.Node != MapReduceHarness.Coordinator;
+        if (isWorkerCrash && IsRelevant(run, TaskAt(run, record)))
+            return $"{record.Node} crashes in the middle of a task. Its files stay.";
+
+        var occurrences = run.Trace.Records.Where(
             other => other.Kind == record.Kind && other.Event == record.Event && other.Message == record.Message);
-        return record switch
+        if (record.Kind == TraceKind.Sent && record.Message is LabTask { Number: not LabTask.AllDone } task)
         {
-            { Event: NodeCrashed }
-                when record.Node != MapReduceHarness.Coordinator && Matters(run, TaskAt(run, record)) =>
-                $"{record.Node} crashes in the middle of a task. Its files stay.",
-            { Kind: TraceKind.Sent, Message: LabTask { Number: >= 0 } task }
-                when same.First() != record && Matters(run, task) =>
-                $"After ten seconds, the coordinator hands out {Label(task)} again.",
-            { Event: LineAppended(var key) } when same.Count() > 1 =>
-                $"{record.Node} appends the line for “{key}”{(same.First() == record ? "" : " a second time")}.",
-            _ => null,
-        };
+            if (IsRepeat() && IsRelevant(run, task))
+                return $"After ten seconds, the coordinator hands out {LabelOf(task)} again.";
+        }
+
+        if (record.Event is LineAppended line && occurrences.Count() > 1)
+        {
+            var suffix = IsRepeat() ? " a second time" : "";
+            return $"{record.Node} appends the line for “{line.Key}”{suffix}.";
+        }
+
+        return null;
+
+        bool IsRepeat() => occurrences.First() != record;
     }
 
     /// <summary>If lines were appended twice, only the tasks that wrote them matter.</summary>
-    private static bool Matters(Simulation run, LabTask? task)
+    private static bool IsRelevant(Simulation run, LabTask? task)
     {
-        var guilty = run.Trace.Records.Where(record => record.Event is LineAppended)
-            .GroupBy(record => record.Event).Where(same => same.Count() > 1)
-            .Select(same => TaskAt(run, same.First())).ToList();
-        return guilty.Count == 0 || guilty.Contains(task);
+        var repeatedLines = run.Trace.Records
+            .Where(record => record.Event is LineAppended)
+            .GroupBy(record => record.Event)
+            .Where(appends => appends.Count() > 1);
+        var tasksToBlame = repeatedLines.Select(appends => TaskAt(run, appends.First())).ToList();
+        return tasksToBlame.Count == 0 || tasksToBlame.Contains(task);
     }
 
     private static LabTask? TaskAt(Simulation run, TraceRecord moment) => run.Trace.Records

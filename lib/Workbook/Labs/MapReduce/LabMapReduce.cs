@@ -58,7 +58,7 @@ public abstract class LabWorker : Process
     protected static NodeId Coordinator => MapReduceHarness.Coordinator;
 
     /// <summary>Whether its work is over.</summary>
-    internal bool HasLeft { get; private set; }
+    internal bool HasExited { get; private set; }
 
     private MapReduceHarness Harness =>
         _harness ?? throw new InvalidOperationException(
@@ -73,7 +73,7 @@ public abstract class LabWorker : Process
     /// <summary>Appends to a file, and creates the file if necessary.</summary>
     protected void Append(string file, string text)
     {
-        Harness.JobMonitor?.Appends(Self, file, text);
+        Harness.JobMonitor?.OnAppend(Self, file, text);
         Harness.Files[file] = Read(file) + text;
     }
 
@@ -85,7 +85,7 @@ public abstract class LabWorker : Process
         if (!Harness.Files.Remove(file, out var text))
             throw new ArgumentException($"{Self} renames {file}, and there is no such file.");
         Harness.Files[newName] = text;
-        Harness.JobMonitor?.Renames(file, newName);
+        Harness.JobMonitor?.OnRename(file, newName);
     }
 
     /// <summary>
@@ -96,7 +96,7 @@ public abstract class LabWorker : Process
     /// <param name="text">The file's contents.</param>
     protected async Task<IReadOnlyList<(string Key, string Value)>> Map(string file, string text)
     {
-        await Harness.Compute(Self, isMap: true, file, Sleep);
+        await Harness.SimulateCall(Self, isMap: true, file, Sleep);
         return Harness.App.Map(file, text);
     }
 
@@ -106,7 +106,7 @@ public abstract class LabWorker : Process
     /// </summary>
     protected async Task<string> Reduce(string key, IReadOnlyList<string> values)
     {
-        await Harness.Compute(Self, isMap: false, key, Sleep);
+        await Harness.SimulateCall(Self, isMap: false, key, Sleep);
         return Harness.App.Reduce(key, values);
     }
 
@@ -117,9 +117,9 @@ public abstract class LabWorker : Process
     protected sealed override void Start() => Spawn(async () =>
     {
         await Work();
-        HasLeft = true;
+        HasExited = true;
         RecordEvent(new LabWorkerExited());
-        Harness.Exit($"{Self}");
+        Harness.RecordExit($"{Self}");
     });
 
     /// <summary>
@@ -129,7 +129,7 @@ public abstract class LabWorker : Process
     {
     }
 
-    internal LabWorker In(MapReduceHarness harness)
+    internal LabWorker AttachTo(MapReduceHarness harness)
     {
         _harness = harness;
         return this;

@@ -5,12 +5,16 @@ namespace Workbook.Labs;
 /// <summary>Worker → coordinator: I have nothing to do.</summary>
 internal sealed record AskForTask : Message;
 
-/// <summary>Coordinator → worker: this is your task; none means that all is done.</summary>
+/// <summary>Coordinator → worker: this is your task.</summary>
 /// <param name="File">The input of a map task; null for a reduce task.</param>
 /// <param name="Number">The number of the task, from 0.</param>
 /// <param name="Files">The number of map tasks.</param>
 /// <param name="Reducers">The number of reduce tasks.</param>
-internal sealed record LabTask(string? File, int Number, int Files, int Reducers) : Message;
+internal sealed record LabTask(string? File, int Number, int Files, int Reducers) : Message
+{
+    /// <summary>The number that says that no task is left.</summary>
+    public const int AllDone = -1;
+}
 
 /// <summary>Worker → coordinator: it is done.</summary>
 internal sealed record TaskIsDone(LabTask Task) : Message;
@@ -23,43 +27,49 @@ internal sealed class LibraryCoordinator(IReadOnlyList<string> files, int reduce
 {
     private static readonly TimeSpan Timeout = 10.Seconds();
 
-    private readonly List<LabTask> _maps = [.. files.Select(
+    private readonly List<LabTask> _unfinishedMaps = [.. files.Select(
         (file, number) => new LabTask(file, number, files.Count, reducers))];
-    private readonly List<LabTask> _reduces = [.. Enumerable.Range(0, reducers)
-        .Select(number => new LabTask(null, number, files.Count, reducers))];
-    private readonly Dictionary<LabTask, Instant> _given = [];
+    private readonly List<LabTask> _unfinishedReduces = [.. Enumerable.Range(0, reducers)
+        .Select(number => new LabTask(File: null, number, files.Count, reducers))];
+    private readonly Dictionary<LabTask, Instant> _assignedAtByTask = [];
 
-    public override bool IsDone => _maps.Count + _reduces.Count == 0;
+    public override bool IsDone => _unfinishedMaps.Count + _unfinishedReduces.Count == 0;
 
     protected override void Receive(Message message, Sender from)
     {
-        if (message is TaskIsDone { Task: var done })
+        if (message is TaskIsDone report)
         {
-            _maps.Remove(done);
-            _reduces.Remove(done);
+            _unfinishedMaps.Remove(report.Task);
+            _unfinishedReduces.Remove(report.Task);
         }
         else if (message is AskForTask)
         {
-            Give(from);
+            AssignTask(from);
         }
     }
 
     /// <summary>
     /// Reduce tasks need the output of all map tasks. If no task is free, the reply waits.
     /// </summary>
-    private void Give(Sender worker)
+    private void AssignTask(Sender worker)
     {
-        var tasks = _maps.Count > 0 ? _maps : _reduces;
-        var free = tasks.Find(task => !_given.TryGetValue(task, out var since) || Now - since >= Timeout);
-        if (free is null && !IsDone)
+        var tasks = _unfinishedMaps.Count > 0 ? _unfinishedMaps : _unfinishedReduces;
+        if (tasks.Find(IsFree) is { } task)
         {
-            After(100.Milliseconds(), () => Give(worker));
-            return;
+            _assignedAtByTask[task] = Now;
+            worker.Reply(task);
         }
-
-        if (free is not null) _given[free] = Now;
-        worker.Reply(free ?? new LabTask(null, -1, 0, 0));
+        else if (IsDone)
+        {
+            worker.Reply(new LabTask(File: null, LabTask.AllDone, Files: 0, Reducers: 0));
+        }
+        else
+        {
+            After(100.Milliseconds(), () => AssignTask(worker));
+        }
     }
+
+    private bool IsFree(LabTask task) => !_assignedAtByTask.TryGetValue(task, out var since) || Now - since >= Timeout;
 }
 
 /// <summary>
@@ -73,7 +83,9 @@ internal class LibraryWorker : LabWorker
         {
             // The coordinator may have no free task for a long time. A coordinator that is gone has
             // finished.
-            if (await Call<LabTask>(Coordinator, new AskForTask(), 30.Seconds()) is not { Number: >= 0 } task) return;
+            var task = await Call<LabTask>(Coordinator, new AskForTask(), 30.Seconds());
+            if (task is null || task.Number == LabTask.AllDone) return;
+
             if (task.File is { } file) await DoMap(task, file);
             else await DoReduce(task);
             Send(Coordinator, new TaskIsDone(task));
@@ -83,36 +95,53 @@ internal class LibraryWorker : LabWorker
     private async Task DoMap(LabTask task, string file)
     {
         var pairs = await Map(file, Read(file));
-        for (var reduce = 0; reduce < task.Reducers; reduce++)
+        for (var partition = 0; partition < task.Reducers; partition++)
         {
-            var mine = pairs.Where(pair => Bucket(pair.Key, task.Reducers) == reduce);
-            Publish($"mr-{task.Number}-{reduce}", string.Concat(mine.Select(pair => $"{pair.Key} {pair.Value}\n")));
+            var lines = pairs
+                .Where(pair => Bucket(pair.Key, task.Reducers) == partition)
+                .Select(pair => $"{pair.Key} {pair.Value}\n");
+            WriteAtomically($"mr-{task.Number}-{partition}", string.Concat(lines));
         }
     }
 
     protected virtual async Task DoReduce(LabTask task)
     {
         var output = "";
-        foreach (var (key, values) in ValuesOf(task)) output += $"{key} {await Reduce(key, values)}\n";
-        Publish($"mr-out-{task.Number}", output);
+        foreach (var (key, values) in ReadIntermediateValues(task))
+        {
+            var result = await Reduce(key, values);
+            output += $"{key} {result}\n";
+        }
+
+        WriteAtomically($"mr-out-{task.Number}", output);
     }
 
     /// <summary>
     /// The keys of a reduce task, each with what all map tasks have found for it.
     /// </summary>
-    protected IEnumerable<(string Key, IReadOnlyList<string> Values)> ValuesOf(LabTask task) =>
-        Enumerable.Range(0, task.Files)
-            .SelectMany(map => Read($"mr-{map}-{task.Number}").Split('\n')[..^1])
-            .Select(line => line.Split(' '))
-            .GroupBy(line => line[0], line => line[1])
-            .OrderBy(key => key.Key, StringComparer.Ordinal)
-            .Select(key => (key.Key, (IReadOnlyList<string>)[.. key]));
-
-    private void Publish(string file, string text)
+    protected SortedDictionary<string, List<string>> ReadIntermediateValues(LabTask task)
     {
-        var unfinished = $"{file}.{Self}.{Random.Next(int.MaxValue)}";
-        Append(unfinished, text);
-        Rename(unfinished, file);
+        var valuesByKey = new SortedDictionary<string, List<string>>(StringComparer.Ordinal);
+        for (var mapTask = 0; mapTask < task.Files; mapTask++)
+        {
+            var text = Read($"mr-{mapTask}-{task.Number}");
+            foreach (var line in text.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+            {
+                var words = line.Split(' ');
+                var key = words[0];
+                valuesByKey.TryAdd(key, []);
+                valuesByKey[key].Add(words[1]);
+            }
+        }
+
+        return valuesByKey;
+    }
+
+    private void WriteAtomically(string file, string text)
+    {
+        var temporaryFile = $"{file}.{Self}.{Random.Next(int.MaxValue)}";
+        Append(temporaryFile, text);
+        Rename(temporaryFile, file);
     }
 }
 
@@ -124,9 +153,10 @@ internal sealed class CarelessWorker : LibraryWorker
 {
     protected override async Task DoReduce(LabTask task)
     {
-        foreach (var (key, values) in ValuesOf(task))
+        foreach (var (key, values) in ReadIntermediateValues(task))
         {
-            Append($"mr-out-{task.Number}", $"{key} {await Reduce(key, values)}\n");
+            var result = await Reduce(key, values);
+            Append($"mr-out-{task.Number}", $"{key} {result}\n");
             Note(new LineAppended(key));
         }
     }

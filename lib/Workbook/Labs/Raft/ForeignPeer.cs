@@ -10,10 +10,10 @@ internal abstract class ForeignPeer : RaftPeer
 
     /// <summary>
     /// The fields for the monitor and the replay. A log is a list of <see cref="LogEntry"/>. A
-    /// replay may read them after <see cref="End"/>.
+    /// replay may read them after <see cref="Shutdown"/>.
     /// </summary>
     public abstract IReadOnlyList<(string Name, object? Value)> Fields { get; }
 
     /// <summary>Ends this life: before the server's next boot, or at the end of the run.</summary>
-    public abstract void End();
+    public abstract void Shutdown();
 }

@@ -8,36 +8,42 @@ public static partial class Lab2
 {
     private static LabScript<Func<IReadOnlyList<NodeId>, RaftPeer>>[] PartA =>
     [
-        Script(
+        DefineTest(
             "TestInitialElection",
             "one leader is elected, and it keeps its term",
-            3,
-            InitialElection,
-            agrees: false),
-        Script(
+            servers: 3,
+            TestInitialElection,
+            endsWithAgreement: false),
+        DefineTest(
             "TestReElection",
             "a cut-off leader is replaced, and only a majority can elect a leader",
-            3,
-            ReElection,
-            agrees: false),
-        Script(
+            servers: 3,
+            TestReElection,
+            endsWithAgreement: false),
+        DefineTest(
             "TestManyElections",
             "7 servers, ten rounds with 3 of them cut off: always one leader",
-            7,
-            ManyElections,
-            agrees: false),
-        Script("TestLateVotes", "votes that arrive a term too late elect nobody", 3, LateVotes, agrees: false),
-        Script(
+            servers: 7,
+            TestManyElections,
+            endsWithAgreement: false),
+        DefineTest(
+            "TestLateVotes", "votes that arrive a term too late elect nobody", servers: 3, TestLateVotes,
+            endsWithAgreement: false),
+        DefineTest(
             "TestOldRequests",
             "refused requests do not put off an election",
-            5,
-            OldRequests,
-            agrees: false),
-        Script("TestEarlierVotes", "votes of different terms do not add up", 5, EarlierVotes, agrees: false),
-        Script("TestLateCandidate", "a vote lasts for its whole term", 5, LateCandidate, agrees: false),
+            servers: 5,
+            TestOldRequests,
+            endsWithAgreement: false),
+        DefineTest(
+            "TestEarlierVotes", "votes of different terms do not add up", servers: 5, TestEarlierVotes,
+            endsWithAgreement: false),
+        DefineTest(
+            "TestLateCandidate", "a vote lasts for its whole term", servers: 5, TestLateCandidate,
+            endsWithAgreement: false),
     ];
 
-    private static async Task InitialElection(RaftHarness harness)
+    private static async Task TestInitialElection(RaftHarness harness)
     {
         await harness.CheckOneLeader();
 
@@ -48,17 +54,18 @@ public static partial class Lab2
 
         // The labs only warn here, because a real machine may be slow for a while. A virtual one is
         // not.
-        if (harness.CheckTerms() is var later && later != term)
+        var laterTerm = harness.CheckTerms();
+        if (laterTerm != term)
         {
-            harness.Fail("Needless election",
-                $"the term went from {term} to {later}, although nothing has failed. "
+            harness.Fail(RaftFailures.NeedlessElection,
+                $"the term went from {term} to {laterTerm}, although nothing has failed. "
                     + "Does the leader send heartbeats, and does each heartbeat reset a follower's timer?");
         }
 
         await harness.CheckOneLeader();
     }
 
-    private static async Task ReElection(RaftHarness harness)
+    private static async Task TestReElection(RaftHarness harness)
     {
         var first = await harness.CheckOneLeader();
         harness.Disconnect(first);
@@ -67,26 +74,26 @@ public static partial class Lab2
         harness.Connect(first);
         var second = await harness.CheckOneLeader();
 
-        harness.Disconnect(second, harness.After(second, 1));
+        harness.Disconnect(second, harness.ServerAfter(second, 1));
         await harness.Sleep(2 * Harness.ElectionTimeout);
         harness.CheckNoLeader();
 
-        harness.Connect(harness.After(second, 1));
+        harness.Connect(harness.ServerAfter(second, 1));
         await harness.CheckOneLeader();
         harness.Connect(second);
         await harness.CheckOneLeader();
     }
 
-    private static async Task ManyElections(RaftHarness harness)
+    private static async Task TestManyElections(RaftHarness harness)
     {
         await harness.CheckOneLeader();
         foreach (var _ in harness.Rounds(10))
         {
             // One server may be drawn more than once.
-            NodeId[] away = [harness.AnyServer(), harness.AnyServer(), harness.AnyServer()];
-            harness.Disconnect(away);
+            NodeId[] victims = [harness.PickServer(), harness.PickServer(), harness.PickServer()];
+            harness.Disconnect(victims);
             await harness.CheckOneLeader();
-            harness.Connect(away);
+            harness.Connect(victims);
         }
 
         await harness.CheckOneLeader();

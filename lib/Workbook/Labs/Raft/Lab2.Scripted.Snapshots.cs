@@ -7,235 +7,266 @@ namespace Workbook.Labs;
 /// <summary>Scripted tests of the border between the snapshot and the log.</summary>
 public static partial class Lab2
 {
-    // The scripts of these tests.
-
-    private static async Task SnapshotVote(RaftHarness harness)
+    private static async Task TestSnapshotVote(RaftHarness harness)
     {
         var network = new ScriptedNetwork(harness, harness.Servers);
         foreach (var round in harness.Rounds(3))
         {
-            await harness.One(harness.AnyCommand(), 3, retry: true);
+            await harness.AgreeOn(harness.NewCommand(), servers: 3, retry: true);
             var leader = await harness.CheckOneLeader();
-            var (outdated, voter) = (harness.After(leader, 1), harness.After(leader, 2));
-            harness.Disconnect(outdated);
-            var index = await harness.FillUpToSnapshot(2);
+            var staleServer = harness.ServerAfter(leader, 1);
+            var voter = harness.ServerAfter(leader, 2);
+            harness.Disconnect(staleServer);
+            var index = await harness.FillUpToSnapshot(servers: 2);
             if (round > 0) harness.Restart(voter);
             harness.Disconnect(leader);
-            harness.Connect(outdated);
-            await MustLose(harness, outdated, voter, $"{voter}'s log ends with its snapshot, at index {index}");
+            harness.Connect(staleServer);
+            await RequireLostElection(
+                harness, staleServer, voter, $"{voter}'s log ends with its snapshot, at index {index}");
 
             // Only the voter can lead these two, and it must begin right after its snapshot.
             network.Heal();
-            await harness.One(harness.AnyCommand(), 2, retry: true);
+            await harness.AgreeOn(harness.NewCommand(), servers: 2, retry: true);
             harness.Connect(leader);
         }
     }
 
-    private static async Task SnapshotOverlap(RaftHarness harness)
+    private static async Task TestSnapshotOverlap(RaftHarness harness)
     {
         var network = new ScriptedNetwork(harness, harness.Servers);
-        var first = await harness.One(harness.AnyCommand(), 3, retry: true) + 1;
+        var lastAgreedIndex = await harness.AgreeOn(harness.NewCommand(), servers: 3, retry: true);
+        var firstIndex = lastAgreedIndex + 1;
         var leader = await harness.CheckOneLeader();
-        var follower = harness.After(leader, 1);
-        var stopped = await StopEntries(harness, leader, first + 10);
+        var follower = harness.ServerAfter(leader, 1);
+        var heldRequests = await StartAndHoldEntries(harness, leader, firstIndex + 10);
 
         // The other two commit the entries, so the follower gets a snapshot in their place.
-        network.Pass(
-            $"stop AppendEntries to {follower}", sent => sent.To != follower || sent.Message is not AppendEntries);
-        await network.Deliver("the entries to the other follower", stopped.Where(sent => sent.To != follower));
-        await harness.Until(() => harness.Committed(first).Servers == 3, Harness.ElectionTimeout);
-        await network.Deliver($"the entries to {follower}", stopped.Where(sent => sent.To == follower));
+        network.AllowOnly(
+            $"stop AppendEntries to {follower}",
+            message => message.To != follower || message.Message is not AppendEntries);
+        await network.Deliver(
+            "the entries to the other follower", heldRequests.Where(message => message.To != follower));
+        await harness.WaitUntil(() => harness.AppliedAt(firstIndex).Servers == 3, Harness.ElectionTimeout);
+        await network.Deliver($"the entries to {follower}", heldRequests.Where(message => message.To == follower));
 
         // The leader's snapshot ends exactly at the follower's nextIndex, and more entries follow.
-        (leader, follower) = await SnapshotUnknownToLeader(harness, network, leaderTakesOne: true);
-        for (var count = 0; count < 3; count++) await harness.One(harness.AnyCommand(), 2, retry: true);
-        await harness.Until(() => harness.AppliedBy(follower) >= harness.AppliedBy(leader), Heartbeat);
+        (leader, follower) = await HideSnapshotFromLeader(harness, network, leaderSnapshotsToo: true);
+        for (var count = 0; count < 3; count++) await harness.AgreeOn(harness.NewCommand(), servers: 2, retry: true);
+        await harness.WaitUntil(() => harness.LastAppliedOf(follower) >= harness.LastAppliedOf(leader), HeartbeatWait);
 
         // A commit depends on one reply, to entries that begin inside the follower's snapshot.
-        (leader, follower) = await SnapshotUnknownToLeader(harness, network, leaderTakesOne: false);
-        network.Stop();
+        (leader, follower) = await HideSnapshotFromLeader(harness, network, leaderSnapshotsToo: false);
+        network.HoldAll();
         await harness.Sleep(5.Milliseconds());
         var hasReplied = false;
-        network.Pass($"let {leader} reach only {follower}, until it replies", sent =>
+        network.AllowOnly($"let {leader} reach only {follower}, until it replies", message =>
         {
-            hasReplied |= sent.From == follower;
-            return IsAmong(sent, leader, follower) && (sent.From == follower || !hasReplied);
+            if (message.From == follower) hasReplied = true;
+            return IsAmong(message, leader, follower) && (message.From == follower || !hasReplied);
         });
-        harness.Start(leader, harness.AnyCommand());
-        await harness.Sleep(Heartbeat);
+        harness.Start(leader, harness.NewCommand());
+        await harness.Sleep(HeartbeatWait);
         harness.Disconnect(leader);
         network.Heal();
-        await harness.One(harness.AnyCommand(), 2, retry: true);
+        await harness.AgreeOn(harness.NewCommand(), servers: 2, retry: true);
     }
 
     /// <summary>
     /// A follower takes a snapshot while its replies are lost. So its nextIndex at the leader stays
     /// at the snapshot's last index.
     /// </summary>
-    private static async Task<(NodeId Leader, NodeId Follower)> SnapshotUnknownToLeader(
-        RaftHarness harness, ScriptedNetwork network, bool leaderTakesOne)
+    private static async Task<(NodeId Leader, NodeId Follower)> HideSnapshotFromLeader(
+        RaftHarness harness, ScriptedNetwork network, bool leaderSnapshotsToo)
     {
         network.Heal();
-        var border = await harness.FillUpToSnapshot(3, beyond: -1) + 1;
+        var lastAgreedIndex = await harness.FillUpToSnapshot(servers: 3, offset: -1);
+        var snapshotIndex = lastAgreedIndex + 1;
         var leader = await harness.CheckOneLeader();
-        var (follower, before) = (harness.After(leader, 1), harness.GetState(leader));
-        harness.KeepsItsLog = leader;
-        network.Pass($"lose {follower}'s messages", sent => sent.From != follower);
-        await harness.One(harness.AnyCommand(), 2, retry: true);
-        await harness.Until(() => harness.AppliedBy(follower) >= border, Harness.ElectionTimeout);
-        harness.KeepsItsLog = null;
-        if (leaderTakesOne && harness.GetState(leader) == before && harness.AppliedBy(leader) == border)
+        var follower = harness.ServerAfter(leader, 1);
+        var leaderState = harness.GetState(leader);
+
+        harness.ServerWithoutSnapshots = leader;
+        network.AllowOnly($"lose {follower}'s messages", message => message.From != follower);
+        await harness.AgreeOn(harness.NewCommand(), servers: 2, retry: true);
+        await harness.WaitUntil(() => harness.LastAppliedOf(follower) >= snapshotIndex, Harness.ElectionTimeout);
+
+        harness.ServerWithoutSnapshots = null;
+        if (leaderSnapshotsToo && harness.GetState(leader) == leaderState
+            && harness.LastAppliedOf(leader) == snapshotIndex)
             harness.TakeSnapshot(leader);
         return (leader, follower);
     }
 
-    private static async Task SnapshotBehind(RaftHarness harness, bool isApplied)
+    private static async Task TestSnapshotBehind(RaftHarness harness, bool isApplied)
     {
         var network = new ScriptedNetwork(harness, harness.Servers);
-        var border = await harness.FillUpToSnapshot(3, beyond: -1) + 1;
+        var lastAgreedIndex = await harness.FillUpToSnapshot(servers: 3, offset: -1);
+        var snapshotIndex = lastAgreedIndex + 1;
         var leader = await harness.CheckOneLeader();
-        var (follower, other) = (harness.After(leader, 1), harness.After(leader, 2));
-        harness.KeepsItsLog = follower;
+        var follower = harness.ServerAfter(leader, 1);
+        var other = harness.ServerAfter(leader, 2);
+        harness.ServerWithoutSnapshots = follower;
 
         // Both followers store the next entry, and one stores three more. Their replies are slow.
-        var replies = network.Pass("hold all replies back", sent => sent.From == leader);
-        harness.Start(leader, harness.AnyCommand());
-        await harness.Until(() => replies.Exists(sent => sent.From == other), Heartbeat);
+        var replies = network.AllowOnly("hold all replies back", message => message.From == leader);
+        harness.Start(leader, harness.NewCommand());
+        await harness.WaitUntil(() => replies.Exists(message => message.From == other), HeartbeatWait);
         var isSent = false;
-        var later = network.Pass($"let only {leader}'s requests to {follower} pass", sent =>
+        var laterReplies = network.AllowOnly($"let only {leader}'s requests to {follower} pass", message =>
         {
-            isSent |= sent.To == follower && Carries(sent, border + 3);
-            return sent.From == leader && sent.To == follower;
+            if (message.To == follower && HasEntriesUpTo(message, snapshotIndex + 3)) isSent = true;
+            return message.From == leader && message.To == follower;
         });
-        for (var count = 0; count < 3; count++) harness.Start(leader, harness.AnyCommand());
-        await harness.Until(() => isSent, Heartbeat);
+        for (var count = 0; count < 3; count++) harness.Start(leader, harness.NewCommand());
+        await harness.WaitUntil(() => isSent, HeartbeatWait);
         await harness.Sleep(5.Milliseconds());
-        replies.AddRange(later);
+        replies.AddRange(laterReplies);
 
         // The leader commits the one entry, takes a snapshot, and sends it to the follower.
-        var requests = network.Stop();
-        await network.Deliver($"{other}'s replies", replies.Where(sent => IsAnswer(sent) && sent.From == other));
-        harness.Start(leader, harness.AnyCommand());
-        var snapshots = requests.Where(sent => sent.To == follower && sent.Message is InstallSnapshot);
-        await harness.Until(snapshots.Any, Heartbeat);
+        var requests = network.HoldAll();
+        await network.Deliver(
+            $"{other}'s replies", replies.Where(message => IsAnswer(message) && message.From == other));
+        harness.Start(leader, harness.NewCommand());
+        await harness.WaitUntil(() => requests.Exists(IsSnapshotForFollower), HeartbeatWait);
 
         // Before the snapshot arrives, the follower's replies commit the three entries.
-        await network.Deliver($"{follower}'s replies", replies.Where(sent => IsAnswer(sent) && sent.From == follower));
+        await network.Deliver(
+            $"{follower}'s replies", replies.Where(message => IsAnswer(message) && message.From == follower));
         if (isApplied)
         {
-            network.Join(leader, follower);
-            await harness.Until(() => harness.Committed(border + 3).Servers == 2, Heartbeat);
-            network.Stop();
+            network.ConnectOnly(leader, follower);
+            await harness.WaitUntil(() => harness.AppliedAt(snapshotIndex + 3).Servers == 2, HeartbeatWait);
+            network.HoldAll();
         }
 
-        await network.Deliver("the snapshot", snapshots);
+        await network.Deliver("the snapshot", requests.Where(IsSnapshotForFollower));
         harness.Disconnect(leader);
         network.Heal();
-        await harness.One(harness.AnyCommand(), 2, retry: true);
+        await harness.AgreeOn(harness.NewCommand(), servers: 2, retry: true);
+
+        bool IsSnapshotForFollower(HeldMessage message) => message.To == follower && message.Message is InstallSnapshot;
     }
 
-    private static async Task SnapshotRelay(RaftHarness harness)
+    private static async Task TestSnapshotRelay(RaftHarness harness)
     {
         var network = new ScriptedNetwork(harness, harness.Servers);
         foreach (var round in harness.Rounds(2))
         {
-            await harness.One(harness.AnyCommand(), 5, retry: true);
+            await harness.AgreeOn(harness.NewCommand(), servers: 5, retry: true);
             var leader = await harness.CheckOneLeader();
-            var (relay, last, voter) = (harness.After(leader, 1), harness.After(leader, 2), harness.After(leader, 3));
+            var relay = harness.ServerAfter(leader, 1);
+            var last = harness.ServerAfter(leader, 2);
+            var voter = harness.ServerAfter(leader, 3);
             harness.Disconnect(relay, last);
-            await harness.FillUpToSnapshot(3);
+            await harness.FillUpToSnapshot(servers: 3);
             harness.Connect(relay);
-            await harness.One(harness.AnyCommand(), 4, retry: true);
+            await harness.AgreeOn(harness.NewCommand(), servers: 4, retry: true);
             if (round > 0) harness.Restart(relay);
             harness.Connect(last);
-            await network.Elect(relay, [last, voter], 10.Seconds());
+            await network.TryElect(relay, [last, voter], 10.Seconds());
             network.Heal();
             await harness.Sleep(Harness.ElectionTimeout);
         }
     }
 
-    private static async Task SnapshotTerm(RaftHarness harness)
+    private static async Task TestSnapshotTerm(RaftHarness harness)
     {
         var network = new ScriptedNetwork(harness, harness.Servers);
-        var first = await harness.One(harness.AnyCommand(), 3, retry: true) + 1;
+        var lastAgreedIndex = await harness.AgreeOn(harness.NewCommand(), servers: 3, retry: true);
+        var firstIndex = lastAgreedIndex + 1;
         var leader = await harness.CheckOneLeader();
-        var (follower, outdated, last) = (harness.After(leader, 1), harness.After(leader, 2), first + 10);
+        var follower = harness.ServerAfter(leader, 1);
+        var staleServer = harness.ServerAfter(leader, 2);
+        var last = firstIndex + 10;
 
         // The leader commits the entries, but the follower learns that only in a later term.
-        var stopped = await StopEntries(harness, leader, last);
-        network.Pass($"let only {follower}'s replies pass", sent => sent.From == follower && sent.To == leader);
-        await network.Deliver($"the entries to {follower}", stopped.Where(sent => sent.To == follower));
-        await network.Elect(leader, [follower], 10.Seconds());
-        network.Join(leader, follower);
-        if (!await harness.Until(() => harness.Committed(last).Servers == 2, Heartbeat)) return;
+        var heldRequests = await StartAndHoldEntries(harness, leader, last);
+        network.AllowOnly(
+            $"let only {follower}'s replies pass", message => message.From == follower && message.To == leader);
+        await network.Deliver($"the entries to {follower}", heldRequests.Where(message => message.To == follower));
+        await network.TryElect(leader, [follower], 10.Seconds());
+        network.ConnectOnly(leader, follower);
+        if (!await harness.WaitUntil(() => harness.AppliedAt(last).Servers == 2, HeartbeatWait)) return;
 
         // The third server gets the follower's snapshot, and none of the entries after it.
-        await network.Elect(follower, [outdated], 10.Seconds());
-        network.Pass($"let {outdated} get only a snapshot", sent => IsAmong(sent, follower, outdated)
-            && (sent.To == follower || sent.Message is InstallSnapshot
-                || (sent.Message is AppendEntries request && request.PrevLogIndex >= last && !IsInstalled())));
-        await harness.Until(IsInstalled, Harness.ElectionTimeout);
-        await MustLose(harness, outdated, leader, $"{outdated}'s log ends with a snapshot that {follower} took");
+        await network.TryElect(follower, [staleServer], 10.Seconds());
+        network.AllowOnly($"let {staleServer} get only a snapshot", message =>
+        {
+            if (!IsAmong(message, follower, staleServer)) return false;
+            if (message.To == follower || message.Message is InstallSnapshot) return true;
+            return message.Message is AppendEntries request && request.PrevLogIndex >= last && !IsInstalled();
+        });
+        await harness.WaitUntil(IsInstalled, Harness.ElectionTimeout);
+        await RequireLostElection(
+            harness, staleServer, leader, $"{staleServer}'s log ends with a snapshot that {follower} took");
 
-        bool IsInstalled() => harness.Committed(first).Servers == 3;
+        bool IsInstalled() => harness.AppliedAt(firstIndex).Servers == 3;
     }
 
-    private static async Task SnapshotLateReply(RaftHarness harness)
+    private static async Task TestSnapshotLateReply(RaftHarness harness)
     {
         var network = new ScriptedNetwork(harness, harness.Servers);
         foreach (var round in harness.Rounds(2))
         {
-            await harness.One(harness.AnyCommand(), 3, retry: true);
+            await harness.AgreeOn(harness.NewCommand(), servers: 3, retry: true);
             var leader = await harness.CheckOneLeader();
-            var (follower, other) = (harness.After(leader, 1), harness.After(leader, 2));
+            var follower = harness.ServerAfter(leader, 1);
+            var other = harness.ServerAfter(leader, 2);
             await PassNextSnapshot();
-            var replies = network.Pass(
-                $"hold {follower}'s reply to a snapshot back", sent => sent.Message is not InstallSnapshotReply);
-            await harness.Until(() => replies.Count > 0, Heartbeat);
+            var replies = network.AllowOnly(
+                $"hold {follower}'s reply to a snapshot back", message => message.Message is not InstallSnapshotReply);
+            await harness.WaitUntil(() => replies.Count > 0, HeartbeatWait);
 
             // The leader takes its next snapshot, and logs an entry that nobody else gets.
             await PassNextSnapshot();
-            network.Stop();
-            harness.Start(leader, harness.AnyCommand());
+            network.HoldAll();
+            harness.Start(leader, harness.NewCommand());
             await network.Deliver("the reply", replies);
 
             // First the follower must catch up with this leader. Then the entry is overwritten.
             if (round > 0) harness.Disconnect(leader);
             network.Heal();
-            await harness.One(harness.AnyCommand(), round > 0 ? 2 : 3, retry: true);
+            await harness.AgreeOn(harness.NewCommand(), servers: round > 0 ? 2 : 3, retry: true);
 
             // This is quick, so that the follower does not time out.
             Task PassNextSnapshot()
             {
-                network.Join(leader, other);
-                var last = Enumerable.Range(0, 10).Max(_ => harness.Start(leader, harness.AnyCommand()).Index);
-                return harness.Until(() => last < 1 || harness.Committed(last).Servers > 0, Heartbeat);
+                network.ConnectOnly(leader, other);
+                var last = 0L;
+                for (var count = 0; count < 10; count++)
+                {
+                    var result = harness.Start(leader, harness.NewCommand());
+                    last = Math.Max(last, result.Index);
+                }
+
+                return harness.WaitUntil(() => last < 1 || harness.AppliedAt(last).Servers > 0, HeartbeatWait);
             }
         }
     }
 
     /// <summary>Gives the leader eleven commands, and returns the requests that it sends.</summary>
-    private static async Task<List<HeldMessage>> StopEntries(RaftHarness harness, NodeId leader, long last)
+    private static async Task<List<HeldMessage>> StartAndHoldEntries(RaftHarness harness, NodeId leader, long last)
     {
-        var stopped = new ScriptedNetwork(harness, harness.Servers).Stop();
-        for (var count = 0; count < 11; count++) harness.Start(leader, harness.AnyCommand());
-        await harness.Until(() => stopped.Exists(sent => Carries(sent, last)), Heartbeat);
-        return stopped;
+        var heldRequests = new ScriptedNetwork(harness, harness.Servers).HoldAll();
+        for (var count = 0; count < 11; count++) harness.Start(leader, harness.NewCommand());
+        await harness.WaitUntil(() => heldRequests.Exists(message => HasEntriesUpTo(message, last)), HeartbeatWait);
+        return heldRequests;
     }
 
     /// <summary>A candidate that lacks committed entries asks a voter that has them.</summary>
-    private static async Task MustLose(RaftHarness harness, NodeId outdated, NodeId voter, string because)
+    private static async Task RequireLostElection(RaftHarness harness, NodeId staleServer, NodeId voter, string reason)
     {
-        var wins =
-            await new ScriptedNetwork(harness, harness.Servers).Elect(outdated, [voter], 3 * Harness.ElectionTimeout);
-        if (!wins || !harness.TakesAllSteps) return;
+        var network = new ScriptedNetwork(harness, harness.Servers);
+        var hasWon = await network.TryElect(staleServer, [voter], 3 * Harness.ElectionTimeout);
+        if (!hasWon || !harness.TakesAllSteps) return;
         harness.Fail("Outdated leader",
-            $"{outdated} lacks committed entries, but {voter} has elected it. {because}.", isCertain: true);
+            $"{staleServer} lacks committed entries, but {voter} has elected it. {reason}.", isCertain: true);
     }
 
     /// <summary>Long enough for a leader's next round of requests.</summary>
-    private static TimeSpan Heartbeat => 250.Milliseconds();
+    private static TimeSpan HeartbeatWait => 250.Milliseconds();
 
-    private static bool Carries(HeldMessage sent, long index) =>
-        sent.Message is AppendEntries { Entries: { } entries } request && request.PrevLogIndex + entries.Count >= index;
+    private static bool HasEntriesUpTo(HeldMessage message, long index) =>
+        message.Message is AppendEntries { Entries: { } entries } request
+        && request.PrevLogIndex + entries.Count >= index;
 }

@@ -9,7 +9,7 @@ namespace Workbook.Labs;
 /// </summary>
 public static partial class Lab2
 {
-    private static async Task LateVotes(RaftHarness harness)
+    private static async Task TestLateVotes(RaftHarness harness)
     {
         foreach (var _ in harness.Rounds(2))
         {
@@ -21,7 +21,7 @@ public static partial class Lab2
         }
     }
 
-    private static async Task OldRequests(RaftHarness harness)
+    private static async Task TestOldRequests(RaftHarness harness)
     {
         // Every server has voted for itself, so it refuses all of these.
         var requests = await harness.HoldUntilCandidates(harness.Servers.Count);
@@ -29,45 +29,46 @@ public static partial class Lab2
         await harness.RepeatUntilElection(requests, "requests for votes that they must refuse");
 
         var first = await harness.CheckOneLeader();
-        var heartbeats = await harness.Heartbeats(first);
+        var heartbeats = await harness.CaptureHeartbeats(first);
         var term = harness.GetState(first).Term;
         harness.Disconnect(first);
         harness.Disconnect(await harness.CheckOneLeader());
-        if (harness.Connected.All(server => harness.GetState(server).Term > term))
+        if (harness.ConnectedServers.All(server => harness.GetState(server).Term > term))
             await harness.RepeatUntilElection(heartbeats, "heartbeats of an earlier term");
         await harness.CheckOneLeader();
     }
 
-    private static async Task LateAppend(RaftHarness harness)
+    private static async Task TestLateAppend(RaftHarness harness)
     {
-        await harness.One("101", 3, retry: true);
+        await harness.AgreeOn("101", servers: 3, retry: true);
         var leader = await harness.CheckOneLeader();
-        var heartbeats = await harness.Heartbeats(leader);
-        harness.Disconnect(harness.After(leader, 2));
-        await harness.One("102", 2, retry: true);
+        var heartbeats = await harness.CaptureHeartbeats(leader);
+        harness.Disconnect(harness.ServerAfter(leader, 2));
+        await harness.AgreeOn("102", servers: 2, retry: true);
 
         // Now one follower has the only copy within reach.
         harness.Disconnect(leader);
-        await harness.Repeat(heartbeats, harness.After(leader, 1));
-        harness.Connect(harness.After(leader, 2));
-        await harness.One("103", 2, retry: true);
+        await harness.RedeliverRequests(heartbeats, harness.ServerAfter(leader, 1));
+        harness.Connect(harness.ServerAfter(leader, 2));
+        await harness.AgreeOn("103", servers: 2, retry: true);
     }
 
-    private static async Task SnapshotLate(RaftHarness harness)
+    private static async Task TestSnapshotLate(RaftHarness harness)
     {
-        var follower = harness.After(await harness.CheckOneLeader(), 1);
+        var follower = harness.ServerAfter(await harness.CheckOneLeader(), 1);
         harness.Disconnect(follower);
-        for (var count = 0; count < 12; count++) await harness.One($"missed {count}", 2, retry: true);
+        for (var count = 0; count < 12; count++) await harness.AgreeOn($"missed {count}", servers: 2, retry: true);
         harness.Connect(follower);
-        var sent = await harness.Overhear(() => harness.One("caught up", 3, retry: true));
-        await harness.Repeat(sent, follower);
+        var sent = await harness.CaptureMessages(() => harness.AgreeOn("caught up", servers: 3, retry: true));
+        await harness.RedeliverRequests(sent, follower);
     }
 
-    private static async Task PersistVote(RaftHarness harness)
+    private static async Task TestPersistVote(RaftHarness harness)
     {
         var network = harness.Run.Network;
         var requests = await harness.HoldUntilCandidates(2);
-        foreach (var request in requests.Where(request => requests.All(other => other.From != request.To)))
+        var candidates = requests.Select(request => request.From).ToHashSet();
+        foreach (var request in requests.Where(request => !candidates.Contains(request.To)))
         {
             network.Release(request);
             await harness.Sleep(5.Milliseconds());
@@ -75,16 +76,16 @@ public static partial class Lab2
         }
 
         // The votes arrive first, before the rivals hear of each other.
-        foreach (var vote in network.Held.Where(held => requests.All(request => request.From != held.From)).ToList())
-            network.Release(vote);
+        var votes = network.Held.Where(message => !candidates.Contains(message.From)).ToList();
+        foreach (var vote in votes) network.Release(vote);
         await harness.Sleep(5.Milliseconds());
         network.ReleaseAll();
     }
 
     /// <summary>Figure 8 with three servers.</summary>
-    private static async Task OldTermCommit(RaftHarness harness)
+    private static async Task TestOldTermCommit(RaftHarness harness)
     {
-        await harness.One("101", 3, retry: true);
+        await harness.AgreeOn("101", servers: 3, retry: true);
         var first = await harness.CheckOneLeader();
         harness.Disconnect(first);
         harness.Start(first, "old");
@@ -93,24 +94,24 @@ public static partial class Lab2
         harness.Start(second, "new");
 
         // The first leader wins again, and copies its entry to the third server.
-        await LetWin(first);
+        await ReconnectUntilLeader(first);
         await harness.Sleep(Harness.ElectionTimeout);
         harness.Disconnect(first);
 
         // The second leader's log ends in a later term, so it wins, and overwrites that entry.
-        await LetWin(second);
+        await ReconnectUntilLeader(second);
 
-        Task LetWin(NodeId server)
+        Task ReconnectUntilLeader(NodeId server)
         {
             var term = harness.GetState(server).Term;
             harness.Connect(server);
-            return harness.Until(() => harness.GetState(server) is (var now, true) && now > term, 10.Seconds());
+            return harness.WaitUntil(() => harness.IsLeaderAfter(server, term), 10.Seconds());
         }
     }
 
     // Tests of the state that lasts for exactly one term.
 
-    private static async Task EarlierVotes(RaftHarness harness)
+    private static async Task TestEarlierVotes(RaftHarness harness)
     {
         var network = new ScriptedNetwork(harness, harness.Servers);
         foreach (var _ in harness.Rounds(4))
@@ -118,23 +119,35 @@ public static partial class Lab2
             var leader = await harness.CheckOneLeader();
             harness.Disconnect(leader);
             NodeId? candidate = null;
-            var voters = new Dictionary<long, NodeId>();
-            network.Pass("let one candidate get one vote per term", sent =>
+            var voterByTerm = new Dictionary<long, NodeId>();
+            network.AllowOnly("let one candidate get one vote per term", sent =>
             {
-                if (!harness.IsConnected(sent.From) || network.Leads(sent)) return false;
-                if (!IsAnswer(sent)) return sent.From == (candidate ??= sent.From);
-                return sent.To == candidate && sent.Message is not RequestVoteReply { VoteGranted: false }
-                    && !voters.ContainsValue(sent.From)
-                    && voters.TryAdd(harness.Peer(sent.To)!.GetState().Term, sent.From);
+                if (!harness.IsConnected(sent.From) || network.IsFromLeader(sent)) return false;
+                if (!IsAnswer(sent))
+                {
+                    // The first server that asks for votes is the candidate.
+                    candidate ??= sent.From;
+                    return sent.From == candidate;
+                }
+
+                if (sent.To != candidate || sent.Message is RequestVoteReply { VoteGranted: false }) return false;
+                if (voterByTerm.ContainsValue(sent.From)) return false;
+
+                var candidateTerm = harness.PeerOf(sent.To)!.GetState().Term;
+                var isFirstVoteOfTerm = voterByTerm.TryAdd(candidateTerm, sent.From);
+                return isFirstVoteOfTerm;
             });
-            await harness.Until(() => voters.Count == 2, 3 * Harness.ElectionTimeout);
+            await harness.WaitUntil(() => voterByTerm.Count == 2, 3 * Harness.ElectionTimeout);
             await harness.Sleep(5.Milliseconds());
-            if (harness.TakesAllSteps && voters.Count > 1
-                && harness.GetState(candidate!.Value) is (var term, true) && term > voters.Keys.Min())
+
+            if (harness.TakesAllSteps && voterByTerm.Count > 1)
             {
-                harness.Fail("Votes add up",
-                    $"{candidate} leads term {term}, but in each term only one of the four other servers has answered it.",
-                    isCertain: true);
+                var (term, isLeader) = harness.GetState(candidate!.Value);
+                if (isLeader && term > voterByTerm.Keys.Min())
+                    harness.Fail(RaftFailures.VotesAddUp,
+                        $"{candidate} leads term {term}, "
+                            + "but in each term only one of the four other servers has answered it.",
+                        isCertain: true);
             }
 
             network.Heal();
@@ -143,27 +156,27 @@ public static partial class Lab2
         }
     }
 
-    private static async Task LateCandidate(RaftHarness harness)
+    private static async Task TestLateCandidate(RaftHarness harness)
     {
         var network = new ScriptedNetwork(harness, harness.Servers);
         foreach (var _ in harness.Rounds(3))
         {
             var leader = await harness.CheckOneLeader();
             harness.Disconnect(leader);
-            var requests = network.Stop();
-            await harness.Until(() => Candidates().Length > 1, 3 * Harness.ElectionTimeout);
-            if (Candidates() is [var winner, var rival, ..])
+            var requests = network.HoldAll();
+            await harness.WaitUntil(() => FindCandidates().Length > 1, 3 * Harness.ElectionTimeout);
+            if (FindCandidates() is [var winner, var rival, ..])
             {
-                NodeId[] voters = [.. harness.Connected.Except([winner, rival])];
-                network.Join([winner, .. voters]);
-                await network.Deliver($"the requests of {winner}", ToVoters(winner));
+                NodeId[] voters = [.. harness.ConnectedServers.Except([winner, rival])];
+                network.ConnectOnly([winner, .. voters]);
+                await network.Deliver($"the requests of {winner}", FindVoteRequests(winner));
 
                 // The voters get a heartbeat. The rival hears nothing, and still waits for votes.
                 await harness.Sleep(120.Milliseconds());
-                network.Join([rival, .. voters]);
-                await network.Deliver($"the requests of {rival}", ToVoters(rival));
+                network.ConnectOnly([rival, .. voters]);
+                await network.Deliver($"the requests of {rival}", FindVoteRequests(rival));
 
-                IEnumerable<HeldMessage> ToVoters(NodeId candidate) =>
+                IEnumerable<HeldMessage> FindVoteRequests(NodeId candidate) =>
                     requests.Where(sent => sent.From == candidate && voters.Contains(sent.To));
             }
 
@@ -171,43 +184,45 @@ public static partial class Lab2
             await harness.CheckOneLeader();
             harness.Connect(leader);
 
-            NodeId[] Candidates() =>
+            NodeId[] FindCandidates() =>
                 [.. requests.Where(sent => !IsAnswer(sent)).Select(sent => sent.From).Except([leader])];
         }
     }
 
-    private static async Task LeadsAgain(RaftHarness harness, bool areRepliesLate)
+    private static async Task TestLeadsAgain(RaftHarness harness, bool areRepliesLate)
     {
         var network = new ScriptedNetwork(harness, harness.Servers);
-        await harness.One("101", 5, retry: true);
+        await harness.AgreeOn("101", servers: 5, retry: true);
         var leader = await harness.CheckOneLeader();
-        var (first, second, third) = (harness.After(leader, 1), harness.After(leader, 2), harness.After(leader, 3));
+        var first = harness.ServerAfter(leader, 1);
+        var second = harness.ServerAfter(leader, 2);
+        var third = harness.ServerAfter(leader, 3);
 
         // One follower stores ten entries.
-        network.Stop();
+        network.HoldAll();
         for (var count = 0; count < 10; count++) harness.Start(leader, $"old {count}");
-        var stopped = !areRepliesLate ? network.Join(leader, first) : network.Pass(
-            $"connect only {leader} {first}, and hold {first}'s replies back",
-            sent => IsAmong(sent, leader, first)
-                && (sent.From == leader || sent.Message is AppendEntriesReply { Success: false }));
+        var heldMessages = areRepliesLate
+            ? network.AllowOnly($"connect only {leader} {first}, and hold {first}'s replies back", IsRequestOrRefusal)
+            : network.ConnectOnly(leader, first);
         await harness.Sleep(250.Milliseconds());
 
         // The next leader overwrites them.
         harness.Disconnect(leader, first);
         network.Heal();
-        await harness.One("102", 3, retry: true);
+        await harness.AgreeOn("102", servers: 3, retry: true);
         harness.Connect(leader, first);
-        await harness.One("103", 5, retry: true);
+        await harness.AgreeOn("103", servers: 5, retry: true);
 
         // The first leader returns. Another follower stores ten entries, which makes two copies.
-        await network.Elect(leader, [second, third], 10.Seconds());
-        network.Join(leader, second);
+        await network.TryElect(leader, [second, third], 10.Seconds());
+        network.ConnectOnly(leader, second);
         for (var count = 0; count < 10; count++) harness.Start(leader, $"new {count}");
         if (areRepliesLate)
         {
             // The refusals of old requests carry the new term, but say nothing about the logs.
-            await network.Deliver($"{first}'s replies", stopped.Where(sent => IsAnswer(sent) && sent.To == leader));
-            await network.Deliver("old requests", stopped.Where(sent => sent.From == leader && sent.To == second));
+            await network.Deliver(
+                $"{first}'s replies", heldMessages.Where(sent => IsAnswer(sent) && sent.To == leader));
+            await network.Deliver("old requests", heldMessages.Where(sent => sent.From == leader && sent.To == second));
         }
 
         await harness.Sleep(250.Milliseconds());
@@ -215,6 +230,9 @@ public static partial class Lab2
         // The other three overwrite those, too.
         harness.Disconnect(leader, second);
         network.Heal();
-        await harness.One("104", 3, retry: true);
+        await harness.AgreeOn("104", servers: 3, retry: true);
+
+        bool IsRequestOrRefusal(HeldMessage sent) => IsAmong(sent, leader, first)
+            && (sent.From == leader || sent.Message is AppendEntriesReply { Success: false });
     }
 }

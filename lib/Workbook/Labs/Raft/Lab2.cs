@@ -15,16 +15,16 @@ namespace Workbook.Labs;
 public static partial class Lab2
 {
     /// <summary>Leader election.</summary>
-    public static LabPart<Func<IReadOnlyList<NodeId>, RaftPeer>> A { get; } = Part("2A", "Lab2.A", PartA);
+    public static LabPart<Func<IReadOnlyList<NodeId>, RaftPeer>> A { get; } = DefinePart("2A", "Lab2.A", PartA);
 
     /// <summary>The log.</summary>
-    public static LabPart<Func<IReadOnlyList<NodeId>, RaftPeer>> B { get; } = Part("2B", "Lab2.B", PartB);
+    public static LabPart<Func<IReadOnlyList<NodeId>, RaftPeer>> B { get; } = DefinePart("2B", "Lab2.B", PartB);
 
     /// <summary>Persistence, and networks that lose and reorder messages.</summary>
-    public static LabPart<Func<IReadOnlyList<NodeId>, RaftPeer>> C { get; } = Part("2C", "Lab2.C", PartC);
+    public static LabPart<Func<IReadOnlyList<NodeId>, RaftPeer>> C { get; } = DefinePart("2C", "Lab2.C", PartC);
 
     /// <summary>Snapshots.</summary>
-    public static LabPart<Func<IReadOnlyList<NodeId>, RaftPeer>> D { get; } = Part("2D", "Lab2.D", PartD);
+    public static LabPart<Func<IReadOnlyList<NodeId>, RaftPeer>> D { get; } = DefinePart("2D", "Lab2.D", PartD);
 
     /// <summary>Runs all tests of all parts, each from many seeds.</summary>
     /// <param name="make">Makes one server, given the names of the group; the library's own when
@@ -41,26 +41,29 @@ public static partial class Lab2
 
     internal static IReadOnlyList<LabPart<Func<IReadOnlyList<NodeId>, RaftPeer>>> Parts => [A, B, C, D];
 
-    private static LabPart<Func<IReadOnlyList<NodeId>, RaftPeer>> Part(
+    private static LabPart<Func<IReadOnlyList<NodeId>, RaftPeer>> DefinePart(
         string name, string code, IReadOnlyList<LabScript<Func<IReadOnlyList<NodeId>, RaftPeer>>> scripts) =>
-        new(name, code, Library, scripts);
+        new(name, code, CreateLibraryPeer, scripts);
 
-    private static RaftServer Library(IReadOnlyList<NodeId> servers) => new(servers, RaftOptions.Lab);
+    private static RaftServer CreateLibraryPeer(IReadOnlyList<NodeId> servers) => new(servers, RaftOptions.Lab);
 
-    private static LabScript<Func<IReadOnlyList<NodeId>, RaftPeer>> Script(
+    private static LabScript<Func<IReadOnlyList<NodeId>, RaftPeer>> DefineTest(
         string name,
-        string asks,
+        string requirement,
         int servers,
         Func<RaftHarness, Task> script,
         bool snapshots = false,
-        bool agrees = true) =>
-        new(name, asks, (setting, make) => new RaftHarness(
-            setting, servers, make, agrees ? ThenAgree(script) : script, snapshots));
+        bool endsWithAgreement = true)
+    {
+        var wholeScript = endsWithAgreement ? WithFinalAgreement(script) : script;
+        return new(
+            name, requirement, (options, make) => new RaftHarness(options, servers, make, wholeScript, snapshots));
+    }
 
     /// <summary>Runs a script, and then requires all servers to agree.</summary>
-    private static Func<RaftHarness, Task> ThenAgree(Func<RaftHarness, Task> script) => async harness =>
+    private static Func<RaftHarness, Task> WithFinalAgreement(Func<RaftHarness, Task> script) => async harness =>
     {
         await script(harness);
-        await harness.FinalAgreement();
+        await harness.RequireFinalAgreement();
     };
 }

@@ -8,12 +8,13 @@ namespace Workbook.Labs;
 /// </summary>
 internal sealed class LabService(RaftHarness harness, NodeId server) : ReplicatedService
 {
-    protected override void Start() => harness.Booted(server);
+    protected override void Start() => harness.OnBoot(server);
 
-    protected internal override void Applied(long index, string command) => harness.Applied(server, index, command);
+    protected internal override void Applied(long index, string command) => harness.OnApply(server, index, command);
 
-    protected internal override void Restored(long index, string state) => harness.Restored(server, index, state);
+    protected internal override void Restored(long index, string state) => harness.OnRestore(server, index, state);
 
     protected override void Receive(Message message, Sender from) => throw new InvalidOperationException(
-        $"{from} sent {message}, which no peer receives: derive {message.GetType().Name} from RaftMessage, then it reaches Receive of the peer");
+        $"{from} sent {message}, which no peer receives: derive {message.GetType().Name} from RaftMessage, "
+            + "then it reaches Receive of the peer");
 }

@@ -13,19 +13,21 @@ namespace Workbook.Labs;
 /// <example><code>
 /// class MyStage : PeerStage
 /// {
-///     protected override RaftPeer NewPeer(IReadOnlyList&lt;NodeId&gt; servers) => new
-/// MyRaft(servers); } new MyStage()
+///     protected override RaftPeer NewPeer(IReadOnlyList&lt;NodeId&gt; servers) =>
+///         new MyRaft(servers);
+/// }
+/// new MyStage()
 /// </code></example>
 public abstract class PeerStage : SystemStage
 {
-    private const int FewestColumns = 3;
+    private const int MinColumns = 3;
     private const int MaxColumns = 7;
 
     /// <summary>The servers as they were last seen. A crashed one keeps its row.</summary>
-    private readonly Dictionary<NodeId, Seen> _seen = [];
+    private readonly Dictionary<NodeId, ServerState> _stateByServer = [];
     private RaftHarness _harness = null!;
-    private OwnLogs _logs = null!;
-    private int _commands;
+    private StudentLogs _logs = null!;
+    private int _commandCount;
 
     protected internal override string Title => "Does your Raft survive you?";
 
@@ -49,18 +51,18 @@ public abstract class PeerStage : SystemStage
 
     protected internal override Scoreboard Score => new(
         "The servers agree.", Broken is null,
-        ($"{_commands}", "given"), ($"{_harness.Agreed}", "applied"));
+        ($"{_commandCount}", "given"), ($"{_harness.LastAgreedIndex}", "applied"));
 
     protected internal override StageView Picture
     {
         get
         {
-            var last = _seen.Values.Select(seen => seen.LastIndex).Append(FewestColumns).Max();
-            int[] indexes = [.. Enumerable.Range(1, (int)last).TakeLast(MaxColumns)];
+            var lastIndex = _stateByServer.Values.Select(state => state.LastIndex).Append(MinColumns).Max();
+            int[] indexes = [.. Enumerable.Range(1, (int)lastIndex).TakeLast(MaxColumns)];
             var sample = new TileView("", Finality.Final) { Hue = Hue.Gray, IsSmall = true };
-            return new RowsView(
-                [.. indexes.Select(index => new ColumnView($"{index}"))],
-                [.. _harness.Servers.Select(server => Row(server, indexes))])
+            var columns = indexes.Select(index => new ColumnView($"{index}"));
+            var rows = _harness.Servers.Select(server => DrawRow(server, indexes));
+            return new RowsView([.. columns], [.. rows])
             {
                 Across = "index",
                 HasLinks = true,
@@ -73,12 +75,13 @@ public abstract class PeerStage : SystemStage
     /// <param name="servers">The names of all three servers.</param>
     protected abstract RaftPeer NewPeer(IReadOnlyList<NodeId> servers);
 
-    protected internal override MachineAppearance AppearanceOf(Process process) =>
-        _seen.GetValueOrDefault(process.Self) switch
-        {
-            { IsLeader: true, Term: var term } => new($"leads term {term}", Emphasis.Leader, (int)term),
-            var seen => new($"term {seen?.Term ?? 0}"),
-        };
+    protected internal override MachineAppearance AppearanceOf(Process process)
+    {
+        var state = _stateByServer.GetValueOrDefault(process.Self);
+        var term = state?.Term ?? 0;
+        if (state is { IsLeader: true }) return new($"leads term {term}", Emphasis.Leader, (int)term);
+        return new($"term {term}");
+    }
 
     protected internal override string? Label(Message message) => message switch
     {
@@ -93,80 +96,89 @@ public abstract class PeerStage : SystemStage
 
     internal sealed override ICluster Boot(Schedule schedule)
     {
-        var setting = new HarnessOptions(schedule.Seed) { Schedule = schedule };
-        _harness = new(setting, 3, NewPeer, _ => Task.CompletedTask, snapshots: false);
+        var options = new HarnessOptions(schedule.Seed) { Schedule = schedule };
+        _harness = new(options, servers: 3, NewPeer, script: _ => Task.CompletedTask, snapshots: false);
         _logs = new(_harness.Run);
 
         // A reader needs time to catch a message.
-        _harness.Use(new NetworkOptions { Delay = Delay.Uniform(9.Milliseconds(), 11.Milliseconds()) });
-        var cluster = _harness.HandOver();
-        _harness.Run.AfterEach += Follow;
+        _harness.UseNetwork(new NetworkOptions { Delay = Delay.Uniform(9.Milliseconds(), 11.Milliseconds()) });
+        var cluster = _harness.BootForStage();
+        _harness.Run.AfterEach += ObserveServers;
         return cluster;
     }
 
     private string AddEntry(NodeId server)
     {
-        var command = ReplicationStage.LetterAfter(_commands);
-        if (_harness.Start(server, command) is not { IsLeader: true, Index: var index })
+        var command = ReplicationStage.LetterAfter(_commandCount);
+        var (index, _, isLeader) = _harness.Start(server, command);
+        if (!isLeader)
         {
             Say($"{server} refuses the command, because it does not lead.");
             return "";
         }
 
-        _commands++;
+        _commandCount++;
         Say($"{server} takes {command}, and promises it index {index}.");
         return "";
     }
 
     /// <summary>The stage knows only what the class answers, applies and holds in fields.</summary>
-    private void Follow()
+    private void ObserveServers()
     {
         foreach (var server in _harness.Servers)
         {
-            if (_harness.Peer(server) is not { } peer) continue;
+            if (_harness.PeerOf(server) is not { } peer) continue;
             var (term, isLeader) = _harness.GetState(server);
-            var before = _seen.GetValueOrDefault(server);
-            var now = _seen[server] = new(term, isLeader, _harness.AppliedBy(server), ProcessFields.LogOf(peer, _logs));
-            if (before is not null && Change(server, before, now) is { } sentence) Say(sentence);
+            var before = _stateByServer.GetValueOrDefault(server);
+            var now = new ServerState(term, isLeader, _harness.LastAppliedOf(server), ProcessFields.LogOf(peer, _logs));
+            _stateByServer[server] = now;
+            if (before is not null && DescribeChange(server, before, now) is { } sentence) Say(sentence);
         }
 
         if (_harness.Failure is { } failure) Broken ??= failure.ToViolation();
     }
 
-    private string? Change(NodeId server, Seen before, Seen now) =>
-        now.IsLeader && !before.IsLeader ? $"{server} says that it leads term {now.Term}."
-        : before.IsLeader && !now.IsLeader ? $"{server} no longer leads, and is in term {now.Term}."
-        : now.Applied > before.Applied ? $"{server} applies {_harness.Committed(now.Applied).Command}."
-        : now.Term > before.Term ? $"{server} enters term {now.Term}."
-        : now.Term < before.Term ? $"{server} has forgotten term {before.Term}. Part 2C keeps it on disk."
-        : null;
-
-    private RowView Row(NodeId server, int[] indexes)
+    private string? DescribeChange(NodeId server, ServerState before, ServerState now)
     {
-        var (isUp, seen) = (Run[server].IsUp, _seen.GetValueOrDefault(server));
-        return new(
-            new MachineView(server.Name, Side.Right) { Size = 58 },
-            [.. indexes.Select(index => seen is null ? null : Slot(server, seen, index))])
+        if (now.IsLeader && !before.IsLeader) return $"{server} says that it leads term {now.Term}.";
+        if (before.IsLeader && !now.IsLeader) return $"{server} no longer leads, and is in term {now.Term}.";
+        if (now.LastApplied > before.LastApplied)
+            return $"{server} applies {_harness.AppliedAt(now.LastApplied).Command}.";
+        if (now.Term > before.Term) return $"{server} enters term {now.Term}.";
+        if (now.Term < before.Term) return $"{server} has forgotten term {before.Term}. Part 2C keeps it on disk.";
+        return null;
+    }
+
+    private RowView DrawRow(NodeId server, int[] indexes)
+    {
+        var isUp = Run[server].IsUp;
+        var state = _stateByServer.GetValueOrDefault(server);
+        var machine = new MachineView(server.Name, Side.Right) { Size = 58 };
+        var slots = indexes.Select(index => state is null ? null : DrawSlot(server, state, index));
+        var addButton = new ButtonView("add entry")
         {
-            Button = isUp
-                ? new("add entry")
-                {
-                    Move = $"{server} add entry",
-                    Description = $"{server}: add entry",
-                    IsPrimary = seen?.IsLeader == true,
-                }
-                : new("restart") { Move = $"restart {server}", Description = $"{server}: restart" },
-            IsFaded = !isUp,
+            Move = $"{server} add entry",
+            Description = $"{server}: add entry",
+            IsPrimary = state?.IsLeader == true,
         };
+        var restartButton = new ButtonView("restart")
+        {
+            Move = $"restart {server}",
+            Description = $"{server}: restart",
+        };
+        return new RowView(machine, [.. slots]) { Button = isUp ? addButton : restartButton, IsFaded = !isUp };
     }
 
     /// <summary>A class whose log was not found shows only what it has applied.</summary>
-    private SlotView? Slot(NodeId server, Seen seen, long index)
+    private SlotView? DrawSlot(NodeId server, ServerState state, long index)
     {
-        var finality = index <= seen.Applied ? Finality.Final : Finality.Tentative;
-        var agreed = _harness.Committed(index).Command;
-        if (seen.Log is not { } log || index < log.First || index >= log.First + log.Cells.Length)
-            return index <= seen.Applied ? new(new(agreed!, finality) { Hue = Hue.Gray }) : null;
+        var finality = index <= state.LastApplied ? Finality.Final : Finality.Tentative;
+        var agreedCommand = _harness.AppliedAt(index).Command;
+        if (state.Log is not { } log || index < log.First || index >= log.First + log.Cells.Length)
+        {
+            if (index > state.LastApplied) return null;
+            return new SlotView(new TileView(agreedCommand!, finality) { Hue = Hue.Gray });
+        }
 
         var entry = log.Cells[index - log.First];
         var tile = new TileView(entry.Label, finality)
@@ -174,13 +186,13 @@ public abstract class PeerStage : SystemStage
             Key = $"{server} {index} {entry.Term}",
             Hue = (int)entry.Term,
             Note = $"term {entry.Term}",
-            IsRinged = Broken is not null && agreed is not null && agreed != entry.Label,
+            IsRinged = Broken is not null && agreedCommand is not null && agreedCommand != entry.Label,
         };
         return new(tile) { Mark = $"{entry.Term}" };
     }
 
-    private sealed record Seen(long Term, bool IsLeader, long Applied, ReplayLog? Log)
+    private sealed record ServerState(long Term, bool IsLeader, long LastApplied, ReplayLog? Log)
     {
-        public long LastIndex => Math.Max(Applied, Log is { } log ? log.First + log.Cells.Length - 1 : 0);
+        public long LastIndex => Math.Max(LastApplied, Log is { } log ? log.First + log.Cells.Length - 1 : 0);
     }
 }

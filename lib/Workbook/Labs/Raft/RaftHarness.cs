@@ -16,29 +16,35 @@ public sealed class RaftHarness : GroupHarness
 {
     private const int SnapshotInterval = 10;
 
-    private static readonly TimeSpan LongestElection = 5 * ElectionTimeout;
+    private static readonly TimeSpan MaxElectionTime = 5 * ElectionTimeout;
 
-    private readonly Func<IReadOnlyList<NodeId>, RaftPeer> _make;
+    private readonly Func<IReadOnlyList<NodeId>, RaftPeer> _createPeer;
     private readonly Func<RaftHarness, Task> _script;
 
-    private readonly HashSet<string> _given = new(StringComparer.Ordinal);
-    private readonly List<(string Command, NodeId By)> _agreed = [];
-    private readonly Dictionary<NodeId, long> _applied = [];
-    private readonly Dictionary<NodeId, Instant> _bootedAt = [];
-    private readonly Dictionary<long, string> _snapshots = [];
-    private readonly Dictionary<NodeId, ForeignPeer> _foreign = [];
-    private int _from;
+    private readonly HashSet<string> _submittedCommands = new(StringComparer.Ordinal);
+
+    /// <summary>
+    /// The applied commands from index 1, each with the first server to apply it.
+    /// </summary>
+    private readonly List<(string Command, NodeId By)> _agreedLog = [];
+    private readonly Dictionary<NodeId, long> _lastAppliedByServer = [];
+    private readonly Dictionary<NodeId, Instant> _bootTimeByServer = [];
+    private readonly Dictionary<long, string> _snapshotByIndex = [];
+    private readonly Dictionary<NodeId, ForeignPeer> _foreignPeers = [];
+    private int _lastTriedServer;
 
     /// <summary>A harness whose servers have not booted yet.</summary>
     internal RaftHarness(
-        HarnessOptions setting,
+        HarnessOptions options,
         int servers,
         Func<IReadOnlyList<NodeId>, RaftPeer> make,
         Func<RaftHarness, Task> script,
         bool snapshots)
-        : base(setting, servers)
+        : base(options, servers)
     {
-        (_make, _script, Snapshots) = (make, script, snapshots);
+        _createPeer = make;
+        _script = script;
+        Snapshots = snapshots;
 
         // If the test's own check finds the failure, no earlier message is to blame.
         Run.View = Run.View with { IsFatal = record => record.Time == Run.Now };
@@ -58,60 +64,69 @@ public sealed class RaftHarness : GroupHarness
     /// <summary>Gives the server a command. A server that is down is not called.</summary>
     public (long Index, long Term, bool IsLeader) Start(NodeId server, string command)
     {
-        _given.Add(command);
-        RaftMonitor?.Starting(server, command);
-        var started = Ask(server, peer => peer.Start(command));
-        RaftMonitor?.Started(server, command, started.Index, started.IsLeader);
-        if (started is { IsLeader: true, Index: < 1 })
+        _submittedCommands.Add(command);
+        RaftMonitor?.BeforeStart(server, command);
+        var result = CallPeer(server, peer => peer.Start(command));
+        RaftMonitor?.AfterStart(server, command, result.Index, result.IsLeader);
+        if (result is { IsLeader: true, Index: < 1 })
         {
             Fail(
-                "Impossible index",
-                $"{server} leads and gave “{Short(command)}” the index {started.Index}; indices begin at 1.",
+                RaftFailures.ImpossibleIndex,
+                $"{server} leads and gave “{Abbreviate(command)}” the index {result.Index}; indices begin at 1.",
                 isCertain: true);
         }
 
-        return started;
+        return result;
     }
 
     private protected override RuleMonitor NewMonitor() => new RaftMonitor(this);
 
-    private protected override Replica Make(NodeId server)
+    private protected override Replica CreateReplica(NodeId server)
     {
-        var peer = Made(_make(Servers), "peer");
-        if (_foreign.Remove(server, out var crashed)) crashed.End();
-        if (peer is ForeignPeer foreign) (_foreign[server], foreign.Harness) = (foreign, this);
-        else if (Setting.GuardMessages && peer is not RaftServer) Traffic.Guard();
+        var peer = RequireInstance(_createPeer(Servers), "peer");
+        if (_foreignPeers.Remove(server, out var crashed)) crashed.Shutdown();
+        if (peer is ForeignPeer foreign)
+        {
+            _foreignPeers[server] = foreign;
+            foreign.Harness = this;
+        }
+        else if (Options.GuardMessages && peer is not RaftServer)
+        {
+            Traffic.GuardMessages();
+        }
+
         return new Replica(peer, new LabService(this, server));
     }
 
-    private protected override void Release()
+    private protected override void ReleaseResources()
     {
-        foreach (var peer in _foreign.Values) peer.End();
+        foreach (var peer in _foreignPeers.Values) peer.Shutdown();
     }
 
     /// <inheritdoc/>
-    protected override Task Script() => _script(this);
+    protected override Task RunScript() => _script(this);
 
     // The labs' checks on leaders and terms.
 
     /// <summary>No connected server may think that it leads.</summary>
     public void CheckNoLeader()
     {
-        foreach (var server in Connected)
+        foreach (var server in ConnectedServers)
         {
             var (term, isLeader) = GetState(server);
             if (isLeader)
                 Fail("Leader of a minority",
-                    $"{server} says that it leads term {term}, but it can reach too few servers to have been elected in it, or to lead on.");
+                    $"{server} says that it leads term {term}, "
+                        + "but it can reach too few servers to have been elected in it, or to lead on.");
         }
     }
 
     /// <summary>The term that all connected servers agree on.</summary>
     public long CheckTerms()
     {
-        if (Connected.Select(server => GetState(server).Term).Distinct().Count() > 1)
-            Fail("Terms differ", $"the connected servers are in different terms ({Terms()}).");
-        var term = Connected.Select(server => GetState(server).Term).FirstOrDefault();
+        if (ConnectedServers.Select(server => GetState(server).Term).Distinct().Count() > 1)
+            Fail("Terms differ", $"the connected servers are in different terms ({DescribeTerms()}).");
+        var term = ConnectedServers.Select(server => GetState(server).Term).FirstOrDefault();
         if (term < 1)
             Fail("No term", $"there is a leader, and the term is {term}; the first leader's term is 1 at least.");
         return term;
@@ -120,44 +135,45 @@ public sealed class RaftHarness : GroupHarness
     // The labs' checks on commands: how many servers have applied them, and whether all agree.
 
     /// <summary>A server whose service takes no snapshots of its own.</summary>
-    internal NodeId? KeepsItsLog { get; set; }
+    internal NodeId? ServerWithoutSnapshots { get; set; }
 
     /// <summary>Whether the test has given this command to some server.</summary>
-    internal bool HasGiven(string command) => _given.Contains(command);
+    internal bool WasSubmitted(string command) => _submittedCommands.Contains(command);
 
     /// <summary>The highest index that any server has applied.</summary>
-    internal long Agreed => _agreed.Count;
+    internal long LastAgreedIndex => _agreedLog.Count;
 
     /// <summary>The highest index that a server has applied since its last boot.</summary>
-    internal long AppliedBy(NodeId server) => _applied.GetValueOrDefault(server);
+    internal long LastAppliedOf(NodeId server) => _lastAppliedByServer.GetValueOrDefault(server);
 
     /// <summary>
     /// The number of servers that have applied a command at that index, and that command.
     /// </summary>
-    public (int Servers, string? Command) Committed(long index)
+    public (int Servers, string? Command) AppliedAt(long index)
     {
         var servers = 0;
         foreach (var server in Servers)
         {
-            if (_applied.GetValueOrDefault(server) >= index) servers++;
+            if (_lastAppliedByServer.GetValueOrDefault(server) >= index) servers++;
         }
 
-        return (servers, servers > 0 ? _agreed[(int)index - 1].Command : null);
+        return (servers, servers > 0 ? _agreedLog[(int)index - 1].Command : null);
     }
 
     /// <summary>
     /// Gives a command to the leader, waits until enough servers have applied it, and returns its
-    /// index. The test fails if that takes more than 10 s.
+    /// index: the labs' <c>one</c>. The test fails if that takes more than 10 s.
     /// </summary>
     /// <param name="servers">The number of servers that must apply it.</param>
     /// <param name="retry">
     /// Whether to submit the command again if it is not applied within 2 s, because its leader may
     /// have been deposed. Without a retry, the test then fails.
     /// </param>
-    public async Task<long> One(string command, int servers, bool retry)
+    public async Task<long> AgreeOn(string command, int servers, bool retry)
     {
-        var earlier = _agreed.Count;
-        for (var end = Run.Now + 10.Seconds(); Run.Now < end;)
+        var earlierEntries = _agreedLog.Count;
+        var deadline = Run.Now + 10.Seconds();
+        while (Run.Now < deadline)
         {
             if (TryStart(command) is not { } index)
             {
@@ -165,41 +181,40 @@ public sealed class RaftHarness : GroupHarness
                 continue;
             }
 
-            for (var until = Run.Now + 2.Seconds(); Run.Now < until; await Sleep(20.Milliseconds()))
+            var attemptDeadline = Run.Now + 2.Seconds();
+            while (Run.Now < attemptDeadline)
             {
-                if (Committed(index) is { Servers: > 0 } committed
-                    && committed.Servers >= servers
-                    && committed.Command == command)
-                {
-                    return index;
-                }
+                var (serverCount, appliedCommand) = AppliedAt(index);
+                if (serverCount >= servers && appliedCommand == command) return index;
+                await Sleep(20.Milliseconds());
             }
 
-            if (!retry) FailToAgree(command, servers, earlier, index);
+            if (!retry) FailToAgree(command, servers, earlierEntries, index);
         }
 
-        FailToAgree(command, servers, earlier, index: null);
+        FailToAgree(command, servers, earlierEntries, index: null);
         return 0;
     }
 
     /// <summary>
-    /// Waits until so many servers have applied the index; the command there, or null once a server
-    /// has left <paramref name="term"/>.
+    /// Waits until so many servers have applied the index. Returns the command there, or null once
+    /// a server has left <paramref name="term"/>.
     /// </summary>
-    public async Task<string?> Wait(long index, int servers, long? term = null)
+    public async Task<string?> WaitForIndex(long index, int servers, long? term = null)
     {
         var pause = 10.Milliseconds();
-        for (var attempt = 0; attempt < 30 && Committed(index).Servers < servers; attempt++)
+        for (var attempt = 0; attempt < 30 && AppliedAt(index).Servers < servers; attempt++)
         {
             await Sleep(pause);
             if (pause < 1.Seconds()) pause *= 2;
-            if (term is { } then && Servers.Any(server => GetState(server).Term > then)) return null;
+            if (term is not null && Servers.Any(server => GetState(server).Term > term)) return null;
         }
 
-        var (have, command) = Committed(index);
-        if (have < servers)
-            Fail("No agreement",
-                $"index {index} was applied by {have} of the {servers} servers that should have it, however long one waits.");
+        var (serverCount, command) = AppliedAt(index);
+        if (serverCount < servers)
+            Fail(RaftFailures.NoAgreement,
+                $"index {index} was applied by {serverCount} of the {servers} servers that should have it, "
+                    + "however long one waits.");
         return command;
     }
 
@@ -207,115 +222,127 @@ public sealed class RaftHarness : GroupHarness
     /// Agrees on commands until the log ends so many entries after a snapshot, or before one if
     /// the number is negative. Returns the last index.
     /// </summary>
-    internal async Task<long> FillUpToSnapshot(int servers, int beyond = 0)
+    internal async Task<long> FillUpToSnapshot(int servers, int offset = 0)
     {
         while (true)
         {
-            var index = await One(AnyCommand(), servers, retry: true);
-            if ((index - beyond) % SnapshotInterval == SnapshotInterval - 1) return index;
+            var index = await AgreeOn(NewCommand(), servers, retry: true);
+            if (IsSnapshotIndex(index - offset)) return index;
         }
     }
 
+    private static bool IsSnapshotIndex(long index) => index % SnapshotInterval == SnapshotInterval - 1;
+
     /// <summary>A new, unique command.</summary>
-    public string AnyCommand(int length = 8)
+    public string NewCommand(int length = 8)
     {
-        const string Letters = "abcdefghijklmnopqrstuvwxyz";
-        return string.Create(length, Random, static (text, random) =>
-        {
-            for (var at = 0; at < text.Length; at++) text[at] = random.Pick(Letters.ToCharArray());
-        });
+        var alphabet = "abcdefghijklmnopqrstuvwxyz".ToCharArray();
+        var letters = new char[length];
+        for (var position = 0; position < length; position++) letters[position] = Random.Pick(alphabet);
+        return new string(letters);
     }
 
     /// <summary>Heals all faults; then all servers must come to agree.</summary>
-    public async Task FinalAgreement()
+    public async Task RequireFinalAgreement()
     {
         EndFaults();
-        await One("the last command", Servers.Count, retry: true);
+        await AgreeOn("the last command", Servers.Count, retry: true);
     }
 
-    internal void Booted(NodeId server)
+    internal void OnBoot(NodeId server)
     {
-        RaftMonitor?.Booted(server);
-        (_applied[server], _bootedAt[server]) = (0, Run.Now);
+        RaftMonitor?.OnBoot(server);
+        _lastAppliedByServer[server] = 0;
+        _bootTimeByServer[server] = Run.Now;
     }
 
-    internal void Applied(NodeId server, long index, string command)
+    internal void OnApply(NodeId server, long index, string command)
     {
-        RaftMonitor?.Applied(server, index, command);
-        var last = _applied[server];
+        RaftMonitor?.OnApply(server, index, command);
+        var lastApplied = _lastAppliedByServer[server];
         if (index < 1)
         {
-            Report("Impossible index", $"{server} applied index {index} (“{Short(command)}”); indices begin at 1.");
+            ReportFailure(
+                RaftFailures.ImpossibleIndex,
+                $"{server} applied index {index} (“{Abbreviate(command)}”); indices begin at 1.");
         }
-        else if (index <= last)
+        else if (index <= lastApplied)
         {
-            Report("Applied twice",
-                $"{server} applied index {index} (“{Short(command)}”) after it had applied everything up to {last}: each index comes once.");
+            ReportFailure(RaftFailures.AppliedTwice,
+                $"{server} applied index {index} (“{Abbreviate(command)}”) after it had applied everything up to "
+                    + $"{lastApplied}: each index comes once.");
         }
-        else if (index != last + 1)
+        else if (index != lastApplied + 1)
         {
-            Report("Out of order",
-                $"{server} applied index {index} (“{Short(command)}”) right after index {last}: indices come one after the other, from 1.");
+            ReportFailure(RaftFailures.OutOfOrder,
+                $"{server} applied index {index} (“{Abbreviate(command)}”) right after index {lastApplied}: "
+                    + "indices come one after the other, from 1.");
         }
-        else if (!HasGiven(command))
+        else if (!WasSubmitted(command))
         {
-            Report("Unknown command",
-                $"{server} applied “{Short(command)}” at index {index}, which nobody has asked for.");
+            ReportFailure("Unknown command",
+                $"{server} applied “{Abbreviate(command)}” at index {index}, which nobody has asked for.");
         }
-        else if (index <= _agreed.Count && _agreed[(int)index - 1] is var (known, by) && known != command)
+        else if (index <= _agreedLog.Count && _agreedLog[(int)index - 1].Command != command)
         {
-            Report("Different commands",
-                $"{server} applied “{Short(command)}” at index {index}, where {by} applied “{Short(known)}”.");
+            var (agreedCommand, firstServer) = _agreedLog[(int)index - 1];
+            ReportFailure(RaftFailures.DifferentCommands,
+                $"{server} applied “{Abbreviate(command)}” at index {index}, "
+                    + $"where {firstServer} applied “{Abbreviate(agreedCommand)}”.");
         }
         else
         {
-            if (index > _agreed.Count) _agreed.Add((command, server));
-            _applied[server] = index;
-            if (!Snapshots || server == KeepsItsLog || index % SnapshotInterval != SnapshotInterval - 1) return;
-            RaftMonitor?.Snapshotting(server, index);
-            Peer(server)!.Snapshot(index, SnapshotAt(index));
+            if (index > _agreedLog.Count) _agreedLog.Add((command, server));
+            _lastAppliedByServer[server] = index;
+            if (!Snapshots || server == ServerWithoutSnapshots || !IsSnapshotIndex(index)) return;
+
+            RaftMonitor?.BeforeSnapshot(server, index);
+            PeerOf(server)!.Snapshot(index, SnapshotAt(index));
         }
     }
 
     /// <summary>The server's service takes a snapshot now, of all that it has applied.</summary>
     internal void TakeSnapshot(NodeId server)
     {
-        var index = AppliedBy(server);
-        RaftMonitor?.Snapshotting(server, index);
-        Run[server].Host!.Enter(() => Peer(server)!.Snapshot(index, SnapshotAt(index)));
+        var index = LastAppliedOf(server);
+        RaftMonitor?.BeforeSnapshot(server, index);
+        Run[server].Host!.Enter(() => PeerOf(server)!.Snapshot(index, SnapshotAt(index)));
     }
 
-    internal void Restored(NodeId server, long index, string state)
+    internal void OnRestore(NodeId server, long index, string state)
     {
-        RaftMonitor?.Restored(server, index);
-        var last = _applied[server];
-        if (!_snapshots.TryGetValue(index, out var made))
+        RaftMonitor?.OnRestore(server, index);
+        var lastApplied = _lastAppliedByServer[server];
+        if (!_snapshotByIndex.TryGetValue(index, out var expectedState))
         {
-            Report("Unknown snapshot", $"{server} was handed a snapshot up to index {index}, where none was taken.");
+            ReportFailure(
+                "Unknown snapshot", $"{server} was handed a snapshot up to index {index}, where none was taken.");
         }
-        else if (made != state)
+        else if (expectedState != state)
         {
-            Report("Unknown snapshot",
+            ReportFailure("Unknown snapshot",
                 $"{server} was handed a snapshot up to index {index} that is not the one taken there.");
         }
-        else if (index < last)
+        else if (index < lastApplied)
         {
-            Report("Back in time",
-                $"{server} had applied everything up to {last}, and was handed the older snapshot up to {index}.");
+            ReportFailure(RaftFailures.BackInTime,
+                $"{server} had applied everything up to {lastApplied}, "
+                    + $"and was handed the older snapshot up to {index}.");
         }
         else
         {
-            if (Run.Now > _bootedAt[server]) Reach("a snapshot from the leader");
-            _applied[server] = index;
+            if (Run.Now > _bootTimeByServer[server]) MarkReached("a snapshot from the leader");
+            _lastAppliedByServer[server] = index;
         }
     }
 
     private string SnapshotAt(long index)
     {
-        if (!_snapshots.TryGetValue(index, out var state))
-            _snapshots[index] = state =
-                JsonSerializer.Serialize(_agreed.Take((int)index).Select(agreed => agreed.Command));
+        if (_snapshotByIndex.TryGetValue(index, out var state)) return state;
 
+        var commands = _agreedLog.Take((int)index).Select(entry => entry.Command);
+        state = JsonSerializer.Serialize(commands);
+        _snapshotByIndex[index] = state;
         return state;
     }
 
@@ -323,36 +350,46 @@ public sealed class RaftHarness : GroupHarness
     {
         for (var attempts = 0; attempts < Servers.Count; attempts++)
         {
-            var server = Servers[_from = (_from + 1) % Servers.Count];
-            if (IsConnected(server) && Start(server, command) is { IsLeader: true } started) return started.Index;
+            _lastTriedServer = (_lastTriedServer + 1) % Servers.Count;
+            var server = Servers[_lastTriedServer];
+            if (!IsConnected(server)) continue;
+
+            var (index, _, isLeader) = Start(server, command);
+            if (isLeader) return index;
         }
 
         return null;
     }
 
     [DoesNotReturn]
-    private void FailToAgree(string command, int servers, int earlier, long? index)
+    private void FailToAgree(string command, int servers, int earlierEntries, long? index)
     {
         // Some tests give the same command twice, so the earlier entries don't count.
-        var place = _agreed.FindIndex(earlier, agreed => agreed.Command == command) + 1;
-        var have = place < 1 ? [] : Servers.Where(server => _applied.GetValueOrDefault(server) >= place).ToList();
-        var leader = Connected.Where(server => GetState(server).IsLeader)
+        var appliedIndex = _agreedLog.FindIndex(earlierEntries, entry => entry.Command == command) + 1;
+        var appliers = Servers.Where(server => appliedIndex > 0 && LastAppliedOf(server) >= appliedIndex).ToList();
+        var leader = ConnectedServers.Where(server => GetState(server).IsLeader)
             .Select(server => $"{server} leads")
-            .DefaultIfEmpty("no connected server leads")
-            .First();
-        var time = index is null ? "10 s" : "2 s";
-        var who = have.Count == 0 ? "nobody" : $"only {Names(have)}";
-        var applied = $"{Names(have)} applied “{Short(command)}” at index {place}";
-        var fact = have.Count < servers
-                ? $"{servers} servers should have applied “{Short(command)}” within {time}, but {who} applied it"
-            : index is null ? $"{applied}, but each attempt took over 2 s, or Start gave another index"
-            : index == place ? $"{applied}, but that took too long: the limit is 2 s"
-            : $"{applied}, but Start gave index {index}";
-        Fail("No agreement", $"{fact} ({leader}; connected: {Names(Connected)}).");
+            .FirstOrDefault("no connected server leads");
+        Fail(RaftFailures.NoAgreement, $"{DescribeProblem()} ({leader}; connected: {JoinNames(ConnectedServers)}).");
+
+        string DescribeProblem()
+        {
+            if (appliers.Count < servers)
+            {
+                var timeout = index is null ? "10 s" : "2 s";
+                var names = appliers.Count == 0 ? "nobody" : $"only {JoinNames(appliers)}";
+                return $"{servers} servers should have applied “{Abbreviate(command)}” within {timeout}, "
+                    + $"but {names} applied it";
+            }
+
+            var fact = $"{JoinNames(appliers)} applied “{Abbreviate(command)}” at index {appliedIndex}";
+            if (index is null) return $"{fact}, but each attempt took over 2 s, or Start gave another index";
+            if (index == appliedIndex) return $"{fact}, but that took too long: the limit is 2 s";
+            return $"{fact}, but Start gave index {index}";
+        }
     }
 
-    private static string Short(string? command) =>
-        command is null ? "null" : command.Length > 20 ? command[..20] + "…" : command;
+    private static string Abbreviate(string? command) => ProcessFields.Abbreviate(command ?? "null", maxLength: 20);
 
     // Messages that come late, or again. The harness picks them by sender and receiver, so that a
     // reader's Raft may have messages of its own.
@@ -364,18 +401,20 @@ public sealed class RaftHarness : GroupHarness
     {
         var network = Run.Network;
         network.Hold(held => IsAnswer(held) && IsConnected(held.To));
-        if (await Until(() => network.Held.Count > 0, LongestElection))
+        if (await WaitUntil(() => network.Held.Count > 0, MaxElectionTime))
         {
             var candidate = network.Held[0].To;
             var votes = network.Held.Where(held => held.To == candidate).ToList();
             var term = GetState(candidate).Term;
             network.Hold(held => held.From == candidate || held.To == candidate);
-            await Until(() => GetState(candidate).Term > term, 2 * ElectionTimeout);
+            await WaitUntil(() => GetState(candidate).Term > term, 2 * ElectionTimeout);
             votes.ForEach(network.Release);
             await Sleep(10.Milliseconds());
-            if (GetState(candidate) is (var led, true) && led > term)
-                Fail("Late votes are counted",
-                    $"{candidate} leads term {led}, but the only votes that it got were from term {term}.",
+
+            var (newTerm, isLeader) = GetState(candidate);
+            if (isLeader && newTerm > term)
+                Fail(RaftFailures.LateVotes,
+                    $"{candidate} leads term {newTerm}, but the only votes that it got were from term {term}.",
                     isCertain: true);
         }
 
@@ -390,22 +429,23 @@ public sealed class RaftHarness : GroupHarness
     {
         var held = Run.Network.Held;
         Run.Network.Hold(_ => true);
-        return await Until(() => held.DistinctBy(request => request.From).Count() >= count, LongestElection)
-            ? [.. held.DistinctBy(request => (request.From, request.To))]
-            : [];
+        var hasEnoughCandidates =
+            await WaitUntil(() => held.DistinctBy(request => request.From).Count() >= count, MaxElectionTime);
+        if (!hasEnoughCandidates) return [];
+        return [.. held.DistinctBy(request => (request.From, request.To))];
     }
 
     /// <summary>The last request that the leader sends to each follower within a second.</summary>
-    internal async Task<List<HeldMessage>> Heartbeats(NodeId leader)
+    internal async Task<List<HeldMessage>> CaptureHeartbeats(NodeId leader)
     {
-        var sent = await Overhear(() => Sleep(ElectionTimeout));
+        var sent = await CaptureMessages(() => Sleep(ElectionTimeout));
         return [.. sent.Where(message => message.From == leader && !IsAnswer(message))
             .Reverse()
             .DistinctBy(message => message.To)];
     }
 
     /// <summary>Delivers a server's copies of earlier requests. Its replies are lost.</summary>
-    internal async Task Repeat(IEnumerable<HeldMessage> sent, NodeId server)
+    internal async Task RedeliverRequests(IEnumerable<HeldMessage> sent, NodeId server)
     {
         Disconnect(server);
         foreach (var request in sent.Where(message => message.To == server && !IsAnswer(message)))
@@ -418,18 +458,22 @@ public sealed class RaftHarness : GroupHarness
     /// Delivers copies of requests again and again. Their receivers must refuse them, and must
     /// still start an election.
     /// </summary>
-    /// <param name="what">A description of the requests, for the failure's sentence.</param>
-    internal async Task RepeatUntilElection(IReadOnlyList<HeldMessage> requests, string what)
+    /// <param name="description">A description of the requests, for the failure's sentence.</param>
+    internal async Task RepeatUntilElection(IReadOnlyList<HeldMessage> requests, string description)
     {
-        var term = Connected.Select(server => GetState(server).Term).DefaultIfEmpty().Max();
-        for (var end = Run.Now + LongestElection; Run.Now < end; await Sleep(100.Milliseconds()))
+        var term = ConnectedServers.Select(server => GetState(server).Term).DefaultIfEmpty().Max();
+        var deadline = Run.Now + MaxElectionTime;
+        while (Run.Now < deadline)
         {
-            if (requests.Count == 0 || Connected.Select(GetState).Any(state => state.IsLeader || state.Term > term))
+            if (requests.Count == 0
+                || ConnectedServers.Select(GetState).Any(state => state.IsLeader || state.Term > term))
                 return;
             foreach (var request in requests.Where(request => IsConnected(request.To))) Run.Network.Repeat(request);
+            await Sleep(100.Milliseconds());
         }
 
-        Fail("No timer runs out",
-            $"nobody has started an election for 5 s, although nobody leads. {Names(Connected)} got only {what}, and those must not restart a timer.");
+        Fail(RaftFailures.NoTimerRunsOut,
+            "nobody has started an election for 5 s, although nobody leads. "
+                + $"{JoinNames(ConnectedServers)} got only {description}, and those must not restart a timer.");
     }
 }

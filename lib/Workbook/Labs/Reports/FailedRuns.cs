@@ -11,22 +11,22 @@ namespace Workbook.Labs;
 internal static class FailedRuns
 {
     /// <summary>More than the tests of the largest lab.</summary>
-    private const int MaxKept = 64;
+    private const int MaxRuns = 64;
 
-    private static readonly List<(string Key, LabRun Run)> Kept = [];
+    private static readonly List<(string Key, LabRun Run)> RecentRuns = [];
 
     /// <summary>Keeps a run, and returns its key.</summary>
     public static string Keep(LabRun run)
     {
         var key = FigureHtml.Hash($"{run}");
-        lock (Kept)
+        lock (RecentRuns)
         {
             // Other servers may have failed with the same words, and their row may still be shown.
-            while (Kept.Exists(kept => kept.Key == key && kept.Run.Origin?.Test != run.Origin?.Test))
+            while (RecentRuns.Exists(entry => entry.Key == key && entry.Run.Origin?.Test != run.Origin?.Test))
                 key = FigureHtml.Hash(key);
-            Kept.RemoveAll(kept => kept.Key == key);
-            Kept.Add((key, run));
-            if (Kept.Count > MaxKept) Kept.RemoveAt(0);
+            RecentRuns.RemoveAll(entry => entry.Key == key);
+            RecentRuns.Add((key, run));
+            if (RecentRuns.Count > MaxRuns) RecentRuns.RemoveAt(0);
         }
 
         return key;
@@ -38,24 +38,40 @@ internal static class FailedRuns
     public static string Answer(string question)
     {
         var words = question.Split(' ');
-        LabRun? run;
-        lock (Kept) run = Kept.Find(kept => kept.Key == words[0]).Run;
-        if (run?.Origin is not var (test, setting))
-            throw new FormatException("This run is no longer in memory: run the cell again.");
-        var events = run.Scenario.Run.Events;
-        var isSmaller = words[^1] == "shrunk" && !run.IsShrunk;
-        if (words[^1] != "shrunk") run = test.Run(setting with { Trace = TraceLimit.Unlimited, IsMonitored = true });
-        else run = (isSmaller ? run.Shrunk() : run).Recorded();
+        var key = words[0];
+        var wantsShrunk = words[^1] == "shrunk";
+
+        LabRun? original;
+        lock (RecentRuns) original = RecentRuns.Find(entry => entry.Key == key).Run;
+        if (original?.Origin is null) throw new FormatException("This run is no longer in memory: run the cell again.");
+
+        var run = wantsShrunk ? RecordShrunkRun(original) : RecordWholeRun(original);
         if (run.Passed || run.Scenario.Recorded is null)
             throw new FormatException("The same seed gives another run now. Does your code keep static state?");
 
         // Only the whole run has the moment that a monitor has found.
         var breach = run.IsShrunk ? null : run.Failure?.Breach;
-        var remark = breach is not null ? $"The first sign of trouble: {breach.Fact}."
-            : isSmaller && run.Scenario.Run.Events >= events ? "The failure needs all of this run."
-            : "";
-        return $"<div data-sentence=\"{HtmlEncode(run.Message)}\" data-remark=\"{HtmlEncode(remark)}\" "
-            + $"data-trouble=\"{breach?.At.SinceStart.Ticks}\">"
-            + $"{run.Replay().ToMimeBundle().Html}\n{run.PrintedFold()}\n{run.Pictures()}</div>";
+        var hasTriedToShrink = wantsShrunk && !original.IsShrunk;
+        var isSmaller = run.Scenario.Run.Events < original.Scenario.Run.Events;
+        var remark = "";
+        if (breach is not null) remark = $"The first sign of trouble: {breach.Fact}.";
+        else if (hasTriedToShrink && !isSmaller) remark = "The failure needs all of this run.";
+
+        var attributes = $"data-sentence=\"{HtmlEncode(run.Message)}\" data-remark=\"{HtmlEncode(remark)}\" "
+            + $"data-trouble=\"{breach?.At.SinceStart.Ticks}\"";
+        var replay = run.Replay().ToMimeBundle().Html;
+        return $"<div {attributes}>{replay}\n{run.RenderPrintedLines()}\n{run.RenderPictures()}</div>";
+    }
+
+    private static LabRun RecordShrunkRun(LabRun run)
+    {
+        var shrunkRun = run.IsShrunk ? run : run.Shrink();
+        return shrunkRun.WithRecording();
+    }
+
+    private static LabRun RecordWholeRun(LabRun run)
+    {
+        var (test, options) = run.Origin!.Value;
+        return test.Run(options with { Trace = TraceLimit.Unlimited, IsMonitored = true });
     }
 }

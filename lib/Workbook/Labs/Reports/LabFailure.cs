@@ -30,26 +30,29 @@ internal sealed record LabFailure(string Kind, string Sentence, bool IsCertain)
     /// <summary>The failure itself as a breach, if the first breach cannot explain it.</summary>
     public Breach? Cause { get; init; }
 
+    /// <summary>The breach that explains the failure best; null if there is none.</summary>
+    public Breach? LikeliestBreach => Cause ?? Breach;
+
     /// <summary>Without a breach, the monitor has seen that the servers kept these rules.</summary>
     public IReadOnlyList<string> KeptRules { get; init; } = [];
 
     /// <summary>For an exception, a few words on who threw what.</summary>
-    public string? WhatWasThrown { get; init; }
+    public string? ExceptionHeadline { get; init; }
 
     /// <summary>Most kinds are their own headline. A student's code may also be a client.</summary>
     public string Headline => Kind switch
     {
-        "No leader" => "Nobody leads",
-        "No agreement" => "A command is not committed in time",
-        "No answer" => Property.Answered.Headline,
-        "Exception" => WhatWasThrown ?? "The code throws an exception",
-        "Standstill" => "A method never returns",
-        "Circles" => "The machines never come to rest",
-        "Silence" => "Nothing happens any more",
-        "120 s" => "The test runs out of time",
-        "Different commands" => "Two servers apply different commands",
-        "Back in time" => "A server falls back to an older snapshot",
-        "Wrong value" => "A client reads a wrong value",
+        RaftFailures.NoLeader => "Nobody leads",
+        RaftFailures.NoAgreement => "A command is not committed in time",
+        LabFailures.NoAnswer => Property.Answered.Headline,
+        LabFailures.Exception => ExceptionHeadline ?? "The code throws an exception",
+        LabFailures.Standstill => "A method never returns",
+        LabFailures.EventStorm => "The machines never come to rest",
+        LabFailures.Silence => "Nothing happens any more",
+        LabFailures.OutOfTime => "The test runs out of time",
+        RaftFailures.DifferentCommands => "Two servers apply different commands",
+        RaftFailures.BackInTime => "A server falls back to an older snapshot",
+        LabFailures.WrongValue => "A client reads a wrong value",
         _ => Kind,
     };
 

@@ -8,7 +8,7 @@ namespace Workbook.Labs;
 public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
 {
     /// <summary>A finished run can hold a megabyte, so only this many are kept.</summary>
-    private const int RunsAtOnce = 100;
+    private const int BatchSize = 100;
 
     /// <summary>Whether it was passed from every seed.</summary>
     public bool Passed => Failed == 0 && !IsSkipped;
@@ -27,16 +27,17 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
 
     /// <summary>The failure in a sentence; empty if nothing went wrong.</summary>
     public string Message => IsSkipped
-        ? "Not run: servers of earlier tests loop forever, in code that cannot be ended, and hold all cores. Fix that, and restart the kernel."
+        ? "Not run: servers of earlier tests loop forever, in code that cannot be ended, and hold all cores. Fix that, "
+            + "and restart the kernel."
         : Counterexample?.Message ?? "";
 
     /// <summary>
     /// The kind of failure, in a word or two; null without one. A report groups tests by it.
     /// </summary>
-    internal string? Reason => Counterexample?.Failure?.Kind;
+    internal string? FailureKind => Counterexample?.Failure?.Kind;
 
     /// <summary>The number of failed runs, per kind of failure.</summary>
-    internal IReadOnlyDictionary<string, int> Kinds { get; init; } = new Dictionary<string, int>();
+    internal IReadOnlyDictionary<string, int> FailuresByKind { get; init; } = new Dictionary<string, int>();
 
     /// <summary>The situations that the test reached, each with its number of runs.</summary>
     public IReadOnlyDictionary<string, int> SometimesReached { get; private init; } = new Dictionary<string, int>();
@@ -44,10 +45,10 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
     /// <summary>
     /// The line that repeats the counterexample, with all its steps; null when none failed.
     /// </summary>
-    public string? ReproCode => Counterexample is { } run ? Test.Repeat(run.Seed) : null;
+    public string? ReproCode => Counterexample is { } run ? Test.FormatReproCode(run.Seed) : null;
 
     /// <summary>The lines that the servers have printed in all runs together.</summary>
-    internal long Printed { get; private init; }
+    internal long PrintedLineCount { get; private init; }
 
     /// <summary>A rule that a server broke with seed 0, although that run passed.</summary>
     internal Breach? Warning { get; private init; }
@@ -64,53 +65,66 @@ public sealed record LabOutcome(LabTest Test, int Runs, int Failed)
     /// </param>
     internal static LabOutcome Of(LabTest test, int seeds, Figure3Mode figure3, Func<string, bool> isDrawn)
     {
-        if (LabRunner.IsSkipped) return new LabOutcome(test, 0, 0) { IsSkipped = true };
-        var runs = new List<(string? Kind, string[] Met)>();
-        LabRun? smallest = null, first = null;
-        var printed = 0L;
-        var settings = Enumerable.Range(0, seeds)
-            .Select(seed => new HarnessOptions((ulong)seed) { Figure3 = figure3, Warns = seed == 0 });
-        foreach (var batch in settings.Chunk(RunsAtOnce))
+        if (LabRunner.AreCoresBlocked) return new LabOutcome(test, 0, 0) { IsSkipped = true };
+
+        List<string> failureKinds = [];
+        List<string> reachedSituations = [];
+        LabRun? firstRun = null;
+        LabRun? smallestFailure = null;
+        var runCount = 0;
+        var printedLines = 0L;
+        var optionsPerRun = Enumerable.Range(0, seeds)
+            .Select(seed => new HarnessOptions((ulong)seed) { Figure3 = figure3, LooksForWarnings = seed == 0 });
+        foreach (var batch in optionsPerRun.Chunk(BatchSize))
         {
-            LabRun[] played = [.. LabRunner.Play(test, batch).OfType<LabRun>()];
-            first ??= played.FirstOrDefault();
-            runs.AddRange(played.Select(run =>
-                (run.Passed ? null : run.Failure!.Kind, run.Scenario.SometimesReached.Distinct().ToArray())));
-            printed += played.Sum(run => run.Printed);
-            smallest = played.Where(run => !run.Passed).Append(smallest).OfType<LabRun>()
-                .MinBy(run => (run.Scenario.Run.Events, run.Seed));
-            if (played.Any(run => run.Failure is { CanBeRepeated: false })) break;
+            var runs = LabRunner.Play(test, batch).OfType<LabRun>().ToList();
+            foreach (var run in runs)
+            {
+                firstRun ??= run;
+                runCount++;
+                printedLines += run.PrintedLineCount;
+                reachedSituations.AddRange(run.Scenario.SometimesReached.Distinct());
+                if (run.Passed) continue;
+
+                failureKinds.Add(run.Failure!.Kind);
+                if (smallestFailure is null || run.Scenario.Run.Events < smallestFailure.Scenario.Run.Events)
+                    smallestFailure = run;
+            }
+
+            if (runs.Exists(run => run.Failure is { CanBeRepeated: false })) break;
         }
 
-        string[] kinds = [.. runs.Select(run => run.Kind).OfType<string>()];
-        return new LabOutcome(test, runs.Count, kinds.Length)
+        reachedSituations.Sort(StringComparer.Ordinal);
+        var counterexample = smallestFailure is null
+            ? null
+            : PrepareCounterexample(test, smallestFailure, figure3, isDrawn);
+        return new LabOutcome(test, runCount, failureKinds.Count)
         {
-            Counterexample = smallest is null ? null : Shown(test, smallest, figure3, isDrawn),
-            Kinds = kinds.CountBy(kind => kind).ToDictionary(),
-            SometimesReached = runs.SelectMany(run => run.Met)
-                .GroupBy(met => met)
-                .OrderBy(group => group.Key, StringComparer.Ordinal)
-                .ToDictionary(group => group.Key, group => group.Count()),
-            Printed = printed,
-            Warning = first?.Warning,
-            Obstacle = first?.Obstacle,
+            Counterexample = counterexample,
+            FailuresByKind = failureKinds.CountBy(kind => kind).ToDictionary(),
+            SometimesReached = reachedSituations.CountBy(situation => situation).ToDictionary(),
+            PrintedLineCount = printedLines,
+            Warning = firstRun?.Warning,
+            Obstacle = firstRun?.Obstacle,
         };
     }
 
     /// <summary>
     /// Plays a failed run again. If it will be drawn, keeps its trace and shrinks it.
     /// </summary>
-    private static LabRun Shown(LabTest test, LabRun failed, Figure3Mode figure3, Func<string, bool> draws)
+    private static LabRun PrepareCounterexample(
+        LabTest test, LabRun failedRun, Figure3Mode figure3, Func<string, bool> isKindDrawn)
     {
-        if (!failed.Failure!.CanBeRepeated) return failed;
-        var isDrawn = draws(failed.Failure.Kind);
+        if (!failedRun.Failure!.CanBeRepeated) return failedRun;
+        var isDrawn = isKindDrawn(failedRun.Failure.Kind);
 
         // Shrinking ends with a run that keeps the states. This one is drawn only if it differs.
         var trace = isDrawn ? TraceLimit.WithoutStates : TraceLimit.Off;
-        var again = LabRunner.Play(
-            test, new HarnessOptions(failed.Seed) { Trace = trace, Figure3 = figure3, IsMonitored = true });
-        if (again.Message != failed.Message && failed.Failure.Kind != "Standstill")
-            return again.Otherwise(failed.Message!);
-        return again.Failure?.Kind == "Standstill" || !isDrawn ? again : again.Shrunk();
+        var secondRun = LabRunner.Play(
+            test, new HarnessOptions(failedRun.Seed) { Trace = trace, Figure3 = figure3, IsMonitored = true });
+        if (secondRun.Message != failedRun.Message && failedRun.Failure.Kind != LabFailures.Standstill)
+            return secondRun.MarkUnrepeatable(failedRun.Message!);
+        if (!isDrawn || secondRun.Failure?.Kind == LabFailures.Standstill) return secondRun;
+        return secondRun.Shrink();
     }
 }

@@ -13,7 +13,7 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
 {
     // An unfinished server fails all tests for the same reason. Shrinking and drawing all those
     // runs would take long, and would help nobody. A page is slower, and draws a run on request.
-    private static readonly int MaxDrawn = OperatingSystem.IsBrowser() ? 0 : 2;
+    private static readonly int MaxDrawnFailures = OperatingSystem.IsBrowser() ? 0 : 2;
 
     /// <summary>Whether all tests were passed from every seed.</summary>
     public bool Passed => Outcomes.All(outcome => outcome.Passed);
@@ -28,13 +28,14 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
     /// Other rules that a Raft of lab 2 broke in runs that passed. Each test's first seed is
     /// watched. A warning fails no test.
     /// </summary>
-    public IReadOnlyList<Diagnosis> Warnings => [.. Diagnosis.Warnings(Outcomes, Diagnosis?.Rule)];
+    public IReadOnlyList<Diagnosis> Warnings => [.. Diagnosis.CollectWarnings(Outcomes, Diagnosis?.Rule)];
 
     /// <summary>The outcome of the test of that name.</summary>
     /// <exception cref="ArgumentException">No such test was run.</exception>
     public LabOutcome this[string test] => Outcomes.FirstOrDefault(outcome => outcome.Test.Name == test)
-        ?? throw new ArgumentException(
-            $"{test} was not run; {string.Join(", ", Outcomes.Select(outcome => outcome.Test.Name))} were.");
+        ?? throw new ArgumentException($"{test} was not run; {TestNames} were.");
+
+    private string TestNames => string.Join(", ", Outcomes.Select(outcome => outcome.Test.Name));
 
     /// <summary>Plays each of the tests from many seeds.</summary>
     internal static LabReport Of(
@@ -46,9 +47,10 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
         foreach (var test in tests)
         {
             ShowProgress(title, tests, outcomes);
-            var seen = outcomes.Select(outcome => outcome.Reason).OfType<string>().ToHashSet();
+            var seenKinds = outcomes.Select(outcome => outcome.FailureKind).OfType<string>().ToHashSet();
             outcomes.Add(LabOutcome.Of(
-                test, seeds, figure3, isDrawn: reason => seen.Count < MaxDrawn && !seen.Contains(reason)));
+                test, seeds, figure3,
+                isDrawn: kind => seenKinds.Count < MaxDrawnFailures && !seenKinds.Contains(kind)));
         }
 
         return new(title, outcomes);
@@ -61,86 +63,100 @@ public sealed record LabReport(string Title, IReadOnlyList<LabOutcome> Outcomes)
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle()
     {
-        var table = new TestTable(Passed ? $"✓ {Heading}" : Heading, [.. Outcomes.Select(Row)])
+        var table = new TestTable(Passed ? $"✓ {Heading}" : Heading, [.. Outcomes.Select(ToRow)])
         {
             Hint = Diagnosis?.Message,
             Warnings = [.. WarningSentences],
-            Note = $"{ObstacleNote()} {PrintingNote()}".Trim(),
+            Note = $"{DescribeObstacle()} {DescribePrinting()}".Trim(),
         };
         return new MimeBundle(MimeBundle.WithStylesOnce(table.ToHtml()), ToString()).AsCheck(Title, Passed);
     }
 
     /// <summary>
-    /// The table and the diagnosis. Then, for each reason: the failure, its tests, and the lines
-    /// that repeat it.
+    /// The table and the diagnosis. Then, for each kind of failure: its sentence, its tests, and
+    /// the lines that repeat it.
     /// </summary>
-    public override string ToString() => string.Join(
-        "\n\n",
-        Reasons().Select(failed => $"{Said(failed)}\n{Repeated(failed)}{failed[0].Counterexample!.PrintedText()}")
-            .Prepend(Table().ToText() + (Diagnosis is { } diagnosis ? $"\n\nA hint. {diagnosis}" : "")
-                + string.Concat(WarningSentences.Select(warning => $"\n\nA warning. {warning}"))
-                + (ObstacleNote() is { } note ? $"\n\n{note}" : "")));
+    public override string ToString()
+    {
+        List<string> paragraphs = [ToTable().ToText()];
+        if (Diagnosis is { } diagnosis) paragraphs.Add($"A hint. {diagnosis}");
+        paragraphs.AddRange(WarningSentences.Select(warning => $"A warning. {warning}"));
+        if (DescribeObstacle() is { } note) paragraphs.Add(note);
+
+        var failedTestsByKind = Outcomes
+            .Where(outcome => outcome.Counterexample is not null)
+            .GroupBy(outcome => outcome.FailureKind);
+        foreach (var failedTests in failedTestsByKind) paragraphs.Add(DescribeFailure([.. failedTests]));
+        return string.Join("\n\n", paragraphs);
+    }
 
     private IEnumerable<string> WarningSentences =>
         Warnings.Select(warning => $"A run passed, but it broke a rule. {warning}");
 
-    private string Heading => $"{Title}: {Outcomes.Count(outcome => outcome.Passed)} of {Outcomes.Count} tests passed";
+    private int PassedCount => Outcomes.Count(outcome => outcome.Passed);
+
+    private string Heading => $"{Title}: {PassedCount} of {Outcomes.Count} tests passed";
 
     /// <summary>A page shows each row when its test ends (<c>Browser/CellSink.cs</c>).</summary>
     private static void ShowProgress(string title, IReadOnlyList<LabTest> tests, List<LabOutcome> outcomes)
     {
         if (AppContext.GetData("Workbook.ShowProgress") is not Action<string> show) return;
-        var rest = tests.Skip(outcomes.Count).Select((test, place) => place == 0
+        var pendingRows = tests.Skip(outcomes.Count).Select((test, place) => place == 0
             ? new TestRow(test.Name, TestState.Running, test.Requirement, "running…")
             : new TestRow(test.Name, TestState.Waiting, test.Requirement));
         var heading = $"{title}: test {outcomes.Count + 1} of {tests.Count}";
-        show(new TestTable(heading, [.. outcomes.Select(Row), .. rest]).ToHtml());
+        show(new TestTable(heading, [.. outcomes.Select(ToRow), .. pendingRows]).ToHtml());
     }
 
-    private static TestRow Row(LabOutcome outcome)
+    private static TestRow ToRow(LabOutcome outcome)
     {
-        var (name, runs) = (outcome.Test.Name, Words.Count(outcome.Runs, "run"));
+        var name = outcome.Test.Name;
+        var runs = Words.Count(outcome.Runs, "run");
         if (outcome.Passed) return new(name, TestState.Passed, outcome.Test.Requirement, runs);
-        return outcome.Counterexample?.ToRow(FormattableString.Invariant($"fails {outcome.Failed:N0} of {runs}"))
-            ?? new(name, TestState.Failed, "Not run") { Paragraphs = [outcome.Message] };
+        if (outcome.Counterexample is null)
+            return new(name, TestState.Failed, "Not run") { Paragraphs = [outcome.Message] };
+        return outcome.Counterexample.ToRow(FormattableString.Invariant($"fails {outcome.Failed:N0} of {runs}"));
     }
 
-    private string? ObstacleNote() => Outcomes.FirstOrDefault(outcome => outcome.Obstacle is not null) is { } first
-        ? $"Some hints and warnings may be missing, because {first.Obstacle}."
-        : null;
-
-    private string? PrintingNote() => Outcomes.FirstOrDefault(outcome => outcome.Printed > 0) is { Test: var test }
-        ? $"Your code printed {Words.Count((int)Outcomes.Sum(outcome => outcome.Printed), "line")} in all runs. "
-            + $"A failed row shows those of its own run, and so does a single run: {test.Repeat(0)}"
-        : null;
-
-    /// <summary>The failed tests, grouped by reason.</summary>
-    private IEnumerable<IReadOnlyList<LabOutcome>> Reasons() =>
-        Outcomes.Where(outcome => outcome.Counterexample is not null)
-            .GroupBy(outcome => outcome.Reason)
-            .Select(group => group.ToList());
-
-    private static string Said(IReadOnlyList<LabOutcome> failed)
+    private string? DescribeObstacle()
     {
-        var others = failed.Count > 1
-            ? $" The same failure stopped {Words.List(failed.Skip(1).Select(outcome => outcome.Test.Name))}."
-            : "";
-        return $"✗ {failed[0].Test.Name}. {failed[0].Message}{others}";
+        var obstacle = Outcomes.FirstOrDefault(outcome => outcome.Obstacle is not null)?.Obstacle;
+        return obstacle is null ? null : $"Some hints and warnings may be missing, because {obstacle}.";
     }
 
-    private static string Repeated(IReadOnlyList<LabOutcome> failed) =>
-        string.Join(
-            "\n",
-            failed.Select(outcome => $"Repeat: {outcome.ReproCode}")
-                .Prepend(failed[0].Counterexample!.Steps())
-                .Where(line => line.Length > 0));
+    private string? DescribePrinting()
+    {
+        var printingTest = Outcomes.FirstOrDefault(outcome => outcome.PrintedLineCount > 0)?.Test;
+        if (printingTest is null) return null;
 
-    private Table Table() => Draw.Table.Of(
+        var lineCount = (int)Outcomes.Sum(outcome => outcome.PrintedLineCount);
+        return $"Your code printed {Words.Count(lineCount, "line")} in all runs. "
+            + $"A failed row shows those of its own run, and so does a single run: {printingTest.FormatReproCode(0)}";
+    }
+
+    /// <summary>One paragraph about the tests that have failed in the same way.</summary>
+    private static string DescribeFailure(IReadOnlyList<LabOutcome> failedTests)
+    {
+        var first = failedTests[0];
+        var summary = $"✗ {first.Test.Name}. {first.Message}";
+        var otherNames = failedTests.Skip(1).Select(outcome => outcome.Test.Name);
+        if (failedTests.Count > 1) summary += $" The same failure stopped {Words.List(otherNames)}.";
+
+        List<string> lines = [summary];
+        var steps = first.Counterexample!.DescribeSteps();
+        if (steps.Length > 0) lines.Add(steps);
+        lines.AddRange(failedTests.Select(outcome => $"Repeat: {outcome.ReproCode}"));
+        return string.Join("\n", lines) + first.Counterexample.FormatPrintedLines();
+    }
+
+    private Table ToTable() => Draw.Table.Of(
         Heading,
         Outcomes,
-        ("test", outcome => $"{(outcome.Passed ? "✓" : "✗")} {outcome.Test.Name}"),
-        ("passed", outcome => outcome.IsSkipped
-            ? outcome.Message
-            : FormattableString.Invariant($"{outcome.Runs - outcome.Failed:N0} of {outcome.Runs:N0} runs")),
+        ("test", outcome => outcome.Passed ? $"✓ {outcome.Test.Name}" : $"✗ {outcome.Test.Name}"),
+        ("passed", DescribePassedRuns),
         ("what it checks", outcome => outcome.Test.Requirement));
+
+    private static string DescribePassedRuns(LabOutcome outcome) => outcome.IsSkipped
+        ? outcome.Message
+        : FormattableString.Invariant($"{outcome.Runs - outcome.Failed:N0} of {outcome.Runs:N0} runs");
 }

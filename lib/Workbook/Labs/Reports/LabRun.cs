@@ -14,10 +14,10 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
     /// <summary>
     /// A failure is shown with this many events. <see cref="SpaceTime"/> draws more.
     /// </summary>
-    private const int FewEvents = 40;
+    private const int MaxDrawnEvents = 40;
 
     /// <summary>A text ends with this many of the run's printed lines.</summary>
-    private const int FewLines = 20;
+    private const int MaxPrintedLines = 20;
 
     /// <summary>Whether the test was passed.</summary>
     public bool Passed => Scenario.Violation is null;
@@ -42,12 +42,12 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
     internal string? Obstacle { get; init; }
 
     /// <summary>The test and the settings that made this run, before any shrinking.</summary>
-    internal (LabTest Test, HarnessOptions Setting)? Origin { get; init; }
+    internal (LabTest Test, HarnessOptions Options)? Origin { get; init; }
 
     internal bool IsShrunk { get; private init; }
 
     /// <summary>The number of lines that the servers have printed.</summary>
-    internal long Printed => Scenario.Run.Printed?.Total ?? 0;
+    internal long PrintedLineCount => Scenario.Run.Printed?.Total ?? 0;
 
     /// <summary>Lets you explore a lab's test like any other scenario.</summary>
     public static implicit operator ScenarioRun(LabRun run) => run.Scenario;
@@ -56,118 +56,157 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
     /// Removes the faults, rounds and messages that the failure does not need. A run that passed is
     /// returned unchanged.
     /// </summary>
-    public LabRun Shrunk() =>
+    public LabRun Shrink() =>
         Passed || Scenario.WithFaults is null
             ? this
-            : this with { Scenario = Shrink.Run(Scenario), IsShrunk = true };
+            : this with { Scenario = Check.Shrink.Run(Scenario), IsShrunk = true };
 
     /// <summary>
     /// Lets you step through the run, and shows your servers' fields after each event.
     /// </summary>
-    public Replay Replay() => Recorded().Scenario.Replay();
+    public Replay Replay() => WithRecording().Scenario.Replay();
 
     /// <summary>This run with its servers' states. It is played again if it has none.</summary>
-    internal LabRun Recorded() =>
-        Scenario.Recorded is null && Failure?.CanBeRepeated != false && Origin is var (test, setting)
-            ? test.Run(setting with { Trace = TraceLimit.Unlimited })
-            : this;
+    internal LabRun WithRecording()
+    {
+        if (Scenario.Recorded is not null || Origin is null || Failure is { CanBeRepeated: false }) return this;
+
+        var (test, options) = Origin.Value;
+        return test.Run(options with { Trace = TraceLimit.Unlimited });
+    }
 
     /// <summary>
     /// The run drawn: its last events, which lead to the failure. Heartbeats that changed nothing
     /// are left out.
     /// </summary>
     /// <param name="all">Draws them too.</param>
-    public SpaceTimeDiagram SpaceTime(bool all = false) => Last(TracePictures.ManyEvents, all);
+    public SpaceTimeDiagram SpaceTime(bool all = false) => DrawLastEvents(TracePictures.ManyEvents, all);
 
-    private SpaceTimeDiagram Last(int events, bool all = false)
+    private SpaceTimeDiagram DrawLastEvents(int events, bool all = false)
     {
         if (Passed) return Scenario.Run.SpaceTime($"{Name}, seed {Seed}", all).Last(events, Scenario.Run);
 
         // A test notices a wrong value, but only the checker knows which answers prove it wrong.
-        var broken = Scenario is { Broken: { IsLiveness: false, Explains: null } plain, History: { } history }
-            ? plain with { Explains = StoreJudge.Judge(history).Violation?.Explains }
-            : Scenario.Broken;
-        if (broken?.Explains is { } explains)
-            broken = broken with { Explains = record => explains(record) is { } told ? WithCause(record, told) : null };
-        return (Scenario with { Broken = broken }).Ending(events, all);
+        var violation = Scenario.Broken;
+        if (violation is { IsLiveness: false, Explains: null } && Scenario.History is { } history)
+            violation = violation with { Explains = StoreJudge.Judge(history).Violation?.Explains };
+
+        if (violation?.Explains is { } captionOf)
+            violation = violation with { Explains = record => WithCause(record, captionOf(record)) };
+        return (Scenario with { Broken = violation }).Ending(events, all);
     }
 
     /// <summary>Names two common mistakes that the history alone cannot show.</summary>
-    private string WithCause(TraceRecord answer, string caption) => answer.Message switch
+    private string? WithCause(TraceRecord answer, string? caption) => answer.Message switch
     {
+        _ when caption is null => null,
         KeyValueReply { Err: Err.WrongLeader } =>
             $"{answer.Peer} tells {answer.Node} to ask another server, but the clerk takes that for an answer.",
-        KeyValueReply when AnswersWriteAtOnce(answer) =>
+        KeyValueReply when IsInstantWriteReply(answer) =>
             $"{caption} {answer.Peer} answers at once, without waiting for Raft to commit anything.",
         _ => caption,
     };
 
-    private bool AnswersWriteAtOnce(TraceRecord answer) =>
-        Highlight.Last(Scenario.Run, record => record.Kind == TraceKind.Sent && record.MessageId == answer.MessageId)
-            is { } sent
-        && Highlight.Trigger(Scenario.Run, sent) is { Kind: TraceKind.Delivered, Message: Put or Append } request
-        && request.Peer == answer.Node;
-
-    /// <inheritdoc/>
-    public MimeBundle ToMimeBundle() => Shown().AsCheck(Name, Passed);
-
-    private MimeBundle Shown() => Passed
-        ? new(MimeBundle.Text(Summary()).Html + PrintedFold(), ToString())
-        : new(
-            new TestTable("", [ToRow($"seed {Seed}")]).ToHtml(),
-            Scenario.Run.Trace.Retained == 0 ? ToString() : $"{this}\n\n{Last(FewEvents).ToText()}");
-
-    /// <summary>A failed run as the row of a table. It is drawn if it has kept its trace.</summary>
-    internal TestRow ToRow(string runs) => new(Name, TestState.Failed, Scenario.Headline, runs)
+    private bool IsInstantWriteReply(TraceRecord answer)
     {
-        Paragraphs = [Message!, Origin is var (test, _) ? $"The test checks: {test.Requirement}." : "", Steps()],
-        Pictures = Scenario.Run.Trace.Retained > 0 ? Pictures() + PrintedFold() : "",
-        Key = Failure?.CanBeRepeated == false ? null : FailedRuns.Keep(this),
-        IsShrunk = IsShrunk,
-        Repeat = Origin?.Test.Repeat(Seed),
-    };
+        var send = Highlight.Last(
+            Scenario.Run, record => record.Kind == TraceKind.Sent && record.MessageId == answer.MessageId);
+        if (send is null) return false;
 
-    /// <summary>The run's printed lines as HTML; empty if there are none.</summary>
-    internal string PrintedFold()
-    {
-        if (Scenario.Run.Printed?.Last() is not [_, ..] lines) return "";
-        var which = lines.Count < Printed ? FormattableString.Invariant($"The last {lines.Count:N0}") : "The";
-        return TestTable.Fold($"{which} lines that your code printed in this run", lines.Select(line => $"{line}"));
+        var trigger = Highlight.Trigger(Scenario.Run, send.Value);
+        return trigger is { Kind: TraceKind.Delivered, Message: Put or Append } request
+            && request.Peer == answer.Node;
     }
 
-    /// <summary>The last printed lines, below a line of their own; empty for none.</summary>
-    internal string PrintedText() => Scenario.Run.Printed?.Last(FewLines) is [_, ..] lines
-        ? $"\nYour code printed{(lines.Count < Printed ? " these lines last" : "")}:\n  {string.Join("\n  ", lines)}"
-        : "";
+    /// <inheritdoc/>
+    public MimeBundle ToMimeBundle() => RenderResult().AsCheck(Name, Passed);
+
+    private bool HasTrace => Scenario.Run.Trace.Retained > 0;
+
+    private MimeBundle RenderResult()
+    {
+        if (Passed) return new(MimeBundle.Text(FormatSummary()).Html + RenderPrintedLines(), ToString());
+
+        var html = new TestTable(Heading: "", [ToRow($"seed {Seed}")]).ToHtml();
+        var text = ToString();
+        if (HasTrace) text += "\n\n" + DrawLastEvents(MaxDrawnEvents).ToText();
+        return new(html, text);
+    }
+
+    /// <summary>A failed run as the row of a table. It is drawn if it has kept its trace.</summary>
+    internal TestRow ToRow(string runs)
+    {
+        var test = Origin?.Test;
+        var requirement = test is null ? "" : $"The test checks: {test.Requirement}.";
+        var pictures = HasTrace ? RenderPictures() + RenderPrintedLines() : "";
+        var key = Failure is { CanBeRepeated: false } ? null : FailedRuns.Keep(this);
+        return new(Name, TestState.Failed, Scenario.Headline, runs)
+        {
+            Paragraphs = [Message!, requirement, DescribeSteps()],
+            Pictures = pictures,
+            Key = key,
+            IsShrunk = IsShrunk,
+            ReproCode = test?.FormatReproCode(Seed),
+        };
+    }
+
+    /// <summary>The run's printed lines as HTML; empty if there are none.</summary>
+    internal string RenderPrintedLines()
+    {
+        var lines = Scenario.Run.Printed?.Last();
+        if (lines is null || lines.Count == 0) return "";
+
+        var prefix = lines.Count < PrintedLineCount ? FormattableString.Invariant($"The last {lines.Count:N0}") : "The";
+        return TestTable.RenderFold(
+            $"{prefix} lines that your code printed in this run", lines.Select(line => $"{line}"));
+    }
+
+    /// <summary>The last printed lines, below a heading; empty if there are none.</summary>
+    internal string FormatPrintedLines()
+    {
+        var lines = Scenario.Run.Printed?.Last(MaxPrintedLines);
+        if (lines is null || lines.Count == 0) return "";
+
+        var heading = lines.Count < PrintedLineCount ? "Your code printed these lines last" : "Your code printed";
+        return $"\n{heading}:\n  " + string.Join("\n  ", lines);
+    }
 
     /// <summary>
     /// The pictures as HTML: the clients' history if it is not linearizable, and then the messages.
     /// </summary>
-    internal string Pictures()
+    internal string RenderPictures()
     {
         // The sentence is already printed above the pictures.
-        var last = (Last(FewEvents) with { Note = "" }).ToMimeBundle().Html;
-        return Scenario.History is { } history && StoreJudge.Verdict(history) is { Verdict: Verdict.No } verdict
-            ? $"{verdict.ToMimeBundle().Html}\n{last}"
-            : last;
+        var diagram = DrawLastEvents(MaxDrawnEvents) with { Note = "" };
+        var diagramHtml = diagram.ToMimeBundle().Html;
+        if (Scenario.History is { } history && StoreJudge.Verdict(history) is { Verdict: Verdict.No } verdict)
+            return $"{verdict.ToMimeBundle().Html}\n{diagramHtml}";
+        return diagramHtml;
     }
 
     /// <summary>The verdict in one or two lines, and the last lines that were printed.</summary>
-    public override string ToString() => Summary() + PrintedText();
+    public override string ToString() => FormatSummary() + FormatPrintedLines();
 
-    private string Summary() => Passed
-        ? FormattableString.Invariant(
-            $"✓ {Name}, seed {Seed}: passed in {Scenario.Run.Now.SinceStart.TotalSeconds:0.0} s of virtual time.")
-            + (Warning is null ? "" : $" But a rule was broken: {Warning.Fact}.")
-        : $"✗ {Name}, seed {Seed}. {Message}{(Scenario.Faults.Count > 0 ? "\n  " : "")}{Steps()}";
+    private string FormatSummary()
+    {
+        if (!Passed)
+        {
+            var steps = Scenario.Faults.Count > 0 ? $"\n  {DescribeSteps()}" : "";
+            return $"✗ {Name}, seed {Seed}. {Message}{steps}";
+        }
+
+        var seconds = Scenario.Run.Now.SinceStart.TotalSeconds;
+        var summary = FormattableString.Invariant($"✓ {Name}, seed {Seed}: passed in {seconds:0.0} s of virtual time.");
+        return Warning is null ? summary : $"{summary} But a rule was broken: {Warning.Fact}.";
+    }
 
     /// <summary>
     /// Marks a run whose seed gave a different result the first time, so that neither result can be
     /// trusted.
     /// </summary>
-    internal LabRun Otherwise(string first)
+    internal LabRun MarkUnrepeatable(string firstMessage)
     {
-        var scenario = Repeats.Otherwise(Scenario, first);
+        var scenario = Repeats.Otherwise(Scenario, firstMessage);
         return this with
         {
             Scenario = scenario,
@@ -176,11 +215,14 @@ public sealed record LabRun(string Name, ulong Seed, ScenarioRun Scenario) : IDi
     }
 
     /// <summary>The test's steps up to the failure, in one line; empty if it took none.</summary>
-    internal string Steps() => Scenario.Faults.Count switch
+    internal string DescribeSteps()
     {
-        0 => "",
-        <= 12 => $"What the test did: {string.Join(", ", Scenario.Faults)}.",
-        var count =>
-            $"What the test did: {string.Join(", ", Scenario.Faults.Take(4))} … {string.Join(", ", Scenario.Faults.TakeLast(4))} ({count} steps).",
-    };
+        var steps = Scenario.Faults;
+        if (steps.Count == 0) return "";
+        if (steps.Count <= 12) return $"What the test did: {string.Join(", ", steps)}.";
+
+        var firstSteps = string.Join(", ", steps.Take(4));
+        var lastSteps = string.Join(", ", steps.TakeLast(4));
+        return $"What the test did: {firstSteps} … {lastSteps} ({steps.Count} steps).";
+    }
 }

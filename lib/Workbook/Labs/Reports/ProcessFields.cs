@@ -12,65 +12,85 @@ namespace Workbook.Labs;
 /// </summary>
 internal static class ProcessFields
 {
+    /// <summary>
+    /// The name of the extra field that shows a Raft's term, and whether it leads.
+    /// </summary>
+    public const string RoleField = "says";
+
     /// <summary>The fields of a process that has no Raft.</summary>
-    public static IEnumerable<(string Field, ReplayView View)> Of(Process process) => OfReaders(process);
+    public static IEnumerable<(string Field, ReplayView View)> Of(Process process) => OfStudentClass(process);
 
     /// <summary>The fields of any process in a run whose servers have a Raft.</summary>
-    public static IEnumerable<(string Field, ReplayView View)> Of(Process process, OwnLogs logs) =>
+    public static IEnumerable<(string Field, ReplayView View)> Of(Process process, StudentLogs logs) =>
         process is Replica replica ? [.. OfPeer(replica.Raft, logs), .. OfService(replica.Service)] : Of(process);
 
     /// <summary>The log of a Raft; null if none of its fields looks like one.</summary>
-    public static ReplayLog? LogOf(RaftPeer peer, OwnLogs logs)
+    public static ReplayLog? LogOf(RaftPeer peer, StudentLogs logs)
     {
         if (peer is RaftServer { Log: var log })
-            return new([.. log.Entries.Select(entry => new LogCell(entry.Term, entry.Command))], 0, log.FirstIndex);
+        {
+            var cells = log.Entries.Select(entry => new LogCell(entry.Term, entry.Command));
+            return new([.. cells], Committed: 0, log.FirstIndex);
+        }
+
         var fields = ReadFields(peer);
-        return fields.Select(field => logs.View(peer, field, fields)).OfType<ReplayLog>()
-            .MaxBy(found => found.Cells.Length);
+        return fields.Select(field => logs.ReadLog(peer, field, fields)).OfType<ReplayLog>()
+            .MaxBy(candidate => candidate.Cells.Length);
     }
 
-    public static string Short(string text, int most = 24) => text.Length > most ? text[..most] + "…" : text;
+    public static string Abbreviate(string text, int maxLength = 24) =>
+        text.Length > maxLength ? text[..maxLength] + "…" : text;
 
-    private static IEnumerable<(string Field, ReplayView View)> OfPeer(RaftPeer peer, OwnLogs logs)
+    private static IEnumerable<(string Field, ReplayView View)> OfPeer(RaftPeer peer, StudentLogs logs)
     {
         // The library's own is shown by Raft's pictures.
         if (peer is RaftServer) yield break;
         var (term, isLeader) = peer.GetState();
-        yield return (
-            "says", isLeader ? new ReplayText($"leads term {term}", (int)term) { IsLeader = true } : $"term {term}");
-        foreach (var field in OfReaders(peer, logs)) yield return field;
+        if (isLeader) yield return (RoleField, new ReplayText($"leads term {term}", (int)term) { IsLeader = true });
+        else yield return (RoleField, $"term {term}");
+
+        foreach (var field in OfStudentClass(peer, logs)) yield return field;
     }
 
-    private static IEnumerable<(string Field, ReplayView View)> OfService(ReplicatedService service) => service switch
+    private static IEnumerable<(string Field, ReplayView View)> OfService(ReplicatedService service)
     {
-        KeyValueServer store =>
-        [
-            ("data", ReplayView.List(store.Data.Select(pair => $"{pair.Key}=“{Short(pair.Value)}”"))),
-            ("sessions", ReplayView.List(store.Sessions.Select(pair => $"{pair.Key}#{pair.Value.Sequence}"))),
-        ],
-        ShardServer group =>
-        [
-            ("configuration", group.Current.Num),
-            ("shards", ReplayView.List(group.Shards.Index().Where(shard => shard.Item.State != ShardState.Elsewhere)
-                .Select(shard => shard.Item.State == ShardState.Served ? $"{shard.Index}" : $"{shard.Index} awaited"))),
-        ],
-        ShardController controller => [(
-            "configurations",
-            ReplayView.List(controller.Configurations.Select(made => string.Join(" ", made.Shards))))],
-        _ => OfReaders(service),
-    };
+        switch (service)
+        {
+            case KeyValueServer store:
+                var data = store.Data.Select(pair => $"{pair.Key}=“{Abbreviate(pair.Value)}”");
+                var sessions = store.Sessions.Select(pair => $"{pair.Key}#{pair.Value.Sequence}");
+                return [("data", ReplayView.List(data)), ("sessions", ReplayView.List(sessions))];
+            case ShardServer server:
+                return [("configuration", server.Current.Num), ("shards", ReplayView.List(DescribeShards(server)))];
+            case ShardController controller:
+                var owners = controller.Configurations.Select(configuration => string.Join(" ", configuration.Shards));
+                return [("configurations", ReplayView.List(owners))];
+            default:
+                return OfStudentClass(service);
+        }
+    }
+
+    private static IEnumerable<string> DescribeShards(ShardServer server)
+    {
+        foreach (var (number, shard) in server.Shards.Index())
+        {
+            if (shard.State == ShardState.Elsewhere) continue;
+            yield return shard.State == ShardState.Served ? $"{number}" : $"{number} awaited";
+        }
+    }
 
     /// <summary>The fields that the reader has declared; none in the library's classes.</summary>
-    public static IEnumerable<(string Field, ReplayView View)> OfReaders(object process, OwnLogs? logs = null)
+    public static IEnumerable<(string Field, ReplayView View)> OfStudentClass(object process, StudentLogs? logs = null)
     {
         var fields = ReadFields(process);
         foreach (var (name, value) in fields)
         {
-            var log = process is RaftPeer peer ? logs?.View(peer, (name, value), fields) : null;
-            if ((log ?? ValueWriter.Describe(value)?.ToView()) is { } view) yield return (name, view);
+            var log = process is RaftPeer peer ? logs?.ReadLog(peer, (name, value), fields) : null;
+            var view = log ?? ValueWriter.Describe(value)?.ToView();
+            if (view is not null) yield return (name, view);
         }
     }
 
     private static List<(string Name, object? Value)> ReadFields(object owner) =>
-        [.. owner is ForeignPeer peer ? peer.Fields : ObjectFields.ReadDeclared(owner, isFlat: true)];
+        owner is ForeignPeer peer ? [.. peer.Fields] : [.. ObjectFields.ReadDeclared(owner, isFlat: true)];
 }

@@ -20,9 +20,14 @@ public sealed record RuleCoverage(int Seeds, IReadOnlyList<RuleCoverageRow> Rows
     /// <param name="seeds">The number of seeds per rule and test.</param>
     /// <param name="rules">The names of the rules; all when left out.</param>
     /// <exception cref="ArgumentException">There is no such rule.</exception>
-    public static RuleCoverage Explore(int seeds, IEnumerable<string>? rules = null) => seeds >= 1
-        ? new(seeds, [.. (rules?.Select(Rule) ?? RuleOff.All).Select(rule => RuleCoverageRow.Of(rule, seeds))])
-        : throw new ArgumentOutOfRangeException(nameof(seeds), seeds, "Run the tests from at least one seed.");
+    public static RuleCoverage Explore(int seeds, IEnumerable<string>? rules = null)
+    {
+        if (seeds < 1)
+            throw new ArgumentOutOfRangeException(nameof(seeds), seeds, "Run the tests from at least one seed.");
+
+        var chosenRules = rules?.Select(FindRule) ?? RuleOff.All;
+        return new(seeds, [.. chosenRules.Select(rule => RuleCoverageRow.Of(rule, seeds))]);
+    }
 
     /// <summary>
     /// The names of all rules in the table: Raft's, for lab 2, and the stores', for labs 3 and 4.
@@ -33,30 +38,34 @@ public sealed record RuleCoverage(int Seeds, IReadOnlyList<RuleCoverageRow> Rows
     public static IReadOnlyList<string> Lab2Rules { get; } = [.. RuleOff.OfLab2.Select(rule => rule.Name)];
 
     /// <inheritdoc/>
-    public MimeBundle ToMimeBundle() => Table().ToMimeBundle();
+    public MimeBundle ToMimeBundle() => ToTable().ToMimeBundle();
 
     /// <summary>The table as text.</summary>
-    public override string ToString() => Table().ToText();
+    public override string ToString() => ToTable().ToText();
 
-    private static RuleOff Rule(string name) => RuleOff.All.FirstOrDefault(rule => rule.Name == name)
+    private static RuleOff FindRule(string name) => RuleOff.All.FirstOrDefault(rule => rule.Name == name)
         ?? throw new ArgumentException($"There is no rule {name}; there are {string.Join(", ", Rules)}.");
 
-    private Table Table() => Draw.Table.Of(
-        string.Create(
-            CultureInfo.InvariantCulture, $"Which tests notice a missing rule? {Words.Count(Seeds, "seed")} each"),
+    private Table ToTable() => Draw.Table.Of(
+        $"Which tests notice a missing rule? {Words.Count(Seeds, "seed")} each",
         Rows,
         ("without", row => row.Rule),
-        ("first broken property", row => row.Property is null
-            ? "nothing seen"
-            : $"{row.Property}, {Percent(row.Share)} of {row.Where}"),
-        ("lab tests that fail", row => Tests(row)));
+        ("first broken property", DescribeProperty),
+        ("lab tests that fail", DescribeFailingTests));
 
-    private static string Tests(RuleCoverageRow row) => row.Caught.Count == 0
-        ? "none"
-        : string.Join(", ", row.Caught.Take(MaxTests).Select(caught => $"{caught.Test} {Percent(caught.Share)}"))
-            + (row.Caught.Count > MaxTests ? $", {row.Caught.Count - MaxTests} more" : "");
+    private static string DescribeProperty(RuleCoverageRow row) =>
+        row.Property is null ? "nothing seen" : $"{row.Property}, {FormatPercent(row.Share)} of {row.Where}";
 
-    private static string Percent(double share) => share is > 0 and < 0.01
+    private static string DescribeFailingTests(RuleCoverageRow row)
+    {
+        if (row.Caught.Count == 0) return "none";
+
+        var items = row.Caught.Take(MaxTests).Select(result => $"{result.Test} {FormatPercent(result.Share)}").ToList();
+        if (row.Caught.Count > MaxTests) items.Add($"{row.Caught.Count - MaxTests} more");
+        return string.Join(", ", items);
+    }
+
+    private static string FormatPercent(double share) => share is > 0 and < 0.01
         ? string.Create(CultureInfo.InvariantCulture, $"{100 * share:0.0} %")
         : string.Create(CultureInfo.InvariantCulture, $"{100 * share:0} %");
 }

@@ -30,15 +30,24 @@ public sealed record RuleCoverageRow(
     /// <summary>Runs all the tests, and the rule's scenario, without the rule.</summary>
     internal static RuleCoverageRow Of(RuleOff rule, int seeds)
     {
-        List<Finding> findings = [.. rule.Tests.Select(test => Finding.Of(test, rule.Broken, seeds))];
+        List<Finding> findings = [.. rule.Tests.Select(test => Finding.Of(test, rule.BrokenPropertyOf, seeds))];
         if (rule.Scenario is not null) findings.Add(Finding.Of(rule.Scenario, seeds));
-        var seen = findings.Where(finding => finding.Property is not null).MaxBy(finding => finding.PropertyShare);
+
+        var failingTests = findings
+            .Where(finding => finding.IsTest && finding.Share > 0)
+            .OrderByDescending(finding => finding.Share)
+            .Select(finding => (finding.Name, finding.Share));
+        var clearestFinding = findings
+            .Where(finding => finding.Property is not null)
+            .MaxBy(finding => finding.PropertyShare);
         return new RuleCoverageRow(
-            rule.Name, rule.Source,
-            [.. findings.Where(finding => finding is { IsTest: true, Share: > 0 })
-                .OrderByDescending(finding => finding.Share)
-                .Select(finding => (finding.Name, finding.Share))],
-            seen?.Property, seen?.PropertyShare ?? 0, seen?.Name, findings.Min(finding => finding.Events));
+            rule.Name,
+            rule.Source,
+            [.. failingTests],
+            clearestFinding?.Property,
+            Share: clearestFinding?.PropertyShare ?? 0,
+            Where: clearestFinding?.Name,
+            Events: findings.Min(finding => finding.Events));
     }
 
     /// <summary>The result of one test or scenario.</summary>
@@ -48,40 +57,54 @@ public sealed record RuleCoverageRow(
         /// <summary>
         /// A scenario that shows no failure is tried with more seeds, up to this multiple.
         /// </summary>
-        private const int MaxScenarios = 75;
+        private const int MaxSeedFactor = 75;
 
-        public static Finding Of(LabTest test, Func<LabRun, string?> broken, int seeds)
+        public static Finding Of(LabTest test, Func<LabRun, string?> brokenPropertyOf, int seeds)
         {
-            var settings = Enumerable.Range(0, seeds)
+            var optionsPerRun = Enumerable.Range(0, seeds)
                 .Select(seed => new HarnessOptions((ulong)seed) { Figure3 = Figure3Mode.Noted })
                 .ToList();
-            LabRun[] runs = [.. LabRunner.Play(test, settings).OfType<LabRun>()];
-            var failed = runs.Where(run => !run.Passed).ToList();
-            var (property, count) = MostFrequent(runs.Select(broken));
+            LabRun[] runs = [.. LabRunner.Play(test, optionsPerRun).OfType<LabRun>()];
+            var failedRuns = runs.Where(run => !run.Passed).ToList();
+            var (property, count) = FindMostFrequent(runs.Select(brokenPropertyOf));
             return new Finding(
-                test.Name, true, (double)failed.Count / runs.Length, property, (double)count / runs.Length,
-                failed.Count == 0 ? null : failed.Min(run => run.Scenario.Run.Events));
+                test.Name,
+                IsTest: true,
+                Share: (double)failedRuns.Count / runs.Length,
+                property,
+                PropertyShare: (double)count / runs.Length,
+                Events: failedRuns.Count == 0 ? null : failedRuns.Min(run => run.Scenario.Run.Events));
         }
 
         public static Finding Of(Func<Schedule, ScenarioRun> scenario, int seeds)
         {
-            for (var count = seeds; ; count = Math.Min(4 * count, MaxScenarios * seeds))
+            var maxSeeds = MaxSeedFactor * seeds;
+            var violations = Explore.Seeds(seeds, scenario).Violations;
+            while (violations.Count == 0 && seeds < maxSeeds)
             {
-                var found = Explore.Seeds(count, scenario).Violations;
-                if (found.Count == 0 && count < MaxScenarios * seeds) continue;
-                var (property, times) = MostFrequent(found.Select(violation => RuleOff.Named(violation.Property)));
-                return new Finding(
-                    "its scenario", false, (double)found.Count / count, property, (double)times / count,
-                    found.Count == 0 ? null : found.Min(violation => violation.Events));
+                seeds = Math.Min(4 * seeds, maxSeeds);
+                violations = Explore.Seeds(seeds, scenario).Violations;
             }
+
+            var properties = violations.Select(violation => RuleOff.LabelOf(violation.Property));
+            var (property, count) = FindMostFrequent(properties);
+            return new Finding(
+                "its scenario",
+                IsTest: false,
+                Share: (double)violations.Count / seeds,
+                property,
+                PropertyShare: (double)count / seeds,
+                Events: violations.Count == 0 ? null : violations.Min(violation => violation.Events));
         }
 
-        private static (string? Property, int Count) MostFrequent(IEnumerable<string?> properties) =>
-            properties.OfType<string>()
+        private static (string? Property, int Count) FindMostFrequent(IEnumerable<string?> properties)
+        {
+            var largestGroup = properties.OfType<string>()
                 .GroupBy(property => property)
                 .OrderByDescending(group => group.Count())
                 .ThenBy(group => group.Key, StringComparer.Ordinal)
-                .Select(group => ((string?)group.Key, group.Count()))
                 .FirstOrDefault();
+            return (largestGroup?.Key, largestGroup?.Count() ?? 0);
+        }
     }
 }

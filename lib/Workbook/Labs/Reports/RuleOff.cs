@@ -16,16 +16,19 @@ namespace Workbook.Labs;
 /// <param name="Tests">The tests, on servers that do without it.</param>
 /// <param name="Scenario">The scenario, without it; null where nothing can break and only the
 /// number of requests shows.</param>
-/// <param name="Broken">The property that a run of a test has broken; null when none.</param>
+/// <param name="BrokenPropertyOf">
+/// The property that a run of a test has broken; null when none.
+/// </param>
 internal sealed record RuleOff(
     string Name,
     string Source,
     IReadOnlyList<LabTest> Tests,
     Func<Schedule, ScenarioRun>? Scenario,
-    Func<LabRun, string?> Broken)
+    Func<LabRun, string?> BrokenPropertyOf)
 {
     /// <summary>The safety properties. Every other failure counts as one of liveness.</summary>
-    private static readonly string[] Properties = [.. RaftSafety.Properties, StoreJudge.Linearizable, StoreJudge.Once];
+    private static readonly string[] SafetyProperties =
+        [.. RaftSafety.Properties, StoreJudge.Linearizable, StoreJudge.Once];
 
     /// <summary>
     /// Raft's rules, which lab 2 should notice, with one whose absence only costs requests.
@@ -47,38 +50,35 @@ internal sealed record RuleOff(
     public static IReadOnlyList<RuleOff> All { get; } = [.. OfLab2, .. OfLab3, .. OfLab4];
 
     /// <summary>The table's name for the property that a scenario has broken.</summary>
-    public static string Named(string? property) => Properties.Contains(property) ? property! : "liveness";
+    public static string LabelOf(string? property) => SafetyProperties.Contains(property) ? property! : "liveness";
 
     private static RuleOff Of(Rule<RaftRules> rule)
     {
         // Figure 2 as the lab asks for it: no empty entry at the start of a term, and no vote
         // denied while a leader is heard, which hides what other rules are for.
-        var off = RaftOptions.Lab with { Rules = rule.Without!.AsInFigure2() };
-        return new RuleOff(
-            rule.Name,
-            rule.Source,
-            [.. Lab2.Parts.SelectMany(
-                part => part.Tests.Select(test => part.Test(test, servers => new RaftServer(servers, off))))],
-            Without(rule.Scenario),
-            run => run.Figure3.Property);
+        var options = RaftOptions.Lab with { Rules = rule.Without!.AsInFigure2() };
+        var tests =
+            from part in Lab2.Parts
+            from test in part.Tests
+            select part.Test(test, servers => new RaftServer(servers, options));
+        return new(rule.Name, rule.Source, [.. tests], WithRuleOff(rule.Scenario), run => run.Figure3.Property);
     }
 
     private static RuleOff Of(Rule<KeyValueRules> rule)
     {
-        var off = LabStore.On(KeyValueOptions.Lab with { Rules = rule.Without! });
-        return new RuleOff(
-            rule.Name, rule.Source, [.. Lab3.Parts.SelectMany(part => part.Tests.Select(test => part.Test(test, off)))],
-            Without(rule.Scenario), run => run.Scenario.Property);
+        var store = LabStore.With(KeyValueOptions.Lab with { Rules = rule.Without! });
+        var tests = Lab3.Parts.SelectMany(part => part.Tests.Select(test => part.Test(test, store)));
+        return new(rule.Name, rule.Source, [.. tests], WithRuleOff(rule.Scenario), run => run.Scenario.Property);
     }
 
     private static RuleOff Of(Rule<ShardedKeyValueRules> rule)
     {
-        var off = LabShards.On(rule.Without!);
-        return new RuleOff(
-            rule.Name, rule.Source, [.. Lab4.Parts.SelectMany(part => part.Tests.Select(test => part.Test(test, off)))],
-            Without(rule.Scenario), run => run.Scenario.Property);
+        var store = LabShards.With(rule.Without!);
+        var tests = Lab4.Parts.SelectMany(part => part.Tests.Select(test => part.Test(test, store)));
+        return new(rule.Name, rule.Source, [.. tests], WithRuleOff(rule.Scenario), run => run.Scenario.Property);
     }
 
-    private static Func<Schedule, ScenarioRun>? Without(Func<Schedule, bool, ScenarioRun>? scenario) =>
+    /// <summary>A scenario's second argument says whether its rule is on.</summary>
+    private static Func<Schedule, ScenarioRun>? WithRuleOff(Func<Schedule, bool, ScenarioRun>? scenario) =>
         scenario is null ? null : schedule => scenario(schedule, false);
 }

@@ -14,9 +14,9 @@ internal enum TestState
 
 /// <summary>One test in a <see cref="TestTable"/>.</summary>
 /// <param name="Name">The test's name.</param>
-/// <param name="Words">The failure's headline, or else the test's requirement.</param>
+/// <param name="Summary">The failure's headline, or else the test's requirement.</param>
 /// <param name="Runs">The count of its runs: <c>3 of 20 runs fail</c>.</param>
-internal sealed record TestRow(string Name, TestState State, string Words, string Runs = "")
+internal sealed record TestRow(string Name, TestState State, string Summary, string Runs = "")
 {
     /// <summary>The paragraphs of a failed row.</summary>
     public IReadOnlyList<string> Paragraphs { get; init; } = [];
@@ -31,7 +31,7 @@ internal sealed record TestRow(string Name, TestState State, string Words, strin
     public bool IsShrunk { get; init; }
 
     /// <summary>The code that repeats the failed run.</summary>
-    public string? Repeat { get; init; }
+    public string? ReproCode { get; init; }
 }
 
 /// <summary>
@@ -53,62 +53,77 @@ internal sealed record TestTable(string Heading, IReadOnlyList<TestRow> Rows)
 
     private bool IsOver => Rows.All(row => row.State is TestState.Passed or TestState.Failed);
 
+    private TestState OverallState
+    {
+        get
+        {
+            if (!IsOver) return TestState.Running;
+            return Rows.Any(row => row.State == TestState.Failed) ? TestState.Failed : TestState.Passed;
+        }
+    }
+
     public string ToHtml()
     {
-        var state = !IsOver ? TestState.Running : Rows.Select(row => row.State).DefaultIfEmpty(TestState.Passed).Max();
-        var open = Rows.FirstOrDefault(row => row.Pictures.Length > 0);
-        var script = IsOver && Rows.Any(row => row.Key is not null)
-            ? $$"""
-
-                <script data-shared="">
-                window.workbookTests = (function () {
-                {{CourseAssets.Files.Script("Labs/Reports/test-table.js")}}return openTestTables;
-                })();
-                </script>
-                <script>workbookTests();</script>
-                """
-            : "";
+        var openRow = Rows.FirstOrDefault(row => row.Pictures.Length > 0);
+        var rows = Rows.Select(row => RenderRow(row, isOpen: ReferenceEquals(row, openRow)));
+        var warnings = Warnings.Select(warning => RenderAdvice("A warning.", warning));
+        var hasReplays = IsOver && Rows.Any(row => row.Key is not null);
+        var script = hasReplays ? RenderScript() : "";
         return $"""
             <style>{CourseAssets.Files.Style("test-table.css", "wb-tests")}</style>
-            <div class="wb-tests" data-state="{Name(state)}">{Paragraph("tt-heading", Heading)}
-            {Advice("A hint.", Hint)}{string.Concat(Warnings.Select(warning => Advice("A warning.", warning)))}
-            {string.Join('\n', Rows.Select(row => Row(row, ReferenceEquals(row, open))))}
-            {Paragraph("tt-small", Note)}</div>{script}
+            <div class="wb-tests" data-state="{NameOf(OverallState)}">{RenderParagraph("tt-heading", Heading)}
+            {RenderAdvice("A hint.", Hint)}{string.Concat(warnings)}
+            {string.Join('\n', rows)}
+            {RenderParagraph("tt-small", Note)}</div>{script}
             """;
     }
 
+    private static string RenderScript() => $$"""
+
+        <script data-shared="">
+        window.workbookTests = (function () {
+        {{CourseAssets.Files.Script("Labs/Reports/test-table.js")}}return openTestTables;
+        })();
+        </script>
+        <script>workbookTests();</script>
+        """;
+
     /// <summary>Lines of text behind a summary.</summary>
-    public static string Fold(string summary, IEnumerable<string> lines) =>
+    public static string RenderFold(string summary, IEnumerable<string> lines) =>
         $"<details class=\"tt-fold\"><summary>{HtmlEncode(summary)}</summary>"
         + $"<pre tabindex=\"0\">{HtmlEncode(string.Join('\n', lines))}</pre></details>";
 
-    private string Row(TestRow row, bool isOpen)
+    private string RenderRow(TestRow row, bool isOpen)
     {
         var mark = row.State switch { TestState.Passed => "✓", TestState.Failed => "✗", _ => "·" };
-        var line = $"<span class=\"tt-mark\" role=\"img\" aria-label=\"{Name(row.State)}\">{mark}</span> "
-            + $"<b>{HtmlEncode(row.Name)}</b> <span class=\"tt-words\">{HtmlEncode(row.Words)}</span> "
+        var line = $"<span class=\"tt-mark\" role=\"img\" aria-label=\"{NameOf(row.State)}\">{mark}</span> "
+            + $"<b>{HtmlEncode(row.Name)}</b> <span class=\"tt-words\">{HtmlEncode(row.Summary)}</span> "
             + $"<span class=\"tt-runs\">{HtmlEncode(row.Runs)}</span>";
-        var facts = $"class=\"tt-row\" data-state=\"{Name(row.State)}\""
-            + Attribute("data-key", row.Key) + Attribute("data-repeat", row.Repeat)
-            + Attribute("data-form", row.IsShrunk ? "shrunk" : null);
-        if (row.State != TestState.Failed || !IsOver) return $"<div {facts}><div class=\"tt-line\">{line}</div></div>";
+        var attributes = $"class=\"tt-row\" data-state=\"{NameOf(row.State)}\""
+            + RenderAttribute("data-key", row.Key) + RenderAttribute("data-repeat", row.ReproCode)
+            + RenderAttribute("data-form", row.IsShrunk ? "shrunk" : null);
+        if (row.State != TestState.Failed || !IsOver)
+            return $"<div {attributes}><div class=\"tt-line\">{line}</div></div>";
 
-        var paragraphs = row.Paragraphs.Select((text, place) => Paragraph(place == 0 ? "tt-why" : "tt-small", text));
-        var repeat = row.Repeat is null ? ""
-            : $"<p class=\"tt-small\">This line repeats the run: <code>{HtmlEncode(row.Repeat)}</code></p>";
-        return $"<details {facts}{(isOpen ? " open" : "")}><summary class=\"tt-line\">{line}</summary>"
-            + $"{paragraphs.FirstOrDefault()}<div class=\"tt-drawer\">{row.Pictures}</div>"
-            + $"{string.Concat(paragraphs.Skip(1))}{repeat}</details>";
+        if (isOpen) attributes += " open";
+        var reason = RenderParagraph("tt-why", row.Paragraphs.FirstOrDefault());
+        var details = row.Paragraphs.Skip(1).Select(text => RenderParagraph("tt-small", text));
+        var repeat = row.ReproCode is null
+            ? ""
+            : $"<p class=\"tt-small\">This line repeats the run: <code>{HtmlEncode(row.ReproCode)}</code></p>";
+        return $"<details {attributes}><summary class=\"tt-line\">{line}</summary>"
+            + $"{reason}<div class=\"tt-drawer\">{row.Pictures}</div>"
+            + $"{string.Concat(details)}{repeat}</details>";
     }
 
-    private static string Advice(string kind, string? text) =>
+    private static string RenderAdvice(string kind, string? text) =>
         text is null ? "" : $"<p class=\"tt-hint\"><strong>{kind}</strong> {HtmlEncode(text)}</p>";
 
-    private static string Name(TestState state) => $"{state}".ToLowerInvariant();
+    private static string NameOf(TestState state) => $"{state}".ToLowerInvariant();
 
-    private static string Attribute(string name, string? value) =>
+    private static string RenderAttribute(string name, string? value) =>
         value is null ? "" : $" {name}=\"{HtmlEncode(value)}\"";
 
-    private static string Paragraph(string cssClass, string? text) =>
+    private static string RenderParagraph(string cssClass, string? text) =>
         string.IsNullOrEmpty(text) ? "" : $"<p class=\"{cssClass}\">{HtmlEncode(text)}</p>";
 }

@@ -7,55 +7,61 @@ public static partial class Lab4
 {
     private static LabScript<LabShards>[] PartA =>
     [
-        Script("TestBasic", "all four requests work, and rebalancing moves as few shards as it can", 0, Basic),
-        Script("TestMulti", "the same with several groups in one request; all servers agree", 0, Multi),
-        Script("TestOldAdministrators", "a deposed leader confirms no lost change", 0, OldAdministrators),
+        DefineTest(
+            "TestBasic", "all four requests work, and rebalancing moves as few shards as it can", groups: 0, TestBasic),
+        DefineTest("TestMulti", "the same with several groups in one request; all servers agree", groups: 0, TestMulti),
+        DefineTest(
+            "TestOldAdministrators", "a deposed leader confirms no lost change", groups: 0, TestOldAdministrators),
     ];
 
-    private static async Task Basic(ShardHarness harness)
+    private static async Task TestBasic(ShardHarness harness)
     {
         var admin = harness.NewAdministrator();
-        List<Configuration> seen = [await Check(harness, admin)];
-        await admin.Join(Named(1));
-        seen.Add(await Check(harness, admin, 1));
-        await admin.Join(Named(2));
-        seen.Add(await Check(harness, admin, 1, 2));
+        List<Configuration> history = [await CheckConfiguration(harness, admin)];
+        await admin.Join(CreateGroup(1));
+        history.Add(await CheckConfiguration(harness, admin, groups: [1]));
+        await admin.Join(CreateGroup(2));
+        history.Add(await CheckConfiguration(harness, admin, groups: [1, 2]));
         await admin.Leave(1);
-        seen.Add(await Check(harness, admin, 2));
+        history.Add(await CheckConfiguration(harness, admin, groups: [2]));
         await admin.Leave(2);
-        seen.Add(await Check(harness, admin));
-        await CheckOldConfigurations(harness, admin, seen);
-        var (latest, beyond) = (await admin.Query(), await admin.Query(1000));
-        if (beyond.Num != latest.Num)
-            Fail(harness, "Wrong query", $"query(1000) gives configuration {beyond.Num}; the latest is {latest.Num}.");
-        await Moves(harness, admin);
-        await ManyAtOnce(harness, admin, 1);
-        await FewestMoves(harness, admin, inOneRequest: false);
-        await LostReplies(harness, admin);
+        history.Add(await CheckConfiguration(harness, admin));
+        await CheckOldConfigurations(harness, admin, history);
+
+        var latest = await admin.Query();
+        var future = await admin.Query(1000);
+        if (future.Num != latest.Num)
+            harness.Fail("Wrong query", $"query(1000) gives configuration {future.Num}; the latest is {latest.Num}.");
+
+        await CheckMoves(harness, admin);
+        await CheckConcurrentChanges(harness, admin, groupsPerAdmin: 1);
+        await CheckMinimalMoves(harness, admin, inOneRequest: false);
+        await CheckLostReplies(harness, admin);
     }
 
-    private static async Task Multi(ShardHarness harness)
+    private static async Task TestMulti(ShardHarness harness)
     {
         var admin = harness.NewAdministrator();
-        await admin.Join(Named(1), Named(2));
-        await Check(harness, admin, 1, 2);
-        await admin.Join(Named(3));
-        await Check(harness, admin, 1, 2, 3);
+        await admin.Join(CreateGroup(1), CreateGroup(2));
+        await CheckConfiguration(harness, admin, groups: [1, 2]);
+        await admin.Join(CreateGroup(3));
+        await CheckConfiguration(harness, admin, groups: [1, 2, 3]);
         await admin.Leave(1, 3);
-        await Check(harness, admin, 2);
+        await CheckConfiguration(harness, admin, groups: [2]);
         await admin.Leave(2);
-        await Check(harness, admin);
-        await ManyAtOnce(harness, admin, 3);
-        await FewestMoves(harness, admin, inOneRequest: true);
+        await CheckConfiguration(harness, admin);
+        await CheckConcurrentChanges(harness, admin, groupsPerAdmin: 3);
+        await CheckMinimalMoves(harness, admin, inOneRequest: true);
 
         // The next leader has computed the configuration on its own.
         var before = await admin.Query();
-        var leader = harness.Controller.MaxBy(server => harness.GetState(server) is (var term, true) ? term : 0);
+        var leader = harness.FindLatestLeader(harness.Controller);
         harness.Crash(leader);
         var after = await admin.Query(before.Num);
-        if (Text(before) != Text(after))
-            Fail(harness, "Different servers",
-                $"{leader} has computed configuration {before.Num} as {Text(before)}, the next leader as {Text(after)}: does the order of a Dictionary decide, or a draw?");
+        if (FormatConfiguration(before) != FormatConfiguration(after))
+            harness.Fail("Different servers",
+                $"{leader} has computed configuration {before.Num} as {FormatConfiguration(before)}, the next leader "
+                    + $"as {FormatConfiguration(after)}: does the order of a Dictionary decide, or a draw?");
         harness.Restart(leader);
     }
 
@@ -63,174 +69,200 @@ public static partial class Lab4
     /// Each server in turn is down, and the others must still know the old configurations.
     /// </summary>
     private static async Task CheckOldConfigurations(
-        ShardHarness harness, LabAdministrator admin, IReadOnlyList<Configuration> seen)
+        ShardHarness harness, LabAdministrator admin, IReadOnlyList<Configuration> history)
     {
         foreach (var server in harness.Controller)
         {
             harness.Crash(server);
-            foreach (var old in seen)
+            foreach (var old in history)
             {
-                var found = await admin.Query(old.Num);
-                if (Text(found) != Text(old))
-                    Fail(harness, "Wrong history",
-                        $"query({old.Num}) gave {Text(old)}, and now that {server} is down it gives {Text(found)}.");
+                var configuration = await admin.Query(old.Num);
+                if (FormatConfiguration(configuration) != FormatConfiguration(old))
+                    harness.Fail("Wrong history",
+                        $"query({old.Num}) gave {FormatConfiguration(old)}, "
+                            + $"and now that {server} is down it gives {FormatConfiguration(configuration)}.");
             }
 
             harness.Restart(server);
         }
     }
 
-    private static async Task Moves(ShardHarness harness, LabAdministrator admin)
+    private static async Task CheckMoves(ShardHarness harness, LabAdministrator admin)
     {
-        await admin.Join(Named(503));
-        await admin.Join(Named(504));
+        await admin.Join(CreateGroup(503));
+        await admin.Join(CreateGroup(504));
         for (var shard = 0; shard < Configuration.ShardCount; shard++)
-            await Move(shard, shard < Configuration.ShardCount / 2 ? 503 : 504);
+            await MoveAndCheck(shard, shard < Configuration.ShardCount / 2 ? 503 : 504);
 
-        await Unbalance();
-        await admin.Join(Named(505));
-        await Check(harness, admin, 503, 504, 505);
-        await Unbalance();
+        await UnbalanceShards();
+        await admin.Join(CreateGroup(505));
+        await CheckConfiguration(harness, admin, groups: [503, 504, 505]);
+        await UnbalanceShards();
         await admin.Leave(505);
-        await Check(harness, admin, 503, 504);
+        await CheckConfiguration(harness, admin, groups: [503, 504]);
         await admin.Leave(503);
         await admin.Leave(504);
 
-        async Task Unbalance()
+        async Task UnbalanceShards()
         {
-            for (var shard = 0; shard < Configuration.ShardCount; shard++) await Move(shard, 503);
+            for (var shard = 0; shard < Configuration.ShardCount; shard++) await MoveAndCheck(shard, 503);
         }
 
-        async Task Move(int shard, GroupId to)
+        async Task MoveAndCheck(int shard, GroupId to)
         {
             var before = await admin.Query();
             await admin.Move(shard, to);
             var after = await admin.Query();
-            if (!after.Shards.SequenceEqual(before.Shards.Select((owner, index) => index == shard ? to : owner)))
-                Fail(harness, "Wrong move",
-                    $"group {to} must get shard {shard}, and no other may move: {Text(before)} became {Text(after)}.");
+            var expectedOwners = before.Shards.Select((owner, index) => index == shard ? to : owner);
+            if (!after.Shards.SequenceEqual(expectedOwners))
+                harness.Fail("Wrong move",
+                    $"group {to} must get shard {shard}, and no other may move: "
+                        + $"{FormatConfiguration(before)} became {FormatConfiguration(after)}.");
         }
     }
 
     /// <summary>A join is sent again and again, also after its group has left.</summary>
-    private static async Task LostReplies(ShardHarness harness, LabAdministrator admin)
+    private static async Task CheckLostReplies(ShardHarness harness, LabAdministrator admin)
     {
-        var (waiter, before) = (harness.NewAdministrator(), await admin.Query());
+        var waiter = harness.NewAdministrator();
+        var before = await admin.Query();
         foreach (var server in harness.Controller) harness.Run.CutOneWay(server, waiter.Name);
-        var join = waiter.Join(Named(7));
+        var join = waiter.Join(CreateGroup(7));
         await harness.Sleep(Harness.ElectionTimeout);
         await admin.Leave(7);
         harness.Run.Heal();
         await join;
-        var added = (await admin.Query()).Num - before.Num;
+
+        var after = await admin.Query();
+        var added = after.Num - before.Num;
         if (added > 2)
-            Fail(harness, "Repeated change", $"{added} configurations were added, because {waiter.Name} got no reply "
+            harness.Fail("Repeated change", $"{added} configurations were added, because {waiter.Name} got no reply "
                 + "and sent its join again: detect duplicates by ClientId and Sequence.");
     }
 
     /// <summary>
     /// Ten administrators work at once. Each adds groups, and removes some of them again.
     /// </summary>
-    private static async Task ManyAtOnce(ShardHarness harness, LabAdministrator admin, int each)
+    private static async Task CheckConcurrentChanges(ShardHarness harness, LabAdministrator admin, int groupsPerAdmin)
     {
         var numbers = Enumerable.Range(1, 10).Select(number => number * 100).ToList();
-        await harness.WhenAll(numbers.Select(number => (Func<Task>)(async () =>
+        await Task.WhenAll([.. numbers.Select(JoinAndLeave)]);
+
+        int[] allNumbers = [.. numbers.SelectMany(number => Enumerable.Range(number, groupsPerAdmin))];
+        await CheckConfiguration(harness, admin, allNumbers);
+        await admin.Leave([.. allNumbers.Skip(10).Select(number => (GroupId)number)]);
+        await CheckConfiguration(harness, admin, allNumbers[..10]);
+
+        async Task JoinAndLeave(int firstNumber)
         {
             var rival = harness.NewAdministrator();
-            Group[] stay = [.. Enumerable.Range(number, each).Select(Named)], go =
-                [.. Enumerable.Range(number + 1000, each).Select(Named)];
-            await rival.Join([.. stay, .. go]);
-            await rival.Leave([.. go.Select(group => group.Id)]);
-        })));
-        int[] all = [.. numbers.SelectMany(number => Enumerable.Range(number, each))];
-        await Check(harness, admin, all);
-        await admin.Leave([.. all.Skip(10).Select(number => (GroupId)number)]);
-        await Check(harness, admin, all[..10]);
+            Group[] stayingGroups = [.. Enumerable.Range(firstNumber, groupsPerAdmin).Select(CreateGroup)];
+            Group[] leavingGroups = [.. Enumerable.Range(firstNumber + 1000, groupsPerAdmin).Select(CreateGroup)];
+            await rival.Join([.. stayingGroups, .. leavingGroups]);
+            await rival.Leave([.. leavingGroups.Select(group => group.Id)]);
+        }
     }
 
     /// <summary>
-    /// Five more groups than there are shards to give, then five fewer: no group that stays gives a
-    /// shard to another one that was there.
+    /// Three groups join four others, and leave again. No shard may move between the four groups
+    /// that stay.
     /// </summary>
-    private static async Task FewestMoves(ShardHarness harness, LabAdministrator admin, bool inOneRequest)
+    private static async Task CheckMinimalMoves(ShardHarness harness, LabAdministrator admin, bool inOneRequest)
     {
         var before = await admin.Query();
         await admin.Leave([.. before.Groups.Skip(4).Select(group => group.Id)]);
         before = await admin.Query();
-        Group[] more = [.. Enumerable.Range(2001, 3).Select(Named)];
+        Group[] newGroups = [.. Enumerable.Range(2001, 3).Select(CreateGroup)];
         if (inOneRequest)
         {
-            await admin.Join(more);
+            await admin.Join(newGroups);
         }
         else
         {
-            foreach (var group in more) await admin.Join(group);
+            foreach (var group in newGroups) await admin.Join(group);
         }
 
-        var grown = await admin.Query();
-        CheckMoved(
-            harness, before, grown, "joined", shard => before.Groups.All(group => group.Id != grown.Shards[shard]));
+        var afterJoin = await admin.Query();
+        CheckNoNeedlessMove(
+            harness, before, afterJoin, "joined", mustMove: shard => !HasGroup(before, afterJoin.Shards[shard]));
+
         if (inOneRequest)
         {
-            await admin.Leave([.. more.Select(group => group.Id)]);
+            await admin.Leave([.. newGroups.Select(group => group.Id)]);
         }
         else
         {
-            foreach (var group in more) await admin.Leave(group.Id);
+            foreach (var group in newGroups) await admin.Leave(group.Id);
         }
 
-        var shrunk = await admin.Query();
-        CheckMoved(
-            harness, grown, shrunk, "left", shard => shrunk.Groups.All(group => group.Id != grown.Shards[shard]));
+        var afterLeave = await admin.Query();
+        CheckNoNeedlessMove(
+            harness, afterJoin, afterLeave, "left", mustMove: shard => !HasGroup(afterLeave, afterJoin.Shards[shard]));
+
+        static bool HasGroup(Configuration configuration, GroupId id) =>
+            configuration.Groups.Any(group => group.Id == id);
     }
 
-    private static void CheckMoved(
-        ShardHarness harness, Configuration before, Configuration after, string what, Func<int, bool> hadTo)
+    private static void CheckNoNeedlessMove(
+        ShardHarness harness, Configuration before, Configuration after, string change, Func<int, bool> mustMove)
     {
-        var shard = Enumerable.Range(0, Configuration.ShardCount)
-            .FirstOrDefault(index => before.Shards[index] != after.Shards[index] && !hadTo(index), -1);
-        if (shard < 0) return;
-        Fail(harness, "Needless move",
-            $"when groups {what}, shard {shard} went from group {before.Shards[shard]} to group {after.Shards[shard]}, and could have stayed: {Text(before)} became {Text(after)}.");
+        for (var shard = 0; shard < Configuration.ShardCount; shard++)
+        {
+            var oldOwner = before.Shards[shard];
+            var newOwner = after.Shards[shard];
+            if (oldOwner == newOwner || mustMove(shard)) continue;
+            harness.Fail("Needless move",
+                $"when groups {change}, shard {shard} went from group {oldOwner} to group {newOwner}, "
+                    + $"and could have stayed: {FormatConfiguration(before)} became {FormatConfiguration(after)}.");
+        }
     }
 
     /// <summary>
     /// Checks that the latest configuration has these groups, that each shard has an owner, and
     /// that the groups' shares differ by at most one.
     /// </summary>
-    private static async Task<Configuration> Check(
+    private static async Task<Configuration> CheckConfiguration(
         ShardHarness harness, LabAdministrator admin, params IReadOnlyList<int> groups)
     {
-        var found = await admin.Query();
-        var there = found.Groups.Select(group => group.Id.Number).Order().ToList();
-        if (!there.SequenceEqual(groups.Order()))
-            Fail(harness, "Wrong groups",
-                $"configuration {found.Num} has the groups {Numbers(there)}; there should be {Numbers(groups.Order())}.");
-        var wrong = found.Groups.FirstOrDefault(group => !group.Servers.SequenceEqual(Named(group.Id.Number).Servers));
-        if (wrong is not null)
-            Fail(harness, "Wrong servers",
-                $"group {wrong.Id} joined with {string.Join(" ", Named(wrong.Id.Number).Servers)}, and configuration {found.Num} has {string.Join(" ", wrong.Servers)}.");
+        var configuration = await admin.Query();
+        var actualGroups = configuration.Groups.Select(group => group.Id.Number).Order().ToList();
+        if (!actualGroups.SequenceEqual(groups.Order()))
+            harness.Fail("Wrong groups",
+                $"configuration {configuration.Num} has the groups {FormatNumbers(actualGroups)}; "
+                    + $"there should be {FormatNumbers(groups.Order())}.");
+
+        foreach (var group in configuration.Groups)
+        {
+            var expectedServers = CreateGroup(group.Id.Number).Servers;
+            if (group.Servers.SequenceEqual(expectedServers)) continue;
+            harness.Fail("Wrong servers",
+                $"group {group.Id} joined with {string.Join(" ", expectedServers)}, "
+                    + $"and configuration {configuration.Num} has {string.Join(" ", group.Servers)}.");
+        }
+
         var owners = groups.DefaultIfEmpty(GroupId.Nobody.Number).ToList();
-        var lost = found.Shards.Index().FirstOrDefault(shard => !owners.Contains(shard.Item.Number), (-1, default));
-        if (lost.Index >= 0)
-            Fail(harness, "Lost shard",
-                $"shard {lost.Index} belongs to group {lost.Item} in configuration {found.Num}, and that one is not there.");
-        var counts = owners.Select(group => found.Shards.Count(owner => owner == group)).ToList();
+        foreach (var (shard, owner) in configuration.Shards.Index())
+        {
+            if (owners.Contains(owner.Number)) continue;
+            harness.Fail("Lost shard",
+                $"shard {shard} belongs to group {owner} in configuration {configuration.Num}, "
+                    + "and that one is not there.");
+        }
+
+        var counts = owners.Select(group => configuration.Shards.Count(owner => owner == group)).ToList();
         if (counts.Max() > counts.Min() + 1)
-            Fail(harness, "Out of balance",
-                $"one group has {counts.Max()} shards and another one {counts.Min()} in configuration {found.Num}: {Text(found)}.");
-        return found;
+            harness.Fail("Out of balance",
+                $"one group has {counts.Max()} shards and another one {counts.Min()} in configuration "
+                    + $"{configuration.Num}: {FormatConfiguration(configuration)}.");
+        return configuration;
     }
 
-    private static void Fail(ShardHarness harness, string kind, string sentence) =>
-        harness.Fail(kind, sentence, isCertain: false);
+    private static Group CreateGroup(int number) => new(number, [$"{number}a", $"{number}b", $"{number}c"]);
 
-    private static Group Named(int number) => new(number, [$"{number}a", $"{number}b", $"{number}c"]);
-
-    private static string Numbers(IEnumerable<int> groups) =>
+    private static string FormatNumbers(IEnumerable<int> groups) =>
         string.Join(", ", groups.Select(group => $"{group}").DefaultIfEmpty("none"));
 
-    private static string Text(Configuration configuration) =>
+    private static string FormatConfiguration(Configuration configuration) =>
         $"{string.Join(" ", configuration.Shards)} for groups "
-        + Numbers(configuration.Groups.Select(group => group.Id.Number));
+        + FormatNumbers(configuration.Groups.Select(group => group.Id.Number));
 }

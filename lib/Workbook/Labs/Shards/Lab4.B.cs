@@ -8,85 +8,104 @@ public static partial class Lab4
 {
     private static LabScript<LabShards>[] PartB =>
     [
-        Script(
+        DefineTest(
             "TestStaticShards",
             "two groups share ten keys; when one is down, the other answers for its half",
-            3,
-            StaticShards),
-        Script("TestJoinLeave", "shards move to a second group, and the first one leaves", 3, JoinLeave),
-        Script("TestSnapshot", "the same with snapshots, and all groups restart", 3, Snapshot, 1000),
-        Script("TestMissChange", "servers are down while the configuration changes", 3, MissChange, 1000),
-        Script(
+            groups: 3,
+            TestStaticShards),
+        DefineTest(
+            "TestJoinLeave", "shards move to a second group, and the first one leaves", groups: 3, TestJoinLeave),
+        DefineTest(
+            "TestSnapshot", "the same with snapshots, and all groups restart", groups: 3, TestSnapshot,
+            maxRaftState: 1000),
+        DefineTest(
+            "TestMissChange", "servers are down while the configuration changes", groups: 3, TestMissChange,
+            maxRaftState: 1000),
+        DefineTest(
             "TestConcurrent1",
             "ten clients append while groups join, leave, crash and restart",
-            3,
-            Concurrent1,
-            100),
-        Script("TestConcurrent2", "the same, while groups that must hand over shards are down", 3, Concurrent2),
-        Script(
-            "TestConcurrent3", "the same for 12 s, all groups restarting again and again", 3, Concurrent3, 300),
-        Script(
+            groups: 3,
+            TestConcurrent1,
+            maxRaftState: 100),
+        DefineTest(
+            "TestConcurrent2", "the same, while groups that must hand over shards are down", groups: 3,
+            TestConcurrent2),
+        DefineTest(
+            "TestConcurrent3", "the same for 12 s, all groups restarting again and again", groups: 3, TestConcurrent3,
+            maxRaftState: 300),
+        DefineTest(
             "TestUnreliable1",
             "groups join and leave over a network that loses one message in ten",
-            3,
-            Unreliable1,
-            100),
-        Script("TestUnreliable2", "the same while ten clients append", 3, Unreliable2, 100),
-        Script(
-            "TestUnreliable3", "the same while clients put, append and get the same keys", 3, Unreliable3, 100),
-        Script("TestLateShards", "a shard that arrives again wipes out no write", 3, LateShards),
-        Script("TestOldWaiters", "a deposed leader confirms no lost write", 1, OldClerks),
-        Script("TestSnapshotLateRetry", "a retry comes after a restart from snapshots", 1, SnapshotLateRetry, 1),
-        Script("TestSnapshotMidMove", "groups restart from snapshots while shards move", 2, SnapshotMidMove, 1),
+            groups: 3,
+            TestUnreliable1,
+            maxRaftState: 100),
+        DefineTest(
+            "TestUnreliable2", "the same while ten clients append", groups: 3, TestUnreliable2, maxRaftState: 100),
+        DefineTest(
+            "TestUnreliable3", "the same while clients put, append and get the same keys", groups: 3, TestUnreliable3,
+            maxRaftState: 100),
+        DefineTest("TestLateShards", "a shard that arrives again wipes out no write", groups: 3, TestLateShards),
+        DefineTest("TestOldWaiters", "a deposed leader confirms no lost write", groups: 1, TestOldWaiters),
+        DefineTest(
+            "TestSnapshotLateRetry", "a retry comes after a restart from snapshots", groups: 1, TestSnapshotLateRetry,
+            maxRaftState: 1),
+        DefineTest(
+            "TestSnapshotMidMove", "groups restart from snapshots while shards move", groups: 2, TestSnapshotMidMove,
+            maxRaftState: 1),
     ];
 
     private static LabScript<LabShards>[] PartChallenges =>
     [
-        Script(
-            "TestChallenge1Delete", "groups delete the shards that they have given away", 3, Challenge1Delete, 1),
-        Script(
+        DefineTest(
+            "TestChallenge1Delete", "groups delete the shards that they have given away", groups: 3,
+            TestChallenge1Delete, maxRaftState: 1),
+        DefineTest(
             "TestChallenge2Unaffected",
             "a group waits for shards of a dead one, and serves its own meanwhile",
-            3,
-            Challenge2Unaffected,
-            100),
-        Script(
+            groups: 3,
+            TestChallenge2Unaffected,
+            maxRaftState: 100),
+        DefineTest(
             "TestChallenge2Partial",
             "a group serves each shard once it has arrived, though others never do",
-            3,
-            Challenge2Partial,
-            100),
+            groups: 3,
+            TestChallenge2Partial,
+            maxRaftState: 100),
     ];
 
     // The scripts of the tests without concurrent clients. In all of them, groups 100, 101 and 102
     // are running but have not joined yet.
 
-    private static async Task StaticShards(ShardHarness harness)
+    private static async Task TestStaticShards(ShardHarness harness)
     {
-        var (admin, groups) = (harness.NewAdministrator(), harness.Groups);
+        var admin = harness.NewAdministrator();
+        var groups = harness.Groups;
         await admin.Join(groups[0]);
         await admin.Join(groups[1]);
-        var keys = await ShardKeys.Put(harness, 10);
+        var keys = await ShardKeys.Populate(harness, count: 10);
         await keys.Check();
 
         harness.CrashGroup(groups[1]);
         var gets = keys.All.Select(key => (Key: key, Answer: harness.NewClerk().Get(key))).ToList();
         await harness.Sleep(2.Seconds());
-        var answered = gets.Where(get => get.Answer.IsCompleted).Select(get => get.Key).ToList();
-        if (answered.Count != 5)
+        var answeredKeys = gets.Where(get => get.Answer.IsCompleted).Select(get => get.Key).ToList();
+        if (answeredKeys.Count != 5)
             harness.Fail("Wrong shards",
-                $"group {groups[1].Id} is down, which has five of the ten keys, and {answered.Count} gets were answered ({string.Join(" ", answered)}): a group answers for its own shards, for all of them, and for no others.");
+                $"group {groups[1].Id} is down, which has five of the ten keys, and {answeredKeys.Count} gets were "
+                    + $"answered ({string.Join(" ", answeredKeys)}): a group answers for its own shards, "
+                    + "for all of them, and for no others.");
 
         harness.RestartGroup(groups[1]);
         foreach (var get in gets) await get.Answer;
         await keys.Check();
     }
 
-    private static async Task JoinLeave(ShardHarness harness)
+    private static async Task TestJoinLeave(ShardHarness harness)
     {
-        var (admin, groups) = (harness.NewAdministrator(), harness.Groups);
+        var admin = harness.NewAdministrator();
+        var groups = harness.Groups;
         await admin.Join(groups[0]);
-        var keys = await ShardKeys.Put(harness, 10);
+        var keys = await ShardKeys.Populate(harness, count: 10);
         await keys.Check();
         await admin.Join(groups[1]);
         await keys.CheckAndAppend();
@@ -99,11 +118,12 @@ public static partial class Lab4
         await keys.Check();
     }
 
-    private static async Task Snapshot(ShardHarness harness)
+    private static async Task TestSnapshot(ShardHarness harness)
     {
-        var (admin, groups) = (harness.NewAdministrator(), harness.Groups);
+        var admin = harness.NewAdministrator();
+        var groups = harness.Groups;
         await admin.Join(groups[0]);
-        var keys = await ShardKeys.Put(harness, 30);
+        var keys = await ShardKeys.Populate(harness, count: 30);
         await keys.Check();
         await admin.Join(groups[1]);
         await admin.Join(groups[2]);
@@ -120,11 +140,12 @@ public static partial class Lab4
         await keys.Check();
     }
 
-    private static async Task MissChange(ShardHarness harness)
+    private static async Task TestMissChange(ShardHarness harness)
     {
-        var (admin, groups) = (harness.NewAdministrator(), harness.Groups);
+        var admin = harness.NewAdministrator();
+        var groups = harness.Groups;
         await admin.Join(groups[0]);
-        var keys = await ShardKeys.Put(harness, 10);
+        var keys = await ShardKeys.Populate(harness, count: 10);
         await keys.Check();
         await admin.Join(groups[1]);
         harness.Crash(groups.Select(group => group.Servers[0]));
@@ -146,12 +167,13 @@ public static partial class Lab4
         harness.Restart(groups.Select(group => group.Servers[1]));
     }
 
-    private static async Task Unreliable1(ShardHarness harness)
+    private static async Task TestUnreliable1(ShardHarness harness)
     {
-        var (admin, groups) = (harness.NewAdministrator(), harness.Groups);
-        harness.Use(Harness.Unreliable);
+        var admin = harness.NewAdministrator();
+        var groups = harness.Groups;
+        harness.UseNetwork(Harness.Unreliable);
         await admin.Join(groups[0]);
-        var keys = await ShardKeys.Put(harness, 10);
+        var keys = await ShardKeys.Populate(harness, count: 10);
         await admin.Join(groups[1]);
         await admin.Join(groups[2]);
         await admin.Leave(groups[0]);
@@ -161,25 +183,31 @@ public static partial class Lab4
         await keys.Check();
     }
 
-    private static async Task Challenge1Delete(ShardHarness harness)
+    private static async Task TestChallenge1Delete(ShardHarness harness)
     {
-        const int Keys = 30, Bytes = 1000;
-        var (admin, groups) = (harness.NewAdministrator(), harness.Groups);
+        const int KeyCount = 30;
+        const int ValueBytes = 1000;
+        const int CheckedKeys = 3;
+        const int Replicas = 3;
+        const int OverheadBytes = 6000;
+
+        var admin = harness.NewAdministrator();
+        var groups = harness.Groups;
         await admin.Join(groups[0]);
-        var keys = await ShardKeys.Put(harness, Keys, Bytes);
-        await keys.Check(3);
+        var keys = await ShardKeys.Populate(harness, KeyCount, ValueBytes);
+        await keys.Check(CheckedKeys);
         foreach (var _ in harness.Rounds(2))
         {
             await admin.Join(groups[1]);
             await admin.Leave(groups[0]);
             await admin.Join(groups[2]);
             await harness.Sleep(3.Seconds());
-            await keys.Check(3);
+            await keys.Check(CheckedKeys);
             await admin.Leave(groups[1]);
             await admin.Join(groups[0]);
             await admin.Leave(groups[2]);
             await harness.Sleep(3.Seconds());
-            await keys.Check(3);
+            await keys.Check(CheckedKeys);
         }
 
         await admin.Join(groups[1]);
@@ -187,26 +215,28 @@ public static partial class Lab4
         for (var second = 0; second < 3; second++)
         {
             await harness.Sleep(1.Seconds());
-            await keys.Check(3);
+            await keys.Check(CheckedKeys);
         }
 
-        // Once on each of three servers, a few of them also as an answer that is remembered and in
-        // a log; and 6,000 bytes for all else.
-        var (bytes, most) = (harness.GroupBytes(), 3 * ((Keys - 3) * Bytes + 2 * 3 * Bytes + 6000));
-        if (bytes > most)
+        // Each replica stores each value once. A checked value may also be a remembered answer.
+        var bytes = harness.MeasureGroupBytes();
+        var maxBytes = Replicas * ((KeyCount + CheckedKeys) * ValueBytes + OverheadBytes);
+        if (bytes > maxBytes)
             harness.Fail("Moved shards stay",
-                $"the disks of all groups hold {bytes:N0} bytes, {most:N0} at the most are asked for: a group must delete a shard once its new owner has it.");
+                $"the disks of all groups hold {bytes:N0} bytes, {maxBytes:N0} at the most are asked for: "
+                    + "a group must delete a shard once its new owner has it.");
         await keys.Check();
     }
 
-    private static async Task Challenge2Unaffected(ShardHarness harness)
+    private static async Task TestChallenge2Unaffected(ShardHarness harness)
     {
-        var (admin, groups) = (harness.NewAdministrator(), harness.Groups);
-        harness.Use(Harness.Unreliable);
+        var admin = harness.NewAdministrator();
+        var groups = harness.Groups;
+        harness.UseNetwork(Harness.Unreliable);
         await admin.Join(groups[0]);
-        var keys = await ShardKeys.Put(harness, 10);
+        var keys = await ShardKeys.Populate(harness, count: 10);
         await admin.Join(groups[1]);
-        var own = keys.Of(groups[1].Id, await admin.Query());
+        var ownedKeys = keys.KeysOf(groups[1].Id, await admin.Query());
 
         // All is answered, so all has arrived. From now on group 101 owns the rest, too, and does
         // not get it.
@@ -214,44 +244,47 @@ public static partial class Lab4
         harness.CrashGroup(groups[0]);
         await admin.Leave(groups[0]);
         await harness.Sleep(1.Seconds());
-        await keys.MustBeServed(
-            own, $"its owner, group {groups[1].Id}, has it all the time, and only waits for others");
+        await keys.RequireService(
+            ownedKeys, $"its owner, group {groups[1].Id}, has it all the time, and only waits for others");
         harness.RestartGroup(groups[0]);
     }
 
-    private static async Task Challenge2Partial(ShardHarness harness)
+    private static async Task TestChallenge2Partial(ShardHarness harness)
     {
-        var (admin, groups) = (harness.NewAdministrator(), harness.Groups);
-        harness.Use(Harness.Unreliable);
+        var admin = harness.NewAdministrator();
+        var groups = harness.Groups;
+        harness.UseNetwork(Harness.Unreliable);
         await admin.Join([.. groups]);
         await harness.Sleep(1.Seconds());
-        var keys = await ShardKeys.Put(harness, 10);
-        var own = keys.Of(groups[2].Id, await admin.Query());
+        var keys = await ShardKeys.Populate(harness, count: 10);
+        var ownedKeys = keys.KeysOf(groups[2].Id, await admin.Query());
 
         // Group 101 gets what 102 had, and never what 100 had.
         harness.CrashGroup(groups[0]);
         await admin.Leave(groups[0], groups[2]);
         await harness.Sleep(1.Seconds());
-        await keys.MustBeServed(own,
-            $"group {groups[1].Id} has got it from group {groups[2].Id}, and waits only for what group {groups[0].Id} had");
+        await keys.RequireService(ownedKeys,
+            $"group {groups[1].Id} has got it from group {groups[2].Id}, "
+                + $"and waits only for what group {groups[0].Id} had");
         harness.RestartGroup(groups[0]);
     }
 
     /// <summary>The controller takes no snapshots, and its log may grow.</summary>
     private static void CheckLogSize(ShardHarness harness)
     {
-        var most = 8 * harness.MaxRaftState;
+        var maxBytes = 8 * harness.MaxRaftState;
         var (server, bytes) = harness.Groups.SelectMany(group => group.Servers)
-            .Select(server => (server, Bytes: harness.LogBytes(server)))
+            .Select(server => (server, Bytes: harness.MeasureLogBytes(server)))
             .MaxBy(log => log.Bytes);
-        if (bytes > most)
+        if (bytes > maxBytes)
             harness.Fail("Log too large",
-                $"{server}'s log has {bytes:N0} bytes; with a snapshot at {harness.MaxRaftState:N0} it stays under {most:N0}.");
+                $"{server}'s log has {bytes:N0} bytes; "
+                    + $"with a snapshot at {harness.MaxRaftState:N0} it stays under {maxBytes:N0}.");
     }
 
     // The tests in which ten clients go on all the time.
 
-    private static Task Concurrent1(ShardHarness harness) => While(harness, async (admin, groups) =>
+    private static Task TestConcurrent1(ShardHarness harness) => RunUnderLoad(harness, async (admin, groups) =>
     {
         await admin.Join(groups[1]);
         await admin.Join(groups[2]);
@@ -271,7 +304,7 @@ public static partial class Lab4
         await harness.Sleep(1.Seconds());
     });
 
-    private static Task Concurrent2(ShardHarness harness) => While(harness, async (admin, groups) =>
+    private static Task TestConcurrent2(ShardHarness harness) => RunUnderLoad(harness, async (admin, groups) =>
     {
         await admin.Join(groups[1]);
         await admin.Join(groups[2]);
@@ -293,7 +326,7 @@ public static partial class Lab4
         await harness.Sleep(2.Seconds());
     });
 
-    private static Task Concurrent3(ShardHarness harness) => While(harness, async (admin, groups) =>
+    private static Task TestConcurrent3(ShardHarness harness) => RunUnderLoad(harness, async (admin, groups) =>
     {
         var end = harness.Run.Now + 12.Seconds();
         while (harness.Run.Now < end)
@@ -312,14 +345,14 @@ public static partial class Lab4
         await harness.Sleep(2.Seconds());
     });
 
-    private static Task Unreliable2(ShardHarness harness) => Unreliable(harness, sharesKeys: false);
+    private static Task TestUnreliable2(ShardHarness harness) => RunUnreliable(harness, sharesKeys: false);
 
-    private static Task Unreliable3(ShardHarness harness) => Unreliable(harness, sharesKeys: true);
+    private static Task TestUnreliable3(ShardHarness harness) => RunUnreliable(harness, sharesKeys: true);
 
-    private static Task Unreliable(ShardHarness harness, bool sharesKeys)
+    private static Task RunUnreliable(ShardHarness harness, bool sharesKeys)
     {
-        harness.Use(Harness.Unreliable);
-        return While(harness, async (admin, groups) =>
+        harness.UseNetwork(Harness.Unreliable);
+        return RunUnderLoad(harness, async (admin, groups) =>
         {
             await harness.Sleep(150.Milliseconds());
             await admin.Join(groups[1]);
@@ -340,20 +373,22 @@ public static partial class Lab4
     /// Ten clients work while the configuration changes. Then the faults end, and all clients get
     /// their answers. Each client's appends must be there, once and in order.
     /// </summary>
-    private static async Task While(
+    private static async Task RunUnderLoad(
         ShardHarness harness, Func<LabAdministrator, IReadOnlyList<Group>, Task> changes, bool sharesKeys = false)
     {
         var admin = harness.NewAdministrator();
         await admin.Join(harness.Groups[0]);
         List<LoadClient> clients = [.. Enumerable.Range(0, 10)
-            .Select(number => new LoadClient(harness, number, 10, sharesKeys, 100.Milliseconds()))];
+            .Select(number => new LoadClient(harness, number, clients: 10, sharesKeys, thinkTime: 100.Milliseconds()))];
         var isOver = false;
-        List<Task> working =
-            [.. clients.Select(client => client.Work(0, harness.Random.Fork(client.Number), () => isOver))];
+        List<Task> clientTasks = [];
+        foreach (var client in clients)
+            clientTasks.Add(client.RunRound(round: 0, harness.Random.Fork(client.Number), () => isOver));
+
         await changes(admin, harness.Groups);
         isOver = true;
-        harness.Use(Harness.Reliable);
-        await Task.WhenAll(working);
+        harness.UseNetwork(Harness.Reliable);
+        await Task.WhenAll(clientTasks);
         foreach (var client in clients) await client.CheckAppends();
     }
 }

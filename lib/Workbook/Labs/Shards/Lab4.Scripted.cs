@@ -1,3 +1,4 @@
+using Workbook.ShardedKeyValue;
 using Workbook.Sim;
 
 namespace Workbook.Labs;
@@ -5,10 +6,10 @@ namespace Workbook.Labs;
 /// <summary>The tests that the course does not have: chance hardly ever finds their runs.</summary>
 public static partial class Lab4
 {
-    private static async Task OldAdministrators(ShardHarness harness)
+    private static async Task TestOldAdministrators(ShardHarness harness)
     {
         var writer = harness.NewAdministrator();
-        List<int> joined = [];
+        List<int> joinedGroups = [];
         foreach (var _ in harness.Rounds(2))
         {
             var waiters = Enumerable.Range(0, 4).Select(_ => harness.NewAdministrator()).ToList();
@@ -16,29 +17,30 @@ public static partial class Lab4
                 harness,
                 harness.Controller,
                 [.. waiters.Select(waiter => waiter.Name)],
-                () => Task.WhenAll(waiters.Select(JoinNext)),
-                () => JoinNext(writer));
-            await Check(harness, writer, [.. joined]);
+                sendRequests: () => Task.WhenAll(waiters.Select(JoinNext)),
+                write: () => JoinNext(writer));
+            await CheckConfiguration(harness, writer, [.. joinedGroups]);
         }
 
         Task JoinNext(LabAdministrator admin)
         {
-            joined.Add(joined.Count + 1);
-            return admin.Join(Named(joined.Count));
+            joinedGroups.Add(joinedGroups.Count + 1);
+            return admin.Join(CreateGroup(joinedGroups.Count));
         }
     }
 
-    private static async Task OldClerks(ShardHarness harness)
+    private static async Task TestOldWaiters(ShardHarness harness)
     {
         await harness.NewAdministrator().Join(harness.Groups[0]);
-        await OldWaiters.OnKeys(harness, harness.Groups[0].Servers);
+        await OldWaiters.PlayOnStore(harness, harness.Groups[0].Servers);
     }
 
-    private static async Task SnapshotLateRetry(ShardHarness harness)
+    private static async Task TestSnapshotLateRetry(ShardHarness harness)
     {
         var group = harness.Groups[0];
         await harness.NewAdministrator().Join(group);
-        var (waiter, writer) = (harness.NewClerk(), harness.NewClerk());
+        var waiter = harness.NewClerk();
+        var writer = harness.NewClerk();
         await waiter.Put("k", "");
         foreach (var server in group.Servers) harness.Run.CutOneWay(server, waiter.Name);
         var append = waiter.Append("k", "x");
@@ -50,16 +52,19 @@ public static partial class Lab4
         harness.RestartGroup(group);
         harness.Run.Heal();
         await append;
-        await waiter.Check("k", "x");
+        await waiter.CheckValue("k", "x");
     }
 
-    private static async Task SnapshotMidMove(ShardHarness harness)
+    private static async Task TestSnapshotMidMove(ShardHarness harness)
     {
-        var (admin, groups) = (harness.NewAdministrator(), harness.Groups);
+        var admin = harness.NewAdministrator();
+        var groups = harness.Groups;
         await admin.Join(groups[0]);
-        var keys = await ShardKeys.Put(harness, 10);
-        foreach (var (giver, taker) in groups[0].Servers.SelectMany(_ => groups[1].Servers, ValueTuple.Create))
-            harness.Run.Cut(giver, taker);
+        var keys = await ShardKeys.Populate(harness, count: 10);
+        foreach (var oldOwner in groups[0].Servers)
+        {
+            foreach (var newOwner in groups[1].Servers) harness.Run.Cut(oldOwner, newOwner);
+        }
 
         await admin.Join(groups[1]);
 
@@ -70,35 +75,41 @@ public static partial class Lab4
         await harness.Sleep(Harness.ElectionTimeout);
 
         // The shards reach a leader that can't commit them, so its successor needs them again.
-        var takers = groups[1].Servers;
-        var leader = takers.MaxBy(server => harness.GetState(server) is (var term, true) ? term : 0);
-        var network = new ScriptedNetwork(harness, takers);
-        network.Stop();
+        var newOwners = groups[1].Servers;
+        var leader = harness.FindLatestLeader(newOwners);
+        var network = new ScriptedNetwork(harness, newOwners);
+        network.HoldAll();
         harness.Run.Heal();
         await harness.Sleep(Harness.ElectionTimeout);
-        network.Join([.. takers.Except([leader])]);
+        network.ConnectOnly([.. newOwners.Except([leader])]);
         await harness.Sleep(Harness.ElectionTimeout);
         network.Heal();
         await checking;
     }
 
-    private static async Task LateShards(ShardHarness harness)
+    private static async Task TestLateShards(ShardHarness harness)
     {
-        var (admin, groups) = (harness.NewAdministrator(), harness.Groups);
+        var admin = harness.NewAdministrator();
+        var groups = harness.Groups;
         await admin.Join(groups[0]);
-        var keys = await ShardKeys.Put(harness, 10);
-        var sent = await harness.Overhear(async () =>
+        var keys = await ShardKeys.Populate(harness, count: 10);
+        var sent = await harness.CaptureMessages(async () =>
         {
             await admin.Join(groups[1]);
             await harness.Sleep(1.Seconds());
             await keys.CheckAndAppend();
         });
-        foreach (var message in sent.Where(message => Goes(message, 0, 1) || Goes(message, 1, 0)))
-            harness.Run.Network.Repeat(message);
+
+        foreach (var message in sent)
+        {
+            if (IsBetween(message, groups[0], groups[1]) || IsBetween(message, groups[1], groups[0]))
+                harness.Run.Network.Repeat(message);
+        }
+
         await harness.Sleep(1.Seconds());
         await keys.Check();
 
-        bool Goes(HeldMessage message, int from, int to) =>
-            groups[from].Servers.Contains(message.From) && groups[to].Servers.Contains(message.To);
+        static bool IsBetween(HeldMessage message, Group from, Group to) =>
+            from.Servers.Contains(message.From) && to.Servers.Contains(message.To);
     }
 }

@@ -12,17 +12,18 @@ internal sealed class LabAdministrator(ShardHarness harness, NodeId name)
 
     /// <summary>These groups join in one request.</summary>
     public Task Join(params IReadOnlyList<Group> groups) =>
-        Change($"join {Names(groups.Select(group => group.Id))}", admin => admin.Join(groups));
+        RequestChange($"join {JoinIds(groups.Select(group => group.Id))}", admin => admin.Join(groups));
 
     /// <summary>These groups leave in one request.</summary>
     public Task Leave(params IReadOnlyList<GroupId> groups) =>
-        Change($"leave {Names(groups)}", admin => admin.Leave(groups));
+        RequestChange($"leave {JoinIds(groups)}", admin => admin.Leave(groups));
 
     /// <inheritdoc cref="Leave(IReadOnlyList{GroupId})"/>
     public Task Leave(params IReadOnlyList<Group> groups) => Leave([.. groups.Select(group => group.Id)]);
 
     /// <summary>This group gets that shard.</summary>
-    public Task Move(int shard, GroupId group) => Change($"move {shard} to {group}", admin => admin.Move(shard, group));
+    public Task Move(int shard, GroupId group) =>
+        RequestChange($"move {shard} to {group}", admin => admin.Move(shard, group));
 
     /// <summary>
     /// Gets the configuration with that number (the latest by default), and checks that it is well
@@ -30,20 +31,21 @@ internal sealed class LabAdministrator(ShardHarness harness, NodeId name)
     /// </summary>
     public async Task<Configuration> Query(long num = -1)
     {
-        var found = await harness.Ask(name, $"query({num})", admin => admin.Query(num));
-        if (found.Shards?.Count != Configuration.ShardCount || found.Groups is null)
+        var configuration = await harness.CallController(name, $"query({num})", admin => admin.Query(num));
+        if (configuration.Shards?.Count != Configuration.ShardCount || configuration.Groups is null)
         {
             harness.Fail(
                 "No configuration",
-                $"the controller answered query({num}) with {found}: there must be {Configuration.ShardCount} shards, and a list of groups.",
+                $"the controller answered query({num}) with {configuration}: "
+                    + $"there must be {Configuration.ShardCount} shards, and a list of groups.",
                 isCertain: true);
         }
 
-        return found;
+        return configuration;
     }
 
-    private Task Change(string what, Func<Administrator, Task<Configuration>> change) =>
-        harness.Change(what) ? harness.Ask(name, what, change) : Task.CompletedTask;
+    private Task RequestChange(string description, Func<Administrator, Task<Configuration>> change) =>
+        harness.ShouldTakeStep(description) ? harness.CallController(name, description, change) : Task.CompletedTask;
 
-    private static string Names(IEnumerable<GroupId> groups) => string.Join(" ", groups);
+    private static string JoinIds(IEnumerable<GroupId> groups) => string.Join(" ", groups);
 }

@@ -13,13 +13,13 @@ namespace Workbook.Labs;
 /// Lab4.A.Run(new() { Controller = () => new MyController() })
 /// Lab4.B.Run(new()
 /// {
-///     Server = (group, controller, most) => new MyServer(group, controller, most),
+///     Server = (group, controller, limit) => new MyServer(group, controller, limit),
 /// })
 /// </code></example>
 public sealed record LabShards
 {
     /// <summary>All four parts are the library's.</summary>
-    public static readonly LabShards Library = On(ShardedKeyValueRules.All);
+    public static readonly LabShards Library = With(ShardedKeyValueRules.All);
 
     /// <summary>Creates the service for one of the controller's servers.</summary>
     public Func<ReplicatedService> Controller { get; init; } = () => new ShardController();
@@ -30,8 +30,8 @@ public sealed record LabShards
     /// take a snapshot (null for no snapshots).
     /// </summary>
     public Func<GroupId, IReadOnlyList<NodeId>, long?, ReplicatedService> Server { get; init; } =
-        (group, controller, most) => new ShardServer(
-            group, controller, ShardedKeyValueOptions.Lab with { MaxRaftState = most });
+        (group, controller, maxRaftState) => new ShardServer(
+            group, controller, ShardedKeyValueOptions.Lab with { MaxRaftState = maxRaftState });
 
     /// <summary>Makes one clerk, given the names of the controller's servers.</summary>
     public Func<IReadOnlyList<NodeId>, Clerk> Clerk { get; init; } =
@@ -42,10 +42,10 @@ public sealed record LabShards
         servers => new RaftServer(servers, RaftOptions.Lab);
 
     /// <summary>The library's own parts, with the given rules.</summary>
-    public static LabShards On(ShardedKeyValueRules rules) => new()
+    public static LabShards With(ShardedKeyValueRules rules) => new()
     {
         Controller = () => new ShardController(rules),
-        Server = (group, controller, most) => new ShardServer(
-            group, controller, ShardedKeyValueOptions.Lab with { MaxRaftState = most, Rules = rules }),
+        Server = (group, controller, maxRaftState) => new ShardServer(
+            group, controller, ShardedKeyValueOptions.Lab with { MaxRaftState = maxRaftState, Rules = rules }),
     };
 }

@@ -15,70 +15,78 @@ internal sealed class ShardKeys
 
     private ShardKeys(ShardHarness harness, int count, int length)
     {
-        (_harness, _clerk) = (harness, harness.NewClerk());
-        _values = [.. Enumerable.Range(0, count)
-            .Select(key => $"{key}:{new string((char)('a' + harness.Random.Next(26)), length)}.")];
+        _harness = harness;
+        _clerk = harness.NewClerk();
+        _values = new string[count];
+        for (var key = 0; key < count; key++)
+        {
+            var letter = (char)('a' + harness.Random.Next(26));
+            var padding = new string(letter, length);
+            _values[key] = $"{key}:{padding}.";
+        }
     }
 
     public IReadOnlyList<string> All => [.. _values.Select((_, key) => $"{key}")];
 
     /// <summary>Puts something under each key.</summary>
-    public static async Task<ShardKeys> Put(ShardHarness harness, int count, int length = 5)
+    public static async Task<ShardKeys> Populate(ShardHarness harness, int count, int length = 5)
     {
         var keys = new ShardKeys(harness, count, length);
         for (var key = 0; key < count; key++) await keys._clerk.Put($"{key}", keys._values[key]);
         return keys;
     }
 
-    /// <summary>All that was put and appended is there.</summary>
-    /// <param name="most">Only that many keys, the first; all when left out.</param>
-    public async Task Check(int most = int.MaxValue)
+    /// <summary>Checks that each key has all that was put and appended.</summary>
+    /// <param name="maxKeys">The number of keys to check, from the first; all by default.</param>
+    public async Task Check(int maxKeys = int.MaxValue)
     {
-        for (var key = 0; key < _values.Length && key < most; key++) await CheckKey(key);
+        for (var key = 0; key < _values.Length && key < maxKeys; key++) await CheckKey(key);
     }
 
-    /// <summary>The same, and each key gets a little more.</summary>
+    /// <summary>Checks each key, and then appends to it.</summary>
     public async Task CheckAndAppend()
     {
         for (var key = 0; key < _values.Length; key++)
         {
             await CheckKey(key);
-            var more = $"{_values[key].Length}+";
-            await _clerk.Append($"{key}", more);
-            _values[key] += more;
+            var suffix = $"{_values[key].Length}+";
+            await _clerk.Append($"{key}", suffix);
+            _values[key] += suffix;
         }
     }
 
     /// <summary>The keys that a group owns in a configuration.</summary>
-    public IReadOnlyList<string> Of(GroupId group, Configuration configuration) =>
+    public IReadOnlyList<string> KeysOf(GroupId group, Configuration configuration) =>
         [.. All.Where(key => configuration.Shards[Configuration.ShardOf(key)] == group)];
 
     /// <summary>These keys can be read and written although others cannot.</summary>
-    public async Task MustBeServed(IReadOnlyList<string> keys, string because)
+    public async Task RequireService(IReadOnlyList<string> keys, string reason)
     {
         foreach (var key in keys)
         {
             var clerk = _harness.NewClerk();
-            var served = Serve(clerk, key);
-            if (!await _harness.Until(() => served.IsCompleted, 5.Seconds()))
+            var requests = ReadAndWrite(clerk, key);
+            if (!await _harness.WaitUntil(() => requests.IsCompleted, 5.Seconds()))
                 _harness.Fail("Needless wait",
-                    $"{clerk.Name} has waited for 5 s to read and write key {key}, shard {Configuration.ShardOf(key)}: {because}.");
+                    $"{clerk.Name} has waited for 5 s to read and write key {key}, shard {Configuration.ShardOf(key)}: "
+                        + $"{reason}.");
 
-            await served;
+            await requests;
         }
     }
 
     private async Task CheckKey(int key)
     {
-        _harness.Suspect = $"{key}";
-        await _clerk.Check($"{key}", _values[key]);
-        _harness.Suspect = null;
+        _harness.KeyUnderCheck = $"{key}";
+        await _clerk.CheckValue($"{key}", _values[key]);
+        _harness.KeyUnderCheck = null;
     }
 
-    private async Task Serve(StoreClerk clerk, string key)
+    private async Task ReadAndWrite(StoreClerk clerk, string key)
     {
-        await clerk.Check(key, _values[int.Parse(key, System.Globalization.CultureInfo.InvariantCulture)]);
+        var index = int.Parse(key, System.Globalization.CultureInfo.InvariantCulture);
+        await clerk.CheckValue(key, _values[index]);
         await clerk.Put(key, key + "-1");
-        await clerk.Check(key, key + "-1");
+        await clerk.CheckValue(key, key + "-1");
     }
 }

@@ -68,7 +68,7 @@ internal static class SubjectSolutions
         .. from rule in typeof(TransactionRules).GetProperties()
            where rule.PropertyType == typeof(bool)
            select new Solution(
-               CommitLab.Number, rule.Name, $"library without {rule.Name}", TestsOn(LabBank.On(Without(rule)))),
+               CommitLab.Number, rule.Name, $"library without {rule.Name}", TestsOn(LabBank.With(Without(rule)))),
     ];
 
     public static IReadOnlyList<Solution> Wrong { get; } = [.. OfLock, .. OfCommit];

@@ -1,0 +1,37 @@
+namespace Workbook.Labs;
+
+/// <summary>The state that all runs share while one failing run is shrunk.</summary>
+/// <param name="failure">The failure that a smaller run must still show.</param>
+/// <param name="events">The events of the run that failed.</param>
+internal sealed class ShrinkSearch(LabFailure failure, long events)
+{
+    // A safety failure's picture is worth some time. For a liveness failure, each attempt also
+    // needs a run that passes, and the picture shows little.
+    private readonly long _eventBudget = failure.IsCertain ? 1_000_000 : 150_000;
+
+    private long _eventsSpent;
+
+    /// <summary>
+    /// The events of the smallest run so far. Left-out steps may also let a test go on for longer;
+    /// that is not smaller.
+    /// </summary>
+    public long FewestEvents { get; private set; } = events;
+
+    /// <summary>Whether enough has been played; a picture need not be perfect.</summary>
+    public bool IsBudgetSpent => _eventsSpent > _eventBudget;
+
+    /// <summary>Begins a new search, from a run with this many events.</summary>
+    public void Restart(long eventCount)
+    {
+        FewestEvents = eventCount;
+        _eventsSpent = 0;
+    }
+
+    /// <summary>Whether the run fails in the same way, and is not longer.</summary>
+    public bool IsAcceptable(LabRun run) =>
+        run.Failure?.Kind == failure.Kind && run.Scenario.Run.Events <= FewestEvents;
+
+    public void ChargeBudget(LabRun run) => _eventsSpent += run.Scenario.Run.Events;
+
+    public void RecordSmallest(LabRun run) => FewestEvents = run.Scenario.Run.Events;
+}
