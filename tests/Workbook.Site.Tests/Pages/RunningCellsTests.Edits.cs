@@ -14,7 +14,7 @@ public sealed partial class RunningCellsTests
     {
         await using var open = await OpenAsync("00-start.html");
         var edit = await EditOnPage.OpenAsync(open.Page);
-        const string count = "Count(from);";
+        const string count = "CountVote(from);";
 
         await edit.JudgeAsync(count, "Counts(from);");
         await Expect(edit.Result).ToContainTextAsync("'Counts' does not exist", Soon);

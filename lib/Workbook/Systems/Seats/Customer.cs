@@ -8,6 +8,7 @@ public sealed class Customer(IReadOnlyList<NodeId> servers) : Process
 {
     private static readonly TimeSpan Timeout = 250.Milliseconds();
 
+    /// <summary>The answer that the customer waits for; null while it is not asking.</summary>
     private TaskCompletionSource<NodeId>? _answer;
 
     /// <summary>Whether the customer has had to ask again, and still has no answer.</summary>
@@ -18,12 +19,15 @@ public sealed class Customer(IReadOnlyList<NodeId> servers) : Process
     public async Task<NodeId> Buy()
     {
         // A customer who is already asking waits for the same answer.
-        if (_answer is { } open) return await open.Task;
-        var answer = (_answer = new()).Task;
+        if (_answer is not null) return await _answer.Task;
+
+        _answer = new TaskCompletionSource<NodeId>();
+        var answer = _answer.Task;
         while (!answer.IsCompleted)
         {
             foreach (var server in servers) Send(server, new Buy());
-            IsKeptWaiting = await Task.WhenAny(answer, Sleep(Timeout)) != answer;
+            var firstToFinish = await Task.WhenAny(answer, Sleep(Timeout));
+            IsKeptWaiting = firstToFinish != answer;
         }
 
         return await answer;

@@ -20,25 +20,34 @@ public enum SeatRole
 /// A server of a shop that has one seat left. It needs a number of votes to lead, and the same
 /// number to sell. If that number is a majority, the seat is sold only once.
 /// </summary>
+/// <remarks>
+/// A server that hears no leader begins a new <em>term</em>, and asks for votes. Each vote reports
+/// the newest sale that the voter knows. The winner proposes the newest of these sales, or else a
+/// sale to its first customer. It hands out the ticket once enough servers have agreed. Any two
+/// majorities share a server, so every later leader hears of that sale. This is Paxos for a single
+/// decision, with Raft's words.
+/// </remarks>
 /// <param name="servers">All servers, including this one. The first one opens the shop.</param>
 /// <param name="votesNeeded">The votes that it needs, including its own.</param>
 public sealed class SeatServer(IReadOnlyList<NodeId> servers, int votesNeeded, SeatRules rules) : Process
 {
-    private static readonly TimeSpan Beat = 100.Milliseconds();
+    private static readonly TimeSpan HeartbeatInterval = 100.Milliseconds();
 
     private readonly List<NodeId> _votes = [];
-    private readonly List<NodeId> _customers = [];
-    private Promises _promised = new(0, null);
-    private TimerHandle? _alarm;
+    private readonly List<NodeId> _waitingCustomers = [];
+    private Promises _promises = new(Term: 0, Sale: null);
+
+    /// <summary>Its only timer: for the next election, or for the next round of messages.</summary>
+    private TimerHandle? _timer;
 
     /// <summary>Its part in the newest term that it knows.</summary>
     public SeatRole Role { get; private set; }
 
     /// <summary>The newest term that it has heard of. It ignores older ones.</summary>
-    public long Term => _promised.Term;
+    public long Term => _promises.Term;
 
     /// <summary>The newest sale that it knows of. A newer leader may replace it.</summary>
-    public Sale? Sale => _promised.Sale;
+    public Sale? Sale => _promises.Sale;
 
     /// <summary>The servers that have voted for it as leader, or for its sale.</summary>
     public IReadOnlyList<NodeId> Votes => _votes;
@@ -54,8 +63,10 @@ public sealed class SeatServer(IReadOnlyList<NodeId> servers, int votesNeeded, S
     /// <inheritdoc/>
     protected override void Start()
     {
-        if (Journal.Read() is [.., var last]) _promised = last;
-        if (Self == servers[0] && Incarnation == 1) SetAlarm(TimeSpan.Zero, BecomeCandidate);
+        if (Journal.Read() is [.., var savedPromises]) _promises = savedPromises;
+
+        // The first server opens the shop, but not again after a restart.
+        if (Self == servers[0] && Incarnation == 1) SetTimer(TimeSpan.Zero, BecomeCandidate);
         else BecomeSpare();
     }
 
@@ -67,27 +78,28 @@ public sealed class SeatServer(IReadOnlyList<NodeId> servers, int votesNeeded, S
         switch (message)
         {
             case VoteForMe request when request.Term >= Term:
-                Promise(request.Term, Sale);
+                SavePromise(request.Term, Sale);
                 BecomeSpare();
                 Send(from, new Vote(Term, Sale));
                 break;
             case Vote vote when vote.Term == Term && Role == SeatRole.Candidate:
                 // A sale that had enough votes is known to one of the voters, and is the newest.
-                if (rules.LearnFromVoters && vote.Sale?.Term > (Sale?.Term ?? 0)) Promise(Term, vote.Sale);
-                Count(from);
+                var isNewerSale = vote.Sale?.Term > (Sale?.Term ?? 0);
+                if (rules.LearnFromVoters && isNewerSale) SavePromise(Term, vote.Sale);
+                CountVote(from);
                 break;
             case Buy when Role == SeatRole.Leader:
-                if (!_customers.Contains(from)) _customers.Add(from);
-                if (Sale is null) Propose(from);
+                if (!_waitingCustomers.Contains(from)) _waitingCustomers.Add(from);
+                if (Sale is null) ProposeSale(from);
                 AnswerCustomers();
                 break;
             case Heartbeat heartbeat when heartbeat.Term >= Term:
-                Promise(heartbeat.Term, heartbeat.Sale ?? Sale);
+                SavePromise(heartbeat.Term, heartbeat.Sale ?? Sale);
                 BecomeSpare();
                 if (heartbeat.Sale is not null) Send(from, new Agree(Term));
                 break;
             case Agree agree when agree.Term == Term && Role == SeatRole.Leader:
-                Count(from);
+                CountVote(from);
                 break;
         }
     }
@@ -97,11 +109,12 @@ public sealed class SeatServer(IReadOnlyList<NodeId> servers, int votesNeeded, S
         if (Role == SeatRole.Leader) RecordEvent(new SteppedDown());
         Role = SeatRole.Spare;
         _votes.Clear();
-        _customers.Clear();
+        _waitingCustomers.Clear();
 
         // Each spare waits for a different time, so that one of them is first.
-        ElectionTimer = (Now, Random.Next(2.5 * Beat, 4 * Beat));
-        SetAlarm(ElectionTimer.Length, () =>
+        var timeout = Random.Next(2.5 * HeartbeatInterval, 4 * HeartbeatInterval);
+        ElectionTimer = (Now, timeout);
+        SetTimer(ElectionTimer.Length, () =>
         {
             RecordEvent(new TimedOut());
             BecomeCandidate();
@@ -112,10 +125,13 @@ public sealed class SeatServer(IReadOnlyList<NodeId> servers, int votesNeeded, S
     {
         var term = Term + 1;
         while (OwnerOf(term) != Self) term++;
-        Promise(term, Sale);
+        SavePromise(term, Sale);
+
         Role = SeatRole.Candidate;
-        Count(Self);
-        if (Role == SeatRole.Candidate) Repeat(_ => new VoteForMe(Term));
+        CountVote(Self);
+
+        // If one vote is enough, this server leads already.
+        if (Role == SeatRole.Candidate) BroadcastRepeatedly(_ => new VoteForMe(Term));
     }
 
     /// <summary>The servers own the terms in turn, so no two candidates ask for the same.</summary>
@@ -128,24 +144,27 @@ public sealed class SeatServer(IReadOnlyList<NodeId> servers, int votesNeeded, S
         _votes.Clear();
 
         // An earlier leader may have handed out a ticket already, so its buyer keeps the seat.
-        if (Sale is { } earlier) Propose(earlier.Buyer);
+        if (Sale is { } earlierSale) ProposeSale(earlierSale.Buyer);
         else SendHeartbeats();
     }
 
-    private void Propose(NodeId buyer)
+    private void ProposeSale(NodeId buyer)
     {
-        Promise(Term, new Sale(Term, buyer));
+        SavePromise(Term, new Sale(Term, buyer));
         SendHeartbeats();
-        Count(Self);
+        CountVote(Self);
     }
 
-    private void SendHeartbeats() => Repeat(server => new Heartbeat(Term, _votes.Contains(server) ? null : Sale));
+    /// <summary>A heartbeat carries the sale until its receiver has voted for it.</summary>
+    private void SendHeartbeats() =>
+        BroadcastRepeatedly(server => new Heartbeat(Term, _votes.Contains(server) ? null : Sale));
 
-    private void Count(NodeId voter)
+    private void CountVote(NodeId voter)
     {
         if (_votes.Contains(voter)) return;
         _votes.Add(voter);
         if (_votes.Count != votesNeeded) return;
+
         if (Role == SeatRole.Candidate)
         {
             BecomeLeader();
@@ -159,29 +178,30 @@ public sealed class SeatServer(IReadOnlyList<NodeId> servers, int votesNeeded, S
     private void AnswerCustomers()
     {
         if (!HasSold) return;
-        foreach (var customer in _customers) Send(customer, new SoldTo(Sale!.Buyer));
-        _customers.Clear();
+        foreach (var customer in _waitingCustomers) Send(customer, new SoldTo(Sale!.Buyer));
+        _waitingCustomers.Clear();
     }
 
-    /// <summary>Sends a message to each other server, now and with every beat.</summary>
-    private void Repeat(Func<NodeId, Message> messageFor)
+    /// <summary>Sends a message to each other server, now and after every interval.</summary>
+    private void BroadcastRepeatedly(Func<NodeId, Message> messageFor)
     {
         foreach (var server in servers.Where(server => server != Self)) Send(server, messageFor(server));
-        SetAlarm(Beat, () => Repeat(messageFor));
+        SetTimer(HeartbeatInterval, () => BroadcastRepeatedly(messageFor));
     }
 
-    private void SetAlarm(TimeSpan delay, Action action)
+    private void SetTimer(TimeSpan delay, Action action)
     {
-        _alarm?.Cancel();
-        _alarm = After(delay, action);
+        _timer?.Cancel();
+        _timer = After(delay, action);
     }
 
-    private void Promise(long term, Sale? sale)
+    /// <summary>Adopts a term and a sale, and writes them to disk.</summary>
+    private void SavePromise(long term, Sale? sale)
     {
         Assert(term >= Term);
-        if (_promised == new Promises(term, sale)) return;
-        _promised = new(term, sale);
-        if (rules.WriteVotesToDisk) Journal.Append([_promised]);
+        if (_promises == new Promises(term, sale)) return;
+        _promises = new(term, sale);
+        if (rules.WriteVotesToDisk) Journal.Append([_promises]);
     }
 
     /// <summary>The state that must survive a crash.</summary>

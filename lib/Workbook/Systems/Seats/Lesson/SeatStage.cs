@@ -8,13 +8,14 @@ namespace Workbook.Seats;
 /// <summary>The course's first stage: a shop on two shores has one concert seat left.</summary>
 public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.Table)
 {
-    internal const string DropAnchor = "ship drops its anchor", LiftAnchor = "ship lifts its anchor";
+    internal const string DropAnchor = "ship drops its anchor";
+    internal const string LiftAnchor = "ship lifts its anchor";
     internal const string BothBuy = "Alice and Bob buy";
 
     /// <summary>A phone has no room for more.</summary>
     private const int MaxServers = 5;
 
-    private bool _hasCut;
+    private bool _wasCableCut;
 
     protected internal override string Title => "Who gets the last seat?";
 
@@ -23,7 +24,8 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
         + "The name under a server is the buyer that it has voted for.";
 
     protected internal override string Introduction =>
-        $"The seat is for sale, and s1 leads. A server needs {Share(Cluster.VotesNeeded)} votes to lead or to sell.";
+        "The seat is for sale, and s1 leads. "
+        + $"A server needs {FormatVotes(Cluster.VotesNeeded)} votes to lead or to sell.";
 
     protected internal override IEnumerable<StageScenario> Scenarios => [SeatStory.Scenario];
 
@@ -34,35 +36,33 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
     protected internal override Scoreboard Score =>
         new(SeatCluster.SoldOnce.Definition, !IsSoldTwice, ("1", "seat"), ($"{Cluster.TicketHolders.Count}", "sold"));
 
-    protected internal override StageView Picture => new ShoresView(
-        Shore([SeatCluster.Alice, .. Cluster.West.Skip(1).Reverse()]),
-        Shore([.. Cluster.East.Reverse()]),
-        Cluster.AreShoresPartitioned
-            ? new(true) { Move = LiftAnchor, Description = "Lift the anchor, and repair the cable" }
-            : new(false) { Move = DropAnchor, Description = "Drop the anchor, and cut the cable" });
+    protected internal override StageView Picture
+    {
+        get
+        {
+            // Each shore lists its residents from inland to the coast.
+            var west = DrawShore(SeatCluster.Alice, [.. Cluster.West.Intersect(Cluster.Servers).Reverse()]);
+            var east = DrawShore(SeatCluster.Bob, [.. Cluster.East.Intersect(Cluster.Servers).Reverse()]);
+            return new ShoresView(west, east, DrawShip());
+        }
+    }
 
-    protected internal override StageView Controls => field ??= StackView.Column(
-        StackView.Row(
-            new SliderView("votes", "Votes", Cluster.VotesNeeded, 1, Choices(votes => Share(Math.Min(votes, Size))))
-            {
-                KeepsMoves = true,
-            },
-            new SliderView("servers", "Servers", Size, 1, Choices(servers => $"{servers}"))),
-        new ButtonView("Let both try to buy") { Move = BothBuy, IsPrimary = true });
+    protected internal override StageView Controls => field ??= DrawControls();
 
     protected internal override IEnumerable<ClientOperation> Buttons => [];
 
     protected internal override IEnumerable<ClientOperation> PictureMoves =>
     [
         .. Run.Operations,
-        Act(BothBuy, "Alice and Bob ask for the seat.", () => Cluster.Buy(SeatCluster.Alice).Buy(SeatCluster.Bob)),
-        Act(DropAnchor, "The anchor cuts the cable. No server is told.", Cluster.PartitionShores),
-        Act(LiftAnchor, "The cable is repaired.", Cluster.HealShores),
+        CreateMove(
+            BothBuy, "Alice and Bob ask for the seat.", () => Cluster.Buy(SeatCluster.Alice).Buy(SeatCluster.Bob)),
+        CreateMove(DropAnchor, "The anchor cuts the cable. No server is told.", Cluster.PartitionShores),
+        CreateMove(LiftAnchor, "The cable is repaired.", Cluster.HealShores),
     ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("make five servers sell it twice", () => IsSoldTwice && Size == 5 && Without == "")
+        new("make five servers sell it twice", () => IsSoldTwice && ServerCount == 5 && Without == "")
         {
             Hint = "Count the servers on each shore. Then think about the votes that a sale needs.",
             Lesson = "Two groups can each find two votes among five servers. "
@@ -86,7 +86,7 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
                 100ms {BothBuy} — Each shore has two servers left.
                 """,
         },
-        new("sell it twice, but cut no cable", () => IsSoldTwice && !_hasCut && Without == "")
+        new("sell it twice, but cut no cable", () => IsSoldTwice && !_wasCableCut && Without == "")
         {
             Hint = "Two votes are enough here. Which servers know about a sale, and which could miss it?",
             Lesson = "The cable was never the point. If two groups with no server in common can each decide, "
@@ -119,7 +119,7 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
                 900ms restart s3 — The west needs just one more vote.
                 910ms {LiftAnchor} — Let the old leader ask for it.
                 """,
-            Stopped = record => record.Event is NodeRestarted && Server(record.Node)?.Sale is { } sale
+            Stopped = record => record.Event is NodeRestarted && FindServer(record.Node)?.Sale is { } sale
                 ? $"{record.Node} restarts, and reads on its disk that it has voted for {sale.Buyer}."
                 : null,
         },
@@ -127,16 +127,17 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
 
     internal override string WhyPartitioned => "The anchor is still down";
 
-    private int Size => Cluster.Servers.Count;
+    private int ServerCount => Cluster.Servers.Count;
 
-    private bool IsVoting => Cluster.VotesNeeded > 1;
+    private bool NeedsOtherVotes => Cluster.VotesNeeded > 1;
 
     private bool IsSoldTwice => Cluster.TicketHolders.Count > 1;
 
     protected override SeatCluster Boot(Schedule schedule, SeatRules rules)
     {
         var servers = Input("servers", 5, 1, MaxServers);
-        var shop = new SeatCluster(servers, Math.Min(Input("votes", 3, 1, MaxServers), servers), schedule, rules);
+        var votes = Input("votes", 3, 1, MaxServers);
+        var shop = new SeatCluster(servers, Math.Min(votes, servers), schedule, rules);
         shop.Run.Add("ship", () => new Ship());
         return shop;
     }
@@ -147,121 +148,180 @@ public sealed class SeatStage() : SystemStage<SeatCluster, SeatRules>(SeatRules.
     protected internal override MachineAppearance AppearanceOf(Process process)
     {
         if (process is not SeatServer server) return new("");
-        var look = server.Role switch
+        MachineAppearance appearance = server.Role switch
         {
-            SeatRole.Leader =>
-                new MachineAppearance(Size > 1 ? "leader" : "", Size > 1 ? Emphasis.Leader : Emphasis.Active),
+            SeatRole.Leader when ServerCount > 1 => new("leader", Emphasis.Leader),
+            SeatRole.Leader => new("", Emphasis.Active),
             SeatRole.Candidate => new("asks", Emphasis.Candidate),
             _ => new("spare") { Countdown = server.ElectionTimer },
         };
-        return server.Sale is { Buyer: var buyer }
-            ? look.With("", new Chip(buyer.Name, SeatDiagrams.HueOf(buyer), !Cluster.TicketHolders.Contains(buyer)))
-            : look;
+        if (server.Sale is not { Buyer: var buyer }) return appearance;
+
+        var isTentative = !Cluster.TicketHolders.Contains(buyer);
+        return appearance.With("", new Chip(buyer.Name, SeatDiagrams.HueOf(buyer), isTentative));
     }
 
     protected internal override string? Label(Message message) => message switch
     {
-        Heartbeat when Size == 2 => "heartbeat",
-        Heartbeat { Sale: { } sale } when IsOpen(sale.Term) => "sell?",
-        Agree agree when Size > 2 && IsOpen(agree.Term) => "yes",
+        Heartbeat when ServerCount == 2 => "heartbeat",
+        Heartbeat { Sale: { } sale } when IsSalePending(sale.Term) => "sell?",
+        Agree agree when ServerCount > 2 && IsSalePending(agree.Term) => "yes",
         _ => "",
     };
 
     protected internal override string? Explain(TraceRecord record)
     {
-        _hasCut |= record.Event is LinkCut or NetworkPartitioned;
+        _wasCableCut |= record.Event is LinkCut or NetworkPartitioned;
         return record switch
         {
-            { Event: TimedOut } => $"{record.Node} hears no leader{(IsVoting ? ", and asks for votes" : "")}.",
-            { Event: TookOver } => Cluster.Leaders.FirstOrDefault(leader => leader.Self != record.Node) is { } old
-                ? $"{record.Node} takes over. {old.Self} has not heard yet."
-                : $"{record.Node} takes over.",
+            { Event: TimedOut } when NeedsOtherVotes => $"{record.Node} hears no leader, and asks for votes.",
+            { Event: TimedOut } => $"{record.Node} hears no leader.",
+            { Event: TookOver } => ExplainTakeover(record.Node),
             { Event: SteppedDown } => $"{record.Node} hears of a newer election, and gives up its crown.",
-            { Kind: TraceKind.Delivered, Message: Buy } when Server(record.Node) is { Role: SeatRole.Leader } leader
-                && !leader.HasSold && IsStuck(leader) =>
+            { Kind: TraceKind.Delivered, Message: Buy } when IsStuckLeader(record.Node) =>
                 Once($"{record.Node} can't reach enough servers, so {record.Peer} must wait."),
-            { Kind: TraceKind.Delivered, Message: SoldTo sold } => Answer(record.Node, sold.Buyer),
+            { Kind: TraceKind.Delivered, Message: SoldTo sold } => ExplainAnswer(record.Node, sold.Buyer),
             _ => null,
         };
     }
 
-    private static string[] Choices(Func<int, string> words) => [.. Enumerable.Range(1, MaxServers).Select(words)];
+    private string ExplainTakeover(NodeId newLeader)
+    {
+        var oldLeader = Cluster.Leaders.FirstOrDefault(leader => leader.Self != newLeader);
+        if (oldLeader is null) return $"{newLeader} takes over.";
+        return $"{newLeader} takes over. {oldLeader.Self} has not heard yet.";
+    }
 
-    private string Answer(NodeId customer, NodeId buyer) =>
-        customer != buyer ? $"{customer} is told that the seat is sold."
-        : !IsSoldTwice ? $"{customer} has the ticket."
-        : 2 * Cluster.VotesNeeded > Size ? $"{customer} gets a ticket, too."
-        : $"{customer} gets a ticket, too. Two groups with no server in common can each find "
-            + $"{Share(Cluster.VotesNeeded)} votes. Only a majority prevents that.";
+    private string ExplainAnswer(NodeId customer, NodeId buyer)
+    {
+        if (customer != buyer) return $"{customer} is told that the seat is sold.";
+        if (!IsSoldTwice) return $"{customer} has the ticket.";
 
-    private ShoreView Shore(NodeId[] inlandFirst) => new(
-        [Person(inlandFirst[0]), .. inlandFirst[1..].Select(Seller)],
-        Cluster.Up.Where(server => inlandFirst.Contains(server.Self) && server.Votes.Count > 0)
-            .MaxBy(server => server.Term) is { } asker && (Size > 2 || IsVoting) ? Ballot(asker) : null);
+        var needsMajority = 2 * Cluster.VotesNeeded > ServerCount;
+        if (needsMajority) return $"{customer} gets a ticket, too.";
+        return $"{customer} gets a ticket, too. Two groups with no server in common can each find "
+            + $"{FormatVotes(Cluster.VotesNeeded)} votes. Only a majority prevents that.";
+    }
 
-    private ResidentView Person(NodeId customer)
+    private StackView DrawControls()
+    {
+        var counts = Enumerable.Range(1, MaxServers).ToList();
+        string[] voteLabels = [.. counts.Select(votes => FormatVotes(Math.Min(votes, ServerCount)))];
+        string[] serverLabels = [.. counts.Select(servers => $"{servers}")];
+
+        var voteSlider = new SliderView("votes", "Votes", Cluster.VotesNeeded, 1, voteLabels) { KeepsMoves = true };
+        var serverSlider = new SliderView("servers", "Servers", ServerCount, 1, serverLabels);
+        var buyButton = new ButtonView("Let both try to buy") { Move = BothBuy, IsPrimary = true };
+        return StackView.Column(StackView.Row(voteSlider, serverSlider), buyButton);
+    }
+
+    private ShipView DrawShip()
+    {
+        var isAnchorDown = Cluster.AreShoresPartitioned;
+        return new(isAnchorDown)
+        {
+            Move = isAnchorDown ? LiftAnchor : DropAnchor,
+            Description = isAnchorDown ? "Lift the anchor, and repair the cable" : "Drop the anchor, and cut the cable",
+        };
+    }
+
+    private ShoreView DrawShore(NodeId customer, NodeId[] servers)
+    {
+        IReadOnlyList<ResidentView> residents = [DrawCustomer(customer), .. servers.Select(DrawServer)];
+        var showsBallots = ServerCount > 2 || NeedsOtherVotes;
+        var newestProposer = Cluster.Up
+            .Where(server => servers.Contains(server.Self) && server.Votes.Count > 0)
+            .MaxBy(server => server.Term);
+        if (!showsBallots || newestProposer is null) return new(residents);
+        return new(residents, DrawBallot(newestProposer));
+    }
+
+    private ResidentView DrawCustomer(NodeId customer)
     {
         var person = new ResidentView(customer.Name) { Move = $"{customer} buy" };
         if (Cluster.TicketHolders.Contains(customer))
         {
             var seller = Cluster.Leaders.FirstOrDefault(leader => leader.Sale?.Buyer == customer);
-            var ticket = Ticket(customer) with { From = $"ticket of {seller?.Self}", IsRinged = IsSoldTwice };
+            var ticket = DrawTicket(customer) with { From = $"ticket of {seller?.Self}", IsRinged = IsSoldTwice };
             return person with { Says = "My seat!", Holds = ticket, Hue = IsSoldTwice ? Hue.Bad : (Hue?)null };
         }
 
-        var says = Cluster.LastRequest(customer) switch
+        var speech = Cluster.LastRequestOf(customer) switch
         {
             { IsOpen: true } => Run.Process<Customer>(customer).IsKeptWaiting ? "No answer…" : "One, please.",
             { Answer: not null } => "Sold out.",
             _ => Cluster.TicketHolders is [] ? "I want it." : null,
         };
-        return person with { Says = says };
+        return person with { Says = speech };
     }
 
+    private ResidentView DrawServer(NodeId name) =>
+        new(name.Name) { Holds = IsOfferingTicket(name) ? DrawTicket(name) : null };
+
     /// <summary>A leader holds the ticket until its buyer has it, or its sale gets stuck.</summary>
-    private ResidentView Seller(NodeId name) => new(name.Name)
+    private bool IsOfferingTicket(NodeId name)
     {
-        Holds = Server(name) is { Role: SeatRole.Leader } leader
-            && (leader.Sale is not { } sale || !(Cluster.TicketHolders.Contains(sale.Buyer) || IsStuck(leader)))
-            ? Ticket(name)
-            : null,
-    };
+        if (FindServer(name) is not { Role: SeatRole.Leader } leader) return false;
+        if (leader.Sale is not { } sale) return true;
+        return !Cluster.TicketHolders.Contains(sale.Buyer) && !IsStuck(leader);
+    }
 
-    private static TicketView Ticket(NodeId holder) => new("14 A") { Key = $"ticket of {holder}" };
+    private static TicketView DrawTicket(NodeId holder) => new("14 A") { Key = $"ticket of {holder}" };
 
-    private BallotView Ballot(SeatServer asker)
+    private BallotView DrawBallot(SeatServer proposer)
     {
-        var (result, hue) = asker.HasSold ? (": enough", Hue.Good)
-            : IsStuck(asker) ? (": too few", Hue.Bad)
-            : (" so far", Hue.Gray);
-        var question = asker.Role == SeatRole.Leader ? $"Sell to {asker.Sale!.Buyer}?" : $"May {asker.Self} lead?";
-        return new(question, asker.Votes.Count, Size, Share(asker.Votes.Count) + result) { Hue = hue };
+        var (result, hue) = DescribeTally(proposer);
+        var question = proposer.Role == SeatRole.Leader
+            ? $"Sell to {proposer.Sale!.Buyer}?"
+            : $"May {proposer.Self} lead?";
+        var votes = proposer.Votes.Count;
+        return new(question, votes, ServerCount, FormatVotes(votes) + result) { Hue = hue };
+    }
+
+    private (string Result, Hue Hue) DescribeTally(SeatServer proposer)
+    {
+        if (proposer.HasSold) return (": enough", Hue.Good);
+        if (IsStuck(proposer)) return (": too few", Hue.Bad);
+        return (" so far", Hue.Gray);
     }
 
     /// <summary>The stage sees what no server can: that too few others are within reach.</summary>
-    private bool IsStuck(SeatServer asker) => Cluster.VotesNeeded > asker.Votes
-        .Union(Cluster.Up.Select(other => other.Self)
-            .Where(other => other == asker.Self || Run.Network.Connects(asker.Self, other)))
-        .Count();
+    private bool IsStuck(SeatServer proposer)
+    {
+        var reachableServers = Cluster.Up
+            .Select(server => server.Self)
+            .Where(server => server == proposer.Self || Run.Network.Connects(proposer.Self, server));
+        var possibleVoters = proposer.Votes.Union(reachableServers);
+        return possibleVoters.Count() < Cluster.VotesNeeded;
+    }
 
-    private bool IsShutWithFourServers() =>
-        Cluster is { VotesNeeded: 3, TicketHolders: [] } && Cluster.Up.Count() >= 4 && Cluster.Up.All(IsStuck)
-        && SeatCluster.Customers.Any(customer => Run[customer].Process is Customer { IsKeptWaiting: true });
+    private bool IsStuckLeader(NodeId name) =>
+        FindServer(name) is { Role: SeatRole.Leader, HasSold: false } leader && IsStuck(leader);
+
+    private bool IsShutWithFourServers()
+    {
+        if (Cluster.VotesNeeded != 3 || Cluster.TicketHolders.Count > 0) return false;
+        if (Cluster.Up.Count() < 4 || !Cluster.Up.All(IsStuck)) return false;
+        return SeatCluster.Customers.Any(customer => Run[customer].Process is Customer { IsKeptWaiting: true });
+    }
 
     /// <summary>Whether the leader of this term still collects votes for its sale.</summary>
-    private bool IsOpen(long term) => Cluster.Leaders.Any(leader => leader.Term == term && !leader.HasSold);
+    private bool IsSalePending(long term) => Cluster.Leaders.Any(leader => leader.Term == term && !leader.HasSold);
 
-    private string Share(int votes) => $"{votes} of {Size}";
+    private string FormatVotes(int votes) => $"{votes} of {ServerCount}";
 
-    private SeatServer? Server(NodeId name) => Run[name].Process as SeatServer;
+    private SeatServer? FindServer(NodeId name) => Run[name].Process as SeatServer;
 
     /// <summary>A move whose first word names the machine that makes it.</summary>
-    private ClientOperation Act(string move, string sentence, Func<SeatCluster> act) =>
-        Button<Process>(move.Split(' ')[0], move.Split(' ', 2)[1], _ =>
+    private ClientOperation CreateMove(string move, string sentence, Func<SeatCluster> act)
+    {
+        var machineAndAction = move.Split(' ', 2);
+        return Button<Process>(machineAndAction[0], machineAndAction[1], _ =>
         {
             act();
             return sentence;
         });
+    }
 
     /// <summary>Every move needs a machine that makes it.</summary>
     private sealed class Ship : ScriptedProcess<Ship>;

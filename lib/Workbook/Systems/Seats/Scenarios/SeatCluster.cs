@@ -14,12 +14,18 @@ public sealed class SeatCluster : Cluster<SeatCluster>
 
     private const int MaxServers = 9;
 
-    private const string Buying = "buy";
+    private const string BuyOperation = "buy";
+
+    private static readonly Delay LandDelay = Delay.Uniform(24.Milliseconds(), 26.Milliseconds());
+    private static readonly Delay SeaDelay = Delay.Uniform(79.Milliseconds(), 81.Milliseconds());
+    private static readonly TimeSpan FirstElectionDuration = 190.Milliseconds();
 
     private static readonly Property OneBuyer = new(
         "One buyer", "All answers name the same buyer, who has asked for the seat.", "The shop names a wrong buyer");
 
     private readonly List<NodeId> _ticketHolders = [];
+
+    /// <summary>Each buyer that an answer has named, listed once.</summary>
     private readonly List<NodeId> _namedBuyers = [];
 
     /// <summary>Boots the shop, and gives it the time to elect s1.</summary>
@@ -29,23 +35,29 @@ public sealed class SeatCluster : Cluster<SeatCluster>
     /// <param name="rules">The rules; all by default.</param>
     /// <exception cref="ArgumentException">A number is out of range.</exception>
     public SeatCluster(int servers = 5, int? votes = null, Schedule? seed = null, SeatRules? rules = null)
-        : base(new Simulation(seed ?? 1UL, new() { Delay = Delay.Uniform(24.Milliseconds(), 26.Milliseconds()) }))
+        : base(new Simulation(seed ?? 1UL, new() { Delay = LandDelay }))
     {
         VotesNeeded = votes ?? servers / 2 + 1;
         if (servers is < 1 or > MaxServers || VotesNeeded < 1 || VotesNeeded > servers)
             throw new ArgumentException($"Give 1 to {MaxServers} servers, and from 1 vote to one per server.");
+
         Servers = [.. Enumerable.Range(1, servers).Select(number => new NodeId($"s{number}"))];
         West = [Alice, .. Servers.Take(Math.Max(1, servers / 2))];
         East = [.. Servers.Except(West), Bob];
 
         Run.View = SeatDiagrams.View;
-        foreach (var node in West.Concat(East)) Run.Add(node, () => Servers.Contains(node)
-            ? new SeatServer(Servers, VotesNeeded, rules ?? SeatRules.All)
-            : new Customer(Servers));
-        foreach (var (from, to) in SeaLinks)
-            Run.Network.SetDelay(from, to, Delay.Uniform(79.Milliseconds(), 81.Milliseconds()));
-        Run.Operations = [.. Customers.Select(customer => new ClientOperation(customer, Buying, Purchase))];
-        Run.RunFor(190.Milliseconds());
+        foreach (var node in West.Concat(East))
+        {
+            if (Servers.Contains(node))
+                Run.Add(node, () => new SeatServer(Servers, VotesNeeded, rules ?? SeatRules.All));
+            else
+                Run.Add(node, () => new Customer(Servers));
+        }
+
+        foreach (var (from, to) in SeaLinks) Run.Network.SetDelay(from, to, SeaDelay);
+        Run.Operations = [.. Customers.Select(customer => new ClientOperation(customer, BuyOperation, BuySeat))];
+
+        Run.RunFor(FirstElectionDuration);
         DrawFromNow();
     }
 
@@ -85,7 +97,7 @@ public sealed class SeatCluster : Cluster<SeatCluster>
 
     /// <summary>Lets Alice or Bob ask for the seat, and does not wait for the answer.</summary>
     /// <exception cref="ArgumentException">There is no such customer.</exception>
-    public SeatCluster Buy(NodeId customer) => Ask(customer, Buying);
+    public SeatCluster Buy(NodeId customer) => Ask(customer, BuyOperation);
 
     /// <summary>Cuts all links between the two shores. Nobody is told.</summary>
     public SeatCluster PartitionShores()
@@ -108,36 +120,43 @@ public sealed class SeatCluster : Cluster<SeatCluster>
     /// </summary>
     public override SeatCluster Quiesce()
     {
-        if (base.Quiesce().Run.IsTruncated) return this;
+        base.Quiesce();
+        if (Run.IsTruncated) return this;
+
         foreach (var customer in Customers.Except(_ticketHolders).ToList()) Buy(customer);
         return base.Quiesce();
     }
 
     /// <summary><c>Alice has no answer. Bob has a ticket.</c></summary>
-    public override string ToString() => string.Join(' ', Customers.Select(customer =>
-        _ticketHolders.Contains(customer) ? $"{customer} has a ticket."
-        : LastRequest(customer) is { Answer: null } ? $"{customer} has no answer."
-        : $"{customer} has no ticket."));
+    public override string ToString() => string.Join(' ', Customers.Select(DescribeCustomer));
 
-    internal ClientRequest? LastRequest(NodeId customer) =>
-        Run.Requests.LastOrDefault(request => request.Operation is { Name: Buying } buy && buy.Client == customer);
+    internal ClientRequest? LastRequestOf(NodeId customer) =>
+        Run.Requests.LastOrDefault(
+            request => request.Operation.Name == BuyOperation && request.Operation.Client == customer);
 
-    internal Violation? SoldTwice() => _ticketHolders is [var first, var second]
+    internal Violation? FindDoubleSale() => _ticketHolders is [var first, var second]
         ? new(SoldOnce, $"{first} and {second} both have a ticket for the same seat.")
         : null;
 
     /// <inheritdoc/>
     protected override ScenarioRun WithFinalChecks(ScenarioRun played) =>
-        played.Violation is null ? played.WithViolation(SoldTwice() ?? FindWrongBuyer()) : played;
+        played.Violation is null ? played.WithViolation(FindDoubleSale() ?? FindWrongBuyer()) : played;
+
+    private string DescribeCustomer(NodeId customer)
+    {
+        if (_ticketHolders.Contains(customer)) return $"{customer} has a ticket.";
+        if (LastRequestOf(customer) is { Answer: null }) return $"{customer} has no answer.";
+        return $"{customer} has no ticket.";
+    }
 
     private Violation? FindWrongBuyer() => _namedBuyers switch
     {
         [var first, var second, ..] => new(OneBuyer, $"One answer gives the seat to {first}, and one to {second}."),
-        [var buyer] when LastRequest(buyer) is null => new(OneBuyer, $"The seat goes to {buyer}, who never asked."),
+        [var buyer] when LastRequestOf(buyer) is null => new(OneBuyer, $"The seat goes to {buyer}, who never asked."),
         _ => null,
     };
 
-    private async Task<string> Purchase(Process customer)
+    private async Task<string> BuySeat(Process customer)
     {
         var buyer = await ((Customer)customer).Buy();
         if (!_namedBuyers.Contains(buyer)) _namedBuyers.Add(buyer);

@@ -5,6 +5,10 @@ namespace Workbook.Seats;
 /// <summary>The words of the shop's space-time diagrams.</summary>
 internal static class SeatDiagrams
 {
+    private const int HeartbeatHue = 0;
+    private const int BobHue = 1;
+    private const int AliceHue = 2;
+
     public static TraceView View { get; } = new()
     {
         Title = "The last seat",
@@ -23,13 +27,13 @@ internal static class SeatDiagrams
         {
             Heartbeat { Sale: { } sale } => HueOf(sale.Buyer),
             SoldTo sold => HueOf(sold.Buyer),
-            Heartbeat => 0,
+            Heartbeat => HeartbeatHue,
             _ => null,
         },
     };
 
     /// <summary>Alice wears violet, and Bob wears orange.</summary>
-    public static int HueOf(NodeId customer) => customer == SeatCluster.Alice ? 2 : 1;
+    public static int HueOf(NodeId customer) => customer == SeatCluster.Alice ? AliceHue : BobHue;
 
     /// <summary>Follows the faults, leaders and tickets of a scripted scenario.</summary>
     public static string? Explain(TraceRecord record) => record switch

@@ -7,28 +7,31 @@ namespace Workbook.Seats;
 /// <summary>Attacks on the shop: four scripts, and two random mixes of faults.</summary>
 public static class SeatScenarios
 {
-    private static readonly TimeSpan Takeover = 700.Milliseconds();
+    private static readonly TimeSpan TakeoverTime = 700.Milliseconds();
 
     /// <summary>A customer on each shore asks for the seat while the cable is broken.</summary>
     /// <param name="schedule">The schedule of the run, or just a seed.</param>
     /// <param name="needsMajority">Whether a server needs both votes, or just its own.</param>
-    public static ScenarioRun ShoresPartitioned(Schedule schedule, bool needsMajority = true) => Script(
+    public static ScenarioRun ShoresPartitioned(Schedule schedule, bool needsMajority = true) => PlayScript(
         new(servers: 2, votes: needsMajority ? 2 : 1, schedule),
-        shop => shop.PartitionShores().Buy("Alice").RunFor(Takeover).Buy("Bob").RunFor(Takeover).HealShores());
+        shop => shop.PartitionShores()
+            .Buy("Alice").RunFor(TakeoverTime)
+            .Buy("Bob").RunFor(TakeoverTime)
+            .HealShores());
 
     /// <summary>
     /// Alice buys the seat while s3 is down. Then s1 crashes, and s3 runs for leader.
     /// </summary>
     /// <param name="schedule">The schedule of the run, or just a seed.</param>
-    public static ScenarioRun NewLeaderMissedTheSale(Schedule schedule, SeatRules? rules = null) => Script(
+    public static ScenarioRun NewLeaderMissedTheSale(Schedule schedule, SeatRules? rules = null) => PlayScript(
         new(servers: 3, seed: schedule, rules: rules),
-        shop => SellWithoutS3(shop).Crash("s2").Restart("s3").RunFor(Takeover).Restart("s2"));
+        shop => SellWithoutS3(shop).Crash("s2").Restart("s3").RunFor(TakeoverTime).Restart("s2"));
 
     /// <summary>
     /// Alice buys the seat while s3 is down. Then s1 crashes, and its only voter restarts.
     /// </summary>
     /// <inheritdoc cref="NewLeaderMissedTheSale" path="/param"/>
-    public static ScenarioRun VoterRestarts(Schedule schedule, SeatRules? rules = null) => Script(
+    public static ScenarioRun VoterRestarts(Schedule schedule, SeatRules? rules = null) => PlayScript(
         new(servers: 3, seed: schedule, rules: rules),
         shop => SellWithoutS3(shop).Crash("s2").Restart("s2").Restart("s3"));
 
@@ -37,10 +40,10 @@ public static class SeatScenarios
     /// Alice several times. Those votes must count as one, because the other shore sells to Bob.
     /// </summary>
     /// <inheritdoc cref="NewLeaderMissedTheSale" path="/param"/>
-    public static ScenarioRun RepeatedVote(Schedule schedule, SeatRules? rules = null) => Script(
+    public static ScenarioRun RepeatedVote(Schedule schedule, SeatRules? rules = null) => PlayScript(
         new(servers: 5, seed: schedule, rules: rules),
         shop => shop.PartitionShores().SlowOneWay("s2", "s1", 300.Milliseconds())
-            .Buy("Alice").RunFor(Takeover).Buy("Bob"));
+            .Buy("Alice").RunFor(TakeoverTime).Buy("Bob"));
 
     /// <summary>
     /// Both customers ask while the cable is cut, so each shore may begin a sale. Meanwhile five
@@ -59,31 +62,40 @@ public static class SeatScenarios
             PartitionEvery = 1.Seconds(),
             LossEvery = 500.Milliseconds(),
         };
+
         var random = new Rng(schedule.Seed).Fork("storm");
-        PlannedFault[] plan =
-        [
-            new PartitionFault(TimeSpan.Zero, random.Next(TimeSpan.Zero, 2.Seconds()), shop.West),
-            .. shop.Run.Operations.Select(
-                buy => new PlannedOperation(random.Next(TimeSpan.Zero, 200.Milliseconds()), buy.Client, buy.Name)),
-            .. faults.Draw(schedule.Seed, shop.Servers),
-        ];
-        shop.Run.Always(shop.SoldTwice)
-            .Plan(plan.Select(fault => fault with { At = shop.Run.Now.SinceStart + fault.At }));
+        var partitionDuration = random.Next(TimeSpan.Zero, 2.Seconds());
+        List<PlannedFault> plan = [new PartitionFault(TimeSpan.Zero, partitionDuration, shop.West)];
+        foreach (var purchase in shop.Run.Operations)
+        {
+            var time = random.Next(TimeSpan.Zero, 200.Milliseconds());
+            plan.Add(new PlannedOperation(time, purchase.Client, purchase.Name));
+        }
+
+        plan.AddRange(faults.Draw(schedule.Seed, shop.Servers));
+
+        var start = shop.Run.Now.SinceStart;
+        shop.Run.Always(shop.FindDoubleSale);
+        shop.Run.Plan(plan.Select(fault => fault with { At = start + fault.At }));
         return shop.Play(_ => shop.Quiesce());
     }
 
     /// <summary>The <see cref="HardScenario"/>, for a shop whose sales need a majority.</summary>
     /// <inheritdoc cref="NewLeaderMissedTheSale" path="/param"/>
-    public static ScenarioRun Hard(Schedule schedule, SeatRules? rules = null) => HardScenario.Play(
-        new SeatCluster(new Rng(schedule.Seed).Fork("cluster").Next(1, 6), seed: schedule, rules: rules),
-        new Swarm(Request: 50.Milliseconds(), Timeout: 400.Milliseconds()));
+    public static ScenarioRun Hard(Schedule schedule, SeatRules? rules = null)
+    {
+        var servers = new Rng(schedule.Seed).Fork("cluster").Next(1, 6);
+        var shop = new SeatCluster(servers, seed: schedule, rules: rules);
+        return HardScenario.Play(shop, new Swarm(Request: 50.Milliseconds(), Timeout: 400.Milliseconds()));
+    }
 
     private static SeatCluster SellWithoutS3(SeatCluster shop) =>
         shop.Crash("s3").Buy("Alice").RunFor(220.Milliseconds()).Crash("s1").RunFor(100.Milliseconds()).Buy("Bob");
 
-    private static ScenarioRun Script(SeatCluster shop, Func<SeatCluster, SeatCluster> story)
+    private static ScenarioRun PlayScript(SeatCluster shop, Func<SeatCluster, SeatCluster> story)
     {
-        shop.Explain(SeatDiagrams.Explain).Run.Always(shop.SoldTwice);
-        return shop.Play(_ => story(shop).RunFor(2 * Takeover));
+        shop.Explain(SeatDiagrams.Explain);
+        shop.Run.Always(shop.FindDoubleSale);
+        return shop.Play(_ => story(shop).RunFor(2 * TakeoverTime));
     }
 }
