@@ -17,5 +17,5 @@ internal sealed record ReadOrdersReply(IReadOnlyList<string> Orders) : Message;
 /// <summary>The primary sends all its orders, so one copy makes up for any lost one.</summary>
 internal sealed record Copy(IReadOnlyList<string> Orders) : Message;
 
-/// <summary>The replica has the first so many orders.</summary>
+/// <summary>The replica says how many of the orders it has.</summary>
 internal sealed record CopyReply(int Count) : Message;

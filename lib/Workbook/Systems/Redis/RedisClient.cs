@@ -16,7 +16,7 @@ internal sealed class RedisClient(HistoryRecorder history) : Process
     public async Task<bool> Add(NodeId server, string order)
     {
         var call = history.Invoke(Self.Name, "add", "orders", order);
-        var reply = await Ask<AddOrderReply>(server, new AddOrder(order));
+        var reply = await SendRequest<AddOrderReply>(server, new AddOrder(order));
         if (reply is null) call.GiveUp();
         else call.Return();
         return reply is not null;
@@ -26,7 +26,7 @@ internal sealed class RedisClient(HistoryRecorder history) : Process
     public async Task<IReadOnlyList<string>?> Read(NodeId server)
     {
         var call = history.Invoke(Self.Name, "read", "orders");
-        var reply = await Ask<ReadOrdersReply>(server, new ReadOrders());
+        var reply = await SendRequest<ReadOrdersReply>(server, new ReadOrders());
         if (reply is null) call.GiveUp();
         else call.Return(string.Join(' ', reply.Orders));
         return reply?.Orders;
@@ -37,7 +37,7 @@ internal sealed class RedisClient(HistoryRecorder history) : Process
     {
     }
 
-    private async Task<TReply?> Ask<TReply>(NodeId server, Message request) where TReply : Message
+    private async Task<TReply?> SendRequest<TReply>(NodeId server, Message request) where TReply : Message
     {
         IsBusy = true;
         var reply = await Call<TReply>(server, request, Timeout);

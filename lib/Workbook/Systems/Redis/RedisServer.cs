@@ -6,15 +6,17 @@ namespace Workbook.Redis;
 /// <summary>A primary, which serves clients, or a replica, which copies its orders.</summary>
 /// <param name="isPrimary">The role in which it boots.</param>
 /// <param name="replica">The server that copies this one, if any.</param>
-/// <param name="waits">Confirms an order only once that replica has it: <c>WAIT 1 0</c>.</param>
-internal sealed class RedisServer(bool isPrimary, NodeId? replica, bool waits) : Process
+/// <param name="waitsForReplica">Whether an order waits for its copy: <c>WAIT 1 0</c>.</param>
+internal sealed class RedisServer(bool isPrimary, NodeId? replica, bool waitsForReplica) : Process
 {
-    private static readonly TimeSpan RepeatAfter = 1200.Milliseconds();
+    private static readonly TimeSpan ResendInterval = 1200.Milliseconds();
 
     private readonly List<string> _orders = [];
-    private readonly Queue<(Caller Client, int Count)> _waiting = [];
-    private int _copied;
-    private TimerHandle? _repeat;
+
+    /// <summary>Each client waits until the replica has that many orders.</summary>
+    private readonly Queue<(Caller Client, int OrderCount)> _waitingClients = [];
+    private int _copiedCount;
+    private TimerHandle? _resendTimer;
 
     public bool IsPrimary { get; private set; } = isPrimary;
 
@@ -28,7 +30,7 @@ internal sealed class RedisServer(bool isPrimary, NodeId? replica, bool waits) :
 
     protected override void Start()
     {
-        _orders.AddRange(Journal.Read().Select(added => added.Order));
+        _orders.AddRange(Journal.Read().Select(entry => entry.Order));
         SendCopy();
     }
 
@@ -37,8 +39,8 @@ internal sealed class RedisServer(bool isPrimary, NodeId? replica, bool waits) :
         switch (message)
         {
             case AddOrder add when IsPrimary:
-                Store(add.Order);
-                if (waits && replica is not null) _waiting.Enqueue((from.Caller, _orders.Count));
+                StoreOrder(add.Order);
+                if (waitsForReplica && replica is not null) _waitingClients.Enqueue((from.Caller, _orders.Count));
                 else from.Reply(new AddOrderReply());
                 SendCopy();
                 break;
@@ -46,18 +48,26 @@ internal sealed class RedisServer(bool isPrimary, NodeId? replica, bool waits) :
                 from.Reply(new ReadOrdersReply([.. _orders]));
                 break;
             case Copy copy when !IsPrimary:
-                foreach (var order in copy.Orders.Skip(_orders.Count)) Store(order);
+                foreach (var order in copy.Orders.Skip(_orders.Count)) StoreOrder(order);
                 Send(from, new CopyReply(_orders.Count));
                 break;
             case CopyReply reply:
-                _copied = Math.Max(_copied, reply.Count);
-                while (_waiting.TryPeek(out var first) && first.Count <= _copied)
-                    Reply(_waiting.Dequeue().Client, new AddOrderReply());
+                _copiedCount = Math.Max(_copiedCount, reply.Count);
+                ConfirmCopiedOrders();
                 break;
         }
     }
 
-    private void Store(string order)
+    private void ConfirmCopiedOrders()
+    {
+        while (_waitingClients.TryPeek(out var waiter) && waiter.OrderCount <= _copiedCount)
+        {
+            _waitingClients.Dequeue();
+            Reply(waiter.Client, new AddOrderReply());
+        }
+    }
+
+    private void StoreOrder(string order)
     {
         _orders.Add(order);
         Journal.Append([new(order)]);
@@ -65,9 +75,9 @@ internal sealed class RedisServer(bool isPrimary, NodeId? replica, bool waits) :
 
     private void SendCopy()
     {
-        _repeat?.Cancel();
-        if (replica is not { } other || _copied == _orders.Count) return;
-        Send(other, new Copy([.. _orders]));
-        _repeat = After(RepeatAfter, SendCopy);
+        _resendTimer?.Cancel();
+        if (replica is not { } receiver || _copiedCount == _orders.Count) return;
+        Send(receiver, new Copy([.. _orders]));
+        _resendTimer = After(ResendInterval, SendCopy);
     }
 }

@@ -37,7 +37,7 @@ public sealed class TrialStageTests
         var simulated = (RedisTrial)Play(Steps[step]).Booted;
 
         Assert.Equal(Calls(real.History), Calls(simulated.History));
-        Assert.Equal(real.JudgeLinearizable().Verdict, simulated.Checked!.Verdict);
+        Assert.Equal(real.JudgeLinearizable().Verdict, simulated.LastCheck!.Verdict);
 
         static IEnumerable<string> Calls(History history) => history.Operations.Select(call =>
             $"{call.Client} {call.Function} {call.Argument} {call.Outcome} "

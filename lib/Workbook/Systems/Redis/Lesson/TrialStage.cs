@@ -22,11 +22,11 @@ public sealed class TrialStage : SystemStage
         new ButtonView("c3 reads") { Move = "c3 read" });
 
     /// <summary>The orders whose clients have given up.</summary>
-    private readonly HashSet<string> _abandoned = [];
+    private readonly HashSet<string> _abandonedOrders = [];
     private RedisTrial _trial = null!;
     private TrialStagePicture _picture = null!;
-    private int _ordered;
-    private bool _hasReadAbandoned;
+    private int _orderCount;
+    private bool _hasReadAbandonedOrder;
     private bool _hasPassedFailover;
 
     protected internal override string Title => "Would your test find it?";
@@ -39,7 +39,7 @@ public sealed class TrialStage : SystemStage
 
     protected internal override IEnumerable<StageScenario> Scenarios => TrialStageScenarios.All;
 
-    protected internal override Scoreboard Score => _picture.Score();
+    protected internal override Scoreboard Score => _picture.DrawScoreboard();
 
     protected internal override StageView Picture => _picture.Draw();
 
@@ -58,17 +58,21 @@ public sealed class TrialStage : SystemStage
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
     [
-        Button<RedisServer>(R1, "slow link", _ => SetSlow(true)),
-        Button<RedisServer>(R1, "fast link", _ => SetSlow(false)),
+        Button<RedisServer>(R1, "slow link", _ => SetLinkSlow(isSlow: true)),
+        Button<RedisServer>(R1, "fast link", _ => SetLinkSlow(isSlow: false)),
         Button<RedisServer>(R2, "take over", _ => FailOver()),
     ];
 
     protected internal override IEnumerable<ClientOperation> PictureMoves =>
-        [new("c1", "order", Order), new("c2", "order", Order), new("c3", "read", Read) { IsRead = true }];
+    [
+        new("c1", "order", PlaceOrder),
+        new("c2", "order", PlaceOrder),
+        new("c3", "read", ReadAndCheck) { IsRead = true },
+    ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("read an order whose client gave up", () => _hasReadAbandoned)
+        new("read an order whose client gave up", () => _hasReadAbandonedOrder)
         {
             Hint = "r1 stores an order first, and confirms it later. What could come between the two?",
             Lesson = "A call without an answer may still take effect. So it stays in the history, and the checker "
@@ -93,7 +97,7 @@ public sealed class TrialStage : SystemStage
                 """,
             Stopped = _ => _hasPassedFailover ? "With WAIT, there is no such bug for the trial to miss." : null,
         },
-        new("lose an order without a crash", () => _trial.Lost.Count > 0 && !HasCrashed)
+        new("lose an order without a crash", () => _trial.LostOrders.Count > 0 && !HasCrashed)
         {
             Hint = "In real life, nobody knows whether r1 is dead. What else looks just the same from r2?",
             Lesson = "A cut link looks like a crash, so a replica may take over from a healthy primary. That is why "
@@ -108,12 +112,15 @@ public sealed class TrialStage : SystemStage
             Stopped = record => record is { Kind: TraceKind.Dropped, Message: Copy }
                 ? "The copy did not reach r2, so r1 does not confirm the order."
                 : null,
-            Missed = () => HasCrashed ? "A server has crashed."
-                : _trial.Failover is not null && !_picture.HasOrderOnlyOnR1 && !IsOrdering
-                    ? "r2 has taken over with all orders, and new ones go straight to it."
-                    : null,
+            Missed = () =>
+            {
+                if (HasCrashed) return "A server has crashed.";
+                if (_trial.FailoverTime is null || _picture.HasOrderOnlyOnR1 || IsOrdering) return null;
+                return "r2 has taken over with all orders, and new ones go straight to it.";
+            },
         },
-        new("fail the trial despite WAIT", () => Broken is not null && _trial.Lost.Count == 0 && Without == "")
+        new("fail the trial despite WAIT",
+            () => Broken is not null && _trial.LostOrders.Count == 0 && Without == "")
         {
             Hint = "WAIT keeps the writer waiting. Who else can see an order in the meantime?",
             Lesson = "c3 saw an order that only r1 had, and then it was gone. Here WAIT protects confirmed writes, "
@@ -126,7 +133,7 @@ public sealed class TrialStage : SystemStage
                 400ms r2 take over — r2 has never heard of the order.
                 500ms c3 read — Read again.
                 """,
-            Missed = () => _trial.Failover is not null && !_picture.HasReadOrderOnlyOnR1 && !IsReading
+            Missed = () => _trial.FailoverTime is not null && !_picture.HasReadOrderOnlyOnR1 && !IsReading
                 ? "r2 has taken over with every order that c3 has seen."
                 : null,
         },
@@ -147,7 +154,7 @@ public sealed class TrialStage : SystemStage
 
     protected internal override string? Explain(TraceRecord record)
     {
-        _picture.Follow();
+        _picture.RecordOrders();
         return (record.Kind, record.Message) switch
         {
             (TraceKind.Delivered, AddOrder add) when record.Node == R2 =>
@@ -155,7 +162,7 @@ public sealed class TrialStage : SystemStage
             (TraceKind.Delivered, AddOrder add) => Without == WaitForReplica
                 ? $"r1 confirms {add.Order} at once, and sends a copy to r2."
                 : $"r1 stores {add.Order}, and waits until r2 has a copy.",
-            (TraceKind.Delivered, Copy) when _trial.Failover is not null =>
+            (TraceKind.Delivered, Copy) when _trial.FailoverTime is not null =>
                 Once("r2 no longer follows r1, so it ignores this copy."),
             _ => null,
         };
@@ -163,14 +170,14 @@ public sealed class TrialStage : SystemStage
 
     internal override ICluster Boot(Schedule schedule)
     {
-        _trial = new(schedule, waits: Without != WaitForReplica);
+        _trial = new(schedule, waitsForReplica: Without != WaitForReplica);
         _picture = new(_trial);
         return _trial;
     }
 
-    private string SetSlow(bool isSlow)
+    private string SetLinkSlow(bool isSlow)
     {
-        _trial.SetSlow(isSlow);
+        _trial.SetLinkSlow(isSlow);
         return isSlow ? "From now on, r1's messages take a second to reach r2." : "The link is fast.";
     }
 
@@ -180,30 +187,36 @@ public sealed class TrialStage : SystemStage
         return "r2 is the primary now, and all clients ask it. This is a failover.";
     }
 
-    private async Task<string> Order(Process process)
+    private async Task<string> PlaceOrder(Process process)
     {
         if (process is not RedisClient { IsBusy: false } client) return "still busy";
-        if (_ordered == Goods.Length) return "nothing is left to order";
-        var order = Goods[_ordered++];
-        if (await client.Add(_trial.Primary, order)) return $"{order} is confirmed";
-        _abandoned.Add(order);
+        if (_orderCount == Goods.Length) return "nothing is left to order";
+
+        var order = Goods[_orderCount];
+        _orderCount++;
+        var isConfirmed = await client.Add(_trial.Primary, order);
+        if (isConfirmed) return $"{order} is confirmed";
+
+        _abandonedOrders.Add(order);
         Say($"{client.Self} gives up. It can't know whether {order} was stored.");
         return "no answer";
     }
 
-    private async Task<string> Read(Process process)
+    private async Task<string> ReadAndCheck(Process process)
     {
         if (process is not RedisClient { IsBusy: false } client) return "still busy";
         var server = _trial.Primary;
-        if (await client.Read(server) is not { } orders)
+        var orders = await client.Read(server);
+        if (orders is null)
         {
             Say($"{client.Self} gives up, because {server} does not answer.");
             return "no answer";
         }
 
-        _trial.Check();
-        _hasReadAbandoned |= _abandoned.Overlaps(orders);
-        _hasPassedFailover |= server == R2 && _trial.Checked!.Verdict == Verdict.Yes && _picture.HasCopied;
+        _trial.CheckHistory();
+        _hasReadAbandonedOrder |= _abandonedOrders.Overlaps(orders);
+        var isLinearizable = _trial.LastCheck!.Verdict == Verdict.Yes;
+        _hasPassedFailover |= server == R2 && isLinearizable && _picture.HasCopiedOrder;
         return orders.Count == 0 ? "no orders" : Words.List(orders);
     }
 }

@@ -13,173 +13,204 @@ namespace Workbook.Redis;
 /// <param name="trial">The stage's trial.</param>
 internal sealed class TrialStagePicture(RedisTrial trial)
 {
-    private const int MaxTiles = 4, MaxCalls = 12;
+    private const int MaxTiles = 4;
+    private const int MaxCalls = 12;
 
     // Widths on the time line, in which a quick order takes 1.
-    private const double Gap = 0.18, LongCall = 1.5, ReadCall = 2.2, Narrowest = 8, Widest = 10;
+    private const double Gap = 0.18;
+    private const double LongCallWidth = 1.5;
+    private const double ReadWidth = 2.2;
+    private const double MinVisibleWidth = 8;
+    private const double MaxVisibleWidth = 10;
 
-    private static readonly string[] People = ["person", "person-2", "person-3"];
+    private static readonly string[] PersonSymbols = ["person", "person-2", "person-3"];
 
     /// <summary>Each server's latest orders. After a crash, they stand for its disk.</summary>
-    private readonly Dictionary<NodeId, IReadOnlyList<string>> _orders = new() { [R1] = [], [R2] = [] };
+    private readonly Dictionary<NodeId, IReadOnlyList<string>> _ordersByServer = new() { [R1] = [], [R2] = [] };
 
     /// <summary>Whether r1 has an order that r2 lacks.</summary>
-    public bool HasOrderOnlyOnR1 => OnlyOnR1.Any();
+    public bool HasOrderOnlyOnR1 => OrdersOnlyOnR1.Any();
 
     /// <summary>Whether the latest read has returned such an order.</summary>
-    public bool HasReadOrderOnlyOnR1 => trial.LastRead is { } read && OnlyOnR1.Intersect(OrdersOf(read)).Any();
+    public bool HasReadOrderOnlyOnR1 =>
+        trial.LastRead is { } read && OrdersOnlyOnR1.Intersect(OrdersOf(read)).Any();
 
     /// <summary>Whether an order has got from r1 to r2.</summary>
-    public bool HasCopied => _orders[R1].Intersect(_orders[R2]).Any();
+    public bool HasCopiedOrder => _ordersByServer[R1].Intersect(_ordersByServer[R2]).Any();
 
-    private IEnumerable<string> OnlyOnR1 => _orders[R1].Except(_orders[R2]);
+    private IEnumerable<string> OrdersOnlyOnR1 => _ordersByServer[R1].Except(_ordersByServer[R2]);
 
-    private bool IsBroken => trial.Checked?.Verdict == Verdict.No;
+    private bool IsBroken => trial.LastCheck?.Verdict == Verdict.No;
 
     /// <summary>Notes the orders of the servers that are up.</summary>
-    public void Follow()
+    public void RecordOrders()
     {
         foreach (var name in new[] { R1, R2 })
         {
-            if (trial.Run[name].Process is RedisServer server && server.Orders.Count >= _orders[name].Count)
-                _orders[name] = server.Orders;
+            if (trial.Run[name].Process is RedisServer server && server.Orders.Count >= _ordersByServer[name].Count)
+                _ordersByServer[name] = server.Orders;
         }
     }
 
-    public Scoreboard Score()
+    public Scoreboard DrawScoreboard()
     {
         var done = trial.History.Operations.Count(call => call is { Function: "add", Outcome: Outcome.Ok });
-        return IsBroken && trial.Lost.Count == 0
-            ? new("The store acts like a single server.", false, ($"{done}", "done"), ("1", "bad read"))
-            : new("A confirmed order is never lost.", !IsBroken, ($"{done}", "done"), ($"{trial.Lost.Count}", "lost"));
+        var lost = trial.LostOrders.Count;
+        if (IsBroken && lost == 0)
+            return new("The store acts like a single server.", Holds: false, ($"{done}", "done"), ("1", "bad read"));
+        return new("A confirmed order is never lost.", Holds: !IsBroken, ($"{done}", "done"), ($"{lost}", "lost"));
     }
 
     public StageView Draw()
     {
-        var servers = StackView.Row(Orders(R1), Server(R1), Server(R2), Orders(R2)) with { Weight = 3.3 };
-        var top = StackView.Row(servers, StackView.Column(Judgment())) with { TurnsOnPhone = true, Weight = 0 };
-        return StackView.Column(top, Timeline());
+        var servers = StackView.Row(DrawOrders(R1), DrawServer(R1), DrawServer(R2), DrawOrders(R2));
+        var top = StackView.Row(servers with { Weight = 3.3 }, StackView.Column(DrawVerdict()));
+        return StackView.Column(top with { TurnsOnPhone = true, Weight = 0 }, DrawTimeline());
     }
 
-    private static MachineView Server(NodeId name) => new(name.Name) { Size = 42, IsQuiet = true, Weight = 0.95 };
+    private static MachineView DrawServer(NodeId name) => new(name.Name) { Size = 42, IsQuiet = true, Weight = 0.95 };
 
     private static Hue HueOf(string order) => Array.IndexOf(TrialStage.Goods, order);
 
     private static bool IsOpenAt(Operation call, long time) => call.Invoked <= time && time < call.Returned;
 
-    /// <summary>The place on the time line of each of these times.</summary>
-    private static SortedList<long, double> Places(IEnumerable<long> times, List<Operation> calls)
+    /// <summary>
+    /// Gives the time of each event a position on the time line. Each comes one gap after the one
+    /// before, or later if a call's bar needs the room.
+    /// </summary>
+    private SortedList<long, double> LayOutTimes(List<Operation> calls, List<RecordedFault> faults)
     {
-        var places = new SortedList<long, double>();
+        List<long> times = [0, trial.FailoverTime?.Ticks ?? 0];
+        foreach (var call in calls) times.AddRange([call.Invoked, call.Returned]);
+        foreach (var fault in faults) times.AddRange([fault.From.Ticks, fault.To?.Ticks ?? 0]);
+
+        var positions = new SortedList<long, double>();
         foreach (var time in times.Where(time => time != Operation.Never).Distinct().Order())
         {
-            var place = places.Count == 0 ? Gap : places.Values[^1] + Gap;
+            var position = positions.Count == 0 ? Gap : positions.Values[^1] + Gap;
             foreach (var call in calls.Where(call => call.Returned == time))
-                place = Math.Max(place, places[call.Invoked] + Width(call));
-            places[time] = Math.Round(place, 2);
+                position = Math.Max(position, positions[call.Invoked] + MinWidthOf(call));
+            positions[time] = Math.Round(position, 2);
         }
 
-        return places;
+        return positions;
     }
 
     /// <summary>The least width of a call's bar. A read needs room for its result.</summary>
-    private static double Width(Operation call) =>
-        call is { Function: "read", Outcome: Outcome.Ok } ? ReadCall
-        : call.Outcome != Outcome.Ok || call.Returned - call.Invoked > 500.Milliseconds().Ticks ? LongCall
-        : 1;
+    private static double MinWidthOf(Operation call)
+    {
+        if (call.Outcome != Outcome.Ok) return LongCallWidth;
+        if (call.Function == "read") return ReadWidth;
+
+        var isSlow = call.Returned - call.Invoked > 500.Milliseconds().Ticks;
+        return isSlow ? LongCallWidth : 1;
+    }
 
     /// <summary>A server's newest orders. The checker never sees them.</summary>
-    private StackView Orders(NodeId server)
+    private StackView DrawOrders(NodeId server)
     {
-        var tiles = _orders[server].TakeLast(MaxTiles).Select(order => new TileView(order, FinalityOf(order))
+        var tiles = _ordersByServer[server].TakeLast(MaxTiles).Select(order => new TileView(order, FinalityOf(order))
         {
             Key = $"{order} on {server}",
             Hue = HueOf(order),
             IsSmall = true,
         });
-        var more = _orders[server].Count - MaxTiles;
-        var title = new TextView(more > 0 ? $"{server} has {more} and" : $"{server} has");
-        return StackView.Column(new PanelView("", StackView.Column(title, StackView.Row(tiles) with { Wraps = true })));
-
-        Finality FinalityOf(string order) =>
-            _orders[R2].Contains(order) ? Finality.Final : trial.Failover is null ? Finality.Tentative : Finality.Plain;
+        var hiddenCount = _ordersByServer[server].Count - MaxTiles;
+        var title = new TextView(hiddenCount > 0 ? $"{server} has {hiddenCount} and" : $"{server} has");
+        var row = StackView.Row(tiles) with { Wraps = true };
+        return StackView.Column(new PanelView("", StackView.Column(title, row)));
     }
 
-    private TimelineView Timeline()
+    private Finality FinalityOf(string order)
     {
-        var all = trial.History.Operations;
-        var clash = IsBroken ? trial.Checked!.Core : [];
-        List<Operation> calls = [.. all.Where((call, place) =>
-            place >= all.Count - MaxCalls || call.Returned == Operation.Never || clash.Contains(call))];
-        List<RecordedFault> faults = [.. trial.Faults.Where((fault, place) =>
-            place >= trial.Faults.Count - MaxCalls || fault.To is null)];
-        var places = Places(
-            [
-                0, trial.Failover?.Ticks ?? 0,
-                .. calls.SelectMany(call => new[] { call.Invoked, call.Returned }),
-                .. faults.SelectMany(fault => new[] { fault.From.Ticks, fault.To?.Ticks ?? 0 }),
-            ],
-            calls);
-        var now = places.Values[^1] + (calls.Exists(call => IsOpenAt(call, places.Keys[^1])) ? 1 : Gap);
-        double? failover = trial.Failover is { } time ? places[time.Ticks] : null;
-        var end = Math.Max(Math.Max(Narrowest, now), failover + Gap + ReadCall ?? 0);
-        var start = clash.Select(call => places[call.Invoked] - Gap).Append(Math.Max(0, end - Widest)).Min();
+        if (_ordersByServer[R2].Contains(order)) return Finality.Final;
+        return trial.FailoverTime is null ? Finality.Tentative : Finality.Plain;
+    }
 
-        List<TimeBand> bands = [.. faults.Select(fault => Band(fault, places[fault.From.Ticks], EndOf(fault)))
-            .Where(band => band.End > start)];
-        var lanes = Clients.Select((client, place) => new TimeLane(client.Name, People[place])
-        {
-            Bands = [.. calls.Where(call => call.Client == client.Name)
-                .Select(call => Bar(call, places[call.Invoked], places.GetValueOrDefault(call.Returned, now)) with
-                {
-                    IsRinged = clash.Contains(call),
-                })
-                .Where(bar => bar.End > start)],
-        });
+    private TimelineView DrawTimeline()
+    {
+        var clashingCalls = IsBroken ? trial.LastCheck!.Core : [];
+        var calls = SelectVisible(
+            trial.History.Operations, call => call.Returned == Operation.Never || clashingCalls.Contains(call));
+        var faults = SelectVisible(trial.Faults, fault => fault.To is null);
+
+        // From here on, all numbers are positions on the time line.
+        var positions = LayOutTimes(calls, faults);
+        var hasOpenCall = calls.Exists(call => IsOpenAt(call, positions.Keys[^1]));
+        var now = positions.Values[^1] + (hasOpenCall ? 1 : Gap);
+        double? failover = trial.FailoverTime is { } time ? positions[time.Ticks] : null;
+
+        // The view has room for a read after the failover, and reaches back to the clashing calls.
+        var end = Math.Max(MinVisibleWidth, now);
+        if (failover is not null) end = Math.Max(end, failover.Value + Gap + ReadWidth);
+        var start = Math.Max(0, end - MaxVisibleWidth);
+        foreach (var call in clashingCalls) start = Math.Min(start, positions[call.Invoked] - Gap);
+
+        var bands = faults.Select(DrawFault).Where(band => band.End > start).ToList();
         List<TimeMark> marks = [.. bands.Select(band => new TimeShade(band.Start, band.End) { Hue = band.Hue })];
         if (failover > start) marks.Add(new TimeCursor(failover.Value, "failover"));
         var faultLane = new TimeLane("faults", "server-crashed") { Bands = bands };
-        return new(end, [faultLane, .. lanes]) { Start = start, Marks = marks };
+        return new(end, [faultLane, .. Clients.Select(DrawClientLane)]) { Start = start, Marks = marks };
 
-        double EndOf(RecordedFault fault) => fault.To is { } to ? places[to.Ticks] : end;
+        TimeBand DrawFault(RecordedFault fault)
+        {
+            var faultEnd = fault.To is { } healedAt ? positions[healedAt.Ticks] : end;
+            return new(positions[fault.From.Ticks], faultEnd, $"{fault.Where} is {fault.What}", fault.What)
+            {
+                Row = RowOf(fault),
+                Hue = fault.Where == LinkName ? Hue.Gold : Hue.Gray,
+            };
+        }
+
+        TimeLane DrawClientLane(NodeId client, int index)
+        {
+            var bars = new List<TimeBand>();
+            foreach (var call in calls.Where(call => call.Client == client.Name))
+            {
+                var bar = DrawCall(call, positions[call.Invoked], positions.GetValueOrDefault(call.Returned, now));
+                if (bar.End > start) bars.Add(bar with { IsRinged = clashingCalls.Contains(call) });
+            }
+
+            return new(client.Name, PersonSymbols[index]) { Bands = bars };
+        }
     }
 
-    private TimeBand Band(RecordedFault fault, double start, double end) =>
-        new(start, end, $"{fault.Where} is {fault.What}", fault.What)
-        {
-            Row = fault.Where == TheLink ? 0 : fault.Where == R2.Name && trial.HasCrashed(R1) ? 2 : 1,
-            Hue = fault.Where == TheLink ? Hue.Gold : Hue.Gray,
-        };
+    /// <summary>Selects the latest items, and those older ones that must stay in view.</summary>
+    private static List<T> SelectVisible<T>(IReadOnlyList<T> items, Func<T, bool> mustStay) =>
+        [.. items.Where((item, index) => index >= items.Count - MaxCalls || mustStay(item))];
+
+    /// <summary>The link has the first row, and each server that has crashed has another.</summary>
+    private int RowOf(RecordedFault fault)
+    {
+        if (fault.Where == LinkName) return 0;
+        return fault.Where == R2.Name && trial.HasCrashed(R1) ? 2 : 1;
+    }
 
     /// <summary>A call without an answer is dashed, and a lost order is struck out.</summary>
-    private TimeBand Bar(Operation call, double start, double end)
+    private TimeBand DrawCall(Operation call, double start, double end)
     {
-        var mark = call.Returned == Operation.Never ? "…" : "?";
-        return (call.Argument, call.Outcome) switch
+        var openMark = call.Returned == Operation.Never ? "…" : "?";
+        var isAnswered = call.Outcome == Outcome.Ok;
+        if (call.Argument is { } order)
         {
-            ({ } order, Outcome.Ok) => new(start, end, order, order)
-            {
-                Hue = HueOf(order),
-                Finality = trial.Lost.Contains(order) ? Finality.Lost : Finality.Final,
-            },
-            ({ } order, _) => new(start, end, order + mark, order + mark)
-            {
-                Hue = HueOf(order),
-                Finality = Finality.Tentative,
-            },
-            (_, Outcome.Ok) => OrdersOf(call) switch
-            {
-                [] => new(start, end, "read: nothing", "nothing") { Hue = Hue.Gray },
-                { Length: <= 2 } => new(start, end, $"read: {call.Result}", call.Result!) { Hue = Hue.Gray },
-                var orders => new(start, end, $"read: {call.Result}", $"{orders.Length} orders") { Hue = Hue.Gray },
-            },
-            _ => new(start, end, $"read{mark}", mark) { Hue = Hue.Gray, Finality = Finality.Tentative },
-        };
+            var label = isAnswered ? order : order + openMark;
+            var bar = new TimeBand(start, end, label, label) { Hue = HueOf(order) };
+            if (!isAnswered) return bar with { Finality = Finality.Tentative };
+            return bar with { Finality = trial.LostOrders.Contains(order) ? Finality.Lost : Finality.Final };
+        }
+
+        if (!isAnswered)
+            return new(start, end, $"read{openMark}", openMark) { Hue = Hue.Gray, Finality = Finality.Tentative };
+
+        var orderCount = OrdersOf(call).Length;
+        var result = orderCount == 0 ? "nothing" : call.Result!;
+        var shortResult = orderCount <= 2 ? result : $"{orderCount} orders";
+        return new(start, end, $"read: {result}", shortResult) { Hue = Hue.Gray };
     }
 
-    private PanelView Judgment()
+    private PanelView DrawVerdict()
     {
-        var (title, note, hue) = trial.Checked switch
+        var (title, note, hue) = trial.LastCheck switch
         {
             null => ("The checker waits", "for a read", Hue.Gray),
             { Verdict: Verdict.No, Core.Count: var count } =>

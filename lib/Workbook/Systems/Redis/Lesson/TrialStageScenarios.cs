@@ -9,8 +9,9 @@ namespace Workbook.Redis;
 /// </summary>
 internal static class TrialStageScenarios
 {
-    private const string Hasty = $"seed 1; without {TrialStage.WaitForReplica}";
-    private const string TeaAndJam = "10ms c1 order; 250ms c1 order", SlowPen = "500ms r1 slow link; 550ms c2 order";
+    private const string WithoutWait = $"seed 1; without {TrialStage.WaitForReplica}";
+    private const string TeaAndJam = "10ms c1 order; 250ms c1 order";
+    private const string SlowPen = "500ms r1 slow link; 550ms c2 order";
 
     public static IReadOnlyList<StageScenario> All { get; } = [Failover];
 
@@ -21,7 +22,7 @@ internal static class TrialStageScenarios
             + "Each bar is one call: Alice and Bob order, and Carol reads. A **checker** sees only these bars, and "
             + "finds nothing wrong.")
         {
-            Script = $"{Hasty}; {TeaAndJam}; 550ms c2 order; 700ms c2 order; 950ms c3 read",
+            Script = $"{WithoutWait}; {TeaAndJam}; 550ms c2 order; 700ms c2 order; 950ms c3 read",
             Until = 1100.Milliseconds(),
         },
         new("Now we break things on purpose.",
@@ -29,7 +30,7 @@ internal static class TrialStageScenarios
             + "ink are confirmed as quickly as before.")
         {
             Button = "Add a fault",
-            Script = $"{Hasty}; {TeaAndJam}; {SlowPen}; 700ms c2 order",
+            Script = $"{WithoutWait}; {TeaAndJam}; {SlowPen}; 700ms c2 order",
             Until = 850.Milliseconds(),
         },
         new("The checker catches the bug.",

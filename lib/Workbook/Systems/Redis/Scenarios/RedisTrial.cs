@@ -12,9 +12,10 @@ namespace Workbook.Redis;
 /// </summary>
 internal sealed class RedisTrial : Cluster<RedisTrial>
 {
-    public const string TheLink = "link";
+    public const string LinkName = "link";
 
-    public static readonly NodeId R1 = "r1", R2 = "r2";
+    public static readonly NodeId R1 = "r1";
+    public static readonly NodeId R2 = "r2";
     public static readonly IReadOnlyList<NodeId> Clients = ["c1", "c2", "c3"];
 
     private static readonly Property ActsAsOne = new(
@@ -24,16 +25,16 @@ internal sealed class RedisTrial : Cluster<RedisTrial>
     private readonly List<RecordedFault> _faults = [];
 
     /// <param name="schedule">The schedule of the run.</param>
-    /// <param name="waits">Lets r1 confirm an order only when r2 has it.</param>
-    public RedisTrial(Schedule schedule, bool waits)
+    /// <param name="waitsForReplica">Lets r1 confirm an order only when r2 has it.</param>
+    public RedisTrial(Schedule schedule, bool waitsForReplica)
         : base(new Simulation(schedule, new() { Delay = Delay.Constant(50.Milliseconds()) }))
     {
         _history = new(Run);
         Run.View = new TraceView { Title = "A primary and its replica" };
-        Run.Add(R1, () => new RedisServer(isPrimary: true, R2, waits));
-        Run.Add(R2, () => new RedisServer(isPrimary: Failover is not null, null, waits));
+        Run.Add(R1, () => new RedisServer(isPrimary: true, R2, waitsForReplica));
+        Run.Add(R2, () => new RedisServer(isPrimary: FailoverTime is not null, replica: null, waitsForReplica));
         foreach (var client in Clients) Run.Add(client, () => new RedisClient(_history));
-        Run.AfterEach += NoteFaults;
+        Run.AfterEach += RecordFaults;
     }
 
     /// <summary>The calls so far. One that is still open has not returned.</summary>
@@ -43,22 +44,22 @@ internal sealed class RedisTrial : Cluster<RedisTrial>
     public IReadOnlyList<RecordedFault> Faults => _faults;
 
     /// <summary>The time at which r2 took over; null while r1 is the primary.</summary>
-    public Instant? Failover { get; private set; }
+    public Instant? FailoverTime { get; private set; }
 
     /// <summary>The server that clients ask. The tester tells them of a failover.</summary>
-    public NodeId Primary => Failover is null ? R1 : R2;
+    public NodeId Primary => FailoverTime is null ? R1 : R2;
 
     /// <summary>Whether r1's messages take a second to reach r2.</summary>
-    public bool IsSlow { get; private set; }
+    public bool IsLinkSlow { get; private set; }
 
     /// <summary>The checker's verdict after the latest read; null before the first.</summary>
-    public Linearizability? Checked { get; private set; }
+    public Linearizability? LastCheck { get; private set; }
 
     /// <summary>The answered read with which that verdict ends.</summary>
     public Operation? LastRead { get; private set; }
 
     /// <summary>The orders that were confirmed before that read began, and that it lacks.</summary>
-    public IReadOnlyList<string> Lost { get; private set; } = [];
+    public IReadOnlyList<string> LostOrders { get; private set; } = [];
 
     /// <summary>The orders that a read has returned.</summary>
     public static string[] OrdersOf(Operation read) =>
@@ -67,54 +68,70 @@ internal sealed class RedisTrial : Cluster<RedisTrial>
     public bool HasCrashed(NodeId server) => _faults.Exists(fault => fault.Where == server.Name);
 
     /// <summary>Makes r1's messages to r2 slow, or fast again.</summary>
-    public void SetSlow(bool isSlow)
+    public void SetLinkSlow(bool isSlow)
     {
-        IsSlow = isSlow;
+        IsLinkSlow = isSlow;
         Run.Network.SetDelay(R1, R2, isSlow ? Delay.Constant(1.Seconds()) : null);
     }
 
     /// <summary>Makes r2, which must be up, the primary. Nobody tells r1.</summary>
     public void FailOver()
     {
-        Failover ??= Run.Now;
+        FailoverTime ??= Run.Now;
         Run.Process<RedisServer>(R2).BecomePrimary();
     }
 
     /// <summary>Judges the history after a read's answer. No other event can break it.</summary>
-    public void Check()
+    public void CheckHistory()
     {
         var history = History;
         var read = history.Operations.Last(call => call is { Function: "read", Outcome: Outcome.Ok });
-        (Checked, LastRead) = (history.IsLinearizable(Model.Set), read);
-        Lost = [.. history.Operations.Where(call => call.Precedes(read))
-            .Select(call => call.Argument).OfType<string>().Except(OrdersOf(read))];
+        LastCheck = history.IsLinearizable(Model.Set);
+        LastRead = read;
+
+        var earlierCalls = history.Operations.Where(call => call.Precedes(read));
+        var confirmedOrders = earlierCalls.Select(call => call.Argument).OfType<string>();
+        LostOrders = [.. confirmedOrders.Except(OrdersOf(read))];
     }
 
     protected override ScenarioRun WithFinalChecks(ScenarioRun played) =>
-        played.Violation is null ? played.WithViolation(Contradiction()) : played;
+        played.Violation is null ? played.WithViolation(FindContradiction()) : played;
 
-    private Violation? Contradiction()
+    private Violation? FindContradiction()
     {
-        if (Checked is not { Verdict: Workbook.Check.Verdict.No, Core: var clash }) return null;
-        List<string> vanished = [.. clash.SelectMany(OrdersOf).Except(OrdersOf(LastRead!))];
-        return new(ActsAsOne,
-            Lost.Count > 0 ? $"A read lacks {Words.List(Lost)}, which r1 had confirmed before."
-            : vanished.Count > 0 ? $"One read found {Words.List(vanished)}, and a later read did not."
-            : "No single server could give the answers of the ringed calls.");
+        if (LastCheck is not { Verdict: Verdict.No, Core: var clashingCalls }) return null;
+        if (LostOrders.Count > 0)
+            return new(ActsAsOne, $"A read lacks {Words.List(LostOrders)}, which r1 had confirmed before.");
+
+        List<string> vanishedOrders = [.. clashingCalls.SelectMany(OrdersOf).Except(OrdersOf(LastRead!))];
+        if (vanishedOrders.Count > 0)
+            return new(ActsAsOne, $"One read found {Words.List(vanishedOrders)}, and a later read did not.");
+        return new(ActsAsOne, "No single server could give the answers of the ringed calls.");
     }
 
-    private void NoteFaults()
+    private void RecordFaults()
     {
-        Note(TheLink, !Run.Network.Connects(R1, R2) ? "cut" : IsSlow ? "slow" : null);
-        Note(R1.Name, Run[R1].IsUp ? null : "down");
-        Note(R2.Name, Run[R2].IsUp ? null : "down");
+        UpdateFault(LinkName, DescribeLinkFault());
+        UpdateFault(R1.Name, Run[R1].IsUp ? null : "down");
+        UpdateFault(R2.Name, Run[R2].IsUp ? null : "down");
     }
 
-    private void Note(string where, string? what)
+    private string? DescribeLinkFault()
     {
-        var open = _faults.FindIndex(fault => fault.Where == where && fault.To is null);
-        if (open >= 0 && _faults[open].What == what) return;
-        if (open >= 0) _faults[open] = _faults[open] with { To = Run.Now };
+        if (!Run.Network.Connects(R1, R2)) return "cut";
+        return IsLinkSlow ? "slow" : null;
+    }
+
+    /// <summary>Records the current fault of a server or the link; null ends its fault.</summary>
+    private void UpdateFault(string where, string? what)
+    {
+        var openIndex = _faults.FindIndex(fault => fault.Where == where && fault.To is null);
+        if (openIndex >= 0)
+        {
+            if (_faults[openIndex].What == what) return;
+            _faults[openIndex] = _faults[openIndex] with { To = Run.Now };
+        }
+
         if (what is not null) _faults.Add(new(where, what, Run.Now));
     }
 }
