@@ -52,7 +52,7 @@ public sealed class CraqLeaseTests
             reply = await ((CraqClient)client).WeakGet("x", "s2", Consistency.Strong, 1.Seconds()));
         craq.RunFor(10.Milliseconds()).Crash("s3").RunFor(100.Milliseconds());
         craq.Restart("s3").RunFor(50.Milliseconds()).Put("x", "2").Put("x", "3").RunFor(100.Milliseconds());
-        Assert.DoesNotContain(craq["s2"].Versions("x"), craq["s2"].IsClean);
+        Assert.DoesNotContain(craq["s2"].VersionsOf("x"), craq["s2"].IsClean);
 
         network.Release(network.Held.Single(held => held.Message is VersionReply));
         craq.RunFor(10.Milliseconds());

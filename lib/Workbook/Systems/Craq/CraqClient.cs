@@ -6,10 +6,10 @@ namespace Workbook.Craq;
 
 /// <summary>A client of a chain whose servers all answer queries.</summary>
 /// <param name="master">The master, which knows the current chain.</param>
-/// <param name="first">The chain that the service begins with.</param>
+/// <param name="initialChain">The chain that the service begins with.</param>
 /// <param name="options">The timeouts and intervals.</param>
-public sealed class CraqClient(NodeId master, Configuration first, CraqRules rules, ChainOptions options)
-    : ConfiguredClient(master, first, options)
+public sealed class CraqClient(NodeId master, Configuration initialChain, CraqRules rules, ChainOptions options)
+    : ConfiguredClient(master, initialChain, options)
 {
     /// <summary>
     /// Asks one server once, and accepts a weaker consistency. The history leaves this read out,

@@ -8,10 +8,11 @@ public sealed class CraqLessonTests
     [Fact]
     public void Any_server_answers_a_weak_read_by_itself()
     {
-        Assert.Equal(["strong old old old", "eventual new new old"], Lines(CraqExamples.Levels().ToText()));
+        Assert.Equal(
+            ["strong old old old", "eventual new new old"], Lines(CraqExamples.CompareConsistencyLevels().ToText()));
         Assert.Equal(
             ["strong no answer", "not older than 50 ms no answer", "not older than a minute old", "eventual old"],
-            Lines(CraqExamples.CutOff().ToText()));
+            Lines(CraqExamples.CompareCutOffReads().ToText()));
     }
 
     [Fact, Slow]
@@ -34,7 +35,7 @@ public sealed class CraqLessonTests
     {
         Assert.Equal(
             [false, false, true, false],
-            new long[] { 3, 4, 5, 6 }.Select(version => CraqExercises.CheckShown(version).IsRight));
+            new long[] { 3, 4, 5, 6 }.Select(version => CraqExercises.CheckReturnedVersion(version).IsRight));
         Assert.Contains(
             "Both read the same number",
             CraqExercises.CheckCounter(async client =>

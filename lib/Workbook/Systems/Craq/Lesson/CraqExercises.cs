@@ -9,14 +9,16 @@ namespace Workbook.Craq;
 /// </summary>
 public static class CraqExercises
 {
-    private const int Each = 5;
+    private const int IncrementsPerClient = 5;
+    private const int TotalIncrements = 2 * IncrementsPerClient;
+    private const int MaxRequests = 100;
 
     /// <summary>
     /// Test yourself: which version does a server return if it has versions 3, 4 and 5, with 3
     /// clean, and the tail says "as of 4"? Before that reply arrives, 5 becomes clean.
     /// </summary>
     /// <param name="version">The number of the version.</param>
-    public static ExerciseResult CheckShown(long version) => version switch
+    public static ExerciseResult CheckReturnedVersion(long version) => version switch
     {
         3 => ExerciseResult.NotYet(
             "The tail has said that 4 counts, so somebody may have seen that. And 3 is deleted since a later one is on all servers."),
@@ -31,36 +33,36 @@ public static class CraqExercises
     /// <param name="increment">Adds 1 to x, which holds a number.</param>
     public static ExerciseResult CheckCounter(Func<StoreClient, Task> increment)
     {
-        const int most = 100;
-        var craq = new CraqCluster(3, 3, seed: 2).Put("x", "0", "c3");
-        var done = 0;
+        var craq = new CraqCluster(servers: 3, clients: 3, seed: 2).Put("x", "0", "c3");
+        var doneCount = 0;
         foreach (var name in craq.Clients.Take(2))
         {
             craq.Do(name, async client =>
             {
-                for (var time = 0; time < Each; time++)
+                for (var round = 0; round < IncrementsPerClient; round++)
                 {
                     await increment(client);
-                    done++;
+                    doneCount++;
                 }
             });
         }
 
-        if (!craq.Run.RunUntil(
-            () => done == 2 * Each || craq.Client("c1").RequestCount + craq.Client("c2").RequestCount > most,
-            10.Seconds())
-            || done < 2 * Each)
+        craq.Run.RunUntil(() => doneCount == TotalIncrements || CountRequests() > MaxRequests, 10.Seconds());
+        if (doneCount < TotalIncrements)
         {
             return ExerciseResult.NotYet(
-                $"After 10 s, or {most} requests, only {done} of {2 * Each} times are over: does it end when it has written?");
+                $"After 10 s, or {MaxRequests} requests, only {doneCount} of {TotalIncrements} times are over: "
+                + "does it end when it has written?");
         }
 
-        var found = craq.Get("x", "c3");
-        return found == $"{2 * Each}"
+        var finalValue = craq.Get("x", "c3");
+        return finalValue == $"{TotalIncrements}"
             ? ExerciseResult.Right(
-                $"x is {found}. A client that loses the race notices, reads again, and adds to what is there now.")
+                $"x is {finalValue}. A client that loses the race notices, reads again, and adds to what is there now.")
             : ExerciseResult.NotYet(
-                $"The clients added 1 ten times, but x is {found}. "
+                $"The clients added 1 ten times, but x is {finalValue}. "
                 + "Both read the same number, and one overwrote the other's result.");
+
+        long CountRequests() => craq.Client("c1").RequestCount + craq.Client("c2").RequestCount;
     }
 }

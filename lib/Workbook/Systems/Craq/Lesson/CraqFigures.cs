@@ -15,7 +15,9 @@ public static class CraqFigures
     public static PaperFigure Figure5()
     {
         double[] servers = [3, 5, 7];
-        return new PaperFigure(Paper, "Figure 5", "queries a second, when nobody writes")
+        var craqRates = servers.Select(count => CraqCosts.MeasureThroughput((int)count).Rate);
+        var plainRates = servers.Select(count => CraqCosts.MeasureThroughput((int)count, isPlain: true).Rate);
+        var figure = new PaperFigure(Paper, "Figure 5", "queries a second, when nobody writes")
         {
             Axis = "servers",
             Quantity = "queries a second",
@@ -23,13 +25,10 @@ public static class CraqFigures
             Fitted = "A query costs 50 µs, which matches the paper's plain chain.",
             Reason =
                 "The cost of a query is rounded: 50 µs are 20,000 a second, and the paper's plain chain has 20,552.",
-        }
-        .Curve("CRAQ", servers, servers.Select(count => CraqCosts.Measure((int)count).Rate), [59_882, 99_466, 138_833])
-        .Curve(
-            "plain chain",
-            servers,
-            servers.Select(count => CraqCosts.Measure((int)count, isPlain: true).Rate),
-            [20_552, 20_552, 20_552]);
+        };
+        return figure
+            .Curve("CRAQ", servers, craqRates, [59_882, 99_466, 138_833])
+            .Curve("plain chain", servers, plainRates, [20_552, 20_552, 20_552]);
     }
 
     /// <summary>
@@ -38,9 +37,11 @@ public static class CraqFigures
     /// </summary>
     public static PaperFigure Figure8()
     {
-        double[] writes = [0, 25, 50, 100, 250];
-        var measured = writes.Select(rate => CraqCosts.Measure(3, rate)).ToList();
-        return new PaperFigure(Paper, "Figure 8", "queries a second, while one object is written to")
+        double[] writeRates = [0, 25, 50, 100, 250];
+        var measurements = writeRates.Select(rate => CraqCosts.MeasureThroughput(servers: 3, rate)).ToList();
+        var queryRates = measurements.Select(measurement => measurement.Rate);
+        var versionQueryRates = measurements.Select(measurement => measurement.VersionQueryRate);
+        var figure = new PaperFigure(Paper, "Figure 8", "queries a second, while one object is written to")
         {
             Axis = "writes a second",
             Quantity = "queries a second",
@@ -48,13 +49,11 @@ public static class CraqFigures
             Fitted = "The cost of a query matches the paper's Figure 5, and the cost of a question its Figure 6.",
             Reason =
                 "The paper's are read off its plot. Ours come at random times; evenly spaced ones would keep the object dirty for longer, and the plot lies between.",
-        }
-        .Curve("all", writes, measured.Select(load => load.Rate), [59_900, 53_000, 48_000, 45_000, 40_000])
-        .Curve(
-            "with a question to the tail",
-            writes,
-            measured.Select(load => load.Asked),
-            [null, 12_000, 20_000, 24_000, 25_000]);
+        };
+        return figure
+            .Curve("all", writeRates, queryRates, [59_900, 53_000, 48_000, 45_000, 40_000])
+            .Curve("with a question to the tail", writeRates, versionQueryRates,
+                [null, 12_000, 20_000, 24_000, 25_000]);
     }
 
     /// <summary>
@@ -64,66 +63,81 @@ public static class CraqFigures
     /// </summary>
     public static PaperFigure Figure13()
     {
-        double[] writes = [0, 4, 8, 12.5, 20];
-        return new PaperFigure(Paper, "Figure 13", "a query to the nearest of three datacenters")
+        double[] writeRates = [0, 4, 8, 12.5, 20];
+        var nearbyLatencies = writeRates.Select(rate => MeasureWideAreaLatency(rate, "s2"));
+        var tailLatencies = writeRates.Select(rate => MeasureWideAreaLatency(rate, "s3"));
+        var figure = new PaperFigure(Paper, "Figure 13", "a query to the nearest of three datacenters")
         {
             Axis = "writes a second",
             Quantity = "mean time",
             Unit = "ms",
             Reason =
                 "The paper's are read off its plot, whose datacenters are a little further apart. Ours are written to at even intervals.",
-        }
-        .Curve(
-            "CRAQ, the server nearby", writes, writes.Select(rate => FarAway(rate, "s2")), [null, null, null, 82, 82])
-        .Curve("plain chain, the tail", writes, writes.Select(rate => FarAway(rate, "s3")), [86, 86, 86, 86, 86]);
+        };
+        return figure
+            .Curve("CRAQ, the server nearby", writeRates, nearbyLatencies, [null, null, null, 82, 82])
+            .Curve("plain chain, the tail", writeRates, tailLatencies, [86, 86, 86, 86, 86]);
     }
 
     /// <summary>
     /// The mean latency at one server, in milliseconds, of one query every 20 ms for five seconds.
     /// </summary>
-    private static double FarAway(double writes, NodeId server)
+    private static double MeasureWideAreaLatency(double writesPerSecond, NodeId server)
     {
         const int writers = 8;
-        var far = new ChainOptions
+        var options = new ChainOptions
         {
             HeartbeatInterval = 100.Milliseconds(),
             FailureTimeout = 2.Seconds(),
             Lease = 1.Seconds(),
             RetryAfter = 2.Seconds(),
         };
-        var craq = new CraqCluster(
-            3, writers + 1, options: far, network: new NetworkOptions { Delay = Delay.Constant(40.Milliseconds()) });
+        var network = new NetworkOptions { Delay = Delay.Constant(40.Milliseconds()) };
+        var craq = new CraqCluster(servers: 3, clients: writers + 1, options: options, network: network);
+
+        // The reader is in s2's datacenter.
         NodeId reader = "c1";
-        foreach (var (from, to) in new[] { (reader, (NodeId)"s2"), ("s2", reader) })
-            craq.Run.Network.SetDelay(from, to, Delay.Constant(TimeSpan.Zero));
+        craq.Run.Network.SetDelay(reader, "s2", Delay.Constant(TimeSpan.Zero));
+        craq.Run.Network.SetDelay("s2", reader, Delay.Constant(TimeSpan.Zero));
+
         craq.Put("x", "0");
-        var times = new List<double>();
-        for (var writer = 0; writer < writers && writes > 0; writer++)
+        if (writesPerSecond > 0) StartWriters(craq, writers, writesPerSecond);
+        craq.RunFor(1.Seconds());
+
+        var latencies = new List<double>();
+        for (var query = 0; query < 250; query++)
         {
-            var begin = writer / writes;
+            craq.Invoke<CraqClient>(reader, client => client.Do(_ => TimeQuery(client)));
+            craq.RunFor(20.Milliseconds());
+        }
+
+        return latencies.Average();
+
+        async Task TimeQuery(CraqClient client)
+        {
+            var start = client.Time;
+            await client.WeakGet("x", server, Consistency.Strong, 2.Seconds());
+            latencies.Add((client.Time - start).TotalMilliseconds);
+        }
+    }
+
+    /// <summary>Lets c2 and the clients after it write in turn, at even intervals.</summary>
+    private static void StartWriters(CraqCluster craq, int writers, double writesPerSecond)
+    {
+        var period = (writers / writesPerSecond).Seconds();
+        for (var writer = 0; writer < writers; writer++)
+        {
+            var offset = (writer / writesPerSecond).Seconds();
             craq.Do(craq.Clients[writer + 1], async client =>
             {
-                await client.Sleep(begin.Seconds());
+                await client.Sleep(offset);
                 while (true)
                 {
-                    var began = client.Time;
+                    var start = client.Time;
                     await client.Put("x", "1");
-                    await client.Sleep((writers / writes).Seconds() - (client.Time - began));
+                    await client.Sleep(period - (client.Time - start));
                 }
             });
         }
-
-        craq.RunFor(1.Seconds());
-        for (var query = 0; query < 250; query++)
-        {
-            craq.Invoke<CraqClient>(reader, client => client.Do(async _ =>
-            {
-                var began = client.Time;
-                await client.WeakGet("x", server, Consistency.Strong, 2.Seconds());
-                times.Add((client.Time - began).TotalMilliseconds);
-            })).RunFor(20.Milliseconds());
-        }
-
-        return times.Average();
     }
 }

@@ -10,9 +10,11 @@ namespace Workbook.Craq;
 /// <summary>CRAQ's stage: every server answers, and asks the tail when unsure (§2.3).</summary>
 public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.Table)
 {
-    private readonly ChainCaptions _explanation = new();
+    private readonly ChainCaptions _captions = new();
+
+    /// <summary>The values of the key x that clients have written and read.</summary>
     private readonly RisingValue _x = new();
-    private long _committed;
+    private long _lastExplainedCommit;
 
     protected internal override string Title => "Can every copy answer?";
 
@@ -25,10 +27,10 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
 
     protected internal override IEnumerable<StageScenario> Scenarios => CraqStageScenarios.All;
 
-    protected internal override Scoreboard Score => Values.Score(Broken);
+    protected internal override Scoreboard Score => ChainPicture.Score(Broken);
 
     protected internal override StageView Picture =>
-        Values.Draw(_explanation.Chain, server => Versions((CraqServer)server), Broken is not null);
+        ChainPicture.Draw(_captions.Chain, server => DrawVersions((CraqServer)server), Broken is not null);
 
     protected internal override string VisibleMachines => "c1 master c2 s1 s2 s3";
 
@@ -45,7 +47,7 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
     [
-        new("c1", "put x", Values.Put),
+        new("c1", "put x", ChainPicture.Put),
         .. Cluster.Servers.Select(server =>
             new ClientOperation("c2", $"get at {server}", client => GetAt(server, client)) { IsRead = true }),
     ];
@@ -93,10 +95,7 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
                 14ms c2 get at s1 — At s1, the clean version is still the old one.
                 """,
             Missed = () => _x.IsLatestPutDone ? "The ack has reached the head, which has dropped the old x." : null,
-            Stopped = record => record is { Kind: TraceKind.Delivered, Message: VersionReply }
-                && Cluster[record.Node] is { IsMember: true } server && Oldest(server) < _x.Read
-                    ? $"{server.Self} did not trust its clean version. It asked the tail, which has a newer one."
-                    : null,
+            Stopped = ExplainWhyTailWasAsked,
         },
         new("read an old x at a server that was thrown out", () => BreaksWithout(nameof(CraqRules.LeaseForEveryServer)))
         {
@@ -110,14 +109,11 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
                 100ms c1 put x — The new chain goes on without s1.
                 110ms c2 get at s1 — s1 has no dirty version, so it sees no reason to ask the tail.
                 """,
-            Stopped = record => Asked(record) is { HasLease: false } server
-                && _explanation.IsDeposed(server) && Oldest(server) < _x.Written && Without == ""
-                    ? $"{server.Self} has an old value, but stays silent. Its lease ran out before it was thrown out."
-                    : null,
+            Stopped = ExplainSilenceWithoutLease,
         },
     ];
 
-    private ChainStagePicture Values => field ??= new(Run, _x);
+    private ChainStagePicture ChainPicture => field ??= new(Run, _x);
 
     protected internal override string NameOfRule(string rule) => rule switch
     {
@@ -127,7 +123,7 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
     };
 
     protected override CraqCluster Boot(Schedule schedule, CraqRules rules) =>
-        new CraqCluster(3, 2, schedule, rules, ChainCaptions.Options, ChainCaptions.Network)
+        new CraqCluster(servers: 3, clients: 2, schedule, rules, ChainCaptions.Options, ChainCaptions.Network)
             .Do("c1", client => client.Put("x", "0"))
             .RunFor(10.Milliseconds());
 
@@ -148,63 +144,85 @@ public sealed class CraqStage() : SystemStage<CraqCluster, CraqRules>(CraqRules.
 
     protected internal override string? Explain(TraceRecord record)
     {
-        Values.Follow(record);
-        return Sentence(record);
-    }
-
-    private string? Sentence(TraceRecord record) =>
-        (record.Kind, record.Message, record.Node.Name is null ? null : Run[record.Node].Process) switch
+        ChainPicture.Follow(record);
+        var process = record.Node.Name is null ? null : Run[record.Node].Process;
+        return (record.Kind, record.Message, process) switch
         {
-            (TraceKind.Sent, Get, CraqClient client) when client.Nearest != record.Peer && _explanation.IsNew(record) =>
+            (TraceKind.Sent, Get, CraqClient client) when client.Nearest != record.Peer && _captions.IsNew(record) =>
                 $"c2 has heard that {client.Nearest} is out of the chain, and asks {record.Peer}.",
-            (TraceKind.Delivered, Get, CraqServer server) when _explanation.IsNew(record) => Query(server),
-            (TraceKind.Delivered, Put put, CraqServer { Sent: [.., var last] })
-                when last.Value == put.Value && _explanation.IsNew(record) =>
+            (TraceKind.Delivered, Get, CraqServer server) when _captions.IsNew(record) => ExplainQuery(server),
+            (TraceKind.Delivered, Put put, CraqServer head) when HasJustSent(head, put) && _captions.IsNew(record) =>
                 $"{record.Node} keeps the old value, too. x = {put.Value} is “dirty” until the tail acknowledges it.",
-            (TraceKind.Delivered, StateChange change, CraqServer { IsTail: true } tail) => Commit(tail, change),
+            (TraceKind.Delivered, StateChange change, CraqServer { IsTail: true } tail) => ExplainCommit(tail, change),
             (TraceKind.Sent, VersionReply, CraqServer tail) =>
                 $"The tail has x = {tail.Objects["x"]}, so that version counts. It sends just the version's number.",
-            var (_, _, process) => _explanation.Explain(record, process),
+            _ => _captions.Explain(record, process),
         };
-
-    /// <summary>A server's versions, below the ghost of the one that it has dropped last.</summary>
-    private static IEnumerable<TileView> Versions(CraqServer server)
-    {
-        var versions = server.Peek("x");
-        var dropped = server.Hist.LastOrDefault(change => change.Sequence < versions[0].Number);
-        List<TileView> tiles = [.. versions.Select(version => server.IsClean(version)
-            ? Tile(version.Value, Finality.Final, "clean")
-            : Tile(version.Value, Finality.Tentative, "dirty"))];
-        if (tiles.Count > MaxTiles)
-            return [tiles[0], new($"{tiles.Count - 2} more", Finality.Tentative) { Hue = Hue.Gray }, tiles[^1]];
-        return dropped is null || tiles.Count == MaxTiles ? tiles : [Tile(dropped.Value, Finality.Lost), .. tiles];
     }
 
-    private static int Oldest(CraqServer server) => RisingValue.Number(server.Peek("x")[0].Value);
+    private static bool HasJustSent(CraqServer server, Put put) =>
+        server.Sent is [.., var lastChange] && lastChange.Value == put.Value;
+
+    /// <summary>A server's versions, below the last one that it has dropped.</summary>
+    private static IEnumerable<TileView> DrawVersions(CraqServer server)
+    {
+        var versions = server.PeekVersions("x");
+        List<TileView> tiles = [.. versions.Select(DrawVersion)];
+        if (tiles.Count > MaxTiles)
+        {
+            var ellipsis = new TileView($"{tiles.Count - 2} more", Finality.Tentative) { Hue = Hue.Gray };
+            return [tiles[0], ellipsis, tiles[^1]];
+        }
+
+        var lastDropped = server.Hist.LastOrDefault(change => change.Sequence < versions[0].Number);
+        if (lastDropped is null || tiles.Count == MaxTiles) return tiles;
+        return [Tile(lastDropped.Value, Finality.Lost), .. tiles];
+
+        TileView DrawVersion(ObjectVersion version) => server.IsClean(version)
+            ? Tile(version.Value, Finality.Final, "clean")
+            : Tile(version.Value, Finality.Tentative, "dirty");
+    }
+
+    private static int OldestValueAt(CraqServer server) => RisingValue.Number(server.PeekVersions("x")[0].Value);
 
     private Task<string> GetAt(NodeId server, Process client)
     {
         ((CraqClient)client).Nearest = server;
-        return Values.Get(client);
+        return ChainPicture.Get(client);
     }
 
-    private CraqServer? Asked(TraceRecord record) =>
-        record is { Kind: TraceKind.Delivered, Message: Get } ? Cluster[record.Node] : null;
-
-    private string? Commit(CraqServer tail, StateChange change)
+    private string? ExplainWhyTailWasAsked(TraceRecord record)
     {
-        if (tail.Objects["x"] != change.Value || change.Sequence <= _committed) return null;
-        _committed = change.Sequence;
+        if (record is not { Kind: TraceKind.Delivered, Message: VersionReply }) return null;
+        if (Cluster[record.Node] is not { IsMember: true } server) return null;
+        if (OldestValueAt(server) >= _x.Read) return null;
+        return $"{server.Self} did not trust its clean version. It asked the tail, which has a newer one.";
+    }
+
+    private string? ExplainSilenceWithoutLease(TraceRecord record)
+    {
+        if (record is not { Kind: TraceKind.Delivered, Message: Get }) return null;
+        if (Cluster[record.Node] is not { HasLease: false } server) return null;
+
+        var isStale = _captions.IsDeposed(server) && OldestValueAt(server) < _x.Written;
+        if (!isStale || Without != "") return null;
+        return $"{server.Self} has an old value, but stays silent. Its lease ran out before it was thrown out.";
+    }
+
+    private string? ExplainCommit(CraqServer tail, StateChange change)
+    {
+        if (tail.Objects["x"] != change.Value || change.Sequence <= _lastExplainedCommit) return null;
+        _lastExplainedCommit = change.Sequence;
         return $"x = {change.Value} has reached the tail, so it counts. Acks travel back and make it clean.";
     }
 
-    private string Query(CraqServer server)
+    private string ExplainQuery(CraqServer server)
     {
         var name = server.Self;
         if (!server.IsMember) return $"{name} is not in the chain, so it does not answer.";
         if (!server.HasLease && Without != nameof(CraqRules.LeaseForEveryServer))
             return $"{name} does not answer. It needs the master's permission, a lease, and it has none right now.";
-        if (server.Peek("x").All(server.IsClean))
+        if (server.PeekVersions("x").All(server.IsClean))
             return $"{name} knows of no unfinished update: its copy is “clean”. So it answers without asking anybody.";
         return Without switch
         {

@@ -11,49 +11,79 @@ namespace Workbook.Craq;
 /// </summary>
 internal static class CraqCosts
 {
-    private const int Queries = 500;
+    private const int ReaderCount = 500;
 
-    private static readonly TimeSpan Length = 2.Seconds();
-    private static readonly TimeSpan Query = 50.Microseconds();
-    private static readonly TimeSpan Question = 12.6.Microseconds();
-    private static readonly TimeSpan Write = 30.Microseconds();
-    private static readonly TimeSpan Acknowledgment = 5.Microseconds();
+    private static readonly TimeSpan Duration = 2.Seconds();
+    private static readonly TimeSpan QueryCost = 50.Microseconds();
+    private static readonly TimeSpan VersionQueryCost = 12.6.Microseconds();
+    private static readonly TimeSpan WriteCost = 30.Microseconds();
+    private static readonly TimeSpan AckCost = 5.Microseconds();
 
-    public static string CostOfTheTailAlone() => string.Create(CultureInfo.InvariantCulture,
-        $"Three servers answer {Measure(3, isPlain: true).Rate:N0} queries a second instead of {Measure(3).Rate:N0}.");
+    public static string DescribeTailOnlyCost()
+    {
+        var plainRate = MeasureThroughput(servers: 3, isPlain: true).Rate;
+        var craqRate = MeasureThroughput(servers: 3).Rate;
+        return string.Create(CultureInfo.InvariantCulture,
+            $"Three servers answer {plainRate:N0} queries a second instead of {craqRate:N0}.");
+    }
 
     /// <summary>
     /// Measures the queries per second, and how many of them had to ask the tail.
     /// </summary>
-    public static (double Rate, double Asked) Measure(int servers, double writes = 0, bool isPlain = false)
+    public static (double Rate, double VersionQueryRate) MeasureThroughput(
+        int servers, double writesPerSecond = 0, bool isPlain = false)
     {
         NodeId[] chain = [.. Enumerable.Range(1, servers).Select(number => (NodeId)$"s{number}")];
-        var (underWay, asked) = (new int[servers], 0);
-        Route[] queries = [.. chain.Select((server, at) => new Route("query")
-            .To(isPlain ? chain[^1] : server, Query)
-            .Then(_ => underWay[at] > 0 ? Ask() : null))];
-        var write = new Route("write");
-        for (var at = 0; at < servers; at++) write = Counted(write.To(chain[at], Write), at, at < servers - 1 ? 1 : 0);
-        for (var at = servers - 2; at >= 0; at--) write = Counted(write.To(chain[at], Acknowledgment), at, -1);
-        var load = new ClosedLoop(Queries + 1, client => client.Number <= Queries
-            ? client.Random.Pick(queries)
-            : new Route("writer")
-                .Wait(writes > 0 ? client.Random.NextExponential(1 / writes).Seconds() : Length)
-                .Ask([write], answers: 0))
-        {
-            Latency = Delay.Constant(100.Microseconds()),
-        };
-        return (load.Run(Length)["query"].Rate, asked / Length.TotalSeconds);
+        var tailIndex = servers - 1;
+        var dirtyVersionsByServer = new int[servers];
+        var versionQueries = 0;
+        Route[] queryRoutes = [.. chain.Select(BuildQueryRoute)];
+        var writeRoute = BuildWriteRoute();
 
-        Route Ask()
+        var load = new ClosedLoop(ReaderCount + 1, ChooseRoute) { Latency = Delay.Constant(100.Microseconds()) };
+        var results = load.Run(Duration);
+        return (results["query"].Rate, versionQueries / Duration.TotalSeconds);
+
+        // The last client writes, and does not wait for answers.
+        Route ChooseRoute(LoadClient client)
         {
-            asked++;
-            return new Route("question").ToAll([chain[^1]], Question);
+            if (client.Number <= ReaderCount) return client.Random.Pick(queryRoutes);
+            var pause = writesPerSecond > 0 ? client.Random.NextExponential(1 / writesPerSecond).Seconds() : Duration;
+            return new Route("writer").Wait(pause).Ask([writeRoute], answers: 0);
         }
 
-        Route Counted(Route route, int at, int more) => route.Then(_ =>
+        Route BuildQueryRoute(NodeId server, int index) => new Route("query")
+            .To(isPlain ? chain[tailIndex] : server, QueryCost)
+            .Then(_ => dirtyVersionsByServer[index] > 0 ? AskTail() : null);
+
+        Route AskTail()
         {
-            underWay[at] += more;
+            versionQueries++;
+            return new Route("question").ToAll([chain[tailIndex]], VersionQueryCost);
+        }
+
+        // A write is dirty at each server before the tail, until its acknowledgment comes back.
+        Route BuildWriteRoute()
+        {
+            var route = new Route("write");
+            for (var index = 0; index <= tailIndex; index++)
+            {
+                route = route.To(chain[index], WriteCost);
+                route = WithDirtyCountChange(route, index, change: index == tailIndex ? 0 : 1);
+            }
+
+            for (var index = tailIndex - 1; index >= 0; index--)
+            {
+                route = route.To(chain[index], AckCost);
+                route = WithDirtyCountChange(route, index, change: -1);
+            }
+
+            return route;
+        }
+
+        Route WithDirtyCountChange(Route route, int index, int change) => route.Then(_ =>
+        {
+            dirtyVersionsByServer[index] += change;
             return null;
         });
     }

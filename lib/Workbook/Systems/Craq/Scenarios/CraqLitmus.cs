@@ -33,7 +33,8 @@ internal sealed class CraqLitmus : LitmusSystem
     internal override LitmusCluster Boot(LitmusQuestion question, Schedule schedule)
     {
         // The servers answer once their first heartbeats have brought them a lease.
-        var chain = new CraqCluster(3, question.Test.Programs.Count, schedule, question.Rules<CraqRules>())
+        var clients = question.Test.Programs.Count;
+        var chain = new CraqCluster(servers: 3, clients, schedule, question.Rules<CraqRules>())
             .RunFor(5.Milliseconds());
         return new(chain.Run, chain.Clients, chain.Servers, OnStore);
     }

@@ -33,7 +33,7 @@ public sealed partial record CraqRules
             CraqScenarios.SlowLinks },
         { nameof(ReadAnywhere), "§2.3",
             "the tail answers alone, and the others stand idle",
-            CraqCosts.CostOfTheTailAlone },
+            CraqCosts.DescribeTailOnlyCost },
         new RuleExplanation(nameof(CommitOnTakeover), "s2 marks “new” clean as it becomes the tail")
         {
             When = record => record.Event is ServersTakenOut,

@@ -34,12 +34,16 @@ public static class CraqScenarios
     public static ScenarioRun Chaos(Schedule schedule, CraqRules? rules = null)
     {
         var seed = schedule.Seed;
-        return Play(schedule, rules,
-            [
-                .. ChainTroubles.Crashes(seed), .. ChainTroubles.Partitions(seed, withMaster: false),
-                .. ChainTroubles.SlowLinks(seed), .. ChainTroubles.Cuts(seed),
-            ],
-            craq => craq.Run.At(100.Milliseconds(), () => craq.Add("s4")));
+        PlannedFault[] faults =
+        [
+            .. ChainTroubles.Crashes(seed),
+            .. ChainTroubles.Partitions(seed, withMaster: false),
+            .. ChainTroubles.SlowLinks(seed),
+            .. ChainTroubles.Cuts(seed),
+        ];
+        return Play(schedule, rules, faults, ScheduleJoin);
+
+        static void ScheduleJoin(CraqCluster craq) => craq.Run.At(100.Milliseconds(), () => craq.Add("s4"));
     }
 
     /// <summary>
@@ -51,24 +55,26 @@ public static class CraqScenarios
     {
         var random = new Rng(schedule.Seed).Fork("cuts");
         var options = new ChainOptions { RetryAfter = 5.Milliseconds() };
-        var craq = new CraqCluster(3, 4, schedule, rules, options);
+        var craq = new CraqCluster(servers: 3, clients: 4, schedule, rules, options);
         var reads = Load with { Keys = ["x"], Every = 2.Milliseconds(), Gets = 1 };
         var writes = reads with { Every = 10.Milliseconds(), Gets = 0, Appends = 0, Puts = 1 };
-        for (var at = options.HeartbeatInterval; at < Load.Until; at += 2 * options.FailureTimeout)
-            craq.Run.At(at, CutOffTail);
+        for (var time = options.HeartbeatInterval; time < Load.Until; time += 2 * options.FailureTimeout)
+            craq.Run.At(time, CutOffTail);
         return craq.Play(reads, writes.Draw(schedule.Seed, ["c1"]));
 
         void CutOffTail()
         {
-            var (now, tail) = (craq.Run.Now.SinceStart, craq.Configuration.Tail);
-            var (late, length) =
-                (random.Pick([.. craq.Servers.Except([tail])]), options.FailureTimeout + options.Lease);
-            var deafFrom = now + random.Next(options.Lease, options.FailureTimeout);
-            foreach (var other in craq.Servers.Append(CraqCluster.Master).Except([tail, late]))
+            var now = craq.Run.Now.SinceStart;
+            var tail = craq.Configuration.Tail;
+            var lateServer = random.Pick([.. craq.Servers.Except([tail])]);
+            var length = options.FailureTimeout + options.Lease;
+            var lateCutStart = now + random.Next(options.Lease, options.FailureTimeout);
+            var otherNodes = craq.Servers.Append(CraqCluster.Master).Except([tail, lateServer]);
+            foreach (var other in otherNodes)
             {
                 craq.Run.Plan(
                     [new OneWayCutFault(now, length, tail, other), new OneWayCutFault(now, length, other, tail)]);
-                craq.Run.Plan(new OneWayCutFault(deafFrom, options.Lease, other, late));
+                craq.Run.Plan(new OneWayCutFault(lateCutStart, options.Lease, other, lateServer));
             }
         }
     }
@@ -85,17 +91,18 @@ public static class CraqScenarios
         {
             var client = (CraqClient)process;
             var random = client.ScriptRandom;
-            var consistency = random.Pick([Consistency.Strong, new(1, options.Lease), Consistency.Eventual]);
+            var boundedStaleness = new Consistency(Versions: 1, Age: options.Lease);
+            var consistency = random.Pick([Consistency.Strong, boundedStaleness, Consistency.Eventual]);
             var reply = await craq.WeakGet(client, "x", random.Pick(craq.Servers), consistency, options.Lease);
             return reply?.Value ?? "nothing";
         }
     }
 
     private static ScenarioRun Play(
-        Schedule schedule, CraqRules? rules, IEnumerable<PlannedFault> faults, Action<CraqCluster>? begin = null)
+        Schedule schedule, CraqRules? rules, IEnumerable<PlannedFault> faults, Action<CraqCluster>? prepare = null)
     {
-        var craq = new CraqCluster(3, 3, schedule, rules);
-        begin?.Invoke(craq);
+        var craq = new CraqCluster(servers: 3, clients: 3, schedule, rules);
+        prepare?.Invoke(craq);
         return craq.Play(Load, faults);
     }
 }

@@ -10,10 +10,11 @@ namespace Workbook.Craq;
 public static class CraqStories
 {
     /// <summary>The link to the tail is slow. c2 reads at s2, and then at the tail.</summary>
-    public static ScenarioRun SlowUpdate(CraqRules? rules = null) => Craq(rules).Play(ChainStories.ReadAheadOfTheTail);
+    public static ScenarioRun SlowUpdate(CraqRules? rules = null) =>
+        CreateCluster(rules).Play(ChainStories.ReadAheadOfTheTail);
 
     /// <summary>The acknowledgment is slow. c2 reads at the tail, and then at the head.</summary>
-    public static ScenarioRun SlowAck(CraqRules? rules = null) => Craq(rules).Play(craq =>
+    public static ScenarioRun SlowAck(CraqRules? rules = null) => CreateCluster(rules).Play(craq =>
     {
         craq.Begin().SlowOneWay("s3", "s2", 6.Milliseconds());
         craq.Explain(record => (record.Kind, record.Message) switch
@@ -27,7 +28,7 @@ public static class CraqStories
     });
 
     /// <summary>c2 reads at the tail, whose acknowledgment is lost. The tail dies.</summary>
-    public static ScenarioRun TailDies(CraqRules? rules = null) => Craq(rules).Play(craq =>
+    public static ScenarioRun TailDies(CraqRules? rules = null) => CreateCluster(rules).Play(craq =>
     {
         craq.Begin().CutOneWay("s3", "s2");
         craq.Explain(record => (record.Kind, record.Message) switch
@@ -43,23 +44,24 @@ public static class CraqStories
     });
 
     /// <summary>s2 and c2 are cut off from all others. c1 writes, and c2 reads at s2.</summary>
-    public static ScenarioRun OldMiddle(CraqRules? rules = null) => Craq(rules).Play(craq => craq.ReadCutOff("s2"));
+    public static ScenarioRun OldMiddle(CraqRules? rules = null) =>
+        CreateCluster(rules).Play(craq => craq.ReadCutOff("s2"));
 
     /// <summary>The story of a rule, or null if the rule has no scripted scenario.</summary>
     internal static Story? Of(string rule) =>
-        Scenario(rule) is { } scenario ? CraqRules.Table.Tell(rule, scenario) : null;
+        FindScenario(rule) is { } scenario ? CraqRules.Table.Tell(rule, scenario) : null;
 
-    internal static Func<CraqRules?, ScenarioRun>? Scenario(string rule) => rule switch
+    internal static Func<CraqRules?, ScenarioRun>? FindScenario(string rule) => rule switch
     {
         nameof(CraqRules.HideDirtyVersions) => SlowUpdate,
-        nameof(CraqRules.KeepOldVersions) => Overwritten,
+        nameof(CraqRules.KeepOldVersions) => PlayOverwrittenVersion,
         nameof(CraqRules.AskTailWhenDirty) => SlowAck,
         nameof(CraqRules.CommitOnTakeover) => TailDies,
         nameof(CraqRules.LeaseForEveryServer) => OldMiddle,
         _ => null,
     };
 
-    private static ScenarioRun Overwritten(CraqRules? rules) => Craq(rules).Play(craq =>
+    private static ScenarioRun PlayOverwrittenVersion(CraqRules? rules) => CreateCluster(rules).Play(craq =>
     {
         craq.Begin().SlowOneWay("s1", "s2", 8.Milliseconds());
         craq.Explain(record => (record.Kind, record.Message) switch
@@ -72,5 +74,5 @@ public static class CraqStories
         craq.Write().ReadAt("s1");
     });
 
-    private static CraqCluster Craq(CraqRules? rules) => new(rules: rules, network: ChainStories.Steady);
+    private static CraqCluster CreateCluster(CraqRules? rules) => new(rules: rules, network: ChainStories.Steady);
 }
