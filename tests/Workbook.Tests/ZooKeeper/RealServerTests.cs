@@ -37,12 +37,12 @@ public sealed class RealServerTests : IAsyncLifetime
     public async Task A_client_gets_its_answers_in_order_with_ZooKeepers_own_errors()
     {
         using var client = await WireSession.Connect(_server.Clients.Port);
-        client.Ask(1, 1, to => to.Text("/x").Data("\u00ff1").Int(0).Int(0));
-        client.Ask(2, 4, to => to.Text("/x").Bool(true));
-        client.Ask(3, 1, to => to.Text("x").Data("").Int(0).Int(0));
-        client.Ask(4, 2, to => to.Text("/x").Int(7));
-        client.Ask(5, 77, to => to.Int(0));
-        client.Ask(6, 5, to => to.Text("/x").Data("2").Int(0));
+        client.Ask(1, 1, to => to.WriteText("/x").WriteData("\u00ff1").WriteInt(0).WriteInt(0));
+        client.Ask(2, 4, to => to.WriteText("/x").WriteBool(true));
+        client.Ask(3, 1, to => to.WriteText("x").WriteData("").WriteInt(0).WriteInt(0));
+        client.Ask(4, 2, to => to.WriteText("/x").WriteInt(7));
+        client.Ask(5, 77, to => to.WriteInt(0));
+        client.Ask(6, 5, to => to.WriteText("/x").WriteData("2").WriteInt(0));
         var answers = await client.Answers(7);
         Assert.Equal([1, 2, 3, 4, 5, -1, 6], answers.Select(answer => answer.Xid));
         Assert.Equal(
@@ -87,7 +87,7 @@ public sealed class RealServerTests : IAsyncLifetime
     {
         using var client = await WireSession.Connect(_server.Clients.Port);
         var answers = client.Answers(20_000);
-        for (var xid = 1; xid <= 20_000; xid++) client.Ask(xid, 3, to => to.Text("/").Bool(false));
+        for (var xid = 1; xid <= 20_000; xid++) client.Ask(xid, 3, to => to.WriteText("/").WriteBool(false));
         Assert.Equal(Enumerable.Range(1, 20_000), (await answers).Select(answer => answer.Xid));
     }
 
@@ -166,14 +166,16 @@ public sealed class RealServerTests : IAsyncLifetime
             while (true)
             {
                 var session = new WireSession(new TcpClient("127.0.0.1", port));
-                session.Say(to => to.Int(0).Long(0).Int(10_000).Long(0).Data(new string('\0', 16)));
+                session.Say(to =>
+                to.WriteInt(0).WriteLong(0).WriteInt(10_000).WriteLong(0).WriteData(new string('\0', 16)));
                 if (await session.Frame() is not null) return session;
                 session.Dispose();
                 await Task.Delay(50);
             }
         }
 
-        public void Ask(int xid, int type, Action<WireWriter> content) => Say(to => content(to.Int(xid).Int(type)));
+        public void Ask(int xid, int type, Action<WireWriter> content) =>
+            Say(to => content(to.WriteInt(xid).WriteInt(type)));
 
         /// <summary>Pings, and returns the next frame's xid; null if the server hangs up.</summary>
         public async Task<int?> Ping(int xid)
@@ -181,7 +183,7 @@ public sealed class RealServerTests : IAsyncLifetime
             try
             {
                 Ask(xid, 11, _ => { });
-                return await Frame() is { } frame ? new WireReader(frame).Int() : null;
+                return await Frame() is { } frame ? new WireReader(frame).ReadInt() : null;
             }
             catch (IOException)
             {
@@ -201,15 +203,15 @@ public sealed class RealServerTests : IAsyncLifetime
         private static (int Xid, ErrorCode Error) Head(byte[] frame)
         {
             var from = new WireReader(frame);
-            var (xid, _) = (from.Int(), from.Long());
-            return (xid, (ErrorCode)from.Int());
+            var (xid, _) = (from.ReadInt(), from.ReadLong());
+            return (xid, (ErrorCode)from.ReadInt());
         }
 
         private void Say(Action<WireWriter> content)
         {
             content(_content);
-            _frame.Frame(_content);
-            tcp.GetStream().Write(_frame.Written.Span);
+            _frame.WriteFrame(_content);
+            tcp.GetStream().Write(_frame.WrittenBytes.Span);
             _frame.Clear();
         }
 

@@ -135,7 +135,7 @@ public sealed class ZooKeeperSessionTests
         zk.RunFor(50.Milliseconds()).Run.Network.ReleaseAll();
         zk.RunFor(1.Seconds());
 
-        Assert.Equal($"/line/{Assert.Single(zk.Server("s1").Tree.Children("/line"))}", place);
+        Assert.Equal($"/line/{Assert.Single(zk.Server("s1").Tree.ChildrenOf("/line"))}", place);
     }
 
     [Fact]
@@ -178,9 +178,9 @@ public sealed class ZooKeeperSessionTests
     /// <summary>c1's write is done. Before c1 hears that, it moves to s3, which lacks it.</summary>
     private static void MoveToLaggingServer(ZooKeeperCluster zk, Func<ZooKeeperClient, Task> write, Action? next = null)
     {
-        var before = zk.Checker.Newest;
+        var before = zk.Checker.NewestZxid;
         zk.Run.Network.Hold(held => held.To == "s3" && held.Message is AppendEntries);
-        Assert.True(zk.Do("c1", write).Run.RunUntil(() => zk.Checker.Newest > before, Moment));
+        Assert.True(zk.Do("c1", write).Run.RunUntil(() => zk.Checker.NewestZxid > before, Moment));
         next?.Invoke();
         zk.Invoke<ZooKeeperClient>("c1", client => client.Move());
     }

@@ -78,8 +78,9 @@ public sealed class ZooKeeperTests
     [Fact]
     public void Ten_waiters_need_ten_events_in_a_line_and_55_in_a_herd()
     {
-        Assert.Equal(10, ZooKeeperStories.Notifications(10));
-        Assert.Equal(55, ZooKeeperStories.Notifications(10, ZooKeeperRules.All with { WatchOnlyPredecessor = false }));
+        Assert.Equal(10, ZooKeeperStories.CountNotifications(10));
+        Assert.Equal(
+            55, ZooKeeperStories.CountNotifications(10, ZooKeeperRules.All with { WatchOnlyPredecessor = false }));
     }
 
     [Fact]
@@ -186,7 +187,7 @@ public sealed class ZooKeeperTests
         zk.RunFor(50.Milliseconds()).Crash("c1").Restart("c1");
         Join();
         zk.RunFor(3.Seconds());
-        Assert.Equal(["c1"], zk.Server("s1").Tree.Children("/group"));
+        Assert.Equal(["c1"], zk.Server("s1").Tree.ChildrenOf("/group"));
 
         void Join() => zk.Do("c1", session => session.Join("/group", ""));
     }

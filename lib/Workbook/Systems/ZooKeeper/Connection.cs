@@ -18,11 +18,11 @@ public sealed record Reset(long Connection) : Message;
 /// <param name="incarnation">Distinguishes this process from earlier ones on the machine.</param>
 internal sealed class ConnectionNumbers(long incarnation)
 {
-    private const int MaxOfOneBoot = 1_000_000;
+    private const int MaxConnectionsPerBoot = 1_000_000;
 
-    private long _last = incarnation * MaxOfOneBoot;
+    private long _lastNumber = incarnation * MaxConnectionsPerBoot;
 
-    public long Next() => ++_last;
+    public long Next() => ++_lastNumber;
 }
 
 /// <summary>
@@ -32,12 +32,12 @@ internal sealed class ConnectionNumbers(long incarnation)
 /// <param name="id">Its number: greater than those of the connections before it.</param>
 /// <param name="send">Sends a message to the other end.</param>
 /// <param name="keepsOrder">If false, every packet is accepted in any order.</param>
-/// <param name="life">The server's incarnation at the end that accepts; 0 at the other end.</param>
-internal sealed class Channel(long id, Action<Message> send, bool keepsOrder = true, long life = 0)
+/// <param name="serverIncarnation">The server's incarnation; 0 at the end that connects.</param>
+internal sealed class Channel(long id, Action<Message> send, bool keepsOrder = true, long serverIncarnation = 0)
 {
-    private long _life = life;
-    private long _sent;
-    private long _taken;
+    private long _serverIncarnation = serverIncarnation;
+    private long _lastSentNumber;
+    private long _lastReceivedNumber;
 
     public long Id => id;
 
@@ -45,21 +45,28 @@ internal sealed class Channel(long id, Action<Message> send, bool keepsOrder = t
 
     public void Send(Message content)
     {
-        if (IsOpen) send(new Packet(id, ++_sent, content, _life));
+        if (!IsOpen) return;
+        _lastSentNumber++;
+        send(new Packet(id, _lastSentNumber, content, _serverIncarnation));
     }
 
     /// <summary>The packet's content if it is next in order; otherwise null.</summary>
-    public Message? Take(Packet packet)
+    public Message? AcceptPacket(Packet packet)
     {
         if (!IsOpen || packet.Connection != id) return null;
 
         // A late copy of the first packet may have opened the connection again after a reboot.
-        if (_life == 0) _life = packet.Incarnation;
-        if (packet.Incarnation != 0 && packet.Incarnation != _life) Close();
+        if (_serverIncarnation == 0) _serverIncarnation = packet.Incarnation;
+        if (packet.Incarnation != 0 && packet.Incarnation != _serverIncarnation) Close();
         if (!IsOpen) return null;
+
         if (!keepsOrder) return packet.Content;
-        if (packet.Number <= _taken) return null;
-        if (packet.Number == ++_taken) return packet.Content;
+        if (packet.Number <= _lastReceivedNumber) return null;
+
+        _lastReceivedNumber++;
+        if (packet.Number == _lastReceivedNumber) return packet.Content;
+
+        // A packet is missing.
         Close();
         return null;
     }
@@ -80,8 +87,8 @@ internal sealed class Channel(long id, Action<Message> send, bool keepsOrder = t
 /// <param name="close">Hangs up.</param>
 internal sealed class Connection(ConnectionId id, Action<Message> send, Action close)
 {
-    private readonly Queue<OpenRequest> _open = [];
-    private readonly Queue<Request> _forLeader = [];
+    private readonly Queue<OpenRequest> _openRequests = [];
+    private readonly Queue<Request> _requestsForLeader = [];
     private bool _isSyncing;
 
     private sealed class OpenRequest(Request request)
@@ -99,33 +106,33 @@ internal sealed class Connection(ConnectionId id, Action<Message> send, Action c
     /// <summary>The client's session, from the moment that it is served; 0 before.</summary>
     public long Session { get; set; }
 
-    public bool IsOver { get; private set; }
+    public bool IsClosed { get; private set; }
 
     public void Send(Message message)
     {
-        if (!IsOver) send(message);
+        if (!IsClosed) send(message);
     }
 
     public void Close()
     {
-        if (IsOver) return;
-        IsOver = true;
+        if (IsClosed) return;
+        IsClosed = true;
         close();
     }
 
-    public void Add(Request request)
+    public void EnqueueRequest(Request request)
     {
-        _open.Enqueue(new OpenRequest(request));
-        if (request is WriteRequest or Sync) _forLeader.Enqueue(request);
+        _openRequests.Enqueue(new OpenRequest(request));
+        if (request is WriteRequest or Sync) _requestsForLeader.Enqueue(request);
     }
 
     /// <summary>
     /// The next request for the leader; null if there is none. Requests wait behind an open sync.
     /// Otherwise a write could be applied before the reads that came between the two.
     /// </summary>
-    public Request? NextForLeader()
+    public Request? TakeRequestForLeader()
     {
-        if (IsOver || _isSyncing || !_forLeader.TryDequeue(out var request)) return null;
+        if (IsClosed || _isSyncing || !_requestsForLeader.TryDequeue(out var request)) return null;
         _isSyncing = request is Sync;
         return request;
     }
@@ -133,23 +140,27 @@ internal sealed class Connection(ConnectionId id, Action<Message> send, Action c
     /// <summary>
     /// Stores a reply that needed the leader. It is sent after the replies to all earlier requests.
     /// </summary>
-    public void Answer(ZooKeeperReply reply)
+    public void StoreReply(ZooKeeperReply reply)
     {
-        foreach (var open in _open)
+        foreach (var pending in _openRequests)
         {
-            if (open.Request.Xid != reply.Xid || open.Reply is not null) continue;
-            open.Reply = reply;
+            if (pending.Request.Xid != reply.Xid || pending.Reply is not null) continue;
+            pending.Reply = reply;
             return;
         }
     }
 
     /// <summary>Sends the replies that are ready, in the order of the requests.</summary>
-    /// <param name="answer">Answers a request locally; returns null if this server cannot.</param>
-    public void SendAnswers(Func<Request, ZooKeeperReply?> answer)
+    /// <param name="answerLocally">Returns null if this server cannot answer alone.</param>
+    public void SendReadyReplies(Func<Request, ZooKeeperReply?> answerLocally)
     {
-        while (!IsOver && _open.TryPeek(out var open) && (open.Reply ?? answer(open.Request)) is { } reply)
+        while (!IsClosed && _openRequests.TryPeek(out var pending))
         {
-            if (_open.Dequeue().Request is Sync) _isSyncing = false;
+            var reply = pending.Reply ?? answerLocally(pending.Request);
+            if (reply is null) return;
+
+            _openRequests.Dequeue();
+            if (pending.Request is Sync) _isSyncing = false;
             Send(reply);
         }
     }

@@ -4,23 +4,23 @@ namespace Workbook.ZooKeeper;
 internal interface IZooKeeperObserver
 {
     /// <summary>A server has applied a transaction.</summary>
-    void Applied(ZooKeeperServer server, long zxid, Transaction transaction);
+    void OnApplied(ZooKeeperServer server, long zxid, Transaction transaction);
 
     /// <summary>A client remembers nothing: it has booted, or its session is over.</summary>
-    void Booted(ZooKeeperClient client);
+    void OnClientReset(ZooKeeperClient client);
 
     /// <summary>A server has accepted a client's session.</summary>
-    void Connected(ZooKeeperClient client);
+    void OnConnected(ZooKeeperClient client);
 
     /// <summary>A server tells a client that its session is over.</summary>
-    void Expired(ZooKeeperClient client);
+    void OnExpired(ZooKeeperClient client);
 
     /// <summary>A program makes a request.</summary>
-    void Asked(ZooKeeperClient client, Request request);
+    void OnRequest(ZooKeeperClient client, Request request);
 
     /// <summary>A program gets the reply to a request.</summary>
-    void Answered(ZooKeeperClient client, Request request, ZooKeeperReply reply, Watch? watch);
+    void OnReply(ZooKeeperClient client, Request request, ZooKeeperReply reply, Watch? watch);
 
     /// <summary>A client hears that a watch has fired.</summary>
-    void Told(ZooKeeperClient client);
+    void OnNotification(ZooKeeperClient client);
 }

@@ -93,7 +93,8 @@ public abstract record WriteRequest(long Xid) : Request(Xid);
 /// began it.</param>
 /// <param name="Timeout">The session ends after this much silence.</param>
 /// <param name="LastZxidSeen">The latest state that the client knows.</param>
-public sealed record Connect(long Session, long Password, TimeSpan Timeout, long LastZxidSeen) : WriteRequest(0);
+public sealed record Connect(long Session, long Password, TimeSpan Timeout, long LastZxidSeen)
+    : WriteRequest(Xid: 0);
 
 /// <summary>The session goes on, or has begun.</summary>
 public sealed record Connected(long Session, long Password, TimeSpan Timeout) : Message;
@@ -104,6 +105,9 @@ public sealed record Expired : Message;
 /// <summary>
 /// Sets the watches of the last connection again. A watch that has missed a change fires at once.
 /// </summary>
+/// <param name="Data">The paths whose data the client watches.</param>
+/// <param name="Missing">The paths for whose creation it waits.</param>
+/// <param name="Children">The paths whose children it watches.</param>
 public sealed record SetWatches(
     long Xid,
     long LastZxidSeen,

@@ -9,6 +9,9 @@ namespace Workbook.ZooKeeper;
 /// </summary>
 public static class Recipes
 {
+    /// <summary>The length of the number at the end of a sequential name.</summary>
+    internal const int SequenceDigits = 10;
+
     /// <summary>
     /// The lecture's election, and the paper's simple lock: one creates the znode, all others watch
     /// it and try again when it is gone.
@@ -16,7 +19,7 @@ public static class Recipes
     /// <returns>The zxid of the znode's creation: no two winners have the same, and later ones have
     /// greater ones, so it serves as an epoch.</returns>
     public static Task<long> WinElection(this ZooKeeperClient client, string path) =>
-        Own(client, path, client.Self.Name);
+        ClaimZnode(client, path, client.Self.Name);
 
     /// <summary>
     /// Waits for a lock. Each client's sequential znode is its place in the queue, and it watches
@@ -35,20 +38,20 @@ public static class Recipes
         this ZooKeeperClient client, string root, ZooKeeperRules? rules = null, bool isMarked = true) =>
         rules is { WatchOnlyPredecessor: false }
             ? LockWithHerd(client, $"{root}/lock")
-            : Line(client, root, "lock", _ => true, rules, isMarked);
+            : WaitInQueue(client, root, "lock", blocks: _ => true, rules, isMarked);
 
     /// <summary>
     /// Waits until no writer is ahead of this client. Readers do not wait for each other.
     /// </summary>
     public static Task<string?> ReadLock(this ZooKeeperClient client, string root) =>
-        Line(client, root, "read", before => before.Contains("write", StringComparison.Ordinal));
+        WaitInQueue(client, root, "read", blocks: name => name.Contains("write", StringComparison.Ordinal));
 
     /// <summary>Waits until no client is ahead of this one.</summary>
     public static Task<string?> WriteLock(this ZooKeeperClient client, string root) =>
-        Line(client, root, "write", _ => true);
+        WaitInQueue(client, root, "write", blocks: _ => true);
 
     /// <summary>Gives a lock back, or leaves the line.</summary>
-    public static Task Leave(this ZooKeeperClient client, string place) => Retry(() => client.Delete(place));
+    public static Task Leave(this ZooKeeperClient client, string lockPath) => Retry(() => client.Delete(lockPath));
 
     /// <summary>Puts something at the end of a queue.</summary>
     public static Task<ZooKeeperReply> Enqueue(this ZooKeeperClient client, string queue, string item) =>
@@ -62,16 +65,19 @@ public static class Recipes
     {
         while (true)
         {
-            var more = new Watch();
-            var list = await Retry(() => client.GetChildren(queue, more));
-            if (list.Children is null) return null;
-            foreach (var name in list.Children.OrderBy(Number))
+            var watch = new Watch();
+            var listing = await Retry(() => client.GetChildren(queue, watch));
+            if (listing.Children is null) return null;
+            foreach (var name in listing.Children.OrderBy(SequenceOf))
             {
                 var item = await Retry(() => client.GetData($"{queue}/{name}"));
-                if (item.IsOk && (await client.Delete($"{queue}/{name}")).IsOk) return item.Data;
+                if (!item.IsOk) continue;
+
+                var deleteReply = await client.Delete($"{queue}/{name}");
+                if (deleteReply.IsOk) return item.Data;
             }
 
-            if (list.Children.Count == 0) await more.Event;
+            if (listing.Children.Count == 0) await watch.Event;
         }
     }
 
@@ -81,22 +87,22 @@ public static class Recipes
     /// </summary>
     /// <param name="client">The client that adds.</param>
     /// <param name="path">The znode.</param>
-    /// <param name="more">The amount to add.</param>
+    /// <param name="amount">The amount to add.</param>
     /// <param name="isVersioned">
     /// If false, another client's write in between is overwritten.
     /// </param>
     /// <returns>The outcome, and the number of attempts.</returns>
     public static async Task<(ErrorCode Outcome, int Attempts)> Add(
-        this ZooKeeperClient client, string path, long more = 1, bool isVersioned = true)
+        this ZooKeeperClient client, string path, long amount = 1, bool isVersioned = true)
     {
         for (var attempts = 1; ; attempts++)
         {
-            var old = await Retry(() => client.GetData(path));
-            if (old.Stat is null) return (old.Error, attempts);
-            var sum = long.Parse(old.Data!, CultureInfo.InvariantCulture) + more;
-            var set = await client.SetData(
-                path, sum.ToString(CultureInfo.InvariantCulture), isVersioned ? old.Stat.Version : -1);
-            if (set.Error != ErrorCode.BadVersion) return (set.Error, attempts);
+            var readReply = await Retry(() => client.GetData(path));
+            if (readReply.Stat is null) return (readReply.Error, attempts);
+            var sum = long.Parse(readReply.Data!, CultureInfo.InvariantCulture) + amount;
+            var version = isVersioned ? readReply.Stat.Version : RequestProcessor.AnyVersion;
+            var writeReply = await client.SetData(path, sum.ToString(CultureInfo.InvariantCulture), version);
+            if (writeReply.Error != ErrorCode.BadVersion) return (writeReply.Error, attempts);
         }
     }
 
@@ -109,10 +115,10 @@ public static class Recipes
     /// <param name="parts">The name and the new data of each part.</param>
     public static Task Publish(this ZooKeeperClient client, string root, IEnumerable<(string Name, string Data)> parts)
     {
-        List<Task> open = [client.Delete($"{root}/ready")];
-        foreach (var (name, data) in parts) open.Add(client.SetData($"{root}/{name}", data));
-        open.Add(client.Create($"{root}/ready"));
-        return Task.WhenAll(open);
+        List<Task> writes = [client.Delete($"{root}/ready")];
+        foreach (var (name, data) in parts) writes.Add(client.SetData($"{root}/{name}", data));
+        writes.Add(client.Create($"{root}/ready"));
+        return Task.WhenAll(writes);
     }
 
     /// <summary>
@@ -126,16 +132,22 @@ public static class Recipes
     {
         while (client.State != SessionState.Expired)
         {
-            var changed = new Watch();
-            if (!(await Retry(() => client.Exists($"{root}/ready", changed))).IsOk)
+            var watch = new Watch();
+            var readyReply = await Retry(() => client.Exists($"{root}/ready", watch));
+            if (!readyReply.IsOk)
             {
-                await changed.Event;
+                await watch.Event;
                 continue;
             }
 
             var data = new List<string>();
-            foreach (var part in parts) data.Add((await Retry(() => client.GetData($"{root}/{part}"))).Data ?? "");
-            if (!changed.Event.IsCompleted) return data;
+            foreach (var part in parts)
+            {
+                var reply = await Retry(() => client.GetData($"{root}/{part}"));
+                data.Add(reply.Data ?? "");
+            }
+
+            if (!watch.Event.IsCompleted) return data;
         }
 
         return null;
@@ -147,7 +159,7 @@ public static class Recipes
     /// </summary>
     /// <returns>The zxid of its znode's creation.</returns>
     public static Task<long> Join(this ZooKeeperClient client, string group, string address) =>
-        Own(client, $"{group}/{client.Self}", address);
+        ClaimZnode(client, $"{group}/{client.Self}", address);
 
     /// <summary>
     /// Waits until another client writes data into a znode, such as an address that was not known
@@ -157,10 +169,10 @@ public static class Recipes
     {
         while (true)
         {
-            var written = new Watch();
-            var found = await Retry(() => client.GetData(path, written));
-            if (found.Data != "") return found.Data;
-            await written.Event;
+            var watch = new Watch();
+            var reply = await Retry(() => client.GetData(path, watch));
+            if (reply.Data != "") return reply.Data;
+            await watch.Event;
         }
     }
 
@@ -169,12 +181,13 @@ public static class Recipes
     /// </summary>
     public static async Task EnterBarrier(this ZooKeeperClient client, string barrier, int count)
     {
-        var ready = new Watch();
-        var open = await Retry(() => client.Exists($"{barrier}/ready", ready));
+        var watch = new Watch();
+        var readyReply = await Retry(() => client.Exists($"{barrier}/ready", watch));
         await client.Join(barrier, "");
-        if ((await Retry(() => client.GetChildren(barrier))).Children?.Count >= count)
-            await Retry(() => client.Create($"{barrier}/ready"));
-        if (!open.IsOk) await ready.Event;
+
+        var listing = await Retry(() => client.GetChildren(barrier));
+        if (listing.Children?.Count >= count) await Retry(() => client.Create($"{barrier}/ready"));
+        if (!readyReply.IsOk) await watch.Event;
     }
 
     /// <summary>
@@ -186,10 +199,13 @@ public static class Recipes
         await Retry(() => client.Delete($"{barrier}/{client.Self}"));
         while (true)
         {
-            var changed = new Watch();
-            if (!(await Retry(() => client.Exists($"{barrier}/ready", changed))).IsOk) return;
-            var left = await Retry(() => client.GetChildren(barrier, changed));
-            if (left.Children?.Any(name => name != "ready") == true) await changed.Event;
+            var watch = new Watch();
+            var readyReply = await Retry(() => client.Exists($"{barrier}/ready", watch));
+            if (!readyReply.IsOk) return;
+
+            var listing = await Retry(() => client.GetChildren(barrier, watch));
+            var names = listing.Children ?? [];
+            if (names.Any(name => name != "ready")) await watch.Event;
             else await Retry(() => client.Delete($"{barrier}/ready"));
         }
     }
@@ -198,30 +214,38 @@ public static class Recipes
     /// Creates an ephemeral znode, and waits while another session owns it. That may be a session
     /// of the same machine, because a crashed process's session expires only later.
     /// </summary>
-    private static async Task<long> Own(ZooKeeperClient client, string path, string data)
+    private static async Task<long> ClaimZnode(ZooKeeperClient client, string path, string data)
     {
         while (client.State != SessionState.Expired)
         {
-            var created = await client.Create(path, data, CreateFlags.Ephemeral);
-            if (created.IsOk) return created.Zxid;
-            if (created.Error is not (ErrorCode.NodeExists or ErrorCode.ConnectionLoss)) return 0;
-            var gone = new Watch();
-            var there = await client.Exists(path, gone);
+            var createReply = await client.Create(path, data, CreateFlags.Ephemeral);
+            if (createReply.IsOk) return createReply.Zxid;
+            if (createReply.Error is not (ErrorCode.NodeExists or ErrorCode.ConnectionLoss)) return 0;
+            var watch = new Watch();
+            var existsReply = await client.Exists(path, watch);
 
             // The znode may be ours, if only the reply was lost. One from our earlier session does
             // not count.
-            if (there.Stat is { } stat && stat.Owner == client.Session) return stat.Czxid;
-            if (there.IsOk) await gone.Event;
+            if (existsReply.Stat is { } stat && stat.Owner == client.Session) return stat.Czxid;
+            if (existsReply.IsOk) await watch.Event;
         }
 
         return 0;
     }
 
-    private static async Task<string?> LockWithHerd(ZooKeeperClient client, string path) =>
-        await client.WinElection(path) > 0 ? path : null;
+    /// <summary>The simple lock: each release wakes all waiters (the herd effect).</summary>
+    private static async Task<string?> LockWithHerd(ZooKeeperClient client, string path)
+    {
+        var epoch = await client.WinElection(path);
+        return epoch > 0 ? path : null;
+    }
 
-    /// <summary>Waits in a queue until no blocking znode is ahead of this client's.</summary>
-    private static async Task<string?> Line(
+    /// <summary>
+    /// Waits in a queue until no blocking znode is ahead of this client's (§2.4). The client
+    /// creates a sequential znode, lists the queue, and watches the nearest znode that blocks it.
+    /// When that one is gone, it lists the queue again.
+    /// </summary>
+    private static async Task<string?> WaitInQueue(
         ZooKeeperClient client,
         string root,
         string kind,
@@ -229,34 +253,46 @@ public static class Recipes
         ZooKeeperRules? rules = null,
         bool isMarked = true)
     {
-        var mark = isMarked ? client.ScriptRandom.Next(1 << 30).ToString("x8", CultureInfo.InvariantCulture) + "-" : "";
-        var mine = (await client.Create(
-            $"{root}/{mark}{kind}-", "", CreateFlags.Ephemeral | CreateFlags.Sequential)).Path?[(root.Length + 1)..];
+        var marker = isMarked ? CreateMarker(client) : "";
+        var createReply =
+            await client.Create($"{root}/{marker}{kind}-", "", CreateFlags.Ephemeral | CreateFlags.Sequential);
+        var ownName = createReply.Path?[(root.Length + 1)..];
 
         // If only the reply was lost, the next server may not have the znode yet.
-        if (mine is null) await Retry(() => client.Sync());
+        if (ownName is null) await Retry(() => client.Sync());
         while (true)
         {
-            var list = await Retry(() => client.GetChildren(root));
-            if (list.Children is null) return null;
-            var line = list.Children.OrderBy(Number).ToList();
-            mine ??= isMarked ? line.Find(name => name.StartsWith(mark, StringComparison.Ordinal)) : null;
-            if (mine is null) return await Line(client, root, kind, blocks, rules, isMarked);
-            if (!line.Contains(mine)) return null;
-            if (line.TakeWhile(name => name != mine).LastOrDefault(blocks) is not { } before) return $"{root}/{mine}";
-            var gone = new Watch();
-            if (!(await Retry(() => client.Exists($"{root}/{before}", gone))).IsOk) continue;
-            if ((await gone.Event).Kind == EventKind.SessionExpired) return null;
-            if (rules is { LookAgainAfterEvent: false }) return $"{root}/{mine}";
+            var listing = await Retry(() => client.GetChildren(root));
+            if (listing.Children is null) return null;
+            var queue = listing.Children.OrderBy(SequenceOf).ToList();
+            if (isMarked) ownName ??= queue.Find(name => name.StartsWith(marker, StringComparison.Ordinal));
+            if (ownName is null) return await WaitInQueue(client, root, kind, blocks, rules, isMarked);
+            if (!queue.Contains(ownName)) return null;
+
+            var predecessor = queue.TakeWhile(name => name != ownName).LastOrDefault(blocks);
+            if (predecessor is null) return $"{root}/{ownName}";
+
+            var watch = new Watch();
+            var existsReply = await Retry(() => client.Exists($"{root}/{predecessor}", watch));
+            if (!existsReply.IsOk) continue;
+            var notification = await watch.Event;
+            if (notification.Kind == EventKind.SessionExpired) return null;
+            if (rules is { LookAgainAfterEvent: false }) return $"{root}/{ownName}";
         }
     }
+
+    private static string CreateMarker(ZooKeeperClient client) =>
+        client.ScriptRandom.Next(1 << 30).ToString("x8", CultureInfo.InvariantCulture) + "-";
 
     /// <summary>
     /// The number at the end of a sequential name. It alone orders a queue, whatever the prefix is.
     /// </summary>
-    internal static int Number(string name) =>
-        name.Length >= 10
-        && int.TryParse(name.AsSpan(name.Length - 10), CultureInfo.InvariantCulture, out var number) ? number : -1;
+    internal static int SequenceOf(string name)
+    {
+        if (name.Length < SequenceDigits) return -1;
+        var digits = name.AsSpan(name.Length - SequenceDigits);
+        return int.TryParse(digits, CultureInfo.InvariantCulture, out var number) ? number : -1;
+    }
 
     /// <summary>
     /// Repeats a request after each connection loss, so the request must be safe to repeat. A

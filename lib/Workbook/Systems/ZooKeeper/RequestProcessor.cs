@@ -7,7 +7,10 @@ namespace Workbook.ZooKeeper;
 /// </summary>
 internal static class RequestProcessor
 {
-    private const int MaxData = 1 << 20;
+    /// <summary>In a request, this version matches every version of a znode.</summary>
+    public const int AnyVersion = -1;
+
+    private const int MaxDataLength = 1 << 20;
 
     /// <summary>
     /// Computes the transaction that a request causes on this tree. The tree is not changed.
@@ -16,49 +19,69 @@ internal static class RequestProcessor
     {
         return request switch
         {
-            Create create => On(create),
-            Delete delete => tree[delete.Path] is not { } znode ? Fails(ErrorCode.NoNode)
-                : !Fits(delete.Version, znode) ? Fails(ErrorCode.BadVersion)
-                : tree.Children(delete.Path).Count > 0 ? Fails(ErrorCode.NotEmpty)
-                : delete.Path == "/" ? Fails(ErrorCode.BadArguments)
-                : new DeleteTxn(session, request.Xid, delete.Path),
-            SetData set => set.Data.Length > MaxData ? Fails(ErrorCode.BadArguments)
-                : tree[set.Path] is not { } znode ? Fails(ErrorCode.NoNode)
-                : !Fits(set.Version, znode) ? Fails(ErrorCode.BadVersion)
-                : new SetDataTxn(session, request.Xid, set.Path, set.Data, znode.Version + 1),
-            CloseSession => new CloseSessionTxn(
-                session, request.Xid, [.. tree.Znodes.Where(znode => znode.Value.Owner == session)
-                    .Select(znode => znode.Key)
-                    .Order(StringComparer.Ordinal)]),
-            _ => Fails(ErrorCode.Unimplemented),
+            Create create => PrepareCreate(create),
+            Delete delete => PrepareDelete(delete),
+            SetData set => PrepareSetData(set),
+            CloseSession => PrepareCloseSession(),
+            _ => FailWith(ErrorCode.Unimplemented),
         };
 
-        Transaction On(Create create)
+        Transaction PrepareCreate(Create create)
         {
             var isSequential = create.Flags.HasFlag(CreateFlags.Sequential);
-            if (!IsPath(isSequential ? create.Path + "0" : create.Path) || create.Data.Length > MaxData)
-                return Fails(ErrorCode.BadArguments);
-            if (tree[ZnodeTree.Parent(create.Path)] is not { } parent) return Fails(ErrorCode.NoNode);
+
+            // A sequential path may end in a slash, because a number follows.
+            var samplePath = isSequential ? create.Path + "0" : create.Path;
+            if (!IsPath(samplePath) || create.Data.Length > MaxDataLength)
+                return FailWith(ErrorCode.BadArguments);
+            if (tree[ZnodeTree.ParentOf(create.Path)] is not { } parent) return FailWith(ErrorCode.NoNode);
+
             var path = isSequential
                 ? create.Path + parent.NextSequence.ToString("0000000000", CultureInfo.InvariantCulture)
                 : create.Path;
-            if (tree[path] is not null) return Fails(ErrorCode.NodeExists);
-            if (parent.Owner != 0) return Fails(ErrorCode.NoChildrenForEphemerals);
+            if (tree[path] is not null) return FailWith(ErrorCode.NodeExists);
+            if (parent.Owner != 0) return FailWith(ErrorCode.NoChildrenForEphemerals);
+
             var owner = create.Flags.HasFlag(CreateFlags.Ephemeral) ? session : 0;
             return new CreateTxn(session, request.Xid, path, create.Data, owner, parent.NextSequence + 1);
         }
 
-        Transaction Fails(ErrorCode error) => new ErrorTxn(session, request.Xid, error);
+        Transaction PrepareDelete(Delete delete)
+        {
+            if (tree[delete.Path] is not { } znode) return FailWith(ErrorCode.NoNode);
+            if (!IsVersionMatch(delete.Version, znode)) return FailWith(ErrorCode.BadVersion);
+            if (tree.ChildrenOf(delete.Path).Count > 0) return FailWith(ErrorCode.NotEmpty);
+            if (delete.Path == "/") return FailWith(ErrorCode.BadArguments);
+            return new DeleteTxn(session, request.Xid, delete.Path);
+        }
+
+        Transaction PrepareSetData(SetData set)
+        {
+            if (set.Data.Length > MaxDataLength) return FailWith(ErrorCode.BadArguments);
+            if (tree[set.Path] is not { } znode) return FailWith(ErrorCode.NoNode);
+            if (!IsVersionMatch(set.Version, znode)) return FailWith(ErrorCode.BadVersion);
+            return new SetDataTxn(session, request.Xid, set.Path, set.Data, znode.Version + 1);
+        }
+
+        Transaction PrepareCloseSession()
+        {
+            var ephemeralPaths = tree.Znodes.Where(znode => znode.Value.Owner == session).Select(znode => znode.Key);
+            return new CloseSessionTxn(session, request.Xid, [.. ephemeralPaths.Order(StringComparer.Ordinal)]);
+        }
+
+        Transaction FailWith(ErrorCode error) => new ErrorTxn(session, request.Xid, error);
     }
 
     /// <summary>
     /// Whether a text is the path of a znode: it begins with a slash, ends in none, and no part of
     /// it is empty or made of dots alone.
     /// </summary>
-    public static bool IsPath(string path) =>
-        path == "/" || (path.StartsWith('/')
-            && !path.Contains('\0')
-            && path[1..].Split('/').All(part => part is not ("" or "." or "..")));
+    public static bool IsPath(string path)
+    {
+        if (path == "/") return true;
+        var parts = path.Split('/').Skip(1);
+        return path.StartsWith('/') && !path.Contains('\0') && parts.All(part => part is not ("" or "." or ".."));
+    }
 
-    private static bool Fits(int version, Znode znode) => version == -1 || version == znode.Version;
+    private static bool IsVersionMatch(int version, Znode znode) => version == AnyVersion || version == znode.Version;
 }

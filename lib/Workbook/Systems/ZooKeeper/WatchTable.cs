@@ -18,69 +18,75 @@ public enum WatchKind
 /// </summary>
 internal sealed class WatchTable
 {
-    private readonly Dictionary<string, HashSet<Connection>> _data = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, HashSet<Connection>> _children = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, HashSet<Connection>> _dataWatches = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, HashSet<Connection>> _childWatches = new(StringComparer.Ordinal);
 
     public void Add(WatchKind kind, string path, Connection connection)
     {
-        var watches = kind == WatchKind.Children ? _children : _data;
-        if (!watches.TryGetValue(path, out var connections)) watches[path] = connections = [];
-        connections.Add(connection);
+        var watches = kind == WatchKind.Children ? _childWatches : _dataWatches;
+        if (!watches.ContainsKey(path)) watches[path] = [];
+        watches[path].Add(connection);
     }
 
     /// <summary>
     /// Removes the watches that a transaction fires, and returns their connections and
     /// notifications.
     /// </summary>
-    public IReadOnlyList<(Connection Connection, Notification Event)> Fire(Transaction transaction)
+    public IReadOnlyList<(Connection Connection, Notification Event)> FireWatches(Transaction transaction)
     {
-        if (_data.Count + _children.Count == 0) return [];
+        if (_dataWatches.Count + _childWatches.Count == 0) return [];
         var events = new List<(Connection, Notification)>();
         switch (transaction)
         {
             case CreateTxn create:
-                Tell(Take(_data, create.Path), create.Path, EventKind.Created);
-                Tell(
-                    Take(_children, ZnodeTree.Parent(create.Path)),
-                    ZnodeTree.Parent(create.Path),
-                    EventKind.ChildrenChanged);
+                AddNotifications(TakeWatchers(_dataWatches, create.Path), create.Path, EventKind.Created);
+                FireParentWatches(create.Path);
                 break;
             case SetDataTxn set:
-                Tell(Take(_data, set.Path), set.Path, EventKind.DataChanged);
+                AddNotifications(TakeWatchers(_dataWatches, set.Path), set.Path, EventKind.DataChanged);
                 break;
             case DeleteTxn delete:
-                Deleted(delete.Path);
+                FireDeletion(delete.Path);
                 break;
             case CloseSessionTxn close:
-                foreach (var path in close.Paths) Deleted(path);
+                foreach (var path in close.Paths) FireDeletion(path);
                 break;
         }
 
         return events;
 
         // A client that watches both data and children gets one notification.
-        void Deleted(string path)
+        void FireDeletion(string path)
         {
-            Tell(Take(_data, path).Union(Take(_children, path)), path, EventKind.Deleted);
-            Tell(Take(_children, ZnodeTree.Parent(path)), ZnodeTree.Parent(path), EventKind.ChildrenChanged);
+            var dataWatchers = TakeWatchers(_dataWatches, path);
+            var childWatchers = TakeWatchers(_childWatches, path);
+            AddNotifications(dataWatchers.Union(childWatchers), path, EventKind.Deleted);
+            FireParentWatches(path);
         }
 
-        void Tell(IEnumerable<Connection> connections, string path, EventKind kind) =>
+        void FireParentWatches(string path)
+        {
+            var parent = ZnodeTree.ParentOf(path);
+            AddNotifications(TakeWatchers(_childWatches, parent), parent, EventKind.ChildrenChanged);
+        }
+
+        void AddNotifications(IEnumerable<Connection> connections, string path, EventKind kind) =>
             events.AddRange(connections.Select(connection => (connection, new Notification(path, kind))));
     }
 
     /// <summary>Removes the watches of a connection that has ended.</summary>
-    public void Forget(Connection connection)
+    public void RemoveConnection(Connection connection)
     {
-        foreach (var watches in (Dictionary<string, HashSet<Connection>>[])[_data, _children])
+        foreach (var watches in new[] { _dataWatches, _childWatches })
         {
             foreach (var (path, connections) in watches)
             {
-                if (connections.Remove(connection) && connections.Count == 0) watches.Remove(path);
+                var wasWatching = connections.Remove(connection);
+                if (wasWatching && connections.Count == 0) watches.Remove(path);
             }
         }
     }
 
-    private static HashSet<Connection> Take(Dictionary<string, HashSet<Connection>> watches, string path) =>
+    private static HashSet<Connection> TakeWatchers(Dictionary<string, HashSet<Connection>> watches, string path) =>
         watches.Remove(path, out var connections) ? connections : [];
 }

@@ -42,9 +42,9 @@ public sealed class ZnodeTree
 {
     private readonly Dictionary<string, Znode> _znodes = new(StringComparer.Ordinal)
     {
-        ["/"] = new("", 0, 0, 0, 0, 0, 0),
+        ["/"] = CreateZnode(data: "", zxid: 0, owner: 0),
     };
-    private readonly Dictionary<string, SortedSet<string>> _children = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, SortedSet<string>> _childNamesByPath = new(StringComparer.Ordinal);
     private readonly SortedDictionary<long, Session> _sessions = [];
 
     /// <summary>The znodes by path, the root included.</summary>
@@ -53,21 +53,24 @@ public sealed class ZnodeTree
     /// <summary>The sessions that are not over.</summary>
     public IReadOnlyDictionary<long, Session> Sessions => _sessions;
 
-    /// <summary>A hash of the znodes, which is equal for equal trees.</summary>
+    /// <summary>A running sum of the znodes' hashes, which is equal for equal trees.</summary>
     internal ulong Digest { get; private set; }
 
     /// <summary>The znode at that path; null where there is none.</summary>
     public Znode? this[string path] => _znodes.GetValueOrDefault(path);
 
     /// <summary>The names of a znode's children, in their order.</summary>
-    public IReadOnlyCollection<string> Children(string path) => _children.TryGetValue(path, out var names) ? names : [];
+    public IReadOnlyCollection<string> ChildrenOf(string path) =>
+        _childNamesByPath.TryGetValue(path, out var names) ? names : [];
 
     /// <summary>A znode's metadata; null if there is no such znode.</summary>
-    public Stat? Stat(string path) => this[path] is { } node
-        ? new(
+    public Stat? StatOf(string path)
+    {
+        if (this[path] is not { } node) return null;
+        return new(
             node.Version, node.Czxid, node.Mzxid, node.Pzxid, node.NextSequence, node.Owner, node.Data.Length,
-            Children(path).Count)
-        : null;
+            ChildrenOf(path).Count);
+    }
 
     /// <summary>An independent copy of the tree.</summary>
     public ZnodeTree Copy()
@@ -85,74 +88,83 @@ public sealed class ZnodeTree
     {
         switch (transaction)
         {
-            case CreateSessionTxn begin:
-                Put(zxid, new Session(begin.Password, begin.Timeout));
+            case CreateSessionTxn newSession:
+                Put(zxid, new Session(newSession.Password, newSession.Timeout));
                 break;
             case CreateTxn create:
-                Put(create.Path, new Znode(create.Data, 0, zxid, zxid, zxid, 0, create.Owner));
-                ChangeParent(zxid, create.Path, create.ParentSequence);
+                Put(create.Path, CreateZnode(create.Data, zxid, create.Owner));
+                UpdateParent(zxid, create.Path, create.ParentSequence);
                 break;
             case SetDataTxn set when this[set.Path] is { } znode:
                 Put(set.Path, znode with { Data = set.Data, Version = set.Version, Mzxid = zxid });
                 break;
             case DeleteTxn delete:
-                Remove(zxid, delete.Path);
+                RemoveZnode(zxid, delete.Path);
                 break;
             case CloseSessionTxn close:
-                foreach (var path in close.Paths) Remove(zxid, path);
+                foreach (var path in close.Paths) RemoveZnode(zxid, path);
                 _sessions.Remove(close.Session);
                 break;
         }
     }
 
     /// <summary>The path of the parent. The root is its own parent.</summary>
-    public static string Parent(string path) => path.LastIndexOf('/') is > 0 and var slash ? path[..slash] : "/";
+    public static string ParentOf(string path)
+    {
+        var lastSlash = path.LastIndexOf('/');
+        return lastSlash > 0 ? path[..lastSlash] : "/";
+    }
 
     internal void Put(string path, Znode znode)
     {
-        ref var old = ref CollectionsMarshal.GetValueRefOrAddDefault(_znodes, path, out var isKnown);
-        if (isKnown) Digest -= HashOf(path, old!);
-        else Siblings(path).Add(Name(path));
+        if (_znodes.TryGetValue(path, out var oldZnode)) Digest -= HashOf(path, oldZnode);
+        else GetOrAddSiblings(path).Add(NameOf(path));
         Digest += HashOf(path, znode);
-        old = znode;
+        _znodes[path] = znode;
     }
 
     internal void Put(long number, Session session) => _sessions[number] = session;
 
-    private static string Name(string path) => path[(path.LastIndexOf('/') + 1)..];
+    private static Znode CreateZnode(string data, long zxid, long owner) =>
+        new(data, Version: 0, Czxid: zxid, Mzxid: zxid, Pzxid: zxid, NextSequence: 0, owner);
+
+    private static string NameOf(string path) => path[(path.LastIndexOf('/') + 1)..];
 
     private static ulong HashOf(string path, Znode znode)
     {
         var hash = StableHash.Of(MemoryMarshal.AsBytes(path.AsSpan()), (ulong)znode.Version);
         hash = StableHash.Of(MemoryMarshal.AsBytes(znode.Data.AsSpan()), hash + (ulong)znode.Mzxid);
+
+        // Each number is shifted to other bits, so that their changes rarely cancel out.
         return hash + ((ulong)znode.Czxid << 40)
             + ((ulong)znode.Pzxid << 20) + (ulong)znode.NextSequence + ((ulong)znode.Owner << 50);
     }
 
-    private void Remove(long zxid, string path)
+    private void RemoveZnode(long zxid, string path)
     {
-        if (_znodes.Remove(path, out var old))
+        if (_znodes.Remove(path, out var oldZnode))
         {
-            Digest -= HashOf(path, old);
-            var siblings = Siblings(path);
-            siblings.Remove(Name(path));
-            if (siblings.Count == 0) _children.Remove(Parent(path));
+            Digest -= HashOf(path, oldZnode);
+            var siblings = GetOrAddSiblings(path);
+            siblings.Remove(NameOf(path));
+            if (siblings.Count == 0) _childNamesByPath.Remove(ParentOf(path));
         }
 
         // In a fuzzy snapshot the znode may already be gone while its parent is still unchanged.
-        ChangeParent(zxid, path, 0);
+        UpdateParent(zxid, path, sequence: 0);
     }
 
-    private void ChangeParent(long zxid, string path, int sequence)
+    private void UpdateParent(long zxid, string path, int sequence)
     {
-        var parent = Parent(path);
+        var parent = ParentOf(path);
         if (this[parent] is { } znode)
             Put(parent, znode with { Pzxid = zxid, NextSequence = Math.Max(znode.NextSequence, sequence) });
     }
 
-    private SortedSet<string> Siblings(string path)
+    private SortedSet<string> GetOrAddSiblings(string path)
     {
-        ref var names = ref CollectionsMarshal.GetValueRefOrAddDefault(_children, Parent(path), out _);
-        return names ??= new(StringComparer.Ordinal);
+        var parent = ParentOf(path);
+        if (!_childNamesByPath.ContainsKey(parent)) _childNamesByPath[parent] = new(StringComparer.Ordinal);
+        return _childNamesByPath[parent];
     }
 }

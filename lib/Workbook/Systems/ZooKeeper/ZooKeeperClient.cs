@@ -35,9 +35,9 @@ public sealed class Watch
     public Task<Notification> Event => _event.Task;
 
     /// <summary>The event; null until it has come.</summary>
-    internal Notification? Fired => Event.IsCompleted ? Event.GetAwaiter().GetResult() : null;
+    internal Notification? FiredEvent => Event.IsCompleted ? Event.GetAwaiter().GetResult() : null;
 
-    internal void Fire(Notification told) => _event.TrySetResult(told);
+    internal void Fire(Notification notification) => _event.TrySetResult(notification);
 }
 
 /// <summary>
@@ -52,18 +52,19 @@ public sealed class ZooKeeperClient(
     IReadOnlyList<NodeId> servers, ZooKeeperOptions options, Func<ZooKeeperClient, Task>? script = null)
     : ScriptedProcess<ZooKeeperClient>
 {
+    /// <summary>ZooKeeper reserves this xid for <see cref="SetWatches"/>.</summary>
     private const long WatchesXid = -8;
 
-    private readonly Queue<OpenRequest> _unsent = [];
-    private readonly List<OpenRequest> _open = [];
+    private readonly Queue<OpenRequest> _unsentRequests = [];
+    private readonly List<OpenRequest> _sentRequests = [];
     private readonly Dictionary<(WatchKind Kind, string Path), List<Watch>> _watches = [];
-    private ConnectionNumbers _numbers = null!;
+    private ConnectionNumbers _connectionNumbers = null!;
     private Channel? _channel;
-    private int _server = -1;
+    private int _serverIndex = -1;
     private long _password;
     private long _lastXid;
-    private Instant _sentAt;
-    private Instant _heardAt;
+    private Instant _lastSentAt;
+    private Instant _lastHeardAt;
 
     private sealed record OpenRequest(Request Request, Watch? Watch, TaskCompletionSource<ZooKeeperReply> Reply);
 
@@ -74,7 +75,7 @@ public sealed class ZooKeeperClient(
     public SessionState State { get; private set; }
 
     /// <summary>The server that it is connected to, or tries to reach.</summary>
-    public NodeId Server => servers[Math.Max(0, _server)];
+    public NodeId Server => servers[Math.Max(0, _serverIndex)];
 
     /// <summary>
     /// The latest zxid that it has seen. A server that is behind this does not serve it.
@@ -82,39 +83,40 @@ public sealed class ZooKeeperClient(
     public long LastZxidSeen { get; private set; }
 
     /// <summary>The number of requests that are waiting for a reply.</summary>
-    public int OpenRequests => _open.Count + _unsent.Count;
+    public int OpenRequests => _sentRequests.Count + _unsentRequests.Count;
 
     /// <summary>Hears of its requests and replies; null if nobody watches.</summary>
     internal IZooKeeperObserver? Observer { get; init; }
 
     /// <summary>Creates a znode; the reply has its path.</summary>
     public Task<ZooKeeperReply> Create(string path, string data = "", CreateFlags flags = CreateFlags.None) =>
-        Ask(new Create(++_lastXid, path, data, flags));
+        SubmitRequest(new Create(TakeNextXid(), path, data, flags));
 
     /// <summary>Deletes a znode if it has the given version; −1 matches any version.</summary>
-    public Task<ZooKeeperReply> Delete(string path, int version = -1) => Ask(new Delete(++_lastXid, path, version));
+    public Task<ZooKeeperReply> Delete(string path, int version = -1) =>
+        SubmitRequest(new Delete(TakeNextXid(), path, version));
 
     /// <summary>Sets what a znode holds if it has that version; −1 is any.</summary>
     public Task<ZooKeeperReply> SetData(string path, string data, int version = -1) =>
-        Ask(new SetData(++_lastXid, path, data, version));
+        SubmitRequest(new SetData(TakeNextXid(), path, data, version));
 
     /// <summary>Asks whether a znode exists. The watch is set even if it does not.</summary>
     public Task<ZooKeeperReply> Exists(string path, Watch? watch = null) =>
-        Ask(new Exists(++_lastXid, path, watch is not null), watch);
+        SubmitRequest(new Exists(TakeNextXid(), path, watch is not null), watch);
 
     /// <summary>Reads a znode's data.</summary>
     public Task<ZooKeeperReply> GetData(string path, Watch? watch = null) =>
-        Ask(new GetData(++_lastXid, path, watch is not null), watch);
+        SubmitRequest(new GetData(TakeNextXid(), path, watch is not null), watch);
 
     /// <summary>The names of a znode's children.</summary>
     public Task<ZooKeeperReply> GetChildren(string path, Watch? watch = null) =>
-        Ask(new GetChildren(++_lastXid, path, watch is not null), watch);
+        SubmitRequest(new GetChildren(TakeNextXid(), path, watch is not null), watch);
 
     /// <summary>Makes later reads see every write that finished before this call.</summary>
-    public Task<ZooKeeperReply> Sync(string path = "/") => Ask(new Sync(++_lastXid, path));
+    public Task<ZooKeeperReply> Sync(string path = "/") => SubmitRequest(new Sync(TakeNextXid(), path));
 
     /// <summary>Ends the session; its ephemeral znodes go at once.</summary>
-    public Task<ZooKeeperReply> Close() => Ask(new CloseSession(++_lastXid));
+    public Task<ZooKeeperReply> Close() => SubmitRequest(new CloseSession(TakeNextXid()));
 
     /// <summary>
     /// Starts a new session after the old one has ended. The new session owns none of the old one's
@@ -123,7 +125,9 @@ public sealed class ZooKeeperClient(
     public void BeginSession()
     {
         if (State != SessionState.Expired) return;
-        (State, Session, _password) = (SessionState.Disconnected, 0, 0);
+        State = SessionState.Disconnected;
+        Session = 0;
+        _password = 0;
         ConnectToNext();
     }
 
@@ -139,8 +143,8 @@ public sealed class ZooKeeperClient(
     /// <inheritdoc/>
     protected override void Start()
     {
-        Observer?.Booted(this);
-        _numbers = new ConnectionNumbers(Incarnation);
+        Observer?.OnClientReset(this);
+        _connectionNumbers = new ConnectionNumbers(Incarnation);
         ConnectToNext();
         KeepAlive();
         if (script is not null) Spawn(() => script(this));
@@ -151,87 +155,95 @@ public sealed class ZooKeeperClient(
     {
         if (message is Reset reset && reset.Connection == _channel?.Id) Disconnect();
         if (message is not Packet packet || _channel is not { } channel || packet.Connection != channel.Id) return;
-        var content = channel.Take(packet);
+
+        var content = channel.AcceptPacket(packet);
         if (!channel.IsOpen) Disconnect();
         if (content is null) return;
-        _heardAt = Now;
+
+        _lastHeardAt = Now;
         switch (content)
         {
             case Connected connected:
                 ResumeSession(connected);
                 break;
             case Expired:
-                Observer?.Expired(this);
-                End(SessionState.Expired);
+                Observer?.OnExpired(this);
+                EndSession();
                 break;
-            case Notification told:
-                Observer?.Told(this);
-                Fire(told);
+            case Notification notification:
+                Observer?.OnNotification(this);
+                FireWatches(notification);
                 break;
             case ZooKeeperReply reply:
-                Complete(reply);
+                OnReply(reply);
                 break;
         }
     }
 
-    private Task<ZooKeeperReply> Ask(Request request, Watch? watch = null)
+    private long TakeNextXid() => ++_lastXid;
+
+    private Task<ZooKeeperReply> SubmitRequest(Request request, Watch? watch = null)
     {
-        var open = new OpenRequest(request, watch, new());
-        Observer?.Asked(this, request);
-        if (State == SessionState.Expired) Complete(open, new ZooKeeperReply(request.Xid, 0, ErrorCode.SessionExpired));
-        else if (State == SessionState.Connected) Send(open);
-        else _unsent.Enqueue(open);
-        return open.Reply.Task;
+        var pending = new OpenRequest(request, watch, new());
+        Observer?.OnRequest(this, request);
+        if (State == SessionState.Expired) FailRequest(pending, ErrorCode.SessionExpired);
+        else if (State == SessionState.Connected) SendRequest(pending);
+        else _unsentRequests.Enqueue(pending);
+        return pending.Reply.Task;
     }
 
-    private void Send(OpenRequest open)
+    private void SendRequest(OpenRequest pending)
     {
-        _open.Add(open);
-        Say(open.Request);
+        _sentRequests.Add(pending);
+        SendToServer(pending.Request);
     }
 
-    private void Say(Request request)
+    private void SendToServer(Request request)
     {
-        _sentAt = Now;
+        _lastSentAt = Now;
         _channel!.Send(request);
     }
 
-    private void Fail(List<OpenRequest> requests, ErrorCode error)
+    private void FailRequests(List<OpenRequest> requests, ErrorCode error)
     {
-        OpenRequest[] lost = [.. requests];
+        OpenRequest[] failedRequests = [.. requests];
         requests.Clear();
-        foreach (var open in lost) Complete(open, new ZooKeeperReply(open.Request.Xid, 0, error));
+        foreach (var pending in failedRequests) FailRequest(pending, error);
     }
 
-    private void Complete(ZooKeeperReply reply)
+    private void FailRequest(OpenRequest pending, ErrorCode error) =>
+        CompleteRequest(pending, new ZooKeeperReply(pending.Request.Xid, Zxid: 0, error));
+
+    private void OnReply(ZooKeeperReply reply)
     {
         LastZxidSeen = Math.Max(LastZxidSeen, reply.Zxid);
-        var index = _open.FindIndex(open => open.Request.Xid == reply.Xid);
+        var index = _sentRequests.FindIndex(pending => pending.Request.Xid == reply.Xid);
         if (index < 0) return;
-        var open = _open[index];
-        _open.RemoveAt(index);
-        Complete(open, reply);
-        if (open.Request is CloseSession) End(SessionState.Expired);
+        var pending = _sentRequests[index];
+        _sentRequests.RemoveAt(index);
+        CompleteRequest(pending, reply);
+        if (pending.Request is CloseSession) EndSession();
     }
 
-    private void Complete(OpenRequest open, ZooKeeperReply reply)
+    private void CompleteRequest(OpenRequest pending, ZooKeeperReply reply)
     {
-        if (open.Watch is { } watch && KindOf(open.Request, reply) is { } kind)
+        if (pending.Watch is { } watch && WatchKindOf(pending.Request, reply) is { } kind)
         {
-            var key = (kind, PathOf(open.Request));
-            if (!_watches.TryGetValue(key, out var watches)) _watches.Add(key, watches = []);
-            watches.Add(watch);
+            var key = (kind, PathOf(pending.Request));
+            if (!_watches.ContainsKey(key)) _watches[key] = [];
+            _watches[key].Add(watch);
         }
 
-        Observer?.Answered(this, open.Request, reply, open.Watch);
-        open.Reply.TrySetResult(reply);
+        Observer?.OnReply(this, pending.Request, reply, pending.Watch);
+        pending.Reply.TrySetResult(reply);
 
         // No server will ever fire the watch of a session that is over.
-        if (reply.Error == ErrorCode.SessionExpired) open.Watch?.Fire(new Notification("", EventKind.SessionExpired));
+        if (reply.Error == ErrorCode.SessionExpired)
+            pending.Watch?.Fire(new Notification("", EventKind.SessionExpired));
     }
 
     /// <summary>The watch that a server has set with this answer; null for none.</summary>
-    private static WatchKind? KindOf(Request request, ZooKeeperReply reply) => (request, reply.Error) switch
+    private static WatchKind? WatchKindOf(Request request, ZooKeeperReply reply) => (request, reply.Error) switch
     {
         (Exists { Watch: true }, ErrorCode.NoNode) => WatchKind.Missing,
         (Exists { Watch: true } or GetData { Watch: true }, ErrorCode.Ok) => WatchKind.Data,
@@ -251,9 +263,9 @@ public sealed class ZooKeeperClient(
         _ => "/",
     };
 
-    private void Fire(Notification told)
+    private void FireWatches(Notification notification)
     {
-        WatchKind[] kinds = told.Kind switch
+        WatchKind[] kinds = notification.Kind switch
         {
             EventKind.ChildrenChanged => [WatchKind.Children],
             EventKind.Deleted => [WatchKind.Data, WatchKind.Missing, WatchKind.Children],
@@ -261,19 +273,20 @@ public sealed class ZooKeeperClient(
         };
         foreach (var kind in kinds)
         {
-            if (!_watches.Remove((kind, told.Path), out var watches)) continue;
-            foreach (var watch in watches) watch.Fire(told);
+            if (!_watches.Remove((kind, notification.Path), out var watches)) continue;
+            foreach (var watch in watches) watch.Fire(notification);
         }
     }
 
     /// <summary>Tries the next server. The session lives on across connections (§4.4).</summary>
     private void ConnectToNext()
     {
-        _server = _server < 0 ? 0 : (_server + 1) % servers.Count;
+        _serverIndex = _serverIndex < 0 ? 0 : (_serverIndex + 1) % servers.Count;
         var server = Server;
-        var channel = _channel = new Channel(_numbers.Next(), message => Send(server, message));
-        _heardAt = Now;
-        Say(new Connect(Session, _password, options.SessionTimeout, LastZxidSeen));
+        var channel = new Channel(_connectionNumbers.Next(), message => Send(server, message));
+        _channel = channel;
+        _lastHeardAt = Now;
+        SendToServer(new Connect(Session, _password, options.SessionTimeout, LastZxidSeen));
         After(options.SessionTimeout / 3, () =>
         {
             if (_channel == channel && State == SessionState.Disconnected) Disconnect();
@@ -286,15 +299,23 @@ public sealed class ZooKeeperClient(
     /// </summary>
     private void ResumeSession(Connected connected)
     {
-        (Session, _password, State) = (connected.Session, connected.Password, SessionState.Connected);
+        Session = connected.Session;
+        _password = connected.Password;
+        State = SessionState.Connected;
         RecordEvent($"at {Server}");
-        Observer?.Connected(this);
-        if (_watches.Count > 0)
-            Say(new SetWatches(
-                WatchesXid, LastZxidSeen, Paths(WatchKind.Data), Paths(WatchKind.Missing), Paths(WatchKind.Children)));
-        while (State == SessionState.Connected && _unsent.TryDequeue(out var open)) Send(open);
+        Observer?.OnConnected(this);
 
-        List<string> Paths(WatchKind kind) =>
+        if (_watches.Count > 0)
+        {
+            var dataPaths = ListWatchedPaths(WatchKind.Data);
+            var missingPaths = ListWatchedPaths(WatchKind.Missing);
+            var parentPaths = ListWatchedPaths(WatchKind.Children);
+            SendToServer(new SetWatches(WatchesXid, LastZxidSeen, dataPaths, missingPaths, parentPaths));
+        }
+
+        while (State == SessionState.Connected && _unsentRequests.TryDequeue(out var pending)) SendRequest(pending);
+
+        List<string> ListWatchedPaths(WatchKind kind) =>
             [.. _watches.Keys.Where(watch => watch.Kind == kind).Select(watch => watch.Path)];
     }
 
@@ -309,25 +330,27 @@ public sealed class ZooKeeperClient(
         if (State == SessionState.Expired) return;
         if (State == SessionState.Connected) RecordEvent("disconnected");
         State = SessionState.Disconnected;
-        Fail(_open, ErrorCode.ConnectionLoss);
+        FailRequests(_sentRequests, ErrorCode.ConnectionLoss);
         After(Random.Next(1.Milliseconds(), 20.Milliseconds()), () =>
         {
             if (_channel == channel && State == SessionState.Disconnected) ConnectToNext();
         });
     }
 
-    private void End(SessionState state)
+    private void EndSession()
     {
-        State = state;
+        State = SessionState.Expired;
         RecordEvent("session over");
         _channel!.Close();
-        OpenRequest[] all = [.. _open, .. _unsent];
-        _unsent.Clear();
-        Watch[] watches = [.. _watches.Values.SelectMany(watch => watch)];
+
+        List<OpenRequest> requests = [.. _sentRequests, .. _unsentRequests];
+        _unsentRequests.Clear();
+        Watch[] watches = [.. _watches.Values.SelectMany(watchesOfPath => watchesOfPath)];
         _watches.Clear();
-        Observer?.Booted(this);
-        _open.Clear();
-        Fail([.. all], ErrorCode.SessionExpired);
+        Observer?.OnClientReset(this);
+        _sentRequests.Clear();
+
+        FailRequests(requests, ErrorCode.SessionExpired);
         foreach (var watch in watches) watch.Fire(new Notification("", EventKind.SessionExpired));
     }
 
@@ -340,8 +363,8 @@ public sealed class ZooKeeperClient(
         var timeout = options.SessionTimeout;
         if (State == SessionState.Connected)
         {
-            if (Now - _heardAt >= timeout * 2 / 3) Disconnect();
-            else if (Now - _sentAt >= timeout / 3) Say(new Ping(++_lastXid));
+            if (Now - _lastHeardAt >= timeout * 2 / 3) Disconnect();
+            else if (Now - _lastSentAt >= timeout / 3) SendToServer(new Ping(TakeNextXid()));
         }
 
         After(timeout / 12, KeepAlive);

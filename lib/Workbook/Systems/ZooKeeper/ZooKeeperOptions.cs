@@ -43,7 +43,7 @@ public sealed record ZooKeeperOptions
     /// <summary>The rules.</summary>
     public ZooKeeperRules Rules { get; init; } = ZooKeeperRules.All;
 
-    internal ZooKeeperOptions Checked()
+    internal ZooKeeperOptions Validate()
     {
         if (SessionTimeout < 4 * Tick)
             throw new ArgumentException(

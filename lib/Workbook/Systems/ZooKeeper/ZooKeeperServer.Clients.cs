@@ -8,19 +8,21 @@ namespace Workbook.ZooKeeper;
 /// </summary>
 public sealed partial class ZooKeeperServer
 {
-    private readonly Dictionary<NodeId, Channel> _channels = [];
+    private readonly Dictionary<NodeId, Channel> _channelByPeer = [];
     private readonly Dictionary<ConnectionId, Connection> _connections = [];
-    private readonly Dictionary<long, Connection> _served = [];
+    private readonly Dictionary<long, Connection> _connectionBySession = [];
     private readonly WatchTable _watches = new();
-    private readonly SortedSet<long> _heard = [];
-    private readonly List<(Connection Connection, Notification Event)> _late = [];
-    private ConnectionNumbers _numbers = null!;
-    private (NodeId Leader, long Term)? _following;
-    private Channel? _toLeader;
+
+    /// <summary>The sessions that it has heard from since its last report to the leader.</summary>
+    private readonly SortedSet<long> _activeSessions = [];
+    private readonly List<(Connection Connection, Notification Event)> _lateNotifications = [];
+    private ConnectionNumbers _connectionNumbers = null!;
+    private (NodeId Leader, long Term)? _followedLeader;
+    private Channel? _leaderChannel;
     private Instant _leaderKnownAt;
 
     /// <summary>The number of clients that this server serves.</summary>
-    public int Clients => _served.Count;
+    public int Clients => _connectionBySession.Count;
 
     /// <summary>The number of notifications that this server has sent since it booted.</summary>
     public int Notifications { get; private set; }
@@ -28,10 +30,10 @@ public sealed partial class ZooKeeperServer
     /// <inheritdoc/>
     protected override void Start()
     {
-        _numbers = new ConnectionNumbers(Incarnation);
+        _connectionNumbers = new ConnectionNumbers(Incarnation);
         _leaderKnownAt = Now;
-        After(options.Tick, Tick);
-        if (!Rules.NotifyFirst) After(LateBy, SendLate);
+        After(options.Tick, OnTick);
+        if (!Rules.NotifyFirst) After(NotificationDelay, SendLateNotifications);
     }
 
     /// <inheritdoc/>
@@ -42,23 +44,17 @@ public sealed partial class ZooKeeperServer
             case Packet packet:
                 Receive(packet, from.Node);
                 break;
-            case Reset reset when _toLeader?.Id == reset.Connection && _following?.Leader == from.Node:
+            case Reset reset when _leaderChannel?.Id == reset.Connection && _followedLeader?.Leader == from.Node:
                 LoseLeader();
                 break;
             case Reset reset:
                 HangUp(new ConnectionId(from.Node, reset.Connection));
                 break;
-            case Revalidated { IsAlive: true } word when Find(word.Connection) is { Greeting: { } greeting } connection:
-                var enough = Math.Max(_wholeFrom, Rules.CatchUpBeforeServing ? greeting.LastZxidSeen : 0);
-                WhenApplied(enough, () => Serve(connection, greeting.Session, greeting.Password));
+            case Revalidated verdict when FindConnection(verdict.Connection) is { } connection:
+                OnRevalidated(connection, verdict.IsAlive);
                 break;
-            case Revalidated word when Find(word.Connection) is { } connection:
-                connection.Send(new Expired());
-                HangUp(word.Connection);
-                break;
-            case Synced synced when Find(synced.Connection) is { } connection:
-                WhenApplied(
-                    synced.Zxid, () => Answer(connection, new ZooKeeperReply(synced.Xid, LastApplied, ErrorCode.Ok)));
+            case Synced synced when FindConnection(synced.Connection) is { } connection:
+                RunWhenApplied(synced.Zxid, () => AnswerSync(connection, synced.Xid));
                 break;
             case Refused refused:
                 HangUp(refused.Connection);
@@ -67,14 +63,14 @@ public sealed partial class ZooKeeperServer
     }
 
     /// <summary>A client's next request; the first is <see cref="Connect"/>.</summary>
-    internal void Take(Connection connection, Request request)
+    internal void OnRequest(Connection connection, Request request)
     {
         if (request is Connect greeting)
         {
-            var isFollowing = FollowLeader();
+            var isFollowing = TryFollowLeader();
             connection.Greeting = greeting;
             _connections[connection.Id] = connection;
-            if (isFollowing) PassOn(connection, greeting);
+            if (isFollowing) ForwardToLeader(connection, greeting);
             else HangUp(connection.Id);
             return;
         }
@@ -86,15 +82,15 @@ public sealed partial class ZooKeeperServer
             return;
         }
 
-        _heard.Add(connection.Session);
-        if (!Rules.ReadsWaitForOwnWrites && Read(connection, request) is { } early)
+        _activeSessions.Add(connection.Session);
+        if (!Rules.ReadsWaitForOwnWrites && AnswerLocally(connection, request) is { } earlyReply)
         {
-            connection.Send(early);
+            connection.Send(earlyReply);
             return;
         }
 
-        connection.Add(request);
-        Continue(connection);
+        connection.EnqueueRequest(request);
+        ProcessRequests(connection);
     }
 
     /// <summary>
@@ -103,38 +99,61 @@ public sealed partial class ZooKeeperServer
     internal void HangUp(ConnectionId id)
     {
         if (!_connections.Remove(id, out var connection)) return;
-        if (_served.GetValueOrDefault(connection.Session) == connection) _served.Remove(connection.Session);
-        _watches.Forget(connection);
+        if (_connectionBySession.GetValueOrDefault(connection.Session) == connection)
+            _connectionBySession.Remove(connection.Session);
+        _watches.RemoveConnection(connection);
         connection.Close();
     }
 
-    private static TimeSpan LateBy => 100.Milliseconds();
+    /// <summary>Applies only without <see cref="ZooKeeperRules.NotifyFirst"/>.</summary>
+    private static TimeSpan NotificationDelay => 100.Milliseconds();
 
-    private Connection? Find(ConnectionId id) => _connections.GetValueOrDefault(id);
+    private Connection? FindConnection(ConnectionId id) => _connections.GetValueOrDefault(id);
 
     private void Receive(Packet packet, NodeId from)
     {
-        if (!_channels.TryGetValue(from, out var channel) || packet.Connection > channel.Id)
+        if (!_channelByPeer.TryGetValue(from, out var channel) || packet.Connection > channel.Id)
         {
             if (channel is not null) HangUp(new ConnectionId(from, channel.Id));
-            _channels[from] = channel =
-                new Channel(packet.Connection, message => Send(from, message), Rules.KeepClientOrder, Incarnation);
+            channel = new Channel(
+                packet.Connection, message => Send(from, message), Rules.KeepClientOrder, Incarnation);
+            _channelByPeer[from] = channel;
         }
 
         // The first reset may be lost, and a follower would then talk to nobody for the whole term.
         if (!channel.IsOpen) Send(from, new Reset(packet.Connection));
 
         var id = new ConnectionId(from, channel.Id);
-        var content = channel.Take(packet);
-        if (content is Forward or ActiveSessions) Lead(content, from, channel);
-        if (content is Connect greeting) Take(new Connection(id, channel.Send, channel.Close), greeting);
-        else if (content is Request request && Find(id) is { } connection) Take(connection, request);
+        var content = channel.AcceptPacket(packet);
+        if (content is Forward or ActiveSessions) HandleAsLeader(content, from, channel);
+        if (content is Connect greeting) OnRequest(new Connection(id, channel.Send, channel.Close), greeting);
+        else if (content is Request request && FindConnection(id) is { } connection) OnRequest(connection, request);
         if (!channel.IsOpen) HangUp(id);
     }
 
-    private void Serve(Connection connection, long session, long password)
+    private void OnRevalidated(Connection connection, bool isAlive)
     {
-        if (connection.IsOver || connection.Session != 0) return;
+        if (isAlive && connection.Greeting is { } greeting)
+        {
+            var clientZxid = Rules.CatchUpBeforeServing ? greeting.LastZxidSeen : 0;
+            var requiredZxid = Math.Max(_consistentFromZxid, clientZxid);
+            RunWhenApplied(requiredZxid, () => AcceptSession(connection, greeting.Session, greeting.Password));
+        }
+        else
+        {
+            connection.Send(new Expired());
+            HangUp(connection.Id);
+        }
+    }
+
+    private void AnswerSync(Connection connection, long xid) =>
+        AnswerClient(connection, new ZooKeeperReply(xid, LastApplied, ErrorCode.Ok));
+
+    private void AcceptSession(Connection connection, long session, long password)
+    {
+        if (connection.IsClosed || connection.Session != 0) return;
+
+        // A session's number is the zxid at which it began.
         if (Rules.RefuseClosedSessions && LastApplied >= session && !Tree.Sessions.ContainsKey(session))
         {
             connection.Send(new Expired());
@@ -142,17 +161,17 @@ public sealed partial class ZooKeeperServer
             return;
         }
 
-        if (_served.GetValueOrDefault(session) is { } old) HangUp(old.Id);
-        _served[session] = connection;
+        if (_connectionBySession.GetValueOrDefault(session) is { } oldConnection) HangUp(oldConnection.Id);
+        _connectionBySession[session] = connection;
         connection.Session = session;
-        _heard.Add(session);
+        _activeSessions.Add(session);
         connection.Send(new Connected(session, password, connection.Greeting!.Timeout));
     }
 
     /// <summary>
     /// Answers from this server's own tree; null if the request needs the leader.
     /// </summary>
-    private ZooKeeperReply? Read(Connection connection, Request request)
+    private ZooKeeperReply? AnswerLocally(Connection connection, Request request)
     {
         // No client sees the tree of a fuzzy snapshot before the replay has repaired it (§4.3).
         if (ChecksAssertions) Assert(IsConsistent);
@@ -162,99 +181,95 @@ public sealed partial class ZooKeeperServer
             case Ping:
                 return reply;
             case SetWatches set:
-                Resume(connection, set);
+                RestoreWatches(connection, set);
                 return reply;
             case Exists exists:
-                Watch(exists.Watch, WatchKind.Data, exists.Path);
-                return Found(exists.Path);
+                if (exists.Watch) _watches.Add(WatchKind.Data, exists.Path, connection);
+                return ReplyWithStat(exists.Path);
             case GetData get:
-                Watch(get.Watch && Tree[get.Path] is not null, WatchKind.Data, get.Path);
-                return Found(get.Path) with { Data = Tree[get.Path]?.Data };
+                if (get.Watch && Tree[get.Path] is not null) _watches.Add(WatchKind.Data, get.Path, connection);
+                return ReplyWithStat(get.Path) with { Data = Tree[get.Path]?.Data };
             case GetChildren list:
-                if (Tree[list.Path] is null) return Found(list.Path);
-                Watch(list.Watch, WatchKind.Children, list.Path);
-                return Found(list.Path) with { Children = [.. Tree.Children(list.Path)] };
+                if (Tree[list.Path] is null) return ReplyWithStat(list.Path);
+                if (list.Watch) _watches.Add(WatchKind.Children, list.Path, connection);
+                return ReplyWithStat(list.Path) with { Children = [.. Tree.ChildrenOf(list.Path)] };
             case WriteRequest or Sync:
                 return null;
             default:
                 return reply with { Error = ErrorCode.Unimplemented };
         }
 
-        void Watch(bool isWanted, WatchKind kind, string path)
-        {
-            if (isWanted) _watches.Add(kind, path, connection);
-        }
-
-        ZooKeeperReply Found(string path) =>
-            Tree.Stat(path) is { } stat ? reply with { Stat = stat } : reply with { Error = ErrorCode.NoNode };
+        ZooKeeperReply ReplyWithStat(string path) =>
+            Tree.StatOf(path) is { } stat ? reply with { Stat = stat } : reply with { Error = ErrorCode.NoNode };
     }
 
     /// <summary>
     /// Answers the client of a transaction, if that client is connected to this server.
     /// </summary>
-    private void Answer(long zxid, Transaction transaction, ZooKeeperReply reply)
+    private void AnswerClient(long zxid, Transaction transaction, ZooKeeperReply reply)
     {
-        if (transaction is CreateSessionTxn begin && Find(begin.Connection) is { } newcomer)
-            WhenApplied(_wholeFrom, () => Serve(newcomer, zxid, begin.Password));
-        if (!_served.TryGetValue(transaction.Session, out var connection)) return;
-        Answer(connection, reply);
+        if (transaction is CreateSessionTxn newSession && FindConnection(newSession.Connection) is { } newConnection)
+            RunWhenApplied(_consistentFromZxid, () => AcceptSession(newConnection, zxid, newSession.Password));
+        if (!_connectionBySession.TryGetValue(transaction.Session, out var connection)) return;
+        AnswerClient(connection, reply);
         if (transaction is CloseSessionTxn && Rules.RefuseClosedSessions) HangUp(connection.Id);
     }
 
-    private void Answer(Connection connection, ZooKeeperReply reply)
+    private void AnswerClient(Connection connection, ZooKeeperReply reply)
     {
-        connection.Answer(reply);
-        Continue(connection);
+        connection.StoreReply(reply);
+        ProcessRequests(connection);
     }
 
-    private void Continue(Connection connection)
+    private void ProcessRequests(Connection connection)
     {
-        connection.SendAnswers(read => Read(connection, read));
-        while (connection.NextForLeader() is { } request) PassOn(connection, request);
+        connection.SendReadyReplies(read => AnswerLocally(connection, read));
+        while (connection.TakeRequestForLeader() is { } request) ForwardToLeader(connection, request);
     }
 
-    private void PassOn(Connection connection, Request request) =>
-        _toLeader?.Send(new Forward(connection.Id, connection.Session, request));
+    private void ForwardToLeader(Connection connection, Request request) =>
+        _leaderChannel?.Send(new Forward(connection.Id, connection.Session, request));
 
-    private void Tick()
+    private void OnTick()
     {
-        if (FollowLeader())
+        if (TryFollowLeader())
         {
-            _toLeader!.Send(new ActiveSessions([.. _heard]));
-            _heard.Clear();
+            _leaderChannel!.Send(new ActiveSessions([.. _activeSessions]));
+            _activeSessions.Clear();
         }
         else if (Now - _leaderKnownAt > options.Raft.ElectionTimeoutMax)
         {
-            HangUp();
+            HangUpAll();
         }
 
-        LookAtSessions();
-        After(options.Tick, Tick);
+        ExpireSessions();
+        After(options.Tick, OnTick);
     }
 
     /// <summary>
-    /// Whether this server knows the leader. After a change of leader, all clients must reconnect.
-    /// So the new leader learns where they are, and no old request is still on its way.
+    /// Connects to the current leader; false if none is known. After a change of leader, all
+    /// clients must reconnect. So the new leader learns where they are, and no old request is still
+    /// on its way.
     /// </summary>
-    private bool FollowLeader()
+    private bool TryFollowLeader()
     {
-        if (Group.LeaderId is not { } leader) return false;
+        if (LocalRaft.LeaderId is not { } leader) return false;
         _leaderKnownAt = Now;
-        if (_following == (leader, Group.CurrentTerm)) return true;
-        HangUp();
-        _following = (leader, Group.CurrentTerm);
-        _toLeader = new Channel(_numbers.Next(), message => Send(leader, message));
+        if (_followedLeader == (leader, LocalRaft.CurrentTerm)) return true;
+        HangUpAll();
+        _followedLeader = (leader, LocalRaft.CurrentTerm);
+        _leaderChannel = new Channel(_connectionNumbers.Next(), message => Send(leader, message));
         return true;
     }
 
     private void LoseLeader()
     {
-        _following = null;
-        _toLeader = null;
-        HangUp();
+        _followedLeader = null;
+        _leaderChannel = null;
+        HangUpAll();
     }
 
-    private void HangUp()
+    private void HangUpAll()
     {
         foreach (var id in _connections.Keys.ToArray()) HangUp(id);
     }
@@ -263,15 +278,18 @@ public sealed partial class ZooKeeperServer
     /// Takes over a client's watches from another server. A watch that has missed a change fires at
     /// once, before the client can read the new data.
     /// </summary>
-    private void Resume(Connection connection, SetWatches set)
+    private void RestoreWatches(Connection connection, SetWatches set)
     {
-        foreach (var (kind, paths) in (ReadOnlySpan<(WatchKind, IReadOnlyList<string>)>)[
-            (WatchKind.Data, set.Data), (WatchKind.Missing, set.Missing), (WatchKind.Children, set.Children)])
+        RestoreWatchesOfKind(WatchKind.Data, set.Data);
+        RestoreWatchesOfKind(WatchKind.Missing, set.Missing);
+        RestoreWatchesOfKind(WatchKind.Children, set.Children);
+
+        void RestoreWatchesOfKind(WatchKind kind, IReadOnlyList<string> paths)
         {
             foreach (var path in paths)
             {
-                if (Missed(kind, Tree[path], set.LastZxidSeen) is { } missed)
-                    Notify([(connection, new Notification(path, missed))]);
+                if (FindMissedEvent(kind, Tree[path], set.LastZxidSeen) is { } missedEvent)
+                    SendNotifications([(connection, new Notification(path, missedEvent))]);
                 else
                     _watches.Add(kind, path, connection);
             }
@@ -279,36 +297,36 @@ public sealed partial class ZooKeeperServer
     }
 
     /// <summary>The event that a watch has missed since that zxid; null if there is none.</summary>
-    private static EventKind? Missed(WatchKind kind, Znode? znode, long since) => kind switch
+    private static EventKind? FindMissedEvent(WatchKind kind, Znode? znode, long sinceZxid) => kind switch
     {
         WatchKind.Missing => znode is null ? null : EventKind.Created,
         _ when znode is null => EventKind.Deleted,
-        WatchKind.Data => znode.Mzxid > since ? EventKind.DataChanged : null,
-        _ => znode.Pzxid > since ? EventKind.ChildrenChanged : null,
+        WatchKind.Data => znode.Mzxid > sinceZxid ? EventKind.DataChanged : null,
+        _ => znode.Pzxid > sinceZxid ? EventKind.ChildrenChanged : null,
     };
 
-    private void Notify(Transaction transaction) => Notify(_watches.Fire(transaction));
+    private void SendNotifications(Transaction transaction) => SendNotifications(_watches.FireWatches(transaction));
 
     /// <summary>
     /// An event goes out before anything that this server reads from now on (§2.3).
     /// </summary>
-    private void Notify(IReadOnlyList<(Connection Connection, Notification Event)> events)
+    private void SendNotifications(IReadOnlyList<(Connection Connection, Notification Event)> events)
     {
         Notifications += events.Count;
         if (!Rules.NotifyFirst)
         {
-            _late.AddRange(events);
+            _lateNotifications.AddRange(events);
         }
         else
         {
-            foreach (var (connection, told) in events) connection.Send(told);
+            foreach (var (connection, notification) in events) connection.Send(notification);
         }
     }
 
-    private void SendLate()
+    private void SendLateNotifications()
     {
-        foreach (var (connection, told) in _late) connection.Send(told);
-        _late.Clear();
-        After(LateBy, SendLate);
+        foreach (var (connection, notification) in _lateNotifications) connection.Send(notification);
+        _lateNotifications.Clear();
+        After(NotificationDelay, SendLateNotifications);
     }
 }

@@ -9,10 +9,12 @@ namespace Workbook.ZooKeeper;
 /// </summary>
 public sealed partial class ZooKeeperServer
 {
-    private readonly SortedDictionary<long, Lease> _leases = [];
-    private ZnodeTree? _future;
-    private long _leadsIn;
-    private long _lastLogged;
+    private readonly SortedDictionary<long, Lease> _leaseBySession = [];
+
+    /// <summary>The tree after all logged writes, committed or not; null on a follower.</summary>
+    private ZnodeTree? _futureTree;
+    private long _leaderTerm;
+    private long _lastLoggedZxid;
 
     /// <summary>
     /// The time at which a silent session expires, and its current connection; the connection is
@@ -23,47 +25,47 @@ public sealed partial class ZooKeeperServer
     /// <summary>
     /// Whether this server leads, and has applied everything that earlier leaders committed.
     /// </summary>
-    public bool IsLeading => _future is not null;
+    public bool IsLeading => _futureTree is not null;
 
-    private void Lead(Message message, NodeId server, Channel channel)
+    private void HandleAsLeader(Message message, NodeId server, Channel channel)
     {
-        LookWhetherLeading();
-        if (_future is null)
+        UpdateLeadership();
+        if (_futureTree is null)
         {
             channel.Close();
         }
-        else if (message is ActiveSessions heard)
+        else if (message is ActiveSessions report)
         {
-            foreach (var session in heard.Sessions) Renew(session);
+            foreach (var session in report.Sessions) RenewLease(session);
         }
         else if (message is Forward forward)
         {
-            Lead(forward, server);
+            HandleAsLeader(forward, server);
         }
     }
 
-    private void Lead(Forward forward, NodeId server)
+    private void HandleAsLeader(Forward forward, NodeId server)
     {
         var (connection, session, request) = forward;
         if (request is Connect greeting)
         {
-            if (greeting.Session == 0) Begin(connection, greeting);
-            else if (TakeOver(connection, greeting)) Send(server, new Revalidated(connection, IsAlive: true));
-            else Confirm(() => Fits(Tree, greeting) ? new Refused(connection) : new Revalidated(connection, false));
+            if (greeting.Session == 0) BeginSession(connection, greeting);
+            else if (TryMoveSession(connection, greeting)) Send(server, new Revalidated(connection, IsAlive: true));
+            else ConfirmAndReply(() => RejectGreeting(connection, greeting));
         }
-        else if (!IsTaken(session, connection))
+        else if (!IsCurrentConnection(session, connection))
         {
             Send(server, new Refused(connection));
         }
         else if (request is WriteRequest write)
         {
-            Decide(session, write);
+            ProposeWrite(session, write);
         }
         else if (Rules.ConfirmLeaderOnSync)
         {
             // A sync also waits for the writes that are still under way (§2.2).
-            var synced = new Synced(connection, request.Xid, _lastLogged);
-            Confirm(() => synced);
+            var synced = new Synced(connection, request.Xid, _lastLoggedZxid);
+            ConfirmAndReply(() => synced);
         }
         else
         {
@@ -71,75 +73,91 @@ public sealed partial class ZooKeeperServer
         }
 
         // A deposed leader knows neither the latest write, nor whether a session is over.
-        void Confirm(Func<Message> answer) =>
-            Group.Read(ReadMode.ReadIndex, isLeader => Send(server, isLeader ? answer() : new Refused(connection)));
+        void ConfirmAndReply(Func<Message> answer) =>
+            LocalRaft.Read(ReadMode.ReadIndex, isLeader => Send(server, isLeader ? answer() : new Refused(connection)));
     }
 
+    /// <summary>A client hears that its session is over only once that is committed.</summary>
+    private Message RejectGreeting(ConnectionId connection, Connect greeting) =>
+        HasSession(Tree, greeting) ? new Refused(connection) : new Revalidated(connection, IsAlive: false);
+
     /// <summary>Whether the tree has the client's session.</summary>
-    private static bool Fits(ZnodeTree tree, Connect greeting) =>
+    private static bool HasSession(ZnodeTree tree, Connect greeting) =>
         tree.Sessions.GetValueOrDefault(greeting.Session)?.Password == greeting.Password;
 
-    private void Begin(ConnectionId connection, Connect greeting)
+    private void BeginSession(ConnectionId connection, Connect greeting)
     {
-        var begin = new CreateSessionTxn(0, 0, connection, (long)(Random.NextUInt64() >> 1), greeting.Timeout);
-        if (Log(begin, begin) is { } session) _leases[session] = new Lease(Now + greeting.Timeout, connection);
+        var password = (long)(Random.NextUInt64() >> 1);
+        var transaction = new CreateSessionTxn(Session: 0, Xid: 0, connection, password, greeting.Timeout);
+        var zxid = LogTransaction(result: transaction, entry: transaction);
+
+        // The zxid becomes the session's number.
+        if (zxid is { } session) _leaseBySession[session] = new Lease(Now + greeting.Timeout, connection);
     }
 
     /// <summary>
     /// Moves a session to another connection. If several are opening, the client waits for the one
     /// with the highest number. Among connections without numbers, the last to arrive wins.
     /// </summary>
-    private bool TakeOver(ConnectionId connection, Connect greeting)
+    private bool TryMoveSession(ConnectionId connection, Connect greeting)
     {
-        if (!Rules.RefuseClosedSessions) _leases.TryAdd(greeting.Session, new Lease(new Instant(long.MaxValue), null));
-        else if (!Fits(_future!, greeting)) return false;
-        var lease = _leases[greeting.Session];
-        var isLast = connection.Number == 0 || connection.Number > (lease.Connection?.Number ?? 0);
-        if (isLast) _leases[greeting.Session] = lease with { Connection = connection };
-        Renew(greeting.Session);
+        if (Rules.RefuseClosedSessions && !HasSession(_futureTree!, greeting)) return false;
+        if (!Rules.RefuseClosedSessions)
+            _leaseBySession.TryAdd(greeting.Session, new Lease(Until: new Instant(long.MaxValue), Connection: null));
+
+        var lease = _leaseBySession[greeting.Session];
+        var isNewest = connection.Number == 0 || connection.Number > (lease.Connection?.Number ?? 0);
+        if (isNewest) _leaseBySession[greeting.Session] = lease with { Connection = connection };
+        RenewLease(greeting.Session);
         return true;
     }
 
     /// <summary>Whether the session is alive, and this is its current connection.</summary>
-    private bool IsTaken(long session, ConnectionId connection) =>
-        _leases.TryGetValue(session, out var lease) && (lease.Connection == connection || !Rules.RefuseMovedSessions);
+    private bool IsCurrentConnection(long session, ConnectionId connection) =>
+        _leaseBySession.TryGetValue(session, out var lease)
+        && (lease.Connection == connection || !Rules.RefuseMovedSessions);
 
-    private void Decide(long session, WriteRequest request)
+    private void ProposeWrite(long session, WriteRequest request)
     {
-        if (ChecksAssertions) Assert(_future!.Sessions.ContainsKey(session));
+        if (ChecksAssertions) Assert(_futureTree!.Sessions.ContainsKey(session));
 
         // Check the request against the future state, which includes all pending writes.
-        var result = (Rules.CheckAgainstPending ? _future! : Tree).Prepare(session, request);
-        var zxid = Log(result, Rules.LogResults ? result : new RequestTxn(session, request.Xid, request));
+        var tree = Rules.CheckAgainstPending ? _futureTree! : Tree;
+        var result = tree.Prepare(session, request);
+        var entry = Rules.LogResults ? result : new RequestTxn(session, request.Xid, request);
+        var zxid = LogTransaction(result, entry);
 
         // A leader that is handing over logs nothing. The client's later writes must then fail too.
-        if (zxid is null) _leases[session] = _leases[session] with { Connection = null };
-        else if (request is CloseSession) _leases.Remove(session);
+        if (zxid is null) _leaseBySession[session] = _leaseBySession[session] with { Connection = null };
+        else if (request is CloseSession) _leaseBySession.Remove(session);
     }
 
-    private long? Log(Transaction result, Transaction logged)
+    /// <summary>Returns the zxid of the new entry; null if Raft refuses it.</summary>
+    private long? LogTransaction(Transaction result, Transaction entry)
     {
-        var (zxid, _, isLeader) = Propose(logged);
+        var (zxid, _, isLeader) = Propose(entry);
         if (!isLeader) return null;
-        _future!.Apply(zxid, result);
-        return _lastLogged = zxid;
+        _futureTree!.Apply(zxid, result);
+        _lastLoggedZxid = zxid;
+        return zxid;
     }
 
-    private void Renew(long session)
+    private void RenewLease(long session)
     {
-        if (_leases.TryGetValue(session, out var lease) && _future!.Sessions.TryGetValue(session, out var known))
-            _leases[session] = lease with { Until = Now + known.Timeout };
+        if (!_leaseBySession.TryGetValue(session, out var lease)) return;
+        if (_futureTree!.Sessions.TryGetValue(session, out var settings))
+            _leaseBySession[session] = lease with { Until = Now + settings.Timeout };
     }
 
-    private void LookAtSessions()
+    private void ExpireSessions()
     {
-        LookWhetherLeading();
-        if (_future is null) return;
-        foreach (var (session, lease) in _leases.ToArray())
+        UpdateLeadership();
+        if (_futureTree is null) return;
+        foreach (var (session, lease) in _leaseBySession.ToArray())
         {
             if (lease.Until > Now) continue;
             Note(new SessionTimedOut(session));
-            Decide(session, new CloseSession(0));
+            ProposeWrite(session, new CloseSession(Xid: 0));
         }
     }
 
@@ -147,18 +165,21 @@ public sealed partial class ZooKeeperServer
     /// A new leader starts once it has applied everything that was committed before. It then gives
     /// every session a full timeout again.
     /// </summary>
-    private void LookWhetherLeading()
+    private void UpdateLeadership()
     {
         var (term, isLeader) = Raft.GetState();
-        if (!isLeader) _future = null;
-        if (!isLeader || term == _leadsIn) return;
-        (_leadsIn, _future) = (term, null);
-        Group.Read(ReadMode.ReadIndex, isConfirmed =>
+        if (!isLeader) _futureTree = null;
+        if (!isLeader || term == _leaderTerm) return;
+        _leaderTerm = term;
+        _futureTree = null;
+        LocalRaft.Read(ReadMode.ReadIndex, isConfirmed =>
         {
             if (!isConfirmed) return;
-            (_future, _lastLogged) = (Tree.Copy(), LastApplied);
-            _leases.Clear();
-            foreach (var (number, session) in Tree.Sessions) _leases[number] = new Lease(Now + session.Timeout, null);
+            _futureTree = Tree.Copy();
+            _lastLoggedZxid = LastApplied;
+            _leaseBySession.Clear();
+            foreach (var (number, session) in Tree.Sessions)
+                _leaseBySession[number] = new Lease(Now + session.Timeout, Connection: null);
         });
     }
 }

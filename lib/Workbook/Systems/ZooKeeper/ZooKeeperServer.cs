@@ -23,12 +23,12 @@ public sealed record ZooKeeperState(
 /// <param name="options">Timing and rules.</param>
 public sealed partial class ZooKeeperServer(ZooKeeperOptions options) : ReplicatedService<Transaction, ZooKeeperState>
 {
-    private readonly List<(long Zxid, Action Do)> _whenApplied = [];
+    private readonly List<(long Zxid, Action Action)> _deferredActions = [];
     private readonly bool _hasAllRules = options.Rules == ZooKeeperRules.All;
     private FuzzySnapshot? _snapshot;
-    private long _wholeFrom;
+    private long _consistentFromZxid;
 
-    private sealed record FuzzySnapshot(long From, Stack<string> Left, Dictionary<string, Znode> Znodes);
+    private sealed record FuzzySnapshot(long StartZxid, Stack<string> RemainingPaths, Dictionary<string, Znode> Znodes);
 
     /// <summary>Its own copy of the tree, which may be behind.</summary>
     public ZnodeTree Tree { get; private set; } = new();
@@ -37,7 +37,7 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options) : Replicat
     /// Whether the tree is one that really existed. After a restore from a fuzzy snapshot, that
     /// takes some replay.
     /// </summary>
-    public bool IsConsistent => LastApplied >= _wholeFrom;
+    public bool IsConsistent => LastApplied >= _consistentFromZxid;
 
     /// <summary>Hears of each transaction that it applies; null if nobody watches.</summary>
     internal IZooKeeperObserver? Observer { get; init; }
@@ -51,8 +51,9 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options) : Replicat
             Tree = new ZnodeTree();
             foreach (var (path, znode) in value.Znodes) Tree.Put(path, znode);
             foreach (var (number, session) in value.Sessions) Tree.Put(number, session);
-            (_wholeFrom, _snapshot) = (value.Until, null);
-            HangUp();
+            _consistentFromZxid = value.Until;
+            _snapshot = null;
+            HangUpAll();
         }
     }
 
@@ -60,15 +61,17 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options) : Replicat
 
     private bool ChecksAssertions => _hasAllRules && HasSoundLog;
 
-    private RaftServer Group => (RaftServer)Raft;
+    private RaftServer LocalRaft => (RaftServer)Raft;
 
     /// <summary>Writes a snapshot, znode by znode, while changes go on.</summary>
     public void BeginSnapshot()
     {
         if (_snapshot is not null || LastApplied == 0 || !IsConsistent) return;
-        var snapshot =
-            _snapshot = new FuzzySnapshot(LastApplied, new(Tree.Znodes.Keys.Order(StringComparer.Ordinal)), []);
-        After(options.SnapshotDelay, () => WriteOn(snapshot));
+
+        var paths = new Stack<string>(Tree.Znodes.Keys.Order(StringComparer.Ordinal));
+        var snapshot = new FuzzySnapshot(LastApplied, paths, Znodes: []);
+        _snapshot = snapshot;
+        After(options.SnapshotDelay, () => ContinueSnapshot(snapshot));
     }
 
     /// <summary>
@@ -76,26 +79,22 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options) : Replicat
     /// </summary>
     protected override Message Apply(long zxid, Transaction transaction)
     {
-        if (transaction is RequestTxn undone) transaction = Tree.Prepare(undone.Session, undone.Request);
-        if (ChecksAssertions && zxid > _wholeFrom) AssertThatItFits(transaction);
+        if (transaction is RequestTxn rawRequest) transaction = Tree.Prepare(rawRequest.Session, rawRequest.Request);
+        if (ChecksAssertions && zxid > _consistentFromZxid) AssertMatchesTree(transaction);
         Tree.Apply(zxid, transaction);
-        Observer?.Applied(this, zxid, transaction);
-        Notify(transaction);
-        var reply = new ZooKeeperReply(transaction.Xid, zxid, (transaction as ErrorTxn)?.Error ?? ErrorCode.Ok)
+        Observer?.OnApplied(this, zxid, transaction);
+        SendNotifications(transaction);
+
+        var error = transaction is ErrorTxn failure ? failure.Error : ErrorCode.Ok;
+        var reply = new ZooKeeperReply(transaction.Xid, zxid, error)
         {
             Path = (transaction as CreateTxn)?.Path,
-            Stat = transaction is SetDataTxn set ? Tree.Stat(set.Path) : null,
+            Stat = transaction is SetDataTxn set ? Tree.StatOf(set.Path) : null,
         };
-        Answer(zxid, transaction, reply);
-        for (var next = 0; next < _whenApplied.Count;)
-        {
-            var (due, action) = _whenApplied[next];
-            if (due > zxid) next++;
-            else _whenApplied.RemoveAt(next);
-            if (due <= zxid) action();
-        }
+        AnswerClient(zxid, transaction, reply);
+        RunDueActions(zxid);
 
-        if (options.MaxRaftState is { } most && Raft.LogBytes >= most) BeginSnapshot();
+        if (options.MaxRaftState is { } maxBytes && Raft.LogBytes >= maxBytes) BeginSnapshot();
         return reply;
     }
 
@@ -112,36 +111,55 @@ public sealed partial class ZooKeeperServer(ZooKeeperOptions options) : Replicat
     /// The leader computed the transaction from the state that this tree now has (§4.1). Only the
     /// replay over a fuzzy snapshot finds another state.
     /// </summary>
-    private void AssertThatItFits(Transaction transaction)
+    private void AssertMatchesTree(Transaction transaction)
     {
         if (transaction is CreateTxn create)
-            Assert(Tree[create.Path] is null && Tree[ZnodeTree.Parent(create.Path)] is not null);
+            Assert(Tree[create.Path] is null && Tree[ZnodeTree.ParentOf(create.Path)] is not null);
         if (transaction is SetDataTxn set) Assert(Tree[set.Path]?.Version == set.Version - 1);
         if (transaction is DeleteTxn delete)
-            Assert(Tree[delete.Path] is not null && Tree.Children(delete.Path).Count == 0);
+            Assert(Tree[delete.Path] is not null && Tree.ChildrenOf(delete.Path).Count == 0);
     }
 
-    private void WhenApplied(long zxid, Action action)
+    private void RunWhenApplied(long zxid, Action action)
     {
         if (LastApplied >= zxid) action();
-        else _whenApplied.Add((zxid, action));
+        else _deferredActions.Add((zxid, action));
     }
 
-    private void WriteOn(FuzzySnapshot snapshot)
+    private void RunDueActions(long zxid)
+    {
+        var index = 0;
+        while (index < _deferredActions.Count)
+        {
+            var (dueZxid, action) = _deferredActions[index];
+            if (dueZxid <= zxid)
+            {
+                _deferredActions.RemoveAt(index);
+                action();
+            }
+            else
+            {
+                index++;
+            }
+        }
+    }
+
+    private void ContinueSnapshot(FuzzySnapshot snapshot)
     {
         if (_snapshot != snapshot) return;
-        for (var count = 0; count < options.SnapshotStep && snapshot.Left.TryPop(out var path); count++)
+        for (var count = 0; count < options.SnapshotStep; count++)
         {
+            if (!snapshot.RemainingPaths.TryPop(out var path)) break;
             if (Tree[path] is { } znode) snapshot.Znodes.Add(path, znode);
         }
 
-        if (snapshot.Left.Count > 0)
+        if (snapshot.RemainingPaths.Count > 0)
         {
-            After(options.SnapshotDelay, () => WriteOn(snapshot));
+            After(options.SnapshotDelay, () => ContinueSnapshot(snapshot));
             return;
         }
 
         _snapshot = null;
-        Raft.Snapshot(snapshot.From, RecordText.Of(State with { Znodes = snapshot.Znodes }));
+        Raft.Snapshot(snapshot.StartZxid, RecordText.Of(State with { Znodes = snapshot.Znodes }));
     }
 }

@@ -9,8 +9,8 @@ public sealed class ZooKeeperLessonTests
     [Fact]
     public void Only_a_sync_makes_a_read_linearizable()
     {
-        Assert.Equal(Verdict.No, ZooKeeperExamples.StaleRead().History.IsLinearizable().Verdict);
-        Assert.Equal(Verdict.Yes, ZooKeeperExamples.StaleRead(sync: true).History.IsLinearizable().Verdict);
+        Assert.Equal(Verdict.No, ZooKeeperExamples.PlayStaleRead().History.IsLinearizable().Verdict);
+        Assert.Equal(Verdict.Yes, ZooKeeperExamples.PlayStaleRead(sync: true).History.IsLinearizable().Verdict);
     }
 
     [Theory]
@@ -26,7 +26,7 @@ public sealed class ZooKeeperLessonTests
     [Fact]
     public void A_place_in_the_line_whose_answer_was_lost_is_found_again_by_its_mark()
     {
-        Assert.True(ZooKeeperExamples.LostCreate() < 1.Seconds());
-        Assert.True(ZooKeeperExamples.LostCreate(isMarked: false) >= 3.Seconds());
+        Assert.True(ZooKeeperExamples.MeasureLostCreate() < 1.Seconds());
+        Assert.True(ZooKeeperExamples.MeasureLostCreate(isMarked: false) >= 3.Seconds());
     }
 }

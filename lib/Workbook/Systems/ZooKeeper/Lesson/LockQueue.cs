@@ -12,37 +12,44 @@ internal sealed class LockQueue(ZooKeeperCluster cluster)
     public const string Root = "/lock";
 
     /// <summary>The session and the znode with which each client has taken the lock.</summary>
-    private readonly Dictionary<ZooKeeperClient, (long Session, string Path)> _holders = [];
-    private readonly Dictionary<ZooKeeperClient, string> _watched = [];
-    private readonly HashSet<ZooKeeperClient> _busy = [];
+    private readonly Dictionary<ZooKeeperClient, (long Session, string Path)> _grantByClient = [];
+    private readonly Dictionary<ZooKeeperClient, string> _watchedPathByClient = [];
+    private readonly HashSet<ZooKeeperClient> _busyClients = [];
 
     /// <summary>The clients that believe that they have the lock.</summary>
-    public IReadOnlyList<ZooKeeperClient> Holders => [.. _holders.Keys.Where(Holds)];
+    public IReadOnlyList<ZooKeeperClient> Holders => [.. _grantByClient.Keys.Where(HoldsLock)];
 
     /// <summary>The paths of the queue's znodes in one tree, the lowest number first.</summary>
-    public static IEnumerable<string> In(ZnodeTree tree) =>
-        tree.Children(Root).OrderBy(Recipes.Number).Select(name => $"{Root}/{name}");
+    public static IEnumerable<string> ListPaths(ZnodeTree tree) =>
+        tree.ChildrenOf(Root).OrderBy(Recipes.SequenceOf).Select(name => $"{Root}/{name}");
 
-    public bool Holds(ZooKeeperClient client) => cluster.Run[client.Self].Process == client
-        && client.State != SessionState.Expired
-        && _holders.TryGetValue(client, out var held) && held.Session == client.Session;
+    public bool HoldsLock(ZooKeeperClient client)
+    {
+        var hasCrashed = cluster.Run[client.Self].Process != client;
+        if (hasCrashed || client.State == SessionState.Expired) return false;
+        return _grantByClient.TryGetValue(client, out var grant) && grant.Session == client.Session;
+    }
 
     /// <summary>The znode that a waiting client watches, if any.</summary>
-    public string? WatchedBy(ZooKeeperClient client) => _watched.GetValueOrDefault(client);
+    public string? WatchedPathOf(ZooKeeperClient client) => _watchedPathByClient.GetValueOrDefault(client);
 
     /// <summary>Notes which znode a client watches.</summary>
-    public void Follow(ZooKeeperClient client, TraceRecord record)
+    public void TrackWatch(ZooKeeperClient client, TraceRecord record)
     {
         if (record is { Kind: TraceKind.Sent, Message: Packet { Content: Exists watch } })
-            _watched[client] = watch.Path;
-        if (!_busy.Contains(client) || record.Message is Packet { Content: Notification }) _watched.Remove(client);
+            _watchedPathByClient[client] = watch.Path;
+
+        var hasWatchFired = record.Message is Packet { Content: Notification };
+        if (!_busyClients.Contains(client) || hasWatchFired) _watchedPathByClient.Remove(client);
     }
 
     /// <summary>Finds two holders whose znodes both exist. No session's end excuses that.</summary>
-    public Violation? TwoHolders(ZnodeTree tree) =>
-        Holders.Where(client => tree[_holders[client].Path] is not null).ToList() is [var first, var second, ..]
-            ? new(ZooKeeperProperties.MutualExclusion, $"{first.Self} and {second.Self} both have the lock.")
-            : null;
+    public Violation? FindTwoHolders(ZnodeTree tree)
+    {
+        var holders = Holders.Where(client => tree[_grantByClient[client].Path] is not null).ToList();
+        if (holders is not [var first, var second, ..]) return null;
+        return new(ZooKeeperProperties.MutualExclusion, $"{first.Self} and {second.Self} both have the lock.");
+    }
 
     /// <summary>
     /// The click is over when the client has the lock, or waits for another client that has it.
@@ -50,16 +57,25 @@ internal sealed class LockQueue(ZooKeeperCluster cluster)
     /// </summary>
     public async Task<string> LockOrUnlock(ZooKeeperClient client)
     {
-        if (!_busy.Add(client)) return "";
-        client.Do(Toggle);
-        while (_busy.Contains(client) && Holders.Count == 0) await client.Sleep(50.Milliseconds());
+        if (!_busyClients.Add(client)) return "";
+        client.Do(ToggleLock);
+        while (_busyClients.Contains(client) && Holders.Count == 0) await client.Sleep(50.Milliseconds());
         return "";
     }
 
-    private async Task Toggle(ZooKeeperClient client)
+    private async Task ToggleLock(ZooKeeperClient client)
     {
-        if (Holds(client) && _holders.Remove(client, out var held)) await client.Leave(held.Path);
-        else if (await client.Lock(Root, cluster.Options.Rules) is { } path) _holders[client] = (client.Session, path);
-        _busy.Remove(client);
+        if (HoldsLock(client))
+        {
+            _grantByClient.Remove(client, out var grant);
+            await client.Leave(grant.Path);
+        }
+        else
+        {
+            var path = await client.Lock(Root, cluster.Options.Rules);
+            if (path is not null) _grantByClient[client] = (client.Session, path);
+        }
+
+        _busyClients.Remove(client);
     }
 }

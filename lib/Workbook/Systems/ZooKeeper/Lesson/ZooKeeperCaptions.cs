@@ -7,52 +7,62 @@ namespace Workbook.ZooKeeper;
 /// <summary>Says what happens on the <see cref="ZooKeeperStage"/>, and why.</summary>
 /// <param name="cluster">The stage's cluster.</param>
 /// <param name="queue">The clients' beliefs about the lock.</param>
-/// <param name="owner">The client of a session.</param>
-internal sealed class ZooKeeperCaptions(ZooKeeperCluster cluster, LockQueue queue, Func<long, NodeId> owner)
+/// <param name="ownerOf">The client of a session.</param>
+internal sealed class ZooKeeperCaptions(ZooKeeperCluster cluster, LockQueue queue, Func<long, NodeId> ownerOf)
 {
     private bool _hasExplainedWrites;
 
     public string? Explain(TraceRecord record)
     {
         if (cluster.Run[record.Node].Process is not { } process) return null;
-        if (process is ZooKeeperClient client) return AtClient(client, record);
+        if (process is ZooKeeperClient client) return ExplainAtClient(client, record);
+
         var name = record.Node;
         if (record.Kind == TraceKind.State)
             return cluster.Raft[name].Role == Role.Leader ? $"{name} now leads. All clients must reconnect." : null;
-        if (record.Event is SessionTimedOut timeout) return Expiry(name, timeout.Session);
+        if (record.Event is SessionTimedOut timeout) return ExplainExpiry(name, timeout.Session);
         if (IsReadQueued(record)) return $"The read waits at {name} until {record.Peer}'s earlier request is done.";
-        if (record is not { Kind: TraceKind.Sent, Message: Packet packet }) return Decided(record);
+        if (record is not { Kind: TraceKind.Sent, Message: Packet packet }) return ExplainFirstWrite(record);
         return packet.Content switch
         {
             ZooKeeperReply { Data: not null } => $"{name} answers the read from its own copy, without asking anybody.",
             ZooKeeperReply { Stat.Owner: > 0 } =>
                 $"{record.Peer} need not keep asking: {name} will say when the znode ahead is gone.",
-            Notification { Kind: EventKind.Deleted } gone =>
-                $"Znode {Recipes.Number(gone.Path)} is gone, so {name} tells {record.Peer}, who watches it.",
+            Notification { Kind: EventKind.Deleted } deletion =>
+                $"Znode {Recipes.SequenceOf(deletion.Path)} is gone, so {name} tells {record.Peer}, who watches it.",
             Forward { Request: Sync } => $"For a sync, {name} asks the leader how far it must catch up.",
             _ => null,
         };
     }
 
     /// <summary>The entry that the leader has just logged for a client's write, if any.</summary>
-    public Transaction? Decision(TraceRecord record) =>
-        record is { Kind: TraceKind.Delivered, Message: Packet { Content: Forward write } }
-        && write.Request is Create or SetData
-        && cluster.Raft[record.Node].Log.Entries is [.., { Kind: EntryKind.Command } last]
-        && RecordText.Parse<Transaction>(last.Command) is var logged
-        && (logged.Session, logged.Xid) == (write.Session, write.Request.Xid) ? logged : null;
+    public Transaction? FindLoggedWrite(TraceRecord record)
+    {
+        if (record is not { Kind: TraceKind.Delivered, Message: Packet { Content: Forward write } }) return null;
+        if (write.Request is not (Create or SetData)) return null;
+
+        var entries = cluster.Raft[record.Node].Log.Entries;
+        if (entries is not [.., { Kind: EntryKind.Command } lastEntry]) return null;
+
+        var transaction = RecordText.Parse<Transaction>(lastEntry.Command);
+        var isForThisWrite = transaction.Session == write.Session && transaction.Xid == write.Request.Xid;
+        return isForThisWrite ? transaction : null;
+    }
 
     /// <summary>Whether a read has just arrived, and the server has sent nothing back.</summary>
-    public bool IsReadQueued(TraceRecord record) =>
-        record is { Kind: TraceKind.Delivered, Message: Packet { Content: GetData } }
-        && record.Index == cluster.Run.Trace.Total - 1
-        && cluster.Server(record.Node).Clients > 0
-        && cluster.Run[record.Peer].Process is ZooKeeperClient { OpenRequests: > 1, State: SessionState.Connected };
+    public bool IsReadQueued(TraceRecord record)
+    {
+        if (record is not { Kind: TraceKind.Delivered, Message: Packet { Content: GetData } }) return false;
 
-    private string? AtClient(ZooKeeperClient client, TraceRecord record) => record switch
+        var isLatestRecord = record.Index == cluster.Run.Trace.Total - 1;
+        if (!isLatestRecord || cluster.Server(record.Node).Clients == 0) return false;
+        return cluster.Run[record.Peer].Process is ZooKeeperClient { OpenRequests: > 1, State: SessionState.Connected };
+    }
+
+    private string? ExplainAtClient(ZooKeeperClient client, TraceRecord record) => record switch
     {
         { Kind: TraceKind.Delivered, Message: Packet { Content: ZooKeeperReply { Children: not null } } }
-            when queue.Holds(client) =>
+            when queue.HoldsLock(client) =>
             $"{client.Self} has the lowest number, and so the lock. The znode lasts as long as the session, "
                 + $"which {client.Self} keeps alive with pings.",
         { Kind: TraceKind.State } => client.State switch
@@ -64,16 +74,18 @@ internal sealed class ZooKeeperCaptions(ZooKeeperCluster cluster, LockQueue queu
         _ => null,
     };
 
-    private string? Expiry(NodeId leader, long session) =>
-        cluster.Server(leader).Tree.Znodes.Values.Any(znode => znode.Owner == session)
-            ? $"{leader} has had no ping for {owner(session)}'s session in "
-                + $"{cluster.Options.SessionTimeout.TotalMilliseconds:0} ms. "
-                + "It tells the servers to end that session, and to delete its znode."
-            : null;
-
-    private string? Decided(TraceRecord record)
+    private string? ExplainExpiry(NodeId leader, long session)
     {
-        if (_hasExplainedWrites || Decision(record) is null) return null;
+        var ownsZnode = cluster.Server(leader).Tree.Znodes.Values.Any(znode => znode.Owner == session);
+        if (!ownsZnode) return null;
+        return $"{leader} has had no ping for {ownerOf(session)}'s session in "
+            + $"{cluster.Options.SessionTimeout.TotalMilliseconds:0} ms. "
+            + "It tells the servers to end that session, and to delete its znode.";
+    }
+
+    private string? ExplainFirstWrite(TraceRecord record)
+    {
+        if (_hasExplainedWrites || FindLoggedWrite(record) is null) return null;
         _hasExplainedWrites = true;
         return $"All writes go to the leader, {record.Node}. It puts them in one order, and copies them to the others.";
     }

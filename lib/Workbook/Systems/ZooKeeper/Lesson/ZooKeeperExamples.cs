@@ -14,11 +14,11 @@ public static class ZooKeeperExamples
     /// </summary>
     /// <param name="sync">Whether c2 asks for a sync.</param>
     /// <param name="seed">Decides the run.</param>
-    public static ZooKeeperCluster StaleRead(bool sync = false, ulong seed = 1)
+    public static ZooKeeperCluster PlayStaleRead(bool sync = false, ulong seed = 1)
     {
-        var cluster = Begin(seed, null).Create("/x", "1").RunFor(50.Milliseconds())
+        var cluster = CreateCluster(seed, rules: null).Create("/x", "1").RunFor(50.Milliseconds())
             .DrawFromNow("c1", "s2", "s1", "s3", "c2");
-        cluster.Explain(Stale).SlowOneWay("s1", "s3", 30.Milliseconds());
+        cluster.Explain(ExplainStaleRead).SlowOneWay("s1", "s3", 30.Milliseconds());
         cluster.SetData("/x", "2").GetData("/x", "c2", sync);
         return cluster;
     }
@@ -30,16 +30,21 @@ public static class ZooKeeperExamples
     /// </summary>
     /// <param name="isMarked">Whether the znode's name has a random marker.</param>
     /// <returns>The time that c1 waited. The story stops waiting after 3 s.</returns>
-    public static TimeSpan LostCreate(bool isMarked = true)
+    public static TimeSpan MeasureLostCreate(bool isMarked = true)
     {
-        var cluster = Begin(1, null).Create("/lock").RunFor(50.Milliseconds());
-        var (began, isDone) = (cluster.Run.Now, false);
+        var cluster = CreateCluster(schedule: 1, rules: null).Create("/lock").RunFor(50.Milliseconds());
+        var start = cluster.Run.Now;
+        var isDone = false;
         cluster.Run.Network.Hold(held => held.Message is Packet { Content: ZooKeeperReply { Path: not null } });
-        cluster.Do("c1", async session => isDone = await session.Lock("/lock", isMarked: isMarked) is not null)
-            .RunFor(30.Milliseconds())
-            .Crash("s2");
+        cluster.Do("c1", async session =>
+        {
+            var lockPath = await session.Lock("/lock", isMarked: isMarked);
+            isDone = lockPath is not null;
+        });
+        cluster.RunFor(30.Milliseconds()).Crash("s2");
+
         cluster.Run.Network.Hold(null);
         cluster.Run.RunUntil(() => isDone, 3.Seconds());
-        return cluster.Run.Now - began;
+        return cluster.Run.Now - start;
     }
 }

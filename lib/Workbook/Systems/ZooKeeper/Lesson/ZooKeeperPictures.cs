@@ -17,51 +17,59 @@ public static class ZooKeeperPictures
     /// <param name="server">
     /// The server whose tree is drawn. When left out, it is the leader, or else any running server.
     /// </param>
-    public static BoxDiagram Tree(this ZooKeeperCluster zk, NodeId? server = null)
+    public static BoxDiagram DrawTree(this ZooKeeperCluster zk, NodeId? server = null)
     {
-        var tree = zk.Server(server ?? zk.Raft.Leader?.Self ?? zk.Up.First().Self).Tree;
-        var (boxes, links) = (new List<DiagramBox>(), new List<DiagramLink>());
+        var serverName = server ?? zk.Raft.Leader?.Self ?? zk.Up.First().Self;
+        var tree = zk.Server(serverName).Tree;
+        var boxes = new List<DiagramBox>();
+        var links = new List<DiagramLink>();
         var row = 0;
-        Add("/", 0);
+        AddSubtree("/", depth: 0);
         return new BoxDiagram("The tree", boxes, links) { Layout = BoxLayout.Tree };
 
         // A znode is drawn beside its first child, and its other children go below that one.
-        void Add(string path, int depth)
+        void AddSubtree(string path, int depth)
         {
-            var (znode, name) = (tree[path]!, path == "/" ? "/" : path[path.LastIndexOf('/')..]);
+            var znode = tree[path]!;
+            var name = path == "/" ? "/" : path[path.LastIndexOf('/')..];
+            var isEphemeral = znode.Owner > 0;
+            var ownerNote = isEphemeral ? $", of session {znode.Owner}" : "";
             boxes.Add(new DiagramBox(path, depth, row)
             {
                 Label = name.Length > 10 ? $"…{name[^9..]}" : name,
-                Detail = Short(znode.Data),
-                Hint = $"{path}, version {znode.Version}{(znode.Owner > 0 ? $", of session {znode.Owner}" : "")}",
-                Hue = znode.Owner > 0 ? 1 : null,
-                Accent = znode.Owner > 0 ? Accent.Strong : Accent.Normal,
-                Meaning = znode.Owner > 0 ? "ephemeral: deleted when its session ends" : "regular",
+                Detail = Shorten(znode.Data),
+                Hint = $"{path}, version {znode.Version}{ownerNote}",
+                Hue = isEphemeral ? 1 : null,
+                Accent = isEphemeral ? Accent.Strong : Accent.Normal,
+                Meaning = isEphemeral ? "ephemeral: deleted when its session ends" : "regular",
             });
-            if (depth > 0) links.Add(new(ZnodeTree.Parent(path), path));
-            foreach (var (place, child) in tree.Children(path).Index())
+            if (depth > 0) links.Add(new(ZnodeTree.ParentOf(path), path));
+            foreach (var (index, child) in tree.ChildrenOf(path).Index())
             {
-                if (place > 0) row++;
-                Add(path == "/" ? $"/{child}" : $"{path}/{child}", depth + 1);
+                if (index > 0) row++;
+                AddSubtree(path == "/" ? $"/{child}" : $"{path}/{child}", depth + 1);
             }
         }
     }
 
     /// <summary>Each server's final data and version for each path.</summary>
-    public static Table Versions(this ScenarioRun run)
+    public static Table ShowVersions(this ScenarioRun run)
     {
-        var trees = new Dictionary<string, ZnodeTree>();
+        var treeByServer = new Dictionary<string, ZnodeTree>();
         foreach (var node in run.Run.Nodes)
         {
-            if (node.Process is Replica { Service: ZooKeeperServer server }) trees.Add(node.Id.Name, server.Tree);
+            if (node.Process is Replica { Service: ZooKeeperServer server })
+                treeByServer.Add(node.Id.Name, server.Tree);
         }
 
-        var paths = trees.Values.SelectMany(tree => tree.Znodes.Keys)
+        var paths = treeByServer.Values.SelectMany(tree => tree.Znodes.Keys)
             .Distinct()
             .Where(path => path != "/")
             .Order(StringComparer.Ordinal);
-        var columns = trees.Select(server => (server.Key, (Func<string, object?>)(path =>
-            server.Value[path] is { } znode ? $"{znode.Data}, version {znode.Version}" : "–")));
-        return Table.Of("What the servers have", paths, [("", path => path), .. columns]);
+        List<(string Heading, Func<string, object?> Cell)> columns = [("", path => path)];
+        foreach (var (serverName, tree) in treeByServer) columns.Add((serverName, path => DescribeZnode(tree[path])));
+        return Table.Of("What the servers have", paths, [.. columns]);
     }
+
+    private static string DescribeZnode(Znode? znode) => znode is null ? "–" : $"{znode.Data}, version {znode.Version}";
 }

@@ -10,7 +10,9 @@ namespace Workbook.ZooKeeper;
 public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRules>(ZooKeeperRules.Table)
 {
     /// <summary>The znode that clients write and read.</summary>
-    internal const string X = "/x";
+    internal const string PathOfX = "/x";
+
+    private const int InitialValue = 1;
 
     private static readonly ZooKeeperOptions Timing = new()
     {
@@ -27,9 +29,9 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
 
     private LockQueue _queue = null!;
     private ZooKeeperStagePicture _picture = null!;
-    private ZooKeeperCaptions _explanation = null!;
-    private int _lastSent = 1;
-    private int _lastDone = 1;
+    private ZooKeeperCaptions _captions = null!;
+    private int _lastSentValue = InitialValue;
+    private int _lastWrittenValue = InitialValue;
     private bool _hasReadStale;
 
     protected internal override string Title => "Who is in charge?";
@@ -42,7 +44,7 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
 
     protected internal override IEnumerable<StageScenario> Scenarios => [ZooKeeperStageScenarios.WaiterDies];
 
-    protected internal override Scoreboard Score => _picture.Score(Broken);
+    protected internal override Scoreboard Score => _picture.DrawScoreboard(Broken);
 
     protected internal override StageView Picture => _picture.Draw(Broken);
 
@@ -61,13 +63,13 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
     [
-        Button("c1", "write x", Write),
-        Button("c1", "read x", Read),
-        Button("c1", "lock/unlock", _queue.LockOrUnlock),
-        Button("c2", "read x", Read),
-        Button("c2", "sync, read", SyncAndRead),
-        Button("c2", "lock/unlock", _queue.LockOrUnlock),
-        Button("c3", "lock/unlock", _queue.LockOrUnlock),
+        CreateButton("c1", "write x", WriteX),
+        CreateButton("c1", "read x", ReadX),
+        CreateButton("c1", "lock/unlock", _queue.LockOrUnlock),
+        CreateButton("c2", "read x", ReadX),
+        CreateButton("c2", "sync, read", SyncAndRead),
+        CreateButton("c2", "lock/unlock", _queue.LockOrUnlock),
+        CreateButton("c3", "lock/unlock", _queue.LockOrUnlock),
     ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
@@ -107,15 +109,12 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
                 1ms c1 write x — The write must travel to the leader and back.
                 8ms c1 read x — The read goes only as far as s2.
                 """,
-            Stopped = record => _explanation.IsReadQueued(record) && record.Peer.Name == "c1"
+            Stopped = record => _captions.IsReadQueued(record) && record.Peer.Name == "c1"
                 ? $"{record.Node} holds the read back until c1's earlier request is done."
                 : null,
-            Missed = () => Without == nameof(ZooKeeperRules.ReadsWaitForOwnWrites) && Broken is null
-                && _lastDone > 1 && _lastDone == _lastSent
-                    ? "c1's write is done, so every read of c1 will see it."
-                    : null,
+            Missed = ExplainFinishedWrite,
         },
-        new("give two clients the same number", () => _picture.SharedNumber is not null)
+        new("give two clients the same number", () => _picture.DuplicateNumber is not null)
         {
             Hint = "The leader takes the next number from its tree. When does a new znode appear in that tree?",
             Lesson = "The first create was not committed yet, so the leader gave out its number again. "
@@ -125,18 +124,12 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
                 1ms c1 lock/unlock — c1 asks through s2.
                 5ms c2 lock/unlock — c2 asks through s3, before c1's create is committed.
                 """,
-            Stopped = record => _explanation.Decision(record) is CreateTxn create
-                && Recipes.Number(create.Path) > Cluster.Server(record.Node).Tree[LockQueue.Root]!.NextSequence
-                    ? $"{record.Node} knows that another create is under way, and gives this one the next number."
-                    : null,
-            Missed = () => Without == nameof(ZooKeeperRules.CheckAgainstPending) && _queue.Holders.Count > 0
-                && LockQueue.In(_picture.Tree).Count() == 1
-                    ? "The first znode is committed, so the leader will not give out its number again."
-                    : null,
+            Stopped = ExplainPendingCreate,
+            Missed = ExplainCommittedCreate,
         },
     ];
 
-    /// <summary>The number in the data of <see cref="X"/>.</summary>
+    /// <summary>The number in the data of <see cref="PathOfX"/>.</summary>
     internal static int ValueOf(string data) => int.Parse(data, CultureInfo.InvariantCulture);
 
     protected internal override string NameOfRule(string rule) => rule switch
@@ -149,11 +142,11 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
     protected override ZooKeeperCluster Boot(Schedule schedule, ZooKeeperRules rules)
     {
         var network = new NetworkOptions { Delay = Delay.Uniform(9.Milliseconds(), 11.Milliseconds()) };
-        var cluster = new ZooKeeperCluster(3, 3, schedule, rules, Timing, network);
+        var cluster = new ZooKeeperCluster(servers: 3, clients: 3, schedule, rules, Timing, network);
         _queue = new(cluster);
         _picture = new(cluster, _queue);
-        _explanation = new(cluster, _queue, _picture.Owner);
-        return cluster.Create(X, "1").Create(LockQueue.Root).RunFor(5.Milliseconds());
+        _captions = new(cluster, _queue, _picture.OwnerOf);
+        return cluster.Create(PathOfX, $"{InitialValue}").Create(LockQueue.Root).RunFor(5.Milliseconds());
     }
 
     protected internal override MachineAppearance AppearanceOf(Process process)
@@ -183,15 +176,15 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
         Create => "create a znode",
         Delete => "delete my znode",
         GetChildren => "list the queue",
-        Exists exists => $"watch znode {Recipes.Number(exists.Path)}",
+        Exists exists => $"watch znode {Recipes.SequenceOf(exists.Path)}",
         SetData write => $"write x = {write.Data}",
         GetData => "read x",
         Sync => "sync",
         Synced => "catch up to here",
-        Notification gone => $"znode {Recipes.Number(gone.Path)} is gone",
+        Notification deletion => $"znode {Recipes.SequenceOf(deletion.Path)} is gone",
         Expired => "session expired",
         ZooKeeperReply { Data: { } value } => $"x = {value}",
-        ZooKeeperReply { Path: { } path } => $"znode {Recipes.Number(path)}",
+        ZooKeeperReply { Path: { } path } => $"znode {Recipes.SequenceOf(path)}",
         ZooKeeperReply { Children: not null } => "the queue",
         ZooKeeperReply { Stat.Owner: 0 } => "done",
         AppendEntries { Entries: [_, ..] } => "copy",
@@ -204,16 +197,19 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
     {
         if (record.Node.Name is null) return null;
         var process = Run[record.Node].Process;
-        _picture.Follow(process);
-        if (process is ZooKeeperClient client) _queue.Follow(client, record);
-        Broken = Broken is null ? BrokenLock() : Broken with { Message = Harm() ?? Broken.Message };
-        return _explanation.Explain(record);
+        _picture.TrackProcess(process);
+        if (process is ZooKeeperClient client) _queue.TrackWatch(client, record);
+
+        if (Broken is null) Broken = FindLockViolation();
+        else Broken = Broken with { Message = DescribeHarm() ?? Broken.Message };
+        return _captions.Explain(record);
     }
 
     /// <summary>The properties are checked after every event, so answers need no judge.</summary>
     protected internal override Violation? Judge() => null;
 
-    private static ClientOperation Button(NodeId name, string text, Func<ZooKeeperClient, Task<string>> request) =>
+    private static ClientOperation CreateButton(
+        NodeId name, string text, Func<ZooKeeperClient, Task<string>> request) =>
         new(name, text, process =>
         {
             var client = (ZooKeeperClient)process;
@@ -221,44 +217,76 @@ public sealed class ZooKeeperStage() : SystemStage<ZooKeeperCluster, ZooKeeperRu
             return request(client);
         });
 
-    private static string Failure(ZooKeeperReply reply) =>
+    private static string DescribeFailure(ZooKeeperReply reply) =>
         reply.Error == ErrorCode.SessionExpired ? "session expired" : "connection lost";
 
-    private Violation? BrokenLock() => _picture.SharedNumber is { } number
+    private string? ExplainFinishedWrite()
+    {
+        if (Without != nameof(ZooKeeperRules.ReadsWaitForOwnWrites) || Broken is not null) return null;
+
+        var isLastWriteDone = _lastWrittenValue > InitialValue && _lastWrittenValue == _lastSentValue;
+        return isLastWriteDone ? "c1's write is done, so every read of c1 will see it." : null;
+    }
+
+    private string? ExplainPendingCreate(TraceRecord record)
+    {
+        if (_captions.FindLoggedWrite(record) is not CreateTxn create) return null;
+
+        var committedRoot = Cluster.Server(record.Node).Tree[LockQueue.Root]!;
+        if (Recipes.SequenceOf(create.Path) <= committedRoot.NextSequence) return null;
+        return $"{record.Node} knows that another create is under way, and gives this one the next number.";
+    }
+
+    private string? ExplainCommittedCreate()
+    {
+        if (Without != nameof(ZooKeeperRules.CheckAgainstPending)) return null;
+        if (_queue.Holders.Count == 0 || LockQueue.ListPaths(_picture.Tree).Count() != 1) return null;
+        return "The first znode is committed, so the leader will not give out its number again.";
+    }
+
+    private Violation? FindLockViolation() => _picture.DuplicateNumber is { } number
         ? new(ZooKeeperProperties.LinearizableWrites, $"Two clients have the number {number}.")
-        : _queue.TwoHolders(_picture.Tree);
+        : _queue.FindTwoHolders(_picture.Tree);
 
     /// <summary>The checker speaks of zxids, which the stage does not show.</summary>
-    private string? Harm() => Without switch
+    private string? DescribeHarm() => Without switch
     {
         nameof(ZooKeeperRules.ReadsWaitForOwnWrites) =>
             "A client sent a write and then a read, but the read shows the state from before that write.",
-        nameof(ZooKeeperRules.CheckAgainstPending) when _picture.SharedNumber is null =>
+        nameof(ZooKeeperRules.CheckAgainstPending) when _picture.DuplicateNumber is null =>
             "The leader has based two writes on the same old state: the second ignores the first.",
         _ => null,
     };
 
-    private async Task<string> Write(ZooKeeperClient client)
+    private async Task<string> WriteX(ZooKeeperClient client)
     {
-        var value = ++_lastSent;
+        _lastSentValue++;
+        var value = _lastSentValue;
         _picture.ShowWrite(client.Self, value, isDone: false);
-        var reply = await client.SetData(X, $"{value}");
-        if (!reply.IsOk) return Failure(reply);
-        _lastDone = value;
+        var reply = await client.SetData(PathOfX, $"{value}");
+        if (!reply.IsOk) return DescribeFailure(reply);
+        _lastWrittenValue = value;
         _picture.ShowWrite(client.Self, value, isDone: true);
         return $"x is now {value}";
     }
 
-    private async Task<string> Read(ZooKeeperClient client)
+    private async Task<string> ReadX(ZooKeeperClient client)
     {
-        var done = _lastDone;
-        var reply = await client.GetData(X);
-        if (reply.Data is not { } data) return Failure(reply);
-        _hasReadStale |= ValueOf(data) < done;
-        _picture.ShowRead(client.Self, ValueOf(data), isStale: ValueOf(data) < done);
+        var valueBeforeRead = _lastWrittenValue;
+        var reply = await client.GetData(PathOfX);
+        if (reply.Data is not { } data) return DescribeFailure(reply);
+
+        var value = ValueOf(data);
+        var isStale = value < valueBeforeRead;
+        _hasReadStale |= isStale;
+        _picture.ShowRead(client.Self, value, isStale);
         return data;
     }
 
-    private async Task<string> SyncAndRead(ZooKeeperClient client) =>
-        await client.Sync() is { IsOk: false } reply ? Failure(reply) : await Read(client);
+    private async Task<string> SyncAndRead(ZooKeeperClient client)
+    {
+        var reply = await client.Sync();
+        if (!reply.IsOk) return DescribeFailure(reply);
+        return await ReadX(client);
+    }
 }

@@ -13,9 +13,11 @@ namespace Workbook.ZooKeeper;
 /// <param name="queue">The clients' beliefs about the lock.</param>
 internal sealed class ZooKeeperStagePicture(ZooKeeperCluster cluster, LockQueue queue)
 {
-    private const int Places = 3;
+    private const int QueueSlots = 3;
+    private const int EvenValueHue = 4;
+    private const int OddValueHue = 0;
 
-    private static readonly StackView Space = StackView.Row() with { Weight = 1 };
+    private static readonly StackView Spacer = StackView.Row() with { Weight = 1 };
 
     /// <summary>Each server faces the client that starts with it.</summary>
     private static readonly NodeId[] Servers = ["s2", "s3", "s1"];
@@ -24,160 +26,217 @@ internal sealed class ZooKeeperStagePicture(ZooKeeperCluster cluster, LockQueue 
     private static readonly Hue[] ClientHues = [2, 1, 3];
 
     /// <summary>All servers so far, because a server that has crashed may be ahead.</summary>
-    private readonly HashSet<ZooKeeperServer> _booted = [.. cluster.Up];
-    private readonly Dictionary<long, NodeId> _owners = cluster.Clients.ToDictionary(name => cluster[name].Session);
+    private readonly HashSet<ZooKeeperServer> _bootedServers = [.. cluster.Up];
+    private readonly Dictionary<long, NodeId> _clientBySession =
+        cluster.Clients.ToDictionary(name => cluster[name].Session);
 
     /// <summary>The owner of each znode that has ever been in the queue.</summary>
-    private readonly Dictionary<string, NodeId> _znodes = [];
-    private readonly Dictionary<NodeId, TileView> _writes = [];
-    private readonly Dictionary<NodeId, TileView> _reads = [];
-    private (object?[] Facts, StageView View) _drawn = ([], Space);
+    private readonly Dictionary<string, NodeId> _clientByPath = [];
+    private readonly Dictionary<NodeId, TileView> _writeTiles = [];
+    private readonly Dictionary<NodeId, TileView> _readTiles = [];
+    private StageView _cachedView = Spacer;
+
+    /// <summary>The facts from which the cached view was drawn.</summary>
+    private List<object?> _cachedFacts = [];
 
     /// <summary>The tree with all writes that are committed.</summary>
-    public ZnodeTree Tree => _booted.MaxBy(server => server.LastApplied)!.Tree;
+    public ZnodeTree Tree => _bootedServers.MaxBy(server => server.LastApplied)!.Tree;
 
     /// <summary>A number that two znodes of the queue have, if any.</summary>
-    public int? SharedNumber => LockQueue.In(Tree).CountBy(Recipes.Number)
-        .Where(count => count.Value > 1).Select(count => (int?)count.Key).FirstOrDefault();
+    public int? DuplicateNumber => LockQueue.ListPaths(Tree)
+        .GroupBy(Recipes.SequenceOf)
+        .FirstOrDefault(paths => paths.Count() > 1)?.Key;
 
-    private bool IsXUsed => _writes.Count + _reads.Count > 0;
+    private bool IsXUsed => _writeTiles.Count + _readTiles.Count > 0;
 
-    private bool IsOnlyAboutX => IsXUsed && _znodes.Count == 0;
+    private bool IsOnlyAboutX => IsXUsed && _clientByPath.Count == 0;
 
     /// <summary>The client of a session.</summary>
-    public NodeId Owner(long session) => _owners.GetValueOrDefault(session);
+    public NodeId OwnerOf(long session) => _clientBySession.GetValueOrDefault(session);
 
     /// <summary>Notes new servers, sessions and znodes.</summary>
-    public void Follow(Process? process)
+    public void TrackProcess(Process? process)
     {
-        if (process is ZooKeeperClient client) _owners[client.Session] = client.Self;
+        if (process is ZooKeeperClient client) _clientBySession[client.Session] = client.Self;
         if (process is not Replica { Service: ZooKeeperServer server }) return;
-        _booted.Add(server);
+        _bootedServers.Add(server);
         var tree = Tree;
-        foreach (var path in LockQueue.In(tree)) _znodes[path] = Owner(tree[path]!.Owner);
+        foreach (var path in LockQueue.ListPaths(tree)) _clientByPath[path] = OwnerOf(tree[path]!.Owner);
     }
 
-    public void ShowWrite(NodeId client, int value, bool isDone) => _writes[client] = isDone
-        ? ValueTile($"wrote x = {value}", value)
-        : ValueTile($"writes x = {value}", value) with { Finality = Finality.Tentative };
+    public void ShowWrite(NodeId client, int value, bool isDone)
+    {
+        if (isDone) _writeTiles[client] = DrawValue($"wrote x = {value}", value);
+        else _writeTiles[client] = DrawValue($"writes x = {value}", value) with { Finality = Finality.Tentative };
+    }
 
     public void ShowRead(NodeId client, int value, bool isStale) =>
-        _reads[client] = ValueTile($"read {(isStale ? "old " : "")}x = {value}", value);
+        _readTiles[client] = DrawValue(isStale ? $"read old x = {value}" : $"read x = {value}", value);
 
-    /// <param name="broken">The violation that has ended the run, if any.</param>
-    public Scoreboard Score(Violation? broken)
+    /// <param name="violation">The violation that has ended the run, if any.</param>
+    public Scoreboard DrawScoreboard(Violation? violation)
     {
-        if (broken is not null && broken.Property != ZooKeeperProperties.MutualExclusion)
-            return new(broken.Property.Definition, false);
+        if (violation is not null && violation.Property != ZooKeeperProperties.MutualExclusion)
+            return new(violation.Property.Definition, Holds: false);
         var holders = queue.Holders.Count;
-        return new("At most one person runs the job.", holders < 2,
+        return new("At most one person runs the job.", Holds: holders < 2,
             ("1", "lock"), ($"{holders}", holders == 1 ? "holder" : "holders"));
     }
 
     /// <summary>Most events are pings and heartbeats, after which the last picture holds.</summary>
-    /// <param name="broken">The violation that has ended the run, if any.</param>
-    public StageView Draw(Violation? broken)
+    /// <param name="violation">The violation that has ended the run, if any.</param>
+    public StageView Draw(Violation? violation)
     {
-        object?[] facts =
-        [
-            broken,
-            .. Servers.Select(name => cluster.Run[name].IsUp ? cluster.Server(name).LastApplied : -1),
-            .. cluster.Clients.Select(name => cluster.Run[name].Process is ZooKeeperClient client
-                ? (queue.Holds(client), queue.WatchedBy(client)) : (object?)null),
-            .. _writes,
-            .. _reads,
-        ];
-        if (!facts.SequenceEqual(_drawn.Facts)) _drawn = (facts, DrawAnew(broken));
-        return _drawn.View;
+        var facts = CollectFacts(violation);
+        if (facts.SequenceEqual(_cachedFacts)) return _cachedView;
+
+        _cachedView = DrawUncached(violation);
+        _cachedFacts = facts;
+        return _cachedView;
     }
 
-    private static TileView ValueTile(string text, int value) => new(text) { Hue = value % 2 == 0 ? 4 : 0 };
-
-    private static StackView Centered(TileView tile) => StackView.Row(Space, tile with { Weight = 0 }, Space);
-
-    private StackView DrawAnew(Violation? broken)
+    /// <summary>Lists everything on which the picture depends; null for a dead machine.</summary>
+    private List<object?> CollectFacts(Violation? violation)
     {
-        var servers = StackView.Row(Servers.Select(name => Server(name, broken))) with { Weight = 0 };
-        var line = new PanelView("", Queue()) { WaitsForFreePlay = IsOnlyAboutX };
-        var margin = Space with { Weight = 0 };
-        return StackView.Column([
-            StackView.Row(cluster.Clients.Select(name => Person(name, broken))),
-            new GapView(),
-            new PanelView("ZooKeeper", StackView.Column(servers, StackView.Row(margin, line, margin)))
-            {
-                IsZone = true,
-            },
-            .. Watches().Select(watch =>
-                new LinkView(watch.Own, watch.Ahead, LinkStyle.Arrow) { Hue = HueOf(_znodes[watch.Own]), Width = 3 })]);
+        List<object?> facts = [violation, .. _writeTiles, .. _readTiles];
+        foreach (var name in Servers) facts.Add(cluster.Run[name].IsUp ? cluster.Server(name).LastApplied : null);
+        foreach (var name in cluster.Clients)
+        {
+            if (cluster.Run[name].Process is ZooKeeperClient client)
+                facts.Add((queue.HoldsLock(client), queue.WatchedPathOf(client)));
+            else
+                facts.Add(null);
+        }
+
+        return facts;
     }
 
-    private Hue HueOf(NodeId client) => ClientHues[Math.Max(0, cluster.Clients.ToList().IndexOf(client))];
+    private static TileView DrawValue(string text, int value) =>
+        new(text) { Hue = value % 2 == 0 ? EvenValueHue : OddValueHue };
 
-    private StackView Person(NodeId name, Violation? broken)
+    private static StackView CenterTile(TileView tile) => StackView.Row(Spacer, tile with { Weight = 0 }, Spacer);
+
+    private StackView DrawUncached(Violation? violation)
     {
-        var isRinged = broken?.Property == ZooKeeperProperties.OwnWrites && _writes.ContainsKey(name);
-        var answers = new[] { _writes, _reads }.Select(tiles => tiles.GetValueOrDefault(name))
-            .OfType<TileView>().ToList();
-        var (isIdle, isSmall) = (IsOnlyAboutX && answers is [], !IsOnlyAboutX || answers.Count > 1);
-        var heard = StackView.Row(answers.Select(tile => tile with { IsRinged = isRinged, IsSmall = isSmall }));
+        var servers = StackView.Row(Servers.Select(name => DrawServer(name, violation))) with { Weight = 0 };
+        var queuePanel = new PanelView("", DrawQueue()) { WaitsForFreePlay = IsOnlyAboutX };
+        var margin = Spacer with { Weight = 0 };
+        var serversAndQueue = StackView.Column(servers, StackView.Row(margin, queuePanel, margin));
+        var service = new PanelView("ZooKeeper", serversAndQueue) { IsZone = true };
+
+        var people = StackView.Row(cluster.Clients.Select(name => DrawClient(name, violation)));
+        var arrows = ListWatches().Select(watch => DrawWatch(watch.OwnPath, watch.WatchedPath));
+        return StackView.Column([people, new GapView(), service, .. arrows]);
+    }
+
+    private LinkView DrawWatch(string ownPath, string watchedPath) =>
+        new(ownPath, watchedPath, LinkStyle.Arrow) { Hue = HueOf(_clientByPath[ownPath]), Width = 3 };
+
+    private Hue HueOf(NodeId client)
+    {
+        var index = cluster.Clients.ToList().IndexOf(client);
+        return ClientHues[Math.Max(0, index)];
+    }
+
+    private StackView DrawClient(NodeId name, Violation? violation)
+    {
+        var isRinged = violation?.Property == ZooKeeperProperties.OwnWrites && _writeTiles.ContainsKey(name);
+        var answers = new List<TileView>();
+        if (_writeTiles.TryGetValue(name, out var writeTile)) answers.Add(writeTile);
+        if (_readTiles.TryGetValue(name, out var readTile)) answers.Add(readTile);
+
+        var isIdle = IsOnlyAboutX && answers is [];
+        var isSmall = !IsOnlyAboutX || answers.Count > 1;
+        var answerRow = StackView.Row(answers.Select(tile => tile with { IsRinged = isRinged, IsSmall = isSmall }));
+        var showsBelief = !IsOnlyAboutX || isIdle;
         var person = StackView.Column(
-            IsOnlyAboutX && !isIdle ? null : Centered(Belief(name)),
-            heard with { TurnsOnPhone = true },
+            showsBelief ? CenterTile(DrawBelief(name)) : null,
+            answerRow with { TurnsOnPhone = true },
             new MachineView(name.Name) { Size = 64, IsQuiet = true });
         return StackView.Column(person with { Wraps = true, WaitsForFreePlay = isIdle });
     }
 
-    private TileView Belief(NodeId name)
+    private TileView DrawBelief(NodeId name)
     {
         if (cluster.Run[name].Process is not ZooKeeperClient client) return new("…") { Hue = Hue.Gray };
-        if (queue.Holds(client))
+        if (queue.HoldsLock(client))
             return new("“My turn!”", Finality.Final) { Hue = HueOf(name), IsRinged = queue.Holders.Count > 1 };
-        var words = queue.WatchedBy(client) is { } path ? $"“After {_znodes[path]}”" : "“I’m ready.”";
+        var words = queue.WatchedPathOf(client) is { } path ? $"“After {_clientByPath[path]}”" : "“I’m ready.”";
         return new(words) { Hue = HueOf(name) };
     }
 
     /// <summary>A server above its own copy of x.</summary>
-    private StackView Server(NodeId name, Violation? broken)
+    private StackView DrawServer(NodeId name, Violation? violation)
     {
-        var copy = cluster.Run[name].IsUp && cluster.Server(name).Tree[X] is { } x
-            ? ValueTile($"x = {x.Data}", ValueOf(x.Data)) with
-            {
-                IsSmall = true,
-                IsRinged = broken?.Property == ZooKeeperProperties.LinearizableWrites && SharedNumber is null,
-                WaitsForFreePlay = !IsOnlyAboutX,
-            }
-            : null;
         var machine = new MachineView(name.Name) { Size = 38, IsQuiet = true };
-        return StackView.Column(machine, copy is null ? null : Centered(copy)) with { Wraps = true };
+        return StackView.Column(machine, DrawCopyOfX(name, violation)) with { Wraps = true };
     }
 
-    /// <summary>Ghosts fill the free places, except where a watch's arrow passes.</summary>
-    private StackView Queue()
+    private StackView? DrawCopyOfX(NodeId server, Violation? violation)
     {
-        var present = LockQueue.In(Tree).Take(Places + 1).ToList();
-        var ghosts = _znodes.Keys.TakeLast(Places).Where(path => Tree[path] is null && !Watches().Any(watch =>
-            Recipes.Number(watch.Ahead) < Recipes.Number(path) && Recipes.Number(path) < Recipes.Number(watch.Own)));
-        var znodes = present.Concat(ghosts.TakeLast(Places - present.Count)).OrderBy(Recipes.Number)
-            .Select(path => Znode(path, present.IndexOf(path)))
-            .DefaultIfEmpty(new("free") { Thing = TileShape.Unlocked, Hue = Hue.Gold, Note = "the job’s lock" });
-        return StackView.Row(znodes.Select(tile => Centered(tile with { IsLarge = !IsXUsed })));
+        if (!cluster.Run[server].IsUp || cluster.Server(server).Tree[PathOfX] is not { } znode) return null;
+
+        var tile = DrawValue($"x = {znode.Data}", ValueOf(znode.Data)) with
+        {
+            IsSmall = true,
+            IsRinged = violation?.Property == ZooKeeperProperties.LinearizableWrites && DuplicateNumber is null,
+            WaitsForFreePlay = !IsOnlyAboutX,
+        };
+        return CenterTile(tile);
     }
 
-    private TileView Znode(string path, int place) =>
-        new($"{_znodes[path]}", place switch { < 0 => Finality.Lost, 0 => Finality.Final, _ => Finality.Plain })
+    /// <summary>Deleted znodes fill the free slots, except where a watch's arrow passes.</summary>
+    private StackView DrawQueue()
+    {
+        var livePaths = LockQueue.ListPaths(Tree).Take(QueueSlots + 1).ToList();
+        var recentPaths = _clientByPath.Keys.TakeLast(QueueSlots);
+        var deletedPaths = recentPaths.Where(path => Tree[path] is null && !IsUnderArrow(path));
+        var freeSlots = QueueSlots - livePaths.Count;
+        var paths = livePaths.Concat(deletedPaths.TakeLast(freeSlots)).OrderBy(Recipes.SequenceOf);
+
+        var tiles = paths.Select(path => DrawZnode(path, livePaths.IndexOf(path))).ToList();
+        if (tiles.Count == 0)
+            tiles.Add(new("free") { Thing = TileShape.Unlocked, Hue = Hue.Gold, Note = "the job’s lock" });
+        return StackView.Row(tiles.Select(tile => CenterTile(tile with { IsLarge = !IsXUsed })));
+    }
+
+    private bool IsUnderArrow(string path)
+    {
+        var number = Recipes.SequenceOf(path);
+        return ListWatches().Any(watch =>
+            Recipes.SequenceOf(watch.WatchedPath) < number && number < Recipes.SequenceOf(watch.OwnPath));
+    }
+
+    /// <summary>Draws a znode of the queue. A deleted one has the position −1.</summary>
+    private TileView DrawZnode(string path, int position)
+    {
+        var finality = position switch
+        {
+            < 0 => Finality.Lost,
+            0 => Finality.Final,
+            _ => Finality.Plain,
+        };
+        return new($"{_clientByPath[path]}", finality)
         {
             Key = path,
-            Thing = place == 0 ? TileShape.Lock : TileShape.Paper,
-            Hue = HueOf(_znodes[path]),
-            Note = place < 0 ? "deleted" : $"znode {Recipes.Number(path)}",
-            IsRinged = Recipes.Number(path) == SharedNumber,
+            Thing = position == 0 ? TileShape.Lock : TileShape.Paper,
+            Hue = HueOf(_clientByPath[path]),
+            Note = position < 0 ? "deleted" : $"znode {Recipes.SequenceOf(path)}",
+            IsRinged = Recipes.SequenceOf(path) == DuplicateNumber,
         };
+    }
 
     /// <summary>Each waiting client's znode, and the znode that it watches.</summary>
-    private IEnumerable<(string Own, string Ahead)> Watches() =>
-        from own in LockQueue.In(Tree)
-        from client in cluster.Clients.Select(name => cluster.Run[name].Process).OfType<ZooKeeperClient>()
-        let ahead = queue.WatchedBy(client)
-        where ahead is not null && client.Session == Tree[own]!.Owner
-        select (own, ahead);
+    private IEnumerable<(string OwnPath, string WatchedPath)> ListWatches()
+    {
+        var clients = cluster.Clients.Select(name => cluster.Run[name].Process).OfType<ZooKeeperClient>().ToList();
+        foreach (var ownPath in LockQueue.ListPaths(Tree))
+        {
+            foreach (var client in clients)
+            {
+                if (queue.WatchedPathOf(client) is not { } watchedPath) continue;
+                if (client.Session == Tree[ownPath]!.Owner) yield return (ownPath, watchedPath);
+            }
+        }
+    }
 }

@@ -7,8 +7,9 @@ namespace Workbook.ZooKeeper;
 internal static class ZooKeeperStageScenarios
 {
     private const string AllAsk = "1ms c1 lock/unlock; 100ms c2 lock/unlock; 220ms c3 lock/unlock";
-    private const string HolderDies = "340ms crash c1", Return = "1910ms restart c1; 2050ms c1 lock/unlock";
-    private const string Attack = "2260ms crash c3";
+    private const string HolderDies = "340ms crash c1";
+    private const string HolderReturns = "1910ms restart c1; 2050ms c1 lock/unlock";
+    private const string WaiterCrashes = "2260ms crash c3";
 
     public static StageScenario WaiterDies { get; } = new("One job, three people",
     [
@@ -43,7 +44,7 @@ internal static class ZooKeeperStageScenarios
         {
             Button = "Bring Alice back",
             Move = "restart c1",
-            Script = Return,
+            Script = HolderReturns,
             Until = 2.25.Seconds(),
         },
         new("Two people pay the salaries.",
@@ -56,7 +57,7 @@ internal static class ZooKeeperStageScenarios
                 ["Only Bob", "Only Alice", "Alice and Bob"],
                 "Alice and Bob"),
             Move = "crash c3",
-            Script = Attack,
+            Script = WaiterCrashes,
             Until = 3.9.Seconds(),
         },
         new("The same crash does no harm.",
@@ -64,7 +65,7 @@ internal static class ZooKeeperStageScenarios
             + "Alice finds that Bob is still ahead, and now watches his znode.")
         {
             Button = "Try it with a rule",
-            Script = $"seed 1; {AllAsk}; {HolderDies}; {Return}; {Attack}",
+            Script = $"seed 1; {AllAsk}; {HolderDies}; {HolderReturns}; {WaiterCrashes}",
             Since = 2.25.Seconds(),
             Until = 3.9.Seconds(),
         },

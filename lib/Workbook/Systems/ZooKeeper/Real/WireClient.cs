@@ -15,18 +15,20 @@ namespace Workbook.ZooKeeper.Real;
 /// <param name="spawn">Runs code beside the server's.</param>
 internal sealed class WireClient(Socket socket, NodeId name, Action<Func<Task>> spawn)
 {
-    private const int RequestTimeout = (1 << 20) + 1024;
-    private const int MaxWaiting = 64 << 20;
+    private const int MaxRequestBytes = (1 << 20) + 1024;
+    private const int MaxQueuedBytes = 64 << 20;
+    private const int InitialBufferBytes = 16 << 10;
+    private const int HeaderBytes = sizeof(int);
 
-    private readonly Queue<(int Type, Request Request)> _asked = [];
-    private readonly WireWriter _content = new();
-    private WireWriter _next = new();
-    private WireWriter _leaving = new();
+    private readonly Queue<(int Type, Request Request)> _openRequests = [];
+    private readonly WireWriter _frameContent = new();
+    private WireWriter _queuedFrames = new();
+    private WireWriter _framesInFlight = new();
     private bool _isSending;
-    private bool _isOver;
+    private bool _isClosing;
 
     /// <summary>Whether anything has come from it.</summary>
-    public bool HasSpoken { get; private set; }
+    public bool HasSentFrame { get; private set; }
 
     /// <summary>Hands the client's requests to the server, until either side hangs up.</summary>
     /// <exception cref="InvalidDataException">
@@ -35,17 +37,22 @@ internal sealed class WireClient(Socket socket, NodeId name, Action<Func<Task>> 
     /// <exception cref="SocketException">The connection broke.</exception>
     public async Task Serve(ZooKeeperServer server)
     {
-        var connection = new Connection(new ConnectionId(name, 0), Say, HangUp);
-        var buffer = new byte[16 << 10];
-        var filled = 0;
+        var connection = new Connection(new ConnectionId(name, Number: 0), QueueMessage, HangUp);
+        var buffer = new byte[InitialBufferBytes];
+        var filledBytes = 0;
         try
         {
-            while (await socket.ReceiveAsync(buffer.AsMemory(filled)) is > 0 and var more)
+            while (true)
             {
-                var (at, missing) = Take(server, connection, buffer.AsSpan(0, filled + more));
-                filled += more - at;
-                buffer.AsSpan(at, filled).CopyTo(buffer);
-                if (filled + missing > buffer.Length) Array.Resize(ref buffer, filled + missing);
+                var receivedBytes = await socket.ReceiveAsync(buffer.AsMemory(filledBytes));
+                if (receivedBytes == 0) break;
+                filledBytes += receivedBytes;
+                var (consumedBytes, missingBytes) = HandleFrames(server, connection, buffer.AsSpan(0, filledBytes));
+
+                // Move the incomplete frame to the front, and make room for its rest.
+                filledBytes -= consumedBytes;
+                buffer.AsSpan(consumedBytes, filledBytes).CopyTo(buffer);
+                if (filledBytes + missingBytes > buffer.Length) Array.Resize(ref buffer, filledBytes + missingBytes);
             }
         }
         finally
@@ -59,75 +66,81 @@ internal sealed class WireClient(Socket socket, NodeId name, Action<Func<Task>> 
     /// Handles all complete frames. Returns the bytes consumed, and how many more the next frame
     /// needs at least.
     /// </summary>
-    private (int At, int Missing) Take(ZooKeeperServer server, Connection connection, ReadOnlySpan<byte> bytes)
+    private (int ConsumedBytes, int MissingBytes) HandleFrames(
+        ZooKeeperServer server, Connection connection, ReadOnlySpan<byte> bytes)
     {
-        var at = 0;
-        while (bytes.Length - at >= 4)
+        var offset = 0;
+        while (bytes.Length - offset >= HeaderBytes)
         {
-            var length = BinaryPrimitives.ReadInt32BigEndian(bytes[at..]);
-            if (length is < 0 or > RequestTimeout) throw new InvalidDataException($"a request of {length:N0} bytes");
-            if (bytes.Length - at - 4 < length) return (at, at + 4 + length - bytes.Length);
-            HasSpoken = true;
-            var frame = bytes.Slice(at + 4, length);
-            at += 4 + length;
-            if (connection.IsOver) continue;
+            var length = BinaryPrimitives.ReadInt32BigEndian(bytes[offset..]);
+            if (length is < 0 or > MaxRequestBytes) throw new InvalidDataException($"a request of {length:N0} bytes");
+            var frameEnd = offset + HeaderBytes + length;
+            if (frameEnd > bytes.Length) return (offset, frameEnd - bytes.Length);
+
+            HasSentFrame = true;
+            var frame = bytes.Slice(offset + HeaderBytes, length);
+            offset = frameEnd;
+            if (connection.IsClosed) continue;
             if (connection.Greeting is null)
             {
-                server.Take(connection, ClientProtocol.ReadGreeting(frame));
+                server.OnRequest(connection, ClientProtocol.ReadGreeting(frame));
                 continue;
             }
 
-            var asked = ClientProtocol.Read(frame);
-            _asked.Enqueue(asked);
-            server.Take(connection, asked.Request);
+            var pending = ClientProtocol.ReadRequest(frame);
+            _openRequests.Enqueue(pending);
+            server.OnRequest(connection, pending.Request);
         }
 
-        return (at, 1);
+        return (offset, MissingBytes: 1);
     }
 
-    private void Say(Message message)
+    private void QueueMessage(Message message)
     {
         if (message is Connected connected)
-            ClientProtocol.Write(_content, connected);
+            ClientProtocol.Write(_frameContent, connected);
         else if (message is Expired)
-            ClientProtocol.Write(_content, (Connected?)null);
-        else if (message is Notification told)
-            ClientProtocol.Write(_content, told);
-        else if (message is ZooKeeperReply reply && _asked.TryDequeue(out var asked))
-            ClientProtocol.Write(_content, asked.Type, asked.Request, reply);
-        _next.Frame(_content);
-        if (_next.Length > MaxWaiting) socket.Dispose();
-        BeginToSend();
+            ClientProtocol.Write(_frameContent, connected: null);
+        else if (message is Notification notification)
+            ClientProtocol.Write(_frameContent, notification);
+        else if (message is ZooKeeperReply reply && _openRequests.TryDequeue(out var pending))
+            ClientProtocol.Write(_frameContent, pending.Type, pending.Request, reply);
+
+        _queuedFrames.WriteFrame(_frameContent);
+        if (_queuedFrames.Length > MaxQueuedBytes) socket.Dispose();
+        StartSending();
     }
 
     private void HangUp()
     {
-        _isOver = true;
-        BeginToSend();
+        _isClosing = true;
+        StartSending();
     }
 
-    private void BeginToSend()
+    private void StartSending()
     {
         if (_isSending) return;
         _isSending = true;
-        spawn(Send);
+        spawn(SendQueuedFrames);
     }
 
-    private async Task Send()
+    private async Task SendQueuedFrames()
     {
         // Let the server finish its current step, which may produce more replies.
         await Task.Yield();
         try
         {
-            while (_next.Length > 0)
+            while (_queuedFrames.Length > 0)
             {
-                (_next, _leaving) = (_leaving, _next);
-                for (var sent = 0; sent < _leaving.Length;) sent += await socket.SendAsync(_leaving.Written[sent..]);
-                _leaving.Clear();
+                (_queuedFrames, _framesInFlight) = (_framesInFlight, _queuedFrames);
+                var sentBytes = 0;
+                while (sentBytes < _framesInFlight.Length)
+                    sentBytes += await socket.SendAsync(_framesInFlight.WrittenBytes[sentBytes..]);
+                _framesInFlight.Clear();
             }
 
             // This also ends the loop that reads from the socket.
-            if (_isOver) socket.Shutdown(SocketShutdown.Both);
+            if (_isClosing) socket.Shutdown(SocketShutdown.Both);
             _isSending = false;
         }
         catch (Exception exception) when (exception is SocketException or ObjectDisposedException)

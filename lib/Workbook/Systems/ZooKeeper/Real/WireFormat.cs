@@ -12,36 +12,41 @@ namespace Workbook.ZooKeeper.Real;
 /// soon.</exception>
 internal ref struct WireReader(ReadOnlySpan<byte> bytes)
 {
-    private ReadOnlySpan<byte> _left = bytes;
+    private ReadOnlySpan<byte> _unreadBytes = bytes;
 
-    public int Int() => BinaryPrimitives.ReadInt32BigEndian(Next(4));
+    public int ReadInt() => BinaryPrimitives.ReadInt32BigEndian(TakeBytes(4));
 
-    public long Long() => BinaryPrimitives.ReadInt64BigEndian(Next(8));
+    public long ReadLong() => BinaryPrimitives.ReadInt64BigEndian(TakeBytes(8));
 
-    public bool Bool() => Next(1)[0] != 0;
+    public bool ReadBool() => TakeBytes(1)[0] != 0;
 
-    public ReadOnlySpan<byte> Bytes() => Int() is >= 0 and var length ? Next(length) : [];
+    public ReadOnlySpan<byte> ReadBytes()
+    {
+        var length = ReadInt();
+        return length >= 0 ? TakeBytes(length) : [];
+    }
 
-    public string Text() => Encoding.UTF8.GetString(Bytes());
+    public string ReadText() => Encoding.UTF8.GetString(ReadBytes());
 
     /// <summary>
     /// Reads a znode's data. The tree stores text, so each byte becomes one Latin-1 character.
     /// </summary>
-    public string Data() => Encoding.Latin1.GetString(Bytes());
+    public string ReadData() => Encoding.Latin1.GetString(ReadBytes());
 
-    public IReadOnlyList<string> Texts()
+    public IReadOnlyList<string> ReadTexts()
     {
         var texts = new List<string>();
-        for (var left = Int(); left > 0; left--) texts.Add(Text());
+        var count = ReadInt();
+        for (var index = 0; index < count; index++) texts.Add(ReadText());
         return texts;
     }
 
-    private ReadOnlySpan<byte> Next(int length)
+    private ReadOnlySpan<byte> TakeBytes(int length)
     {
-        if (length > _left.Length) throw new InvalidDataException("a request that ends in the middle");
-        var next = _left[..length];
-        _left = _left[length..];
-        return next;
+        if (length > _unreadBytes.Length) throw new InvalidDataException("a request that ends in the middle");
+        var span = _unreadBytes[..length];
+        _unreadBytes = _unreadBytes[length..];
+        return span;
     }
 }
 
@@ -52,59 +57,59 @@ internal sealed class WireWriter
 
     public int Length => _bytes.WrittenCount;
 
-    public ReadOnlyMemory<byte> Written => _bytes.WrittenMemory;
+    public ReadOnlyMemory<byte> WrittenBytes => _bytes.WrittenMemory;
 
     public void Clear() => _bytes.ResetWrittenCount();
 
-    /// <summary>A frame: its length, and what it holds.</summary>
-    public void Frame(WireWriter content)
+    /// <summary>Writes the content's length and its bytes, and then clears the content.</summary>
+    public void WriteFrame(WireWriter content)
     {
-        Int(content.Length);
-        _bytes.Write(content.Written.Span);
+        WriteInt(content.Length);
+        _bytes.Write(content.WrittenBytes.Span);
         content.Clear();
     }
 
-    public WireWriter Int(int value)
+    public WireWriter WriteInt(int value)
     {
-        BinaryPrimitives.WriteInt32BigEndian(Next(4), value);
+        BinaryPrimitives.WriteInt32BigEndian(ReserveBytes(4), value);
         return this;
     }
 
-    public WireWriter Long(long value)
+    public WireWriter WriteLong(long value)
     {
-        BinaryPrimitives.WriteInt64BigEndian(Next(8), value);
+        BinaryPrimitives.WriteInt64BigEndian(ReserveBytes(8), value);
         return this;
     }
 
-    public WireWriter Bool(bool value)
+    public WireWriter WriteBool(bool value)
     {
-        Next(1)[0] = value ? (byte)1 : (byte)0;
+        ReserveBytes(1)[0] = value ? (byte)1 : (byte)0;
         return this;
     }
 
-    public WireWriter Text(string text) => Encoded(Encoding.UTF8, text);
+    public WireWriter WriteText(string text) => WriteEncodedText(Encoding.UTF8, text);
 
-    public WireWriter Data(string data) => Encoded(Encoding.Latin1, data);
+    public WireWriter WriteData(string data) => WriteEncodedText(Encoding.Latin1, data);
 
-    public WireWriter Texts(IReadOnlyList<string> texts)
+    public WireWriter WriteTexts(IReadOnlyList<string> texts)
     {
-        Int(texts.Count);
-        foreach (var text in texts) Text(text);
+        WriteInt(texts.Count);
+        foreach (var text in texts) WriteText(text);
         return this;
     }
 
-    private WireWriter Encoded(Encoding encoding, string text)
+    private WireWriter WriteEncodedText(Encoding encoding, string text)
     {
         var length = encoding.GetByteCount(text);
-        Int(length);
-        encoding.GetBytes(text, Next(length));
+        WriteInt(length);
+        encoding.GetBytes(text, ReserveBytes(length));
         return this;
     }
 
-    private Span<byte> Next(int length)
+    private Span<byte> ReserveBytes(int length)
     {
-        var next = _bytes.GetSpan(length)[..length];
+        var span = _bytes.GetSpan(length)[..length];
         _bytes.Advance(length);
-        return next;
+        return span;
     }
 }

@@ -44,7 +44,7 @@ public sealed record ZooKeeperNodeOptions(string Folder)
 /// </code></example>
 public sealed class ZooKeeperNode : IDisposable
 {
-    private static readonly ZooKeeperOptions Options = new()
+    private static readonly ZooKeeperOptions GroupOptions = new()
     {
         MaxRaftState = 16 << 20,
         SnapshotStep = 1000,
@@ -61,13 +61,13 @@ public sealed class ZooKeeperNode : IDisposable
     /// <summary>
     /// A single server need not wait for a leader, so its election timeout is tiny.
     /// </summary>
-    private static readonly ZooKeeperOptions Alone = Options with
+    private static readonly ZooKeeperOptions SingleServerOptions = GroupOptions with
     {
-        Raft = Options.Raft with { ElectionTimeoutMin = 1.Milliseconds(), ElectionTimeoutMax = 2.Milliseconds() },
+        Raft = GroupOptions.Raft with { ElectionTimeoutMin = 1.Milliseconds(), ElectionTimeoutMax = 2.Milliseconds() },
     };
 
     private readonly ZooKeeperNodeOptions _options;
-    private readonly TcpListener _clients;
+    private readonly TcpListener _clientListener;
     private readonly LiveNode _node;
 
     /// <summary>
@@ -81,14 +81,14 @@ public sealed class ZooKeeperNode : IDisposable
     {
         _options = options;
         _node = new LiveNode(new LiveOptions { Port = options.Port, Folder = options.Folder, Log = options.Log });
-        _clients = new TcpListener(IPAddress.Loopback, options.ClientPort);
+        _clientListener = new TcpListener(IPAddress.Loopback, options.ClientPort);
         try
         {
             if (options.Servers.Count > 0 && !options.Servers.Contains($"{_node.Address}"))
                 throw new ArgumentException(
                     $"This server listens on {_node.Address}, which is not among {string.Join(", ", options.Servers)}.");
 
-            _clients.Start();
+            _clientListener.Start();
         }
         catch (SocketException exception)
         {
@@ -105,7 +105,7 @@ public sealed class ZooKeeperNode : IDisposable
     }
 
     /// <summary>The address at which it listens for ZooKeeper's clients.</summary>
-    public IPEndPoint Clients => (IPEndPoint)_clients.LocalEndpoint;
+    public IPEndPoint Clients => (IPEndPoint)_clientListener.LocalEndpoint;
 
     /// <summary>The address at which it listens for the other servers.</summary>
     public IPEndPoint Address => _node.Address;
@@ -118,46 +118,46 @@ public sealed class ZooKeeperNode : IDisposable
         NodeId[] group = _options.Servers.Count == 0
             ? [_node.Self]
             : [.. _options.Servers.Select(server => (NodeId)server)];
-        await _node.RunAsync(new Server(group, _clients), cancellation).ConfigureAwait(false);
+        await _node.RunAsync(new Server(group, _clientListener), cancellation).ConfigureAwait(false);
     }
 
     /// <summary>Gives the ports back.</summary>
     public void Dispose()
     {
-        _clients.Dispose();
+        _clientListener.Dispose();
         _node.Dispose();
     }
 
     /// <summary>The simulator's server, plus a listener for TCP clients.</summary>
-    private sealed class Server(NodeId[] group, TcpListener clients) : LayeredProcess
+    private sealed class Server(NodeId[] group, TcpListener clientListener) : LayeredProcess
     {
-        private static readonly TimeSpan Timeout = 10.Seconds();
+        private static readonly TimeSpan GreetingTimeout = 10.Seconds();
 
-        private readonly ZooKeeperOptions _options = group.Length == 1 ? Alone : Options;
+        private readonly ZooKeeperOptions _options = group.Length == 1 ? SingleServerOptions : GroupOptions;
         private ZooKeeperServer _server = null!;
         private Replica _replica = null!;
-        private long _lastClient;
+        private long _clientCount;
 
         protected override void Start()
         {
             _server = new ZooKeeperServer(_options);
             _replica = new Replica(new RaftServer(group, _options.Raft), _server);
             StartLayers(_replica);
-            Spawn(Accept);
+            Spawn(AcceptClients);
         }
 
         protected override Process LayerFor(Message message) => _replica;
 
-        private async Task Accept()
+        private async Task AcceptClients()
         {
             while (true)
             {
                 try
                 {
-                    var socket = await clients.AcceptSocketAsync();
-                    Spawn(() => Serve(socket));
+                    var socket = await clientListener.AcceptSocketAsync();
+                    Spawn(() => ServeClient(socket));
                 }
-                catch (Exception exception) when (exception is SocketException)
+                catch (SocketException exception)
                 {
                     Note($"a client could not be taken: {exception.Message}");
                     await Sleep(100.Milliseconds());
@@ -165,16 +165,17 @@ public sealed class ZooKeeperNode : IDisposable
             }
         }
 
-        private async Task Serve(Socket socket)
+        private async Task ServeClient(Socket socket)
         {
             using var _ = socket;
-            var name = $"client {++_lastClient}";
+            _clientCount++;
+            var name = $"client {_clientCount}";
 
             // The name goes into the log, where all servers read it, even after a restart.
             var client = new WireClient(socket, $"{name} of {UniqueName}", Spawn);
-            var silent = After(Timeout, () =>
+            var greetingTimer = After(GreetingTimeout, () =>
             {
-                if (!client.HasSpoken) socket.Dispose();
+                if (!client.HasSentFrame) socket.Dispose();
             });
             try
             {
@@ -190,7 +191,7 @@ public sealed class ZooKeeperNode : IDisposable
                 // It is gone; its session waits for it.
             }
 
-            silent.Cancel();
+            greetingTimer.Cancel();
         }
     }
 }

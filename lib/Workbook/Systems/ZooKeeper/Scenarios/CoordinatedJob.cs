@@ -26,10 +26,10 @@ public sealed record FileReply(bool IsOk, byte[]? Bytes = null) : Message;
 public sealed class FileServer(bool isFencing = true) : Process
 {
     private readonly Dictionary<string, byte[]> _files = new(StringComparer.Ordinal);
-    private long _newest;
+    private long _newestEpoch;
 
     /// <summary>An older coordinator has written after a newer one; null when none has.</summary>
-    public Violation? Overwritten { get; private set; }
+    public Violation? FencingViolation { get; private set; }
 
     /// <summary>A file as text; null where there is none.</summary>
     public string? this[string name] => _files.TryGetValue(name, out var bytes) ? Encoding.UTF8.GetString(bytes) : null;
@@ -40,15 +40,17 @@ public sealed class FileServer(bool isFencing = true) : Process
         if (message is ReadFile read)
             from.Reply(new FileReply(_files.ContainsKey(read.Name), _files.GetValueOrDefault(read.Name)));
         if (message is not WriteFile write) return;
-        var isOld = write.Epoch > 0 && write.Epoch < _newest;
-        var isTaken = !isOld || !isFencing;
-        from.Reply(new FileReply(isTaken));
-        if (!isTaken) return;
-        if (isOld)
-            Overwritten = new(ZooKeeperProperties.Fencing,
-                $"The file server accepts {from.Node}'s write, although it has already seen epoch {_newest}.");
+
+        var isStale = write.Epoch > 0 && write.Epoch < _newestEpoch;
+        var isAccepted = !isStale || !isFencing;
+        from.Reply(new FileReply(isAccepted));
+        if (!isAccepted) return;
+
+        if (isStale)
+            FencingViolation = new(ZooKeeperProperties.Fencing,
+                $"The file server accepts {from.Node}'s write, although it has already seen epoch {_newestEpoch}.");
         _files[write.Name] = write.Bytes;
-        _newest = Math.Max(_newest, write.Epoch);
+        _newestEpoch = Math.Max(_newestEpoch, write.Epoch);
     }
 }
 
@@ -80,41 +82,42 @@ public static class CoordinatedJob
     }
 
     /// <summary>Says how the output differs from a single machine's; null if it does not.</summary>
-    internal static string? Difference(FileServer files)
+    internal static string? FindOutputDifference(FileServer files)
     {
-        var right = Jobs.WordCount.RunSequentially(
-            Texts.Select((text, number) => new InputFile($"{number}", Encoding.UTF8.GetBytes(text))), Reducers);
-        return right.DifferenceFrom(
-            [.. Enumerable.Range(0, Reducers).Select(part => Encoding.UTF8.GetBytes(files[$"out-{part}"] ?? ""))]);
+        var inputs = Texts.Select((text, number) => new InputFile($"{number}", Encoding.UTF8.GetBytes(text)));
+        var expectedOutput = Jobs.WordCount.RunSequentially(inputs, Reducers);
+        var outputs = Enumerable.Range(0, Reducers).Select(part => files[$"out-{part}"] ?? "");
+        return expectedOutput.DifferenceFrom([.. outputs.Select(text => Encoding.UTF8.GetBytes(text))]);
     }
 
     /// <summary>
     /// Waits until this client is the coordinator. Then gives open tasks to idle workers until none
     /// is left. It reads all its state from ZooKeeper.
     /// </summary>
-    public static async Task Coordinate(ZooKeeperClient client)
+    public static async Task RunCoordinator(ZooKeeperClient client)
     {
         var epoch = await client.WinElection("/mr/c");
         while (client.State != SessionState.Expired)
         {
-            var changed = new Watch();
-            var work = await Read(client, "/mr/workers", changed);
-            var open = (await Read(client, "/mr/tasks"))
-                .Where(task => task.Value != "done")
-                .Select(task => task.Key)
-                .ToList();
-            if (client.State == SessionState.Connected && open.Count == 0)
+            var watch = new Watch();
+            var taskByWorker = await ReadChildren(client, "/mr/workers", watch);
+            var statusByTask = await ReadChildren(client, "/mr/tasks");
+            var openTasks = statusByTask.Keys.Where(task => statusByTask[task] != "done").ToList();
+            if (client.State == SessionState.Connected && openTasks.Count == 0)
             {
-                await client.AskFiles(new WriteFile("done", Encoding.UTF8.GetBytes(client.Self.Name), epoch));
+                await client.CallFileServer(new WriteFile("done", Encoding.UTF8.GetBytes(client.Self.Name), epoch));
                 return;
             }
 
             // A reduce task needs the output of every map task.
-            if (open.Exists(IsMap)) open.RemoveAll(task => !IsMap(task));
-            var idle = work.Where(worker => worker.Value == "").Select(worker => worker.Key);
-            await Task.WhenAll(idle.Zip(open.Except(work.Values))
-                .Select(assignment => client.SetData($"/mr/workers/{assignment.First}", assignment.Second)));
-            await changed.Event;
+            if (openTasks.Exists(IsMap)) openTasks.RemoveAll(task => !IsMap(task));
+            var idleWorkers = taskByWorker.Keys.Where(worker => taskByWorker[worker] == "");
+            var unassignedTasks = openTasks.Except(taskByWorker.Values);
+            var assignments = new List<Task<ZooKeeperReply>>();
+            foreach (var (worker, task) in idleWorkers.Zip(unassignedTasks))
+                assignments.Add(client.SetData($"/mr/workers/{worker}", task));
+            await Task.WhenAll(assignments);
+            await watch.Event;
         }
     }
 
@@ -122,34 +125,35 @@ public static class CoordinatedJob
     /// Registers a worker with an ephemeral znode. Then runs each task that the coordinator writes
     /// into that znode, and marks it as done.
     /// </summary>
-    public static async Task Work(ZooKeeperClient client)
+    public static async Task RunWorker(ZooKeeperClient client)
     {
-        var place = $"/mr/workers/{client.Self}";
+        var workerPath = $"/mr/workers/{client.Self}";
         await client.Join("/mr/workers", "");
         while (client.State != SessionState.Expired)
         {
-            var told = new Watch();
-            if (await client.GetData(place, told) is not { Data: { } task }) continue;
+            var watch = new Watch();
+            var reply = await client.GetData(workerPath, watch);
+            if (reply.Data is not { } task) continue;
             if (task == "")
             {
-                await told.Event;
+                await watch.Event;
                 continue;
             }
 
             await client.Sleep(client.ScriptRandom.Next(50.Milliseconds(), 100.Milliseconds()));
-            await Do(client, task);
+            await RunTask(client, task);
             _ = client.SetData($"/mr/tasks/{task}", "done");
-            await client.SetData(place, "");
+            await client.SetData(workerPath, "");
         }
     }
 
     /// <summary>Sends a request to the file server, and retries until it answers.</summary>
-    internal static Task<FileReply> AskFiles(this ZooKeeperClient client, Message request) =>
+    internal static Task<FileReply> CallFileServer(this ZooKeeperClient client, Message request) =>
         client.CallOutside<FileReply>(Files, request);
 
     private static bool IsMap(string task) => task.StartsWith("map", StringComparison.Ordinal);
 
-    private static async Task Do(ZooKeeperClient client, string task)
+    private static async Task RunTask(ZooKeeperClient client, string task)
     {
         var number = int.Parse(task.AsSpan(task.IndexOf('-') + 1), System.Globalization.CultureInfo.InvariantCulture);
         if (IsMap(task))
@@ -157,32 +161,38 @@ public static class CoordinatedJob
             var text = Encoding.UTF8.GetBytes(Texts[number]);
             var segments = Jobs.WordCount.RunMapTask(Split.Whole($"{number}", text.Length), text, Reducers).Segments;
             for (var part = 0; part < Reducers; part++)
-                await client.AskFiles(new WriteFile($"map-{number}-{part}", segments[part]));
+                await client.CallFileServer(new WriteFile($"map-{number}-{part}", segments[part]));
             return;
         }
 
         var inputs = new List<ReadOnlyMemory<byte>>();
         for (var map = 0; map < Texts.Length; map++)
-            inputs.Add((await client.AskFiles(new ReadFile($"map-{map}-{number}"))).Bytes);
-        await client.AskFiles(new WriteFile($"out-{number}", Jobs.WordCount.RunReduceTask(inputs).Output));
+        {
+            var file = await client.CallFileServer(new ReadFile($"map-{map}-{number}"));
+            inputs.Add(file.Bytes);
+        }
+
+        await client.CallFileServer(new WriteFile($"out-{number}", Jobs.WordCount.RunReduceTask(inputs).Output));
     }
 
     /// <summary>
     /// Reads a znode's children and their data, with the requests in parallel. The watch fires if
     /// any of them changes.
     /// </summary>
-    private static async Task<SortedDictionary<string, string>> Read(
-        ZooKeeperClient client, string path, Watch? changed = null)
+    private static async Task<SortedDictionary<string, string>> ReadChildren(
+        ZooKeeperClient client, string path, Watch? watch = null)
     {
-        var names = (await Recipes.Retry(() => client.GetChildren(path, changed))).Children ?? [];
-        var replies =
-            await Task.WhenAll(names.Select(name => Recipes.Retry(() => client.GetData($"{path}/{name}", changed))));
-        var found = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        var listing = await Recipes.Retry(() => client.GetChildren(path, watch));
+        var names = listing.Children ?? [];
+        var reads = names.Select(name => Recipes.Retry(() => client.GetData($"{path}/{name}", watch)));
+        var replies = await Task.WhenAll(reads);
+
+        var dataByName = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var (name, reply) in names.Zip(replies))
         {
-            if (reply.Data is { } data) found[name] = data;
+            if (reply.Data is { } data) dataByName[name] = data;
         }
 
-        return found;
+        return dataByName;
     }
 }

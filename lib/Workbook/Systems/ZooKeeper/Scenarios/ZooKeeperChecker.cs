@@ -12,38 +12,43 @@ namespace Workbook.ZooKeeper;
 /// </summary>
 public sealed class ZooKeeperChecker : IZooKeeperObserver
 {
-    private readonly Dictionary<long, ulong> _digests = [];
-    private readonly ZnodeHistory _past = new();
-    private readonly Dictionary<long, long> _lastXids = [];
-    private readonly HashSet<long> _over = [];
-    private readonly Dictionary<NodeId, Client> _clients = [];
-    private long _newestAnswered;
+    private readonly Dictionary<long, ulong> _digestByZxid = [];
+    private readonly ZnodeHistory _history = new();
+    private readonly Dictionary<long, long> _lastXidBySession = [];
+    private readonly HashSet<long> _endedSessions = [];
+    private readonly Dictionary<NodeId, ClientState> _clients = [];
+    private long _newestAnsweredZxid;
 
-    private sealed class Client
+    private sealed record PendingWatch(Watch Watch, Request Read, long SinceZxid);
+
+    private sealed class ClientState
     {
-        public Dictionary<long, long> NewestWhenAsked { get; } = [];
+        /// <summary>For each open xid, the newest write answered before it was sent.</summary>
+        public Dictionary<long, long> PrecedingZxidByXid { get; } = [];
 
-        public List<(Watch Watch, Request Read, long Since)> Watches { get; } = [];
+        public List<PendingWatch> Watches { get; } = [];
 
-        public long AtLeast { get; set; }
+        /// <summary>The client's next read must see at least this write.</summary>
+        public long MinZxid { get; set; }
 
-        public Property Why { get; set; } = ZooKeeperProperties.MonotonicReads;
+        /// <summary>The property that an older read would break.</summary>
+        public Property MinZxidReason { get; set; } = ZooKeeperProperties.MonotonicReads;
 
         public (long Xid, long Zxid) LastRead { get; set; }
 
         public NodeId? Server { get; set; }
 
-        public bool HasMoved { get; set; }
+        public bool HasJustConnected { get; set; }
     }
 
     /// <summary>The first broken property; null while all hold.</summary>
     public Violation? Violation { get; private set; }
 
     /// <summary>The last zxid that any server has applied.</summary>
-    public long Newest { get; private set; }
+    public long NewestZxid { get; private set; }
 
     /// <summary>The number of sessions that have ended.</summary>
-    public int SessionsOver => _over.Count;
+    public int EndedSessionCount => _endedSessions.Count;
 
     /// <summary>
     /// The number of times that a client continued its session at another server.
@@ -60,148 +65,183 @@ public sealed class ZooKeeperChecker : IZooKeeperObserver
     internal bool HasAllRules { get; set; }
 
     /// <summary>Whether some server has applied the end of the session.</summary>
-    internal bool IsOver(long session) => _over.Contains(session);
+    internal bool HasSessionEnded(long session) => _endedSessions.Contains(session);
 
-    void IZooKeeperObserver.Applied(ZooKeeperServer server, long zxid, Transaction transaction)
+    void IZooKeeperObserver.OnApplied(ZooKeeperServer server, long zxid, Transaction transaction)
     {
-        if (zxid > Newest) Add(server.Tree, zxid, transaction);
+        if (zxid > NewestZxid) RecordTransaction(server.Tree, zxid, transaction);
         if (!server.IsConsistent) return;
-        if (_digests.TryAdd(zxid, server.Tree.Digest) || _digests[zxid] == server.Tree.Digest) return;
-        var path = _past.Paths.Order(StringComparer.Ordinal).LastOrDefault(path => server.Tree[path] != At(path, zxid))
-            ?? "/";
-        Break(ZooKeeperProperties.SameTree,
-            $"{server.Self} has {path} at {Words(server.Tree[path])} after write {zxid}, and another server at {Words(At(path, zxid))}");
+
+        _digestByZxid.TryAdd(zxid, server.Tree.Digest);
+        if (_digestByZxid[zxid] == server.Tree.Digest) return;
+
+        var paths = _history.Paths.Order(StringComparer.Ordinal);
+        var differingPath = paths.LastOrDefault(path => server.Tree[path] != ZnodeAt(path, zxid)) ?? "/";
+        ReportViolation(ZooKeeperProperties.SameTree,
+            $"{server.Self} has {differingPath} at {DescribeZnode(server.Tree[differingPath])} after write {zxid}, "
+            + $"and another server at {DescribeZnode(ZnodeAt(differingPath, zxid))}");
     }
 
-    void IZooKeeperObserver.Booted(ZooKeeperClient client) => _clients[client.Self] = new Client();
+    void IZooKeeperObserver.OnClientReset(ZooKeeperClient client) => _clients[client.Self] = new ClientState();
 
-    void IZooKeeperObserver.Connected(ZooKeeperClient client)
+    void IZooKeeperObserver.OnConnected(ZooKeeperClient client)
     {
-        var known = _clients[client.Self];
-        if (known.Server is { } before && before != client.Server) Moves++;
-        (known.Server, known.HasMoved) = (client.Server, true);
+        var state = _clients[client.Self];
+        if (state.Server is { } previousServer && previousServer != client.Server) Moves++;
+        state.Server = client.Server;
+        state.HasJustConnected = true;
     }
 
-    void IZooKeeperObserver.Expired(ZooKeeperClient client)
+    void IZooKeeperObserver.OnExpired(ZooKeeperClient client)
     {
-        if (!IsOver(client.Session))
-            Break(ZooKeeperProperties.TrueExpiry,
+        if (!HasSessionEnded(client.Session))
+            ReportViolation(ZooKeeperProperties.TrueExpiry,
                 $"{client.Server} tells {client.Self} that session {client.Session} is over, but it is not");
     }
 
-    void IZooKeeperObserver.Asked(ZooKeeperClient client, Request request) =>
-        _clients[client.Self].NewestWhenAsked[request.Xid] = _newestAnswered;
+    void IZooKeeperObserver.OnRequest(ZooKeeperClient client, Request request) =>
+        _clients[client.Self].PrecedingZxidByXid[request.Xid] = _newestAnsweredZxid;
 
-    void IZooKeeperObserver.Told(ZooKeeperClient client)
+    void IZooKeeperObserver.OnNotification(ZooKeeperClient client)
     {
-        if (_clients[client.Self].HasMoved) LateEvents++;
+        if (_clients[client.Self].HasJustConnected) LateEvents++;
     }
 
-    void IZooKeeperObserver.Answered(ZooKeeperClient client, Request request, ZooKeeperReply reply, Watch? watch)
+    void IZooKeeperObserver.OnReply(ZooKeeperClient client, Request request, ZooKeeperReply reply, Watch? watch)
     {
-        var known = _clients[client.Self];
-        if (!known.NewestWhenAsked.Remove(request.Xid, out var newestWhenAsked) || reply.Zxid == 0) return;
-        if (request is not (WriteRequest or Sync) && reply.Zxid < known.AtLeast)
-            Break(known.Why,
-                $"{client.Self} must see write {known.AtLeast}, but its server has only reached write {reply.Zxid}");
-        if (request is WriteRequest && reply.Zxid <= newestWhenAsked)
-            Break(ZooKeeperProperties.LinearizableWrites,
-                $"{client.Self}'s write has number {reply.Zxid}, and one that was answered before it began has {newestWhenAsked}");
+        var state = _clients[client.Self];
+        var wasOpen = state.PrecedingZxidByXid.Remove(request.Xid, out var precedingZxid);
+        var isFromServer = reply.Zxid != 0;
+        if (!wasOpen || !isFromServer) return;
 
-        if (request is WriteRequest)
-        {
-            _newestAnswered = Math.Max(_newestAnswered, reply.Zxid);
-            Expect(known, reply.Zxid, ZooKeeperProperties.OwnWrites);
-            if (known.LastRead.Xid > request.Xid && known.LastRead.Zxid < reply.Zxid)
-                Break(ZooKeeperProperties.OwnWrites,
-                    $"{client.Self} sent a write and then a read, but the read shows the tree before the write");
-            if (known.LastRead.Xid < request.Xid && known.LastRead.Zxid >= reply.Zxid)
-                Break(ZooKeeperProperties.ClientOrder,
-                    $"{client.Self} sent a read and then a write, but the read shows the tree after the write");
-        }
+        if (request is WriteRequest) CheckWrite(client, request, reply, precedingZxid);
+        else if (request is not Sync) CheckRead(client, request, reply);
 
-        if (request is not (WriteRequest or Sync)) known.LastRead = (request.Xid, reply.Zxid);
-        Expect(known, reply.Zxid, ZooKeeperProperties.MonotonicReads);
-        if (request is Sync) Expect(known, newestWhenAsked, ZooKeeperProperties.Sync);
-        if (request is GetData && reply.IsOk && At(ZooKeeperClient.PathOf(request), reply.Zxid)?.Data != reply.Data)
-            Break(ZooKeeperProperties.RealReads,
-                $"{client.Self} read “{reply.Data}” at {ZooKeeperClient.PathOf(request)}, which held other data");
+        RaiseMinZxid(state, reply.Zxid, ZooKeeperProperties.MonotonicReads);
+        if (request is Sync) RaiseMinZxid(state, precedingZxid, ZooKeeperProperties.Sync);
 
-        if (HasAllRules && !_past.IsRight(client.Session, request, reply))
-            Break(ZooKeeperProperties.Specification,
+        if (HasAllRules && !_history.IsCorrectReply(client.Session, request, reply))
+            ReportViolation(ZooKeeperProperties.Specification,
                 $"{client.Self}'s {request} ends with {reply.Error}, but its reply or effect does not fit the tree");
-        known.HasMoved = false;
-        LookAtWatches(client, known, reply.Zxid);
-        if (watch is { Fired: null } && (reply.IsOk || request is Exists))
-            known.Watches.Add((watch, request, reply.Zxid));
+
+        state.HasJustConnected = false;
+        CheckWatches(client, state, reply.Zxid);
+        if (watch is { FiredEvent: null } && (reply.IsOk || request is Exists))
+            state.Watches.Add(new(watch, request, reply.Zxid));
     }
 
-    private static void Expect(Client client, long zxid, Property why)
+    private void CheckWrite(ZooKeeperClient client, Request request, ZooKeeperReply reply, long precedingZxid)
     {
-        if (zxid > client.AtLeast) (client.AtLeast, client.Why) = (zxid, why);
+        if (reply.Zxid <= precedingZxid)
+            ReportViolation(ZooKeeperProperties.LinearizableWrites,
+                $"{client.Self}'s write has number {reply.Zxid}, "
+                + $"and one that was answered before it began has {precedingZxid}");
+
+        var state = _clients[client.Self];
+        _newestAnsweredZxid = Math.Max(_newestAnsweredZxid, reply.Zxid);
+        RaiseMinZxid(state, reply.Zxid, ZooKeeperProperties.OwnWrites);
+
+        if (state.LastRead.Xid > request.Xid && state.LastRead.Zxid < reply.Zxid)
+            ReportViolation(ZooKeeperProperties.OwnWrites,
+                $"{client.Self} sent a write and then a read, but the read shows the tree before the write");
+        if (state.LastRead.Xid < request.Xid && state.LastRead.Zxid >= reply.Zxid)
+            ReportViolation(ZooKeeperProperties.ClientOrder,
+                $"{client.Self} sent a read and then a write, but the read shows the tree after the write");
+    }
+
+    private void CheckRead(ZooKeeperClient client, Request request, ZooKeeperReply reply)
+    {
+        var state = _clients[client.Self];
+        if (reply.Zxid < state.MinZxid)
+            ReportViolation(state.MinZxidReason,
+                $"{client.Self} must see write {state.MinZxid}, but its server has only reached write {reply.Zxid}");
+        state.LastRead = (request.Xid, reply.Zxid);
+
+        if (request is GetData read && reply.IsOk && ZnodeAt(read.Path, reply.Zxid)?.Data != reply.Data)
+            ReportViolation(ZooKeeperProperties.RealReads,
+                $"{client.Self} read “{reply.Data}” at {read.Path}, which held other data");
+    }
+
+    private static void RaiseMinZxid(ClientState client, long zxid, Property reason)
+    {
+        if (zxid <= client.MinZxid) return;
+        client.MinZxid = zxid;
+        client.MinZxidReason = reason;
     }
 
     /// <summary>
     /// Before a client sees new data, it must have been notified of every watched change up to
     /// there. A watch must not report a change that has not happened.
     /// </summary>
-    private void LookAtWatches(ZooKeeperClient client, Client known, long zxid)
+    private void CheckWatches(ZooKeeperClient client, ClientState state, long zxid)
     {
-        foreach (var (watch, read, since) in known.Watches)
+        foreach (var (watch, read, sinceZxid) in state.Watches)
         {
-            if (watch.Fired is { } told && HasAllRules && !_past.HasHappened(told, since))
-                Break(ZooKeeperProperties.Specification, $"{client.Self} gets {told}, which has not happened");
-            if (watch.Fired is not null || zxid <= since) continue;
-            if (_past.FindChange(read, since, zxid) is not { } missed) continue;
-            Break(ZooKeeperProperties.NotificationOrder,
-                $"{client.Self} sees newer data before it hears that {ZooKeeperClient.PathOf(read)} was {missed}");
+            if (watch.FiredEvent is { } notification && HasAllRules && !_history.HasHappened(notification, sinceZxid))
+                ReportViolation(ZooKeeperProperties.Specification,
+                    $"{client.Self} gets {notification}, which has not happened");
+            if (watch.FiredEvent is not null || zxid <= sinceZxid) continue;
+            if (_history.FindChange(read, sinceZxid, zxid) is not { } change) continue;
+            ReportViolation(ZooKeeperProperties.NotificationOrder,
+                $"{client.Self} sees newer data before it hears that {ZooKeeperClient.PathOf(read)} was {change}");
         }
 
-        known.Watches.RemoveAll(set => set.Watch.Fired is not null);
+        state.Watches.RemoveAll(pending => pending.Watch.FiredEvent is not null);
     }
 
-    private static string Words(Znode? znode) => znode is null
-        ? "no version, for there is none,"
-        : $"version {znode.Version} with “{znode.Data}”{(znode.NextSequence > 0 ? $" and {znode.NextSequence} created under it" : "")}";
+    private static string DescribeZnode(Znode? znode)
+    {
+        if (znode is null) return "no version, for there is none,";
+        var childrenNote = znode.NextSequence > 0 ? $" and {znode.NextSequence} created under it" : "";
+        return $"version {znode.Version} with “{znode.Data}”{childrenNote}";
+    }
 
     /// <summary>
     /// Records a transaction's effect, as seen on the first server that applies it.
     /// </summary>
-    private void Add(ZnodeTree tree, long zxid, Transaction transaction)
+    private void RecordTransaction(ZnodeTree tree, long zxid, Transaction transaction)
     {
-        Newest = zxid;
-        var (session, xid) = (transaction.Session, transaction.Xid);
+        NewestZxid = zxid;
+        var session = transaction.Session;
+        var xid = transaction.Xid;
         if (transaction is CloseSessionTxn)
-            _over.Add(session);
-        else if (_over.Contains(session) && Changed(transaction).Count > 0)
-            Break(ZooKeeperProperties.SessionEnd,
-                $"Session {session} has ended, yet its write to {Changed(transaction)[0]} takes effect");
-        if (xid > 0 && xid <= _lastXids.GetValueOrDefault(session))
-            Break(ZooKeeperProperties.ClientOrder,
-                $"The client's request {xid} takes effect after its request {_lastXids[session]}");
-        if (xid > 0) _lastXids[session] = xid;
-        if (Violation is null && Mistake(transaction) is { } mistake)
-            Break(ZooKeeperProperties.LinearizableWrites, mistake);
+            _endedSessions.Add(session);
+        else if (_endedSessions.Contains(session) && ChangedPathsOf(transaction).Count > 0)
+            ReportViolation(ZooKeeperProperties.SessionEnd,
+                $"Session {session} has ended, yet its write to {ChangedPathsOf(transaction)[0]} takes effect");
+
+        if (xid > 0 && xid <= _lastXidBySession.GetValueOrDefault(session))
+            ReportViolation(ZooKeeperProperties.ClientOrder,
+                $"The client's request {xid} takes effect after its request {_lastXidBySession[session]}");
+        if (xid > 0) _lastXidBySession[session] = xid;
+
+        if (Violation is null && FindMistake(transaction) is { } mistake)
+            ReportViolation(ZooKeeperProperties.LinearizableWrites, mistake);
 
         if (transaction is CloseSessionTxn close) CheckEphemerals(tree, zxid, close);
-        foreach (var path in Changed(transaction)) _past.RecordChange(tree, path, zxid);
+        foreach (var path in ChangedPathsOf(transaction)) _history.RecordChange(tree, path, zxid);
     }
 
     private void CheckEphemerals(ZnodeTree tree, long zxid, CloseSessionTxn close)
     {
-        if (tree.Znodes.FirstOrDefault(znode => znode.Value.Owner == close.Session).Key is { } orphan)
-            Break(ZooKeeperProperties.Ephemeral, $"{orphan} is still there, and session {close.Session} is over");
-        if (close.Paths.FirstOrDefault(path => At(path, zxid - 1)?.Owner != close.Session) is { } other && HasAllRules)
-            Break(ZooKeeperProperties.Specification, $"{other} is deleted with a session that does not own it");
+        var orphan = tree.Znodes.FirstOrDefault(znode => znode.Value.Owner == close.Session).Key;
+        if (orphan is not null)
+            ReportViolation(ZooKeeperProperties.Ephemeral,
+                $"{orphan} is still there, and session {close.Session} is over");
+
+        var foreignPath = close.Paths.FirstOrDefault(path => ZnodeAt(path, zxid - 1)?.Owner != close.Session);
+        if (foreignPath is not null && HasAllRules)
+            ReportViolation(ZooKeeperProperties.Specification,
+                $"{foreignPath} is deleted with a session that does not own it");
     }
 
     /// <summary>
     /// Says why a transaction does not fit the tree right before it; null if it fits.
     /// </summary>
-    private string? Mistake(Transaction transaction)
+    private string? FindMistake(Transaction transaction)
     {
-        var path = Changed(transaction).FirstOrDefault() ?? "/";
-        var before = At(path, long.MaxValue);
+        var path = ChangedPathsOf(transaction).FirstOrDefault() ?? "/";
+        var before = ZnodeAt(path, long.MaxValue);
         return transaction switch
         {
             CreateTxn when before is not null => $"Two clients are told that they created {path}",
@@ -212,7 +252,7 @@ public sealed class ZooKeeperChecker : IZooKeeperObserver
         };
     }
 
-    private static IReadOnlyList<string> Changed(Transaction transaction) => transaction switch
+    private static IReadOnlyList<string> ChangedPathsOf(Transaction transaction) => transaction switch
     {
         CreateTxn create => [create.Path],
         SetDataTxn set => [set.Path],
@@ -221,7 +261,8 @@ public sealed class ZooKeeperChecker : IZooKeeperObserver
         _ => [],
     };
 
-    private Znode? At(string path, long zxid) => _past.At(path, zxid);
+    private Znode? ZnodeAt(string path, long zxid) => _history.ZnodeAt(path, zxid);
 
-    private void Break(Property property, string how) => Violation ??= new Violation(property, $"{how}.");
+    private void ReportViolation(Property property, string message) =>
+        Violation ??= new Violation(property, $"{message}.");
 }

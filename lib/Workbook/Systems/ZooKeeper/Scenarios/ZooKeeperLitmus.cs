@@ -40,12 +40,15 @@ internal sealed class ZooKeeperLitmus : LitmusSystem
 
     internal override LitmusCluster Boot(LitmusQuestion question, Schedule schedule)
     {
-        // A spare client lets the programs use any of the servers, the leader too.
         var rules = question.Rules<ZooKeeperRules>();
         var options = rules.ConfirmLeaderOnSync ? null : ZooKeeperOptions.WithoutCheckQuorum;
-        var zk = new ZooKeeperCluster(3, question.Test.Programs.Count + 1, schedule, rules, options);
+
+        // A spare client lets the programs use any of the servers, the leader too.
+        var clients = question.Test.Programs.Count + 1;
+        var zk = new ZooKeeperCluster(servers: 3, clients, schedule, rules, options);
         foreach (var key in question.Test.Keys) zk.Create($"/{key}", LitmusTest.Initial);
-        return new(zk.RunFor(Spread).Run, zk.Clients, zk.Servers, Do) { Shows = IsShown };
+        zk.RunFor(Spread);
+        return new(zk.Run, zk.Clients, zk.Servers, RunStep) { Shows = IsShown };
     }
 
     private static bool IsShown(Message message) => message switch
@@ -60,15 +63,17 @@ internal sealed class ZooKeeperLitmus : LitmusSystem
     /// A client repeats a read or a sync after it has lost its connection. It cannot repeat a
     /// write, because that may have taken effect.
     /// </summary>
-    private static async Task<string?> Do(Process process, LitmusStep step)
+    private static async Task<string?> RunStep(Process process, LitmusStep step)
     {
-        var (client, path) = ((ZooKeeperClient)process, $"/{step.Key}");
-        var reply = await (step.Verb switch
+        var client = (ZooKeeperClient)process;
+        var path = $"/{step.Key}";
+        var reply = step.Verb switch
         {
-            LitmusVerb.Put => client.SetData(path, step.Value),
-            LitmusVerb.Sync => Recipes.Retry(() => client.Sync()),
-            _ => Recipes.Retry(() => client.GetData(path)),
-        });
-        return reply.IsOk ? reply.Data ?? "" : null;
+            LitmusVerb.Put => await client.SetData(path, step.Value),
+            LitmusVerb.Sync => await Recipes.Retry(() => client.Sync()),
+            _ => await Recipes.Retry(() => client.GetData(path)),
+        };
+        if (!reply.IsOk) return null;
+        return reply.Data ?? "";
     }
 }

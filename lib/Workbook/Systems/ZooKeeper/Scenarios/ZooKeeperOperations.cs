@@ -10,46 +10,49 @@ namespace Workbook.ZooKeeper;
 /// </summary>
 internal sealed class ZooKeeperOperations(Simulation run)
 {
-    private const string Lock = "/lock", Sum = "/n", Done = "done";
+    private const string LockPath = "/lock";
+    private const string CounterPath = "/n";
+    private const string Done = "done";
 
-    private readonly HistoryRecorder _sums = new(run);
-    private readonly HashSet<ZooKeeperClient> _givingBack = [];
+    private readonly HistoryRecorder _counterHistory = new(run);
+    private readonly HashSet<ZooKeeperClient> _releasingClients = [];
 
     /// <summary>The operations of one client.</summary>
-    public IEnumerable<ClientOperation> Of(NodeId client) =>
+    public IEnumerable<ClientOperation> ListOperations(NodeId client) =>
     [
-        new(client, "take the lock", process => Take((ZooKeeperClient)process)),
-        new(client, "give the lock back", process => GiveBack((ZooKeeperClient)process)),
-        new(client, "add 1 to n", process => Add((ZooKeeperClient)process)),
-        new(client, "read n", process => Read((ZooKeeperClient)process)) { IsRead = true },
-        new(client, "sync, then read n", process => ReadNewest((ZooKeeperClient)process)) { IsRead = true },
+        new(client, "take the lock", process => TryTakeLock((ZooKeeperClient)process)),
+        new(client, "give the lock back", process => ReleaseLock((ZooKeeperClient)process)),
+        new(client, "add 1 to n", process => IncrementCounter((ZooKeeperClient)process)),
+        new(client, "read n", process => ReadCounter((ZooKeeperClient)process)) { IsRead = true },
+        new(client, "sync, then read n", process => SyncAndReadCounter((ZooKeeperClient)process)) { IsRead = true },
     ];
 
     /// <summary>Checks that the counter has lost no addition, and counted none twice.</summary>
-    public Linearizability Verdict() => _sums.ToHistory().IsLinearizable(Model.Counter, SearchLimits.ForRuns);
+    public Linearizability CheckCounter() =>
+        _counterHistory.ToHistory().IsLinearizable(Model.Counter, SearchLimits.ForRuns);
 
     /// <summary>Adds to the counter until an addition is known to be done, and reads it.</summary>
     public async Task AddAndRead(ZooKeeperClient client)
     {
-        while (await Add(client) != Done) await client.Sleep(10.Milliseconds());
-        await ReadNewest(client);
+        while (await IncrementCounter(client) != Done) await client.Sleep(10.Milliseconds());
+        await SyncAndReadCounter(client);
     }
 
     /// <summary>
     /// Creates an ephemeral znode. Its owner then shows whether the create was refused, or only its
     /// reply was lost.
     /// </summary>
-    private static async Task<string> Take(ZooKeeperClient client)
+    private static async Task<string> TryTakeLock(ZooKeeperClient client)
     {
         while (true)
         {
             client.BeginSession();
-            await client.Create(Lock, client.Self.Name, CreateFlags.Ephemeral);
-            var there = await Recipes.Retry(() => client.GetData(Lock));
-            if (there.Stat is not { } held) continue;
-            return held.Owner == client.Session ? "it has the lock"
-                : there.Data == client.Self.Name ? "its session from before the crash has the lock"
-                : $"{there.Data} has the lock";
+            await client.Create(LockPath, client.Self.Name, CreateFlags.Ephemeral);
+            var reply = await Recipes.Retry(() => client.GetData(LockPath));
+            if (reply.Stat is not { } stat) continue;
+            if (stat.Owner == client.Session) return "it has the lock";
+            if (reply.Data == client.Self.Name) return "its session from before the crash has the lock";
+            return $"{reply.Data} has the lock";
         }
     }
 
@@ -57,35 +60,38 @@ internal sealed class ZooKeeperOperations(Simulation run)
     /// Deletes the znode only while this client owns it. Blindly repeating the delete after a lost
     /// reply could take the lock from the next holder.
     /// </summary>
-    private async Task<string> GiveBack(ZooKeeperClient client)
+    private async Task<string> ReleaseLock(ZooKeeperClient client)
     {
-        while (!_givingBack.Add(client)) await client.Sleep(10.Milliseconds());
+        while (_releasingClients.Contains(client)) await client.Sleep(10.Milliseconds());
+        _releasingClients.Add(client);
+
         var answer = "it does not have the lock";
-        while (await Owns(client))
+        while (await OwnsLock(client))
         {
-            await client.Delete(Lock);
+            await client.Delete(LockPath);
             answer = Done;
         }
 
-        _givingBack.Remove(client);
+        _releasingClients.Remove(client);
         return answer;
     }
 
     /// <summary>Without the sync, a server may show a lock that has a new holder by now.</summary>
-    private static async Task<bool> Owns(ZooKeeperClient client)
+    private static async Task<bool> OwnsLock(ZooKeeperClient client)
     {
         client.BeginSession();
-        await Recipes.Retry(() => client.Sync(Lock));
-        return (await Recipes.Retry(() => client.GetData(Lock))).Stat?.Owner == client.Session;
+        await Recipes.Retry(() => client.Sync(LockPath));
+        var reply = await Recipes.Retry(() => client.GetData(LockPath));
+        return reply.Stat?.Owner == client.Session;
     }
 
-    private async Task<string> Add(ZooKeeperClient client)
+    private async Task<string> IncrementCounter(ZooKeeperClient client)
     {
-        var call = _sums.Invoke(_sums.UnusedClientName(client.Self.Name), "add", argument: "1");
+        var call = _counterHistory.Invoke(_counterHistory.UnusedClientName(client.Self.Name), "add", argument: "1");
         while (true)
         {
             client.BeginSession();
-            var (outcome, _) = await client.Add(Sum);
+            var (outcome, _) = await client.Add(CounterPath);
             if (outcome == ErrorCode.Ok)
             {
                 call.Return();
@@ -98,31 +104,33 @@ internal sealed class ZooKeeperOperations(Simulation run)
                 return "done or not: its server is gone";
             }
 
-            if (outcome == ErrorCode.NoNode) await client.Create(Sum, "0");
+            if (outcome == ErrorCode.NoNode) await client.Create(CounterPath, "0");
         }
     }
 
-    private static async Task<string> Read(ZooKeeperClient client)
+    private static async Task<string> ReadCounter(ZooKeeperClient client)
     {
         while (true)
         {
             client.BeginSession();
-            var found = await Recipes.Retry(() => client.GetData(Sum));
-            if (found.Error != ErrorCode.SessionExpired) return $"n = {found.Data ?? "0"}";
+            var reply = await Recipes.Retry(() => client.GetData(CounterPath));
+            if (reply.Error != ErrorCode.SessionExpired) return $"n = {reply.Data ?? "0"}";
         }
     }
 
-    private async Task<string> ReadNewest(ZooKeeperClient client)
+    private async Task<string> SyncAndReadCounter(ZooKeeperClient client)
     {
-        var call = _sums.Invoke(_sums.UnusedClientName(client.Self.Name), "read");
+        var call = _counterHistory.Invoke(_counterHistory.UnusedClientName(client.Self.Name), "read");
         while (true)
         {
             client.BeginSession();
-            if (!(await Recipes.Retry(() => client.Sync(Sum))).IsOk) continue;
-            var found = await Recipes.Retry(() => client.GetData(Sum));
-            if (found.Error == ErrorCode.SessionExpired) continue;
-            call.Return(found.Data ?? "0");
-            return $"n = {found.Data ?? "0"}";
+            var syncReply = await Recipes.Retry(() => client.Sync(CounterPath));
+            if (!syncReply.IsOk) continue;
+
+            var reply = await Recipes.Retry(() => client.GetData(CounterPath));
+            if (reply.Error == ErrorCode.SessionExpired) continue;
+            call.Return(reply.Data ?? "0");
+            return $"n = {reply.Data ?? "0"}";
         }
     }
 }

@@ -40,14 +40,10 @@ public sealed partial record ZooKeeperRules
         { nameof(LookAgainAfterEvent), "§2.4",
             "a waiting client dies, and the next one believes that it holds the lock",
             ZooKeeperStories.WaiterDies },
-        {
-            nameof(WatchOnlyPredecessor), "§2.4", "each release wakes every waiting client",
-            () => $"Ten clients get {ZooKeeperStories.Notifications(10, new() { WatchOnlyPredecessor = false })}"
-                + $" notifications instead of {ZooKeeperStories.Notifications(10)}."
-        },
+        { nameof(WatchOnlyPredecessor), "§2.4", "each release wakes every waiting client", DescribeHerdEffect },
         new RuleExplanation(nameof(CheckAgainstPending), "s1 sees the pending create, and refuses the second one")
         {
-            When = record => ZooKeeperExplanation.Logged(record) is CreateTxn { Data: "c2" },
+            When = record => ZooKeeperExplanation.LastTransactionOf(record) is CreateTxn { Data: "c2" },
         },
         new RuleExplanation(nameof(FenceOutsideStore), "the file server refuses the lower epoch"),
         new RuleExplanation(nameof(KeepClientOrder), "this request waits for the write of /f2")
@@ -71,4 +67,11 @@ public sealed partial record ZooKeeperRules
             When = record => record.Message is Packet { Content: Forward { Request: SetData { Data: "10" } } },
         },
     };
+
+    private static string DescribeHerdEffect()
+    {
+        var withoutRule = ZooKeeperStories.CountNotifications(waiting: 10, new() { WatchOnlyPredecessor = false });
+        var withRule = ZooKeeperStories.CountNotifications(waiting: 10);
+        return $"Ten clients get {withoutRule} notifications instead of {withRule}.";
+    }
 }

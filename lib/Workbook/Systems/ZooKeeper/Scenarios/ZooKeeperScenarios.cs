@@ -12,9 +12,11 @@ namespace Workbook.ZooKeeper;
 /// </summary>
 public static class ZooKeeperScenarios
 {
-    private static readonly TimeSpan Until = 3.Seconds();
+    private static readonly TimeSpan Duration = 3.Seconds();
     private static readonly string[] Paths = ["/a", "/a/b", "/a/c", "/d"];
-    private static readonly string[] Deeds =
+
+    /// <summary>A kind that is listed twice is drawn twice as often.</summary>
+    private static readonly string[] OperationKinds =
     [
         "create", "create", "ephemeral", "sequential", "delete", "set", "set", "change", "read", "read", "watch",
         "watch", "wait", "list", "sync", "hurry", "hurry",
@@ -38,11 +40,13 @@ public static class ZooKeeperScenarios
             Duplication = random.Chance(0.5) ? 0.05 : 0,
             Reordering = random.Chance(0.5) ? 0.02 : 0,
         };
-        var cluster = new ZooKeeperCluster(5, 5, schedule, rules, options, network, StayInSession);
-        cluster.Run.Plan(Faults(schedule.Seed, cluster).Concat(Requests(schedule.Seed, cluster.Clients))
-            .Where(planned => planned.At > cluster.Run.Now.SinceStart)
-            .OrderBy(planned => planned.At));
-        return Expect(cluster).Play(Quiesce);
+        var cluster = new ZooKeeperCluster(servers: 5, clients: 5, schedule, rules, options, network, StayInSession);
+        var plan = DrawFaults(schedule.Seed, cluster)
+            .Concat(DrawRequests(schedule.Seed, cluster.Clients))
+            .Where(step => step.At > cluster.Run.Now.SinceStart)
+            .OrderBy(step => step.At);
+        cluster.Run.Plan(plan);
+        return WithCoverageChecks(cluster).Play(Quiesce);
     }
 
     /// <summary>
@@ -61,34 +65,47 @@ public static class ZooKeeperScenarios
             MaxRaftState = random.Pick<long?>([null, 500, 3000]),
             SnapshotDelay = random.Pick([1, 30]).Milliseconds(),
         };
-        var cluster = new ZooKeeperCluster(
-            random.Pick([1, 2, 3, 3, 3, 5, 5]), random.Next(2, 5), schedule, rules, options, script: StayInSession);
-        HashSet<long> holders = [];
+        var servers = random.Pick([1, 2, 3, 3, 3, 5, 5]);
+        var clients = random.Next(2, 5);
+        var cluster = new ZooKeeperCluster(servers, clients, schedule, rules, options, script: StayInSession);
+
+        HashSet<long> holderSessions = [];
         string[] paths = ["/", "/a", .. Paths];
         string[] texts = ["", "x", "yz"];
-        int[] versions = [-1, -1, 0, 1];
-        string[] deeds =
+        int[] versions = [RequestProcessor.AnyVersion, RequestProcessor.AnyVersion, 0, 1];
+        string[] kinds =
             ["create", "change", "read", "watch", "wait", "sync", "hurry", "sync and write", "move", "close"];
         cluster.Run.Operations =
         [
             .. cluster.Run.Operations,
-            .. deeds.SelectMany(deed => ForAll(
-                deed, client => new Deed(client.Time.SinceStart, client.Self, deed, random.Pick(Paths)).Do(client))),
-            .. ForAll("ephemeral", client => Create(client, CreateFlags.Ephemeral)),
-            .. ForAll("sequential", client =>
-                Create(client, CreateFlags.Sequential | random.Pick([CreateFlags.None, CreateFlags.Ephemeral]))),
-            .. ForAll("delete", client => client.Delete(random.Pick(paths), random.Pick(versions))),
-            .. ForAll("set", client => client.SetData(random.Pick(paths), random.Pick(texts), random.Pick(versions))),
-            .. ForAll("list", client => client.GetChildren(random.Pick(paths), new Watch())),
-            .. ForAll("wait in line", client => WaitInLine(cluster, client, holders)),
+            .. kinds.SelectMany(kind => OfferToClients(kind, client => RunOperation(client, kind))),
+            .. OfferToClients("ephemeral", client => CreateZnode(client, CreateFlags.Ephemeral)),
+            .. OfferToClients("sequential", CreateSequentialZnode),
+            .. OfferToClients("delete", client => client.Delete(random.Pick(paths), random.Pick(versions))),
+            .. OfferToClients("set", SetRandomData),
+            .. OfferToClients("list", client => client.GetChildren(random.Pick(paths), new Watch())),
+            .. OfferToClients("wait in line", client => WaitInLine(cluster, client, holderSessions)),
             .. RaftScenarios.HandOvers(cluster.Raft, random),
         ];
-        return HardScenario.Play(Expect(cluster), RaftScenarios.HardSwarm with { Timeout = 500.Milliseconds() });
+        var swarm = RaftScenarios.HardSwarm with { Timeout = 500.Milliseconds() };
+        return HardScenario.Play(WithCoverageChecks(cluster), swarm);
 
-        Task Create(ZooKeeperClient client, CreateFlags flags) =>
+        Task RunOperation(ZooKeeperClient client, string kind) =>
+            new TimedOperation(client.Time.SinceStart, client.Self, kind, random.Pick(Paths)).RunOn(client);
+
+        Task SetRandomData(ZooKeeperClient client) =>
+            client.SetData(random.Pick(paths), random.Pick(texts), random.Pick(versions));
+
+        Task CreateSequentialZnode(ZooKeeperClient client)
+        {
+            var lifetime = random.Pick([CreateFlags.None, CreateFlags.Ephemeral]);
+            return CreateZnode(client, CreateFlags.Sequential | lifetime);
+        }
+
+        Task CreateZnode(ZooKeeperClient client, CreateFlags flags) =>
             client.Create(random.Pick(paths), random.Pick(texts), flags);
 
-        IEnumerable<ClientOperation> ForAll(string name, Func<ZooKeeperClient, Task> script) =>
+        IEnumerable<ClientOperation> OfferToClients(string name, Func<ZooKeeperClient, Task> script) =>
             cluster.Clients.Select(client => new ClientOperation(client, name, async process =>
             {
                 await script((ZooKeeperClient)process);
@@ -102,9 +119,10 @@ public static class ZooKeeperScenarios
     /// </summary>
     /// <inheritdoc cref="Workload"/>
     public static ScenarioRun LatePacket(Schedule schedule, ZooKeeperRules? rules = null) =>
-        new ZooKeeperCluster(1, 1, schedule, rules).Play(cluster =>
+        new ZooKeeperCluster(servers: 1, clients: 1, schedule, rules).Play(cluster =>
         {
-            var network = cluster.Create("/x").Run.Network;
+            cluster.Create("/x");
+            var network = cluster.Run.Network;
             network.Hold(held => held.Message is Packet { Content: SetData { Data: "old" } });
             cluster.Do("c1", client => client.SetData("/x", "old")).RunFor(5.Milliseconds());
             cluster.Invoke<ZooKeeperClient>("c1", client => client.Move()).RunFor(5.Milliseconds())
@@ -118,45 +136,56 @@ public static class ZooKeeperScenarios
     /// Before c1 notices, it creates an ephemeral znode. The second session must not own it.
     /// </summary>
     /// <inheritdoc cref="Workload"/>
-    public static ScenarioRun LateGreeting(Schedule schedule, ZooKeeperRules? rules = null) =>
-        new ZooKeeperCluster(3, 1, schedule, rules, new() { SessionTimeout = 3.Seconds() }).Play(cluster =>
+    public static ScenarioRun LateGreeting(Schedule schedule, ZooKeeperRules? rules = null)
+    {
+        var options = new ZooKeeperOptions { SessionTimeout = 3.Seconds() };
+        return new ZooKeeperCluster(servers: 3, clients: 1, schedule, rules, options).Play(cluster =>
         {
-            var network = cluster.RunFor(100.Milliseconds()).Run.Network;
+            cluster.RunFor(100.Milliseconds());
+            var network = cluster.Run.Network;
             network.Hold(held => held.From == "c1");
-            var greeting = cluster.Crash("c1").Restart("c1").Run.Network.Held[0];
+            cluster.Crash("c1").Restart("c1");
+            var greeting = network.Held[0];
             network.ReleaseAll();
+
             cluster.RunFor(20.Milliseconds()).Crash(greeting.To).Restart(greeting.To).RunFor(200.Milliseconds());
             network.Hold(held => held.To == "c1");
             network.Repeat(greeting);
             cluster.RunFor(20.Milliseconds()).Do("c1", client => client.Create("/c", "", CreateFlags.Ephemeral));
-            if (cluster.RunFor(20.Milliseconds()).Server("s1").Tree["/c"]?.Owner is not { } owner) return;
+            cluster.RunFor(20.Milliseconds());
+
+            if (cluster.Server("s1").Tree["/c"]?.Owner is not { } owner) return;
             var isOwn = owner == cluster["c1"].Session;
             cluster.Run.Judge(ZooKeeperProperties.Ephemeral, isOwn ? null : $"c1's znode belongs to session {owner}");
         });
-
-    /// <summary>Holds a lock for a moment. No other live session may hold it meanwhile.</summary>
-    private static async Task WaitInLine(ZooKeeperCluster cluster, ZooKeeperClient client, HashSet<long> holders)
-    {
-        await client.Create("/line");
-        if (await client.Lock("/line", cluster.Options.Rules) is not { } place) return;
-        var session = client.Session;
-        holders.RemoveWhere(cluster.Checker.IsOver);
-        if (holders.Count > 0 && !cluster.Checker.IsOver(session))
-            cluster.Run.Break(
-                new(
-                    ZooKeeperProperties.MutualExclusion,
-                    $"Sessions {holders.First()} and {session} both hold the lock."));
-        holders.Add(session);
-        await client.Sleep(5.Milliseconds());
-        holders.Remove(session);
-        await client.Leave(place);
     }
 
-    private static ZooKeeperCluster Expect(ZooKeeperCluster cluster)
+    /// <summary>Holds a lock for a moment. No other live session may hold it meanwhile.</summary>
+    private static async Task WaitInLine(ZooKeeperCluster cluster, ZooKeeperClient client, HashSet<long> holderSessions)
+    {
+        await client.Create("/line");
+        var lockPath = await client.Lock("/line", cluster.Options.Rules);
+        if (lockPath is null) return;
+
+        var session = client.Session;
+        holderSessions.RemoveWhere(cluster.Checker.HasSessionEnded);
+        if (holderSessions.Count > 0 && !cluster.Checker.HasSessionEnded(session))
+        {
+            var message = $"Sessions {holderSessions.First()} and {session} both hold the lock.";
+            cluster.Run.Break(new(ZooKeeperProperties.MutualExclusion, message));
+        }
+
+        holderSessions.Add(session);
+        await client.Sleep(5.Milliseconds());
+        holderSessions.Remove(session);
+        await client.Leave(lockPath);
+    }
+
+    private static ZooKeeperCluster WithCoverageChecks(ZooKeeperCluster cluster)
     {
         cluster.Run
             .SometimesInTheEnd("a second leader", () => cluster.Raft.Safety.Leaders.Count > 1)
-            .SometimesInTheEnd("a session that ended", () => cluster.Checker.SessionsOver > 0)
+            .SometimesInTheEnd("a session that ended", () => cluster.Checker.EndedSessionCount > 0)
             .SometimesInTheEnd("a client that went to another server", () => cluster.Checker.Moves > 0)
             .SometimesInTheEnd(
                 "an event that came late because its client had moved", () => cluster.Checker.LateEvents > 0)
@@ -182,49 +211,51 @@ public static class ZooKeeperScenarios
     internal static void Quiesce(ZooKeeperCluster cluster)
     {
         if (!cluster.EndFaults(cluster.Run.Nodes.Select(node => node.Id))) return;
-        cluster.Run.Eventually(Property.Answered, () => Unanswered(cluster), 3.Seconds()).RunToDeadlines();
+        cluster.Run.Eventually(Property.Answered, () => FindUnansweredClient(cluster), 3.Seconds()).RunToDeadlines();
         cluster.Run.Eventually(
             ZooKeeperProperties.Convergence,
-            () => cluster.Up.All(server => server.LastApplied == cluster.Checker.Newest),
+            () => cluster.Up.All(server => server.LastApplied == cluster.Checker.NewestZxid),
             1.Seconds()).RunToDeadlines();
     }
 
-    private static string? Unanswered(ZooKeeperCluster cluster)
+    private static string? FindUnansweredClient(ZooKeeperCluster cluster)
     {
-        var waiting = cluster.Clients.Select(client => cluster[client])
+        var waitingClient = cluster.Clients.Select(client => cluster[client])
             .FirstOrDefault(client => client.State != SessionState.Connected || client.OpenRequests > 0);
-        return waiting is null ? null
-            : $"{waiting.Self} is {waiting.State.ToString().ToLowerInvariant()} and waits for {waiting.OpenRequests} answers";
+        if (waitingClient is null) return null;
+
+        var state = waitingClient.State.ToString().ToLowerInvariant();
+        return $"{waitingClient.Self} is {state} and waits for {waitingClient.OpenRequests} answers";
     }
 
-    private static IEnumerable<PlannedFault> Faults(ulong seed, ZooKeeperCluster cluster)
+    private static IEnumerable<PlannedFault> DrawFaults(ulong seed, ZooKeeperCluster cluster)
     {
-        var crashes = new FaultProfile { Until = Until, CrashEvery = 5.Seconds(), RestartAfter = 500.Milliseconds() };
+        var crashes =
+            new FaultProfile { Until = Duration, CrashEvery = 5.Seconds(), RestartAfter = 500.Milliseconds() };
         var links = new FaultProfile
         {
-            Until = Until,
+            Until = Duration,
             PartitionEvery = 1.5.Seconds(),
             PartitionFor = 700.Milliseconds(),
             CutEvery = 1.Seconds(),
             CutFor = 500.Milliseconds(),
             SlowLinkEvery = 1.Seconds(),
         };
-        return [
-            .. crashes.Draw(seed, [.. cluster.Servers, .. cluster.Clients]),
-            .. links.Draw(seed, [.. cluster.Servers, .. cluster.Clients]),
-        ];
+        NodeId[] machines = [.. cluster.Servers, .. cluster.Clients];
+        return [.. crashes.Draw(seed, machines), .. links.Draw(seed, machines)];
     }
 
-    private static IEnumerable<PlannedFault> Requests(ulong seed, IReadOnlyList<NodeId> clients)
+    private static IEnumerable<PlannedFault> DrawRequests(ulong seed, IReadOnlyList<NodeId> clients)
     {
         foreach (var client in clients)
         {
             var random = new Rng(seed).Fork("requests").Fork(client.Name);
-            for (var time = 50.Milliseconds();
-                time < Until;
-                time += new TimeSpan((long)random.NextExponential(60.Milliseconds().Ticks)))
+            var meanPause = 60.Milliseconds();
+            var time = 50.Milliseconds();
+            while (time < Duration)
             {
-                yield return new Deed(time, client, random.Pick(Deeds), random.Pick(Paths));
+                yield return new TimedOperation(time, client, random.Pick(OperationKinds), random.Pick(Paths));
+                time += new TimeSpan((long)random.NextExponential(meanPause.Ticks));
             }
         }
     }
@@ -233,22 +264,22 @@ public static class ZooKeeperScenarios
     /// A client's operation at a fixed time, even if others are still open. It is planned like a
     /// fault, so that shrinking a run can remove it.
     /// </summary>
-    private sealed record Deed(TimeSpan At, NodeId Client, string What, string Path) : PlannedFault(At)
+    private sealed record TimedOperation(TimeSpan At, NodeId Client, string Kind, string Path) : PlannedFault(At)
     {
         private string Value => string.Create(CultureInfo.InvariantCulture, $"{Client}@{At.TotalMilliseconds:0.####}");
 
         internal override void Apply(Simulation run)
         {
-            if (run[Client].Process is ZooKeeperClient client) client.Do(Do);
+            if (run[Client].Process is ZooKeeperClient client) client.Do(RunOn);
         }
 
         /// <summary><c>1.204s c2 set /a</c></summary>
         public override string ToString() =>
-            string.Create(CultureInfo.InvariantCulture, $"{At.TotalSeconds:0.###}s {Client} {What} {Path}");
+            string.Create(CultureInfo.InvariantCulture, $"{At.TotalSeconds:0.###}s {Client} {Kind} {Path}");
 
-        public async Task Do(ZooKeeperClient client)
+        public async Task RunOn(ZooKeeperClient client)
         {
-            switch (What)
+            switch (Kind)
             {
                 case "create":
                     await client.Create(Path, Value);
@@ -266,8 +297,8 @@ public static class ZooKeeperScenarios
                     await client.SetData(Path, Value);
                     break;
                 case "change":
-                    if (await client.GetData(Path) is { Stat: { } stat })
-                        await client.SetData(Path, Value, stat.Version);
+                    var reply = await client.GetData(Path);
+                    if (reply.Stat is { } stat) await client.SetData(Path, Value, stat.Version);
                     break;
                 case "read":
                     await client.GetData(Path);
@@ -279,7 +310,7 @@ public static class ZooKeeperScenarios
                     await client.Exists(Path, new Watch());
                     break;
                 case "list":
-                    await client.GetChildren(ZnodeTree.Parent(Path), new Watch());
+                    await client.GetChildren(ZnodeTree.ParentOf(Path), new Watch());
                     break;
                 case "sync":
                     _ = client.Sync();
@@ -295,6 +326,7 @@ public static class ZooKeeperScenarios
                     await client.Close();
                     break;
                 case "hurry":
+                    // The requests are pipelined: none waits for the reply to the one before.
                     _ = client.SetData(Path, Value);
                     _ = client.GetData(Path);
                     _ = client.SetData(Path, Value + "!");

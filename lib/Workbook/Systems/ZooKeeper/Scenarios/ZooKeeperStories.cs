@@ -1,3 +1,4 @@
+using System.Text;
 using Workbook.Check;
 using Workbook.Raft;
 using Workbook.Sim;
@@ -12,7 +13,7 @@ namespace Workbook.ZooKeeper;
 /// </summary>
 public static class ZooKeeperStories
 {
-    private static readonly NetworkOptions Steady = new()
+    private static readonly NetworkOptions SteadyNetwork = new()
     {
         Delay = Delay.Uniform(4.5.Milliseconds(), 5.5.Milliseconds()),
     };
@@ -22,11 +23,11 @@ public static class ZooKeeperStories
     /// before the first is applied.
     /// </summary>
     public static ScenarioRun TwoCreates(Schedule schedule, ZooKeeperRules? rules = null) =>
-        Begin(schedule, rules).Play(cluster =>
+        CreateCluster(schedule, rules).Play(cluster =>
         {
             foreach (var client in cluster.Clients)
                 cluster.Do(client, session => session.Create("/lock", client.Name, CreateFlags.Ephemeral));
-            cluster.Explain(Race).RunFor(100.Milliseconds());
+            cluster.Explain(ExplainRace).RunFor(100.Milliseconds());
         });
 
     /// <summary>
@@ -35,7 +36,8 @@ public static class ZooKeeperStories
     /// </summary>
     public static ScenarioRun FuzzySnapshot(Schedule schedule, ZooKeeperRules? rules = null)
     {
-        var cluster = Begin(schedule, rules, options: new ZooKeeperOptions { SnapshotDelay = 50.Milliseconds() });
+        var options = new ZooKeeperOptions { SnapshotDelay = 50.Milliseconds() };
+        var cluster = CreateCluster(schedule, rules, options: options);
         return cluster.Play(_ =>
         {
             cluster.Create("/foo")
@@ -49,7 +51,7 @@ public static class ZooKeeperStories
             cluster.Do("c1", session => Task.WhenAll(
                 session.SetData("/foo", "f2"), session.SetData("/goo", "g2"), session.SetData("/foo", "f3")))
                 .RunFor(200.Milliseconds());
-            cluster.Explain(ZooKeeperExplanation.Snapshot).Crash("s3").Restart("s3").RunFor(500.Milliseconds());
+            cluster.Explain(ExplainSnapshot).Crash("s3").Restart("s3").RunFor(500.Milliseconds());
         });
     }
 
@@ -58,14 +60,14 @@ public static class ZooKeeperStories
     /// is delayed. c2 reads the configuration once <c>/ready</c> exists.
     /// </summary>
     public static ScenarioRun Ready(Schedule schedule, ZooKeeperRules? rules = null) =>
-        Begin(schedule, rules).Play(cluster =>
+        CreateCluster(schedule, rules).Play(cluster =>
         {
-            Configure(cluster);
-            cluster.Explain(record => ZooKeeperExplanation.Ready(record, cluster.Options.Rules.KeepClientOrder));
+            CreateConfiguration(cluster);
+            cluster.Explain(record => ExplainReady(record, cluster.Options.Rules.KeepClientOrder));
             cluster.Run.Network.Hold(
                 held => held.Message is Packet { Content: Forward { Request: SetData { Path: "/f2" } } });
-            cluster.Do("c1", session => session.Publish("", [("f1", "new"), ("f2", "new")]))
-                .Do("c2", session => Use(session, cluster))
+            cluster.Do("c1", session => session.Publish(root: "", [("f1", "new"), ("f2", "new")]))
+                .Do("c2", session => KeepReadingConfiguration(session, cluster))
                 .RunFor(100.Milliseconds());
             cluster.Run.Network.ReleaseAll();
             cluster.RunFor(200.Milliseconds());
@@ -76,25 +78,26 @@ public static class ZooKeeperStories
     /// configuration; c1 deletes <c>ready</c> and changes both parts; c2 reads the second part.
     /// </summary>
     public static ScenarioRun LateEvent(Schedule schedule, ZooKeeperRules? rules = null) =>
-        Begin(schedule, rules).Play(cluster =>
+        CreateCluster(schedule, rules).Play(cluster =>
         {
-            Configure(cluster);
-            var commit = NextCommit(cluster, "c1 has deleted /ready. The new parts follow at once", "s3");
-            ClientsOnly(cluster.DrawFromNow("s1", "s3", "c2"))
-                .Explain(record => commit(record) ?? NamedReads(cluster, record));
-            cluster.Do("c1", session => session.Publish("", [("f1", "new"), ("f2", "new")]))
+            CreateConfiguration(cluster);
+            var explainCommit =
+                CreateCommitExplainer(cluster, "c1 has deleted /ready. The new parts follow at once", "s3");
+            HideReplication(cluster.DrawFromNow("s1", "s3", "c2"))
+                .Explain(record => explainCommit(record) ?? ExplainReadWithPath(cluster, record));
+            cluster.Do("c1", session => session.Publish(root: "", [("f1", "new"), ("f2", "new")]))
                 .RunFor(5.Milliseconds())
-                .Do("c2", session => Use(session, cluster))
+                .Do("c2", session => KeepReadingConfiguration(session, cluster))
                 .RunFor(60.Milliseconds());
         });
 
     /// <summary>c1 sets x and reads it, without waiting in between.</summary>
     public static ScenarioRun OwnWrite(Schedule schedule, ZooKeeperRules? rules = null) =>
-        Begin(schedule, rules).Play(cluster =>
+        CreateCluster(schedule, rules).Play(cluster =>
         {
             cluster.Create("/x", "1")
                 .DrawFromNow()
-                .Explain(record => Writes(record) ?? Reads(record))
+                .Explain(record => ExplainWrite(record) ?? ExplainRead(record))
                 .Do("c1", session => Task.WhenAll(session.SetData("/x", "2"), session.GetData("/x")))
                 .RunFor(100.Milliseconds());
         });
@@ -104,12 +107,17 @@ public static class ZooKeeperStories
     /// s3, and reads again.
     /// </summary>
     public static ScenarioRun Move(Schedule schedule, ZooKeeperRules? rules = null) =>
-        Begin(schedule, rules, clients: 3).Play(cluster =>
+        CreateCluster(schedule, rules, clients: 3).Play(cluster =>
         {
             cluster.Create("/x", "old").RunFor(50.Milliseconds()).DrawFromNow("s1", "s2", "c1", "s3");
-            var commit = NextCommit(cluster, "/x is “new”", "s2", "s3");
-            var waits = cluster.Options.Rules.CatchUpBeforeServing;
-            ClientsOnly(cluster).Explain(record => commit(record) ?? Reads(record) ?? (waits ? Waits(record) : null));
+            var explainCommit = CreateCommitExplainer(cluster, "/x is “new”", "s2", "s3");
+            HideReplication(cluster).Explain(record =>
+            {
+                if (explainCommit(record) is { } commitCaption) return commitCaption;
+                if (ExplainRead(record) is { } readCaption) return readCaption;
+                return cluster.Options.Rules.CatchUpBeforeServing ? ExplainCatchUp(record) : null;
+            });
+
             cluster.Run.Network.Hold(held => held.To == "s3" && held.Message is AppendEntries);
             cluster.SetData("/x", "new", client: "c3").RunFor(5.Milliseconds()).GetData("/x");
             cluster.Invoke<ZooKeeperClient>("c1", session => session.Move())
@@ -124,16 +132,12 @@ public static class ZooKeeperStories
     /// asks for a sync and reads x.
     /// </summary>
     public static ScenarioRun SyncAtOldLeader(Schedule schedule, ZooKeeperRules? rules = null) =>
-        Begin(schedule, rules, servers: 5, options: ZooKeeperOptions.WithoutCheckQuorum).Play(cluster =>
+        CreateCluster(schedule, rules, servers: 5, options: ZooKeeperOptions.WithoutCheckQuorum).Play(cluster =>
         {
             cluster.Create("/x", "1")
                 .RunFor(50.Milliseconds())
                 .DrawFromNow()
-                .Explain(record => record is { Kind: TraceKind.Fault, Node.Name: null }
-                    ? "s1, s2 and c1 are cut off. s1 still believes that it leads, while the others elect a leader."
-                    : record is { Node.Name: "c2", Message: Packet { Content: ZooKeeperReply { Stat: not null } } }
-                        ? "On the majority's side, c2 has set /x to “2”."
-                        : Reads(record))
+                .Explain(ExplainSyncAtOldLeader)
                 .Partition("s1", "s2", "c1")
                 .RunFor(500.Milliseconds());
 
@@ -141,8 +145,8 @@ public static class ZooKeeperStories
             ZooKeeperReply reply;
             do
             {
-                reply = cluster.Invoke<ZooKeeperClient>("c2", session => session.BeginSession())
-                    .DoAndWait("c2", session => session.SetData("/x", "2"));
+                cluster.Invoke<ZooKeeperClient>("c2", session => session.BeginSession());
+                reply = cluster.DoAndWait("c2", session => session.SetData("/x", "2"));
             }
             while (!reply.IsOk);
             cluster.Do("c1", session => Task.WhenAll(session.Sync(), session.GetData("/x"))).RunFor(100.Milliseconds());
@@ -153,17 +157,16 @@ public static class ZooKeeperStories
     /// Then the old write arrives: lecture 2's late put.
     /// </summary>
     public static ScenarioRun LateWrite(Schedule schedule, ZooKeeperRules? rules = null) =>
-        Begin(schedule, rules).Play(cluster =>
+        CreateCluster(schedule, rules).Play(cluster =>
         {
             cluster.Create("/x", "1").RunFor(50.Milliseconds()).DrawFromNow();
             cluster.Run.Network.Hold(
                 held => held is { From.Name: "s2", Message: Packet { Content: Forward or ActiveSessions } });
-            cluster.Explain(record => record is { Node.Name: "s2", Message: Packet { Content: SetData } }
-                ? "c1 asks s2 to set /x to “10”, but s2's link to the leader is stuck."
-                : Writes(record) ?? Reads(record));
+            cluster.Explain(ExplainLateWrite);
             cluster.Do("c1", session => session.SetData("/x", "10")).RunFor(8.Milliseconds());
             cluster.Invoke<ZooKeeperClient>("c1", session => session.Move());
-            cluster.SetData("/x", "20").Run.Network.ReleaseAll();
+            cluster.SetData("/x", "20");
+            cluster.Run.Network.ReleaseAll();
             cluster.RunFor(200.Milliseconds());
         });
 
@@ -174,25 +177,35 @@ public static class ZooKeeperStories
     /// </summary>
     public static ScenarioRun Deposed(Schedule schedule, ZooKeeperRules? rules = null)
     {
-        var cluster = Begin(schedule, rules);
+        var cluster = CreateCluster(schedule, rules);
         cluster.Run.Add(CoordinatedJob.Files, () => new FileServer(cluster.Options.Rules.FenceOutsideStore));
-        cluster.Run.Always(() => cluster.Run.Process<FileServer>(CoordinatedJob.Files).Overwritten);
+        cluster.Run.Always(() => cluster.Run.Process<FileServer>(CoordinatedJob.Files).FencingViolation);
         return cluster.Play(_ =>
         {
             cluster.Create("/mr").Create("/mr/state");
             var epoch = cluster.DoAndWait("c1", session => session.WinElection("/mr/c"));
-            cluster.Do("c2", async session => await Act(session, await session.WinElection("/mr/c")))
-                .RunFor(50.Milliseconds());
-            ClientsOnly(cluster.DrawFromNow("s1", "s3", "c2", CoordinatedJob.Files, "c1"))
-                .Explain(record => ZooKeeperExplanation.Deposed(record, cluster.Options.Rules.RefuseClosedSessions));
+            cluster.Do("c2", TakeOverAndWrite).RunFor(50.Milliseconds());
+
+            HideReplication(cluster.DrawFromNow("s1", "s3", "c2", CoordinatedJob.Files, "c1"))
+                .Explain(record => ExplainDeposed(record, cluster.Options.Rules.RefuseClosedSessions));
             foreach (var server in cluster.Servers) cluster.CutOneWay("c1", server);
-            cluster.RunFor(1.5.Seconds()).Do("c1", session => Act(session, epoch))
+            cluster.RunFor(1.5.Seconds()).Do("c1", session => WriteState(session, epoch))
                 .RunFor(500.Milliseconds()).Heal().RunFor(500.Milliseconds());
         });
 
-        static Task Act(ZooKeeperClient client, long epoch) => Task.WhenAll(
-            client.AskFiles(new WriteFile("state", [.. client.Self.Name.Select(letter => (byte)letter)], epoch)),
-            client.SetData("/mr/state", client.Self.Name));
+        static async Task TakeOverAndWrite(ZooKeeperClient client)
+        {
+            var epoch = await client.WinElection("/mr/c");
+            await WriteState(client, epoch);
+        }
+
+        static Task WriteState(ZooKeeperClient client, long epoch)
+        {
+            var name = client.Self.Name;
+            var fileWrite = client.CallFileServer(new WriteFile("state", Encoding.UTF8.GetBytes(name), epoch));
+            var znodeWrite = client.SetData("/mr/state", name);
+            return Task.WhenAll(fileWrite, znodeWrite);
+        }
     }
 
     /// <summary>
@@ -203,18 +216,19 @@ public static class ZooKeeperStories
     /// </summary>
     public static ScenarioRun Coordinators(Schedule schedule, ZooKeeperRules? rules = null)
     {
-        var cluster = Begin(schedule, rules, clients: 5);
+        var cluster = CreateCluster(schedule, rules, clients: 5);
         cluster.Run.Add(CoordinatedJob.Files, () => new FileServer());
         return cluster.Play(_ =>
         {
             CoordinatedJob.Submit(cluster);
-            cluster.Do("c1", CoordinatedJob.Coordinate).RunFor(50.Milliseconds()).Do("c2", CoordinatedJob.Coordinate);
-            foreach (var worker in cluster.Clients.Skip(2)) cluster.Do(worker, CoordinatedJob.Work);
+            cluster.Do("c1", CoordinatedJob.RunCoordinator).RunFor(50.Milliseconds());
+            cluster.Do("c2", CoordinatedJob.RunCoordinator);
+            foreach (var worker in cluster.Clients.Skip(2)) cluster.Do(worker, CoordinatedJob.RunWorker);
             cluster.RunFor(250.Milliseconds()).Crash("c1");
             var files = cluster.Run.Process<FileServer>(CoordinatedJob.Files);
             cluster.Run.Eventually(ZooKeeperProperties.JobEnds, () => files["done"] == "c2", 5.Seconds())
                 .RunToDeadlines();
-            cluster.Run.Judge(ZooKeeperProperties.RightAnswer, CoordinatedJob.Difference(files));
+            cluster.Run.Judge(ZooKeeperProperties.RightAnswer, CoordinatedJob.FindOutputDifference(files));
         });
     }
 
@@ -223,23 +237,29 @@ public static class ZooKeeperStories
     /// and c3 is woken. Is it c3's turn?
     /// </summary>
     public static ScenarioRun WaiterDies(Schedule schedule, ZooKeeperRules? rules = null) =>
-        Begin(schedule, rules, clients: 3).Play(cluster =>
+        CreateCluster(schedule, rules, clients: 3).Play(cluster =>
         {
             var holders = new HashSet<NodeId>();
-            cluster.Create("/lock").Run.Always(() => holders.Count > 1
-                ? new(
-                    ZooKeeperProperties.MutualExclusion,
-                    $"{string.Join(" and ", holders)} both believe they hold the lock.")
-                : null);
+            cluster.Create("/lock");
+            cluster.Run.Always(() =>
+            {
+                if (holders.Count <= 1) return null;
+                var names = string.Join(" and ", holders);
+                return new(ZooKeeperProperties.MutualExclusion, $"{names} both believe they hold the lock.");
+            });
+
             foreach (var client in cluster.Clients)
             {
                 cluster.DrawFromNow().Do(client, async session =>
                 {
-                    if (await session.Lock("/lock", rules) is not null) holders.Add(client);
-                }).RunFor(100.Milliseconds());
+                    var lockPath = await session.Lock("/lock", rules);
+                    if (lockPath is not null) holders.Add(client);
+                });
+                cluster.RunFor(100.Milliseconds());
             }
 
-            ClientsOnly(cluster).Explain(record => Waiter(record, cluster.Options.Rules.LookAgainAfterEvent));
+            HideReplication(cluster)
+                .Explain(record => ExplainWaiter(record, cluster.Options.Rules.LookAgainAfterEvent));
             cluster.Crash("c2").RunFor(1.5.Seconds());
         });
 
@@ -248,34 +268,34 @@ public static class ZooKeeperStories
     /// <param name="rules">With <see cref="ZooKeeperRules.WatchOnlyPredecessor"/> everybody watches
     /// the one before; without, all watch the lock.</param>
     /// <returns>The number of notifications until every client has had the lock.</returns>
-    public static int Notifications(int waiting, ZooKeeperRules? rules = null)
+    public static int CountNotifications(int waiting, ZooKeeperRules? rules = null)
     {
-        var cluster = new ZooKeeperCluster(3, waiting + 1, 1, rules, trace: TraceLimit.Off).Create("/lock");
-        var held = cluster.DoAndWait("c1", session => session.Lock("/lock", rules));
-        var done = 0;
+        var cluster = new ZooKeeperCluster(servers: 3, clients: waiting + 1, seed: 1, rules, trace: TraceLimit.Off);
+        cluster.Create("/lock");
+        var firstLockPath = cluster.DoAndWait("c1", session => session.Lock("/lock", rules));
+        var doneCount = 0;
         foreach (var client in cluster.Clients.Skip(1))
         {
             cluster.Do(client, async session =>
             {
-                var mine = await session.Lock("/lock", rules);
+                var lockPath = await session.Lock("/lock", rules);
                 await session.Sleep(20.Milliseconds());
-                await session.Leave(mine!);
-                done++;
+                await session.Leave(lockPath!);
+                doneCount++;
             });
         }
 
-        cluster.RunFor(200.Milliseconds())
-            .Do("c1", session => session.Leave(held!)).Run
-            .RunUntil(() => done == waiting, 30.Seconds());
+        cluster.RunFor(200.Milliseconds()).Do("c1", session => session.Leave(firstLockPath!));
+        cluster.Run.RunUntil(() => doneCount == waiting, 30.Seconds());
         return cluster.Up.Sum(server => server.Notifications);
     }
 
-    internal static ZooKeeperCluster Begin(
+    internal static ZooKeeperCluster CreateCluster(
         Schedule schedule, ZooKeeperRules? rules, int servers = 3, int clients = 2, ZooKeeperOptions? options = null) =>
-        new(servers, clients, schedule, rules, options, Steady);
+        new(servers, clients, schedule, rules, options, SteadyNetwork);
 
     /// <summary>Draws replication only where a caption points at it.</summary>
-    private static ZooKeeperCluster ClientsOnly(ZooKeeperCluster cluster)
+    private static ZooKeeperCluster HideReplication(ZooKeeperCluster cluster)
     {
         var shows = cluster.Run.View.Shows;
         cluster.Run.View = cluster.Run.View with { Shows = message => message is not RaftMessage && shows(message) };
@@ -283,22 +303,28 @@ public static class ZooKeeperStories
     }
 
     /// <summary>Creates a configuration of two parts.</summary>
-    private static void Configure(ZooKeeperCluster cluster) =>
+    private static void CreateConfiguration(ZooKeeperCluster cluster) =>
         cluster.Create("/f1", "old").Create("/f2", "old").Create("/ready").RunFor(20.Milliseconds()).DrawFromNow();
 
     /// <summary>
     /// Reads the configuration again and again. The run fails if the client mixes two
     /// configurations.
     /// </summary>
-    private static async Task Use(ZooKeeperClient client, ZooKeeperCluster cluster)
+    private static async Task KeepReadingConfiguration(ZooKeeperClient client, ZooKeeperCluster cluster)
     {
-        IReadOnlyList<string>? used = null;
-        cluster.Run.Always(() => used?.Distinct().Count() > 1
-            ? new(
-                ZooKeeperProperties.WholeConfiguration,
-                $"{client.Self} uses the {used[0]} /f1 with the {used[1]} /f2.")
-            : null);
-        while ((used = await client.ReadConfiguration("", "f1", "f2")) is not null)
+        IReadOnlyList<string>? parts = null;
+        cluster.Run.Always(() =>
+        {
+            if (parts is null || parts[0] == parts[1]) return null;
+            var message = $"{client.Self} uses the {parts[0]} /f1 with the {parts[1]} /f2.";
+            return new(ZooKeeperProperties.WholeConfiguration, message);
+        });
+
+        while (true)
+        {
+            parts = await client.ReadConfiguration(root: "", "f1", "f2");
+            if (parts is null) return;
             await client.Sleep(10.Milliseconds());
+        }
     }
 }
