@@ -15,11 +15,11 @@ public sealed class AuroraStoryTests
     [Fact]
     public void A_write_behind_a_gap_is_lost_only_if_it_was_confirmed()
     {
-        var eager = AuroraStories.Gap(new() { WaitForVdl = false });
+        var eager = AuroraStories.TellGapStory(new() { WaitForVdl = false });
         Assert.Equal("c2's write is lost", eager.Headline);
         Assert.All(
             ((StripDiagram)eager.Frames[2].Picture).Strips,
             copy => Assert.Equal(["1001", "1002", "missing", "1004"], copy.Cells.Select(cell => cell.Label)));
-        Assert.Equal("No finished write is lost", AuroraStories.Gap().Headline);
+        Assert.Equal("No finished write is lost", AuroraStories.TellGapStory().Headline);
     }
 }

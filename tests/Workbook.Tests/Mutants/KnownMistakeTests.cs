@@ -62,7 +62,7 @@ public sealed class KnownMistakeTests
             (Reads, "ElectionTimeoutMin * (1", "ElectionTimeoutMax * (1"),
         ["A leader commits an entry of an earlier term"] = (Appends, "Rules.CommitOnlyOwnTerm &&", "false &&"),
         ["A writer's lease begins when the reply arrives"] =
-            ("Aurora/AuroraDatabase.cs", "asked + options.Lease", "Now + options.Lease"),
+            ("Aurora/AuroraDatabase.cs", "sentAt + options.Lease", "Now + options.Lease"),
         ["A GFS snapshot revokes only the last chunk's lease"] = (
             "Gfs/GfsMaster.cs",
             "|| !await Quieten(file))",

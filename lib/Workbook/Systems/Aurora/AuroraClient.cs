@@ -7,19 +7,21 @@ namespace Workbook.Aurora;
 /// A client. It sends requests to the writer, and asks the control plane after a timeout.
 /// </summary>
 /// <param name="control">The control plane.</param>
-/// <param name="first">The first writer.</param>
+/// <param name="firstWriter">The first writer.</param>
 /// <param name="options">The timeouts and intervals.</param>
-public sealed class AuroraClient(NodeId control, NodeId first, AuroraOptions options)
+public sealed class AuroraClient(NodeId control, NodeId firstWriter, AuroraOptions options)
     : StoreClient(new StoreClientOptions { RetryAfter = options.RetryAfter })
 {
-    private NodeId _writer = first;
+    private NodeId _writer = firstWriter;
 
     /// <inheritdoc/>
     protected override async Task<KeyValueReply?> Attempt(KeyValueRequest request, TimeSpan atMost)
     {
         var reply = await Ask(_writer, request, atMost);
-        if (reply is null && await Call<GetWriterReply>(control, new GetWriter(), atMost) is { } writer)
-            _writer = writer.Node;
-        return reply;
+        if (reply is not null) return reply;
+
+        var writer = await Call<GetWriterReply>(control, new GetWriter(), atMost);
+        if (writer is not null) _writer = writer.Node;
+        return null;
     }
 }

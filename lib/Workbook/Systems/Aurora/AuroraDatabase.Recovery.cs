@@ -3,13 +3,19 @@ using Workbook.Sim;
 namespace Workbook.Aurora;
 
 /// <summary>A new writer takes over from a failed one (§4.3).</summary>
+/// <remarks>
+/// The new writer reads the logs of three storage nodes, which then ignore older writers. It merges
+/// these logs, and ends the result at the last consistency point before the first gap. It annuls
+/// every later number that the old writer may have used. Clients are served only when four copies
+/// have the recovered log and the annulled range.
+/// </remarks>
 public sealed partial class AuroraDatabase
 {
     /// <summary>
     /// Whether <see cref="Point"/> comes from a recovery that has not finished. The next recovery
     /// may end the log earlier, so nobody may read at that point.
     /// </summary>
-    private bool _isUnsettled;
+    private bool _isPointTentative;
 
     /// <summary>
     /// Recovers the log from a read quorum of three, which has every committed record. The log ends
@@ -24,7 +30,7 @@ public sealed partial class AuroraDatabase
             Spawn(async () =>
             {
                 var attempts = new RetriedCall();
-                while (Epoch == epoch && states.Count < 3)
+                while (Epoch == epoch && states.Count < ReadQuorum)
                 {
                     var state = await Call<LogState>(node, new ReadLogState(epoch), options.FailureTimeout, attempts);
                     if (state is null) continue;
@@ -34,96 +40,116 @@ public sealed partial class AuroraDatabase
             });
         }
 
-        while (Epoch == epoch && states.Count < 3) await Sleep(0.2.Milliseconds());
+        while (Epoch == epoch && states.Count < ReadQuorum) await Sleep(0.2.Milliseconds());
         if (Epoch != epoch) return;
-        var crossed = states.SelectMany(state => state.Annulled).Distinct().ToList();
-        var (end, records) = FindEnd(states, crossed);
+
+        var annulledRanges = states.SelectMany(state => state.Annulled).Distinct().ToList();
+        var (end, records) = FindEndOfLog(states, annulledRanges);
         NoteRecovery(states, end, records);
-        var last = crossed.Select(range => range.To).Append(end.Lsn).Max();
-        _annulled = [.. crossed, new LsnRange(end.Lsn + 1, last + options.Allocation, epoch)];
-        Forget();
-        _isUnsettled = true;
-        (Point, _tails, _marks) = (end, [.. end.Tails], new LogMarks(rules.Quorum, end));
-        _lsn = _first = rules.AnnulLateRecords ? _annulled[^1].To : end.Lsn;
-        if (!await Settle(epoch, records)) return;
-        _oldest.Clear();
-        (IsWriter, _isUnsettled) = (true, false);
+        var highestKnownLsn = annulledRanges.Select(range => range.To).Append(end.Lsn).Max();
+        _annulledRanges = [.. annulledRanges, new LsnRange(end.Lsn + 1, highestKnownLsn + options.Allocation, epoch)];
+
+        ClearCache();
+        _isPointTentative = true;
+        Point = end;
+        _tails = [.. end.Tails];
+        _marks = new LogMarks(rules.Quorum, end);
+        _baseLsn = rules.AnnulLateRecords ? _annulledRanges[^1].To : end.Lsn;
+        _lsn = _baseLsn;
+        if (!await PersistRecoveredLog(epoch, records)) return;
+
+        _oldestReadByReplica.Clear();
+        IsWriter = true;
+        _isPointTentative = false;
         RecordEvent(new BecameWriter(epoch));
-        Stream(_lsn, []);
+        StreamToReplicas(_lsn, []);
     }
 
     /// <summary>
     /// Finds the last consistency point before the first gap, and the records up to that point.
     /// </summary>
-    private (ReadPoint End, List<LogRecord> Records) FindEnd(List<LogState> states, List<LsnRange> crossed)
+    private (ReadPoint End, List<LogRecord> Records) FindEndOfLog(List<LogState> states, List<LsnRange> annulledRanges)
     {
-        var found = states.SelectMany(state => state.Copies)
+        var recordsByLsn = states.SelectMany(state => state.Copies)
             .SelectMany(copy => copy.Records)
-            .Where(record => !crossed.Any(range => range.Annuls(record)))
+            .Where(record => !annulledRanges.Any(range => range.Annuls(record)))
             .GroupBy(record => record.Lsn)
-            .ToDictionary(same => same.Key, same => same.MaxBy(record => record.Epoch)!);
-        var bridges = crossed.FindAll(range => !found.Keys.Any(lsn => lsn >= range.From && lsn <= range.To));
-        var folded = states.SelectMany(state => state.Copies).Max(copy => copy.Folded);
-        var end = folded;
-        for (var lsn = folded + 1; ; lsn++)
+            .ToDictionary(versions => versions.Key, versions => versions.MaxBy(record => record.Epoch)!);
+        var emptyRanges =
+            annulledRanges.FindAll(range => !recordsByLsn.Keys.Any(lsn => lsn >= range.From && lsn <= range.To));
+
+        var foldedLsn = states.SelectMany(state => state.Copies).Max(copy => copy.Folded);
+        var end = foldedLsn;
+        for (var lsn = foldedLsn + 1; ; lsn++)
         {
             // An interrupted recovery leaves a range that later writers have never seen, and it may
             // cover their records. So only the newest range that begins here bridges a gap, and
             // none in which a later recovery has kept a record.
-            if (found.TryGetValue(lsn, out var record))
-                end = record.IsCpl || !rules.TruncateAtConsistencyPoint ? lsn : end;
-            else if (bridges.Where(range => range.From == lsn).MaxBy(range => range.Epoch) is { } range)
-                lsn = range.To;
-            else
-                break;
+            if (recordsByLsn.TryGetValue(lsn, out var record))
+            {
+                if (record.IsCpl || !rules.TruncateAtConsistencyPoint) end = lsn;
+                continue;
+            }
+
+            var skippedRange = emptyRanges.Where(range => range.From == lsn).MaxBy(range => range.Epoch);
+            if (skippedRange is null) break;
+            lsn = skippedRange.To;
         }
 
-        var counting = found.Values.Where(record => record.Lsn <= end)
+        var keptRecords = recordsByLsn.Values.Where(record => record.Lsn <= end)
             .OrderBy(record => record.Lsn)
             .Select(record => record with { Epoch = Epoch })
             .ToList();
-        long[] tails = [.. Enumerable.Range(0, LogRecord.Groups).Select(group => Math.Max(
-            states.Max(state => state.Copies[group].Tail),
-            counting.LastOrDefault(record => record.Group == group)?.Lsn ?? 0))];
-        return (new ReadPoint(end, tails), counting);
+        long[] tails = [.. Enumerable.Range(0, LogRecord.GroupCount).Select(FindTail)];
+        return (new ReadPoint(end, tails), keptRecords);
+
+        long FindTail(int group)
+        {
+            var lastFoldedLsn = states.Max(state => state.Copies[group].Tail);
+            var lastKeptLsn = keptRecords.LastOrDefault(record => record.Group == group)?.Lsn ?? 0;
+            return Math.Max(lastFoldedLsn, lastKeptLsn);
+        }
     }
 
     /// <summary>
     /// Writes the end of the log and the annulled ranges to four copies. The paper mentions only
-    /// the ranges.
+    /// the ranges. Returns false if a newer epoch has begun meanwhile.
     /// </summary>
-    private async Task<bool> Settle(int epoch, List<LogRecord> records)
+    private async Task<bool> PersistRecoveredLog(int epoch, List<LogRecord> records)
     {
-        var nothing = new ReadPoint(0, new long[LogRecord.Groups]);
-        var settled = new HashSet<NodeId>[LogRecord.Groups];
-        for (var group = 0; group < LogRecord.Groups; group++)
+        var startOfLog = new ReadPoint(0, new long[LogRecord.GroupCount]);
+        var confirmedNodesByGroup = new HashSet<NodeId>[LogRecord.GroupCount];
+        for (var group = 0; group < LogRecord.GroupCount; group++)
         {
-            var (own, done) = (group, settled[group] = []);
+            confirmedNodesByGroup[group] = [];
             var write = new WriteRecords(
                 epoch,
-                own,
-                rules.RepairBeforeServing ? [.. records.Where(record => record.Group == own)] : [],
-                _annulled,
-                nothing);
-            foreach (var node in storage)
+                group,
+                rules.RepairBeforeServing ? [.. records.Where(record => record.Group == group)] : [],
+                _annulledRanges,
+                startOfLog);
+            foreach (var node in storage) Spawn(() => SendUntilConfirmed(node, write));
+        }
+
+        while (Epoch == epoch && confirmedNodesByGroup.Any(nodes => nodes.Count < WriteQuorum))
+            await Sleep(0.2.Milliseconds());
+        return Epoch == epoch;
+
+        async Task SendUntilConfirmed(NodeId node, WriteRecords write)
+        {
+            var confirmedNodes = confirmedNodesByGroup[write.Group];
+            var attempts = new RetriedCall();
+            while (Epoch == epoch && !confirmedNodes.Contains(node))
             {
-                Spawn(async () =>
-                {
-                    var attempts = new RetriedCall();
-                    while (Epoch == epoch && !done.Contains(node))
-                    {
-                        var isHeard = await SendToStorage(node, write, options.RetryAfter, attempts);
-                        if (isHeard && (!rules.RepairBeforeServing || _marks.CompleteAt(node, own) >= Point.Tails[own]))
-                            done.Add(node);
-                        else
-                            await Sleep(options.HeartbeatInterval);
-                    }
-                });
+                var isAcknowledged = await TrySendToNode(node, write, options.RetryAfter, attempts);
+                if (isAcknowledged && (!rules.RepairBeforeServing || HasWholeLog(node, write.Group)))
+                    confirmedNodes.Add(node);
+                else
+                    await Sleep(options.HeartbeatInterval);
             }
         }
 
-        while (Epoch == epoch && settled.Any(done => done.Count < 4)) await Sleep(0.2.Milliseconds());
-        return Epoch == epoch;
+        bool HasWholeLog(NodeId node, int group) => _marks.CompleteAt(node, group) >= Point.Tails[group];
     }
 
     private void NoteRecovery(List<LogState> states, ReadPoint end, List<LogRecord> records)
@@ -131,6 +157,7 @@ public sealed partial class AuroraDatabase
         if (Epoch > 1) Note(new LogRecovered(states.Count, end.Lsn));
         if (records is not [.., var last]) return;
         if (!last.IsCpl) Note(new KeptHalfATransaction());
+
         var copies = states.Count(state => state.Copies[last.Group].Records.Any(record => record.Lsn == last.Lsn));
         if (!rules.RepairBeforeServing && copies < states.Count) Note(new LeftUnrepaired(last.Lsn));
     }

@@ -7,49 +7,66 @@ namespace Workbook.Aurora;
 /// <summary>The writer writes and commits (§4.1, §4.2).</summary>
 public sealed partial class AuroraDatabase
 {
-    private readonly Dictionary<NodeId, long> _oldest = [];
-    private readonly List<(int Group, long Lsn, bool IsRead, Action Answer)> _waiting = [];
-    private LogMarks _marks = new(0, new ReadPoint(0, []));
-    private IReadOnlyList<LsnRange> _annulled = [];
+    private readonly Dictionary<NodeId, long> _oldestReadByReplica = [];
+    private readonly List<PendingReply> _pendingReplies = [];
+    private LogMarks _marks = new(quorum: 0, new ReadPoint(0, []));
+    private IReadOnlyList<LsnRange> _annulledRanges = [];
+
+    /// <summary>The last record that was issued for each protection group.</summary>
     private long[] _tails = [];
+
+    /// <summary>The last log sequence number (LSN) that was issued or skipped.</summary>
     private long _lsn;
-    private long _first;
-    private Instant _sentAgain;
-    private Task _turn = Task.CompletedTask;
+    private long _baseLsn;
+    private Instant _lastResendTime;
+    private Task _lastStatement = Task.CompletedTask;
+
+    /// <summary>A reply that waits until a group's record is durable.</summary>
+    private readonly record struct PendingReply(int Group, long Lsn, bool IsRead, Action Send);
 
     /// <summary>The marks on its log.</summary>
     public LogMarks Marks => _marks;
 
     /// <summary>The writer's own records have higher numbers than this.</summary>
-    internal long First => _first;
+    internal long BaseLsn => _baseLsn;
 
     /// <summary>Drops a page from memory as a full cache would: only if it is durable.</summary>
-    internal Task Drop(int number) => InTurn(() =>
+    internal Task DropPage(int number) => RunSerially(() =>
     {
-        if (_cache.GetValueOrDefault(number)?.Lsn <= Point.Lsn && _cache.Remove(number)) _used.Remove(number);
+        if (_cache.GetValueOrDefault(number)?.Lsn <= Point.Lsn)
+        {
+            _cache.Remove(number);
+            _lruOrder.Remove(number);
+        }
+
         return Task.CompletedTask;
     });
 
     /// <summary>Runs one statement at a time. A statement's turn ends before its commit.</summary>
-    private async Task InTurn(Func<Task> statement)
+    private async Task RunSerially(Func<Task> statement)
     {
-        var (before, mine) = (_turn, new TaskCompletionSource());
-        _turn = mine.Task;
-        await before;
+        var previousStatement = _lastStatement;
+        var completion = new TaskCompletionSource();
+        _lastStatement = completion.Task;
+        await previousStatement;
+
         if (IsWriter) await statement();
-        Evict();
-        mine.SetResult();
+        EvictPages();
+        completion.SetResult();
     }
 
-    private async Task Do(KeyValueRequest request, Caller client)
+    private async Task Execute(KeyValueRequest request, Caller client)
     {
-        if (await Fetch(Page.Root) is not { } root) return;
+        if (await FetchPage(Page.Root) is not { } root) return;
         var number = root.LeafOf(request.Key);
-        if (await Fetch(number) is not { } leaf) return;
-        if (leaf.Clients.GetValueOrDefault(request.ClientId) is { } known && known.Sequence >= request.Sequence)
+        if (await FetchPage(number) is not { } leaf) return;
+
+        // A duplicate request is not executed again.
+        var lastUpdate = leaf.Clients.GetValueOrDefault(request.ClientId);
+        if (lastUpdate is not null && lastUpdate.Sequence >= request.Sequence)
         {
-            if (known.Sequence == request.Sequence)
-                AnswerWhenDurable(number, leaf.Lsn, client, known.Reply!, isRead: false);
+            if (lastUpdate.Sequence == request.Sequence)
+                AnswerWhenDurable(number, leaf.Lsn, client, lastUpdate.Reply!, isRead: false);
             return;
         }
 
@@ -63,101 +80,114 @@ public sealed partial class AuroraDatabase
 
         var changes = new List<(int, PageChange)>();
         if (leaf.Keys.Count >= Page.MaxKeys && !leaf.Keys.ContainsKey(request.Key))
-            number = Split(root, number, leaf, request.Key, changes);
+            number = SplitLeaf(root, number, leaf, request.Key, changes);
         changes.Add((number, new SetKey(request.Key, value, request.ClientId, request.Sequence, reply)));
-        if (await Write(changes) is { } last) AnswerWhenDurable(number, last.Lsn, client, reply, isRead: false);
+
+        var lastRecord = await WriteMiniTransaction(changes);
+        if (lastRecord is not null) AnswerWhenDurable(number, lastRecord.Lsn, client, reply, isRead: false);
     }
 
     /// <summary>
     /// Splits a leaf with three records, and returns the leaf for the key. Between the records,
     /// some keys are in two leaves, or in a leaf that the root does not know.
     /// </summary>
-    private static int Split(Page root, int old, Page leaf, string key, List<(int, PageChange)> changes)
+    private static int SplitLeaf(Page root, int oldLeaf, Page leaf, string key, List<(int, PageChange)> changes)
     {
-        var (next, from) = (root.Leaves.Values.Max() + 1, leaf.Keys.Keys.ElementAt(Page.MaxKeys / 2));
-        var upper = leaf.Keys.Where(entry => string.CompareOrdinal(entry.Key, from) >= 0).ToDictionary();
-        changes.Add((next, new FillLeaf(upper, [.. leaf.Clients.Values])));
-        changes.Add((old, new CutLeaf(from)));
-        changes.Add((Page.Root, new AddLeaf(from, next)));
-        return string.CompareOrdinal(key, from) >= 0 ? next : old;
+        var newLeaf = root.Leaves.Values.Max() + 1;
+        var splitKey = leaf.Keys.Keys.ElementAt(Page.MaxKeys / 2);
+        var upperHalf = leaf.Keys.Where(entry => string.CompareOrdinal(entry.Key, splitKey) >= 0).ToDictionary();
+
+        changes.Add((newLeaf, new FillLeaf(upperHalf, [.. leaf.Clients.Values])));
+        changes.Add((oldLeaf, new CutLeaf(splitKey)));
+        changes.Add((Page.Root, new AddLeaf(splitKey, newLeaf)));
+        return string.CompareOrdinal(key, splitKey) >= 0 ? newLeaf : oldLeaf;
     }
 
-    private async Task Do(Transfer transfer)
+    private async Task Execute(Transfer transfer)
     {
-        if (await Fetch(Page.Root) is not { } root) return;
+        if (await FetchPage(Page.Root) is not { } root) return;
         var changes = new List<(int, PageChange)>();
-        foreach (var (account, amount) in Page.Accounts.Zip([-transfer.Amount, transfer.Amount]))
+        int[] amounts = [-transfer.Amount, transfer.Amount];
+        foreach (var (account, amount) in Page.Accounts.Zip(amounts))
         {
             var number = root.LeafOf(account);
-            if (await Fetch(number) is not { } leaf) return;
+            if (await FetchPage(number) is not { } leaf) return;
             var balance = int.Parse(leaf.Keys[account], CultureInfo.InvariantCulture) + amount;
             changes.Add((number, new SetKey(account, balance.ToString(CultureInfo.InvariantCulture))));
         }
 
-        await Write(changes);
+        await WriteMiniTransaction(changes);
     }
 
     /// <summary>
     /// Writes a mini-transaction: numbers its records, changes the cached pages, and sends each
     /// protection group its records.
     /// </summary>
-    private async Task<LogRecord?> Write(List<(int Page, PageChange Change)> changes)
+    private async Task<LogRecord?> WriteMiniTransaction(List<(int Page, PageChange Change)> changes)
     {
         var epoch = Epoch;
-        while (Epoch == epoch && _lsn + changes.Count > Math.Max(Point.Lsn, _first) + options.Allocation)
-            await Sleep(1.Milliseconds());
+        while (Epoch == epoch && _lsn + changes.Count > GetMaxAllowedLsn()) await Sleep(1.Milliseconds());
         if (Epoch != epoch || !IsWriter) return null;
 
         // The next recovery annuls only this many numbers, so no record may lie beyond them (§4.3).
-        Assert(_isRuleOff || _lsn + changes.Count <= Math.Max(Point.Lsn, _first) + options.Allocation);
-        var (after, records) = (_lsn, new List<LogRecord>());
+        Assert(_isRuleOff || _lsn + changes.Count <= GetMaxAllowedLsn());
+        var previousLsn = _lsn;
+        var records = new List<LogRecord>();
         foreach (var (page, change) in changes)
         {
             var group = LogRecord.GroupOf(page);
             Assert(_isRuleOff || _tails[group] <= _lsn);
-            var record = new LogRecord(
-                ++_lsn, _tails[group], page, change, IsCpl: records.Count == changes.Count - 1, Epoch);
+            _lsn++;
+            var isLastChange = records.Count == changes.Count - 1;
+            var record = new LogRecord(_lsn, _tails[group], page, change, IsCpl: isLastChange, Epoch);
             _tails[group] = record.Lsn;
             records.Add(record);
             _marks.Issue(record);
-            Keep(page, (_cache.GetValueOrDefault(page) ?? Page.First(page)).On(record));
+
+            var oldPage = _cache.GetValueOrDefault(page) ?? Page.CreateInitial(page);
+            CachePage(page, oldPage.Apply(record));
         }
 
         foreach (var group in records.GroupBy(record => record.Group)) SendToStorage(group.Key, [.. group]);
-        Stream(after, records);
+        StreamToReplicas(previousLsn, records);
         return records[^1];
     }
 
+    private long GetMaxAllowedLsn() => Math.Max(Point.Lsn, _baseLsn) + options.Allocation;
+
     private void SendToStorage(int group, IReadOnlyList<LogRecord> records)
     {
-        var point = rules.KeepVersionsInUse && _oldest.Values.Any(oldest => oldest < Point.Lsn)
-            ? new ReadPoint(0, new long[LogRecord.Groups])
-            : Point;
-        var write = new WriteRecords(Epoch, group, records, rules.AnnulLateRecords ? _annulled : [], point);
+        var mustKeepVersions = rules.KeepVersionsInUse && _oldestReadByReplica.Values.Any(lsn => lsn < Point.Lsn);
+        var minReadPoint = mustKeepVersions ? new ReadPoint(0, new long[LogRecord.GroupCount]) : Point;
+        var annulledRanges = rules.AnnulLateRecords ? _annulledRanges : [];
+        var write = new WriteRecords(Epoch, group, records, annulledRanges, minReadPoint);
 
         // A late answer is as good as a quick one.
-        foreach (var node in storage) Spawn(() => SendToStorage(node, write, 10 * options.RetryAfter));
+        foreach (var node in storage) Spawn(() => TrySendToNode(node, write, 10 * options.RetryAfter));
     }
 
-    private async Task<bool> SendToStorage(
-        NodeId node, WriteRecords write, TimeSpan atMost, RetriedCall? attempts = null)
+    private async Task<bool> TrySendToNode(
+        NodeId node, WriteRecords write, TimeSpan timeout, RetriedCall? attempts = null)
     {
         var marks = _marks;
-        if (await Call<WriteRecordsReply>(node, write, atMost, attempts) is not { } reply || marks != _marks)
-            return false;
+        var reply = await Call<WriteRecordsReply>(node, write, timeout, attempts);
+
+        // The marks are replaced when this database changes its role, which makes the reply stale.
+        if (reply is null || marks != _marks) return false;
+
         var hasMoved = marks.Acknowledge(node, write.Group, reply.Complete);
         Assert(_isRuleOff || !IsWriter || marks.Durable.Lsn >= Point.Lsn);
         Point = marks.Durable;
-        if (hasMoved) Stream(_lsn, []);
-        AnswerThoseWhoWait();
+        if (hasMoved) StreamToReplicas(_lsn, []);
+        SendDurableReplies();
         return true;
     }
 
     /// <summary>Resends the records that still lack a quorum.</summary>
-    private void SendAgain()
+    private void ResendOpenRecords()
     {
-        if (Now - _sentAgain < options.RetryAfter) return;
-        _sentAgain = Now;
+        if (Now - _lastResendTime < options.RetryAfter) return;
+        _lastResendTime = Now;
         foreach (var group in _marks.Open.GroupBy(record => record.Group).ToList())
             SendToStorage(group.Key, [.. group]);
     }
@@ -168,24 +198,25 @@ public sealed partial class AuroraDatabase
     private void AnswerWhenDurable(int page, long lsn, Caller client, KeyValueReply reply, bool isRead)
     {
         Assert(_isRuleOff || IsWriter);
-        _waiting.Add((LogRecord.GroupOf(page), lsn, isRead, () => Reply(client, reply)));
-        AnswerThoseWhoWait();
+        _pendingReplies.Add(new(LogRecord.GroupOf(page), lsn, isRead, () => Reply(client, reply)));
+        SendDurableReplies();
     }
 
     internal bool HasLease => Now < _leaseUntil;
 
-    private void AnswerThoseWhoWait()
+    private void SendDurableReplies()
     {
         var mayRead = !rules.LeaseForReads || HasLease;
-        foreach (var reply in _waiting.ToList())
+        foreach (var reply in _pendingReplies.ToList())
         {
             var isDurable = reply.Lsn <= Point.Lsn || (!rules.WaitForVdl && _marks.HasCopies(reply.Group, reply.Lsn));
             if (!isDurable || (reply.IsRead && !mayRead)) continue;
+
             if (reply.Lsn > Point.Lsn) Note(new ConfirmedAfterGap(reply.Lsn, _marks.Complete + 1));
             if (reply.IsRead && Now >= _leaseUntil) Note(new AnsweredWithoutLease());
-            if (!reply.IsRead && rules.Quorum < 4) Note(new QuorumTooSmall(rules.Quorum, reply.Lsn));
-            _waiting.Remove(reply);
-            reply.Answer();
+            if (!reply.IsRead && rules.Quorum < WriteQuorum) Note(new QuorumTooSmall(rules.Quorum, reply.Lsn));
+            _pendingReplies.Remove(reply);
+            reply.Send();
         }
     }
 }

@@ -18,11 +18,19 @@ public sealed partial class AuroraDatabase(
     AuroraRules rules,
     AuroraOptions options) : Process
 {
+    private const int ReadQuorum = 3;
+    private const int WriteQuorum = 4;
+    private const int ReadAttemptsPerNode = 3;
+
     private readonly Dictionary<int, Page> _cache = [];
-    private readonly List<int> _used = [];
+
+    /// <summary>The numbers of the cached pages, least recently used first.</summary>
+    private readonly List<int> _lruOrder = [];
     private readonly bool _isRuleOff = rules != AuroraRules.All;
     private Instant _leaseUntil;
-    private int _forgotten;
+
+    /// <summary>Rises whenever the cache is emptied, so that older reads can be ignored.</summary>
+    private int _cacheGeneration;
 
     /// <summary>The epoch of the newest writer that this database knows.</summary>
     public int Epoch { get; private set; }
@@ -31,13 +39,13 @@ public sealed partial class AuroraDatabase(
     public bool IsWriter { get; private set; }
 
     /// <summary>The point in the log at which this database reads.</summary>
-    public ReadPoint Point { get; private set; } = new(0, new long[LogRecord.Groups]);
+    public ReadPoint Point { get; private set; } = new(0, new long[LogRecord.GroupCount]);
 
     /// <summary>The pages that it has in memory.</summary>
     public IReadOnlyDictionary<int, Page> Cache => _cache;
 
     /// <inheritdoc/>
-    protected override void Start() => After(options.HeartbeatInterval / 10, Beat);
+    protected override void Start() => After(options.HeartbeatInterval / 10, SendHeartbeat);
 
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
@@ -45,43 +53,43 @@ public sealed partial class AuroraDatabase(
         switch (message)
         {
             case KeyValueRequest request when IsWriter:
-                Spawn(() => InTurn(() => Do(request, from.Caller)));
+                Spawn(() => RunSerially(() => Execute(request, from.Caller)));
                 break;
             case Transfer transfer when IsWriter:
-                Spawn(() => InTurn(() => Do(transfer)));
+                Spawn(() => RunSerially(() => Execute(transfer)));
                 break;
             case LogStream stream when !IsWriter && stream.Epoch >= Epoch:
-                Follow(stream, from);
+                ApplyStream(stream, from);
                 break;
             case OldestRead oldest:
-                _oldest[from] = oldest.Lsn;
+                _oldestReadByReplica[from] = oldest.Lsn;
                 break;
-            case ReplicaRead look when !IsWriter && !_isUnsettled && Point.Lsn > 0:
-                Spawn(() => Answer(look, from.Caller));
+            case ReplicaRead read when !IsWriter && !_isPointTentative && Point.Lsn > 0:
+                Spawn(() => ServeRead(read, from.Caller));
                 break;
         }
     }
 
-    private void Beat()
+    private void SendHeartbeat()
     {
-        After(options.HeartbeatInterval, Beat);
+        After(options.HeartbeatInterval, SendHeartbeat);
         Spawn(async () =>
         {
-            var asked = Now;
+            var sentAt = Now;
             var writer = await Call<GetWriterReply>(control, new GetWriter(Incarnation), options.FailureTimeout);
             if (writer is null || writer.Epoch < Epoch) return;
 
             if (writer.Epoch == Epoch)
             {
-                _leaseUntil = asked + options.Lease;
-                AnswerThoseWhoWait();
+                _leaseUntil = sentAt + options.Lease;
+                SendDurableReplies();
                 return;
             }
 
             StepDown(writer.Epoch);
             if (writer.Node == Self) await Recover();
         });
-        if (IsWriter) SendAgain();
+        if (IsWriter) ResendOpenRecords();
     }
 
     /// <summary>
@@ -92,42 +100,45 @@ public sealed partial class AuroraDatabase(
         Assert(epoch > Epoch);
         Epoch = epoch;
         if (!IsWriter) return;
+
         IsWriter = false;
-        _marks = new LogMarks(0, Point);
-        _waiting.Clear();
-        Forget();
+        _marks = new LogMarks(quorum: 0, Point);
+        _pendingReplies.Clear();
+        ClearCache();
     }
 
     /// <summary>Empties the cache. Pages that are still in flight will be ignored.</summary>
-    private void Forget()
+    private void ClearCache()
     {
         _cache.Clear();
-        _used.Clear();
-        _coming.Clear();
-        _forgotten++;
+        _lruOrder.Clear();
+        _unappliedRecords.Clear();
+        _cacheGeneration++;
     }
 
     /// <summary>
     /// Gets the current page for the writer. Returns null if the read fails or the writer steps
     /// down.
     /// </summary>
-    private async Task<Page?> Fetch(int number) =>
-        _cache.TryGetValue(number, out var cached) ? Keep(number, cached) : await Ask(number, Point) is { } found
-            ? Keep(number, found) : null;
+    private async Task<Page?> FetchPage(int number)
+    {
+        if (_cache.TryGetValue(number, out var cached)) return CachePage(number, cached);
+        var page = await ReadFromStorage(number, Point);
+        return page is null ? null : CachePage(number, page);
+    }
 
     /// <summary>
     /// Gets the page as of that point, for a replica. Returns null if no node has that version.
     /// </summary>
-    private async Task<Page?> Fetch(int number, ReadPoint point)
+    private async Task<Page?> FetchPage(int number, ReadPoint point)
     {
-        if (_cache.TryGetValue(number, out var cached) && cached.Lsn <= point.Lsn) return Keep(number, cached);
-        var found = await Ask(number, point);
+        if (_cache.TryGetValue(number, out var cached) && cached.Lsn <= point.Lsn) return CachePage(number, cached);
+        var page = await ReadFromStorage(number, point);
 
         // The page is not cached if this replica has moved on or has missed later records, because
         // the page would become stale.
-        return found is not null && !IsWriter && point.Lsn == Point.Lsn && point.Lsn >= _missed
-            ? Keep(number, found)
-            : found;
+        var isCurrent = !IsWriter && point.Lsn == Point.Lsn && point.Lsn >= _lastMissedLsn;
+        return page is not null && isCurrent ? CachePage(number, page) : page;
     }
 
     /// <summary>
@@ -135,26 +146,28 @@ public sealed partial class AuroraDatabase(
     /// is needed, because the read point names the last record of each group. Returns null if the
     /// cache is emptied meanwhile.
     /// </summary>
-    private async Task<Page?> Ask(int number, ReadPoint point)
+    private async Task<Page?> ReadFromStorage(int number, ReadPoint point)
     {
-        var (forgotten, first) = (_forgotten, Random.Next(storage.Count));
+        var generation = _cacheGeneration;
+        var firstIndex = Random.Next(storage.Count);
         var attempts = new RetriedCall(answer => answer is ReadPageReply { Page: not null });
-        for (var attempt = 0; attempt < 3 * storage.Count && _forgotten == forgotten; attempt++)
+        var maxAttempts = ReadAttemptsPerNode * storage.Count;
+        for (var attempt = 0; attempt < maxAttempts && _cacheGeneration == generation; attempt++)
         {
-            var node = storage[(first + attempt) % storage.Count];
+            var node = storage[(firstIndex + attempt) % storage.Count];
             var reply = await Call<ReadPageReply>(
                 node, new ReadPage(number, point), options.HeartbeatInterval, attempts);
-            if (_forgotten == forgotten && reply?.Page is { } found) return found;
+            if (_cacheGeneration == generation && reply?.Page is { } page) return page;
         }
 
         return null;
     }
 
-    private Page Keep(int number, Page page)
+    private Page CachePage(int number, Page page)
     {
         _cache[number] = page;
-        _used.Remove(number);
-        _used.Add(number);
+        _lruOrder.Remove(number);
+        _lruOrder.Add(number);
         return page;
     }
 
@@ -162,19 +175,24 @@ public sealed partial class AuroraDatabase(
     /// Drops the least recently used pages. No page is written back, because storage rebuilds it
     /// from the log.
     /// </summary>
-    private void Evict()
+    private void EvictPages()
     {
-        foreach (var number in _used.ToList())
+        foreach (var number in _lruOrder.ToList())
         {
             if (_cache.Count <= options.CachedPages) return;
-            if (IsWriter && rules.EvictOnlyDurablePages && _cache[number].Lsn > Point.Lsn) continue;
-            if (IsWriter && _cache[number].Lsn > Point.Lsn) Note(new EvictedEarly(number));
+            var hasUncommittedChange = IsWriter && _cache[number].Lsn > Point.Lsn;
+            if (hasUncommittedChange && rules.EvictOnlyDurablePages) continue;
+
+            if (hasUncommittedChange) Note(new EvictedEarly(number));
             _cache.Remove(number);
-            _used.Remove(number);
+            _lruOrder.Remove(number);
         }
     }
 
     /// <summary><c>db1, writer 2, durable up to 14, 3 pages in memory</c></summary>
-    public override string ToString() =>
-        $"{Self}, {(IsWriter ? "writer" : "replica")} {Epoch}, durable up to {Point.Lsn}, {_cache.Count} pages in memory";
+    public override string ToString()
+    {
+        var role = IsWriter ? "writer" : "replica";
+        return $"{Self}, {role} {Epoch}, durable up to {Point.Lsn}, {_cache.Count} pages in memory";
+    }
 }

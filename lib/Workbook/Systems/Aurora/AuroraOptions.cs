@@ -45,7 +45,7 @@ public sealed record AuroraOptions
     internal bool KeepsWholeLog { get; init; }
 
     /// <summary>Rejects options with which the database would wait forever.</summary>
-    internal void Check()
+    internal void Validate()
     {
         if (Allocation < Page.MaxChanges)
             throw new ArgumentException(

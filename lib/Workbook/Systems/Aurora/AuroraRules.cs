@@ -86,5 +86,13 @@ public sealed partial record AuroraRules
     /// </summary>
     public bool FourAreEnough { get; init; } = true;
 
-    internal int Quorum => !FourAreEnough ? 6 : WriteQuorumOfFour ? 4 : 3;
+    /// <summary>The number of copies that a record needs under these rules.</summary>
+    internal int Quorum
+    {
+        get
+        {
+            if (!FourAreEnough) return 6;
+            return WriteQuorumOfFour ? 4 : 3;
+        }
+    }
 }

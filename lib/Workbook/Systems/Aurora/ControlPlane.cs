@@ -10,45 +10,47 @@ namespace Workbook.Aurora;
 /// <param name="options">The timeouts and intervals.</param>
 public sealed class ControlPlane(IReadOnlyList<NodeId> databases, AuroraOptions options) : Process
 {
-    private readonly Dictionary<NodeId, (Instant Last, long Incarnation)> _heard = [];
-    private GetWriterReply _writer = new(1, databases[0], 1);
+    private readonly Dictionary<NodeId, (Instant Time, long Incarnation)> _lastHeartbeatByNode = [];
+    private GetWriterReply _writer = new(Epoch: 1, databases[0], Incarnation: 1);
 
     /// <inheritdoc/>
     protected override void Start()
     {
         _writer = new Journal<GetWriterReply>(Disk).Read().LastOrDefault(_writer);
-        After(options.FailureTimeout, Watch);
+        After(options.FailureTimeout, CheckWriter);
     }
 
     /// <inheritdoc/>
     protected override void Receive(Message message, Sender from)
     {
-        if (message is not GetWriter who) return;
-        if (who.Incarnation is { } incarnation)
+        if (message is not GetWriter request) return;
+        if (request.Incarnation is { } incarnation)
         {
-            _heard[from] = (Now, incarnation);
+            _lastHeartbeatByNode[from] = (Now, incarnation);
 
             // A writer that has rebooted has lost its memory, so it needs a new epoch.
-            if (from == _writer.Node && incarnation > _writer.Incarnation) Appoint(from);
+            if (from == _writer.Node && incarnation > _writer.Incarnation) AppointWriter(from);
         }
 
         from.Reply(_writer);
     }
 
-    private void Watch()
+    private void CheckWriter()
     {
-        After(options.HeartbeatInterval / 2, Watch);
-        if (IsHeard(_writer.Node) || databases.Where(IsHeard).ToList() is not [var next, ..]) return;
-        Appoint(next);
+        After(options.HeartbeatInterval / 2, CheckWriter);
+        if (IsAlive(_writer.Node)) return;
+
+        var candidates = databases.Where(IsAlive).ToList();
+        if (candidates.Count > 0) AppointWriter(candidates[0]);
     }
 
-    private void Appoint(NodeId next)
+    private void AppointWriter(NodeId database)
     {
-        _writer = new GetWriterReply(_writer.Epoch + 1, next, _heard[next].Incarnation);
+        _writer = new GetWriterReply(_writer.Epoch + 1, database, _lastHeartbeatByNode[database].Incarnation);
         new Journal<GetWriterReply>(Disk).Append([_writer]);
-        Note($"{next} writes from now on");
+        Note($"{database} writes from now on");
     }
 
-    private bool IsHeard(NodeId node) =>
-        _heard.TryGetValue(node, out var heard) && Now - heard.Last < options.FailureTimeout;
+    private bool IsAlive(NodeId node) =>
+        _lastHeartbeatByNode.TryGetValue(node, out var heartbeat) && Now - heartbeat.Time < options.FailureTimeout;
 }

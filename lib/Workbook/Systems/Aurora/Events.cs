@@ -57,7 +57,7 @@ internal sealed record LeftUnrepaired(long Lsn) : TraceEvent
 internal sealed record ReadPastVdl(bool IsComplete) : TraceEvent
 {
     public override string Text =>
-        $"reads {(IsComplete ? "in the middle of a mini-transaction" : "past the durable log")}";
+        IsComplete ? "reads in the middle of a mini-transaction" : "reads past the durable log";
 }
 
 /// <summary>A storage node takes records from a writer that was replaced.</summary>

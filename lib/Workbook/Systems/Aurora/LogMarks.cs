@@ -10,8 +10,12 @@ namespace Workbook.Aurora;
 /// <param name="from">The point at which both marks start.</param>
 public sealed class LogMarks(int quorum, ReadPoint from)
 {
-    private readonly Queue<LogRecord> _open = [];
+    private readonly Queue<LogRecord> _openRecords = [];
+
+    /// <summary>Each group's last record up to <see cref="Complete"/>.</summary>
     private readonly long[] _tails = [.. from.Tails];
+
+    /// <summary>For each group and node, the record up to which that copy is complete.</summary>
     private readonly Dictionary<NodeId, long>[] _copies = [.. from.Tails.Select(_ => new Dictionary<NodeId, long>())];
 
     /// <summary>The volume complete LSN (VCL). Every record up to here has a quorum.</summary>
@@ -26,10 +30,10 @@ public sealed class LogMarks(int quorum, ReadPoint from)
     /// <summary>
     /// The records after the VCL, which wait for their own quorum or an earlier record's.
     /// </summary>
-    public IEnumerable<LogRecord> Open => _open;
+    public IEnumerable<LogRecord> Open => _openRecords;
 
     /// <summary>Notes that a record was sent. Records must be issued in order.</summary>
-    public void Issue(LogRecord record) => _open.Enqueue(record);
+    public void Issue(LogRecord record) => _openRecords.Enqueue(record);
 
     /// <summary>
     /// Notes that a node's copy of a group is complete up to a record. Returns whether the marks
@@ -38,15 +42,16 @@ public sealed class LogMarks(int quorum, ReadPoint from)
     public bool Acknowledge(NodeId node, int group, long complete)
     {
         _copies[group][node] = Math.Max(complete, CompleteAt(node, group));
-        var before = Complete;
-        while (_open.TryPeek(out var next) && HasCopies(next.Group, next.Lsn))
+        var oldComplete = Complete;
+        while (_openRecords.TryPeek(out var next) && HasCopies(next.Group, next.Lsn))
         {
-            _open.Dequeue();
-            (Complete, _tails[next.Group]) = (next.Lsn, next.Lsn);
+            _openRecords.Dequeue();
+            Complete = next.Lsn;
+            _tails[next.Group] = next.Lsn;
             if (next.IsCpl) Durable = new ReadPoint(next.Lsn, [.. _tails]);
         }
 
-        return Complete > before;
+        return Complete > oldComplete;
     }
 
     /// <summary>The record up to which a node's copy of a group is known to be complete.</summary>

@@ -18,8 +18,11 @@ public sealed record WriteRecords(
     int Epoch, int Group, IReadOnlyList<LogRecord> Records, IReadOnlyList<LsnRange> Annulled, ReadPoint MinReadPoint)
     : Message
 {
+    private const int HeaderBytes = 32;
+    private const int RecordBytes = 40;
+
     /// <inheritdoc/>
-    public override long WireBytes() => 32 + Records.Count * 40;
+    public override long WireBytes() => HeaderBytes + Records.Count * RecordBytes;
 }
 
 /// <summary>The records are on the disk.</summary>

@@ -7,9 +7,11 @@ namespace Workbook.Aurora;
 /// <param name="group">The protection group.</param>
 public sealed class Segment(int group, AuroraRules rules)
 {
-    private readonly SortedDictionary<long, LogRecord> _records = [];
+    private readonly SortedDictionary<long, LogRecord> _recordsByLsn = [];
     private readonly Dictionary<int, Page> _pages = [];
-    private readonly List<LogRecord> _folded = [];
+    private readonly List<LogRecord> _foldedRecords = [];
+
+    /// <summary>The last folded record. The chain of the later records begins there.</summary>
     private long _tail;
 
     /// <summary>
@@ -21,7 +23,7 @@ public sealed class Segment(int group, AuroraRules rules)
     public long Folded { get; private set; }
 
     /// <summary>The records that are not yet folded into pages.</summary>
-    public IEnumerable<LogRecord> Records => _records.Values;
+    public IEnumerable<LogRecord> Records => _recordsByLsn.Values;
 
     /// <summary>The state that a new writer needs for recovery.</summary>
     public CopyState State => new(Folded, _tail, [.. Records]);
@@ -29,33 +31,35 @@ public sealed class Segment(int group, AuroraRules rules)
     /// <summary>Adds the records that this copy does not have yet, and returns them.</summary>
     public IReadOnlyList<LogRecord> Add(IEnumerable<LogRecord> records)
     {
-        List<LogRecord> added = [.. records.Where(IsNew)];
-        foreach (var record in added) _records[record.Lsn] = record;
-        if (added.Count > 0) FindComplete();
-        return added;
+        List<LogRecord> newRecords = [.. records.Where(IsNew)];
+        foreach (var record in newRecords) _recordsByLsn[record.Lsn] = record;
+        if (newRecords.Count > 0) UpdateCompleteLsn();
+        return newRecords;
     }
 
     /// <summary>
     /// The records after a number. Folded ones are included, because a copy that was down for long
     /// needs them.
     /// </summary>
-    internal List<LogRecord> After(long lsn) =>
-    [
-        .. _folded.Skip(_folded.FindLastIndex(record => record.Lsn <= lsn) + 1),
-        .. Records.Where(record => record.Lsn > lsn),
-    ];
+    internal List<LogRecord> GetRecordsAfter(long lsn)
+    {
+        var olderCount = _foldedRecords.FindLastIndex(record => record.Lsn <= lsn) + 1;
+        return [.. _foldedRecords.Skip(olderCount), .. Records.Where(record => record.Lsn > lsn)];
+    }
 
-    private bool IsNew(LogRecord record) =>
-        record.Lsn > Folded
-        && (!_records.TryGetValue(record.Lsn, out var known) || (rules.AnnulLateRecords && known.Epoch < record.Epoch));
+    private bool IsNew(LogRecord record)
+    {
+        if (record.Lsn <= Folded) return false;
+        if (!_recordsByLsn.TryGetValue(record.Lsn, out var storedRecord)) return true;
+        return rules.AnnulLateRecords && storedRecord.Epoch < record.Epoch;
+    }
 
     /// <summary>Drops the annulled records.</summary>
     public void Annul(IReadOnlyList<LsnRange> annulled)
     {
-        List<long> gone = [.. Records.Where(record => annulled.Any(range => range.Annuls(record)))
-            .Select(record => record.Lsn)];
-        foreach (var lsn in gone) _records.Remove(lsn);
-        if (gone.Count > 0) FindComplete();
+        var annulledRecords = Records.Where(record => annulled.Any(range => range.Annuls(record))).ToList();
+        foreach (var record in annulledRecords) _recordsByLsn.Remove(record.Lsn);
+        if (annulledRecords.Count > 0) UpdateCompleteLsn();
     }
 
     /// <summary>
@@ -64,17 +68,14 @@ public sealed class Segment(int group, AuroraRules rules)
     /// </summary>
     public Page? Read(int page, ReadPoint point)
     {
-        if ((rules.ReadWhereComplete && Complete < point.Tails[group])
-            || (rules.KeepVersionsInUse && point.Lsn < Folded))
-        {
-            return null;
-        }
+        if (rules.ReadWhereComplete && Complete < point.Tails[group]) return null;
+        if (rules.KeepVersionsInUse && point.Lsn < Folded) return null;
 
         // A copy that has missed a recovery may have annulled records after its group's tail. Only
         // a database with a rule off reads beyond the last tail.
-        var last = point.Lsn > point.Tails.Max() ? point.Lsn : point.Tails[group];
-        return Records.Where(record => record.Page == page && record.Lsn <= last)
-            .Aggregate(Base(page), (read, record) => read.On(record));
+        var lastLsn = point.Lsn > point.Tails.Max() ? point.Lsn : point.Tails[group];
+        return Records.Where(record => record.Page == page && record.Lsn <= lastLsn)
+            .Aggregate(GetFoldedPage(page), (version, record) => version.Apply(record));
     }
 
     /// <summary>
@@ -85,19 +86,19 @@ public sealed class Segment(int group, AuroraRules rules)
         if (point.Lsn <= Folded || Complete < point.Tails[group]) return;
         foreach (var record in Records.TakeWhile(record => record.Lsn <= point.Lsn).ToList())
         {
-            _pages[record.Page] = Base(record.Page).On(record);
+            _pages[record.Page] = GetFoldedPage(record.Page).Apply(record);
             _tail = record.Lsn;
-            _folded.Add(record);
-            _records.Remove(record.Lsn);
+            _foldedRecords.Add(record);
+            _recordsByLsn.Remove(record.Lsn);
         }
 
         Folded = point.Lsn;
     }
 
-    private Page Base(int page) => _pages.GetValueOrDefault(page) ?? Page.First(page);
+    private Page GetFoldedPage(int page) => _pages.GetValueOrDefault(page) ?? Page.CreateInitial(page);
 
     /// <summary>Follows the links between the group's records up to the first gap.</summary>
-    private void FindComplete()
+    private void UpdateCompleteLsn()
     {
         Complete = _tail;
         foreach (var record in Records)

@@ -6,10 +6,13 @@ namespace Workbook.Aurora;
 /// <summary>An entry in a storage node's journal.</summary>
 internal abstract record StorageEntry;
 
+/// <summary>The node has stored a log record.</summary>
 internal sealed record Stored(LogRecord Record) : StorageEntry;
 
+/// <summary>A recovery has annulled, or crossed out, a range of record numbers.</summary>
 internal sealed record Crossed(LsnRange Range) : StorageEntry;
 
+/// <summary>The node has promised to ignore the writers before this epoch.</summary>
 internal sealed record Promised(int Epoch) : StorageEntry;
 
 /// <summary>
@@ -20,9 +23,9 @@ internal sealed record Promised(int Epoch) : StorageEntry;
 /// <param name="options">The timeouts and intervals.</param>
 public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules, AuroraOptions options) : Process
 {
-    private readonly Segment[] _copies = [.. Enumerable.Range(0, LogRecord.Groups)
-        .Select(group => new Segment(group, rules))];
-    private readonly List<LsnRange> _annulled = [];
+    private readonly Segment[] _copies =
+        [.. Enumerable.Range(0, LogRecord.GroupCount).Select(group => new Segment(group, rules))];
+    private readonly List<LsnRange> _annulledRanges = [];
     private readonly bool _isRuleOff = rules != AuroraRules.All;
     private Journal<StorageEntry>? _journal;
 
@@ -33,7 +36,7 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
     public int Epoch { get; private set; }
 
     /// <summary>The records that this node added last.</summary>
-    internal IReadOnlyList<LogRecord> News { get; private set; } = [];
+    internal IReadOnlyList<LogRecord> LastAddedRecords { get; private set; } = [];
 
     /// <inheritdoc/>
     protected override void Start()
@@ -42,11 +45,11 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
         foreach (var entry in _journal.Read())
         {
             if (entry is Stored stored) _copies[stored.Record.Group].Add([stored.Record]);
-            if (entry is Crossed crossed) CrossOut([crossed.Range]);
+            if (entry is Crossed crossed) AnnulRanges([crossed.Range]);
             if (entry is Promised promised) Epoch = promised.Epoch;
         }
 
-        After(options.GossipEvery, Chat);
+        After(options.GossipEvery, SendGossip);
     }
 
     /// <inheritdoc/>
@@ -57,25 +60,29 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
             case WriteRecords write:
                 if (write.Epoch < Epoch && rules.RefuseOldEpoch) break;
                 if (write.Epoch < Epoch) Note(new AcceptedOldEpoch(write.Epoch, Epoch));
-                Keep(write.Group, write.Records, write.Annulled, write.Epoch);
+                PersistChanges(write.Group, write.Records, write.Annulled, write.Epoch);
                 if (!options.KeepsWholeLog) _copies[write.Group].Fold(write.MinReadPoint);
                 Assert(_isRuleOff || write.Epoch == Epoch);
                 from.Reply(new WriteRecordsReply(_copies[write.Group].Complete));
                 break;
             case ReadPage read:
-                from.Reply(new ReadPageReply(Serve(read)));
+                from.Reply(new ReadPageReply(ServePage(read)));
                 break;
             case ReadLogState read when read.Epoch >= Epoch:
-                Keep(0, [], [], read.Epoch);
-                from.Reply(new LogState([.. _copies.Select(copy => copy.State)], [.. _annulled]));
+                PersistChanges(group: 0, records: [], annulled: [], read.Epoch);
+                from.Reply(new LogState([.. _copies.Select(copy => copy.State)], [.. _annulledRanges]));
                 break;
             case Gossip gossip:
-                var news = _copies[gossip.Group].After(gossip.Complete);
-                if (news.Count > 0 || _annulled.Count > 0)
-                    Send(from, new GossipReply(gossip.Group, news, rules.AnnulLateRecords ? [.. _annulled] : []));
+                var records = _copies[gossip.Group].GetRecordsAfter(gossip.Complete);
+                if (records.Count > 0 || _annulledRanges.Count > 0)
+                {
+                    IReadOnlyList<LsnRange> annulled = rules.AnnulLateRecords ? [.. _annulledRanges] : [];
+                    Send(from, new GossipReply(gossip.Group, records, annulled));
+                }
+
                 break;
             case GossipReply reply:
-                Keep(reply.Group, reply.Records, reply.Annulled, Epoch);
+                PersistChanges(reply.Group, reply.Records, reply.Annulled, Epoch);
                 break;
         }
     }
@@ -83,52 +90,63 @@ public sealed class StorageNode(IReadOnlyList<NodeId> others, AuroraRules rules,
     /// <summary>
     /// Persists new records, ranges and epochs, before the node acknowledges them.
     /// </summary>
-    private void Keep(int group, IReadOnlyList<LogRecord> records, IReadOnlyList<LsnRange> annulled, int epoch)
+    private void PersistChanges(
+        int group, IReadOnlyList<LogRecord> records, IReadOnlyList<LsnRange> annulled, int epoch)
     {
         var entries = new List<StorageEntry>();
-        if (epoch > Epoch) entries.Add(new Promised(Epoch = epoch));
-        entries.AddRange(CrossOut(annulled).Select(range => new Crossed(range)));
-        var counting = rules.AnnulLateRecords
-            ? records.Where(record => !_annulled.Any(range => range.Annuls(record)))
+        if (epoch > Epoch)
+        {
+            Epoch = epoch;
+            entries.Add(new Promised(epoch));
+        }
+
+        var newRanges = AnnulRanges(annulled);
+        entries.AddRange(newRanges.Select(range => new Crossed(range)));
+
+        var validRecords = rules.AnnulLateRecords
+            ? records.Where(record => !_annulledRanges.Any(range => range.Annuls(record)))
             : records;
-        News = _copies[group].Add(counting);
-        entries.AddRange(News.Select(record => new Stored(record)));
+        LastAddedRecords = _copies[group].Add(validRecords);
+        entries.AddRange(LastAddedRecords.Select(record => new Stored(record)));
         if (entries.Count > 0) _journal!.Append(entries);
 
         // A copy that drops an annulled record is no longer complete up to that record.
-        Assert(_isRuleOff || Array.TrueForAll(
-            _copies, copy => copy.Complete <= copy.Folded || copy.Records.Any(record => record.Lsn == copy.Complete)));
+        Assert(_isRuleOff || Array.TrueForAll(_copies, HasLastCompleteRecord));
     }
+
+    private static bool HasLastCompleteRecord(Segment copy) =>
+        copy.Complete <= copy.Folded || copy.Records.Any(record => record.Lsn == copy.Complete);
 
     /// <summary>Annuls ranges of record numbers, and returns the ranges that are new.</summary>
-    private List<LsnRange> CrossOut(IReadOnlyList<LsnRange> annulled)
+    private List<LsnRange> AnnulRanges(IReadOnlyList<LsnRange> annulled)
     {
-        List<LsnRange> news = [.. annulled.Except(_annulled)];
-        _annulled.AddRange(news);
-        foreach (var copy in _copies) copy.Annul(news);
-        return news;
+        List<LsnRange> newRanges = [.. annulled.Except(_annulledRanges)];
+        _annulledRanges.AddRange(newRanges);
+        foreach (var copy in _copies) copy.Annul(newRanges);
+        return newRanges;
     }
 
-    private void Chat()
+    private void SendGossip()
     {
-        After(options.GossipEvery, Chat);
-        for (var group = 0; group < LogRecord.Groups; group++)
+        After(options.GossipEvery, SendGossip);
+        for (var group = 0; group < LogRecord.GroupCount; group++)
             Send(Random.Pick(others), new Gossip(group, _copies[group].Complete));
     }
 
     /// <summary><c>A1, complete to 12 and 11</c></summary>
     public override string ToString() =>
-        $"{Self}, complete to {string.Join(" and ", _copies.Select(copy => copy.Complete))}";
+        $"{Self}, complete to " + string.Join(" and ", _copies.Select(copy => copy.Complete));
 
-    private Page? Serve(ReadPage read)
+    private Page? ServePage(ReadPage read)
     {
         var group = LogRecord.GroupOf(read.Page);
-        var (copy, needed) = (_copies[group], read.Point.Tails[group]);
+        var copy = _copies[group];
+        var neededLsn = read.Point.Tails[group];
         if (copy.Read(read.Page, read.Point) is not { } page) return null;
 
         // A page has all changes up to the read point, and no later one (§4.2.3).
-        Assert(_isRuleOff || (copy.Complete >= needed && page.Lsn <= read.Point.Lsn));
-        if (copy.Complete < needed) Note(new ServedIncompletePage(read.Page, needed));
+        Assert(_isRuleOff || (copy.Complete >= neededLsn && page.Lsn <= read.Point.Lsn));
+        if (copy.Complete < neededLsn) Note(new ServedIncompletePage(read.Page, neededLsn));
         if (page.Lsn > read.Point.Lsn) Note(new ServedNewerPage(read.Page, page.Lsn, read.Point.Lsn));
         return page;
     }

@@ -9,7 +9,7 @@ namespace Workbook.Aurora;
 public abstract record PageChange
 {
     /// <summary>Returns the changed page.</summary>
-    internal abstract Page On(Page page);
+    internal abstract Page ApplyTo(Page page);
 }
 
 /// <summary>
@@ -19,7 +19,7 @@ public abstract record PageChange
 public sealed record SetKey(
     string Key, string? Value, string ClientId = "", long Sequence = 0, KeyValueReply? Reply = null) : PageChange
 {
-    internal override Page On(Page page) => page with
+    internal override Page ApplyTo(Page page) => page with
     {
         Keys = Value is null ? page.Keys.Remove(Key) : page.Keys.SetItem(Key, Value),
         Clients = ClientId.Length == 0 ? page.Clients : page.Clients.SetItem(ClientId, this),
@@ -31,7 +31,7 @@ public sealed record SetKey(
 /// </summary>
 public sealed record FillLeaf(IReadOnlyDictionary<string, string> Keys, IReadOnlyList<SetKey> Clients) : PageChange
 {
-    internal override Page On(Page page) => page with
+    internal override Page ApplyTo(Page page) => page with
     {
         Keys = page.Keys.AddRange(Keys),
         Clients = page.Clients.AddRange(Clients.Select(update => KeyValuePair.Create(update.ClientId, update))),
@@ -41,14 +41,17 @@ public sealed record FillLeaf(IReadOnlyDictionary<string, string> Keys, IReadOnl
 /// <summary>The second step: removes those keys from the old leaf.</summary>
 public sealed record CutLeaf(string From) : PageChange
 {
-    internal override Page On(Page page) =>
-        page with { Keys = page.Keys.RemoveRange(page.Keys.Keys.Where(key => string.CompareOrdinal(key, From) >= 0)) };
+    internal override Page ApplyTo(Page page)
+    {
+        var movedKeys = page.Keys.Keys.Where(key => string.CompareOrdinal(key, From) >= 0);
+        return page with { Keys = page.Keys.RemoveRange(movedKeys) };
+    }
 }
 
 /// <summary>The third step: adds the new leaf to the root.</summary>
 public sealed record AddLeaf(string From, int Leaf) : PageChange
 {
-    internal override Page On(Page page) => page with { Leaves = page.Leaves.SetItem(From, Leaf) };
+    internal override Page ApplyTo(Page page) => page with { Leaves = page.Leaves.SetItem(From, Leaf) };
 }
 
 /// <summary>
@@ -84,16 +87,16 @@ public sealed record Page(long Lsn)
         ImmutableSortedDictionary.Create<string, SetKey>(StringComparer.Ordinal);
 
     /// <summary>The page after a record.</summary>
-    public Page On(LogRecord record) => record.Change.On(this) with { Lsn = record.Lsn };
+    public Page Apply(LogRecord record) => record.Change.ApplyTo(this) with { Lsn = record.Lsn };
 
     /// <summary>The leaf that a key belongs to.</summary>
     public int LeafOf(string key) => Leaves.Last(leaf => string.CompareOrdinal(leaf.Key, key) <= 0).Value;
 
     /// <summary>
     /// A page of a new volume, which is a root over four leaves. Two leaves in different protection
-    /// groups hold one account each. The balances add up to <see cref="Total"/>.
+    /// groups hold one account each. The balances add up to <see cref="TotalBalance"/>.
     /// </summary>
-    internal static Page First(int number) => number switch
+    internal static Page CreateInitial(int number) => number switch
     {
         Root => Empty with { Leaves = Empty.Leaves.Add("", 2).Add(Accounts[1], 3).Add("a", 4).Add("e", 5) },
         2 => Empty with { Keys = Empty.Keys.Add(Accounts[0], "50") },
@@ -104,7 +107,7 @@ public sealed record Page(long Lsn)
     /// <summary>Two accounts between which money is moved.</summary>
     internal static IReadOnlyList<string> Accounts { get; } = ["A", "B"];
 
-    internal const int Total = 100;
+    internal const int TotalBalance = 100;
 }
 
 /// <summary>
@@ -127,13 +130,13 @@ public sealed record LogRecord(long Lsn, long Previous, int Page, PageChange Cha
     /// <summary>
     /// The number of protection groups in the volume. Each has six copies of its pages.
     /// </summary>
-    public const int Groups = 2;
+    public const int GroupCount = 2;
 
     /// <summary>The protection group of the page.</summary>
     public int Group => GroupOf(Page);
 
     /// <summary>The protection group of a page.</summary>
-    public static int GroupOf(int page) => page % Groups;
+    public static int GroupOf(int page) => page % GroupCount;
 }
 
 /// <summary>
@@ -146,6 +149,6 @@ public sealed record LogRecord(long Lsn, long Previous, int Page, PageChange Cha
 /// <param name="Epoch">The epoch of the writer that annulled them.</param>
 public sealed record LsnRange(long From, long To, int Epoch)
 {
-    /// <summary>Whether the record is crossed out.</summary>
+    /// <summary>Whether the record is in this range, and comes from an earlier writer.</summary>
     public bool Annuls(LogRecord record) => record.Lsn >= From && record.Lsn <= To && record.Epoch < Epoch;
 }

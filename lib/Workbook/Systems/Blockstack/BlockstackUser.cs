@@ -129,7 +129,8 @@ public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
     /// </summary>
     public async Task<Visit> Read(string name, string application, string file)
     {
-        var (rules, path) = (_place.Rules, new List<VisitStep>());
+        var rules = _place.Rules;
+        var path = new List<VisitStep>();
         var known = await CallWithRetry<LookupReply>(_place.Server, new Lookup(name), AskAgain);
         if (known.ZoneFileHash.Length == 0)
             return Nothing(_place.Server, known.Owner.Length == 0 ? "nobody has this name" : "the name leads nowhere");

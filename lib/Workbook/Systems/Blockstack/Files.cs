@@ -57,7 +57,8 @@ public sealed record ZoneFile(string Name, string Hub, string Locker)
     public static ZoneFile? Parse(string text)
     {
         var parts = text.Split('"');
-        var (first, place) = (parts[0].Split((char[])[' ', '\n']), parts.ElementAtOrDefault(1)?.Split('/') ?? []);
+        var first = parts[0].Split((char[])[' ', '\n']);
+        var place = parts.ElementAtOrDefault(1)?.Split('/') ?? [];
         return first.Length > 1 && place.Length == 3 ? new ZoneFile(first[1], place[0], place[1]) : null;
     }
 

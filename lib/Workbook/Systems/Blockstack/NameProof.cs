@@ -72,7 +72,8 @@ public static class NameProof
 
             var step = BitOperations.Log2((uint)(at - next));
             if (step >= before.Count) return $"Block {at} has no hash of {at - next} blocks before.";
-            (trusted, at) = (before[step], next);
+            trusted = before[step];
+            at = next;
         }
 
         return null;

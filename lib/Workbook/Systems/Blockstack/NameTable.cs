@@ -84,7 +84,8 @@ public sealed class NameTable
     /// <param name="rules">The rules in force. The default is all of them.</param>
     public NameTable(int height, BlockstackRules? rules = null)
     {
-        (_rules, Height) = (rules ?? BlockstackRules.All, height);
+        _rules = rules ?? BlockstackRules.All;
+        Height = height;
         Close([]);
     }
 
@@ -121,7 +122,8 @@ public sealed class NameTable
     /// </param>
     public NameTable Next(IReadOnlyList<SentOperation> operations)
     {
-        var (next, accepted) = (new NameTable(this), new List<Hash256>());
+        var next = new NameTable(this);
+        var accepted = new List<Hash256>();
         next._preorders = _preorders.RemoveAll(preorder => next.Height > preorder.Height + PreorderLifetimeBlocks);
         foreach (var sent in operations)
         {

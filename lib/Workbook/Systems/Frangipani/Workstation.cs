@@ -373,7 +373,8 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     private async Task Save(int? only = null)
     {
         // Only one save runs at a time, so that the log stays in order.
-        var (before, mine) = (_writing, new TaskCompletionSource());
+        var before = _writing;
+        var mine = new TaskCompletionSource();
         _writing = mine.Task;
         await before;
 

@@ -7,7 +7,7 @@ public sealed class AuroraLessonTests
     [Fact]
     public void Half_a_split_hides_keys()
     {
-        var found = AuroraExamples.Split().ToText();
+        var found = AuroraExamples.ShowSplit().ToText();
         Assert.Contains("a b c d", found, StringComparison.Ordinal);
         Assert.Contains("a b\n", found.Replace("\r", "", StringComparison.Ordinal), StringComparison.Ordinal);
         Assert.EndsWith("a b bb c d", found.TrimEnd(), StringComparison.Ordinal);
@@ -16,7 +16,7 @@ public sealed class AuroraLessonTests
     [Fact]
     public void The_table_of_rules_quotes_the_measured_cost_of_six_copies()
     {
-        var slowest = AuroraFigures.Jitter().ToText().Split('\n').Where(row => row.Contains("six copies"))
+        var slowest = AuroraFigures.CompareJitter().ToText().Split('\n').Where(row => row.Contains("six copies"))
             .Select(row => $" {row.TrimEnd().Split(' ')[^1].TrimEnd('0')} ms").ToList();
 
         Assert.Matches($"{slowest[0]}.*{slowest[1]}", AuroraRules.Table[nameof(AuroraRules.FourAreEnough)].Cost!());

@@ -9,16 +9,17 @@ namespace Workbook.Aurora;
 /// </summary>
 public static class AuroraFigures
 {
-    private const int Draws = 40_000;
+    private const int SampleCount = 40_000;
+    private const double PageBytes = 16_384;
 
     /// <summary>
     /// Shows what still works in the worst case when copies are dead (§2.1). It compares six copies
     /// (two per zone, write quorum of four, read quorum of three) with three copies (one per zone,
     /// majority quorums).
     /// </summary>
-    public static Table Survival()
+    public static Table CompareSurvival()
     {
-        (string Name, int Zones, int More)[] cases =
+        (string Name, int Zones, int Disks)[] cases =
         [
             ("nothing", 0, 0),
             ("a disk", 0, 1),
@@ -27,12 +28,15 @@ public static class AuroraFigures
             ("a zone and a disk", 1, 1),
             ("a zone and two disks", 1, 2),
         ];
-        return Table.Of("What still works", cases, ("lost", dead => dead.Name),
-            ("with six copies", dead => Works(6 - (2 * dead.Zones) - dead.More, 4, 3)),
-            ("with three copies", dead => Works(3 - dead.Zones - dead.More, 2, 2)));
+        return Table.Of("What still works", cases, ("lost", loss => loss.Name),
+            ("with six copies", loss => DescribeService(6 - (2 * loss.Zones) - loss.Disks, write: 4, read: 3)),
+            ("with three copies", loss => DescribeService(3 - loss.Zones - loss.Disks, write: 2, read: 2)));
 
-        static string Works(int alive, int write, int read) =>
-            alive >= write ? "everything" : alive >= read ? "reading" : "nothing";
+        static string DescribeService(int liveCopies, int write, int read)
+        {
+            if (liveCopies >= write) return "everything";
+            return liveCopies >= read ? "reading" : "nothing";
+        }
     }
 
     /// <summary>
@@ -40,15 +44,16 @@ public static class AuroraFigures
     /// the pages they change.
     /// </summary>
     /// <param name="updates">The number of updates, 1 or more.</param>
-    public static Table Traffic(int updates = 200)
+    public static Table CompareTraffic(int updates = 200)
     {
-        var db = new AuroraCluster(1, 1, options: new AuroraOptions { CachedPages = 100 });
+        var db = new AuroraCluster(databases: 1, clients: 1, options: new AuroraOptions { CachedPages = 100 });
         for (var update = 0; update < updates; update++) db.Put("a", $"{update}");
+
         var copies = AuroraCluster.Storage.Count;
         (string What, double Bytes)[] rows =
         [
             ("log records, as here", copies * db.Log.Sum(record => RecordText.Of(record).Length)),
-            ("whole pages of 16 KB", copies * db.Log.Count() * 16_384.0),
+            ("whole pages of 16 KB", copies * db.Log.Count() * PageBytes),
         ];
         return Table.Of(
             $"{updates} updates, six copies of each",
@@ -62,27 +67,35 @@ public static class AuroraFigures
     /// It compares four of six copies, all six, and a mirrored database, which writes to a pair of
     /// disks, then to another machine, and then to that machine's pair.
     /// </summary>
-    public static Table Jitter()
+    public static Table CompareJitter()
     {
         var random = new Rng(1);
         (string Name, Func<double> Draw)[] designs =
         [
-            ("four of six copies", () => Answers(6)[3]), ("all six copies", () => Answers(6)[5]),
-            ("a mirrored database", () => Answers(2)[1] + Answers(1)[0] + Answers(2)[1]),
+            ("four of six copies", () => DrawWait(replies: 4, disks: 6)),
+            ("all six copies", () => DrawWait(replies: 6, disks: 6)),
+            ("a mirrored database", () => DrawWaitForPair() + DrawLatency() + DrawWaitForPair()),
         ];
-        var times = designs.Select(
-            design => (design.Name, Sorted: Enumerable.Range(0, Draws).Select(_ => design.Draw()).Order().ToList()))
-            .ToList();
+        var times = designs.Select(design => (design.Name, Times: DrawSorted(SampleCount, design.Draw))).ToList();
         return Table.Of(
             "How long a commit takes",
             times,
             ("waits for", design => design.Name),
-            ("median, ms", design => Math.Round(design.Sorted[Draws / 2], 1)),
-            ("99 % within, ms", design => Math.Round(design.Sorted[Draws * 99 / 100], 1)));
+            ("median, ms", design => Math.Round(design.Times[SampleCount / 2], 1)),
+            ("99 % within, ms", design => Math.Round(design.Times[SampleCount * 99 / 100], 1)));
 
-        List<double> Answers(int disks) =>
-            [.. Enumerable.Range(0, disks)
-                .Select(_ => 0.5 + random.NextExponential(0.5) + (random.Chance(0.01) ? 50 * random.NextDouble() : 0))
-                .Order()];
+        double DrawWaitForPair() => DrawWait(replies: 2, disks: 2);
+
+        double DrawWait(int replies, int disks) => DrawSorted(disks, DrawLatency)[replies - 1];
+
+        double DrawLatency()
+        {
+            var usualMilliseconds = 0.5 + random.NextExponential(0.5);
+            var stallMilliseconds = random.Chance(0.01) ? 50 * random.NextDouble() : 0;
+            return usualMilliseconds + stallMilliseconds;
+        }
+
+        static List<double> DrawSorted(int count, Func<double> draw) =>
+            [.. Enumerable.Range(0, count).Select(_ => draw()).Order()];
     }
 }

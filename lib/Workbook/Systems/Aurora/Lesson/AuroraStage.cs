@@ -10,14 +10,14 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
     internal static readonly Property Durability = new(
         "Durability", "A write that was acknowledged survives a crash.", "A finished put is lost");
 
-    internal static readonly int PageOfX = Page.First(Page.Root).LeafOf("x");
-    private static readonly int Group = LogRecord.GroupOf(PageOfX);
+    internal static readonly int PageOfX = Page.CreateInitial(Page.Root).LeafOf("x");
+    private static readonly int GroupOfX = LogRecord.GroupOf(PageOfX);
 
     /// <summary>The log with which the stage begins. These keys share a page.</summary>
     private static readonly SetKey[] FirstChanges = [new("y", "7"), new("z", "4"), new("x", "0")];
 
     private readonly RisingValue _x = new();
-    private AuroraCaptions _explanation = null!;
+    private AuroraCaptions _captions = null!;
     private AuroraStagePicture _picture = null!;
 
     protected internal override string Title => "How many copies are enough?";
@@ -30,9 +30,9 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
 
     protected internal override IEnumerable<StageScenario> Scenarios => AuroraStageScenarios.All;
 
-    protected internal override Scoreboard Score => _picture.Score(Broken);
+    protected internal override Scoreboard Score => _picture.DrawScore(Broken);
 
-    protected internal override StageView Picture => _picture.Draw(Broken, _explanation.AnsweredUpTo);
+    protected internal override StageView Picture => _picture.Draw(Broken, _captions.AnsweredUpTo);
 
     protected internal override string VisibleMachines => "c1 control A1 A2 db1 B1 B2 C1 C2";
 
@@ -50,13 +50,13 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
     protected internal override IEnumerable<ClientOperation> Buttons =>
     [
         new("c1", "put x", _x.Put),
-        new("c1", "get x", _picture.Get) { IsRead = true },
-        new("db1", "drop cached x", DropCached),
+        new("c1", "get x", _picture.GetX) { IsRead = true },
+        new("db1", "drop cached x", DropCachedPage),
     ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
     [
-        new("read x from storage while five disks are down", () => _explanation.HasReadAlone)
+        new("read x from storage while five disks are down", () => _captions.HasReadFromLastNode)
         {
             Hint = "db1 asks storage only for a page that it does not have in its cache.",
             Lesson = "A normal read needs no quorum. db1 remembers which nodes have confirmed which records, so it "
@@ -72,14 +72,14 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
                 0.7ms c1 get x — Is one disk enough?
                 """,
         },
-        new("get a write to a node that db1 can't reach", () => _explanation.HasGossiped)
+        new("get a write to a node that db1 can't reach", () => _captions.HasGossiped)
         {
             Hint = "db1 is not the only machine that talks to a storage node. Be patient.",
             Lesson = "Storage nodes compare their logs and fill each other's gaps. This is called gossip. "
                 + "So the database can move on after four answers, and never has to look after the slow nodes.",
             Solution = "seed 1; 0.1ms cut db1 B1 — B1 will miss the next record.; 0.2ms c1 put x — Who will tell B1?",
         },
-        new("reboot db1, and keep a put with one copy", () => _explanation.HasRescued)
+        new("reboot db1, and keep a put with one copy", () => _captions.HasRescuedRecord)
         {
             Hint = "Only A1 has this put. db1 believes the first three logs that it gets after a crash.",
             Lesson = "db1 can't know whether the three silent nodes have the put, too. It may have been done, so db1 "
@@ -92,10 +92,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
                 1.6ms restart C1 — A1 has to be one of the three.
                 1.8ms restart db1 — One log has the put, and two don't.
                 """,
-            Missed = () => _picture.NewestCopies is > 1 and < 6 && !_explanation.IsRescuing
-                ? "The put has reached a second disk."
-                : _picture.IsNewestDropped ? "db1 has recovered without A1's log, so it has dropped the put."
-                : null,
+            Missed = ExplainMissedRescue,
         },
         new("read an old x from storage", () => Broken is not null && Broken.Property != Durability)
         {
@@ -138,23 +135,24 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
             KeepsWholeLog = true,
         };
         var network = new NetworkOptions { Delay = Delay.Constant(0.2.Milliseconds()) };
-        var aurora = new AuroraCluster(1, 1, schedule, rules, options, network);
+        var aurora = new AuroraCluster(databases: 1, clients: 1, schedule, rules, options, network);
         aurora.RunFor(2.1.Milliseconds());
         foreach (var change in FirstChanges) aurora.Put(change.Key, change.Value!);
+
         _picture = new(aurora.Run, _x, FirstChanges);
-        _explanation = new(aurora, rules.Quorum, IsFirst, _picture);
-        aurora.Run.Always(() => HasRecoveredBefore(_explanation.AnsweredUpTo)
+        _captions = new(aurora, rules.Quorum, IsFirst, _picture);
+        aurora.Run.Always(() => IsLogCutBefore(_captions.AnsweredUpTo)
             ? new Violation(Durability, "db1 had said “done”, but finds the put in none of the logs it got.")
             : null);
         return aurora;
     }
 
     protected internal override Shape ShapeOf(NodeId machine) =>
-        machine.Name is ['A' or 'B' or 'C', _] ? Shape.Disk : base.ShapeOf(machine);
+        AuroraCluster.Storage.Contains(machine) ? Shape.Disk : base.ShapeOf(machine);
 
     protected internal override MachineAppearance AppearanceOf(Process process) => process switch
     {
-        StorageNode => _picture.IsInReadQuorum(process.Self) ? new("replied", Emphasis.Active, 2) : new(""),
+        StorageNode => _picture.IsInReadQuorum(process.Self) ? new("replied", Emphasis.Active, Hue: 2) : new(""),
         AuroraDatabase { IsWriter: true } => new("database", Emphasis.Leader),
         AuroraDatabase => new("recovers", Emphasis.Active),
         ControlPlane => new(""),
@@ -164,7 +162,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
     /// <summary>The volume has a second protection group, which stays empty and hidden.</summary>
     protected internal override string? Label(Message message) => message switch
     {
-        WriteRecords when HasRecoveredBefore(_explanation.AnsweredUpTo) => null,
+        WriteRecords when IsLogCutBefore(_captions.AnsweredUpTo) => null,
         WriteRecords { Records: [.., var last] } write => write.MinReadPoint.Lsn == 0 ? "log" : $"x = {ValueOf(last)}",
         WriteRecordsReply { Complete: > 0 } => "ok",
         ReadPage read => read.Page == PageOfX ? "page of x?" : "index page?",
@@ -182,22 +180,31 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
     protected internal override string? Explain(TraceRecord record)
     {
         _picture.Follow(record);
-        return _explanation.Explain(record);
+        return _captions.Explain(record);
     }
 
     /// <summary>The value of x that a record sets.</summary>
     internal static string? ValueOf(LogRecord record) => ((SetKey)record.Change).Value;
 
     /// <summary>The number of nodes that have acknowledged a record.</summary>
-    internal static int Copies(AuroraDatabase writer, LogRecord record) =>
-        AuroraCluster.Storage.Count(node => writer.Marks.CompleteAt(node, Group) >= record.Lsn);
+    internal static int CountAcknowledgments(AuroraDatabase writer, LogRecord record) =>
+        AuroraCluster.Storage.Count(node => writer.Marks.CompleteAt(node, GroupOfX) >= record.Lsn);
 
-    private static async Task<string> DropCached(Process process)
+    private static async Task<string> DropCachedPage(Process process)
     {
-        await ((AuroraDatabase)process).Drop(PageOfX);
-        return ((AuroraDatabase)process).Cache.ContainsKey(PageOfX) ? "not before x is stored" : "";
+        var database = (AuroraDatabase)process;
+        await database.DropPage(PageOfX);
+        return database.Cache.ContainsKey(PageOfX) ? "not before x is stored" : "";
     }
 
-    private bool HasRecoveredBefore(long lsn) =>
-        Run["db1"].Process is AuroraDatabase { IsWriter: false, Point.Lsn: > 0 and var end } && end < lsn;
+    private string? ExplainMissedRescue()
+    {
+        if (_picture.NewestCopies is > 1 and < 6 && !_captions.IsRescuingRecord)
+            return "The put has reached a second disk.";
+        return _picture.IsNewestDropped ? "db1 has recovered without A1's log, so it has dropped the put." : null;
+    }
+
+    /// <summary>Whether db1 is recovering, and has ended the log before that record.</summary>
+    private bool IsLogCutBefore(long lsn) =>
+        Run["db1"].Process is AuroraDatabase { IsWriter: false, Point.Lsn: > 0 } database && database.Point.Lsn < lsn;
 }

@@ -6,9 +6,9 @@ namespace Workbook.Aurora;
 /// <summary>The scenarios of an <see cref="AuroraStage"/>. A message takes 0.2 ms.</summary>
 internal static class AuroraStageScenarios
 {
-    private const string PutOnThree = "0.1ms crash B2; 0.1ms crash C1; 0.1ms crash C2; 0.2ms c1 put x";
+    private const string PutOnThreeScript = "0.1ms crash B2; 0.1ms crash C1; 0.1ms crash C2; 0.2ms c1 put x";
 
-    private const string Fire = "1.4ms crash A1; 1.4ms crash A2; 1.4ms crash B1; 1.4ms crash db1; "
+    private const string ZoneFireScript = "1.4ms crash A1; 1.4ms crash A2; 1.4ms crash B1; 1.4ms crash db1; "
         + "1.7ms restart C1; 1.7ms restart C2; 2ms restart db1";
 
     public static IReadOnlyList<StageScenario> All { get; } = [ThreeCopies];
@@ -26,7 +26,7 @@ internal static class AuroraStageScenarios
             + "three disks that answer.")
         {
             Button = "Stop three, and put x",
-            Script = PutOnThree,
+            Script = PutOnThreeScript,
             Until = 1.2.Milliseconds(),
         },
         new("The put is lost.",
@@ -38,7 +38,7 @@ internal static class AuroraStageScenarios
                 "A1, A2, B1 and db1 crash, and the other disks come back. What does db1 find after its restart?",
                 ["x=1", "Too few disks", "x=0"],
                 "x=0"),
-            Script = $"{Fire}; 1.7ms restart B2",
+            Script = $"{ZoneFireScript}; 1.7ms restart B2",
             Until = 14.Milliseconds(),
         },
         new("The same attack fails.",
@@ -46,7 +46,7 @@ internal static class AuroraStageScenarios
             + "again, but this time Alice never heard “done”, so no promise is broken.")
         {
             Button = "Try it with a rule",
-            Script = $"seed 1; {PutOnThree}; {Fire}; 1.7ms restart B2",
+            Script = $"seed 1; {PutOnThreeScript}; {ZoneFireScript}; 1.7ms restart B2",
             Until = 14.Milliseconds(),
         },
         new("One of any three disks has the put.",
@@ -54,7 +54,7 @@ internal static class AuroraStageScenarios
             + "to zone C. Out of six disks, **any four and any three overlap**.")
         {
             Button = "Try it with four copies",
-            Script = $"seed 1; 0.1ms crash C1; 0.1ms crash C2; 0.2ms c1 put x; {Fire}; 6ms restart B1; "
+            Script = $"seed 1; 0.1ms crash C1; 0.1ms crash C2; 0.2ms c1 put x; {ZoneFireScript}; 6ms restart B1; "
                 + "24ms c1 get x",
             Until = 50.Milliseconds(),
             Seconds = 8,

@@ -33,11 +33,13 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
         "Catching up", "Once the faults are over, every machine gets the whole durable log.", "A machine stays behind",
         PropertyKind.Liveness);
 
-    /// <summary>The record numbers that each writer's recovery has annulled.</summary>
-    private readonly Dictionary<int, (NodeId Writer, long End, long First)> _recoveries = [];
-    private readonly SortedSet<long> _shown = [];
-    private readonly Dictionary<long, (LogRecord Record, NodeId Node)> _records = [];
+    private readonly Dictionary<int, Recovery> _recoveriesByEpoch = [];
+    private readonly SortedSet<long> _shownLsns = [];
+    private readonly Dictionary<long, (LogRecord Record, NodeId Node)> _copiesByLsn = [];
     private readonly bool _hasAllRules;
+
+    /// <summary>A writer has ended the log, and annulled the numbers that follow.</summary>
+    private readonly record struct Recovery(NodeId Writer, long End, long LastAnnulled);
 
     /// <summary>
     /// Boots storage nodes A1, A2, B1, B2, C1 and C2, databases db1, db2… and clients c1, c2…, at
@@ -63,19 +65,28 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
         : base(new Simulation(seed ?? 1UL, network ?? new NetworkOptions()))
     {
         if (databases < 1) throw new ArgumentException("At least one database is needed: somebody has to write.");
-        (rules, options) = (rules ?? AuroraRules.All, options ?? new AuroraOptions());
-        options.Check();
+        rules ??= AuroraRules.All;
+        options ??= new AuroraOptions();
+        options.Validate();
         _hasAllRules = rules == AuroraRules.All;
         Databases = [.. Enumerable.Range(1, databases).Select(number => new NodeId($"db{number}"))];
         Run.View = AuroraDiagrams.View;
+
         AddClients(clients, () => new AuroraClient(Control, Databases[0], options));
         foreach (var node in Databases)
-            Run.Add(node, () => new AuroraDatabase(
-                Control, Storage, [.. Databases.Where(other => other != node)], rules, options));
+        {
+            var otherDatabases = Databases.Where(other => other != node);
+            Run.Add(node, () => new AuroraDatabase(Control, Storage, [.. otherDatabases], rules, options));
+        }
+
         foreach (var node in Storage)
-            Run.Add(node, () => new StorageNode([.. Storage.Where(other => other != node)], rules, options));
+        {
+            var otherNodes = Storage.Where(other => other != node);
+            Run.Add(node, () => new StorageNode([.. otherNodes], rules, options));
+        }
+
         Run.Add(Control, () => new ControlPlane(Databases, options));
-        Run.Always(Look).Always(TwoWriters);
+        Run.Always(CheckLastStep).Always(CheckSingleWriter);
     }
 
     /// <summary>The storage nodes, by zone.</summary>
@@ -99,19 +110,22 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
 
     /// <summary>One line per node.</summary>
     public override string ToString() =>
-        string.Join("\n", Servers.Select(server => Run[server].Process is { } up ? $"{up}" : $"{server}, down"));
+        string.Join("\n", Servers.Select(server => Run[server].Process?.ToString() ?? $"{server}, down"));
 
     /// <summary>All records that were sent to storage, each once, in order.</summary>
-    internal IEnumerable<LogRecord> Log =>
-        Run.Trace.Records.Select(record => record.Message).OfType<WriteRecords>().SelectMany(write => write.Records)
-            .DistinctBy(record => record.Lsn).OrderBy(record => record.Lsn);
+    internal IEnumerable<LogRecord> Log => Run.Trace.Records
+        .Select(record => record.Message)
+        .OfType<WriteRecords>()
+        .SelectMany(write => write.Records)
+        .DistinctBy(record => record.Lsn)
+        .OrderBy(record => record.Lsn);
 
     /// <summary>Adds an auditor, which moves money and checks the total.</summary>
     /// <param name="keys">The keys that clients write meanwhile.</param>
-    /// <param name="waitsForOrders">Whether it works only when it is asked to.</param>
-    internal AuroraCluster Audit(IReadOnlyList<string> keys, bool waitsForOrders = false)
+    /// <param name="isOnDemand">Whether it works only when it is asked to.</param>
+    internal AuroraCluster AddAuditor(IReadOnlyList<string> keys, bool isOnDemand = false)
     {
-        Run.Add(AuroraAuditor.Id, () => new AuroraAuditor(Databases, keys, waitsForOrders));
+        Run.Add(AuroraAuditor.Id, () => new AuroraAuditor(Databases, keys, isOnDemand));
         return this;
     }
 
@@ -125,68 +139,83 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
         if (Run.IsTruncated) return this;
         Run.Ask(Run.Operations.First(operation => !operation.IsRead));
         base.Quiesce();
-        Run.Eventually(CaughtUp, Behind, LivenessTimeout).RunToDeadlines();
+        Run.Eventually(CaughtUp, DescribeLaggard, LivenessTimeout).RunToDeadlines();
         return this;
     }
 
     /// <summary>Adds the servers' side of the story to the explanation of a violation.</summary>
     protected override ScenarioRun WithFinalChecks(ScenarioRun played)
     {
-        var judged = base.WithFinalChecks(played);
-        if (judged.Broken is not { } broken) return judged;
-        var causes = Explanations.Captions(Run, trace =>
+        var checkedRun = base.WithFinalChecks(played);
+        if (checkedRun.Broken is not { } violation) return checkedRun;
+
+        var explainCause = Explanations.Captions(Run, trace =>
         {
-            var end = judged.SeenBy?.Invoke() ?? Run.Now.SinceStart;
+            var end = checkedRun.SeenBy?.Invoke() ?? Run.Now.SinceStart;
             trace.RemoveAll(record => record.Time.SinceStart > end);
-            var own = trace.FindAll(record => Servers.Contains(record.Node));
-            var remarks = own.Remarks().Reverse().DistinctBy(remark => remark.Event?.GetType()).Take(2);
-            return [.. remarks, .. own.Crashes().TakeLast(1), .. Proof(trace, broken)];
+            var serverRecords = trace.FindAll(record => Servers.Contains(record.Node));
+            var remarks = serverRecords.Remarks().Reverse().DistinctBy(remark => remark.Event?.GetType()).Take(2);
+            return [.. remarks, .. serverRecords.Crashes().TakeLast(1), .. FindEvidence(trace, violation)];
         });
-        return judged.WithViolation(
-            broken with { Explains = record => causes(record) ?? broken.Explains?.Invoke(record) });
+        return checkedRun.WithViolation(
+            violation with { Explains = record => explainCause(record) ?? violation.Explains?.Invoke(record) });
     }
 
     /// <summary>The two records that clash, or the audit and the last record that it saw.</summary>
-    private static IEnumerable<TraceRecord> Proof(List<TraceRecord> trace, Violation broken)
+    private static IEnumerable<TraceRecord> FindEvidence(List<TraceRecord> trace, Violation violation)
     {
         var writes = trace.Arrivals(message => message is WriteRecords { Records.Count: > 0 });
-        if (broken.Property == OneRecord) return writes.Reverse().DistinctBy(write => write.Peer);
+        if (violation.Property == OneRecord) return writes.Reverse().DistinctBy(write => write.Peer);
+
         var audit = trace.FindLast(record => record.Message is ReplicaReadReply);
-        return broken.Property == AuroraAuditor.Money && audit.Message is ReplicaReadReply seen
-            ? [audit, .. writes.Where(write => ((WriteRecords)write.Message!).Records[^1].Lsn == seen.At).Take(1)]
-            : [];
+        if (violation.Property != AuroraAuditor.ConsistentReads) return [];
+        if (audit.Message is not ReplicaReadReply reply) return [];
+        return [audit, .. writes.Where(write => LastLsnOf(write) == reply.At).Take(1)];
+
+        static long LastLsnOf(TraceRecord write) => ((WriteRecords)write.Message!).Records[^1].Lsn;
     }
 
-    private string? Behind()
+    private string? DescribeLaggard()
     {
-        if (Databases.Select(name => this[name]).FirstOrDefault(database => database.IsWriter) is not { } writer)
-            return "Nobody writes";
+        var writer = Databases.Select(name => this[name]).FirstOrDefault(database => database.IsWriter);
+        if (writer is null) return "Nobody writes";
+
         var (end, tails) = writer.Point;
         var replicas = Databases.Where(name => this[name].Point.Lsn < end);
-        var nodes = Storage.Where(name =>
-            Run.Process<StorageNode>(name).Copies.Where((copy, group) => copy.Complete < tails[group]).Any());
+        var nodes = Storage.Where(name => LacksRecords(Run.Process<StorageNode>(name)));
         return replicas.Concat(nodes).Select(name => $"{name} does not reach record {end}").FirstOrDefault();
+
+        bool LacksRecords(StorageNode node) =>
+            Enumerable.Range(0, LogRecord.GroupCount).Any(group => node.Copies[group].Complete < tails[group]);
     }
 
-    private Violation? Look()
+    private Violation? CheckLastStep() => Run.LastRan?.Process switch
     {
-        if (Run.LastRan is { Process: AuroraAuditor auditor }) return auditor.Wrong ?? CompareWithLog(auditor);
-        if (Run.LastRan is { Process: StorageNode storage }) return SameNumber(storage);
-        if (Run.LastRan is not { Process: AuroraDatabase database }) return null;
-        var hasRecovered = database.IsWriter
-            && _recoveries.TryAdd(database.Epoch, (database.Self, database.Point.Lsn, database.First));
-        return _shown.Add(database.Shown) || hasRecovered ? ShownAndAnnulled() : null;
+        AuroraAuditor auditor => auditor.Violation ?? CompareWithLog(auditor),
+        StorageNode storage => FindConflictingRecord(storage),
+        AuroraDatabase database => CheckDurableReads(database),
+        _ => null,
+    };
+
+    private Violation? CheckDurableReads(AuroraDatabase database)
+    {
+        var isNewWriter = database.IsWriter && !_recoveriesByEpoch.ContainsKey(database.Epoch);
+        if (isNewWriter) _recoveriesByEpoch[database.Epoch] = new(database.Self, database.Point.Lsn, database.BaseLsn);
+
+        var hasShownNewRecord = _shownLsns.Add(database.Shown);
+        return hasShownNewRecord || isNewWriter ? FindAnnulledRead() : null;
     }
 
-    private Violation? TwoWriters()
+    private Violation? CheckSingleWriter()
     {
         if (Run.LastRan?.Process is not AuroraDatabase { IsWriter: true } writer) return null;
         foreach (var name in Databases)
         {
             if (Run[name].Process is not AuroraDatabase { IsWriter: true } other || other == writer) continue;
-            var (old, next) = other.Epoch < writer.Epoch ? (other, writer) : (writer, other);
-            if (old.HasLease)
-                return new(OneWriter, $"{old.Self} still answers reads, although {next.Self} now takes writes.");
+            var older = other.Epoch < writer.Epoch ? other : writer;
+            var newer = older == writer ? other : writer;
+            if (older.HasLease)
+                return new(OneWriter, $"{older.Self} still answers reads, although {newer.Self} now takes writes.");
         }
 
         return null;
@@ -198,49 +227,60 @@ public sealed class AuroraCluster : StoreCluster<AuroraCluster>
     /// </summary>
     private Violation? CompareWithLog(AuroraAuditor auditor)
     {
-        if (!auditor.Unchecked.TryDequeue(out var seen) || !_hasAllRules) return null;
-        foreach (var (key, value) in seen.Values)
+        if (!auditor.UncheckedReplies.TryDequeue(out var reply) || !_hasAllRules) return null;
+        foreach (var (key, value) in reply.Values)
         {
-            var last = _records.Values.Select(known => known.Record)
-                .Where(record => record.Lsn <= seen.At && record.Change is SetKey set && set.Key == key)
+            var lastRecord = _copiesByLsn.Values.Select(copy => copy.Record)
+                .Where(record => record.Lsn <= reply.At && record.Change is SetKey set && set.Key == key)
                 .OrderByDescending(record => record.Lsn)
                 .FirstOrDefault(record => !IsAnnulled(record.Lsn));
-            if (last?.Change is not SetKey logged || logged.Value == value) continue;
-            var sentence = $"A replica shows {key} = “{value}” at record {seen.At}, but the log says “{logged.Value}”.";
-            return new(AuroraAuditor.Money, sentence) { Headline = "A replica shows a wrong value" };
+            if (lastRecord?.Change is not SetKey change || change.Value == value) continue;
+
+            var sentence =
+                $"A replica shows {key} = “{value}” at record {reply.At}, but the log says “{change.Value}”.";
+            return new(AuroraAuditor.ConsistentReads, sentence) { Headline = "A replica shows a wrong value" };
         }
 
         return null;
     }
 
     private bool IsAnnulled(long lsn) =>
-        _recoveries.Values.Any(recovery => lsn > recovery.End && lsn <= recovery.First);
+        _recoveriesByEpoch.Values.Any(recovery => lsn > recovery.End && lsn <= recovery.LastAnnulled);
 
-    private Violation? ShownAndAnnulled() => (
-        from recovery in _recoveries.Values
-        from shown in _shown.GetViewBetween(recovery.End, recovery.First).Reverse()
-        where shown > recovery.End
-        select new Violation(
-            DurableReads, $"A replica has shown record {shown}, but {recovery.Writer} ends the log at {recovery.End}."))
-        .FirstOrDefault();
-
-    private Violation? SameNumber(StorageNode node)
+    private Violation? FindAnnulledRead()
     {
-        foreach (var record in node.News)
+        foreach (var (writer, end, lastAnnulled) in _recoveriesByEpoch.Values)
         {
-            if (!_records.TryGetValue(record.Lsn, out var known) || Run[known.Node].Process is not StorageNode other
-                || !other.Copies[known.Record.Group].Records.Contains(known.Record))
+            var shownLsn = _shownLsns.GetViewBetween(end, lastAnnulled).LastOrDefault();
+            if (shownLsn <= end) continue;
+            return new(DurableReads, $"A replica has shown record {shownLsn}, but {writer} ends the log at {end}.");
+        }
+
+        return null;
+    }
+
+    private Violation? FindConflictingRecord(StorageNode node)
+    {
+        foreach (var record in node.LastAddedRecords)
+        {
+            if (!_copiesByLsn.TryGetValue(record.Lsn, out var copy) || !IsStoredAt(copy.Node, copy.Record))
             {
-                _records[record.Lsn] = (record, node.Self);
+                _copiesByLsn[record.Lsn] = (record, node.Self);
             }
-            else if (known.Record.Change != record.Change
-                && RecordText.Of(known.Record.Change) != RecordText.Of(record.Change))
+            else if (AreDifferent(copy.Record.Change, record.Change))
             {
                 return new(
-                    OneRecord, $"{node.Self} and {known.Node} hold different changes as record {record.Lsn}.");
+                    OneRecord, $"{node.Self} and {copy.Node} hold different changes as record {record.Lsn}.");
             }
         }
 
         return null;
     }
+
+    private bool IsStoredAt(NodeId node, LogRecord record) =>
+        Run[node].Process is StorageNode storage && storage.Copies[record.Group].Records.Contains(record);
+
+    /// <summary>Compares the texts, too, because records compare lists by reference.</summary>
+    private static bool AreDifferent(PageChange first, PageChange second) =>
+        first != second && RecordText.Of(first) != RecordText.Of(second);
 }

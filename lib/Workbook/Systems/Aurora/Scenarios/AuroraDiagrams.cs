@@ -7,14 +7,16 @@ namespace Workbook.Aurora;
 /// <summary>The pictures of Aurora.</summary>
 internal static class AuroraDiagrams
 {
+    /// <summary>Each epoch has its own color, counted from this one.</summary>
+    private const int BaseEpochHue = 4;
+
     /// <summary>
     /// The labels of messages. Heartbeats, gossip without news and streams to replicas are hidden.
     /// </summary>
     public static TraceView View { get; } = new()
     {
         Title = "Aurora",
-        Shows = message => message is not (GetWriter or GetWriterReply or Gossip or GossipReply { Records.Count: 0 })
-            and not (LogStream or OldestRead or Transfer or ReplicaRead or ReplicaReadReply),
+        Shows = message => !IsBackgroundTraffic(message),
         Label = LabelOf,
         Describes = record => record.Kind == TraceKind.Note && record.Node != AuroraCluster.Control
             ? $"{record.Node} {record.Text}"
@@ -26,16 +28,21 @@ internal static class AuroraDiagrams
             ("state of the log", message => message is ReadLogState or LogState),
             ("page", message => message is ReadPage or ReadPageReply),
         ],
-        State = record => record.Event is BecameWriter writer ? (writer.Text, 4 + writer.Epoch) : null,
+        State = record => record.Event is BecameWriter writer ? (writer.Text, BaseEpochHue + writer.Epoch) : null,
         Mark = record => record.Kind == TraceKind.State ? null : record.Text,
     };
+
+    private static bool IsBackgroundTraffic(Message message) =>
+        message is GetWriter or GetWriterReply or Gossip or GossipReply { Records.Count: 0 }
+            or LogStream or OldestRead or Transfer or ReplicaRead or ReplicaReadReply;
 
     private static string? Describe(Message? message, NodeId from, NodeId to) => message switch
     {
         WriteRecords { Records: [] } write => $"{from} tells {to} where epoch {write.Epoch} begins",
-        WriteRecords { Records: [{ Change: SetKey set } only] } =>
-            $"{from} sends record {only.Lsn} ({set.Key} = {set.Value}) to {to}",
-        WriteRecords write => $"{from} sends record{(write.Records.Count > 1 ? "s" : "")} {LabelOf(write)} to {to}",
+        WriteRecords { Records: [var record] } when record.Change is SetKey set =>
+            $"{from} sends record {record.Lsn} ({set.Key} = {set.Value}) to {to}",
+        WriteRecords { Records.Count: 1 } write => $"{from} sends record {LabelOf(write)} to {to}",
+        WriteRecords write => $"{from} sends records {LabelOf(write)} to {to}",
         WriteRecordsReply reply => $"{from} tells {to} that it has its records up to {reply.Complete}",
         ReadLogState read => $"{from} starts epoch {read.Epoch}, and asks {to} for its log",
         LogState => $"{from} sends its log to {to}",
@@ -43,14 +50,14 @@ internal static class AuroraDiagrams
         ReadPageReply { Page: null } => $"{from} tells {to} to ask another node",
         ReadPageReply => $"{from} sends the page to {to}",
         GossipReply => $"{from} passes missing records on to {to}",
-        ReplicaReadReply seen => $"{from} answers the auditor as of record {seen.At}",
+        ReplicaReadReply reply => $"{from} answers the auditor as of record {reply.At}",
         _ => null,
     };
 
     private static string LabelOf(Message message) => message switch
     {
         KeyValueRequest or KeyValueReply => StoreWords.Of(message),
-        WriteRecords { Records: [var only] } => $"{only.Lsn}",
+        WriteRecords { Records: [var record] } => $"{record.Lsn}",
         WriteRecords { Records: [var first, .., var last] } => $"{first.Lsn}–{last.Lsn}",
         WriteRecords => "new end of log",
         WriteRecordsReply => "ack",
@@ -69,18 +76,21 @@ internal static class AuroraDiagrams
     /// Draws each storage node's records, with a hole for each missing one. The nodes must keep
     /// their whole logs.
     /// </summary>
-    public static StripDiagram Copies(AuroraCluster db)
+    public static StripDiagram DrawCopies(AuroraCluster db)
     {
-        var numbers = db.Log.Select(record => record.Lsn).ToList();
-        return new("Records in storage", AuroraCluster.Storage.Select(node => new Strip(
-            node.Name,
-            db.Run[node].Process is StorageNode storage
-                ? [.. numbers.Select((lsn, place) => Cell(storage, lsn, place))]
-                : [new(0, numbers.Count, "down", Accent: Accent.Pale)])));
+        var lsns = db.Log.Select(record => record.Lsn).ToList();
+        return new("Records in storage", AuroraCluster.Storage.Select(DrawNode));
 
-        static StripCell Cell(StorageNode storage, long lsn, int place) =>
+        Strip DrawNode(NodeId node)
+        {
+            if (db.Run[node].Process is not StorageNode storage)
+                return new(node.Name, [new StripCell(0, lsns.Count, "down", Accent: Accent.Pale)]);
+            return new(node.Name, [.. lsns.Select((lsn, column) => DrawCell(storage, lsn, column))]);
+        }
+
+        static StripCell DrawCell(StorageNode storage, long lsn, int column) =>
             storage.Copies.SelectMany(copy => copy.Records).Any(record => record.Lsn == lsn)
-                ? new(place, place + 1, $"{lsn}", Hue: 1)
-                : new(place, place + 1, "missing", Accent: Accent.Pale);
+                ? new(column, column + 1, $"{lsn}", Hue: 1)
+                : new(column, column + 1, "missing", Accent: Accent.Pale);
     }
 }

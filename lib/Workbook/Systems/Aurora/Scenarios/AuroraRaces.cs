@@ -9,18 +9,20 @@ namespace Workbook.Aurora;
 /// </summary>
 public static class AuroraRaces
 {
-    private static readonly Property OneMoment = new(
+    private static readonly Property ConsistentReads = new(
         "Consistent reads", "A replica shows the database as it was at one moment.", "A read mixes two moments");
 
-    private static readonly Property Current = new(
+    private static readonly Property CurrentReplicas = new(
         "Current replicas", "A replica is only a few milliseconds behind.", "A replica lags", PropertyKind.Cost);
 
     private static readonly AuroraOptions NoCache = new() { CachedPages = 0 };
 
     /// <summary>The writer overwrites all keys while a replica is reading them.</summary>
     /// <param name="schedule">Decides the run. A plain seed works, too.</param>
-    public static ScenarioRun LongRead(Schedule schedule) =>
-        new AuroraCluster(seed: schedule, options: new() { CachedPages = schedule.Seed % 2 == 0 ? 0 : 9 }).Play(db =>
+    public static ScenarioRun LongRead(Schedule schedule)
+    {
+        var options = new AuroraOptions { CachedPages = schedule.Seed % 2 == 0 ? 0 : 9 };
+        return new AuroraCluster(seed: schedule, options: options).Play(db =>
         {
             string[] keys = ["a", "b", "bb", "c", "d", "e"];
             foreach (var key in keys) db.Put(key, "old");
@@ -28,16 +30,20 @@ public static class AuroraRaces
             {
                 foreach (var key in keys) await client.Put(key, "new");
             });
+
             (string, string)[] puts = [.. keys.Select(key => (key, "old")), .. keys.Select(key => (key, "new"))];
-            Expect(db, "db2", keys, puts, done: keys.Length);
-            Expect(db.RunFor(100.Milliseconds()), "db2", keys, puts, done: puts.Length);
+            CheckReplica(db, "db2", keys, puts, finishedPuts: keys.Length);
+            db.RunFor(100.Milliseconds());
+            CheckReplica(db, "db2", keys, puts, finishedPuts: puts.Length);
         });
+    }
 
     /// <summary>c2 reads a key whose new record reaches no node. Then the writer crashes.</summary>
     /// <inheritdoc cref="LongRead"/>
     public static ScenarioRun ReadBeforeCommit(Schedule schedule) => new AuroraCluster(seed: schedule).Play(db =>
     {
-        db.Put("a", "old").Run.Network.Hold(held => held is { From.Name: "db1", Message: WriteRecords });
+        db.Put("a", "old");
+        db.Run.Network.Hold(held => held is { From.Name: "db1", Message: WriteRecords });
         db.Do("c1", client => client.Put("a", "new")).RunFor(5.Milliseconds());
         db.Do("c2", client => client.Get("a")).RunFor(5.Milliseconds()).Crash("db1").Crash("c1");
         db.RunFor(150.Milliseconds()).Get("a", "c2");
@@ -56,13 +62,16 @@ public static class AuroraRaces
     /// <inheritdoc cref="LongRead"/>
     public static ScenarioRun LatePage(Schedule schedule) => new AuroraCluster(seed: schedule).Play(db =>
     {
-        var network = db.Put("a", "1").Run.Network;
+        db.Put("a", "1");
+        var network = db.Run.Network;
         network.Hold(held => held is { To.Name: "db1", Message: ReadPageReply });
         db.CutOneWay("db1", AuroraCluster.Control);
-        db.Do("c1", client => client.Get("e")).Put("e", "1", "c2").Heal().RunFor(15.Milliseconds()).Put("a", "2", "c2");
+        db.Do("c1", client => client.Get("e")).Put("e", "1", "c2");
+        db.Heal().RunFor(15.Milliseconds()).Put("a", "2", "c2");
         db.RunFor(5.Milliseconds());
         network.ReleaseAll();
-        Expect(db.RunFor(5.Milliseconds()), "db1", ["e", "a"], [("a", "1"), ("e", "1"), ("a", "2")], done: 2);
+        db.RunFor(5.Milliseconds());
+        CheckReplica(db, "db1", keys: ["e", "a"], puts: [("a", "1"), ("e", "1"), ("a", "2")], finishedPuts: 2);
     });
 
     /// <summary>A writer has used all its record numbers, and is replaced while it waits.</summary>
@@ -70,7 +79,8 @@ public static class AuroraRaces
     public static ScenarioRun NoNumbersLeft(Schedule schedule) =>
         new AuroraCluster(seed: schedule, options: new() { Allocation = 4 }).Play(db =>
         {
-            var network = db.Put("a", "1").Run.Network;
+            db.Put("a", "1");
+            var network = db.Run.Network;
             network.Hold(held => held is { From.Name: "db1", Message: WriteRecords });
             for (var count = 0; count < 3; count++) db.Run.Call("c1", "db1", new Transfer(1), 10.Milliseconds());
             db.CutOneWay("db1", AuroraCluster.Control);
@@ -97,7 +107,8 @@ public static class AuroraRaces
     /// <inheritdoc cref="LongRead"/>
     public static ScenarioRun ReadDuringRecovery(Schedule schedule) => new AuroraCluster(seed: schedule).Play(db =>
     {
-        var network = db.Put("a", "1").Run.Network;
+        db.Put("a", "1");
+        var network = db.Run.Network;
         network.Hold(held => held.Message switch
         {
             WriteRecords write => write.Epoch == 2 || (write.Epoch == 1 && held.To != "A1"),
@@ -105,7 +116,8 @@ public static class AuroraRaces
             _ => held.Message is Gossip,
         });
         db.Do("c1", client => client.Put("a", "2")).RunFor(5.Milliseconds()).Crash("db1").Crash("c1");
-        db.RunFor(80.Milliseconds()).Run.Call("c2", "db2", new ReplicaRead(["a"]), 100.Milliseconds());
+        db.RunFor(80.Milliseconds());
+        db.Run.Call("c2", "db2", new ReplicaRead(["a"]), 100.Milliseconds());
         db.Crash("db2").Crash("A1").Restart("db1").Get("a", "c2");
     });
 
@@ -117,29 +129,35 @@ public static class AuroraRaces
     public static ScenarioRun ReadAtStaleCopy(Schedule schedule) =>
         new AuroraCluster(seed: schedule, options: NoCache).Play(db =>
         {
-            var network = db.Put("a", "1").RunFor(5.Milliseconds()).Run.Network;
+            db.Put("a", "1").RunFor(5.Milliseconds());
+            var network = db.Run.Network;
             network.Hold(held => held.Message is Gossip || (held.Message is WriteRecords && held.To != "C2"));
             db.Do("c1", client => client.Put("a", "2")).RunFor(10.Milliseconds()).Crash("db1").Crash("c1");
             network.Hold(held => held.Message is Gossip || held.To == "C2");
             db.Put("e", "1", "c2");
             network.Hold(held => held.Message is Gossip || (held.Message is ReadPage && held.To != "C2"));
             db.Get("a", "c2");
-            db.Crash("C2").Run.Network.Hold(null);
+            db.Crash("C2");
+            network.Hold(condition: null);
             db.Get("a", "c2");
         });
 
     /// <summary>A replica must show a prefix of the puts, with all those that are done.</summary>
-    private static void Expect(
-        AuroraCluster db, NodeId replica, string[] keys, (string Key, string Value)[] puts, int done)
+    private static void CheckReplica(
+        AuroraCluster db, NodeId replica, string[] keys, (string Key, string Value)[] puts, int finishedPuts)
     {
         // A replica may refuse a read while it catches up, which only sends the client elsewhere.
-        var seen = db.Run.Call("c1", replica, new ReplicaRead(keys)) as ReplicaReadReply;
-        db.Run.Judge(Current, seen is null ? $"{replica} does not answer." : null);
-        var shown = $"{replica} shows {string.Join(", ", keys.Select(key => $"{key} = “{seen!.Values[key]}”"))}.";
-        var moment = Enumerable.Range(0, puts.Length + 1).LastOrDefault(IsShown, -1);
-        db.Run.Judge(OneMoment, moment < 0 ? shown : null).Judge(Current, moment < done ? shown : null);
+        var reply = db.Run.Call("c1", replica, new ReplicaRead(keys)) as ReplicaReadReply;
+        db.Run.Judge(CurrentReplicas, reply is null ? $"{replica} does not answer." : null);
 
-        bool IsShown(int count) =>
-            keys.All(key => seen!.Values[key] == puts.Take(count).LastOrDefault(put => put.Key == key).Value);
+        var entries = keys.Select(key => $"{key} = “{reply!.Values[key]}”");
+        var sentence = $"{replica} shows {string.Join(", ", entries)}.";
+        var shownPuts = Enumerable.Range(0, puts.Length + 1).LastOrDefault(IsStateAfter, defaultValue: -1);
+        db.Run.Judge(ConsistentReads, shownPuts < 0 ? sentence : null);
+        db.Run.Judge(CurrentReplicas, shownPuts < finishedPuts ? sentence : null);
+
+        bool IsStateAfter(int putCount) => keys.All(key => reply!.Values[key] == ValueAfter(putCount, key));
+
+        string? ValueAfter(int putCount, string key) => puts.Take(putCount).LastOrDefault(put => put.Key == key).Value;
     }
 }

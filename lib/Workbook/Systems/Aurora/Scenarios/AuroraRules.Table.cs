@@ -6,7 +6,7 @@ namespace Workbook.Aurora;
 public sealed partial record AuroraRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
-    public static RuleTable<AuroraRules> Table { get; } = new("Aurora", scripted: Scripted)
+    public static RuleTable<AuroraRules> Table { get; } = new("Aurora", scripted: FindScriptedStory)
     {
         { nameof(WriteQuorumOfFour), "§2.1",
             "recovery asks the three nodes that lack a record, and a commit is lost",
@@ -60,10 +60,10 @@ public sealed partial record AuroraRules
         },
     };
 
-    private static Story? Scripted(string rule) => rule switch
+    private static Story? FindScriptedStory(string rule) => rule switch
     {
         nameof(RefuseOldEpoch) => Table.Tell(rule, AuroraStories.OldWriter),
-        nameof(WaitForVdl) => AuroraStories.Gap(Table[rule].Without),
+        nameof(WaitForVdl) => AuroraStories.TellGapStory(Table[rule].Without),
         _ => null,
     };
 }

@@ -10,28 +10,32 @@ namespace Workbook.Aurora;
 /// </summary>
 public static class AuroraScenarios
 {
-    private static readonly TimeSpan Until = 400.Milliseconds();
+    private static readonly TimeSpan Duration = 400.Milliseconds();
 
-    private static readonly StoreWorkload Load = new()
+    private static readonly StoreWorkload Workload = new()
     {
         Keys = ["a", "b", "c", "d", "e", "f", "g", "h"],
         Every = 12.Milliseconds(),
         Gets = 0.5,
         Appends = 0.3,
-        Until = Until,
+        Until = Duration,
     };
 
     /// <summary>Nobody crashes, but messages are lost and late.</summary>
     /// <param name="schedule">Decides the run. A plain seed works, too.</param>
     public static ScenarioRun Losses(Schedule schedule, AuroraRules? rules = null) =>
-        Play(schedule, rules, Slow(schedule.Seed));
+        PlayWorkload(schedule, rules, DrawNetworkFaults(schedule.Seed));
 
     /// <summary>
     /// Databases crash, so that another one writes, while storage nodes are cut off now and then.
     /// </summary>
     /// <inheritdoc cref="Losses"/>
-    public static ScenarioRun Failover(Schedule schedule, AuroraRules? rules = null) => Play(schedule, rules,
-        [.. Slow(schedule.Seed), .. Crashes(schedule.Seed, 120, ["db1", "db2"]), .. Partitions(schedule.Seed)]);
+    public static ScenarioRun Failover(Schedule schedule, AuroraRules? rules = null)
+    {
+        var seed = schedule.Seed;
+        var crashes = DrawCrashes(seed, every: 120.Milliseconds(), ["db1", "db2"]);
+        return PlayWorkload(schedule, rules, [.. DrawNetworkFaults(seed), .. crashes, .. DrawPartitions(seed)]);
+    }
 
     /// <summary>
     /// A write reaches no storage node, and a later write to the other protection group reaches all
@@ -39,15 +43,14 @@ public static class AuroraScenarios
     /// the timing.
     /// </summary>
     /// <inheritdoc cref="Losses"/>
-    public static ScenarioRun Gap(Schedule schedule, AuroraRules? rules = null) => Tell(schedule, rules, (db, wait) =>
-    {
-        db.Put("a", "1")
-            .Put("e", "1")
-            .Partition([.. AuroraCluster.Storage])
-            .Do("c1", client => client.Put("a", "2"))
-            .RunFor(3.Milliseconds());
-        db.Heal().Do("c2", client => client.Put("e", "2")).RunFor(wait(4, 12)).Crash("db1").Quiesce(["a", "e"]);
-    });
+    public static ScenarioRun Gap(Schedule schedule, AuroraRules? rules = null) =>
+        PlayScript(schedule, rules, (db, drawDelay) =>
+        {
+            db.Put("a", "1").Put("e", "1").Partition([.. AuroraCluster.Storage]);
+            db.Do("c1", client => client.Put("a", "2")).RunFor(3.Milliseconds());
+            db.Heal().Do("c2", client => client.Put("e", "2")).RunFor(drawDelay(4, 12));
+            db.Crash("db1").Quiesce(["a", "e"]);
+        });
 
     /// <summary>
     /// A write reaches three copies. The database crashes, and the next writer recovers from the
@@ -55,11 +58,11 @@ public static class AuroraScenarios
     /// </summary>
     /// <inheritdoc cref="Losses"/>
     public static ScenarioRun ThreeCopies(Schedule schedule, AuroraRules? rules = null) =>
-        Tell(schedule, rules, (db, wait) =>
+        PlayScript(schedule, rules, (db, drawDelay) =>
         {
             db.Put("a", "1");
             foreach (var node in AuroraCluster.Storage.Skip(3)) db.CutOneWay("db1", node);
-            db.Do("c1", client => client.Put("a", "2")).RunFor(wait(8, 20)).Crash("db1");
+            db.Do("c1", client => client.Put("a", "2")).RunFor(drawDelay(8, 20)).Crash("db1");
             foreach (var node in AuroraCluster.Storage.Take(3)) db.CutOneWay("db2", node);
             db.RunFor(100.Milliseconds()).Quiesce(["a"]);
         });
@@ -70,14 +73,14 @@ public static class AuroraScenarios
     /// </summary>
     /// <inheritdoc cref="Losses"/>
     public static ScenarioRun CrashAfterCrash(Schedule schedule, AuroraRules? rules = null) =>
-        Tell(schedule, rules, (db, wait) =>
+        PlayScript(schedule, rules, (db, drawDelay) =>
         {
             db.Put("a", "1");
             foreach (var node in AuroraCluster.Storage.Skip(1)) db.CutOneWay("db1", node);
-            db.Do("c1", client => client.Put("a", "2")).RunFor(wait(3, 6)).Crash("db1").Crash("c1").Heal();
+            db.Do("c1", client => client.Put("a", "2")).RunFor(drawDelay(3, 6)).Crash("db1").Crash("c1").Heal();
             foreach (var node in AuroraCluster.Storage.Skip(3)) db.SlowOneWay(node, "db2", 5.Milliseconds());
             db.Get("a", "c2");
-            db.Crash("db2").Crash("A1").Restart("db1").RunFor(wait(80, 100));
+            db.Crash("db2").Crash("A1").Restart("db1").RunFor(drawDelay(80, 100));
             db.Get("a", "c2");
         });
 
@@ -87,13 +90,12 @@ public static class AuroraScenarios
     /// </summary>
     /// <inheritdoc cref="Losses"/>
     public static ScenarioRun HalfATransfer(Schedule schedule, AuroraRules? rules = null) =>
-        Tell(schedule, rules, (db, wait) =>
+        PlayScript(schedule, rules, (db, drawDelay) =>
         {
-            db.Audit(["a"])
-                .Put("a", "1")
-                .RunFor(wait(10, 60)).Run.Network
-                .Hold(held => held.Message is WriteRecords { Group: 1 });
-            db.RunFor(wait(5, 30)).Crash("db1").Run.Network.Hold(null);
+            db.AddAuditor(["a"]).Put("a", "1").RunFor(drawDelay(10, 60));
+            db.Run.Network.Hold(held => held.Message is WriteRecords { Group: 1 });
+            db.RunFor(drawDelay(5, 30)).Crash("db1");
+            db.Run.Network.Hold(condition: null);
             db.RunFor(200.Milliseconds()).Restart("db1").RunFor(100.Milliseconds());
         });
 
@@ -103,18 +105,18 @@ public static class AuroraScenarios
     /// </summary>
     /// <inheritdoc cref="Losses"/>
     public static ScenarioRun LateRecord(Schedule schedule, AuroraRules? rules = null) =>
-        Tell(schedule, rules, (db, wait) =>
+        PlayScript(schedule, rules, (db, drawDelay) =>
         {
             db.Put("a", "1");
             foreach (var node in AuroraCluster.Storage.Where(node => node != "C2")) db.CutOneWay("db1", node);
             db.Do("c1", client => client.Put("a", "2"))
-                .RunFor(wait(3, 6))
+                .RunFor(drawDelay(3, 6))
                 .Partition("C2")
                 .Crash("db1")
                 .Crash("c1")
                 .RunFor(100.Milliseconds());
             db.Put("a", "3", "c2")
-                .RunFor(wait(1, 50))
+                .RunFor(drawDelay(1, 50))
                 .Heal()
                 .Restart("c1")
                 .RunFor(200.Milliseconds())
@@ -127,11 +129,11 @@ public static class AuroraScenarios
     /// </summary>
     /// <inheritdoc cref="Losses"/>
     public static ScenarioRun OldWriter(Schedule schedule, AuroraRules? rules = null) =>
-        Tell(schedule, rules, (db, wait) =>
+        PlayScript(schedule, rules, (db, drawDelay) =>
         {
             db.Put("a", "1").CutOneWay("db1", AuroraCluster.Control);
             db.CutOneWay("c1", "db1");
-            db.Put("a", "2").RunFor(wait(1, 50));
+            db.Put("a", "2").RunFor(drawDelay(1, 50));
             db.Do("c2", client => schedule.Seed % 2 == 0 ? client.Get("a") : client.Put("a", "3"))
                 .RunFor(20.Milliseconds());
             db.Do("c1", client => client.Get("a")).RunFor(20.Milliseconds()).Quiesce(["a"]);
@@ -144,11 +146,13 @@ public static class AuroraScenarios
     public static ScenarioRun Chaos(Schedule schedule, AuroraRules? rules = null)
     {
         var seed = schedule.Seed;
-        var cuts = new FaultProfile { Until = Until, CutEvery = 150.Milliseconds(), CutFor = 150.Milliseconds() };
-        return Play(schedule, rules,
+        var cuts = new FaultProfile { Until = Duration, CutEvery = 150.Milliseconds(), CutFor = 150.Milliseconds() };
+        return PlayWorkload(schedule, rules,
             [
-                .. Slow(seed), .. Crashes(seed, 150, ["db1", "db2"]), .. Partitions(seed),
-                .. Crashes(seed + 1, 100, AuroraCluster.Storage),
+                .. DrawNetworkFaults(seed),
+                .. DrawCrashes(seed, every: 150.Milliseconds(), ["db1", "db2"]),
+                .. DrawPartitions(seed),
+                .. DrawCrashes(seed + 1, every: 100.Milliseconds(), AuroraCluster.Storage),
                 .. cuts.Draw(seed, ["db1", "c1", AuroraCluster.Control]),
             ]);
     }
@@ -167,21 +171,15 @@ public static class AuroraScenarios
             Allocation = random.Pick([4, 9, 1000]),
         };
         string[] keys = random.Pick<string[]>([["a", "e"], ["a", "b", "bb", "c", "cc", "d", "dd", "e"]]);
-        var db = new AuroraCluster(random.Pick([1, 2, 2, 3]), random.Next(2, 4), schedule, rules, options);
-        db.Audit(keys, waitsForOrders: true).Run.Operations =
-        [
-            .. db.Clients.SelectMany(name => (ClientOperation[])
-            [
-                OnAnyKey(name, "put", (client, key) => client.Put(key, DrawValue(client))),
-                OnAnyKey(name, "append", (client, key) => client.Append(key, client.NewValue())),
-                OnAnyKey(name, "cas", (client, key) =>
-                    client.CompareAndSet(key, client.Seen.GetValueOrDefault(key, ""), DrawValue(client))),
-                OnAnyKey(name, "get", (client, key) => client.Get(key)),
-                new(name, "get all", GetAll) { IsRead = true },
-            ]),
-            .. Enumerable.Repeat(AuroraAuditor.Operations, 3).SelectMany(operations => operations),
-        ];
-        if (random.Chance(0.5)) db.Run.Plan(Rivalry(db.Databases, random));
+        var databaseCount = random.Pick([1, 2, 2, 3]);
+        var clientCount = random.Next(2, 4);
+        var db = new AuroraCluster(databaseCount, clientCount, schedule, rules, options);
+        db.AddAuditor(keys, isOnDemand: true);
+
+        // The auditor's operations are listed three times, so that they are drawn more often.
+        var audits = Enumerable.Repeat(AuroraAuditor.Operations, 3).SelectMany(operations => operations);
+        db.Run.Operations = [.. db.Clients.SelectMany(ListOperations), .. audits];
+        if (random.Chance(0.5)) db.Run.Plan(DrawCompetingRecoveries(db.Databases, random));
         db.Run.SometimesInTheEnd("a fourth writer", () => db.Run["db1"].Process is AuroraDatabase { Epoch: >= 4 });
 
         // A lease of 30 ms must end within the control plane's 50 ms of silence.
@@ -190,9 +188,23 @@ public static class AuroraScenarios
 
         static string DrawValue(StoreClient client) => client.ScriptRandom.Chance(0.1) ? "" : client.NewValue();
 
-        ClientOperation OnAnyKey(NodeId client, string name, Func<StoreClient, string, Task<KeyValueReply>> request) =>
-            new(client, name, async process =>
-                StoreWords.Of(await request((StoreClient)process, ((StoreClient)process).ScriptRandom.Pick(keys))));
+        IEnumerable<ClientOperation> ListOperations(NodeId name) =>
+        [
+            UseRandomKey(name, "put", (client, key) => client.Put(key, DrawValue(client))),
+            UseRandomKey(name, "append", (client, key) => client.Append(key, client.NewValue())),
+            UseRandomKey(name, "cas", (client, key) =>
+                client.CompareAndSet(key, client.Seen.GetValueOrDefault(key, ""), DrawValue(client))),
+            UseRandomKey(name, "get", (client, key) => client.Get(key)),
+            new(name, "get all", GetAll) { IsRead = true },
+        ];
+
+        ClientOperation UseRandomKey(NodeId node, string name, Func<StoreClient, string, Task<KeyValueReply>> send) =>
+            new(node, name, async process =>
+            {
+                var client = (StoreClient)process;
+                var key = client.ScriptRandom.Pick(keys);
+                return StoreWords.Of(await send(client, key));
+            });
 
         async Task<string> GetAll(Process process)
         {
@@ -205,20 +217,24 @@ public static class AuroraScenarios
     /// Databases lose the control plane again and again, and reach some storage nodes only slowly.
     /// So one recovery often overtakes another.
     /// </summary>
-    private static IEnumerable<PlannedFault> Rivalry(IReadOnlyList<NodeId> databases, Rng random)
+    private static IEnumerable<PlannedFault> DrawCompetingRecoveries(IReadOnlyList<NodeId> databases, Rng random)
     {
-        for (var at = 50.Milliseconds(); at < 1.Seconds(); at += random.Next(30.Milliseconds(), 120.Milliseconds()))
+        var time = 50.Milliseconds();
+        while (time < 1.Seconds())
         {
-            yield return new OneWayCutFault(at, 70.Milliseconds(), random.Pick(databases), AuroraCluster.Control);
-            var (database, by) = (random.Pick(databases), random.Next(TimeSpan.Zero, 100.Milliseconds()));
+            yield return new OneWayCutFault(time, 70.Milliseconds(), random.Pick(databases), AuroraCluster.Control);
+            var database = random.Pick(databases);
+            var delay = random.Next(TimeSpan.Zero, 100.Milliseconds());
             foreach (var node in AuroraCluster.Storage.Where(_ => random.Chance(0.6)))
-                yield return new SlowLinkFault(at, 100.Milliseconds(), database, node, by);
+                yield return new SlowLinkFault(time, 100.Milliseconds(), database, node, delay);
+
+            time += random.Next(30.Milliseconds(), 120.Milliseconds());
         }
     }
 
-    private static IReadOnlyList<PlannedFault> Slow(ulong seed) => new FaultProfile
+    private static IReadOnlyList<PlannedFault> DrawNetworkFaults(ulong seed) => new FaultProfile
     {
-        Until = Until,
+        Until = Duration,
         LossEvery = 60.Milliseconds(),
         LossFor = 20.Milliseconds(),
         LossShare = 0.5,
@@ -227,22 +243,24 @@ public static class AuroraScenarios
         SlowLinkBy = 15.Milliseconds(),
     }.Draw(seed, [.. AuroraCluster.Storage, "db1", "db2"]);
 
-    private static IReadOnlyList<PlannedFault> Crashes(ulong seed, int every, IReadOnlyList<NodeId> nodes) =>
-        new FaultProfile { Until = Until, CrashEvery = every.Milliseconds(), RestartAfter = 40.Milliseconds() }
+    private static IReadOnlyList<PlannedFault> DrawCrashes(ulong seed, TimeSpan every, IReadOnlyList<NodeId> nodes) =>
+        new FaultProfile { Until = Duration, CrashEvery = every, RestartAfter = 40.Milliseconds() }
             .Draw(seed, nodes);
 
-    private static IReadOnlyList<PlannedFault> Partitions(ulong seed) =>
-        new FaultProfile { Until = Until, PartitionEvery = 100.Milliseconds(), PartitionFor = 80.Milliseconds() }
+    private static IReadOnlyList<PlannedFault> DrawPartitions(ulong seed) =>
+        new FaultProfile { Until = Duration, PartitionEvery = 100.Milliseconds(), PartitionFor = 80.Milliseconds() }
             .Draw(seed, [.. AuroraCluster.Storage]);
 
-    private static ScenarioRun Play(Schedule schedule, AuroraRules? rules, IEnumerable<PlannedFault> faults) =>
-        new AuroraCluster(2, 3, schedule, rules).Audit(Load.Keys).Play(Load, faults);
+    private static ScenarioRun PlayWorkload(Schedule schedule, AuroraRules? rules, IEnumerable<PlannedFault> faults) =>
+        new AuroraCluster(databases: 2, clients: 3, schedule, rules).AddAuditor(Workload.Keys).Play(Workload, faults);
 
-    private static ScenarioRun Tell(
-        Schedule schedule, AuroraRules? rules, Action<AuroraCluster, Func<int, int, TimeSpan>> story)
+    /// <summary>Plays a script, which draws its delays between two bounds, in ms.</summary>
+    private static ScenarioRun PlayScript(
+        Schedule schedule, AuroraRules? rules, Action<AuroraCluster, Func<int, int, TimeSpan>> script)
     {
         var random = new Rng(schedule.Seed);
-        return new AuroraCluster(2, 2, schedule, rules)
-            .Play(db => story(db, (least, most) => random.Next(least.Milliseconds(), most.Milliseconds())));
+        return new AuroraCluster(databases: 2, clients: 2, schedule, rules).Play(db => script(db, DrawDelay));
+
+        TimeSpan DrawDelay(int min, int max) => random.Next(min.Milliseconds(), max.Milliseconds());
     }
 }

@@ -9,28 +9,33 @@ namespace Workbook.Aurora;
 public static class AuroraStories
 {
     /// <summary>One record is lost, the next reaches all copies, and the writer crashes.</summary>
-    public static Story Gap(AuroraRules? rules = null)
+    public static Story TellGapStory(AuroraRules? rules = null)
     {
-        var db = Started(rules).Put("a", "old").Put("e", "old").RunFor(2.Milliseconds());
-        List<StoryFrame> frames = [Frame(db, "The keys a and e are both “old”, and all six nodes have both records.")];
+        var db = StartCluster(rules).Put("a", "old").Put("e", "old").RunFor(2.Milliseconds());
+        List<StoryFrame> frames = [];
+        frames.Add(DrawFrame(db, "The keys a and e are both “old”, and all six nodes have both records."));
+
         db.Run.Network.Hold(held => held.Message is WriteRecords { Group: 0 } && held.From == "db1");
         db.Do("c1", client => client.Put("a", "new")).RunFor(3.Milliseconds());
-        frames.Add(Frame(db, $"c1 writes the key a. Its record {db.Log.Last().Lsn} is stuck in the network."));
+        frames.Add(DrawFrame(db, $"c1 writes the key a. Its record {db.Log.Last().Lsn} is stuck in the network."));
+
         db.Do("c2", client => client.Put("e", "new")).RunFor(8.Milliseconds());
         var isDone = db.History.Operations[^1].Outcome != Outcome.Unknown;
         var answer = isDone ? "c2 is told “done”" : "c2 still has to wait";
-        var afterGap = Frame(db, $"c2 writes e = new. Its record reaches all six nodes, and {answer}.");
+        var afterGap = DrawFrame(db, $"c2 writes e = new. Its record reaches all six nodes, and {answer}.");
         frames.Add(afterGap with { IsWhereRuleActs = true });
-        var read = db.Crash("db1").Crash("c1").Crash("c2").Restart("c2").Get("e", "c2");
-        frames.Add(Frame(
-            db, $"The database crashes. Recovery discards the record after the gap, and c2 reads e = {read}."));
-        return isDone && read != "new"
+
+        db.Crash("db1").Crash("c1").Crash("c2").Restart("c2");
+        var value = db.Get("e", "c2");
+        frames.Add(DrawFrame(
+            db, $"The database crashes. Recovery discards the record after the gap, and c2 reads e = {value}."));
+        return isDone && value != "new"
             ? new("c2's write is lost", frames) { Subtitle = Property.Linearizability.Subtitle }
             : new("No finished write is lost", frames);
     }
 
     /// <summary>db2 takes over while db1 is still alive, and c2 still writes to db1.</summary>
-    public static ScenarioRun OldWriter(AuroraRules? rules = null) => Started(rules).Play(db =>
+    public static ScenarioRun OldWriter(AuroraRules? rules = null) => StartCluster(rules).Play(db =>
     {
         db.Put("x", "old").CutOneWay("db1", AuroraCluster.Control);
         db.CutOneWay("c1", "db1");
@@ -50,14 +55,15 @@ public static class AuroraStories
     });
 
     /// <summary>A cluster whose writer has already cached the page of the key a.</summary>
-    private static AuroraCluster Started(AuroraRules? rules)
+    private static AuroraCluster StartCluster(AuroraRules? rules)
     {
-        var even = new NetworkOptions { Delay = Delay.Constant(1.Milliseconds()) };
+        var constantDelay = new NetworkOptions { Delay = Delay.Constant(1.Milliseconds()) };
         var options = new AuroraOptions { KeepsWholeLog = true, CachedPages = 100 };
-        var db = new AuroraCluster(rules: rules, options: options, network: even);
+        var db = new AuroraCluster(rules: rules, options: options, network: constantDelay);
         db.Get("a");
         return db;
     }
 
-    private static StoryFrame Frame(AuroraCluster db, string sentence) => new(sentence, AuroraDiagrams.Copies(db));
+    private static StoryFrame DrawFrame(AuroraCluster db, string sentence) =>
+        new(sentence, AuroraDiagrams.DrawCopies(db));
 }

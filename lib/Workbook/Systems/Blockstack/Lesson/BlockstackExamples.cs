@@ -108,7 +108,8 @@ public sealed class TodoList
 
     private List<string> ScreenOf(NodeId reader)
     {
-        var (items, ticks) = (LinesOf(reader, Items), LinesOf(reader, Ticks));
+        var items = LinesOf(reader, Items);
+        var ticks = LinesOf(reader, Ticks);
         return [.. items.Select(item => $"{(ticks.Contains(item) ? "☑" : "☐")} {item}")];
     }
 

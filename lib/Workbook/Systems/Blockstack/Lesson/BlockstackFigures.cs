@@ -35,7 +35,8 @@ public static class BlockstackFigures
     /// </summary>
     private static double Fewer(int blocks, double expected)
     {
-        var (sum, term) = (0.0, Math.Exp(-expected));
+        var sum = 0.0;
+        var term = Math.Exp(-expected);
         for (var count = 0; count < blocks; term *= expected / ++count) sum += term;
         return sum;
     }

@@ -84,7 +84,8 @@ internal sealed class NameContest(BlockstackCluster cluster)
         foreach (var ignored in cluster.Server(peer.Self).Names.Rejected)
         {
             if (!_ignored.Add(ignored.Txid)) continue;
-            var (claim, loser) = (Sent[ignored.Txid], Sent[ignored.Txid].Peer.Name);
+            var claim = Sent[ignored.Txid];
+            var loser = Sent[ignored.Txid].Peer.Name;
             HasPaidInVain |= Preorders.ContainsKey(loser) && Owner(peer) is { } winner && winner != loser;
             news.Add(IsPreorder(claim) ? $"{loser}'s preorder is ignored: it refers to an old or abandoned block."
                 : ignored.LacksPreorder ? $"{loser}'s claim is ignored: no earlier block has its preorder."

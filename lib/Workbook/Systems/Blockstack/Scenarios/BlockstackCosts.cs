@@ -29,7 +29,8 @@ internal static class BlockstackCosts
             var random = new Rng(1);
             return Enumerable.Range(0, names).Count(_ =>
             {
-                var (taken, kept) = (random.NextDouble(), random.NextExponential(20));
+                var taken = random.NextDouble();
+                var kept = random.NextExponential(20);
                 var renewed = (int)((taken + Math.Floor(kept)) * NameRecord.LifetimeBlocks);
                 return taken + kept >= years
                     || new NameRecord("", NameTable.Burn, "", renewed).IsOver(years * NameRecord.LifetimeBlocks, rules);

@@ -73,7 +73,8 @@ public static partial class BlockstackScenarios
     /// <summary>A phone checks an old operation, and a made-up one (§4.5).</summary>
     private static void Prove(BlockstackCluster names, Hash256 accepted, int height)
     {
-        var (table, fake) = (names.Server("p1").Names, Hash256.Zero);
+        var table = names.Server("p1").Names;
+        var fake = Hash256.Zero;
         names.Run.Judge(Provable, Fault(accepted, block => block));
         Func<NameBlock, NameBlock>[] lies =
         [

@@ -18,7 +18,8 @@ public static partial class BlockstackScenarios
     public static ScenarioRun FalseProfiles(Schedule schedule, BlockstackRules? rules = null) =>
         new BlockstackCluster(schedule, rules, peers: 2, confirmations: 1).Play(names =>
         {
-            var (hub, key) = (new ProfileLiar(), PrivateKey.FromText("liar"));
+            var hub = new ProfileLiar();
+            var key = PrivateKey.FromText("liar");
             names.Run.Add("liar", () => hub);
             names["p2"].HashRate = 0;
             var rtm = names.AddUser("rtm", "p1");

@@ -47,7 +47,8 @@ public static partial class BlockstackScenarios
         {
             var claim = names.Preorder("p1", Wanted);
             Step(names.RunFor(20.Seconds()), "p1 sends a preorder: a hash of the name and the owner's address.");
-            var (chain, sender) = (names["p5"].Chain, names["p1"].Wallet.Script);
+            var chain = names["p5"].Chain;
+            var sender = names["p1"].Wallet.Script;
             NameOperation.Read(claim.Bytes.Span, out var seen);
             var known = chain.Blocks.SelectMany(block => block.Block!.Transactions)
                 .SelectMany(transaction => transaction.Outputs)
@@ -100,7 +101,8 @@ public static partial class BlockstackScenarios
     /// <inheritdoc cref="FrontRunner"/>
     public static ScenarioRun Reorganization(Schedule schedule, BlockstackRules? rules = null)
     {
-        var (names, isTold) = (new BlockstackCluster(schedule, rules), false);
+        var names = new BlockstackCluster(schedule, rules);
+        var isTold = false;
         names.Run.Sometimes("both sides had the name in a block", () => isTold);
         return names.Play(_ =>
         {
@@ -131,13 +133,15 @@ public static partial class BlockstackScenarios
     /// <inheritdoc cref="FrontRunner"/>
     public static ScenarioRun HalfSwap(Schedule schedule, BlockstackRules? rules = null)
     {
-        var (names, isLeft) = (new BlockstackCluster(schedule, rules, confirmations: 1), false);
+        var names = new BlockstackCluster(schedule, rules, confirmations: 1);
+        var isLeft = false;
         names.Run.SometimesInTheEnd("the chain has left the first transfer", () => isLeft);
         return names.Play(_ =>
         {
             var (given, back) = Exchange(names);
             isLeft = names["p1"].Chain.Confirmations(given.Txid) == 0;
-            var (hasX, hasY) = (HasName(names, given), HasName(names, back));
+            var hasX = HasName(names, given);
+            var hasY = HasName(names, back);
             SwapStep(names, $"The network heals, and the longer branch wins. {Owner(names, "p2", "y.id")}");
             names.Run.Judge(Swap, hasX == hasY ? null
                 : $"{(hasY ? "p1" : "p2")} now has both names, and {(hasY ? "p2" : "p1")} has neither.");
@@ -164,12 +168,14 @@ public static partial class BlockstackScenarios
 
     internal static (NameClaim Given, NameClaim Back) Exchange(BlockstackCluster names)
     {
-        var (x, y) = (names.Own("p1", "x.id"), names.Own("p2", "y.id"));
+        var x = names.Own("p1", "x.id");
+        var y = names.Own("p2", "y.id");
         names.Labels.Clear();
         names["p1"].Connect("p2");
         names["p2"].Connect("p1");
         names.Partition("p1", "p2");
-        var (given, wallet) = (names.Transfer(x, "p2"), names["p1"].Wallet);
+        var given = names.Transfer(x, "p2");
+        var wallet = names["p1"].Wallet;
         var rival = Payment.Spend(WalletCoin.Of(x.Transaction, 1)).Pay(wallet.Script, Payment.Dust / 2).Sign(x.Owner);
         names.Labels[rival.Txid] = "p1 spends the coin";
         names["p5"].Submit(rival);
@@ -256,7 +262,8 @@ public static partial class BlockstackScenarios
         names.Run.Sometimes("a visitor has read the list", () => looks > 0);
         return names.Play(_ =>
         {
-            var (rtm, ann) = (names.AddUser("rtm", "p1"), names.AddUser("ann", "p2"));
+            var rtm = names.AddUser("rtm", "p1");
+            var ann = names.AddUser("ann", "p2");
             var claim = Settle(names, rtm, "p1", Wanted, List, "game");
             names.Run.View = names.Run.View with
             {
@@ -325,7 +332,8 @@ public static partial class BlockstackScenarios
     {
         // The first Atlas peer has fetched the old zone file by then.
         names.RunFor(30.Minutes());
-        (user.Account.Phone, user.Account.Hub) = (2, "gaia2");
+        user.Account.Phone = 2;
+        user.Account.Hub = "gaia2";
         names.Confirm(names.Update(claim, user.ZoneFile.ToString()));
         names.Ask(user.Self, device => device.Publish(List));
         names.Ask(user.Self, device => device.Save(List, Items, list));
@@ -416,7 +424,8 @@ public static partial class BlockstackScenarios
     /// <summary>The provider and one Atlas peer alter the files that they hand out.</summary>
     private static void AlterFiles(Simulation run, Rng random)
     {
-        var (tamperer, key) = (new Tamperer(random), PrivateKey.FromText("liar"));
+        var tamperer = new Tamperer(random);
+        var key = PrivateKey.FromText("liar");
         tamperer.Intercept(run, ["gaia1", "a1"], (_, request, reply) =>
         {
             tamperer.Seal = changed => changed is SignedFile file && request is GetFile get && random.Chance(0.3)

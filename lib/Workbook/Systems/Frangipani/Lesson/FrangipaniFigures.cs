@@ -54,7 +54,8 @@ public static class FrangipaniFigures
     {
         var fs = new FrangipaniCluster(workstations);
         foreach (var name in fs.Workstations) fs.Create($"photos/{name}", name);
-        var (began, busy) = (fs.Run.Now, workstations);
+        var began = fs.Run.Now;
+        var busy = workstations;
         foreach (var name in fs.Workstations) fs.Do(name, Edit);
         fs.Run.RunUntil(() => busy == 0, 10.Seconds());
         return (fs.Run.Now - began).TotalMilliseconds;

@@ -44,8 +44,8 @@ public static class FrangipaniScenarios
             {
                 while (left > 0)
                 {
-                    var (first, second) =
-                        (await machine.List(FrangipaniCluster.A), await machine.List(FrangipaniCluster.B));
+                    var first = await machine.List(FrangipaniCluster.A);
+                    var second = await machine.List(FrangipaniCluster.B);
                     await machine.Sleep(1.Milliseconds());
                     missing = there.Except(first).Except(second).FirstOrDefault() ?? missing;
                 }
@@ -110,7 +110,8 @@ public static class FrangipaniScenarios
         var random = new Rng(schedule.Seed).Fork("cluster");
         var options = new FrangipaniOptions { PollInterval = 100.Milliseconds() };
         var fs = new FrangipaniCluster(random.Next(2, 5), schedule, rules, options);
-        var (run, workload) = (fs.Run, new FrangipaniWorkload(fs));
+        var run = fs.Run;
+        var workload = new FrangipaniWorkload(fs);
         if (schedule.Seed % 8 == 2) return fs.Play(_ => workload.TakeTurns(random));
         workload.Begin();
         run.Operations = [.. run.Operations, .. fs.Workstations.SelectMany(workload.Operations)];
@@ -191,7 +192,8 @@ public static class FrangipaniScenarios
         TimeSpan until,
         Action<string> found)
     {
-        var (own, now) = (workstation.Self.Name[2..], new SortedDictionary<string, bool>(StringComparer.Ordinal));
+        var own = workstation.Self.Name[2..];
+        var now = new SortedDictionary<string, bool>(StringComparer.Ordinal);
         try
         {
             while (fs.Run.Now.SinceStart < until)
