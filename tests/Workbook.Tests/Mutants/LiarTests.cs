@@ -52,7 +52,7 @@ public sealed class LiarTests
     [InlineData("Blockstack/Files.cs", "{version}\\n", "")]
     [InlineData("Blockstack/Files.cs", "{name}\\n", "")]
     [InlineData("Blockstack/Files.cs", "\\n{text}", "")]
-    [InlineData("Blockstack/BlockstackUser.cs", "found.Signer == key && ", "")]
+    [InlineData("Blockstack/BlockstackUser.cs", "signedFile.Signer == key && ", "")]
     [InlineData("Ethereum/Formats/Transaction.cs",
         "Rlp.List([.. Fields(), .. ChainId", "Rlp.List([.. Fields()[1..], .. ChainId")]
     [InlineData("Ethereum/Formats/Transaction.cs",

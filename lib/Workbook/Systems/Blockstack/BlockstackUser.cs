@@ -24,7 +24,7 @@ public sealed record Visit(string Name, string? Text, IReadOnlyList<VisitStep> P
     public long Version { get; init; }
 
     /// <summary>Each step of the lookup, with the reason why its answer can be trusted.</summary>
-    public Table Steps() => Table.Of(
+    public Table ShowSteps() => Table.Of(
         $"The way to {Name}'s file",
         Path,
         ("asked", step => step.Asked),
@@ -57,7 +57,7 @@ internal sealed class Account
 }
 
 /// <summary>The servers that a user's machine asks, and the rules that it follows.</summary>
-internal sealed record UserPlace(NodeId Server, IReadOnlyList<NodeId> Atlas, BlockstackRules Rules);
+internal sealed record UserSettings(NodeId Server, IReadOnlyList<NodeId> Atlas, BlockstackRules Rules);
 
 /// <summary>
 /// The program on a user's own machine, which is the only place that has the keys (§4.3, lecture
@@ -68,137 +68,165 @@ public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
 {
     internal const string ProfileName = "profile";
 
-    private static readonly TimeSpan AskAgain = 20.Seconds();
+    private static readonly TimeSpan RetryTimeout = 20.Seconds();
 
-    private readonly UserPlace _place;
-    internal BlockstackUser(UserPlace place, Account account) => (_place, Account) = (place, account);
+    private readonly UserSettings _settings;
+
+    internal BlockstackUser(UserSettings settings, Account account)
+    {
+        _settings = settings;
+        Account = account;
+    }
 
     /// <summary>The account of the machine's user.</summary>
     internal Account Account { get; }
 
     /// <summary>An application's key, which opens only that application's locker.</summary>
-    internal PrivateKey KeyOf(string application) =>
-        PrivateKey.FromText($"{Account.Name} {(_place.Rules.KeyPerApplication ? application : "all")} {Account.Phone}");
+    internal PrivateKey KeyOf(string application)
+    {
+        var scope = _settings.Rules.KeyPerApplication ? application : "all";
+        return PrivateKey.FromText($"{Account.Name} {scope} {Account.Phone}");
+    }
 
     /// <summary>The zone file that points to the user's profile.</summary>
     internal ZoneFile ZoneFile => new(Account.Name, Account.Hub.Name, SignedFile.LockerOf(Account.Owner!.PublicKey));
 
     // The versions are persisted. Otherwise, after a crash, the provider would refuse the user's
     // writes, and could show old files unnoticed.
-    private Versions Seen => new(Disk, "seen");
+    private VersionStore SeenVersions => new(Disk, "seen");
 
-    private Versions Written => new(Disk, "written");
+    private VersionStore WrittenVersions => new(Disk, "written");
 
     /// <summary>Writes the profile to its locker, and publishes the zone file.</summary>
     /// <param name="applications">The applications whose keys the profile lists.</param>
-    internal async Task<bool> Publish(params string[] applications)
+    internal async Task<bool> PublishProfile(params string[] applications)
     {
-        var profile = new Profile(applications.ToDictionary(app => app, app => Hex.Of(KeyOf(app).PublicKey.ToBytes())));
-        await Write(Account.Owner!, ProfileName, profile.ToString());
+        var keysByApp = applications.ToDictionary(app => app, app => Hex.Of(KeyOf(app).PublicKey.ToBytes()));
+        var profile = new Profile(keysByApp);
+        await WriteFile(Account.Owner!, ProfileName, profile.ToString());
 
         // An Atlas peer accepts the file only after its hash is confirmed in the chain.
-        while (!(await PushOwn()).IsKept) await Sleep(AskAgain);
-        return true;
-
-        Task<PushReply> PushOwn() =>
-            CallWithRetry<PushReply>(_place.Atlas[^1], new PushZoneFile(ZoneFile.ToString()), AskAgain);
+        while (true)
+        {
+            var push = new PushZoneFile(ZoneFile.ToString());
+            var reply = await CallWithRetry<PushReply>(_settings.Atlas[^1], push, RetryTimeout);
+            if (reply.IsKept) return true;
+            await Sleep(RetryTimeout);
+        }
     }
 
     /// <summary>Sends a file to an Atlas peer, and returns whether the peer kept it.</summary>
-    internal async Task<bool> Push(string text) =>
-        (await CallWithRetry<PushReply>(_place.Atlas[0], new PushZoneFile(text), AskAgain)).IsKept;
+    internal async Task<bool> SendZoneFile(string text)
+    {
+        var reply = await CallWithRetry<PushReply>(_settings.Atlas[0], new PushZoneFile(text), RetryTimeout);
+        return reply.IsKept;
+    }
 
     /// <summary>Writes a file to an application's locker.</summary>
     /// <returns>Whether the provider accepted the write.</returns>
-    public Task<bool> Save(string application, string file, string text) => Write(KeyOf(application), file, text);
+    public Task<bool> Save(string application, string file, string text) => WriteFile(KeyOf(application), file, text);
 
     /// <summary>
     /// Signs a file with a key, and tries to write it to the locker of this or another key.
     /// </summary>
-    internal async Task<bool> Write(PrivateKey key, string file, string text, PrivateKey? locker = null)
+    internal async Task<bool> WriteFile(PrivateKey key, string file, string text, PrivateKey? lockerKey = null)
     {
-        var place = SignedFile.LockerOf((locker ?? key).PublicKey);
-        var version = Written[$"{place} {file}"] + 1;
-        Written[$"{place} {file}"] = version;
-        return (await CallWithRetry<PutFileReply>(
-            Account.Hub, new PutFile(place, file, SignedFile.Sign(key, place, file, text, version)), AskAgain)).IsKept;
+        var locker = SignedFile.LockerOf((lockerKey ?? key).PublicKey);
+        var version = WrittenVersions[$"{locker} {file}"] + 1;
+        WrittenVersions[$"{locker} {file}"] = version;
+
+        var put = new PutFile(locker, file, SignedFile.Sign(key, locker, file, text, version));
+        var reply = await CallWithRetry<PutFileReply>(Account.Hub, put, RetryTimeout);
+        return reply.IsKept;
     }
 
     /// <summary>
     /// Reads and verifies a file that the owner of a name wrote with an application.
     /// </summary>
+    /// <remarks>
+    /// Each step vouches for the next (§4.3). The chain gives the name's owner and the hash of a
+    /// zone file. The zone file points to a profile, which the owner has signed. The profile lists
+    /// the application's key, and that key has signed the file.
+    /// </remarks>
     public async Task<Visit> Read(string name, string application, string file)
     {
-        var rules = _place.Rules;
+        var rules = _settings.Rules;
         var path = new List<VisitStep>();
-        var known = await CallWithRetry<LookupReply>(_place.Server, new Lookup(name), AskAgain);
-        if (known.ZoneFileHash.Length == 0)
-            return Nothing(_place.Server, known.Owner.Length == 0 ? "nobody has this name" : "the name leads nowhere");
-        Step(
-            _place.Server,
-            $"owner {known.Owner[4..8]}…, file {known.ZoneFileHash[..4]}…",
+        var lookup = await CallWithRetry<LookupReply>(_settings.Server, new Lookup(name), RetryTimeout);
+        if (lookup.ZoneFileHash.Length == 0)
+        {
+            var reason = lookup.Owner.Length == 0 ? "nobody has this name" : "the name leads nowhere";
+            return GiveUp(_settings.Server, reason);
+        }
+
+        AddStep(
+            _settings.Server,
+            $"owner {lookup.Owner[4..8]}…, file {lookup.ZoneFileHash[..4]}…",
             "your own server reads the chain");
 
-        if (await Find(known.ZoneFileHash) is not var (atlas, zone))
-            return Nothing(_place.Atlas[0], "no Atlas peer has a zone file with this hash");
-        Step(atlas, $"see {zone.Hub}, locker {zone.Locker[..4]}…", "the zone file matches the chain's hash");
+        var zoneAnswer = await FindZoneFile(lookup.ZoneFileHash);
+        if (zoneAnswer is null) return GiveUp(_settings.Atlas[0], "no Atlas peer has a zone file with this hash");
+        var (atlas, zone) = zoneAnswer.Value;
+        AddStep(atlas, $"see {zone.Hub}, locker {zone.Locker[..4]}…", "the zone file matches the chain's hash");
 
-        var profile = (await CallWithRetry<GetFileReply>(
-            zone.Hub, new GetFile(zone.Locker, ProfileName), AskAgain)).File;
-        if (profile is null || (rules.CheckSignatures
-            && !(IsOwner(profile, known.Owner) && profile.IsSigned(zone.Locker, ProfileName))))
-        {
-            return Nothing(zone.Hub, "the name's owner has not signed this profile");
-        }
+        var profile = (await FetchFile(zone.Hub, zone.Locker, ProfileName)).File;
+        if (profile is null || (rules.CheckSignatures && !IsSignedByOwner(profile, zone.Locker, lookup.Owner)))
+            return GiveUp(zone.Hub, "the name's owner has not signed this profile");
 
         // An old profile may list the key of a stolen phone.
-        if (Remember($"{name} {zone.Locker} {ProfileName}", profile.Version) is { } replaced)
-            return Nothing(zone.Hub, replaced);
-        Step(zone.Hub, "the profile", "signed by the owner");
+        var profileError = TrackVersion($"{name} {zone.Locker} {ProfileName}", profile.Version);
+        if (profileError is not null) return GiveUp(zone.Hub, profileError);
+        AddStep(zone.Hub, "the profile", "signed by the owner");
 
         var key = Profile.Parse(profile.Text).Keys.GetValueOrDefault(application, "");
-        if (SignedFile.KeyOf(key) is not { } writer) return Nothing("the profile", $"it has no key for {application}");
-        Step("the profile", $"{application} has key {key[..6]}…", "the owner says so");
+        if (SignedFile.ParseKey(key) is not { } appKey)
+            return GiveUp("the profile", $"it has no key for {application}");
+        AddStep("the profile", $"{application} has key {key[..6]}…", "the owner says so");
 
-        var locker = SignedFile.LockerOf(writer);
-        var found = (await CallWithRetry<GetFileReply>(zone.Hub, new GetFile(locker, file), AskAgain)).File;
-        if (found is null) return Nothing(zone.Hub, "there is no such file");
-        if (rules.CheckSignatures && !(found.Signer == key && found.IsSigned(locker, file)))
-            return Nothing(zone.Hub, $"the {application} app has not signed this file");
-        if (Remember($"{name} {locker} {file}", found.Version) is { } old) return Nothing(zone.Hub, old);
-        Step(zone.Hub, $"the file, version {found.Version}", "signed with that key; is it the newest?");
-        return new Visit(name, found.Text, path) { Version = found.Version };
+        var locker = SignedFile.LockerOf(appKey);
+        var signedFile = (await FetchFile(zone.Hub, locker, file)).File;
+        if (signedFile is null) return GiveUp(zone.Hub, "there is no such file");
+        if (rules.CheckSignatures && !(signedFile.Signer == key && signedFile.IsSigned(locker, file)))
+            return GiveUp(zone.Hub, $"the {application} app has not signed this file");
 
-        void Step(NodeId asked, string answer, string trust) => path.Add(new VisitStep(asked.Name, answer, trust));
+        var fileError = TrackVersion($"{name} {locker} {file}", signedFile.Version);
+        if (fileError is not null) return GiveUp(zone.Hub, fileError);
+        AddStep(zone.Hub, $"the file, version {signedFile.Version}", "signed with that key; is it the newest?");
+        return new Visit(name, signedFile.Text, path) { Version = signedFile.Version };
 
-        Visit Nothing(NodeId asked, string why)
+        void AddStep(NodeId source, string answer, string trust) => path.Add(new VisitStep(source.Name, answer, trust));
+
+        Visit GiveUp(NodeId source, string reason)
         {
-            Note(new VisitAbandoned(why));
-            Step(asked, "nothing", why);
-            return new Visit(name, null, path);
+            Note(new VisitAbandoned(reason));
+            AddStep(source, "nothing", reason);
+            return new Visit(name, Text: null, path);
         }
     }
+
+    private Task<GetFileReply> FetchFile(NodeId hub, string locker, string file) =>
+        CallWithRetry<GetFileReply>(hub, new GetFile(locker, file), RetryTimeout);
 
     /// <summary>
     /// Asks the Atlas peers in turn until one returns a zone file with the right hash. A silent
     /// peer is asked again after the others.
     /// </summary>
-    private async Task<(NodeId Atlas, ZoneFile Zone)?> Find(string hash)
+    private async Task<(NodeId Atlas, ZoneFile Zone)?> FindZoneFile(string hash)
     {
-        var open =
-            new Queue<(NodeId Atlas, RetriedCall Attempts)>(_place.Atlas.Select(atlas => (atlas, new RetriedCall())));
-        while (open.TryDequeue(out var next))
+        var peersToAsk = new Queue<(NodeId Atlas, RetriedCall Attempts)>();
+        foreach (var atlas in _settings.Atlas) peersToAsk.Enqueue((atlas, new RetriedCall()));
+
+        while (peersToAsk.TryDequeue(out var peer))
         {
-            var reply = await Call<ZoneFileReply>(next.Atlas, new GetZoneFile(hash), AskAgain, next.Attempts);
+            var reply = await Call<ZoneFileReply>(peer.Atlas, new GetZoneFile(hash), RetryTimeout, peer.Attempts);
             if (reply is null)
             {
-                open.Enqueue(next);
+                peersToAsk.Enqueue(peer);
+                continue;
             }
-            else if ((!_place.Rules.CheckZoneFileHash || NameOperation.HashOf(reply.Text) == hash)
-                && ZoneFile.Parse(reply.Text) is { } zone)
-            {
-                return (next.Atlas, zone);
-            }
+
+            var isTrusted = !_settings.Rules.CheckZoneFileHash || NameOperation.HashOf(reply.Text) == hash;
+            if (isTrusted && ZoneFile.Parse(reply.Text) is { } zone) return (peer.Atlas, zone);
         }
 
         return null;
@@ -207,27 +235,29 @@ public sealed class BlockstackUser : ScriptedProcess<BlockstackUser>
     /// <summary>
     /// Notes a file's version. Returns the complaint if the user has seen a newer one, or null.
     /// </summary>
-    private string? Remember(string file, long version)
+    private string? TrackVersion(string file, long version)
     {
-        var seen = Seen[file];
-        if (version > seen) Seen[file] = version;
-        return _place.Rules.RememberVersions && version < seen
-            ? $"this is version {version}, but version {seen} exists"
+        var seenVersion = SeenVersions[file];
+        if (version > seenVersion) SeenVersions[file] = version;
+        return _settings.Rules.RememberVersions && version < seenVersion
+            ? $"this is version {version}, but version {seenVersion} exists"
             : null;
     }
 
     /// <summary>The latest version of each file, or 0 for an unknown file.</summary>
-    private sealed class Versions(IDisk disk, string name)
+    private sealed class VersionStore(IDisk disk, string name)
     {
-        private readonly Journal<KnownVersion> _known = new(disk, name);
+        private readonly Journal<KnownVersion> _journal = new(disk, name);
 
         public long this[string file]
         {
-            get => _known.Read().LastOrDefault(known => known.File == file)?.Version ?? 0;
-            set => _known.Append([new(file, value)]);
+            get => _journal.Read().LastOrDefault(entry => entry.File == file)?.Version ?? 0;
+            set => _journal.Append([new(file, value)]);
         }
     }
 
-    private static bool IsOwner(SignedFile profile, string owner) =>
-        SignedFile.KeyOf(profile.Signer) is { } key && StandardOutput.ToWitnessOf(key).ToHex() == owner;
+    private static bool IsSignedByOwner(SignedFile profile, string locker, string owner) =>
+        SignedFile.ParseKey(profile.Signer) is { } key
+        && StandardOutput.ToWitnessOf(key).ToHex() == owner
+        && profile.IsSigned(locker, ProfileName);
 }

@@ -16,9 +16,11 @@ namespace Workbook.Blockstack;
 public sealed record SignedFile(string Text, long Version, string Signer, string Signature)
 {
     /// <summary>Signs a file for a locker.</summary>
-    public static SignedFile Sign(PrivateKey key, string locker, string name, string text, long version) =>
-        new(text, version, Hex.Of(key.PublicKey.ToBytes()), Hex.Of(key.Sign(HashOf(locker, name, text, version))
-            .ToDer()));
+    public static SignedFile Sign(PrivateKey key, string locker, string name, string text, long version)
+    {
+        var signature = key.Sign(HashOf(locker, name, text, version));
+        return new(text, version, Hex.Of(key.PublicKey.ToBytes()), Hex.Of(signature.ToDer()));
+    }
 
     /// <summary>
     /// The address of a key's locker. Only the holder of the private key can write there.
@@ -26,14 +28,15 @@ public sealed record SignedFile(string Text, long Version, string Signer, string
     public static string LockerOf(PublicKey key) => Hex.Of(Ripemd160.Hash160(key.ToBytes()));
 
     /// <summary>Whether the signature is valid. A malformed key or signature is invalid.</summary>
-    public bool IsSigned(string locker, string name) => KeyOf(Signer) is { } key
-        && EcdsaSignature.TryParseDer(BytesOf(Signature), out var signature)
+    public bool IsSigned(string locker, string name) => ParseKey(Signer) is { } key
+        && EcdsaSignature.TryParseDer(ParseHex(Signature), out var signature)
         && key.Verify(HashOf(locker, name, Text, Version), signature);
 
     /// <summary>Parses a public key in hexadecimal. Returns null if it is malformed.</summary>
-    internal static PublicKey? KeyOf(string digits) => PublicKey.TryParse(BytesOf(digits), out var key) ? key : null;
+    internal static PublicKey? ParseKey(string digits) =>
+        PublicKey.TryParse(ParseHex(digits), out var key) ? key : null;
 
-    private static byte[] BytesOf(string digits)
+    private static byte[] ParseHex(string digits)
     {
         var bytes = new byte[digits.Length / 2];
         return Convert.FromHexString(digits, bytes, out _, out _) == OperationStatus.Done ? bytes : [];
@@ -56,10 +59,11 @@ public sealed record ZoneFile(string Name, string Hub, string Locker)
     /// <summary>Parses a zone file. Returns null if it is malformed.</summary>
     public static ZoneFile? Parse(string text)
     {
+        // The second word is the name, and the URI in quotes is hub/locker/profile.
         var parts = text.Split('"');
-        var first = parts[0].Split((char[])[' ', '\n']);
-        var place = parts.ElementAtOrDefault(1)?.Split('/') ?? [];
-        return first.Length > 1 && place.Length == 3 ? new ZoneFile(first[1], place[0], place[1]) : null;
+        var words = parts[0].Split(' ', '\n');
+        var uriParts = parts.ElementAtOrDefault(1)?.Split('/') ?? [];
+        return words.Length > 1 && uriParts.Length == 3 ? new ZoneFile(words[1], uriParts[0], uriParts[1]) : null;
     }
 
     /// <summary>The text of the zone file.</summary>
@@ -74,12 +78,21 @@ public sealed record ZoneFile(string Name, string Hub, string Locker)
 public sealed record Profile(IReadOnlyDictionary<string, string> Keys)
 {
     /// <summary>Parses a profile, and skips malformed lines.</summary>
-    public static Profile Parse(string text) =>
-        new(text.Split('\n').Select(line => line.Split(' ')).Where(line => line.Length == 2)
-            .DistinctBy(line => line[0]).ToDictionary(line => line[0], line => line[1]));
+    public static Profile Parse(string text)
+    {
+        var keysByApp = new Dictionary<string, string>();
+        foreach (var line in text.Split('\n'))
+        {
+            if (line.Split(' ') is [var app, var key]) keysByApp.TryAdd(app, key);
+        }
+
+        return new(keysByApp);
+    }
 
     /// <summary>The text of the profile.</summary>
-    public override string ToString() =>
-        string.Join('\n', Keys.OrderBy(entry => entry.Key, StringComparer.Ordinal)
-            .Select(entry => $"{entry.Key} {entry.Value}"));
+    public override string ToString()
+    {
+        var entries = Keys.OrderBy(entry => entry.Key, StringComparer.Ordinal);
+        return string.Join('\n', entries.Select(entry => $"{entry.Key} {entry.Value}"));
+    }
 }

@@ -38,7 +38,11 @@ public sealed record NameOperation(NameOperationKind Kind)
     /// <summary>The maximum length of a name, including “.id”.</summary>
     public const int MaxNameLength = 37;
 
-    private const int Start = 3, Short = 16, Long = Ripemd160.Size;
+    private const int HeaderBytes = 3;
+    private const int ShortHashBytes = 16;
+    private const int LongHashBytes = Ripemd160.Size;
+    private const byte KeepZoneFileFlag = (byte)'>';
+    private const byte DropZoneFileFlag = (byte)'~';
 
     private static readonly byte[] Magic = "id"u8.ToArray();
 
@@ -46,8 +50,8 @@ public sealed record NameOperation(NameOperationKind Kind)
     public string Name { get; init; } = "";
 
     /// <summary>
-    /// The hash that replaces the name in a preorder (<see cref="Claim"/>), an update or a transfer
-    /// (<see cref="Short16"/>).
+    /// The hash that replaces the name in a preorder (<see cref="HashClaim"/>), an update or a
+    /// transfer (<see cref="ShortHashOf"/>).
     /// </summary>
     public string NameHash { get; init; } = "";
 
@@ -68,12 +72,12 @@ public sealed record NameOperation(NameOperationKind Kind)
     /// </summary>
     /// <param name="sender">The output that the first input spends.</param>
     /// <param name="owner">The output that will own the name.</param>
-    public static string Claim(string name, BitcoinScript sender, BitcoinScript owner) =>
+    public static string HashClaim(string name, BitcoinScript sender, BitcoinScript owner) =>
         Hex.Of(Ripemd160.Hash160(Encoding.ASCII.GetBytes($"{name} {sender.ToHex()} {owner.ToHex()}")));
 
     /// <summary>The first 16 bytes of a text's SHA-256 hash.</summary>
-    public static string Short16(string text) =>
-        Hex.Of(SHA256.HashData(Encoding.ASCII.GetBytes(text)).AsSpan(0, Short));
+    public static string ShortHashOf(string text) =>
+        Hex.Of(SHA256.HashData(Encoding.ASCII.GetBytes(text)).AsSpan(0, ShortHashBytes));
 
     /// <summary>The hash that identifies a zone file.</summary>
     public static string HashOf(string zoneFile) => Hex.Of(Ripemd160.Hash160(Encoding.UTF8.GetBytes(zoneFile)));
@@ -85,10 +89,10 @@ public sealed record NameOperation(NameOperationKind Kind)
             return $"“{name}” has {name.Length} letters; a name has at most {MaxNameLength}, with its ending.";
         if (!name.EndsWith(".id", StringComparison.Ordinal) || name.Length < 4)
             return $"“{name}” does not end in .id, with something before it.";
-        var wrong = name[..^3].FirstOrDefault(
-            letter => letter is not ((>= 'a' and <= 'z') or (>= '0' and <= '9') or '-' or '_'));
-        return wrong == default ? null
-            : $"“{name}” has the letter “{wrong}”; a name is made of a to z, 0 to 9, - and _.";
+
+        var invalidLetter = WithoutEnding(name).FirstOrDefault(letter => !IsAllowed(letter));
+        if (invalidLetter == default) return null;
+        return $"“{name}” has the letter “{invalidLetter}”; a name is made of a to z, 0 to 9, - and _.";
     }
 
     /// <summary>
@@ -97,10 +101,14 @@ public sealed record NameOperation(NameOperationKind Kind)
     /// </summary>
     public static long PriceOf(string name)
     {
-        if (ErrorOf(name) is { } fault) throw new ArgumentException(fault, nameof(name));
-        var word = name[..^3];
-        var price = 25_000L << (2 * Math.Max(0, 7 - word.Length));
-        return word.All(char.IsLetter) && word.AsSpan().ContainsAny("aeiouy") ? price : price / 10;
+        if (ErrorOf(name) is { } error) throw new ArgumentException(error, nameof(name));
+
+        // Each letter that is missing from seven makes a name four times as expensive.
+        var word = WithoutEnding(name);
+        var missingLetters = Math.Max(0, 7 - word.Length);
+        var price = 25_000L << (2 * missingLetters);
+        var isPlainWord = word.All(char.IsLetter) && word.AsSpan().ContainsAny("aeiouy");
+        return isPlainWord ? price : price / 10;
     }
 
     /// <summary>
@@ -109,36 +117,46 @@ public sealed record NameOperation(NameOperationKind Kind)
     public static string? Read(ReadOnlySpan<byte> bytes, out NameOperation operation)
     {
         operation = new NameOperation(NameOperationKind.Preorder);
-        if (bytes.Length < Start || !bytes.StartsWith(Magic)) return "it does not begin with “id”";
+        if (bytes.Length < HeaderBytes || !bytes.StartsWith(Magic)) return "it does not begin with “id”";
+
         var kind = (NameOperationKind)bytes[2];
-        var rest = bytes[Start..];
+        var fields = bytes[HeaderBytes..];
         operation = new NameOperation(kind);
-        switch (kind, rest.Length)
+        switch (kind, fields.Length)
         {
-            case (NameOperationKind.Preorder, Long + Short):
-                operation = operation with { NameHash = Hex.Of(rest[..Long]), ConsensusHash = Hex.Of(rest[Long..]) };
-                return null;
-            case (NameOperationKind.Register, MaxNameLength or MaxNameLength + Long):
+            case (NameOperationKind.Preorder, LongHashBytes + ShortHashBytes):
                 operation = operation with
                 {
-                    Name = Text(rest[..MaxNameLength].TrimEnd((byte)0)),
-                    ZoneFileHash = Hex.Of(rest[MaxNameLength..]),
+                    NameHash = Hex.Of(fields[..LongHashBytes]),
+                    ConsensusHash = Hex.Of(fields[LongHashBytes..]),
+                };
+                return null;
+            case (NameOperationKind.Register, MaxNameLength or MaxNameLength + LongHashBytes):
+                operation = operation with
+                {
+                    Name = DecodeText(fields[..MaxNameLength].TrimEnd((byte)0)),
+                    ZoneFileHash = Hex.Of(fields[MaxNameLength..]),
                 };
                 return ErrorOf(operation.Name);
-            case (NameOperationKind.Update, Short + Long):
-                operation = operation with { NameHash = Hex.Of(rest[..Short]), ZoneFileHash = Hex.Of(rest[Short..]) };
-                return null;
-            case (NameOperationKind.Transfer, 1 + Short + Short) when rest[0] is (byte)'>' or (byte)'~':
-                var hashes = rest[1..];
+            case (NameOperationKind.Update, ShortHashBytes + LongHashBytes):
                 operation = operation with
                 {
-                    KeepsZoneFile = rest[0] == '>',
-                    NameHash = Hex.Of(hashes[..Short]),
-                    ConsensusHash = Hex.Of(hashes[Short..]),
+                    NameHash = Hex.Of(fields[..ShortHashBytes]),
+                    ZoneFileHash = Hex.Of(fields[ShortHashBytes..]),
+                };
+                return null;
+            case (NameOperationKind.Transfer, 1 + ShortHashBytes + ShortHashBytes)
+                when fields[0] is KeepZoneFileFlag or DropZoneFileFlag:
+                var hashes = fields[1..];
+                operation = operation with
+                {
+                    KeepsZoneFile = fields[0] == KeepZoneFileFlag,
+                    NameHash = Hex.Of(hashes[..ShortHashBytes]),
+                    ConsensusHash = Hex.Of(hashes[ShortHashBytes..]),
                 };
                 return null;
             case (NameOperationKind.Revoke, >= 1 and <= MaxNameLength):
-                operation = operation with { Name = Text(rest) };
+                operation = operation with { Name = DecodeText(fields) };
                 return ErrorOf(operation.Name);
             default:
                 return $"no operation has the letter “{(char)bytes[2]}” and {bytes.Length} bytes";
@@ -146,17 +164,24 @@ public sealed record NameOperation(NameOperationKind Kind)
     }
 
     /// <summary>The bytes, as Blockstack's servers read them.</summary>
-    public byte[] ToBytes() => [.. Magic, (byte)Kind, .. Kind switch
+    public byte[] ToBytes() => [.. Magic, (byte)Kind, .. EncodeFields()];
+
+    private byte[] EncodeFields() => Kind switch
     {
         NameOperationKind.Preorder => [.. Hex.Parse(NameHash), .. Hex.Parse(ConsensusHash)],
         NameOperationKind.Register =>
             [.. Encoding.ASCII.GetBytes(Name.PadRight(MaxNameLength, '\0')), .. Hex.Parse(ZoneFileHash)],
         NameOperationKind.Update => [.. Hex.Parse(NameHash), .. Hex.Parse(ZoneFileHash)],
         NameOperationKind.Transfer =>
-            [(byte)(KeepsZoneFile ? '>' : '~'), .. Hex.Parse(NameHash), .. Hex.Parse(ConsensusHash)],
-        _ => (byte[])[.. Encoding.ASCII.GetBytes(Name)],
-    }];
+            [KeepsZoneFile ? KeepZoneFileFlag : DropZoneFileFlag, .. Hex.Parse(NameHash), .. Hex.Parse(ConsensusHash)],
+        _ => Encoding.ASCII.GetBytes(Name),
+    };
+
+    private static string WithoutEnding(string name) => name[..^".id".Length];
+
+    private static bool IsAllowed(char letter) =>
+        char.IsAsciiLetterLower(letter) || char.IsAsciiDigit(letter) || letter is '-' or '_';
 
     // Latin-1 maps every byte to a character, so that an error message can show a wrong one.
-    private static string Text(ReadOnlySpan<byte> bytes) => Encoding.Latin1.GetString(bytes);
+    private static string DecodeText(ReadOnlySpan<byte> bytes) => Encoding.Latin1.GetString(bytes);
 }

@@ -20,7 +20,7 @@ public sealed record NameRecord(
     public const int LifetimeBlocks = 52_595;
 
     /// <summary>Whether it has expired at a height.</summary>
-    public bool IsOver(int height, BlockstackRules rules) => rules.ExpireNames && height >= Height + LifetimeBlocks;
+    public bool IsExpired(int height, BlockstackRules rules) => rules.ExpireNames && height >= Height + LifetimeBlocks;
 }
 
 /// <summary>An operation as it appears in the chain.</summary>
@@ -70,11 +70,11 @@ public sealed class NameTable
     public const int PreorderLifetimeBlocks = 144;
 
     /// <summary>The burn address: nobody has a key for this output.</summary>
-    public static readonly BitcoinScript Burn = StandardOutput.ToKeyHash(new byte[Ripemd160.Size]);
+    public static readonly BitcoinScript BurnAddress = StandardOutput.ToKeyHash(new byte[Ripemd160.Size]);
 
     private readonly BlockstackRules _rules;
-    private ImmutableSortedDictionary<string, NameRecord> _names = ImmutableSortedDictionary.Create<string, NameRecord>(
-        StringComparer.Ordinal);
+    private ImmutableSortedDictionary<string, NameRecord> _names =
+        ImmutableSortedDictionary.Create<string, NameRecord>(StringComparer.Ordinal);
     private ImmutableList<OpenPreorder> _preorders = [];
     private ImmutableList<NameBlock> _blocks = [];
     private ImmutableList<Rejection> _rejected = [];
@@ -86,13 +86,17 @@ public sealed class NameTable
     {
         _rules = rules ?? BlockstackRules.All;
         Height = height;
-        Close([]);
+        FinishBlock(accepted: []);
     }
 
-    private NameTable(NameTable before)
+    private NameTable(NameTable previous)
     {
-        (_rules, Height) = (before._rules, before.Height + 1);
-        (_names, _preorders, _blocks, _rejected) = (before._names, before._preorders, before._blocks, before._rejected);
+        _rules = previous._rules;
+        Height = previous.Height + 1;
+        _names = previous._names;
+        _preorders = previous._preorders;
+        _blocks = previous._blocks;
+        _rejected = previous._rejected;
     }
 
     private sealed record OpenPreorder(string Hash, BitcoinScript Sender, long Price, int Height);
@@ -110,11 +114,11 @@ public sealed class NameTable
     public IReadOnlyList<Rejection> Rejected => _rejected;
 
     /// <summary>All names that are taken.</summary>
-    public IEnumerable<NameRecord> Names => _names.Values.Where(record => !record.IsOver(Height, _rules));
+    public IEnumerable<NameRecord> Names => _names.Values.Where(record => !record.IsExpired(Height, _rules));
 
     /// <summary>Returns a name's record, or null if the name is free.</summary>
     public NameRecord? Find(string name) =>
-        _names.TryGetValue(name, out var known) && !known.IsOver(Height, _rules) ? known : null;
+        _names.TryGetValue(name, out var current) && !current.IsExpired(Height, _rules) ? current : null;
 
     /// <summary>Returns the table after the next block.</summary>
     /// <param name="operations">
@@ -127,119 +131,138 @@ public sealed class NameTable
         next._preorders = _preorders.RemoveAll(preorder => next.Height > preorder.Height + PreorderLifetimeBlocks);
         foreach (var sent in operations)
         {
-            if (next.Take(sent) is { } rejection) next._rejected = next._rejected.Add(rejection);
+            var rejection = next.ApplyOperation(sent);
+            if (rejection is not null) next._rejected = next._rejected.Add(rejection);
             else accepted.Add(sent.Txid);
         }
 
-        next.Close(accepted);
+        next.FinishBlock(accepted);
         return next;
     }
 
     /// <summary>
     /// Applies an operation and returns null, or changes nothing and returns the reason.
     /// </summary>
-    private Rejection? Take(SentOperation sent)
+    private Rejection? ApplyOperation(SentOperation sent)
     {
-        if (NameOperation.Read(sent.Bytes.Span, out var operation) is { } unread) return Reject(sent, unread);
-        var known = Find(operation.Name);
+        var parseError = NameOperation.Read(sent.Bytes.Span, out var operation);
+        if (parseError is not null) return Reject(sent, parseError);
+
+        var current = Find(operation.Name);
         switch (operation.Kind)
         {
             case NameOperationKind.Preorder:
-                if (!IsRecent(operation.ConsensusHash)) return Unknown(operation, sent);
+                if (!IsRecent(operation.ConsensusHash)) return RejectUnknownHash(operation, sent);
                 _preorders = _preorders.Add(new OpenPreorder(operation.NameHash, sent.Sender, sent.Burned, Height));
                 return null;
             case NameOperationKind.Register:
-                return known is null ? Register(operation, sent) : Renew(known, operation, sent);
+                return current is null ? RegisterName(operation, sent) : RenewName(current, operation, sent);
             case NameOperationKind.Revoke:
-                if (known is null) return Reject(sent, "nobody has this name");
-                return Change(known, sent, known with { IsRevoked = true });
+                if (current is null) return Reject(sent, "nobody has this name");
+                return ChangeRecord(current, sent, current with { IsRevoked = true });
             case NameOperationKind.Update:
-                return Owned(sent, name => Recent.Any(
-                    block => NameOperation.Short16(name + block.ConsensusHash) == operation.NameHash)) is { } updated
-                    ? Change(updated, sent, updated with { ZoneFileHash = operation.ZoneFileHash })
-                    : Reject(sent, "its sender has no such name, or has seen other names");
+                return UpdateZoneFile(operation, sent);
             default:
-                if (!IsRecent(operation.ConsensusHash)) return Unknown(operation, sent);
-                return Owned(sent, name => NameOperation.Short16(name) == operation.NameHash) is { } given
-                    ? Change(given, sent, given with
-                    {
-                        Owner = sent.Receiver,
-                        ZoneFileHash = operation.KeepsZoneFile ? given.ZoneFileHash : "",
-                    })
-                    : Reject(sent, "its sender has no such name");
+                return TransferName(operation, sent);
         }
+    }
+
+    /// <summary>An update hashes its name together with a recent consensus hash.</summary>
+    private Rejection? UpdateZoneFile(NameOperation operation, SentOperation sent)
+    {
+        var record = FindOwnedName(sent, IsTarget);
+        if (record is null) return Reject(sent, "its sender has no such name, or has seen other names");
+        return ChangeRecord(record, sent, record with { ZoneFileHash = operation.ZoneFileHash });
+
+        bool IsTarget(string name) =>
+            BlocksInWindow.Any(block => NameOperation.ShortHashOf(name + block.ConsensusHash) == operation.NameHash);
+    }
+
+    private Rejection? TransferName(NameOperation operation, SentOperation sent)
+    {
+        if (!IsRecent(operation.ConsensusHash)) return RejectUnknownHash(operation, sent);
+        var record = FindOwnedName(sent, name => NameOperation.ShortHashOf(name) == operation.NameHash);
+        if (record is null) return Reject(sent, "its sender has no such name");
+
+        var zoneFileHash = operation.KeepsZoneFile ? record.ZoneFileHash : "";
+        return ChangeRecord(record, sent, record with { Owner = sent.Receiver, ZoneFileHash = zoneFileHash });
     }
 
     /// <summary>
     /// The first complete pair of preorder and registration in the chain wins the name.
     /// </summary>
-    private Rejection? Register(NameOperation operation, SentOperation sent)
+    private Rejection? RegisterName(NameOperation operation, SentOperation sent)
     {
         var paid = sent.Burned;
         if (_rules.PreorderFirst)
         {
-            var claim = NameOperation.Claim(operation.Name, sent.Sender, sent.Receiver);
-            var last = _rules.PreorderInEarlierBlock ? Height - 1 : Height;
-            var preorder =
-                _preorders.Find(open => open.Hash == claim && open.Sender.Equals(sent.Sender) && open.Height <= last);
+            var claim = NameOperation.HashClaim(operation.Name, sent.Sender, sent.Receiver);
+            var maxHeight = _rules.PreorderInEarlierBlock ? Height - 1 : Height;
+            var preorder = _preorders.Find(
+                open => open.Hash == claim && open.Sender.Equals(sent.Sender) && open.Height <= maxHeight);
             if (preorder is null)
                 return Reject(sent, "not preordered in an earlier block") with { LacksPreorder = true };
             paid = preorder.Price;
         }
 
-        if (Unpaid(sent, operation.Name, paid) is { } fault) return fault;
-        _names = _names.SetItem(
-            operation.Name, new NameRecord(operation.Name, sent.Receiver, operation.ZoneFileHash, Height));
+        if (CheckPayment(sent, operation.Name, paid) is { } rejection) return rejection;
+        var record = new NameRecord(operation.Name, sent.Receiver, operation.ZoneFileHash, Height);
+        _names = _names.SetItem(operation.Name, record);
         return null;
     }
 
-    private Rejection? Renew(NameRecord known, NameOperation operation, SentOperation sent)
+    private Rejection? RenewName(NameRecord current, NameOperation operation, SentOperation sent)
     {
-        if (!known.Owner.Equals(sent.Sender)) return Reject(sent, $"taken since block {known.Height}");
-        return Unpaid(sent, known.Name, sent.Burned) ?? Change(known, sent, known with
+        if (!current.Owner.Equals(sent.Sender)) return Reject(sent, $"taken since block {current.Height}");
+        if (CheckPayment(sent, current.Name, sent.Burned) is { } rejection) return rejection;
+
+        return ChangeRecord(current, sent, current with
         {
             Owner = sent.Receiver,
             Height = Height,
-            ZoneFileHash = operation.ZoneFileHash.Length > 0 ? operation.ZoneFileHash : known.ZoneFileHash,
+            ZoneFileHash = operation.ZoneFileHash.Length > 0 ? operation.ZoneFileHash : current.ZoneFileHash,
         });
     }
 
     /// <summary>Only the owner's key can change a name.</summary>
-    private Rejection? Change(NameRecord known, SentOperation sent, NameRecord changed)
+    private Rejection? ChangeRecord(NameRecord current, SentOperation sent, NameRecord newRecord)
     {
-        if (!known.Owner.Equals(sent.Sender)) return Reject(sent, "not its sender's name");
-        if (known.IsRevoked) return Reject(sent, "the name was revoked");
-        _names = _names.SetItem(known.Name, changed);
+        if (!current.Owner.Equals(sent.Sender)) return Reject(sent, "not its sender's name");
+        if (current.IsRevoked) return Reject(sent, "the name was revoked");
+        _names = _names.SetItem(current.Name, newRecord);
         return null;
     }
 
-    private NameRecord? Owned(SentOperation sent, Func<string, bool> isMeant) =>
-        Names.FirstOrDefault(record => record.Owner.Equals(sent.Sender) && isMeant(record.Name));
+    private NameRecord? FindOwnedName(SentOperation sent, Func<string, bool> isTarget) =>
+        Names.FirstOrDefault(record => record.Owner.Equals(sent.Sender) && isTarget(record.Name));
 
-    private Rejection? Unpaid(SentOperation sent, string name, long paid) =>
-        !_rules.BurnPrice || paid >= NameOperation.PriceOf(name) ? null
-            : Reject(sent,
-                $"costs {Satoshis.Text(NameOperation.PriceOf(name))}, and {Satoshis.Text(paid)} were burned");
+    private Rejection? CheckPayment(SentOperation sent, string name, long paid)
+    {
+        if (!_rules.BurnPrice || paid >= NameOperation.PriceOf(name)) return null;
+
+        var price = Satoshis.Text(NameOperation.PriceOf(name));
+        return Reject(sent, $"costs {price}, and {Satoshis.Text(paid)} were burned");
+    }
 
     private Rejection Reject(SentOperation sent, string reason) => new(Height, sent.Txid, reason);
 
-    private IEnumerable<NameBlock> Recent =>
+    private IEnumerable<NameBlock> BlocksInWindow =>
         _rules.CheckConsensusHash ? _blocks.Skip(_blocks.Count - RecentBlocks) : _blocks;
 
     private bool IsRecent(string hash) =>
-        !_rules.CheckConsensusHash || Recent.Any(block => block.ConsensusHash == hash);
+        !_rules.CheckConsensusHash || BlocksInWindow.Any(block => block.ConsensusHash == hash);
 
-    private Rejection Unknown(NameOperation operation, SentOperation sent) =>
+    private Rejection RejectUnknownHash(NameOperation operation, SentOperation sent) =>
         Reject(sent, $"the consensus hash {operation.ConsensusHash[..8]}… is not known here");
 
     /// <summary>
     /// Computes the consensus hash (§4.5) from the accepted operations and the hashes 1, 2, 4, 8…
     /// blocks earlier.
     /// </summary>
-    private void Close(IReadOnlyList<Hash256> accepted)
+    private void FinishBlock(IReadOnlyList<Hash256> accepted)
     {
         var operations = NameProof.RootOf(accepted);
-        _blocks = _blocks.Add(
-            new NameBlock(Height, accepted, operations, NameProof.Hash(operations, NameProof.Before(_blocks))));
+        var consensusHash = NameProof.ComputeConsensusHash(operations, NameProof.GetEarlierHashes(_blocks));
+        _blocks = _blocks.Add(new NameBlock(Height, accepted, operations, consensusHash));
     }
 }

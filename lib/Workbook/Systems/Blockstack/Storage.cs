@@ -32,27 +32,27 @@ internal enum Trick
 /// Stores all zone files by their hashes (§4.3.3), and fetches missing ones from its neighbors.
 /// </summary>
 /// <param name="neighbors">Other Atlas peers.</param>
-/// <param name="names">
+/// <param name="getNames">
 /// Returns the table of the name server on the same machine, or null while that server is down. The
 /// table lists the valid zone file hashes.
 /// </param>
 /// <param name="rules">The rules in force.</param>
 /// <param name="trick">The way in which the peer cheats, if any.</param>
 internal sealed class AtlasPeer(
-    IReadOnlyList<NodeId> neighbors, Func<NameTable?> names, BlockstackRules rules, Trick trick) : Process
+    IReadOnlyList<NodeId> neighbors, Func<NameTable?> getNames, BlockstackRules rules, Trick trick) : Process
 {
-    private static readonly TimeSpan LooksEvery = 5.Minutes();
+    private static readonly TimeSpan FetchInterval = 5.Minutes();
 
-    private readonly Dictionary<string, string> _files = [];
-    private string? _first;
+    private readonly Dictionary<string, string> _filesByHash = [];
+    private string? _firstFile;
 
     /// <summary>The number of bytes that the peer stores.</summary>
-    public long Bytes => _files.Values.Sum(text => (long)Encoding.UTF8.GetByteCount(text));
+    public long Bytes => _filesByHash.Values.Sum(text => (long)Encoding.UTF8.GetByteCount(text));
 
     protected override void Start()
     {
-        foreach (var push in new Journal<PushZoneFile>(Disk).Read()) Add(push.Text);
-        Spawn(Fetch);
+        foreach (var push in new Journal<PushZoneFile>(Disk).Read()) CacheFile(push.Text);
+        Spawn(FetchMissingFiles);
     }
 
     protected override void Receive(Message message, Sender from)
@@ -60,49 +60,48 @@ internal sealed class AtlasPeer(
         switch (message)
         {
             case GetZoneFile get:
-                from.Reply(new ZoneFileReply(trick == Trick.OldZoneFile && _first is not null
-                    ? _first
-                    : _files.GetValueOrDefault(get.Hash, "")));
+                from.Reply(new ZoneFileReply(ChooseZoneFile(get.Hash)));
                 break;
             case PushZoneFile push:
-                from.Reply(new PushReply(Keep(push.Text)));
+                var isKept = TryStoreFile(push.Text);
+                from.Reply(new PushReply(isKept));
                 break;
-            case ZoneFileReply fetched when Announced.Contains(NameOperation.HashOf(fetched.Text)):
-                Keep(fetched.Text);
+            case ZoneFileReply reply when AnnouncedHashes.Contains(NameOperation.HashOf(reply.Text)):
+                TryStoreFile(reply.Text);
                 break;
         }
     }
 
-    private bool Keep(string text)
+    private string ChooseZoneFile(string hash) =>
+        trick == Trick.OldZoneFile && _firstFile is not null ? _firstFile : _filesByHash.GetValueOrDefault(hash, "");
+
+    private bool TryStoreFile(string text)
     {
         var hash = NameOperation.HashOf(text);
-        if (Encoding.UTF8.GetByteCount(text) > ZoneFile.MaxBytes
-            || (rules.OnlyAnnouncedZoneFiles && !Announced.Contains(hash)))
-        {
-            return false;
-        }
+        if (Encoding.UTF8.GetByteCount(text) > ZoneFile.MaxBytes) return false;
+        if (rules.OnlyAnnouncedZoneFiles && !AnnouncedHashes.Contains(hash)) return false;
 
-        if (!_files.ContainsKey(hash)) new Journal<PushZoneFile>(Disk).Append([new(text)]);
-        Add(text);
+        if (!_filesByHash.ContainsKey(hash)) new Journal<PushZoneFile>(Disk).Append([new(text)]);
+        CacheFile(text);
         return true;
     }
 
-    private void Add(string text)
+    private void CacheFile(string text)
     {
-        _files[NameOperation.HashOf(text)] = text;
-        _first ??= text;
+        _filesByHash[NameOperation.HashOf(text)] = text;
+        _firstFile ??= text;
     }
 
-    private IEnumerable<string> Announced =>
-        (names()?.Names ?? []).Select(name => name.ZoneFileHash).Where(hash => hash.Length > 0);
+    private IEnumerable<string> AnnouncedHashes =>
+        (getNames()?.Names ?? []).Select(name => name.ZoneFileHash).Where(hash => hash.Length > 0);
 
     /// <summary>Asks for the missing files. A reply counts however late it comes.</summary>
-    private async Task Fetch()
+    private async Task FetchMissingFiles()
     {
         while (true)
         {
-            await Sleep(LooksEvery);
-            foreach (var hash in Announced.Where(hash => !_files.ContainsKey(hash)))
+            await Sleep(FetchInterval);
+            foreach (var hash in AnnouncedHashes.Where(hash => !_filesByHash.ContainsKey(hash)))
                 Send(Random.Pick(neighbors), new GetZoneFile(hash));
         }
     }
@@ -115,8 +114,8 @@ internal sealed class AtlasPeer(
 /// <param name="trick">The way in which the provider cheats, if any.</param>
 internal sealed class GaiaHub(Trick trick) : Process
 {
-    private readonly Dictionary<(string Locker, string Name), List<SignedFile>> _files = [];
-    private int _looks;
+    private readonly Dictionary<(string Locker, string Name), List<SignedFile>> _versionsByFile = [];
+    private int _readCount;
 
     protected override void Start()
     {
@@ -128,43 +127,50 @@ internal sealed class GaiaHub(Trick trick) : Process
         switch (message)
         {
             case PutFile put:
-                from.Reply(new PutFileReply(Keep(put)));
+                var isKept = TryStoreFile(put);
+                from.Reply(new PutFileReply(isKept));
                 break;
             case GetFile get:
-                var versions = _files.GetValueOrDefault((get.Locker, get.Name));
-                from.Reply(new GetFileReply(versions is null ? null : Shown(get, versions)));
+                var versions = _versionsByFile.GetValueOrDefault((get.Locker, get.Name));
+                from.Reply(new GetFileReply(versions is null ? null : ChooseVersion(get, versions)));
                 break;
         }
     }
 
-    private bool Keep(PutFile put)
+    private bool TryStoreFile(PutFile put)
     {
-        if (SignedFile.KeyOf(put.File.Signer) is not { } key || SignedFile.LockerOf(key) != put.Locker) return false;
+        if (SignedFile.ParseKey(put.File.Signer) is not { } key || SignedFile.LockerOf(key) != put.Locker) return false;
         if (!put.File.IsSigned(put.Locker, put.Name)) return false;
+
+        // A write that is not newer is refused, unless it is a retry of the last one.
         var versions = VersionsOf(put);
         if (versions.Count > 0 && versions[^1].Version >= put.File.Version) return versions[^1] == put.File;
+
         new Journal<PutFile>(Disk).Append([put]);
         versions.Add(put.File);
         return true;
     }
 
-    private List<SignedFile> VersionsOf(PutFile put) =>
-        _files.TryGetValue((put.Locker, put.Name), out var versions) ? versions : _files[(put.Locker, put.Name)] = [];
+    private List<SignedFile> VersionsOf(PutFile put)
+    {
+        _versionsByFile.TryAdd((put.Locker, put.Name), []);
+        return _versionsByFile[(put.Locker, put.Name)];
+    }
 
-    private SignedFile Shown(GetFile get, List<SignedFile> versions)
+    private SignedFile ChooseVersion(GetFile get, List<SignedFile> versions)
     {
         var last = versions[^1];
         if (trick == Trick.AnyVersion) return Random.Pick(versions);
         if (get.Name == BlockstackUser.ProfileName) return last;
-        _looks++;
+        _readCount++;
         return trick switch
         {
-            Trick.Forged when _looks >= 2 => SignedByProvider(get, last),
-            Trick.OldVersion when _looks >= 3 && versions.Count > 1 => versions[^2],
+            Trick.Forged when _readCount >= 2 => ForgeFile(get, last),
+            Trick.OldVersion when _readCount >= 3 && versions.Count > 1 => versions[^2],
             _ => last,
         };
     }
 
-    private SignedFile SignedByProvider(GetFile get, SignedFile real) =>
-        SignedFile.Sign(PrivateKey.FromText(Self.Name), get.Locker, get.Name, "buy from us", real.Version);
+    private SignedFile ForgeFile(GetFile get, SignedFile original) =>
+        SignedFile.Sign(PrivateKey.FromText(Self.Name), get.Locker, get.Name, "buy from us", original.Version);
 }

@@ -10,7 +10,7 @@ public sealed class BlockstackLessonTests
     {
         var list = new TodoList(7).Add("rtm", "milk").Add("ann", "tea").Tick("ann", "milk");
 
-        Assert.Matches(@"☑ milk +☑ milk\n☐ tea +☐ tea$", list.Screens().ToText());
+        Assert.Matches(@"☑ milk +☑ milk\n☐ tea +☐ tea$", list.ShowScreens().ToText());
         Assert.Equal(
             ["s2", "a1", "gaia1", "the profile", "gaia1"], list.Lookup("rtm.id").Path.Select(step => step.Asked));
         Assert.Equal("nothing: nobody has this name", list.Lookup("frans.id").ToString());
@@ -28,18 +28,18 @@ public sealed class BlockstackLessonTests
     public void Users_and_providers_who_crash_go_on_with_the_same_files()
     {
         var list = new TodoList(7).Add("rtm", "milk");
-        Assert.Contains("milk", list.Screens().ToText(), StringComparison.Ordinal);
+        Assert.Contains("milk", list.ShowScreens().ToText(), StringComparison.Ordinal);
         foreach (var machine in (NodeId[])["rtm", "ann", "gaia1", "a4"]) list.Names.Crash(machine).Restart(machine);
-        Assert.Contains("milk", list.Screens().ToText(), StringComparison.Ordinal);
-        Assert.Contains("bread", list.Add("rtm", "bread").Screens().ToText(), StringComparison.Ordinal);
+        Assert.Contains("milk", list.ShowScreens().ToText(), StringComparison.Ordinal);
+        Assert.Contains("bread", list.Add("rtm", "bread").ShowScreens().ToText(), StringComparison.Ordinal);
     }
 
     [Fact]
     public void A_miner_who_decides_what_is_mined_gets_the_name()
     {
         foreach (var share in (double[])[0.3, 0.6, 0.75])
-            Assert.InRange(PatientMiner.Measure(share) - PatientMiner.Chance(share), -0.03, 0.03);
-        Assert.Equal(0.0013, PatientMiner.Chance(0.6, 12), 4);
+            Assert.InRange(PatientMiner.Measure(share) - PatientMiner.ComputeChance(share), -0.03, 0.03);
+        Assert.Equal(0.0013, PatientMiner.ComputeChance(0.6, 12), 4);
     }
 
     [Fact]
@@ -49,8 +49,9 @@ public sealed class BlockstackLessonTests
             [1_600_000, 25_000, 2_500],
             new[] { "john.id", "johnadam.id", "john0001.id" }.Select(NameOperation.PriceOf));
         Assert.Matches(
-            @"30 % +15\.6 % +6\.5 %\n35 % +29\.7 % +17\.5 %\n60 % +100 % +100 %", BlockstackFigures.Undone().ToText());
-        Assert.Matches(@"120 +0\.3 %", BlockstackFigures.Waiting().ToText());
+            @"30 % +15\.6 % +6\.5 %\n35 % +29\.7 % +17\.5 %\n60 % +100 % +100 %",
+            BlockstackFigures.ShowUndoChances().ToText());
+        Assert.Matches(@"120 +0\.3 %", BlockstackFigures.ShowWaitingTimes().ToText());
     }
 
     [Fact]
@@ -76,12 +77,13 @@ public sealed class BlockstackLessonTests
     {
         var names = new BlockstackCluster(7);
         var (first, second) = (names.Preorder("p1", "rtm.id"), names.Preorder("p5", "rtm.id"));
-        names.Confirm(first).Confirm(second).Register(second);
-        names.RunBlocks(1).Confirm(names.Register(first));
+        names.RunUntilConfirmed(first).RunUntilConfirmed(second).Register(second);
+        names.RunBlocks(1).RunUntilConfirmed(names.Register(first));
 
-        Assert.Contains("s8  p5", names.Owners("rtm.id").ToText(), StringComparison.Ordinal);
+        Assert.Contains("s8  p5", names.ShowOwners("rtm.id").ToText(), StringComparison.Ordinal);
         Assert.Contains("taken since block", names.Operations.ToText(), StringComparison.Ordinal);
-        Assert.Contains("taken since block", BlockstackExamples.Taken().Operations.ToText(), StringComparison.Ordinal);
+        Assert.Contains(
+            "taken since block", BlockstackExamples.ClaimTakenName().Operations.ToText(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -89,14 +91,16 @@ public sealed class BlockstackLessonTests
     {
         Assert.Matches(
             @"Transfer y.id +\d+ +✓",
-            BlockstackExamples.HalfSwap(BlockstackRules.All with { CheckConsensusHash = false }).Operations.ToText());
-        Assert.Matches(@"Transfer y.id +\d+ +✗ the consensus hash", BlockstackExamples.HalfSwap().Operations.ToText());
+            BlockstackExamples.PlayHalfSwap(BlockstackRules.All with { CheckConsensusHash = false })
+                .Operations.ToText());
+        Assert.Matches(
+            @"Transfer y.id +\d+ +✗ the consensus hash", BlockstackExamples.PlayHalfSwap().Operations.ToText());
     }
 
     [Fact]
     public void Servers_that_disagree_once_never_agree_again()
     {
-        var rows = BlockstackExamples.ForkedServers()
+        var rows = BlockstackExamples.CompareForkedServers()
             .ToText()
             .Split('\n')[3..]
             .Select(row => row.Split(' ', StringSplitOptions.RemoveEmptyEntries))
@@ -107,12 +111,12 @@ public sealed class BlockstackLessonTests
     [Fact]
     public void A_name_server_reads_the_chain_again_after_a_crash()
     {
-        var names = BlockstackExamples.Taken();
-        var before = names.Owners("rtm.id").ToText();
+        var names = BlockstackExamples.ClaimTakenName();
+        var before = names.ShowOwners("rtm.id").ToText();
         names.Crash("s1").Crash("p2").RunFor(1.Hours());
-        Assert.Contains("s2, s3", names.Owners("rtm.id").ToText(), StringComparison.Ordinal);
+        Assert.Contains("s2, s3", names.ShowOwners("rtm.id").ToText(), StringComparison.Ordinal);
         names.Restart("s1").Restart("p2").RunBlocks(1);
-        Assert.Equal(before, names.Owners("rtm.id").ToText());
+        Assert.Equal(before, names.ShowOwners("rtm.id").ToText());
         Assert.Single(names.Bitcoin.Names.Select(peer => names.Server(peer).Names.ConsensusHash).Distinct());
     }
 }

@@ -10,36 +10,42 @@ public static class BlockstackExamples
     /// p1 swaps x.id for p2's y.id, and then the block with p1's transfer is dropped.
     /// </summary>
     /// <param name="rules">The rules in force. The default is all of them.</param>
-    public static BlockstackCluster HalfSwap(BlockstackRules? rules = null)
+    public static BlockstackCluster PlayHalfSwap(BlockstackRules? rules = null)
     {
-        var names = new BlockstackCluster(7, rules, confirmations: 1);
-        BlockstackScenarios.Exchange(names);
-        return names;
+        var cluster = new BlockstackCluster(seed: 7, rules, confirmations: 1);
+        BlockstackScenarios.SwapNames(cluster);
+        return cluster;
     }
 
     /// <summary>p5 pays for a name that p1 already owns, and loses the money.</summary>
-    public static BlockstackCluster Taken()
+    public static BlockstackCluster ClaimTakenName()
     {
-        var names = new BlockstackCluster(7);
-        names.Own("p1", "rtm.id");
-        var late = names.Preorder("p5", "rtm.id");
-        return names.Confirm(names.Confirm(late).Register(late));
+        var cluster = new BlockstackCluster(seed: 7);
+        cluster.AcquireName("p1", "rtm.id");
+        var latePreorder = cluster.Preorder("p5", "rtm.id");
+        cluster.RunUntilConfirmed(latePreorder);
+        var registration = cluster.Register(latePreorder);
+        return cluster.RunUntilConfirmed(registration);
     }
 
     /// <summary>
     /// Server “old” still follows last year's rules, under which names were free and registered in
     /// one step. Somebody registers a name that way.
     /// </summary>
-    public static Table ForkedServers()
+    public static Table CompareForkedServers()
     {
-        var names = new BlockstackCluster(7, peers: 3, confirmations: 1);
-        var old = names.AddServer("old", "p1", BlockstackRules.All with { PreorderFirst = false, BurnPrice = false });
-        names.Own("p1", "rtm.id");
-        var first = names.Server("p1").Names.Height;
-        names.Confirm(names.Register(names.Want("p2", "ann.id"), "", null, 1000)).RunBlocks(2);
+        var cluster = new BlockstackCluster(seed: 7, peers: 3, confirmations: 1);
+        var oldRules = BlockstackRules.All with { PreorderFirst = false, BurnPrice = false };
+        var oldServer = cluster.AddServer("old", "p1", oldRules);
+        cluster.AcquireName("p1", "rtm.id");
+        var firstHeight = cluster.Server("p1").Names.Height;
+        var registration = cluster.Register(cluster.PrepareClaim("p2", "ann.id"), zoneFile: "", coin: null, fee: 1000);
+        cluster.RunUntilConfirmed(registration).RunBlocks(2);
+
+        var blockPairs = cluster.Server("p1").Names.Blocks.Zip(oldServer.Names.Blocks);
         return Table.Of(
             "Consensus hashes",
-            names.Server("p1").Names.Blocks.Zip(old.Names.Blocks).Where(pair => pair.First.Height >= first),
+            blockPairs.Where(pair => pair.First.Height >= firstHeight),
             ("block", pair => $"{pair.First.Height}"),
             ("other servers", pair => pair.First.ConsensusHash[..8]),
             ("outdated server", pair => pair.Second.ConsensusHash[..8]));
@@ -52,11 +58,13 @@ public static class BlockstackExamples
 /// </summary>
 public sealed class TodoList
 {
-    private const string Application = "todo", Items = "items", Ticks = "ticks";
+    private const string Application = "todo";
+    private const string ItemsFile = "items";
+    private const string TicksFile = "ticks";
 
     private static readonly NodeId[] Users = ["rtm", "ann"];
 
-    private readonly Dictionary<(NodeId User, string File), string> _own = [];
+    private readonly Dictionary<(NodeId User, string File), string> _textByUserAndFile = [];
 
     /// <summary>Creates two users with names, profiles and empty lists.</summary>
     /// <param name="seed">The seed of the run.</param>
@@ -64,25 +72,30 @@ public sealed class TodoList
     {
         Names = new BlockstackCluster(seed, peers: 3, confirmations: 2);
         foreach (var (user, peer) in Users.Zip(Names.Bitcoin.Names))
-            BlockstackScenarios.Settle(Names, Names.AddUser(user, peer), peer, $"{user}.id", Application);
+        {
+            var device = Names.AddUser(user, peer);
+            BlockstackScenarios.SetUpAccount(Names, device, peer, $"{user}.id", Application);
+        }
     }
 
     /// <summary>The machines underneath.</summary>
     public BlockstackCluster Names { get; }
 
     /// <summary>A user adds an item.</summary>
-    public TodoList Add(NodeId user, string item) => Append(user, Items, item);
+    public TodoList Add(NodeId user, string item) => Append(user, ItemsFile, item);
 
     /// <summary>A user ticks an item from either user's file.</summary>
-    public TodoList Tick(NodeId user, string item) => Append(user, Ticks, item);
+    public TodoList Tick(NodeId user, string item) => Append(user, TicksFile, item);
 
     /// <summary>The list as each user's app shows it.</summary>
-    public Table Screens()
+    public Table ShowScreens()
     {
-        var screens = Users.Select(ScreenOf).ToList();
-        return Table.Of("To do", Enumerable.Range(0, screens.Max(screen => screen.Count)),
-            [.. Users.Select((user, index) =>
-                ($"{user}'s screen", (Func<int, object?>)(row => screens[index].ElementAtOrDefault(row))))]);
+        var screens = Users.Select(ReadScreen).ToList();
+        var rowCount = screens.Max(screen => screen.Count);
+        return Table.Of("To do", Enumerable.Range(0, rowCount), [.. Users.Zip(screens, CreateColumn)]);
+
+        static (string Header, Func<int, object?> Value) CreateColumn(NodeId user, List<string> screen) =>
+            ($"{user}'s screen", row => screen.ElementAtOrDefault(row));
     }
 
     /// <summary>Draws the messages with which ann's app finds another user's items.</summary>
@@ -94,27 +107,37 @@ public sealed class TodoList
     }
 
     /// <summary>Shows how ann's app finds the items that belong to a name.</summary>
-    public Visit Lookup(string name) => Names.Ask(Users[1], device => device.Read(name, Application, Items));
+    public Visit Lookup(string name) => Names.Ask(Users[1], device => device.Read(name, Application, ItemsFile));
 
     private TodoList Append(NodeId user, string file, string line)
     {
         if (!Users.Contains(user))
             throw new ArgumentException(
                 $"The list is shared by {string.Join(" and ", Users)}; {user} has no part in it.");
-        var text = _own[(user, file)] = $"{_own.GetValueOrDefault((user, file))}{line}\n";
+
+        var oldText = _textByUserAndFile.GetValueOrDefault((user, file));
+        var text = $"{oldText}{line}\n";
+        _textByUserAndFile[(user, file)] = text;
         Names.Ask(user, device => device.Save(Application, file, text));
         return this;
     }
 
-    private List<string> ScreenOf(NodeId reader)
+    private List<string> ReadScreen(NodeId reader)
     {
-        var items = LinesOf(reader, Items);
-        var ticks = LinesOf(reader, Ticks);
-        return [.. items.Select(item => $"{(ticks.Contains(item) ? "☑" : "☐")} {item}")];
+        var items = ReadLines(reader, ItemsFile);
+        var ticks = ReadLines(reader, TicksFile);
+        return [.. items.Select(item => ticks.Contains(item) ? $"☑ {item}" : $"☐ {item}")];
     }
 
-    private List<string> LinesOf(NodeId reader, string file) =>
-        [.. Users
-            .Select(writer => Names.Ask(reader, device => device.Read($"{writer}.id", Application, file)).Text ?? "")
-            .SelectMany(text => text.Split('\n', StringSplitOptions.RemoveEmptyEntries)).Distinct()];
+    private List<string> ReadLines(NodeId reader, string file)
+    {
+        var lines = new List<string>();
+        foreach (var writer in Users)
+        {
+            var visit = Names.Ask(reader, device => device.Read($"{writer}.id", Application, file));
+            if (visit.Text is { } text) lines.AddRange(text.Split('\n', StringSplitOptions.RemoveEmptyEntries));
+        }
+
+        return [.. lines.Distinct()];
+    }
 }

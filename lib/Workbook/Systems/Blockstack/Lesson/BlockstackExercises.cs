@@ -16,14 +16,13 @@ public static class BlockstackExercises
     {
         if (confirmations < 0) return ExerciseResult.NotYet("Give 0 or more.");
         var chance = DoubleSpendRace.ExactSuccess(0.3, confirmations);
-        return chance >= 0.01 ? ExerciseResult.NotYet(
-            $"The pool undoes it in {BlockstackFigures.Percent(chance)} of all cases.")
-            : confirmations > NameTable.RecentBlocks ? ExerciseResult.NotYet(
+        var percent = BlockstackFigures.FormatPercent(chance);
+        if (chance >= 0.01) return ExerciseResult.NotYet($"The pool undoes it in {percent} of all cases.");
+        if (confirmations > NameTable.RecentBlocks)
+            return ExerciseResult.NotYet(
                 $"Safe, but an operation's consensus hash is {confirmations} blocks old when it is mined, "
-                    + $"and {NameTable.RecentBlocks} are allowed: "
-                + "servers refuse them all.")
-            : ExerciseResult.Right(
-                $"{BlockstackFigures.Percent(chance)}. And the consensus hash is still recent enough.");
+                + $"and {NameTable.RecentBlocks} are allowed: servers refuse them all.");
+        return ExerciseResult.Right($"{percent}. And the consensus hash is still recent enough.");
     }
 
     /// <summary>Exercise 2: the bytes that register a name, without a zone file.</summary>
@@ -31,16 +30,19 @@ public static class BlockstackExercises
     /// <param name="bytes">The bytes of the register operation.</param>
     public static ExerciseResult CheckRegister(string name, params byte[] bytes)
     {
-        if (NameOperation.ErrorOf(name) is { } fault) return ExerciseResult.NotYet(fault);
-        var right = new NameOperation(NameOperationKind.Register) { Name = name }.ToBytes();
-        var wrong = Enumerable.Range(0, Math.Min(right.Length, bytes.Length))
-            .FirstOrDefault(index => right[index] != bytes[index], -1);
-        return wrong >= 0 ? ExerciseResult.NotYet(
-            $"Byte {wrong} is {bytes[wrong]:x2}, and should be {right[wrong]:x2}.")
-            : bytes.Length != right.Length ? ExerciseResult.NotYet(
+        if (NameOperation.ErrorOf(name) is { } error) return ExerciseResult.NotYet(error);
+        var expected = new NameOperation(NameOperationKind.Register) { Name = name }.ToBytes();
+        for (var index = 0; index < Math.Min(expected.Length, bytes.Length); index++)
+        {
+            if (bytes[index] != expected[index])
+                return ExerciseResult.NotYet($"Byte {index} is {bytes[index]:x2}, and should be {expected[index]:x2}.");
+        }
+
+        if (bytes.Length != expected.Length)
+            return ExerciseResult.NotYet(
                 $"There are {bytes.Length} bytes. The name is padded to {NameOperation.MaxNameLength} bytes, "
-                    + $"so there should be {right.Length}.")
-            : ExerciseResult.Right("Every name server would read these bytes as your registration.");
+                + $"so there should be {expected.Length}.");
+        return ExerciseResult.Right("Every name server would read these bytes as your registration.");
     }
 
     /// <summary>

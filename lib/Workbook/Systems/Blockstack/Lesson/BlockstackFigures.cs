@@ -7,41 +7,49 @@ namespace Workbook.Blockstack;
 /// <summary>Prices of names, waiting times, and the chances of a big miner.</summary>
 public static class BlockstackFigures
 {
+    private const int MinutesPerBlock = 10;
+    private const int BlocksPerHour = 6;
+
     /// <summary>
     /// Shows how likely a mining pool is to undo a name. One pool had 60 % of Namecoin's hash power
     /// and 30 to 35 % of Bitcoin's (§3.1, §3.5).
     /// </summary>
-    public static Table Undone() => Table.Of(
+    public static Table ShowUndoChances() => Table.Of(
         "Chance of undoing a registration",
         [0.3, 0.35, 0.6],
-        ("share of the power", share => Percent(share)),
-        ("after 6 blocks", share => Percent(DoubleSpendRace.ExactSuccess(share, 6))),
-        ("after 10", share => Percent(DoubleSpendRace.ExactSuccess(share, 10))));
+        ("share of the power", share => FormatPercent(share)),
+        ("after 6 blocks", share => FormatPercent(DoubleSpendRace.ExactSuccess(share, 6))),
+        ("after 10", share => FormatPercent(DoubleSpendRace.ExactSuccess(share, 10))));
 
     /// <summary>The time from a preorder to a confirmed registration.</summary>
-    public static Table Waiting() => Table.Of("From the preorder to the name", [6, 10],
+    public static Table ShowWaitingTimes() => Table.Of("From the preorder to the name", [6, 10],
         ("confirmations", depth => depth),
         ("blocks", depth => 2 * depth),
-        ("minutes on average", depth => 20 * depth),
-        ("over 4 hours", depth => Percent(Fewer(2 * depth, 24))));
+        ("minutes on average", depth => 2 * depth * MinutesPerBlock),
+        ("over 4 hours", depth => FormatPercent(ComputeChanceOfFewer(2 * depth, expected: 4 * BlocksPerHour))));
 
     /// <summary>The prices of some names (§4.4.1).</summary>
-    public static Table Prices(params string[] names) =>
+    public static Table ShowPrices(params string[] names) =>
         Table.Of("Prices", names, ("name", name => name), ("satoshis", name => NameOperation.PriceOf(name)));
 
     /// <summary>
     /// The probability that miners find fewer than this many blocks in a period with the expected
     /// number (a Poisson distribution).
     /// </summary>
-    private static double Fewer(int blocks, double expected)
+    private static double ComputeChanceOfFewer(int blocks, double expected)
     {
         var sum = 0.0;
         var term = Math.Exp(-expected);
-        for (var count = 0; count < blocks; term *= expected / ++count) sum += term;
+        for (var count = 0; count < blocks; count++)
+        {
+            sum += term;
+            term *= expected / (count + 1);
+        }
+
         return sum;
     }
 
-    internal static string Percent(double share) => FormattableString.Invariant($"{100 * share:0.#} %");
+    internal static string FormatPercent(double share) => FormattableString.Invariant($"{100 * share:0.#} %");
 }
 
 /// <summary>
@@ -60,7 +68,7 @@ public static class PatientMiner
     /// <param name="gap">
     /// The number of blocks by which a registration must follow its preorder.
     /// </param>
-    public static double Chance(double share, int gap = 1) => Math.Pow(share, gap + 1);
+    public static double ComputeChance(double share, int gap = 1) => Math.Pow(share, gap + 1);
 
     /// <summary>
     /// Runs races under the real rules, and returns the fraction in which the miner got the name.
@@ -70,7 +78,7 @@ public static class PatientMiner
         if (share is not (>= 0 and < 1))
             throw new ArgumentOutOfRangeException(nameof(share), share, "Give a share from 0 to below 1.");
         var random = new Rng(seed);
-        return Enumerable.Range(0, races).Count(_ => Wins(share, random)) / (double)races;
+        return Enumerable.Range(0, races).Count(_ => DoesMinerWin(share, random)) / (double)races;
     }
 
     /// <summary>
@@ -81,32 +89,38 @@ public static class PatientMiner
         .XAxis("the miner's share of the power")
         .YAxis("chance of stealing the name")
         .Line(shares, shares.Select(share => Measure(share)), "measured")
-        .Line(shares, shares.Select(share => Chance(share)), "its preorder, then its registration: share × share")
-        .Line(shares, shares.Select(share => Chance(share, 12)), "if registrations had to wait 12 blocks");
+        .Line(shares, shares.Select(share => ComputeChance(share)),
+            "its preorder, then its registration: share × share")
+        .Line(shares, shares.Select(share => ComputeChance(share, gap: 12)), "if registrations had to wait 12 blocks");
 
-    private static bool Wins(double share, Rng random)
+    private static bool DoesMinerWin(double share, Rng random)
     {
-        var names = new NameTable(0);
-        names = names.Next([Preorder(User, names)]);
-        for (var hasPreordered = false; ; hasPreordered = true)
+        var names = new NameTable(height: 0);
+        names = names.Next([CreatePreorder(User, names)]);
+        var hasPreordered = false;
+        while (random.NextDouble() < share)
         {
-            // Any other miner includes the user's registration in its block.
-            if (random.NextDouble() >= share) return names.Next([Register(User)]).Find(Name)!.Owner.Equals(Miner);
-            names = names.Next([hasPreordered ? Register(Miner) : Preorder(Miner, names)]);
-            if (names.Find(Name) is { } known) return known.Owner.Equals(Miner);
+            var operation = hasPreordered ? CreateRegistration(Miner) : CreatePreorder(Miner, names);
+            names = names.Next([operation]);
+            hasPreordered = true;
+            if (names.Find(Name) is { } record) return record.Owner.Equals(Miner);
         }
+
+        // Any other miner includes the user's registration in its block.
+        names = names.Next([CreateRegistration(User)]);
+        return names.Find(Name)!.Owner.Equals(Miner);
     }
 
-    private static SentOperation Preorder(BitcoinScript sender, NameTable names) =>
-        Sent(sender, NameOperation.PriceOf(Name), new(NameOperationKind.Preorder)
+    private static SentOperation CreatePreorder(BitcoinScript sender, NameTable names) =>
+        CreateSentOperation(sender, NameOperation.PriceOf(Name), new(NameOperationKind.Preorder)
         {
-            NameHash = NameOperation.Claim(Name, sender, sender),
+            NameHash = NameOperation.HashClaim(Name, sender, sender),
             ConsensusHash = names.ConsensusHash,
         });
 
-    private static SentOperation Register(BitcoinScript sender) =>
-        Sent(sender, 0, new NameOperation(NameOperationKind.Register) { Name = Name });
+    private static SentOperation CreateRegistration(BitcoinScript sender) =>
+        CreateSentOperation(sender, burned: 0, new NameOperation(NameOperationKind.Register) { Name = Name });
 
-    private static SentOperation Sent(BitcoinScript sender, long burned, NameOperation operation) =>
-        new(default, operation.ToBytes(), sender, sender, burned);
+    private static SentOperation CreateSentOperation(BitcoinScript sender, long burned, NameOperation operation) =>
+        new(Txid: default, operation.ToBytes(), sender, Receiver: sender, burned);
 }

@@ -12,7 +12,9 @@ namespace Workbook.Blockstack;
 /// </summary>
 public sealed class BlockstackStage() : SystemStage<BlockstackCluster, BlockstackRules>(BlockstackRules.Table)
 {
-    internal const string Name = "pizza.id", Ann = "ann", Eve = "eve";
+    internal const string Name = "pizza.id";
+    internal const string Ann = "ann";
+    internal const string Eve = "eve";
 
     internal static readonly string[] Users = [Ann, Eve, "bob"];
 
@@ -29,9 +31,9 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
 
     protected internal override IEnumerable<StageScenario> Scenarios => BlockstackStageScenarios.All;
 
-    protected internal override Scoreboard Score => _picture.Score(Broken);
+    protected internal override Scoreboard Score => _picture.DrawScore(Broken);
 
-    protected internal override StageView Picture => _picture.Current(Broken);
+    protected internal override StageView Picture => _picture.GetView(Broken);
 
     protected internal override string VisibleMachines => "ann bob eve";
 
@@ -48,13 +50,12 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
     [
-        Button(Ann, "preorder", Preorder), Button(Ann, "claim", Claim),
-        Button(Eve, "preorder", Preorder), Button(Eve, "claim", Claim),
-        .. Users[1..].Select(miner => Button(miner, "mine", peer =>
-        {
-            peer.Mine();
-            return null;
-        })),
+        CreateButton(Ann, "preorder", SendPreorder),
+        CreateButton(Ann, "claim", SendClaim),
+        CreateButton(Eve, "preorder", SendPreorder),
+        CreateButton(Eve, "claim", SendClaim),
+        CreateButton(Eve, "mine", MineBlock),
+        CreateButton("bob", "mine", MineBlock),
     ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
@@ -91,12 +92,11 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
             Missed = () => _contest.IsClaimMined(Ann) && !_contest.IsClaimMined(Eve)
                 ? "ann's claim is in a block, and eve's is not. eve had to act while ann's claim was waiting."
                 : null,
-            Stopped = record => record.Kind == TraceKind.State && Cluster.Server(record.Node).Names.Rejected.Any(
-                ignored => _contest.Sent[ignored.Txid].Peer.Name == Eve && ignored.LacksPreorder)
+            Stopped = record => record.Kind == TraceKind.State && DoesEveLackPreorderAt(record.Node)
                 ? "eve's claim is in the chain, but it does not count: she has no preorder in an earlier block."
                 : null,
         },
-        new("take the name away from its owner", () => Broken?.Property == Stable)
+        new("take the name away from its owner", () => Broken?.Property == StableOwnership)
         {
             Hint = "eve has been cut off since before ann's claim. Which chain do peers believe?",
             Lesson = "A name is only as safe as the chain under it. Blockstack left Namecoin for Bitcoin "
@@ -122,7 +122,7 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
         _picture = new(cluster, _contest);
 
         // A violation ends the run, so it waits until the news has reached the others.
-        cluster.Run.Always(() => _contest.Theft() is { } theft && cluster.Run.UnderWay() is [] ? theft : null);
+        cluster.Run.Always(() => _contest.FindTheft() is { } theft && cluster.Run.UnderWay() is [] ? theft : null);
         return cluster;
     }
 
@@ -135,8 +135,10 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
 
     protected internal override Shape ShapeOf(NodeId machine) => Shape.Person;
 
-    protected internal override MachineAppearance AppearanceOf(Process process) =>
-        new((process.Self.Name, _contest.Owner((BitcoinPeer)process)) switch
+    protected internal override MachineAppearance AppearanceOf(Process process)
+    {
+        var owner = _contest.OwnerAt((BitcoinPeer)process);
+        var status = (process.Self.Name, owner) switch
         {
             (Ann, Ann) => "“It’s mine!”",
             (Ann, Eve) => "“That was my idea!”",
@@ -145,12 +147,14 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
             (Eve, Ann) => "“Too late.”",
             (Eve, _) => "resells names",
             _ => "mines blocks",
-        });
+        };
+        return new(status);
+    }
 
     protected internal override string? Label(Message message) => message switch
     {
-        TransactionMessage sent => IsPreorder(_contest.Sent[sent.Txid]) ? "preorder (a hash)" : $"claim {Name}",
-        BlockMessage sent => $"block {_contest.Number(sent.Block.CoinbaseHeight ?? 0)}",
+        TransactionMessage sent => IsPreorder(_contest.ClaimsByTxid[sent.Txid]) ? "preorder (a hash)" : $"claim {Name}",
+        BlockMessage sent => $"block {_contest.ToBlockNumber(sent.Block.CoinbaseHeight ?? 0)}",
         Inventory => "",
         _ => null,
     };
@@ -161,43 +165,57 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
         return _contest.Explain(record);
     }
 
-    internal static long Fee(NodeId person) => BitcoinWallet.UsualFee * (person.Name == Eve ? 10 : 1);
+    internal static long FeeOf(NodeId person) => BitcoinWallet.UsualFee * (person.Name == Eve ? 10 : 1);
 
-    internal static bool IsPreorder(NameClaim claim) => claim.Bytes.Span[2] == (byte)NameOperationKind.Preorder;
+    internal static bool IsPreorder(NameClaim claim) => claim.GetKind() == NameOperationKind.Preorder;
 
-    private static string NoCoin(BitcoinPeer peer) =>
-        $"{peer.Self}'s money is tied up until a block has her last transaction.";
-
-    private ClientOperation Button(string person, string name, Func<BitcoinPeer, string?> act) =>
-        Button<BitcoinPeer>(person, name, act);
-
-    private string? Preorder(BitcoinPeer peer)
+    /// <summary>Returns no sentence, because the new block gets its own caption.</summary>
+    private static string? MineBlock(BitcoinPeer peer)
     {
-        var old = _contest.Preorders.GetValueOrDefault(peer.Self.Name);
-        if (old is not null && !peer.IsLost(old.Txid) && !_contest.IsIgnored(old)
-            && peer.Chain.Confirmations(old.Txid) <= NameTable.PreorderLifetimeBlocks)
-        {
-            return $"{peer.Self} has already sent a preorder.";
-        }
-
-        if (peer.Wallet.Coins.Count == 0) return NoCoin(peer);
-        var claim = Cluster.Preorder(peer.Self, Name, Fee(peer.Self));
-        _contest.Sent[claim.Txid] = _contest.Preorders[peer.Self.Name] = claim;
+        peer.Mine();
         return null;
     }
 
-    private string Claim(BitcoinPeer peer)
+    private static string DescribeMissingCoin(BitcoinPeer peer) =>
+        $"{peer.Self}'s money is tied up until a block has her last transaction.";
+
+    private ClientOperation CreateButton(string person, string name, Func<BitcoinPeer, string?> act) =>
+        Button<BitcoinPeer>(person, name, act);
+
+    private bool DoesEveLackPreorderAt(NodeId peer) => Cluster.Server(peer).Names.Rejected
+        .Any(rejection => _contest.ClaimsByTxid[rejection.Txid].Peer.Name == Eve && rejection.LacksPreorder);
+
+    private bool HasValidPreorder(BitcoinPeer peer) =>
+        _contest.Preorders.TryGetValue(peer.Self.Name, out var preorder)
+        && !peer.IsLost(preorder.Txid)
+        && !_contest.IsIgnored(preorder)
+        && peer.Chain.Confirmations(preorder.Txid) <= NameTable.PreorderLifetimeBlocks;
+
+    private string? SendPreorder(BitcoinPeer peer)
     {
-        var waiting = _contest.Sent.Values
+        if (HasValidPreorder(peer)) return $"{peer.Self} has already sent a preorder.";
+        if (peer.Wallet.Coins.Count == 0) return DescribeMissingCoin(peer);
+
+        var claim = Cluster.Preorder(peer.Self, Name, FeeOf(peer.Self));
+        _contest.ClaimsByTxid[claim.Txid] = claim;
+        _contest.Preorders[peer.Self.Name] = claim;
+        return null;
+    }
+
+    private string SendClaim(BitcoinPeer peer)
+    {
+        var pendingClaim = _contest.ClaimsByTxid.Values
             .LastOrDefault(sent => sent.Peer == peer.Self && peer.Pool.Find(sent.Txid) is not null);
-        if (waiting is not null && !IsPreorder(waiting)) return $"{peer.Self}'s claim still waits for a block.";
+        if (pendingClaim is not null && !IsPreorder(pendingClaim))
+            return $"{peer.Self}'s claim still waits for a block.";
 
         // It spends the change of a waiting preorder, so that miners keep the two in order.
-        var change = waiting is null ? null : WalletCoin.Of(waiting.Transaction, waiting.Transaction.Outputs.Count - 1);
-        if (change is null && peer.Wallet.Coins.Count == 0) return NoCoin(peer);
-        var wish = _contest.Preorders.GetValueOrDefault(peer.Self.Name) ?? Cluster.Want(peer.Self, Name);
-        var claim = Cluster.Register(wish, "", change, Fee(peer.Self));
-        _contest.Sent[claim.Txid] = claim;
+        var change = pendingClaim?.GetChangeCoin();
+        if (change is null && peer.Wallet.Coins.Count == 0) return DescribeMissingCoin(peer);
+
+        var unsentClaim = _contest.Preorders.GetValueOrDefault(peer.Self.Name) ?? Cluster.PrepareClaim(peer.Self, Name);
+        var claim = Cluster.Register(unsentClaim, zoneFile: "", change, FeeOf(peer.Self));
+        _contest.ClaimsByTxid[claim.Txid] = claim;
         return $"{peer.Self} claims {Name} in plain text, "
             + (peer.Self.Name == Eve ? "and offers miners ten times the usual fee." : "which any peer can read.");
     }

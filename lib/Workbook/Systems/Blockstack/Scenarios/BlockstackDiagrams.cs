@@ -8,6 +8,8 @@ namespace Workbook.Blockstack;
 /// </summary>
 internal static class BlockstackDiagrams
 {
+    private const int MaxTextLength = 14;
+
     /// <summary>The labels and colors of messages.</summary>
     public static TraceView View { get; } = new()
     {
@@ -21,7 +23,8 @@ internal static class BlockstackDiagrams
             Lookup lookup => $"{record.Node} asks {record.Peer} who owns {lookup.Name}",
             GetZoneFile => $"{record.Node} asks {record.Peer} for the zone file",
             GetFile get => $"{record.Node} asks {record.Peer} for the file “{get.Name}”",
-            PutFileReply reply => $"{record.Node} {(reply.IsKept ? "accepts" : "refuses")} the write",
+            PutFileReply { IsKept: true } => $"{record.Node} accepts the write",
+            PutFileReply => $"{record.Node} refuses the write",
             null when record.Event is VisitAbandoned => $"{record.Node} {record.Text}",
             _ => null,
         },
@@ -32,13 +35,13 @@ internal static class BlockstackDiagrams
     {
         Lookup lookup => $"{lookup.Name}?",
         LookupReply { Owner: "" } => "nobody's",
-        LookupReply reply => $"hash {reply.ZoneFileHash,-4}"[..9] + "…",
+        LookupReply reply => $"hash {reply.ZoneFileHash.PadRight(4)[..4]}…",
         GetZoneFile get => $"zone file {get.Hash[..4]}…?",
         ZoneFileReply reply => ZoneFile.Parse(reply.Text) is { } zone ? $"see {zone.Hub}" : "unknown",
         GetFile get => $"{get.Name}?",
-        GetFileReply { File: { } file } => Words.Cut(file.Text.Trim().Replace("\n", ", "), 14),
+        GetFileReply { File: { } file } => Words.Cut(file.Text.Trim().Replace("\n", ", "), MaxTextLength),
         GetFileReply => "no such file",
-        PutFile put => $"v{put.File.Version}: {Words.Cut(put.File.Text, 14)}",
+        PutFile put => $"v{put.File.Version}: {Words.Cut(put.File.Text, MaxTextLength)}",
         PutFileReply reply => reply.IsKept ? "ok" : "refused",
         PushZoneFile => "zone file",
         PushReply reply => reply.IsKept ? "ok" : "not now",

@@ -10,7 +10,7 @@ internal static class BlockstackProperties
         "Nobody gets a name by copying somebody else's claim.",
         "A front-runner steals the name");
 
-    public static Property Stable { get; } = new(
+    public static Property StableOwnership { get; } = new(
         "Stable ownership", "A name changes its owner only by transfer or expiry.", "An owner loses a name");
 
     public static Property OwnerDecides { get; } = new(
@@ -18,7 +18,7 @@ internal static class BlockstackProperties
         "Only a paid claim gets a name, and only its owner can change it, until it is revoked.",
         "An operation has the wrong effect");
 
-    public static Property Provable { get; } = new(
+    public static Property NameVerification { get; } = new(
         "Name verification",
         "A consensus hash proves exactly those operations that the chain has accepted.",
         "A proof gives the wrong answer");
@@ -26,23 +26,23 @@ internal static class BlockstackProperties
     public static Property OneTable { get; } = new(
         "Agreement", "Servers that read the same chain have the same names.", "The name servers disagree");
 
-    public static Property Current { get; } = new(
+    public static Property CurrentNames { get; } = new(
         "Current names", "A server reads each block once it is confirmed.", "A name server lags", PropertyKind.Cost);
 
-    public static Property Durable { get; } = new(
+    public static Property Durability { get; } = new(
         "Durability", "An honest provider shows the newest file that it has accepted.", "A saved file is missing");
 
-    public static Property Swap { get; } = new(
+    public static Property NoHalfSwaps { get; } = new(
         "No half swaps", "A transfer counts only in the history that its sender saw.", "Only half of a swap happens");
 
-    public static Property Authentic { get; } = new(
+    public static Property Authenticity { get; } = new(
         "Authenticity", "A reader accepts only files that the name's owner wrote.", "A reader accepts a forged file");
 
-    public static Property Monotonic { get; } = new(
+    public static Property MonotonicReads { get; } = new(
         "Monotonic reads",
         "A reader never goes back to an older version of a file.",
         "An old version of a file comes back");
 
-    public static Property Isolated { get; } = new(
+    public static Property AppIsolation { get; } = new(
         "App isolation", "An app can write only its own files.", "One app overwrites another app's file");
 }

@@ -34,14 +34,14 @@ public sealed partial record BlockstackRules
         { nameof(KeyPerApplication), "L20",
             "a game overwrites the to-do list",
             BlockstackScenarios.GreedyGame },
-        { nameof(BurnPrice), "§4.4.1", "one user grabs every three-letter name", BlockstackCosts.AllShortNames },
-        { nameof(ExpireNames), "§4.4", "a lost key blocks its name forever", BlockstackCosts.LostNames },
+        { nameof(BurnPrice), "§4.4.1", "one user grabs every three-letter name", BlockstackCosts.PriceAllShortNames },
+        { nameof(ExpireNames), "§4.4", "a lost key blocks its name forever", BlockstackCosts.MeasureLostNames },
         { nameof(OnlyAnnouncedZoneFiles), "§4.3.3",
             "every Atlas peer stores everybody's rubbish",
-            BlockstackCosts.Rubbish },
+            BlockstackCosts.MeasureRubbish },
         new RuleExplanation(nameof(CheckZoneFileHash), "ann compares the hashes, and rejects this zone file")
         {
-            When = BlockstackScenarios.GivesOldZoneFile,
+            When = BlockstackScenarios.IsOldZoneFileReply,
         },
         new RuleExplanation(nameof(KeyPerApplication), "the game's key does not open the list's locker")
         {

@@ -15,91 +15,102 @@ public static partial class BlockstackScenarios
     /// <param name="schedule">The seed or schedule of the run.</param>
     /// <param name="rules">The rules in force. The default is all of them.</param>
     public static ScenarioRun LifeOfAName(Schedule schedule, BlockstackRules? rules = null) =>
-        new BlockstackCluster(schedule, rules, peers: 2, confirmations: 1).Play(names =>
+        new BlockstackCluster(schedule, rules, peers: 2, confirmations: 1).Play(cluster =>
         {
             // A chain with one miner never forks.
-            names["p2"].HashRate = 0;
-            var registered = names.Own("p1", Wanted, _ => "first zone file");
-            names.Run.Require(names.Server("p1").Lookup(Wanted) is not null, "Nobody has the name yet.");
+            cluster["p2"].HashRate = 0;
+            var registration = cluster.AcquireName("p1", WantedName, _ => "first zone file");
+            cluster.Run.Require(cluster.Server("p1").Lookup(WantedName) is not null, "Nobody has the name yet.");
             var expected = new NameRecord(
-                Wanted, registered.OwnerScript, NameOperation.HashOf("first zone file"), HeightOf(registered));
-            var thief = Round("A thief", names.Own("p2", "thief.id") with { Name = Wanted }, counts: false);
-            var isUntouched = names.Server("p1").Lookup("thief.id") is { ZoneFileHash: "" };
-            names.Run.Judge(OwnerDecides, isUntouched ? null : "An operation on one name changes another.");
-            names.Confirm(names.Revoke(thief with { Name = "free.id" }));
-            Round("The revoked name's owner", Round("The owner", registered, counts: true), counts: false);
-            Underpay(names);
-            Prove(names, registered.Txid, HeightOf(registered));
-            AskBlindServer(names);
+                WantedName, registration.OwnerScript, NameOperation.HashOf("first zone file"), HeightOf(registration));
 
-            NameClaim Round(string who, NameClaim claim, bool counts)
+            var thiefClaim = cluster.AcquireName("p2", "thief.id") with { Name = WantedName };
+            thiefClaim = TryAllOperations("A thief", thiefClaim, shouldSucceed: false);
+            var isUntouched = cluster.Server("p1").Lookup("thief.id") is { ZoneFileHash: "" };
+            cluster.Run.Judge(OwnerDecides, isUntouched ? null : "An operation on one name changes another.");
+            cluster.RunUntilConfirmed(cluster.Revoke(thiefClaim with { Name = "free.id" }));
+
+            var revokedClaim = TryAllOperations("The owner", registration, shouldSucceed: true);
+            TryAllOperations("The revoked name's owner", revokedClaim, shouldSucceed: false);
+
+            CheckUnderpayment(cluster);
+            CheckProofs(cluster, registration.Txid, HeightOf(registration));
+            AskServerWithoutChain(cluster);
+
+            NameClaim TryAllOperations(string actor, NameClaim claim, bool shouldSucceed)
             {
-                Send("update", names.Update(claim, who), () => expected with
+                CheckEffect("update", cluster.Update(claim, actor), () => expected with
                 {
-                    ZoneFileHash = NameOperation.HashOf(who),
+                    ZoneFileHash = NameOperation.HashOf(actor),
                 });
-                Send("renewal", names.Renew(claim), () => expected with { Height = HeightOf(claim) });
-                Send("transfer", names.Transfer(claim, "p2"), () => expected with
+                CheckEffect("renewal", cluster.Renew(claim), () => expected with { Height = HeightOf(claim) });
+                CheckEffect("transfer", cluster.Transfer(claim, "p2"), () => expected with
                 {
                     Owner = claim.OwnerScript,
                 });
-                Send("revocation", names.Revoke(claim), () => expected with { IsRevoked = true });
+                CheckEffect("revocation", cluster.Revoke(claim), () => expected with { IsRevoked = true });
                 return claim;
 
-                void Send(string operation, NameClaim sent, Func<NameRecord> effect)
+                void CheckEffect(string operation, NameClaim sent, Func<NameRecord> effect)
                 {
-                    var server = names.Confirm(claim = sent).Server("p1");
-                    if (counts) expected = effect();
-                    var isRight = server.Names.Find(Wanted) == expected
-                        && server.Lookup(Wanted) is null == expected.IsRevoked;
-                    names.Run.Judge(OwnerDecides, isRight ? null
-                        : $"{who}'s {operation} {(counts ? "does not do what it should" : "changes the name")}.");
+                    claim = sent;
+                    cluster.RunUntilConfirmed(claim);
+                    if (shouldSucceed) expected = effect();
+
+                    var server = cluster.Server("p1");
+                    var isHidden = server.Lookup(WantedName) is null;
+                    var isRight = server.Names.Find(WantedName) == expected && isHidden == expected.IsRevoked;
+                    var harm = shouldSucceed ? "does not do what it should" : "changes the name";
+                    cluster.Run.Judge(OwnerDecides, isRight ? null : $"{actor}'s {operation} {harm}.");
                 }
             }
 
-            int HeightOf(NameClaim claim) => names["p1"].Chain.BlockOf(claim.Txid)!.Height;
+            int HeightOf(NameClaim claim) => cluster["p1"].Chain.BlockOf(claim.Txid)!.Height;
         });
 
     /// <summary>p2 burns one satoshi too little for a free name.</summary>
-    private static void Underpay(BlockstackCluster names)
+    private static void CheckUnderpayment(BlockstackCluster cluster)
     {
-        var claim = names.Want("p2", "bargain.id");
-        var hash = NameOperation.Claim(claim.Name, names["p2"].Wallet.Script, claim.OwnerScript);
-        claim = names.Preorder(claim, hash, NameOperation.PriceOf(claim.Name) - 1, Fee);
-        names.Confirm(names.Confirm(claim).Register(claim));
-        names.Run.Judge(OwnerDecides, HasName(names, claim) ? "p2 gets a name without paying its price." : null);
+        var claim = cluster.PrepareClaim("p2", "bargain.id");
+        var hash = NameOperation.HashClaim(claim.Name, cluster["p2"].Wallet.Script, claim.OwnerScript);
+        claim = cluster.Preorder(claim, hash, NameOperation.PriceOf(claim.Name) - 1, Fee);
+        cluster.RunUntilConfirmed(claim);
+        cluster.RunUntilConfirmed(cluster.Register(claim));
+        cluster.Run.Judge(OwnerDecides, HasName(cluster, claim) ? "p2 gets a name without paying its price." : null);
     }
 
     /// <summary>A phone checks an old operation, and a made-up one (§4.5).</summary>
-    private static void Prove(BlockstackCluster names, Hash256 accepted, int height)
+    private static void CheckProofs(BlockstackCluster cluster, Hash256 acceptedTxid, int height)
     {
-        var table = names.Server("p1").Names;
-        var fake = Hash256.Zero;
-        names.Run.Judge(Provable, Fault(accepted, block => block));
+        var table = cluster.Server("p1").Names;
+        var fakeTxid = Hash256.Zero;
+        cluster.Run.Judge(NameVerification, FindProofError(acceptedTxid, block => block));
+
         Func<NameBlock, NameBlock>[] lies =
         [
             block => block,
-            block => block with { Accepted = [fake] },
-            block => block with { Accepted = [fake], Operations = NameProof.RootOf([fake]) },
+            block => block with { Accepted = [fakeTxid] },
+            block => block with { Accepted = [fakeTxid], Operations = NameProof.RootOf([fakeTxid]) },
         ];
-        names.Run.Judge(Provable, lies.Any(lie => Fault(fake, lie) is null) ? "A made-up operation passes." : null);
+        var isAnyLieAccepted = lies.Any(lie => FindProofError(fakeTxid, lie) is null);
+        cluster.Run.Judge(NameVerification, isAnyLieAccepted ? "A made-up operation passes." : null);
 
-        string? Fault(Hash256 txid, Func<NameBlock, NameBlock> shown) =>
-            NameProof.Fault(table.ConsensusHash, table.Height, height, txid, at =>
+        string? FindProofError(Hash256 txid, Func<NameBlock, NameBlock> alterBlock) =>
+            NameProof.FindError(table.ConsensusHash, table.Height, height, txid, askedHeight =>
             {
-                var told = NameProof.Report(table, at);
-                return at == height ? told with { Block = shown(told.Block) } : told;
+                var report = NameProof.CreateReport(table, askedHeight);
+                return askedHeight == height ? report with { Block = alterBlock(report.Block) } : report;
             });
     }
 
     /// <summary>A server restarts while its peer is down, so it knows of no name.</summary>
-    private static void AskBlindServer(BlockstackCluster names)
+    private static void AskServerWithoutChain(BlockstackCluster cluster)
     {
         Visit? visit = null;
-        names.Crash("p2").Crash("s2").Restart("s2").AddUser("ann", "p2");
-        names.Invoke<BlockstackUser>(
-            "ann", ann => ann.Do(async self => visit = await self.Read("thief.id", List, Items)))
-            .RunFor(1.Minutes());
-        names.Run.Judge(OneTable, visit is null ? null : "A server that has not read the chain calls a name free.");
+        cluster.Crash("p2").Crash("s2").Restart("s2").AddUser("ann", "p2");
+        cluster.Invoke<BlockstackUser>("ann", ann => ann.Do(ReadList)).RunFor(1.Minutes());
+        cluster.Run.Judge(OneTable, visit is null ? null : "A server that has not read the chain calls a name free.");
+
+        async Task ReadList(BlockstackUser user) => visit = await user.Read("thief.id", TodoApp, ItemsFile);
     }
 }

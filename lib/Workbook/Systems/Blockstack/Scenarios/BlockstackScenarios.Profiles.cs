@@ -16,42 +16,48 @@ public static partial class BlockstackScenarios
     /// <param name="schedule">The seed or schedule of the run.</param>
     /// <param name="rules">The rules in force. The default is all of them.</param>
     public static ScenarioRun FalseProfiles(Schedule schedule, BlockstackRules? rules = null) =>
-        new BlockstackCluster(schedule, rules, peers: 2, confirmations: 1).Play(names =>
+        new BlockstackCluster(schedule, rules, peers: 2, confirmations: 1).Play(cluster =>
         {
             var hub = new ProfileLiar();
             var key = PrivateKey.FromText("liar");
-            names.Run.Add("liar", () => hub);
-            names["p2"].HashRate = 0;
-            var rtm = names.AddUser("rtm", "p1");
-            names.AddUser("ann", "p2");
-            names.AddUser("bob", "p2");
+            cluster.Run.Add("liar", () => hub);
+            cluster["p2"].HashRate = 0;
+            var rtm = cluster.AddUser("rtm", "p1");
+            cluster.AddUser("ann", "p2");
+            cluster.AddUser("bob", "p2");
+
             rtm.Account.Hub = "liar";
-            Settle(names, rtm, "p1", Wanted, List);
-            names.Ask("rtm", user => user.Save(List, Items, "milk"));
+            SetUpAccount(cluster, rtm, "p1", WantedName, TodoApp);
+            cluster.Ask("rtm", user => user.Save(TodoApp, ItemsFile, "milk"));
             rtm.Account.Phone++;
-            names.Ask("rtm", user => user.Publish(List));
-            names.Ask("rtm", user => user.Save(List, Items, "milk, bread"));
-            names.DrawFromNow()
-                .Run.Judge(Authentic, Read("free.id") is null ? null : "ann finds a file of a free name.");
-            var list = Read(Wanted);
-            names.Run.Require(list is not null, "ann finds no list yet.")
-                .Judge(Durable, list == "milk, bread" ? null : "ann does not find rtm's list.");
-            var (locker, _, real) = hub.Files.FindLast(put => put.Name == BlockstackUser.ProfileName)!;
-            Show(Monotonic, "the old phone's profile", hub.Files[0].File);
-            Show(Authentic, "a profile that the provider has signed",
-                SignedFile.Sign(key, locker, BlockstackUser.ProfileName, real.Text, real.Version));
-            Show(Authentic, "a profile that was changed", real with { Text = $"{real.Text}\ngame 00" });
+            cluster.Ask("rtm", user => user.PublishProfile(TodoApp));
+            cluster.Ask("rtm", user => user.Save(TodoApp, ItemsFile, "milk, bread"));
 
-            names.Ask("ann", user => user.Write(key, Items, "tea"));
-            var isKept = names.Ask("bob", user => user.Write(key, Items, "coffee"));
-            names.Run.Judge(Durable, isKept ? "The provider accepts a write that it has not stored." : null);
+            cluster.DrawFromNow();
+            var unownedList = ReadList("free.id");
+            cluster.Run.Judge(Authenticity, unownedList is null ? null : "ann finds a file of a free name.");
+            var list = ReadList(WantedName);
+            cluster.Run.Require(list is not null, "ann finds no list yet.")
+                .Judge(Durability, list == "milk, bread" ? null : "ann does not find rtm's list.");
 
-            string? Read(string name) => names.Ask("ann", user => user.Read(name, List, Items)).Text;
+            var (locker, _, realProfile) = hub.Files.FindLast(put => put.Name == BlockstackUser.ProfileName)!;
+            CheckRefusal(MonotonicReads, "the old phone's profile", hub.Files[0].File);
+            CheckRefusal(Authenticity, "a profile that the provider has signed",
+                SignedFile.Sign(key, locker, BlockstackUser.ProfileName, realProfile.Text, realProfile.Version));
+            CheckRefusal(Authenticity, "a profile that was changed",
+                realProfile with { Text = $"{realProfile.Text}\ngame 00" });
 
-            void Show(Property property, string what, SignedFile profile)
+            cluster.Ask("ann", user => user.WriteFile(key, ItemsFile, "tea"));
+            var isKept = cluster.Ask("bob", user => user.WriteFile(key, ItemsFile, "coffee"));
+            cluster.Run.Judge(Durability, isKept ? "The provider accepts a write that it has not stored." : null);
+
+            string? ReadList(string name) => cluster.Ask("ann", user => user.Read(name, TodoApp, ItemsFile)).Text;
+
+            void CheckRefusal(Property property, string description, SignedFile profile)
             {
                 hub.Profile = profile;
-                names.Run.Judge(property, Read(Wanted) is { } text ? $"ann trusts {what}, and reads “{text}”." : null);
+                var text = ReadList(WantedName);
+                cluster.Run.Judge(property, text is null ? null : $"ann trusts {description}, and reads “{text}”.");
             }
         });
 
@@ -68,13 +74,13 @@ public static partial class BlockstackScenarios
             {
                 case PutFile put:
                     Files.Add(put);
-                    from.Reply(new PutFileReply(true));
+                    from.Reply(new PutFileReply(IsKept: true));
                     break;
                 case GetFile { Name: BlockstackUser.ProfileName } when Profile is not null:
                     from.Reply(new GetFileReply(Profile));
                     break;
                 case GetFile get:
-                    var newest = Files.FindLast(kept => kept.Locker == get.Locker && kept.Name == get.Name);
+                    var newest = Files.FindLast(write => write.Locker == get.Locker && write.Name == get.Name);
                     from.Reply(new GetFileReply(newest?.File));
                     break;
             }

@@ -14,10 +14,13 @@ namespace Workbook.Blockstack;
 /// </summary>
 public static partial class BlockstackScenarios
 {
-    private const string Wanted = "rtm.id";
-    private const long Fee = 1000, HighFee = 10 * Fee;
+    private const string WantedName = "rtm.id";
+    private const long Fee = 1000;
+    private const long HighFee = 10 * Fee;
 
-    private const string List = "todo", Items = "items", Advert = "buy coins";
+    private const string TodoApp = "todo";
+    private const string ItemsFile = "items";
+    private const string Advert = "buy coins";
 
     /// <summary>
     /// p1 registers a name. A thief at p5 sees the waiting transaction, and claims the same name
@@ -27,10 +30,15 @@ public static partial class BlockstackScenarios
     /// <param name="rules">The rules in force. The default is all of them.</param>
     public static ScenarioRun FrontRunner(Schedule schedule, BlockstackRules? rules = null)
     {
-        var names = new BlockstackCluster(schedule, rules);
-        return names.Play(_ => JudgeOwner(names, Overtake(names), names.Rules.PreorderFirst
+        var cluster = new BlockstackCluster(schedule, rules);
+        var harm = cluster.Rules.PreorderFirst
             ? "p5's last-minute preorder counted, so p1's earlier preorder was no protection."
-            : "p1 asked first, but p5 copied the name and jumped the queue."));
+            : "p1 asked first, but p5 copied the name and jumped the queue.";
+        return cluster.Play(_ =>
+        {
+            var claim = FrontRunClaim(cluster);
+            JudgeOwner(cluster, claim, harm);
+        });
     }
 
     /// <summary>
@@ -42,34 +50,39 @@ public static partial class BlockstackScenarios
     public static ScenarioRun Dictionary(Schedule schedule, BlockstackRules? rules = null)
     {
         string[] words = ["mit.id", "frans.id", "rtm.id", "ann.id"];
-        var names = new BlockstackCluster(schedule, rules);
-        return names.Play(_ =>
+        var cluster = new BlockstackCluster(schedule, rules);
+        return cluster.Play(_ =>
         {
-            var claim = names.Preorder("p1", Wanted);
-            Step(names.RunFor(20.Seconds()), "p1 sends a preorder: a hash of the name and the owner's address.");
-            var chain = names["p5"].Chain;
-            var sender = names["p1"].Wallet.Script;
-            NameOperation.Read(claim.Bytes.Span, out var seen);
-            var known = chain.Blocks.SelectMany(block => block.Block!.Transactions)
+            var claim = cluster.Preorder("p1", WantedName);
+            cluster.RunFor(20.Seconds());
+            AddFrame(cluster, "p1 sends a preorder: a hash of the name and the owner's address.");
+
+            var chain = cluster["p5"].Chain;
+            var sender = cluster["p1"].Wallet.Script;
+            NameOperation.Read(claim.Bytes.Span, out var preorder);
+            var knownAddresses = chain.Blocks.SelectMany(block => block.Block!.Transactions)
                 .SelectMany(transaction => transaction.Outputs)
                 .Select(output => output.ScriptPubKey).Distinct().ToList();
-            var guessed = words.FirstOrDefault(
-                word => known.Any(owner => NameOperation.Claim(word, sender, owner) == seen.NameHash));
-            Step(names, $"p5 hashes likely names with every address in the chain, and finds {guessed ?? "no match"}.");
-            if (guessed is not null)
+            var guessedName = words.FirstOrDefault(
+                word => knownAddresses.Any(owner => NameOperation.HashClaim(word, sender, owner) == preorder.NameHash));
+            AddFrame(cluster,
+                $"p5 hashes likely names with every address in the chain, and finds {guessedName ?? "no match"}.");
+            if (guessedName is not null)
             {
-                var copy = names.Preorder("p5", guessed, HighFee);
-                names.Run.RunUntil(() => chain.Confirmations(copy.Txid) > 0, 10.Hours());
-                names.Register(copy);
-                Step(names.RunFor(20.Seconds()), "p5 preorders and registers while p1 still waits for confirmations.");
+                var copy = cluster.Preorder("p5", guessedName, HighFee);
+                cluster.Run.RunUntil(() => chain.Confirmations(copy.Txid) > 0, 10.Hours());
+                cluster.Register(copy);
+                cluster.RunFor(20.Seconds());
+                AddFrame(cluster, "p5 preorders and registers while p1 still waits for confirmations.");
 
                 // The last frame has room only for the registrations.
-                names.Labels.Remove(claim.Txid);
-                names.Labels.Remove(copy.Txid);
+                cluster.Labels.Remove(claim.Txid);
+                cluster.Labels.Remove(copy.Txid);
             }
 
-            claim = names.Confirm(claim).Register(claim);
-            JudgeOwner(names.Confirm(claim), claim, "p1's hash hid nothing, because p5 could guess all of its inputs.");
+            claim = cluster.RunUntilConfirmed(claim).Register(claim);
+            cluster.RunUntilConfirmed(claim);
+            JudgeOwner(cluster, claim, "p1's hash hid nothing, because p5 could guess all of its inputs.");
         });
     }
 
@@ -79,18 +92,23 @@ public static partial class BlockstackScenarios
     /// </summary>
     /// <inheritdoc cref="FrontRunner"/>
     public static ScenarioRun CopiedPreorder(Schedule schedule, BlockstackRules? rules = null) =>
-        new BlockstackCluster(schedule, rules, peers: 5, confirmations: 3).Play(names =>
+        new BlockstackCluster(schedule, rules, peers: 5, confirmations: 3).Play(cluster =>
         {
-            var claim = names.Preorder("p1", Wanted);
-            NameOperation.Read(claim.Bytes.Span, out var seen);
-            var copy = names.RunFor(20.Seconds()).Preorder(names.Want("p5", "any.id"), seen.NameHash, 0, HighFee);
-            Step(names, "p1 sends a preorder. p5 copies its hash, burns nothing, and offers ten times the fee.");
-            claim = names.Confirm(copy).Confirm(claim).Register(claim);
-            Step(names.Confirm(claim), $"p1 registers, and so reveals the name. {Owner(names, "p1")}");
-            names.Labels.Clear();
-            copy = names.Preorder("p5", Wanted);
-            names.Confirm(names.Confirm(copy).Register(copy));
-            JudgeOwner(names, claim, "p1 has paid first, but the server took p5's unpaid copy for p1's preorder.");
+            var claim = cluster.Preorder("p1", WantedName);
+            NameOperation.Read(claim.Bytes.Span, out var preorder);
+            cluster.RunFor(20.Seconds());
+            var copy = cluster.Preorder(cluster.PrepareClaim("p5", "any.id"), preorder.NameHash, price: 0, HighFee);
+            AddFrame(cluster, "p1 sends a preorder. p5 copies its hash, burns nothing, and offers ten times the fee.");
+
+            claim = cluster.RunUntilConfirmed(copy).RunUntilConfirmed(claim).Register(claim);
+            cluster.RunUntilConfirmed(claim);
+            AddFrame(cluster, $"p1 registers, and so reveals the name. {DescribeOwner(cluster, "p1")}");
+
+            cluster.Labels.Clear();
+            copy = cluster.Preorder("p5", WantedName);
+            cluster.RunUntilConfirmed(copy);
+            cluster.RunUntilConfirmed(cluster.Register(copy));
+            JudgeOwner(cluster, claim, "p1 has paid first, but the server took p5's unpaid copy for p1's preorder.");
         });
 
     /// <summary>
@@ -101,28 +119,35 @@ public static partial class BlockstackScenarios
     /// <inheritdoc cref="FrontRunner"/>
     public static ScenarioRun Reorganization(Schedule schedule, BlockstackRules? rules = null)
     {
-        var names = new BlockstackCluster(schedule, rules);
-        var isTold = false;
-        names.Run.Sometimes("both sides had the name in a block", () => isTold);
-        return names.Play(_ =>
+        var cluster = new BlockstackCluster(schedule, rules);
+        var areBothMined = false;
+        cluster.Run.Sometimes("both sides had the name in a block", () => areBothMined);
+        return cluster.Play(_ =>
         {
-            NameClaim[] claims = [names.Preorder("p1", Wanted), names.Preorder("p5", Wanted)];
-            foreach (var claim in claims) names.Confirm(claim);
-            Step(names.Partition("p1", "p2", "p3", "p4"), $"p1 and p5 both preorder {Wanted}. The network splits.");
-            claims = [.. claims.Select(claim => names.Register(claim))];
-            Step(names, "Each registers the name on its own side.");
-            var last = names["p1"].Chain.Height + 4;
-            names.Run.RunUntil(
-                () => claims.All(IsMined) || claims.Any(claim => names[claim.Peer].Chain.Height >= last), 20.Hours());
-            isTold = claims.All(IsMined);
-            NodeId[] told = [.. claims.Where(claim => HasName(names, claim)).Select(claim => claim.Peer)];
-            Step(names, $"Both sides mine. {Owner(names, "p1")} {Owner(names, "p5")}");
-            Step(names.Heal().RunBlocks(names.Confirmations + 6), "The network heals, and the longer branch wins.");
-            var loser = claims.FirstOrDefault(claim => told.Contains(claim.Peer) && !HasName(names, claim));
-            names.Run.Judge(Stable, loser is null ? null
-                : $"{loser.Peer} was told that it owns {Wanted}, but has lost the name without a transfer.");
+            NameClaim[] claims = [cluster.Preorder("p1", WantedName), cluster.Preorder("p5", WantedName)];
+            foreach (var claim in claims) cluster.RunUntilConfirmed(claim);
+            cluster.Partition("p1", "p2", "p3", "p4");
+            AddFrame(cluster, $"p1 and p5 both preorder {WantedName}. The network splits.");
 
-            bool IsMined(NameClaim claim) => names[claim.Peer].Chain.Confirmations(claim.Txid) > 0;
+            claims = [.. claims.Select(claim => cluster.Register(claim))];
+            AddFrame(cluster, "Each registers the name on its own side.");
+
+            var lastHeight = cluster["p1"].Chain.Height + 4;
+            cluster.Run.RunUntil(() => claims.All(IsMined) || claims.Any(IsWaitOver), 20.Hours());
+            areBothMined = claims.All(IsMined);
+            NodeId[] confirmedOwners = [.. claims.Where(claim => HasName(cluster, claim)).Select(claim => claim.Peer)];
+            AddFrame(cluster, $"Both sides mine. {DescribeOwner(cluster, "p1")} {DescribeOwner(cluster, "p5")}");
+
+            cluster.Heal().RunBlocks(cluster.Confirmations + 6);
+            AddFrame(cluster, "The network heals, and the longer branch wins.");
+            var loser =
+                claims.FirstOrDefault(claim => confirmedOwners.Contains(claim.Peer) && !HasName(cluster, claim));
+            cluster.Run.Judge(StableOwnership, loser is null ? null
+                : $"{loser.Peer} was told that it owns {WantedName}, but has lost the name without a transfer.");
+
+            bool IsWaitOver(NameClaim claim) => cluster[claim.Peer].Chain.Height >= lastHeight;
+
+            bool IsMined(NameClaim claim) => cluster[claim.Peer].Chain.Confirmations(claim.Txid) > 0;
         });
     }
 
@@ -133,88 +158,106 @@ public static partial class BlockstackScenarios
     /// <inheritdoc cref="FrontRunner"/>
     public static ScenarioRun HalfSwap(Schedule schedule, BlockstackRules? rules = null)
     {
-        var names = new BlockstackCluster(schedule, rules, confirmations: 1);
-        var isLeft = false;
-        names.Run.SometimesInTheEnd("the chain has left the first transfer", () => isLeft);
-        return names.Play(_ =>
+        var cluster = new BlockstackCluster(schedule, rules, confirmations: 1);
+        var isTransferDropped = false;
+        cluster.Run.SometimesInTheEnd("the chain has left the first transfer", () => isTransferDropped);
+        return cluster.Play(_ =>
         {
-            var (given, back) = Exchange(names);
-            isLeft = names["p1"].Chain.Confirmations(given.Txid) == 0;
-            var hasX = HasName(names, given);
-            var hasY = HasName(names, back);
-            SwapStep(names, $"The network heals, and the longer branch wins. {Owner(names, "p2", "y.id")}");
-            names.Run.Judge(Swap, hasX == hasY ? null
-                : $"{(hasY ? "p1" : "p2")} now has both names, and {(hasY ? "p2" : "p1")} has neither.");
+            var (transferOfX, transferOfY) = SwapNames(cluster);
+            isTransferDropped = cluster["p1"].Chain.Confirmations(transferOfX.Txid) == 0;
+            var hasX = HasName(cluster, transferOfX);
+            var hasY = HasName(cluster, transferOfY);
+            AddSwapFrame(
+                cluster, $"The network heals, and the longer branch wins. {DescribeOwner(cluster, "p2", "y.id")}");
+
+            var winner = hasY ? "p1" : "p2";
+            var loser = hasY ? "p2" : "p1";
+            var harm = $"{winner} now has both names, and {loser} has neither.";
+            cluster.Run.Judge(NoHalfSwaps, hasX == hasY ? null : harm);
         });
     }
 
-    private static NameClaim Overtake(BlockstackCluster names)
+    private static NameClaim FrontRunClaim(BlockstackCluster cluster)
     {
-        var isPreordered = names.Rules.PreorderFirst;
-        var claim = isPreordered ? names.Preorder("p1", Wanted) : names.Want("p1", Wanted);
-        if (isPreordered) names.Confirm(claim);
-        Step(names, isPreordered ? $"p1 preorders {Wanted}, hidden behind a hash." : $"p1 wants the name {Wanted}.");
-        claim = names.Register(claim, "", null, Fee);
-        Step(names.RunFor(20.Seconds()), "p1 sends its registration. Every peer can read the name in it.");
-        var copy = isPreordered ? names.Preorder("p5", Wanted, HighFee) : names.Want("p5", Wanted);
+        var isPreordered = cluster.Rules.PreorderFirst;
+        var claim = isPreordered ? cluster.Preorder("p1", WantedName) : cluster.PrepareClaim("p1", WantedName);
+        if (isPreordered) cluster.RunUntilConfirmed(claim);
+        var opening = isPreordered
+            ? $"p1 preorders {WantedName}, hidden behind a hash."
+            : $"p1 wants the name {WantedName}.";
+        AddFrame(cluster, opening);
+
+        claim = cluster.Register(claim, zoneFile: "", coin: null, Fee);
+        cluster.RunFor(20.Seconds());
+        AddFrame(cluster, "p1 sends its registration. Every peer can read the name in it.");
+        var copy = isPreordered ? cluster.Preorder("p5", WantedName, HighFee) : cluster.PrepareClaim("p5", WantedName);
 
         // The registration spends the preorder's change, so that both fit into one block.
-        var change = isPreordered ? WalletCoin.Of(copy.Transaction, copy.Transaction.Outputs.Count - 1) : null;
-        names.Register(copy, "", change, HighFee);
-        Step(names, "p5 claims the same name, and offers the miners ten times the fee.");
-        names.Confirm(claim);
+        var change = isPreordered ? copy.GetChangeCoin() : null;
+        cluster.Register(copy, zoneFile: "", change, HighFee);
+        AddFrame(cluster, "p5 claims the same name, and offers the miners ten times the fee.");
+        cluster.RunUntilConfirmed(claim);
         return claim;
     }
 
-    internal static (NameClaim Given, NameClaim Back) Exchange(BlockstackCluster names)
+    internal static (NameClaim TransferOfX, NameClaim TransferOfY) SwapNames(BlockstackCluster cluster)
     {
-        var x = names.Own("p1", "x.id");
-        var y = names.Own("p2", "y.id");
-        names.Labels.Clear();
-        names["p1"].Connect("p2");
-        names["p2"].Connect("p1");
-        names.Partition("p1", "p2");
-        var given = names.Transfer(x, "p2");
-        var wallet = names["p1"].Wallet;
-        var rival = Payment.Spend(WalletCoin.Of(x.Transaction, 1)).Pay(wallet.Script, Payment.Dust / 2).Sign(x.Owner);
-        names.Labels[rival.Txid] = "p1 spends the coin";
-        names["p5"].Submit(rival);
-        SwapStep(names, "p1 and p2 are cut off from the other peers, such as p5. p1 transfers x.id to p2, in a "
+        var x = cluster.AcquireName("p1", "x.id");
+        var y = cluster.AcquireName("p2", "y.id");
+        cluster.Labels.Clear();
+        cluster["p1"].Connect("p2");
+        cluster["p2"].Connect("p1");
+        cluster.Partition("p1", "p2");
+
+        var transferOfX = cluster.Transfer(x, "p2");
+        var wallet = cluster["p1"].Wallet;
+        var doubleSpend = Payment.Spend(x.GetOwnerCoin()).Pay(wallet.Script, Payment.Dust / 2).Sign(x.Owner);
+        cluster.Labels[doubleSpend.Txid] = "p1 spends the coin";
+        cluster["p5"].Submit(doubleSpend);
+        AddSwapFrame(cluster, "p1 and p2 are cut off from the other peers, such as p5. p1 transfers x.id to p2, in a "
             + "transaction that spends a coin. But p1 also gives p5 a transaction that spends the same coin.");
-        var back = names.Confirm(given).Transfer(y, "p1");
-        SwapStep(names.RunFor(5.Seconds()), "p2 sees p1's transfer in a block, and transfers y.id in return.");
+
+        var transferOfY = cluster.RunUntilConfirmed(transferOfX).Transfer(y, "p1");
+        cluster.RunFor(5.Seconds());
+        AddSwapFrame(cluster, "p2 sees p1's transfer in a block, and transfers y.id in return.");
 
         // The two stop mining, so that the others get ahead.
-        foreach (var peer in (NodeId[])["p1", "p2"]) names[peer].HashRate = 0;
-        names.Run.RunUntil(() => names["p5"].Chain.Height > names["p1"].Chain.Height, 20.Hours());
-        SwapStep(names, "p5's branch is longer. There the coin is gone, so p1's transfer can't be mined. "
+        cluster["p1"].HashRate = 0;
+        cluster["p2"].HashRate = 0;
+        cluster.Run.RunUntil(() => cluster["p5"].Chain.Height > cluster["p1"].Chain.Height, 20.Hours());
+        AddSwapFrame(cluster, "p5's branch is longer. There the coin is gone, so p1's transfer can't be mined. "
             + "But p2's transfer is still valid.");
-        names.Heal().RunBlocks(6);
-        return (given, back);
+        cluster.Heal().RunBlocks(6);
+        return (transferOfX, transferOfY);
     }
 
-    private static bool HasName(BlockstackCluster names, NameClaim claim) =>
-        names.Server(claim.Peer).Lookup(claim.Name)?.Owner.Equals(claim.OwnerScript) == true;
+    private static bool HasName(BlockstackCluster cluster, NameClaim claim) =>
+        cluster.Server(claim.Peer).Lookup(claim.Name)?.Owner.Equals(claim.OwnerScript) == true;
 
-    private static void JudgeOwner(BlockstackCluster names, NameClaim claim, string harm)
+    private static void JudgeOwner(BlockstackCluster cluster, NameClaim claim, string harm)
     {
-        Step(names, $"Both claims are mined. {Owner(names, claim.Peer)}");
-        names.Run.Require(names.Server(claim.Peer).Lookup(claim.Name) is not null, "Nobody has the name yet.");
-        names.Run.Judge(FirstCome, HasName(names, claim) ? null : harm);
+        AddFrame(cluster, $"Both claims are mined. {DescribeOwner(cluster, claim.Peer)}");
+        cluster.Run.Require(cluster.Server(claim.Peer).Lookup(claim.Name) is not null, "Nobody has the name yet.");
+        cluster.Run.Judge(FirstCome, HasName(cluster, claim) ? null : harm);
     }
 
-    private static string Owner(BlockstackCluster names, NodeId peer, string name = Wanted)
+    private static string DescribeOwner(BlockstackCluster cluster, NodeId peer, string name = WantedName)
     {
-        var owner = names.Server(peer).Lookup(name) is { } known ? names.OwnerOf(known.Owner) : "nobody";
+        var owner = cluster.Server(peer).Lookup(name) is { } record ? cluster.OwnerOf(record.Owner) : "nobody";
         return $"{peer}'s server says that {owner} owns {name}.";
     }
 
-    private static void Step(BlockstackCluster names, string sentence) => Step(names, sentence, ["p1", "p5"]);
+    private static void AddFrame(BlockstackCluster cluster, string sentence) =>
+        AddFrame(cluster, sentence, ["p1", "p5"]);
 
-    private static void SwapStep(BlockstackCluster names, string sentence) => Step(names, sentence, ["p1", "p2", "p5"]);
+    private static void AddSwapFrame(BlockstackCluster cluster, string sentence) =>
+        AddFrame(cluster, sentence, ["p1", "p2", "p5"]);
 
-    private static void Step(BlockstackCluster names, string sentence, NodeId[] rows) =>
-        names.Frame(sentence, names.Bitcoin.Chains(rows, sent => names.Labels.GetValueOrDefault(sent.Txid)));
+    private static void AddFrame(BlockstackCluster cluster, string sentence, NodeId[] rows)
+    {
+        var chains = cluster.Bitcoin.Chains(rows, transaction => cluster.Labels.GetValueOrDefault(transaction.Txid));
+        cluster.Frame(sentence, chains);
+    }
 
     // Scenarios about Atlas peers and storage providers, which keep files but are not trusted.
 
@@ -226,14 +269,14 @@ public static partial class BlockstackScenarios
     /// <param name="schedule">The seed or schedule of the run.</param>
     /// <param name="rules">The rules in force. The default is all of them.</param>
     public static ScenarioRun LostPhone(Schedule schedule, BlockstackRules? rules = null) =>
-        Store(schedule, rules, Trick.OldZoneFile, Authentic);
+        PlayStorageAttack(schedule, rules, Trick.OldZoneFile, Authenticity);
 
     /// <summary>
     /// The provider forges rtm's to-do list. The scenario fails if a visitor accepts the forgery.
     /// </summary>
     /// <inheritdoc cref="LostPhone"/>
     public static ScenarioRun ForgedFile(Schedule schedule, BlockstackRules? rules = null) =>
-        Store(schedule, rules, Trick.Forged, Authentic);
+        PlayStorageAttack(schedule, rules, Trick.Forged, Authenticity);
 
     /// <summary>
     /// The provider answers a visitor's third read with an old version that has a valid signature.
@@ -241,7 +284,7 @@ public static partial class BlockstackScenarios
     /// </summary>
     /// <inheritdoc cref="LostPhone"/>
     public static ScenarioRun OldFile(Schedule schedule, BlockstackRules? rules = null) =>
-        Store(schedule, rules, Trick.OldVersion, Monotonic);
+        PlayStorageAttack(schedule, rules, Trick.OldVersion, MonotonicReads);
 
     /// <summary>
     /// rtm gives a key to a game, which tries to overwrite the to-do list. The scenario fails if a
@@ -249,96 +292,118 @@ public static partial class BlockstackScenarios
     /// </summary>
     /// <inheritdoc cref="LostPhone"/>
     public static ScenarioRun GreedyGame(Schedule schedule, BlockstackRules? rules = null) =>
-        Store(schedule, rules, Trick.Game, Isolated);
+        PlayStorageAttack(schedule, rules, Trick.Game, AppIsolation);
 
-    private static ScenarioRun Store(Schedule schedule, BlockstackRules? rules, Trick trick, Property property)
+    private static ScenarioRun PlayStorageAttack(
+        Schedule schedule, BlockstackRules? rules, Trick trick, Property property)
     {
-        var names = new BlockstackCluster(
+        var cluster = new BlockstackCluster(
             new BitcoinCluster(schedule, new BitcoinClusterOptions { Peers = 2 }),
             rules ?? BlockstackRules.All,
-            1,
+            confirmations: 1,
             trick);
-        var looks = 0;
-        names.Run.Sometimes("a visitor has read the list", () => looks > 0);
-        return names.Play(_ =>
+        var successfulReads = 0;
+        cluster.Run.Sometimes("a visitor has read the list", () => successfulReads > 0);
+        return cluster.Play(_ =>
         {
-            var rtm = names.AddUser("rtm", "p1");
-            var ann = names.AddUser("ann", "p2");
-            var claim = Settle(names, rtm, "p1", Wanted, List, "game");
-            names.Run.View = names.Run.View with
+            var rtm = cluster.AddUser("rtm", "p1");
+            var ann = cluster.AddUser("ann", "p2");
+            var claim = SetUpAccount(cluster, rtm, "p1", WantedName, TodoApp, "game");
+            cluster.Run.View = cluster.Run.View with
             {
-                Shows = sent => sent is GetFile or GetFileReply || (trick == Trick.Game && sent is PutFileReply),
+                Shows = message =>
+                    message is GetFile or GetFileReply || (trick == Trick.Game && message is PutFileReply),
             };
-            names.DrawFromNow().Explain(record => Explain(record, trick));
+            cluster.DrawFromNow().Explain(record => Explain(record, trick));
+
             string[] versions = ["milk", "milk, bread"];
-            foreach (var version in versions) names.Ask(rtm.Self, device => device.Save(List, Items, version));
-            if (trick == Trick.OldZoneFile) LosePhone(names, rtm, claim, versions[^1]);
+            foreach (var version in versions) cluster.Ask(rtm.Self, device => device.Save(TodoApp, ItemsFile, version));
+            if (trick == Trick.OldZoneFile) LosePhone(cluster, rtm, claim, versions[^1]);
             if (trick == Trick.Game)
-                names.Ask(rtm.Self, device => device.Write(device.KeyOf("game"), Items, Advert, device.KeyOf(List)));
-            for (var look = 1; look <= 3; look++)
+                cluster.Ask(rtm.Self, OverwriteListWithGameKey);
+
+            for (var attempt = 1; attempt <= 3; attempt++)
             {
-                names.RunFor(10.Minutes());
-                var seen = names.Ask(ann.Self, device => device.Read(Wanted, List, Items));
-                if (seen.Text is null) continue;
-                looks++;
-                names.Run.Judge(property, seen.Text == versions[^1] ? null
-                    : $"ann's app shows “{seen.Text}”, but rtm's real list says “{versions[^1]}”.");
+                cluster.RunFor(10.Minutes());
+                var text = ReadList();
+                if (text is null) continue;
+
+                successfulReads++;
+                var harm = $"ann's app shows “{text}”, but rtm's real list says “{versions[^1]}”.";
+                cluster.Run.Judge(property, text == versions[^1] ? null : harm);
             }
 
-            if (looks == 0 && names.RunBlocks(3).Ask(ann.Self, device => device.Read(Wanted, List, Items)).Text is null)
-                names.Run.Judge(new Violation(Durable, "ann never finds rtm's list.") { IsLiveness = true });
+            if (successfulReads > 0) return;
+            cluster.RunBlocks(3);
+            if (ReadList() is null)
+                cluster.Run.Judge(new Violation(Durability, "ann never finds rtm's list.") { IsLiveness = true });
+
+            string? ReadList() => cluster.Ask(ann.Self, device => device.Read(WantedName, TodoApp, ItemsFile)).Text;
         });
+
+        static Task<bool> OverwriteListWithGameKey(BlockstackUser device) =>
+            device.WriteFile(device.KeyOf("game"), ItemsFile, Advert, lockerKey: device.KeyOf(TodoApp));
     }
 
     /// <summary>Whether ann gets the zone file that points to rtm's first provider.</summary>
-    internal static bool GivesOldZoneFile(TraceRecord record) =>
+    internal static bool IsOldZoneFileReply(TraceRecord record) =>
         record is { Node.Name: "ann", Message: ZoneFileReply reply } && ZoneFile.Parse(reply.Text)?.Hub == "gaia1";
 
     /// <summary>Whether the game writes to the to-do list.</summary>
     internal static bool IsWriteOfGame(TraceRecord record) => record.Message is PutFile { File.Text: Advert };
 
-    private static string? Explain(TraceRecord record, Trick trick) => record.Kind != TraceKind.Delivered ? null
-        : (record.Node.Name, record.Peer.Name, record.Message) switch
+    private static string? Explain(TraceRecord record, Trick trick)
+    {
+        if (record.Kind != TraceKind.Delivered) return null;
+        return (Receiver: record.Node.Name, Sender: record.Peer.Name, record.Message) switch
         {
             (_, "thief", PutFile { File.Version: > 2 }) => "A thief uses the old phone's key to write to gaia1.",
-            ("gaia2", _, PutFile { Name: Items }) => "rtm loses a phone, and moves the list to gaia2 with new keys.",
+            ("gaia2", _, PutFile { Name: ItemsFile }) =>
+                "rtm loses a phone, and moves the list to gaia2 with new keys.",
             _ when IsWriteOfGame(record) => "A game on rtm's phone tries its key on the to-do list.",
-            (_, "rtm", PutFile { Name: Items, File: var file }) when trick != Trick.OldZoneFile =>
+            (_, "rtm", PutFile { Name: ItemsFile, File: var file }) when trick != Trick.OldZoneFile =>
                 $"rtm signs and saves version {file.Version} of the list: “{file.Text}”.",
-            (_, var atlas, _) when trick == Trick.OldZoneFile && GivesOldZoneFile(record) =>
+            (_, var atlas, _) when trick == Trick.OldZoneFile && IsOldZoneFileReply(record) =>
                 $"{atlas} gives ann the old zone file, which points to gaia1. Its hash no longer matches the chain.",
-            ("ann", var hub, GetFileReply { File: { } file }) when !file.Text.Contains(List) =>
+            ("ann", var hub, GetFileReply { File: { } file }) when !file.Text.Contains(TodoApp) =>
                 $"{hub} sends ann “{file.Text}” as version {file.Version}.",
             _ => null,
         };
+    }
 
     /// <summary>
     /// Registers a name for a user, and publishes the user's zone file and profile.
     /// </summary>
-    internal static NameClaim Settle(
-        BlockstackCluster names, BlockstackUser user, NodeId peer, string name, params string[] applications)
+    internal static NameClaim SetUpAccount(
+        BlockstackCluster cluster, BlockstackUser user, NodeId peer, string name, params string[] applications)
     {
         user.Account.Name = name;
-        var claim = names.Own(peer, name, preorder =>
+        var claim = cluster.AcquireName(peer, name, preorder =>
         {
             user.Account.Owner = preorder.Owner;
             return user.ZoneFile.ToString();
         });
-        names.Ask(user.Self, device => device.Publish(applications));
+        cluster.Ask(user.Self, device => device.PublishProfile(applications));
         return claim;
     }
 
-    private static void LosePhone(BlockstackCluster names, BlockstackUser user, NameClaim claim, string list)
+    private static void LosePhone(BlockstackCluster cluster, BlockstackUser user, NameClaim claim, string list)
     {
         // The first Atlas peer has fetched the old zone file by then.
-        names.RunFor(30.Minutes());
+        cluster.RunFor(30.Minutes());
         user.Account.Phone = 2;
         user.Account.Hub = "gaia2";
-        names.Confirm(names.Update(claim, user.ZoneFile.ToString()));
-        names.Ask(user.Self, device => device.Publish(List));
-        names.Ask(user.Self, device => device.Save(List, Items, list));
-        names.AddUser("thief", claim.Peer).Account.Name = user.Account.Name;
-        while (!names.Ask("thief", device => device.Save(List, Items, "send money"))) names.RunFor(1.Seconds());
+        cluster.RunUntilConfirmed(cluster.Update(claim, user.ZoneFile.ToString()));
+        cluster.Ask(user.Self, device => device.PublishProfile(TodoApp));
+        cluster.Ask(user.Self, device => device.Save(TodoApp, ItemsFile, list));
+
+        var thief = cluster.AddUser("thief", claim.Peer);
+        thief.Account.Name = user.Account.Name;
+
+        // Each attempt has a higher version, until the provider accepts one.
+        while (!TryForgeList()) cluster.RunFor(1.Seconds());
+
+        bool TryForgeList() => cluster.Ask("thief", device => device.Save(TodoApp, ItemsFile, "send money"));
     }
 
     // The hard scenarios: one for names, and one for files.
@@ -352,23 +417,32 @@ public static partial class BlockstackScenarios
     public static ScenarioRun Hard(Schedule schedule, BlockstackRules? rules = null)
     {
         var random = new Rng(schedule.Seed).Fork("cluster");
-        var names = new BlockstackCluster(schedule, rules, random.Next(2, 5), random.Pick([1, 2, 2, 6]));
-        string[] pool = ["shop1.id", "myshop1.id", "shop.id".PadLeft(NameOperation.MaxNameLength, '1'), "shop2.id"];
-        var wanted = pool[..random.Next(1, 5)];
+        var peerCount = random.Next(2, 5);
+        var confirmations = random.Pick([1, 2, 2, 6]);
+        var cluster = new BlockstackCluster(schedule, rules, peerCount, confirmations);
+
+        var longestName = "shop.id".PadLeft(NameOperation.MaxNameLength, '1');
+        string[] pool = ["shop1.id", "myshop1.id", longestName, "shop2.id"];
+        var wantedNames = pool[..random.Next(1, 5)];
         var tamperer = new Tamperer(random.Fork("lies"));
-        names.Run.Operations = [.. names.Bitcoin.Names.SelectMany(IEnumerable<ClientOperation> (peer) =>
+        cluster.Run.Operations = [.. cluster.Bitcoin.Names.SelectMany(ListOperations)];
+        cluster.Run.SometimesInTheEnd(
+            "a claim is ignored", () => cluster.Run["s1"].Process is BnsServer { Names.Rejected.Count: > 0 });
+        return HardScenario.Play(cluster, new Swarm(Request: 1.Minutes(), Timeout: 2 * cluster.Bitcoin.Interval));
+
+        IEnumerable<ClientOperation> ListOperations(NodeId peer) =>
         [
-            .. wanted.SelectMany(name => names.OperationsOf(peer, name)),
-            names.Change(peer, "update", random, claim => names.Update(claim, $"zone file {random.Next(3)}")),
-            names.Change(peer, "renew", random, names.Renew),
-            names.Change(
-                peer, "transfer", random, claim => names.Transfer(claim, random.Pick([.. names.Bitcoin.Peers]).Self)),
-            names.Change(peer, "revoke", random, names.Revoke),
-            names.Copy(peer, bytes => random.Chance(0.5) ? tamperer.Alter(bytes) : bytes),
-        ])];
-        names.Run.SometimesInTheEnd(
-            "a claim is ignored", () => names.Run["s1"].Process is BnsServer { Names.Rejected.Count: > 0 });
-        return HardScenario.Play(names, new Swarm(Request: 1.Minutes(), Timeout: 2 * names.Bitcoin.Interval));
+            .. wantedNames.SelectMany(name => cluster.OperationsOf(peer, name)),
+            cluster.CreateChangeOperation(peer, "update", random, claim => cluster.Update(claim, DrawZoneFile())),
+            cluster.CreateChangeOperation(peer, "renew", random, cluster.Renew),
+            cluster.CreateChangeOperation(peer, "transfer", random, claim => cluster.Transfer(claim, DrawPeer())),
+            cluster.CreateChangeOperation(peer, "revoke", random, cluster.Revoke),
+            cluster.CreateCopyOperation(peer, bytes => random.Chance(0.5) ? tamperer.Alter(bytes) : bytes),
+        ];
+
+        string DrawZoneFile() => $"zone file {random.Next(3)}";
+
+        NodeId DrawPeer() => random.Pick([.. cluster.Bitcoin.Peers]).Self;
     }
 
     /// <summary>
@@ -380,43 +454,48 @@ public static partial class BlockstackScenarios
     {
         var trick = new Rng(schedule.Seed).Fork("cluster").Pick([Trick.None, Trick.AnyVersion]);
         var bitcoin = new BitcoinCluster(schedule, new BitcoinClusterOptions { Peers = 2 });
-        var names = new BlockstackCluster(bitcoin, rules ?? BlockstackRules.All, 2, trick);
+        var cluster = new BlockstackCluster(bitcoin, rules ?? BlockstackRules.All, confirmations: 2, trick);
+        var isHonest = trick == Trick.None;
 
         // A lie shows only after several reads of one file.
         (string App, string Name)[] files =
-            trick == Trick.None ? [(List, Items), (List, "later"), ("mail", Items)] : [(List, Items)];
-        var workload = new FileWorkload(Wanted, files, trick == Trick.None, new Rng(schedule.Seed).Fork("workload"));
-        names.AddUser("rtm", "p1");
-        names.AddUser("ann", "p2");
-        names.AddUser("bob", "p1");
+            isHonest ? [(TodoApp, ItemsFile), (TodoApp, "later"), ("mail", ItemsFile)] : [(TodoApp, ItemsFile)];
+        var workload = new FileWorkload(WantedName, files, isHonest, new Rng(schedule.Seed).Fork("workload"));
+        cluster.AddUser("rtm", "p1");
+        cluster.AddUser("ann", "p2");
+        cluster.AddUser("bob", "p1");
         try
         {
-            Settle(names, names.Run.Process<BlockstackUser>("rtm"), "p1", Wanted, workload.Apps);
+            SetUpAccount(cluster, cluster.Run.Process<BlockstackUser>("rtm"), "p1", WantedName, workload.Apps);
         }
-        catch (TimeoutException) when (names.Run.IsTruncated)
+        catch (TimeoutException) when (cluster.Run.IsTruncated)
         {
-            return new ScenarioRun(null, names.Run);
+            return new ScenarioRun(null, cluster.Run);
         }
 
-        if (trick != Trick.None) AlterFiles(names.Run, new Rng(schedule.Seed).Fork("lies"));
-        names.Run.Always(() => workload.Broken).SometimesInTheEnd("a user reads a file", () => workload.HasRead);
-        names.Run.Operations =
+        if (!isHonest) AlterFiles(cluster.Run, new Rng(schedule.Seed).Fork("lies"));
+        cluster.Run.Always(() => workload.Violation).SometimesInTheEnd("a user reads a file", () => workload.HasRead);
+        cluster.Run.Operations =
         [
             new("rtm", "save", user => workload.Save((BlockstackUser)user, workload.DrawFile())),
-            new("rtm", "save another file", user => workload.Save((BlockstackUser)user, (List, "done"))),
+            new("rtm", "save another file", user => workload.Save((BlockstackUser)user, (TodoApp, "done"))),
             new("rtm", "change phones", user => workload.ChangePhones((BlockstackUser)user)),
             new("ann", "read", user => workload.Read((BlockstackUser)user, workload.DrawFile())) { IsRead = true },
             new("bob", "read", user => workload.Read((BlockstackUser)user, workload.DrawFile())) { IsRead = true },
         ];
-        var played = HardScenario.Play(names, new Swarm(Request: 4.Seconds(), Timeout: 1.Minutes()));
-        return played.Violation is not null || trick != Trick.None || names.Run.IsTruncated ? played : names.Play(_ =>
+        var played = HardScenario.Play(cluster, new Swarm(Request: 4.Seconds(), Timeout: 1.Minutes()));
+        if (played.Violation is not null || !isHonest || cluster.Run.IsTruncated) return played;
+
+        // In the end, an honest provider must show a fresh version of every file.
+        return cluster.Play(_ =>
         {
-            names.Ask("rtm", user => user.Publish(workload.Apps));
+            cluster.Ask("rtm", user => user.PublishProfile(workload.Apps));
             foreach (var file in files)
             {
-                var saved = names.Ask("rtm", user => workload.Save(user, file));
-                var text = names.Ask("ann", user => workload.Read(user, file));
-                names.Run.Judge(Durable, text == saved ? null : $"rtm's save says “{saved}”, but ann finds “{text}”");
+                var savedText = cluster.Ask("rtm", user => workload.Save(user, file));
+                var text = cluster.Ask("ann", user => workload.Read(user, file));
+                cluster.Run.Judge(
+                    Durability, text == savedText ? null : $"rtm's save says “{savedText}”, but ann finds “{text}”");
             }
         });
     }
@@ -428,14 +507,15 @@ public static partial class BlockstackScenarios
         var key = PrivateKey.FromText("liar");
         tamperer.Intercept(run, ["gaia1", "a1"], (_, request, reply) =>
         {
+            // The liar sometimes signs an altered file with its own key.
             tamperer.Seal = changed => changed is SignedFile file && request is GetFile get && random.Chance(0.3)
                 ? SignedFile.Sign(key, get.Locker, get.Name, file.Text, file.Version)
                 : changed;
             return (request, reply) switch
             {
                 (GetFile or GetZoneFile, _) when random.Chance(0.1) => tamperer.Alter(reply),
-                (GetFile(var locker, Items), GetFileReply real) when random.Chance(0.6) =>
-                    tamperer.Alter(real, lie => lie.File?.IsSigned(locker, Items) == true),
+                (GetFile(var locker, ItemsFile), GetFileReply real) when random.Chance(0.6) =>
+                    tamperer.Alter(real, lie => lie.File?.IsSigned(locker, ItemsFile) == true),
                 _ => null,
             };
         });

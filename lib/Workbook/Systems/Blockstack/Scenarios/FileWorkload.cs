@@ -8,13 +8,13 @@ namespace Workbook.Blockstack;
 /// <param name="isHonest">Whether the provider must show the newest version.</param>
 internal sealed class FileWorkload(string owner, (string App, string Name)[] files, bool isHonest, Rng random)
 {
-    private readonly Dictionary<string, Write> _written = [];
-    private readonly List<Write> _saved = [];
-    private readonly Dictionary<(NodeId Reader, (string, string) File), int> _newest = [];
+    private readonly Dictionary<string, Write> _writesByText = [];
+    private readonly List<Write> _acceptedWrites = [];
+    private readonly Dictionary<(NodeId Reader, (string, string) File), int> _highestReadNumbers = [];
 
-    public Violation? Broken { get; private set; }
+    public Violation? Violation { get; private set; }
 
-    public bool HasRead => _newest.Count > 0;
+    public bool HasRead => _highestReadNumbers.Count > 0;
 
     public string[] Apps => [.. files.Select(file => file.App).Distinct()];
 
@@ -22,38 +22,47 @@ internal sealed class FileWorkload(string owner, (string App, string Name)[] fil
 
     public async Task<string> Save(BlockstackUser user, (string App, string Name) file)
     {
-        var write = new Write(_written.Count + 1, file, user.Account.Phone);
+        var write = new Write(_writesByText.Count + 1, file, user.Account.Phone);
         var text = $"{write.Number}";
-        _written[text] = write;
-        if (!await user.Save(file.App, file.Name, text)) return "late";
-        _saved.Add(write);
+        _writesByText[text] = write;
+        var isAccepted = await user.Save(file.App, file.Name, text);
+        if (!isAccepted) return "late";
+
+        _acceptedWrites.Add(write);
         return text;
     }
 
     public async Task<string> ChangePhones(BlockstackUser user)
     {
         user.Account.Phone++;
-        await user.Publish(Apps);
+        await user.PublishProfile(Apps);
         return "published";
     }
 
     public async Task<string> Read(BlockstackUser user, (string App, string Name) file)
     {
-        var before = _newest.GetValueOrDefault((user.Self, file));
-        var saved = _saved.FindAll(write => write.File == file);
+        var previousNumber = _highestReadNumbers.GetValueOrDefault((user.Self, file));
+        var earlierWrites = _acceptedWrites.FindAll(write => write.File == file);
         var visit = await user.Read(owner, file.App, file.Name);
         if (visit.Text is not { } text) return $"{visit}";
-        if (!_written.TryGetValue(text, out var seen) || seen.File != file)
+        if (!_writesByText.TryGetValue(text, out var seenWrite) || seenWrite.File != file)
         {
-            Broken ??= new(Authentic, $"{user.Self} accepts “{text}”, which the owner never wrote in this file.");
+            Violation ??= new(Authenticity, $"{user.Self} accepts “{text}”, which the owner never wrote in this file.");
             return text;
         }
 
-        if (seen.Number < before)
-            Broken ??= new(Monotonic, $"{user.Self} has read “{before}”, and now accepts the older “{text}”.");
-        if (isHonest && saved.Find(write => write.Phone == seen.Phone && write.Number > seen.Number) is { } newer)
-            Broken ??= new(Durable, $"The provider has saved “{newer.Number}”, but {user.Self} finds “{text}”.");
-        _newest[(user.Self, file)] = Math.Max(seen.Number, _newest.GetValueOrDefault((user.Self, file)));
+        if (seenWrite.Number < previousNumber)
+            Violation ??= new(
+                MonotonicReads, $"{user.Self} has read “{previousNumber}”, and now accepts the older “{text}”.");
+
+        var newerWrite = earlierWrites.Find(write => write.Phone == seenWrite.Phone && write.Number > seenWrite.Number);
+        if (isHonest && newerWrite is not null)
+            Violation ??= new(
+                Durability, $"The provider has saved “{newerWrite.Number}”, but {user.Self} finds “{text}”.");
+
+        var readerAndFile = (user.Self, file);
+        _highestReadNumbers[readerAndFile] =
+            Math.Max(seenWrite.Number, _highestReadNumbers.GetValueOrDefault(readerAndFile));
         return text;
     }
 

@@ -10,84 +10,111 @@ namespace Workbook.Blockstack;
 internal sealed class NameAudit(BnsServer server, BlockstackRules rules)
 {
     private readonly Dictionary<string, NameRecord> _names = [];
-    private readonly List<(string Hash, long Burned, int Height)> _preorders = [];
+    private readonly List<Preorder> _preorders = [];
+
+    private sealed record Preorder(string Hash, long Burned, int Height);
 
     public Violation? Check()
     {
-        if (server.Applied is not [.., var (last, _)]) return null;
-        var mined = last.After(last.At(0)).SelectMany(known => known.Block!.Transactions).ToLookup(sent => sent.Txid);
-        foreach (var (block, table) in server.Applied)
+        if (server.AppliedBlocks.Count == 0) return null;
+
+        var tip = server.AppliedBlocks[^1].Block;
+        var genesis = tip.At(0);
+        var transactionsById = tip.After(genesis)
+            .SelectMany(block => block.Block!.Transactions)
+            .ToLookup(transaction => transaction.Txid);
+        foreach (var (block, table) in server.AppliedBlocks)
         {
-            foreach (var sent in block.Block!.Transactions.IntersectBy(table.Blocks[^1].Accepted, sent => sent.Txid))
+            var acceptedIds = table.Blocks[^1].Accepted;
+            var transactions = block.Block!.Transactions.IntersectBy(acceptedIds, transaction => transaction.Txid);
+            foreach (var transaction in transactions)
             {
-                var (txid, index) = sent.Inputs[0].Previous;
-                if (mined[txid].FirstOrDefault() is not { } source) return Blame(block, "mixes two branches");
-                if (Apply(sent, source.Outputs[(int)index].ScriptPubKey, table) is { } flaw) return Blame(block, flaw);
+                var (txid, index) = transaction.Inputs[0].Previous;
+                var source = transactionsById[txid].FirstOrDefault();
+                if (source is null) return BlameServer(block, "mixes two branches");
+
+                var sender = source.Outputs[(int)index].ScriptPubKey;
+                var flaw = Apply(transaction, sender, table);
+                if (flaw is not null) return BlameServer(block, flaw);
             }
 
-            if (!table.Names.ToHashSet().SetEquals(_names.Values.Where(name => !name.IsOver(block.Height, rules))))
-                return Blame(block, "has names that do not follow from the accepted operations");
+            var expectedNames = _names.Values.Where(name => !name.IsExpired(block.Height, rules));
+            if (!table.Names.ToHashSet().SetEquals(expectedNames))
+                return BlameServer(block, "has names that do not follow from the accepted operations");
         }
 
         return null;
     }
 
     /// <summary>Applies an operation, or says why the server should have ignored it.</summary>
-    private string? Apply(BitcoinTransaction sent, BitcoinScript sender, NameTable table)
+    private string? Apply(BitcoinTransaction transaction, BitcoinScript sender, NameTable table)
     {
-        if (NameOperation.Read(StandardOutput.DataIn(sent.Outputs[0].ScriptPubKey), out var operation) is not null)
-            return "accepts a malformed operation";
-        var burned = sent.Outputs.Where(output => output.ScriptPubKey.Equals(NameTable.Burn))
+        var bytes = StandardOutput.DataIn(transaction.Outputs[0].ScriptPubKey);
+        var parseError = NameOperation.Read(bytes, out var operation);
+        if (parseError is not null) return "accepts a malformed operation";
+
+        var burned = transaction.Outputs.Where(output => output.ScriptPubKey.Equals(NameTable.BurnAddress))
             .Sum(output => output.Amount);
         if (operation.Kind == NameOperationKind.Preorder)
         {
-            _preorders.Add((operation.NameHash, burned, table.Height));
+            _preorders.Add(new(operation.NameHash, burned, table.Height));
             return null;
         }
 
-        var wanted = new NameRecord(operation.Name, sent.Outputs[1].ScriptPubKey, operation.ZoneFileHash, table.Height);
+        var receiver = transaction.Outputs[1].ScriptPubKey;
+        var requested = new NameRecord(operation.Name, receiver, operation.ZoneFileHash, table.Height);
         var isClaim = operation.Kind == NameOperationKind.Register;
-        if (FindTarget(operation, table) is not { } known) return isClaim ? Register(wanted, sender, burned) : null;
-        if (!known.Owner.Equals(sender)) return $"lets a stranger change {known.Name}";
-        if (isClaim && !IsPaid(known.Name, burned)) return $"renews {known.Name} for less than its price";
-        if (known.IsRevoked) return null;
-        _names[known.Name] = operation switch
+        var current = FindTarget(operation, table);
+        if (current is null) return isClaim ? Register(requested, sender, burned) : null;
+        if (!current.Owner.Equals(sender)) return $"lets a stranger change {current.Name}";
+        if (isClaim && !IsPaid(current.Name, burned)) return $"renews {current.Name} for less than its price";
+        if (current.IsRevoked) return null;
+
+        _names[current.Name] = operation switch
         {
-            { Kind: NameOperationKind.Revoke } => known with { IsRevoked = true },
-            { Kind: NameOperationKind.Update } => known with { ZoneFileHash = wanted.ZoneFileHash },
-            { Kind: NameOperationKind.Transfer, KeepsZoneFile: true } => known with { Owner = wanted.Owner },
-            { Kind: NameOperationKind.Transfer } => known with { Owner = wanted.Owner, ZoneFileHash = "" },
-            { ZoneFileHash: "" } => wanted with { ZoneFileHash = known.ZoneFileHash },
-            _ => wanted,
+            { Kind: NameOperationKind.Revoke } => current with { IsRevoked = true },
+            { Kind: NameOperationKind.Update } => current with { ZoneFileHash = requested.ZoneFileHash },
+            { Kind: NameOperationKind.Transfer, KeepsZoneFile: true } => current with { Owner = requested.Owner },
+            { Kind: NameOperationKind.Transfer } => current with { Owner = requested.Owner, ZoneFileHash = "" },
+            { ZoneFileHash: "" } => requested with { ZoneFileHash = current.ZoneFileHash },
+            _ => requested,
         };
         return null;
     }
 
-    private string? Register(NameRecord wanted, BitcoinScript sender, long burned)
+    private string? Register(NameRecord requested, BitcoinScript sender, long burned)
     {
-        var hash = NameOperation.Claim(wanted.Name, sender, wanted.Owner);
+        var hash = NameOperation.HashClaim(requested.Name, sender, requested.Owner);
         var prices = _preorders.Where(preorder => preorder.Hash == hash)
-            .Where(preorder => preorder.Height < wanted.Height || !rules.PreorderInEarlierBlock)
+            .Where(preorder => preorder.Height < requested.Height || !rules.PreorderInEarlierBlock)
             .Select(preorder => preorder.Burned);
-        if (!(rules.PreorderFirst ? prices : [burned]).Any(price => IsPaid(wanted.Name, price)))
-            return $"registers {wanted.Name} without a paid preorder";
-        _names[wanted.Name] = wanted;
+        var payments = rules.PreorderFirst ? prices : [burned];
+        if (!payments.Any(price => IsPaid(requested.Name, price)))
+            return $"registers {requested.Name} without a paid preorder";
+        _names[requested.Name] = requested;
         return null;
     }
 
     private NameRecord? FindTarget(NameOperation operation, NameTable table)
     {
-        var taken = _names.Values.Where(known => !known.IsOver(table.Height, rules));
-        if (operation.Name.Length > 0) return taken.FirstOrDefault(known => known.Name == operation.Name);
+        var takenNames = _names.Values.Where(current => !current.IsExpired(table.Height, rules));
+        if (operation.Name.Length > 0) return takenNames.FirstOrDefault(current => current.Name == operation.Name);
 
         // A transfer hashes the name alone, and an update adds a consensus hash.
-        return table.Blocks.Reverse().Select(block => block.ConsensusHash).Prepend("")
-            .SelectMany(hash => taken.Where(known => NameOperation.Short16(known.Name + hash) == operation.NameHash))
-            .FirstOrDefault();
+        var suffixes = table.Blocks.Reverse().Select(block => block.ConsensusHash).Prepend("");
+        foreach (var suffix in suffixes)
+        {
+            foreach (var record in takenNames)
+            {
+                if (NameOperation.ShortHashOf(record.Name + suffix) == operation.NameHash) return record;
+            }
+        }
+
+        return null;
     }
 
     private bool IsPaid(string name, long burned) => !rules.BurnPrice || burned >= NameOperation.PriceOf(name);
 
-    private Violation Blame(KnownBlock block, string flaw) =>
+    private Violation BlameServer(KnownBlock block, string flaw) =>
         new(BlockstackProperties.OwnerDecides, $"At block {block.Height}, {server.Self} {flaw}.");
 }

@@ -22,9 +22,17 @@ public sealed record NameClaim(string Name, NodeId Peer, PrivateKey Owner, Bitco
 
     internal BitcoinScript OwnerScript => StandardOutput.ToWitnessOf(Owner.PublicKey);
 
+    /// <summary>The kind is the byte that follows “id”.</summary>
+    internal NameOperationKind GetKind() => (NameOperationKind)Bytes.Span[2];
+
+    /// <summary>The second output. Spending it identifies the sender as the owner.</summary>
+    internal WalletCoin GetOwnerCoin() => WalletCoin.Of(Transaction, 1);
+
+    internal WalletCoin GetChangeCoin() => WalletCoin.Of(Transaction, Transaction.Outputs.Count - 1);
+
     /// <inheritdoc/>
     public MimeBundle ToMimeBundle() => MimeBundle.Text(ToString());
 
     public override string ToString() =>
-        $"{Peer} sends {(NameOperationKind)Bytes.Span[2]} for {Name} in {Bytes.Length} bytes:\n{Hex.Of(Bytes.Span)}";
+        $"{Peer} sends {GetKind()} for {Name} in {Bytes.Length} bytes:\n{Hex.Of(Bytes.Span)}";
 }
