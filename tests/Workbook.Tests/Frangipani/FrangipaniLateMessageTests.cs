@@ -6,7 +6,7 @@ namespace Workbook.Tests.Frangipani;
 /// <summary>Messages that outlive a lease, or a life of the lock server.</summary>
 public sealed class FrangipaniLateMessageTests
 {
-    private const int Photos = FrangipaniCluster.A;
+    private const int Photos = FrangipaniCluster.Photos;
 
     [Fact]
     public void A_late_report_does_not_give_locks_to_a_workstation_that_was_recovered()
@@ -30,7 +30,7 @@ public sealed class FrangipaniLateMessageTests
         fs.Run.Call("locks", "ws1", earlier);
         fs.Run.Network.Release(Assert.Single(fs.Run.Network.Held));
 
-        Assert.Null(fs.RunFor(10.Milliseconds()).Run.Process<Workstation>("ws1").Peek(Photos).Lock);
+        Assert.Null(fs.RunFor(10.Milliseconds()).Run.Process<Workstation>("ws1").PeekBlock(Photos).Lock);
     }
 
     [Fact]

@@ -19,7 +19,7 @@ public sealed class FrangipaniStoryTests
 
     [Fact]
     public void A_blind_replay_deletes_the_new_file() => ScriptedFailure.Check(
-        isOn => FrangipaniStories.OldLog(new() { ReplayOnlyNewer = isOn }),
+        isOn => FrangipaniStories.PlayOldLog(new() { ReplayOnlyNewer = isOn }),
         "A replay undoes a newer change",
         "version 3 again");
 }

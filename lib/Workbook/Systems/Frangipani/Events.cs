@@ -8,7 +8,7 @@ internal abstract record ContentsEvent(string Contents) : TraceEvent;
 /// <summary>A program lists a directory.</summary>
 internal sealed record DirectoryListed(Inode Directory) : TraceEvent
 {
-    public override string Text => $"sees {Directory.Contents()} in {Inode.NameOf(Directory.Number)}";
+    public override string Text => $"sees {Directory.DescribeContents()} in {Inode.NameOf(Directory.Number)}";
 }
 
 /// <summary>A program creates a file.</summary>

@@ -26,7 +26,7 @@ public sealed record FrangipaniOptions
     public TimeSpan PollInterval { get; init; } = 1.Milliseconds();
 
     /// <summary>Rejects options with which workstations would wait forever.</summary>
-    internal void Check()
+    internal void Validate()
     {
         if (new[] { Renew, Retry, PollInterval }.Min() <= TimeSpan.Zero)
             throw new ArgumentException("Renew, Retry and PollInterval must be longer than 0.");

@@ -12,7 +12,8 @@ namespace Workbook.Frangipani;
 public sealed record Inode(int Number, long Version, IReadOnlyDictionary<string, int>? Names, string Text = "")
 {
     /// <summary>The block numbers of the two directories.</summary>
-    internal const int Photos = 1, Trash = 2;
+    internal const int Photos = 1;
+    internal const int Trash = 2;
 
     /// <summary>A block's name in a sentence.</summary>
     internal static string NameOf(int number) => number switch
@@ -23,7 +24,7 @@ public sealed record Inode(int Number, long Version, IReadOnlyDictionary<string,
     };
 
     /// <summary>A file's text, or a directory's names, in a sentence.</summary>
-    internal string Contents() => Names switch
+    internal string DescribeContents() => Names switch
     {
         null => Text.Length == 0 ? "an empty file" : $"“{Text}”",
         { Count: 0 } => "nothing",

@@ -8,10 +8,13 @@ namespace Workbook.Frangipani;
 /// </summary>
 internal abstract record TableEntry;
 
+/// <summary>A workstation has got a new lease.</summary>
 internal sealed record Opened(int Lease, NodeId Owner, long Incarnation) : TableEntry;
 
+/// <summary>The lease has ended, and the replay of its log may have begun.</summary>
 internal sealed record Expired(int Lease) : TableEntry;
 
+/// <summary>The lease's log has been replayed, and its locks are free.</summary>
 internal sealed record Closed(int Lease) : TableEntry;
 
 /// <summary>
@@ -23,25 +26,31 @@ internal sealed record Closed(int Lease) : TableEntry;
 public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options) : Process
 {
     // Each boot of the server gets this many grant numbers, which is more than it will use.
-    private const long Grants = 1_000_000_000;
+    private const long GrantsPerBoot = 1_000_000_000;
 
     private readonly SortedDictionary<int, Lock> _locks = [];
     private readonly SortedDictionary<int, Lease> _leases = [];
-    private readonly HashSet<int> _unheard = [];
+
+    /// <summary>Leases whose locks are unknown after a reboot. They block all grants.</summary>
+    private readonly HashSet<int> _unreportedLeases = [];
     private readonly bool _isRuleOff = rules != FrangipaniRules.All;
     private Journal<TableEntry>? _journal;
-    private int _count;
-    private long _grant;
+    private int _lastLeaseNumber;
+    private long _lastGrant;
+
+    /// <summary>A workstation that holds a lock, with the end of its lease.</summary>
+    internal readonly record struct HolderSummary(NodeId Owner, long Grant, Instant Ends);
 
     private sealed record Holder(LockMode Mode, long Grant);
 
     private sealed class Lock
     {
+        /// <summary>The holders, by lease: one writer, or any number of readers.</summary>
         public SortedDictionary<int, Holder> Holders { get; } = [];
 
-        public List<(Acquire Wish, Sender From)> Queue { get; } = [];
+        public List<(Acquire Request, Sender From)> Queue { get; } = [];
 
-        public HashSet<long> Revoking { get; } = [];
+        public HashSet<long> RevokedGrants { get; } = [];
     }
 
     private sealed class Lease(NodeId owner, long incarnation)
@@ -52,36 +61,39 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
 
         public Instant Ends { get; set; }
 
-        public bool IsBuried { get; set; }
+        public bool IsExpired { get; set; }
     }
 
     /// <summary>The workstations that hold a lock, and when their leases end.</summary>
-    internal IEnumerable<(NodeId Owner, long Grant, Instant Ends)> Holders(int number) =>
+    internal IEnumerable<HolderSummary> HoldersOf(int number) =>
         from holder in _locks.GetValueOrDefault(number)?.Holders ?? []
         join lease in _leases on holder.Key equals lease.Key
-        select (lease.Value.Owner, holder.Value.Grant, lease.Value.Ends);
+        select new HolderSummary(lease.Value.Owner, holder.Value.Grant, lease.Value.Ends);
 
     /// <summary>The workstations that wait for a lock.</summary>
-    internal IEnumerable<NodeId> Waiting(int number) =>
-        _locks.GetValueOrDefault(number)?.Queue.Select(wish => wish.From.Node) ?? [];
+    internal IEnumerable<NodeId> WaitersOf(int number) =>
+        _locks.GetValueOrDefault(number)?.Queue.Select(waiter => waiter.From.Node) ?? [];
 
     /// <inheritdoc/>
     protected override void Start()
     {
-        _grant = (Incarnation - 1) * Grants;
+        _lastGrant = (Incarnation - 1) * GrantsPerBoot;
         _journal = new Journal<TableEntry>(Disk);
         foreach (var entry in _journal.Read())
         {
             if (entry is Opened opened)
-                _leases[_count = opened.Lease] =
-                    new Lease(opened.Owner, opened.Incarnation) { Ends = Now + options.Lease };
+            {
+                _lastLeaseNumber = opened.Lease;
+                _leases[opened.Lease] = new Lease(opened.Owner, opened.Incarnation) { Ends = Now + options.Lease };
+            }
+
             if (entry is Expired expired) _leases[expired.Lease].Ends = Now;
             if (entry is Closed closed) _leases.Remove(closed.Lease);
         }
 
-        _unheard.UnionWith(_leases.Keys);
+        _unreportedLeases.UnionWith(_leases.Keys);
         foreach (var (number, lease) in _leases) Spawn(() => AskForLocks(number, lease));
-        After(options.Renew, Look);
+        After(options.Renew, ExpireLeases);
     }
 
     /// <inheritdoc/>
@@ -90,87 +102,107 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
         switch (message)
         {
             case OpenTable open:
-                from.Reply(new Leased(LeaseOf(from, open.Incarnation)));
+                var leaseNumber = GrantLease(from, open.Incarnation);
+                from.Reply(new Leased(leaseNumber));
                 break;
             case Renew renew:
-                if (Lasting(renew.Lease) is { } known) known.Ends = Now + options.Lease;
-                from.Reply(new Renewed(Lasting(renew.Lease) is not null));
+                if (FindValidLease(renew.Lease) is { } validLease) validLease.Ends = Now + options.Lease;
+                from.Reply(new Renewed(FindValidLease(renew.Lease) is not null));
                 break;
-            case Acquire acquire when Lasting(acquire.Lease) is not null:
-                var wanted = Find(acquire.Lock);
+            case Acquire acquire when FindValidLease(acquire.Lease) is not null:
+                var lockState = GetOrAddLock(acquire.Lock);
 
                 // A retried request keeps its place in the queue.
-                var place = wanted.Queue.FindIndex(wish => wish.Wish.Lease == acquire.Lease);
-                if (place < 0) wanted.Queue.Add((acquire, from));
-                else wanted.Queue[place] = (acquire, from);
-                Serve(acquire.Lock, wanted);
+                var place = lockState.Queue.FindIndex(waiter => waiter.Request.Lease == acquire.Lease);
+                if (place < 0) lockState.Queue.Add((acquire, from));
+                else lockState.Queue[place] = (acquire, from);
+                ServeWaiters(acquire.Lock, lockState);
                 break;
         }
     }
 
-    private Lease? Lasting(int number) => _leases.TryGetValue(number, out var lease) && lease.Ends > Now ? lease : null;
+    private Lease? FindValidLease(int number) =>
+        _leases.TryGetValue(number, out var lease) && lease.Ends > Now ? lease : null;
 
-    private Lock Find(int number) => _locks.TryGetValue(number, out var known) ? known : _locks[number] = new Lock();
+    private Lock GetOrAddLock(int number)
+    {
+        if (!_locks.ContainsKey(number)) _locks[number] = new Lock();
+        return _locks[number];
+    }
 
     /// <summary>
     /// A rebooted machine gets a new lease and a new log, because recovery still needs the old log.
     /// </summary>
-    private int LeaseOf(NodeId owner, long incarnation)
+    private int GrantLease(NodeId owner, long incarnation)
     {
-        var number = _leases.FirstOrDefault(lease => lease.Value.Owner == owner
-            && lease.Value.Incarnation == incarnation
-            && lease.Value.Ends > Now).Key;
-        if (number == 0)
+        var (number, currentLease) = _leases.FirstOrDefault(entry => IsCurrent(entry.Value));
+        if (currentLease is null)
         {
-            _leases[number = ++_count] = new Lease(owner, incarnation);
+            _lastLeaseNumber++;
+            number = _lastLeaseNumber;
+            _leases[number] = new Lease(owner, incarnation);
             _journal!.Append([new Opened(number, owner, incarnation)]);
         }
 
         _leases[number].Ends = Now + options.Lease;
         return number;
+
+        bool IsCurrent(Lease lease) => lease.Owner == owner && lease.Incarnation == incarnation && lease.Ends > Now;
     }
 
-    private void Serve(int number, Lock wanted)
+    /// <summary>
+    /// Grants a lock to its waiters, in order. It stops at the first request that conflicts with a
+    /// holder, and revokes that holder's lock. The release calls this method again.
+    /// </summary>
+    private void ServeWaiters(int number, Lock lockState)
     {
-        while (wanted.Queue.Count > 0 && _unheard.Count == 0)
+        while (lockState.Queue.Count > 0 && _unreportedLeases.Count == 0)
         {
-            var (wish, from) = wanted.Queue[0];
-            var others = wanted.Holders
-                .Where(holder => holder.Key != wish.Lease
-                    && (wish.Mode == LockMode.Write || holder.Value.Mode == LockMode.Write)).ToList();
-            foreach (var (lease, holder) in others.Where(other => wanted.Revoking.Add(other.Value.Grant)))
-                Spawn(() => TakeBack(number, wanted, lease, holder));
-            if (others.Count > 0) return;
-            wanted.Queue.RemoveAt(0);
+            var (request, from) = lockState.Queue[0];
+            var conflicts = lockState.Holders.Where(entry => IsInConflict(request, entry.Key, entry.Value)).ToList();
+            foreach (var (lease, holder) in conflicts)
+            {
+                var isFirstRevoke = lockState.RevokedGrants.Add(holder.Grant);
+                if (isFirstRevoke) Spawn(() => RevokeLock(number, lockState, lease, holder));
+            }
+
+            if (conflicts.Count > 0) return;
+            lockState.Queue.RemoveAt(0);
 
             // A late duplicate of an old request must not downgrade the lock.
-            var mode = wanted.Holders.TryGetValue(wish.Lease, out var has) && has.Mode > wish.Mode
-                ? has.Mode
-                : wish.Mode;
-            wanted.Holders[wish.Lease] = new Holder(mode, ++_grant);
-            Assert(_isRuleOff || mode == LockMode.Read || wanted.Holders.Count == 1);
-            from.Reply(new Granted(_grant));
+            var mode = lockState.Holders.TryGetValue(request.Lease, out var current) && current.Mode > request.Mode
+                ? current.Mode
+                : request.Mode;
+            _lastGrant++;
+            lockState.Holders[request.Lease] = new Holder(mode, _lastGrant);
+            Assert(_isRuleOff || mode == LockMode.Read || lockState.Holders.Count == 1);
+            from.Reply(new Granted(_lastGrant));
         }
     }
 
-    private async Task TakeBack(int number, Lock wanted, int lease, Holder holder)
+    private static bool IsInConflict(Acquire request, int holderLease, Holder holder) =>
+        holderLease != request.Lease && (request.Mode == LockMode.Write || holder.Mode == LockMode.Write);
+
+    private async Task RevokeLock(int number, Lock lockState, int lease, Holder holder)
     {
         var attempts = new RetriedCall();
-        while (wanted.Holders.GetValueOrDefault(lease) == holder)
+        while (lockState.Holders.GetValueOrDefault(lease) == holder)
         {
-            if (Lasting(lease) is not { } known)
+            if (FindValidLease(lease) is not { } validLease)
             {
                 await Sleep(options.Retry);
+                continue;
             }
-            else if (await Call<Released>(
-                known.Owner, new Revoke(number, holder.Grant, lease), options.Retry, attempts) is not null)
-            {
-                // The holder may have got a newer grant meanwhile.
-                if (wanted.Holders.GetValueOrDefault(lease) == holder) wanted.Holders.Remove(lease);
-            }
+
+            var revoke = new Revoke(number, holder.Grant, lease);
+            var reply = await Call<Released>(validLease.Owner, revoke, options.Retry, attempts);
+
+            // The holder may have got a newer grant meanwhile.
+            if (reply is not null && lockState.Holders.GetValueOrDefault(lease) == holder)
+                lockState.Holders.Remove(lease);
         }
 
-        Serve(number, wanted);
+        ServeWaiters(number, lockState);
     }
 
     /// <summary>
@@ -182,43 +214,44 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
         var attempts = new RetriedCall();
         while (_leases.ContainsKey(number))
         {
-            var held = await Call<LocksHeld>(lease.Owner, new ReportLocks(number, _grant), options.Retry, attempts);
+            var request = new ReportLocks(number, _lastGrant);
+            var report = await Call<LocksHeld>(lease.Owner, request, options.Retry, attempts);
 
             // A report may come so late that the workstation's log has been replayed meanwhile.
-            if (held is null || !_leases.ContainsKey(number)) continue;
-            foreach (var reported in held.Locks)
-                Find(reported.Lock).Holders[number] = new Holder(reported.Mode, reported.Grant);
+            if (report is null || !_leases.ContainsKey(number)) continue;
+            foreach (var heldLock in report.Locks)
+                GetOrAddLock(heldLock.Lock).Holders[number] = new Holder(heldLock.Mode, heldLock.Grant);
             break;
         }
 
-        _unheard.Remove(number);
-        foreach (var (wanted, state) in _locks.ToList()) Serve(wanted, state);
+        _unreportedLeases.Remove(number);
+        foreach (var (lockNumber, state) in _locks.ToList()) ServeWaiters(lockNumber, state);
     }
 
-    private void Look()
+    private void ExpireLeases()
     {
-        After(options.Renew / 4, Look);
-        foreach (var (number, lease) in _leases.Where(lease => lease.Value.Ends <= Now && !lease.Value.IsBuried)
-            .ToList())
+        After(options.Renew / 4, ExpireLeases);
+        var endedLeases = _leases.Where(entry => entry.Value.Ends <= Now && !entry.Value.IsExpired).ToList();
+        foreach (var (number, lease) in endedLeases)
         {
             // A reboot must not revive this lease, because its replay may have begun.
             _journal!.Append([new Expired(number)]);
-            lease.IsBuried = true;
-            Spawn(() => Bury(number, lease.Owner));
+            lease.IsExpired = true;
+            Spawn(() => RecoverWorkstation(number, lease.Owner));
         }
     }
 
-    private async Task Bury(int lease, NodeId owner)
+    private async Task RecoverWorkstation(int lease, NodeId owner)
     {
         Note(new AssumedDead(owner));
         if (!rules.ReplayBeforeRelease)
         {
             Note(new LocksFreedEarly(owner));
-            Free(lease);
+            FreeLocks(lease);
         }
 
-        while (!await Recover(lease)) await Sleep(options.Retry);
-        Free(lease);
+        while (!await TryReplayLog(lease)) await Sleep(options.Retry);
+        FreeLocks(lease);
         _leases.Remove(lease);
         _journal!.Append([new Closed(lease)]);
     }
@@ -227,26 +260,27 @@ public sealed class LockServer(FrangipaniRules rules, FrangipaniOptions options)
     /// Lets one workstation replay the log, for as long as its own lease lasts. A second replay at
     /// the same time could overwrite newer changes.
     /// </summary>
-    private async Task<bool> Recover(int dead)
+    private async Task<bool> TryReplayLog(int deadLease)
     {
         // The oldest lease is chosen, so a server that reboots chooses the same one again.
-        var (by, lease) = _leases.FirstOrDefault(lease => !lease.Value.IsBuried);
+        var (helperLease, lease) = _leases.FirstOrDefault(lease => !lease.Value.IsExpired);
         var attempts = new RetriedCall();
-        while (lease is { IsBuried: false })
+        while (lease is { IsExpired: false })
         {
-            if (await Call<Recovered>(lease.Owner, new Recover(dead, by), options.Retry, attempts) is not null)
-                return true;
+            var reply = await Call<Recovered>(
+                lease.Owner, new Recover(deadLease, helperLease), options.Retry, attempts);
+            if (reply is not null) return true;
         }
 
         return false;
     }
 
-    private void Free(int lease)
+    private void FreeLocks(int lease)
     {
-        foreach (var (number, held) in _locks)
+        foreach (var (number, lockState) in _locks)
         {
-            held.Queue.RemoveAll(wish => wish.Wish.Lease == lease);
-            if (held.Holders.Remove(lease)) Serve(number, held);
+            lockState.Queue.RemoveAll(waiter => waiter.Request.Lease == lease);
+            if (lockState.Holders.Remove(lease)) ServeWaiters(number, lockState);
         }
     }
 }

@@ -12,21 +12,21 @@ public sealed class Petal(params IEnumerable<Inode> directories) : Process
 {
     private readonly SortedDictionary<int, Inode> _blocks = new(
         directories.ToDictionary(directory => directory.Number));
-    private readonly Dictionary<int, List<MetadataRecord>> _logs = [];
-    private readonly HashSet<(int Lease, long Number)> _done = [];
+    private readonly Dictionary<int, List<MetadataRecord>> _logsByLease = [];
+    private readonly HashSet<(int Lease, long Number)> _appliedWrites = [];
     private Journal<DiskWrite>? _journal;
 
     /// <summary>A block; null if it is empty.</summary>
     public Inode? this[int number] => _blocks.GetValueOrDefault(number);
 
     /// <summary>The log that was written under a lease.</summary>
-    internal IReadOnlyList<MetadataRecord> Log(int lease) => _logs.GetValueOrDefault(lease) ?? [];
+    internal IReadOnlyList<MetadataRecord> LogOf(int lease) => _logsByLease.GetValueOrDefault(lease) ?? [];
 
     /// <inheritdoc/>
     protected override void Start()
     {
         _journal = new Journal<DiskWrite>(Disk);
-        foreach (var write in _journal.Read()) Do(write);
+        foreach (var write in _journal.Read()) ApplyWrite(write);
     }
 
     /// <inheritdoc/>
@@ -38,26 +38,27 @@ public sealed class Petal(params IEnumerable<Inode> directories) : Process
                 from.Reply(new BlockRead(this[read.Number]));
                 break;
             case DiskWrite write:
-                if (!_done.Contains((write.Lease, write.Number)))
+                if (!_appliedWrites.Contains((write.Lease, write.Number)))
                 {
                     _journal!.Append([write]);
-                    Do(write);
+                    ApplyWrite(write);
                 }
 
                 from.Reply(new Stored());
                 break;
             case ReadLog read:
-                from.Reply(new LogRead([.. _logs.GetValueOrDefault(read.Lease) ?? []]));
+                from.Reply(new LogRead([.. LogOf(read.Lease)]));
                 break;
         }
     }
 
-    private void Do(DiskWrite write)
+    private void ApplyWrite(DiskWrite write)
     {
-        _done.Add((write.Lease, write.Number));
+        _appliedWrites.Add((write.Lease, write.Number));
         if (write is WriteBlock block) _blocks[block.Inode.Number] = block.Inode;
-        if (write is not WriteLog records) return;
-        if (!_logs.TryGetValue(write.Lease, out var log)) _logs[write.Lease] = log = [];
-        log.AddRange(records.Records);
+        if (write is not WriteLog logWrite) return;
+
+        _logsByLease.TryAdd(write.Lease, []);
+        _logsByLease[write.Lease].AddRange(logWrite.Records);
     }
 }

@@ -10,32 +10,44 @@ namespace Workbook.Frangipani;
 /// <param name="options">The timeouts and intervals.</param>
 public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options) : ScriptedProcess<Workstation>
 {
-    private static readonly NodeId Petal = "petal", LockServer = "locks";
+    private const int BlocksPerLease = 10_000;
 
-    private readonly Dictionary<int, Held> _locks = [];
-    private readonly Dictionary<int, Task> _asking = [];
-    private readonly Dictionary<int, long> _revoked = [];
-    private readonly Dictionary<int, Task> _replays = [];
+    private static readonly NodeId Petal = "petal";
+    private static readonly NodeId LockServer = "locks";
+
+    private readonly Dictionary<int, LockState> _locks = [];
+    private readonly Dictionary<int, Task> _lockRequests = [];
+    private readonly Dictionary<int, long> _lastRevokedGrants = [];
+    private readonly Dictionary<int, Task> _replaysByLease = [];
+
+    /// <summary>The cached blocks. This workstation holds the lock of each (§5).</summary>
     private readonly SortedDictionary<int, Inode> _cache = [];
-    private readonly HashSet<int> _dirty = [];
-    private readonly List<MetadataRecord> _unlogged = [];
+    private readonly HashSet<int> _dirtyBlocks = [];
+    private readonly List<MetadataRecord> _unloggedRecords = [];
     private readonly bool _isRuleOff = rules != FrangipaniRules.All;
-    private Task _writing = Task.CompletedTask;
+    private Task _lastSave = Task.CompletedTask;
+
+    /// <summary>The number of the lease, or 0 before the lock server has granted it.</summary>
     private int _lease;
     private Instant _leaseEnds;
-    private long _oldGrants;
-    private long _writes;
-    private int _created;
 
-    private sealed class Held
+    /// <summary>Grants up to this number were sent before the lock server rebooted.</summary>
+    private long _lastStaleGrant;
+    private long _writeCount;
+    private int _createdFileCount;
+
+    /// <summary>The lock on a block, the cached copy, and whether that copy is unsaved.</summary>
+    internal readonly record struct BlockState(LockMode? Lock, Inode? Copy, bool IsDirty);
+
+    private sealed class LockState
     {
         public LockMode Mode { get; set; }
 
         public long Grant { get; set; }
 
-        public int Busy { get; set; }
+        public int UseCount { get; set; }
 
-        public bool IsWanted { get; set; }
+        public bool IsRevoked { get; set; }
     }
 
     /// <summary>
@@ -48,10 +60,10 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     /// <exception cref="IOException">The workstation has lost its lease.</exception>
     public async Task<IReadOnlyList<string>> List(int directory)
     {
-        var found = await Take(directory, LockMode.Read);
-        Leave(directory);
-        Note(new DirectoryListed(found!));
-        return [.. found!.Names!.Keys.Order(StringComparer.Ordinal)];
+        var inode = await LockBlock(directory, LockMode.Read);
+        StopUsingLock(directory);
+        Note(new DirectoryListed(inode!));
+        return [.. inode!.Names!.Keys.Order(StringComparer.Ordinal)];
     }
 
     /// <summary>Makes an empty file.</summary>
@@ -59,18 +71,23 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     /// <inheritdoc cref="List"/>
     public async Task<bool> Create(int directory, string name)
     {
-        await Take(directory, LockMode.Write);
+        await LockBlock(directory, LockMode.Write);
 
         // Each lease has its own block numbers, so no other workstation can want this lock.
-        var file = (10_000 * _lease) + ++_created;
-        await Take(file, LockMode.Write);
+        _createdFileCount++;
+        var file = (BlocksPerLease * _lease) + _createdFileCount;
+        await LockBlock(file, LockMode.Write);
 
         // Another program on this machine may have changed the directory meanwhile.
         var isNew = !_cache[directory].Names!.ContainsKey(name);
-        if (isNew) Change(With(_cache[directory], name, file), new Inode(file, 1, null));
-        if (isNew) Note(new FileCreated(name));
-        Leave(file);
-        Leave(directory);
+        if (isNew)
+        {
+            ChangeMetadata(WithEntry(_cache[directory], name, file), new Inode(file, Version: 1, Names: null));
+            Note(new FileCreated(name));
+        }
+
+        StopUsingLock(file);
+        StopUsingLock(directory);
         return isNew;
     }
 
@@ -79,12 +96,16 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     /// <inheritdoc cref="List"/>
     public async Task<bool> Remove(int directory, string name)
     {
-        var parent = (await Take(directory, LockMode.Write))!;
-        var isThere = parent.Names!.ContainsKey(name);
-        if (isThere) Change(With(parent, name, null));
-        if (isThere) Note(new FileDeleted(name));
-        Leave(directory);
-        return isThere;
+        var parent = (await LockBlock(directory, LockMode.Write))!;
+        var exists = parent.Names!.ContainsKey(name);
+        if (exists)
+        {
+            ChangeMetadata(WithEntry(parent, name, file: null));
+            Note(new FileDeleted(name));
+        }
+
+        StopUsingLock(directory);
+        return exists;
     }
 
     /// <summary>Moves a file to another directory.</summary>
@@ -96,26 +117,29 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
         if (from == to) return (await List(from)).Contains(name);
         if (!rules.KeepLocksUntilDone)
         {
-            var old = (await Take(from, LockMode.Write))!;
-            var isThere = old.Names!.TryGetValue(name, out var moved);
-            if (isThere) Change(With(old, name, null));
-            Leave(from);
-            if (!isThere) return false;
+            var source = (await LockBlock(from, LockMode.Write))!;
+            var exists = source.Names!.TryGetValue(name, out var movedFile);
+            if (exists) ChangeMetadata(WithEntry(source, name, file: null));
+            StopUsingLock(from);
+            if (!exists) return false;
+
             Note(new FileTakenOut(name, from, to));
-            Change(With((await Take(to, LockMode.Write))!, name, moved));
-            Leave(to);
+            var target = (await LockBlock(to, LockMode.Write))!;
+            ChangeMetadata(WithEntry(target, name, movedFile));
+            StopUsingLock(to);
             return true;
         }
 
         // Locks are taken in one order, or else two moves in opposite directions deadlock.
         var (first, second) = rules.LockInOrder && to < from ? (to, from) : (from, to);
-        await Take(first, LockMode.Write);
+        await LockBlock(first, LockMode.Write);
         Note(new FirstLockTaken(first, second));
-        await Take(second, LockMode.Write);
+        await LockBlock(second, LockMode.Write);
+
         var isFound = _cache[from].Names!.TryGetValue(name, out var file);
-        if (isFound) Change(With(_cache[from], name, null), With(_cache[to], name, file));
-        Leave(first);
-        Leave(second);
+        if (isFound) ChangeMetadata(WithEntry(_cache[from], name, file: null), WithEntry(_cache[to], name, file));
+        StopUsingLock(first);
+        StopUsingLock(second);
         return isFound;
     }
 
@@ -127,10 +151,10 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     /// <inheritdoc cref="List"/>
     public async Task<string?> Read(int directory, string name)
     {
-        if (await Open(directory, name, LockMode.Read) is not { } found) return null;
-        Leave(found.Number);
-        Note(new FileRead(name, found.Text));
-        return found.Text;
+        if (await OpenFile(directory, name, LockMode.Read) is not { } inode) return null;
+        StopUsingLock(inode.Number);
+        Note(new FileRead(name, inode.Text));
+        return inode.Text;
     }
 
     /// <summary>Writes an existing file.</summary>
@@ -138,14 +162,14 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     /// <inheritdoc cref="List"/>
     public async Task<bool> Write(int directory, string name, string text)
     {
-        if (await Open(directory, name, LockMode.Write) is not { } found) return false;
+        if (await OpenFile(directory, name, LockMode.Write) is not { } inode) return false;
 
         // File contents are not logged. A program that needs them on the disk calls Sync.
-        Assert(_isRuleOff || Peek(found.Number).Lock == LockMode.Write);
-        _cache[found.Number] = found with { Text = text };
-        _dirty.Add(found.Number);
+        Assert(_isRuleOff || PeekBlock(inode.Number).Lock == LockMode.Write);
+        _cache[inode.Number] = inode with { Text = text };
+        _dirtyBlocks.Add(inode.Number);
         Note(new FileWritten(name, text));
-        Leave(found.Number);
+        StopUsingLock(inode.Number);
         return true;
     }
 
@@ -153,49 +177,53 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     /// <inheritdoc cref="List"/>
     public async Task Sync()
     {
-        await Save();
+        await SaveChanges();
         if (IsLost) throw new IOException($"{Self} has lost its lease before all was saved.");
     }
 
     /// <summary>Counts how many of two directories have a name, at one moment.</summary>
-    internal async Task<int> CountIn(int first, int second, string name)
+    internal async Task<int> CountDirectoriesWith(int first, int second, string name)
     {
-        await Take(first, LockMode.Read);
-        await Take(second, LockMode.Read);
+        await LockBlock(first, LockMode.Read);
+        await LockBlock(second, LockMode.Read);
         var count = new[] { first, second }.Count(directory => _cache[directory].Names!.ContainsKey(name));
-        Leave(first);
-        Leave(second);
+        StopUsingLock(first);
+        StopUsingLock(second);
         return count;
     }
 
     /// <summary>The end of the lease, or null before the first lease.</summary>
-    internal Instant? LeaseEnds() => _lease == 0 ? null : _leaseEnds;
+    internal Instant? GetLeaseEnd() => _lease == 0 ? null : _leaseEnds;
 
-    /// <summary>Its lock on a block, its cached copy, and whether that copy is unsaved.</summary>
-    internal (LockMode? Lock, Inode? Copy, bool IsDirty) Peek(int block) =>
-        (_locks.GetValueOrDefault(block)?.Mode, _cache.GetValueOrDefault(block), _dirty.Contains(block));
+    /// <summary>Returns a block's state, without taking its lock.</summary>
+    internal BlockState PeekBlock(int block) =>
+        new(_locks.GetValueOrDefault(block)?.Mode, _cache.GetValueOrDefault(block), _dirtyBlocks.Contains(block));
 
     /// <inheritdoc/>
     protected override void Start() => Spawn(async () =>
     {
         while (_lease == 0)
         {
-            var sent = Now;
+            var sentAt = Now;
             var leased = await CallWithRetry<Leased>(LockServer, new OpenTable(Incarnation), options.Retry);
 
             // A lease counts from the request, so a reply that took too long is of little use.
-            if (Now - sent < options.Renew) (_lease, _leaseEnds) = (leased.Lease, sent + options.Lease);
+            if (Now - sentAt < options.Renew)
+            {
+                _lease = leased.Lease;
+                _leaseEnds = sentAt + options.Lease;
+            }
         }
 
-        var isHeard = true;
+        var wasAnswered = true;
         while (HasLease())
         {
-            await Sleep(isHeard ? options.Renew : options.Retry);
-            var sent = Now;
+            await Sleep(wasAnswered ? options.Renew : options.Retry);
+            var sentAt = Now;
             var reply = await Call<Renewed>(LockServer, new Renew(_lease), options.Renew / 2);
-            isHeard = reply is not null;
-            if (reply is { IsValid: true }) _leaseEnds = sent + options.Lease;
-            if (reply is { IsValid: false }) GiveUp();
+            wasAnswered = reply is not null;
+            if (reply is { IsValid: true }) _leaseEnds = sentAt + options.Lease;
+            if (reply is { IsValid: false }) AbandonLease();
         }
     });
 
@@ -207,7 +235,7 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
             case Revoke revoke when revoke.Lease == _lease:
                 Spawn(async () =>
                 {
-                    await GiveBack(revoke);
+                    await ReleaseLock(revoke);
 
                     // A lost lease does not release the lock, because the log must be replayed
                     // first.
@@ -215,53 +243,55 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
                 });
                 break;
             case ReportLocks report when report.Lease == _lease && HasLease():
-                _oldGrants = Math.Max(_oldGrants, report.After);
-                from.Reply(new LocksHeld(
-                    [.. _locks.Select(held => new HeldLock(held.Key, held.Value.Mode, held.Value.Grant))]));
+                _lastStaleGrant = Math.Max(_lastStaleGrant, report.After);
+                var locks = _locks.Select(entry => new HeldLock(entry.Key, entry.Value.Mode, entry.Value.Grant));
+                from.Reply(new LocksHeld([.. locks]));
                 break;
             case Recover recover when recover.By == _lease:
                 Spawn(async () =>
                 {
                     // A retried request joins the replay that is already running.
-                    if (!_replays.TryGetValue(recover.Lease, out var replay))
-                        _replays[recover.Lease] = replay = Replay(recover.Lease);
-                    await replay;
+                    if (!_replaysByLease.ContainsKey(recover.Lease))
+                        _replaysByLease[recover.Lease] = ReplayLog(recover.Lease);
+                    await _replaysByLease[recover.Lease];
                     if (HasLease()) from.Reply(new Recovered());
                 });
                 break;
         }
     }
 
+    /// <summary>Also drops the locks and the cache, if it finds that the lease has ended.</summary>
     private bool HasLease()
     {
-        if (_lease > 0 && Now >= _leaseEnds) GiveUp();
+        if (_lease > 0 && Now >= _leaseEnds) AbandonLease();
         return !IsLost;
     }
 
-    private void GiveUp()
+    private void AbandonLease()
     {
         if (IsLost) return;
         IsLost = true;
         Note(new LeaseLost());
         _locks.Clear();
         _cache.Clear();
-        _dirty.Clear();
-        _unlogged.Clear();
+        _dirtyBlocks.Clear();
+        _unloggedRecords.Clear();
     }
 
     /// <summary>Looks a file up and locks it. Returns null if there is no such file.</summary>
-    private async Task<Inode?> Open(int directory, string name, LockMode mode)
+    private async Task<Inode?> OpenFile(int directory, string name, LockMode mode)
     {
-        var parent = (await Take(directory, LockMode.Read))!;
-        Leave(directory);
+        var parent = (await LockBlock(directory, LockMode.Read))!;
+        StopUsingLock(directory);
         if (!parent.Names!.TryGetValue(name, out var file)) return null;
-        if (await Take(file, mode) is { } found) return found;
-        Leave(file);
+        if (await LockBlock(file, mode) is { } inode) return inode;
+        StopUsingLock(file);
         Note(new FileMissing(name));
         throw new InvalidDataException($"{name} leads to no file.");
     }
 
-    private static Inode With(Inode directory, string name, int? file)
+    /// <summary>Returns the directory's next version. A null file removes the name.</summary>
+    private static Inode WithEntry(Inode directory, string name, int? file)
     {
         var names = new SortedDictionary<string, int>(directory.Names!.ToDictionary(), StringComparer.Ordinal);
         if (file is { } number) names[name] = number;
@@ -269,14 +299,14 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
         return directory with { Version = directory.Version + 1, Names = names };
     }
 
-    private void Change(params IReadOnlyList<Inode> changed)
+    private void ChangeMetadata(params IReadOnlyList<Inode> inodes)
     {
-        _unlogged.Add(new MetadataRecord(changed));
-        foreach (var inode in changed)
+        _unloggedRecords.Add(new MetadataRecord(inodes));
+        foreach (var inode in inodes)
         {
-            Assert(_isRuleOff || Peek(inode.Number).Lock == LockMode.Write);
+            Assert(_isRuleOff || PeekBlock(inode.Number).Lock == LockMode.Write);
             _cache[inode.Number] = inode;
-            _dirty.Add(inode.Number);
+            _dirtyBlocks.Add(inode.Number);
         }
     }
 
@@ -284,29 +314,32 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     /// Waits for a block's lock, and loads the block into the cache (§5). Other programs on this
     /// machine may change the cached block whenever this program waits.
     /// </summary>
-    private async Task<Inode?> Take(int block, LockMode mode)
+    private async Task<Inode?> LockBlock(int block, LockMode mode)
     {
         while (true)
         {
             ThrowIfLost();
-            var held = _locks.GetValueOrDefault(block);
+            var heldLock = _locks.GetValueOrDefault(block);
 
             // No new operation starts on a revoked lock, or else the lock would never become free.
-            if (held is { IsWanted: true } || _lease == 0)
+            if (heldLock is { IsRevoked: true } || _lease == 0)
             {
                 await Sleep(options.PollInterval);
             }
-            else if (held is null || held.Mode < mode)
+            else if (heldLock is null || heldLock.Mode < mode)
             {
-                await (_asking.TryGetValue(block, out var asked) ? asked : _asking[block] = AskFor(block, mode));
+                // Programs that need the same lock share one request.
+                if (!_lockRequests.ContainsKey(block)) _lockRequests[block] = RequestLock(block, mode);
+                await _lockRequests[block];
             }
             else
             {
-                held.Busy++;
-                if (_cache.TryGetValue(block, out var known)) return known;
-                var read = (await CallWithRetry<BlockRead>(Petal, new ReadBlock(block), options.Retry)).Inode;
+                heldLock.UseCount++;
+                if (_cache.TryGetValue(block, out var cachedBlock)) return cachedBlock;
+
+                var reply = await CallWithRetry<BlockRead>(Petal, new ReadBlock(block), options.Retry);
                 ThrowIfLost();
-                if (read is not null) _cache.TryAdd(block, read);
+                if (reply.Inode is not null) _cache.TryAdd(block, reply.Inode);
                 return _cache.GetValueOrDefault(block);
             }
         }
@@ -317,48 +350,51 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
         if (!HasLease()) throw new IOException($"{Self} has lost its lease, and what it had not saved: restart it.");
     }
 
-    private async Task AskFor(int block, LockMode mode)
+    private async Task RequestLock(int block, LockMode mode)
     {
         var attempts = new RetriedCall();
         Granted? granted = null;
         while (granted is null && HasLease())
             granted = await Call<Granted>(LockServer, new Acquire(block, mode, _lease), options.Retry, attempts);
-        _asking.Remove(block);
+        _lockRequests.Remove(block);
+        if (granted is null || !HasLease()) return;
 
         // The revoke may have overtaken this grant.
-        if (granted is null || !HasLease() || granted.Grant <= Math.Max(_oldGrants, _revoked.GetValueOrDefault(block)))
-            return;
-        if (!_locks.TryGetValue(block, out var held)) _locks[block] = held = new Held();
-        (held.Mode, held.Grant) = (mode, granted.Grant);
+        var lastInvalidGrant = Math.Max(_lastStaleGrant, _lastRevokedGrants.GetValueOrDefault(block));
+        if (granted.Grant <= lastInvalidGrant) return;
+
+        if (!_locks.ContainsKey(block)) _locks[block] = new LockState();
+        _locks[block].Mode = mode;
+        _locks[block].Grant = granted.Grant;
     }
 
     /// <summary>
     /// Ends an operation's use of a lock. The workstation keeps the lock until it is revoked.
     /// </summary>
-    private void Leave(int block)
+    private void StopUsingLock(int block)
     {
-        if (!_locks.TryGetValue(block, out var held)) return;
-        Assert(_isRuleOff || held.Busy > 0);
-        held.Busy--;
+        if (!_locks.TryGetValue(block, out var heldLock)) return;
+        Assert(_isRuleOff || heldLock.UseCount > 0);
+        heldLock.UseCount--;
     }
 
-    private async Task GiveBack(Revoke revoke)
+    private async Task ReleaseLock(Revoke revoke)
     {
-        _revoked[revoke.Lock] = Math.Max(_revoked.GetValueOrDefault(revoke.Lock), revoke.Grant);
+        _lastRevokedGrants[revoke.Lock] = Math.Max(_lastRevokedGrants.GetValueOrDefault(revoke.Lock), revoke.Grant);
 
         // The revoke of an upgraded lock may overtake its grant. Then the older lock is released,
         // too.
-        if (!_locks.TryGetValue(revoke.Lock, out var held) || held.Grant > revoke.Grant) return;
-        held.IsWanted = true;
-        while (held.Busy > 0) await Sleep(options.PollInterval);
-        if (rules.FlushBeforeRelease) await Save(revoke.Lock);
-        if (_locks.GetValueOrDefault(revoke.Lock) != held) return;
+        if (!_locks.TryGetValue(revoke.Lock, out var heldLock) || heldLock.Grant > revoke.Grant) return;
+        heldLock.IsRevoked = true;
+        while (heldLock.UseCount > 0) await Sleep(options.PollInterval);
+        if (rules.FlushBeforeRelease) await SaveChanges(revoke.Lock);
+        if (_locks.GetValueOrDefault(revoke.Lock) != heldLock) return;
 
         // A lock is released only when no operation uses it, and its block is on the disk (§5).
-        Assert(_isRuleOff || (held.Busy == 0 && !_dirty.Contains(revoke.Lock)));
+        Assert(_isRuleOff || (heldLock.UseCount == 0 && !_dirtyBlocks.Contains(revoke.Lock)));
         if (_cache.GetValueOrDefault(revoke.Lock) is { Names: null } file)
         {
-            if (_dirty.Contains(file.Number)) Note(new ReleasedUnsaved(file.Text));
+            if (_dirtyBlocks.Contains(file.Number)) Note(new ReleasedUnsaved(file.Text));
             if (!rules.DropCacheOnRelease) Note(new CachedWithoutLock(file.Text));
         }
 
@@ -369,65 +405,76 @@ public sealed class Workstation(FrangipaniRules rules, FrangipaniOptions options
     /// <summary>
     /// Writes the log first, and then the blocks. Only after that may the lock be released (§4).
     /// </summary>
-    /// <param name="only">The block to save. The default is all dirty blocks.</param>
-    private async Task Save(int? only = null)
+    /// <param name="onlyBlock">The block to save. The default is all dirty blocks.</param>
+    private async Task SaveChanges(int? onlyBlock = null)
     {
         // Only one save runs at a time, so that the log stays in order.
-        var before = _writing;
-        var mine = new TaskCompletionSource();
-        _writing = mine.Task;
-        await before;
+        var previousSave = _lastSave;
+        var completion = new TaskCompletionSource();
+        _lastSave = completion.Task;
+        await previousSave;
 
         // A snapshot is saved, because changes made during the save are not in the log yet.
-        var blocks = _dirty.Where(block => only is null || block == only)
+        var blocks = _dirtyBlocks.Where(block => onlyBlock is null || block == onlyBlock)
             .Select(_cache.GetValueOrDefault)
             .OfType<Inode>()
             .ToList();
-        List<MetadataRecord> records = [.. _unlogged];
-        _unlogged.Clear();
+        List<MetadataRecord> records = [.. _unloggedRecords];
+        _unloggedRecords.Clear();
         if (rules.LogBeforeMetadata) await SaveLog(records);
         foreach (var inode in blocks)
         {
-            await Write(new WriteBlock(_lease, ++_writes, inode));
-            if (_cache.GetValueOrDefault(inode.Number) == inode) _dirty.Remove(inode.Number);
+            await WriteToPetal(new WriteBlock(_lease, TakeWriteNumber(), inode));
+            if (_cache.GetValueOrDefault(inode.Number) == inode) _dirtyBlocks.Remove(inode.Number);
         }
 
         if (!rules.LogBeforeMetadata) await SaveLog(records);
-        mine.SetResult();
+        completion.SetResult();
     }
 
     private async Task SaveLog(IReadOnlyList<MetadataRecord> records)
     {
-        if (records.Count > 0) await Write(new WriteLog(_lease, ++_writes, records));
+        if (records.Count > 0) await WriteToPetal(new WriteLog(_lease, TakeWriteNumber(), records));
     }
+
+    private long TakeWriteNumber() => ++_writeCount;
 
     /// <summary>
     /// Retries a write until the disk acknowledges it. It is sent only while the lease will outlast
     /// any message in flight (§6).
     /// </summary>
-    private async Task Write(DiskWrite write)
+    private async Task WriteToPetal(DiskWrite write)
     {
         var attempts = new RetriedCall();
         while (HasLease())
         {
-            var left = _leaseEnds - Now;
-            if (!rules.StopWritingEarly && left < options.Margin) Note(new LateWriteSent(left));
-            if (rules.StopWritingEarly && left < options.Margin) await Sleep(options.PollInterval * 100);
-            else if (await Call<Stored>(Petal, write, options.Retry, attempts) is not null) return;
+            var timeLeft = _leaseEnds - Now;
+            var isTooLate = timeLeft < options.Margin;
+            if (isTooLate && rules.StopWritingEarly)
+            {
+                // A renewal may still extend the lease.
+                await Sleep(options.PollInterval * 100);
+                continue;
+            }
+
+            if (isTooLate) Note(new LateWriteSent(timeLeft));
+            var reply = await Call<Stored>(Petal, write, options.Retry, attempts);
+            if (reply is not null) return;
         }
     }
 
     /// <summary>
     /// Replays a dead workstation's log, but only the changes that the disk lacks (§4).
     /// </summary>
-    private async Task Replay(int lease)
+    private async Task ReplayLog(int lease)
     {
         var log = await CallWithRetry<LogRead>(Petal, new ReadLog(lease), options.Retry);
         foreach (var change in log.Records.SelectMany(record => record.Changes))
         {
-            var there = (await CallWithRetry<BlockRead>(Petal, new ReadBlock(change.Number), options.Retry)).Inode;
-            if (rules.ReplayOnlyNewer && there is not null && there.Version >= change.Version) continue;
-            await Write(new WriteBlock(_lease, ++_writes, change with { Text = there?.Text ?? "" }));
+            var reply = await CallWithRetry<BlockRead>(Petal, new ReadBlock(change.Number), options.Retry);
+            var onDisk = reply.Inode;
+            if (rules.ReplayOnlyNewer && onDisk is not null && onDisk.Version >= change.Version) continue;
+            await WriteToPetal(new WriteBlock(_lease, TakeWriteNumber(), change with { Text = onDisk?.Text ?? "" }));
         }
     }
 }

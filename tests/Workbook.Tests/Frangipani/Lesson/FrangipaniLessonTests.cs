@@ -7,23 +7,24 @@ public sealed class FrangipaniLessonTests
     [Fact]
     public void Only_a_shared_file_slows_workstations_down()
     {
-        var alone = FrangipaniFigures.EditTime(1, isShared: false);
-        Assert.InRange(FrangipaniFigures.EditTime(6, isShared: false) / alone, 1, 1.1);
-        Assert.InRange(FrangipaniFigures.EditTime(6, isShared: true) / alone, 3, 10);
+        var alone = FrangipaniFigures.MeasureEditTime(1, isShared: false);
+        Assert.InRange(FrangipaniFigures.MeasureEditTime(6, isShared: false) / alone, 1, 1.1);
+        Assert.InRange(FrangipaniFigures.MeasureEditTime(6, isShared: true) / alone, 3, 10);
     }
 
     [Fact]
     public void After_a_crash_there_is_what_was_saved_and_others_wait_for_the_lease()
     {
-        var (names, waited) = FrangipaniExamples.Crash(saves: true);
+        var (names, waited) = FrangipaniExamples.MeasureCrash(saves: true);
         Assert.Equal("f", names);
         Assert.InRange(waited.TotalSeconds, 29, 40);
-        Assert.Equal("", FrangipaniExamples.Crash(saves: false).Names);
+        Assert.Equal("", FrangipaniExamples.MeasureCrash(saves: false).Names);
     }
 
     [Fact]
     public void Workstations_that_share_nothing_send_few_messages() =>
-        Assert.True(3 * FrangipaniFigures.Count(isShared: false) < FrangipaniFigures.Count(isShared: true));
+        Assert.True(
+            3 * FrangipaniFigures.CountMessages(isShared: false) < FrangipaniFigures.CountMessages(isShared: true));
 
     [Fact]
     public void Exercises_say_why_an_answer_is_not_right_yet()

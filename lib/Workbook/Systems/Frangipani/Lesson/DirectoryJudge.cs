@@ -12,21 +12,21 @@ namespace Workbook.Frangipani;
 internal sealed class DirectoryJudge(FrangipaniCluster cluster, TimeSpan margin)
 {
     /// <summary>The directory that the workstations share. It holds f or nothing.</summary>
-    public const int Shared = Inode.Photos;
+    public const int SharedDirectory = Inode.Photos;
 
     /// <summary>The answer of a button that has changed the directory.</summary>
-    public const string Done = "done";
+    public const string DoneAnswer = "done";
 
-    private (Workstation By, bool HasFile)? _lastChange;
+    private (Workstation Author, bool HasFile)? _lastChange;
 
     /// <summary>The newest version of the directory that has ever been on the disk.</summary>
-    public Inode NewestSaved { get; private set; } = new(Shared, 1, new Dictionary<string, int>());
+    public Inode NewestSaved { get; private set; } = new(SharedDirectory, Version: 1, new Dictionary<string, int>());
 
     /// <summary>A program has missed the latest change; null until then.</summary>
-    public Violation? Stale { get; private set; }
+    public Violation? StaleRead { get; private set; }
 
     /// <summary>An old write or a replay has undone a saved change; null until then.</summary>
-    public Violation? Undone { get; private set; }
+    public Violation? UndoneChange { get; private set; }
 
     /// <summary>Whether the last outdated write took longer than the margin.</summary>
     public bool IsWriteLate { get; private set; }
@@ -40,36 +40,40 @@ internal sealed class DirectoryJudge(FrangipaniCluster cluster, TimeSpan margin)
     public static bool HasFile(Inode directory) => directory.Names!.Count > 0;
 
     /// <summary>The versions of the directory in a log.</summary>
-    public static IEnumerable<Inode> Versions(IEnumerable<MetadataRecord> log) =>
-        log.SelectMany(entry => entry.Changes).Where(inode => inode.Number == Shared);
+    public static IEnumerable<Inode> ListVersions(IEnumerable<MetadataRecord> log) =>
+        log.SelectMany(entry => entry.Changes).Where(inode => inode.Number == SharedDirectory);
 
     /// <summary>A program has created or deleted f. Returns the button's answer.</summary>
-    public string Changed(Workstation machine, bool hasFile)
+    public string RecordChange(Workstation machine, bool hasFile)
     {
         _lastChange = (machine, hasFile);
-        return Done;
+        return DoneAnswer;
     }
 
     /// <summary>
     /// A program has looked for f. A change may vanish only with the workstation that made it, or
     /// with its lease. Returns the button's answer.
     /// </summary>
-    public string Saw(Workstation machine, bool hasFile)
+    public string RecordRead(Workstation machine, bool hasFile)
     {
-        if (_lastChange is var (by, expected) && expected != hasFile)
+        if (_lastChange is { } change && change.HasFile != hasFile)
         {
-            var how = hasFile ? $"still sees f, although {by.Self} deleted" : $"sees no f, although {by.Self} created";
-            if (cluster.Run[by.Self].Process == by && by.LeaseEnds() > cluster.Run.Now)
-                Stale = new(Coherence, $"{machine.Self} {how} it.");
+            var author = change.Author;
+            var sentence = hasFile
+                ? $"{machine.Self} still sees f, although {author.Self} deleted it."
+                : $"{machine.Self} sees no f, although {author.Self} created it.";
+            var isAuthorAlive = cluster.Run[author.Self].Process == author && author.GetLeaseEnd() > cluster.Run.Now;
+            if (isAuthorAlive)
+                StaleRead = new(Coherence, sentence);
             else
-                IsChangeLost |= expected;
+                IsChangeLost |= change.HasFile;
         }
 
         return hasFile ? "f is there" : "there is no f";
     }
 
     /// <summary>A write of the directory has reached the disk, after that delay.</summary>
-    public void Saved(Inode directory, NodeId writer, TimeSpan delay, bool isReplay)
+    public void RecordSave(Inode directory, NodeId writer, TimeSpan delay, bool isReplay)
     {
         IsChangeRescued |= isReplay && directory.Version > NewestSaved.Version;
         if (directory.Version >= NewestSaved.Version)
@@ -80,19 +84,19 @@ internal sealed class DirectoryJudge(FrangipaniCluster cluster, TimeSpan margin)
 
         IsWriteLate = delay > margin;
         if (IsWriteLate)
-            Undone ??= new(Durability, $"A late write from {writer} has replaced version {NewestSaved.Version}.");
+            UndoneChange ??= new(Durability, $"A late write from {writer} has replaced version {NewestSaved.Version}.");
 
         // A replay is judged at its end, because a later entry may still repair the directory.
         if (!isReplay) CheckDisk(Durability, $"An outdated write from {writer}");
     }
 
     /// <summary>A workstation has finished the replay of a log.</summary>
-    public void Replayed() => CheckDisk(Recovery, "The replay of an old log");
+    public void RecordReplay() => CheckDisk(Recovery, "The replay of an old log");
 
     private void CheckDisk(Property property, string cause)
     {
-        if (!cluster.Run["petal"].IsUp || HasFile(cluster.Disk[Shared]!) == HasFile(NewestSaved)) return;
+        if (!cluster.Run["petal"].IsUp || HasFile(cluster.Disk[SharedDirectory]!) == HasFile(NewestSaved)) return;
         var harm = HasFile(NewestSaved) ? "deleted the new" : "brought back the deleted";
-        Undone ??= new(property, $"{cause} has {harm} file f.");
+        UndoneChange ??= new(property, $"{cause} has {harm} file f.");
     }
 }

@@ -10,12 +10,13 @@ public static class FrangipaniExamples
     /// to wait.
     /// </summary>
     /// <param name="saves">Whether ws1 saves before it crashes.</param>
-    public static (string Names, TimeSpan Waited) Crash(bool saves)
+    public static (string Names, TimeSpan Waited) MeasureCrash(bool saves)
     {
-        var fs = new FrangipaniCluster(3, network: Even).Create("photos/f", "ws1");
+        var fs = new FrangipaniCluster(workstations: 3, network: ConstantDelay).Create("photos/f", "ws1");
         if (saves) fs.Sync("ws1");
         fs.Crash("ws1");
-        var began = fs.Run.Now;
-        return (fs.List("photos", "ws2"), fs.Run.Now - began);
+        var start = fs.Run.Now;
+        var names = fs.List("photos", "ws2");
+        return (names, fs.Run.Now - start);
     }
 }

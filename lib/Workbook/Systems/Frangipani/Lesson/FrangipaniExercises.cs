@@ -13,8 +13,8 @@ public static class FrangipaniExercises
     /// </summary>
     public static ExerciseResult CheckReplay(params IReadOnlyList<int> versions)
     {
-        if (versions.FirstOrDefault(version => version is not (5 or 6 or 7)) is not 0 and var other)
-            return ExerciseResult.NotYet($"There is no version {other} in the log.");
+        var unknownVersion = versions.FirstOrDefault(version => version is not (5 or 6 or 7));
+        if (unknownVersion != 0) return ExerciseResult.NotYet($"There is no version {unknownVersion} in the log.");
         if (versions.Contains(5)) return ExerciseResult.NotYet("Version 5 would undo what came with 6.");
         if (versions.Contains(6))
             return ExerciseResult.NotYet(
@@ -30,10 +30,16 @@ public static class FrangipaniExercises
     /// </summary>
     /// <param name="lease">The lease, in s.</param>
     /// <param name="margin">The margin, in s.</param>
-    public static ExerciseResult CheckMargin(double lease, double margin) =>
-        margin <= 8 ? ExerciseResult.NotYet(
-            $"A message that is sent {margin:0.#} s before the end may come after it, when others have the locks.")
-        : lease <= margin + 10 ? ExerciseResult.NotYet(
-            "Before each renewal a healthy workstation would have to stop writing for a while.")
-        : ExerciseResult.Right("Late messages still come in time, and a healthy workstation never has to wait.");
+    public static ExerciseResult CheckMargin(double lease, double margin)
+    {
+        const double maxMessageDelay = 8;
+        const double renewalInterval = 10;
+        if (margin <= maxMessageDelay)
+            return ExerciseResult.NotYet(
+                $"A message that is sent {margin:0.#} s before the end may come after it, when others have the locks.");
+        if (lease <= margin + renewalInterval)
+            return ExerciseResult.NotYet(
+                "Before each renewal a healthy workstation would have to stop writing for a while.");
+        return ExerciseResult.Right("Late messages still come in time, and a healthy workstation never has to wait.");
+    }
 }

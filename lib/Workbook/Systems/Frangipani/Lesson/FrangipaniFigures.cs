@@ -12,74 +12,79 @@ public static class FrangipaniFigures
     /// §9.4: two or more workstations write the same file, 64 KB at a time. Each time, the lock and
     /// the data pass through the shared disk.
     /// </summary>
-    public static Comparison OneFile()
+    public static Comparison CompareOneFile()
     {
         // Log, data, inode, and reading the inode: 11 ms each; 4 ms more for the data, and four
         // messages of half a millisecond.
-        const double handover = (4 * 11) + 4 + (4 * 0.5);
+        const double handoverMilliseconds = (4 * 11) + 4 + (4 * 0.5);
+        const double megabytesPerWrite = 64 / 1024.0;
         return new Comparison(Paper, "§9.4", "all write the same file, MB/s")
-            .Row("two or more writers", 1, 64 / 1024.0 / handover * 1000)
+            .Row("two or more writers", 1, megabytesPerWrite / handoverMilliseconds * 1000)
             .Because(
-                "The paper says “a little over 1”. That writing to the shared disk takes as long as reading, 11 ms, is our assumption.");
+                "The paper says “a little over 1”. "
+                + "That writing to the shared disk takes as long as reading, 11 ms, is our assumption.");
     }
 
     /// <summary>
     /// Counts the messages needed to create files, when workstations use separate directories and
     /// when they share one.
     /// </summary>
-    public static Table Messages() => Table.Of(
+    public static Table CompareMessages() => Table.Of(
         "Messages for 100 new files",
         [false, true],
         ("", isShared => isShared ? "one shared directory" : "separate directories"),
-        ("messages", isShared => Count(isShared)));
+        ("messages", isShared => CountMessages(isShared)));
 
     /// <summary>
     /// An experiment like the paper's Figure 5: each workstation edits a file 20 times, and
     /// computes for 10 ms after each edit.
     /// </summary>
-    public static Figure Scaling()
+    public static Figure PlotScaling()
     {
         double[] counts = [1, 2, 4, 6];
-        double[] apart = [.. counts.Select(count => EditTime((int)count, isShared: false))];
+        double[] ownFileTimes = [.. counts.Select(count => MeasureEditTime((int)count, isShared: false))];
+        var sharedFileTimes = counts.Select(count => MeasureEditTime((int)count, isShared: true));
         return new Figure("Only a shared file slows workstations down")
             .XAxis("workstations")
             .YAxis("time for 20 edits each", "ms")
             .Layout("yaxis.rangemode", "tozero")
-            .Line(counts, apart, "each has its own file")
-            .Line(counts, counts.Select(count => EditTime((int)count, isShared: true)), "all share one file")
-            .Note(counts[^1], apart[^1], "six are almost as fast as one");
+            .Line(counts, ownFileTimes, "each has its own file")
+            .Line(counts, sharedFileTimes, "all share one file")
+            .Note(counts[^1], ownFileTimes[^1], "six are almost as fast as one");
     }
 
-    internal static double EditTime(int workstations, bool isShared)
+    internal static double MeasureEditTime(int workstations, bool isShared)
     {
         var fs = new FrangipaniCluster(workstations);
         foreach (var name in fs.Workstations) fs.Create($"photos/{name}", name);
-        var began = fs.Run.Now;
-        var busy = workstations;
-        foreach (var name in fs.Workstations) fs.Do(name, Edit);
-        fs.Run.RunUntil(() => busy == 0, 10.Seconds());
-        return (fs.Run.Now - began).TotalMilliseconds;
+        var start = fs.Run.Now;
+        var busyCount = workstations;
+        foreach (var name in fs.Workstations) fs.Do(name, EditFile);
+        fs.Run.RunUntil(() => busyCount == 0, 10.Seconds());
+        return (fs.Run.Now - start).TotalMilliseconds;
 
-        async Task Edit(Workstation workstation)
+        async Task EditFile(Workstation workstation)
         {
+            var file = isShared ? "ws1" : workstation.Self.Name;
             for (var edit = 0; edit < 20; edit++)
             {
-                await workstation.Write(FrangipaniCluster.A, isShared ? "ws1" : workstation.Self.Name, $"{edit}");
+                await workstation.Write(FrangipaniCluster.Photos, file, $"{edit}");
                 await workstation.Sleep(10.Milliseconds());
             }
 
-            busy--;
+            busyCount--;
         }
     }
 
-    internal static long Count(bool isShared)
+    internal static long CountMessages(bool isShared)
     {
-        var fs = new FrangipaniCluster(2).Create("photos/first", "ws1")
-            .Create(isShared ? "photos/second" : "trash/second", "ws2");
-        return fs.MessagesDuring(_ =>
+        var secondDirectory = isShared ? "photos" : "trash";
+        var fs = new FrangipaniCluster(workstations: 2);
+        fs.Create("photos/first", "ws1").Create($"{secondDirectory}/second", "ws2");
+        return fs.CountMessagesDuring(_ =>
         {
             for (var file = 0; file < 50; file++)
-                fs.Create($"photos/x{file}", "ws1").Create($"{(isShared ? "photos" : "trash")}/y{file}", "ws2");
+                fs.Create($"photos/x{file}", "ws1").Create($"{secondDirectory}/y{file}", "ws2");
         });
     }
 }

@@ -13,7 +13,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
         new() { Retry = 12.Seconds(), PollInterval = 100.Milliseconds() };
 
     private DirectoryJudge _judge = null!;
-    private FrangipaniCaptions _explanation = null!;
+    private FrangipaniCaptions _captions = null!;
     private FrangipaniStagePicture _picture = null!;
 
     protected internal override string Title => "Who may change the file?";
@@ -26,7 +26,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
 
     protected internal override IEnumerable<StageScenario> Scenarios => [FrangipaniStageScenarios.StaleCopy];
 
-    protected internal override Scoreboard Score => _picture.Score(Broken);
+    protected internal override Scoreboard Score => _picture.DrawScore(Broken);
 
     protected internal override StageView Picture => _picture.Draw();
 
@@ -45,12 +45,9 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
 
     protected internal override IEnumerable<ClientOperation> Buttons => Cluster.Workstations.SelectMany(name => new[]
     {
-        Button(name, "create f", async machine =>
-            await machine.Create(Shared, "f") ? _judge.Changed(machine, true) : _judge.Saw(machine, true)),
-        Button(name, "delete f", async machine =>
-            await machine.Remove(Shared, "f") ? _judge.Changed(machine, false) : _judge.Saw(machine, false)),
-        Button(name, "list", async machine =>
-            _judge.Saw(machine, (await machine.List(Shared)).Count > 0)) with { IsRead = true },
+        CreateButton(name, "create f", CreateFile),
+        CreateButton(name, "delete f", DeleteFile),
+        CreateButton(name, "list", ListFiles) with { IsRead = true },
     });
 
     protected internal override IEnumerable<Challenge> Challenges =>
@@ -79,7 +76,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
                 1000ms ws2 list — Make ws1 save the change.
                 1035ms crash ws1 — The log is on the disk, but the new directory is not.
                 """,
-            Missed = () => _explanation.HaveWritesArrived ? "The change is saved, so nothing is left to finish." : null,
+            Missed = () => _captions.HaveWritesArrived ? "The change is saved, so nothing is left to finish." : null,
         },
         new("let a late write undo a newer change", () => Broken?.Property == Durability && _judge.IsWriteLate)
         {
@@ -97,7 +94,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
                 37000ms ws1 list — Make ws2 save that.
                 38000ms release message 4 from ws1 to petal — Does the disk notice that this write is old?
                 """,
-            Missed = () => _explanation.HaveWritesArrived ? "The write has reached the disk in time." : null,
+            Missed = () => _captions.HaveWritesArrived ? "The write has reached the disk in time." : null,
         },
         new("make a dead workstation's log delete a new file", () => Broken?.Property == Recovery)
         {
@@ -111,7 +108,7 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
                 2000ms ws1 list — Make ws2 save the new f.
                 3000ms crash ws1 — The last entry in ws1's log still says that f is gone.
                 """,
-            Stopped = record => Without == "" ? _explanation.SkippedEntry(record) : null,
+            Stopped = record => Without == "" ? _captions.ExplainSkippedEntry(record) : null,
         },
     ];
 
@@ -125,10 +122,11 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
     protected override FrangipaniCluster Boot(Schedule schedule, FrangipaniRules rules)
     {
         var network = new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()) };
-        var fs = new FrangipaniCluster(2, schedule, rules, Options, network);
+        var fs = new FrangipaniCluster(workstations: 2, schedule, rules, Options, network);
         _judge = new DirectoryJudge(fs, Options.Margin);
-        _explanation = new FrangipaniCaptions(fs, _judge);
-        _picture = new FrangipaniStagePicture(fs.RunFor(100.Milliseconds()), _judge, _explanation.Logs);
+        _captions = new FrangipaniCaptions(fs, _judge);
+        fs.RunFor(100.Milliseconds());
+        _picture = new FrangipaniStagePicture(fs, _judge, _captions.LogLeaseByWorkstation);
         return fs;
     }
 
@@ -139,21 +137,20 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
     {
         Workstation { IsLost: true } => new("lost its lease", Emphasis.Alarm),
         Workstation => new("workstation"),
-        LockServer server => LookOfLocks(server),
+        LockServer server => GetLockServerAppearance(server),
         _ => new("shared disk"),
     };
 
     /// <summary>The file's own lock and block are hidden: the story is the directory's.</summary>
     protected internal override string? Label(Message message) => message switch
     {
-        Acquire { Lock: Shared } wish => wish.Mode == LockMode.Write ? "write lock?" : "read lock?",
-        Granted granted when Run["locks"].Process is LockServer server
-            && server.Holders(Shared).Any(holder => holder.Grant == granted.Grant) => "granted",
+        Acquire { Lock: SharedDirectory } request => request.Mode == LockMode.Write ? "write lock?" : "read lock?",
+        Granted granted when IsForDirectory(granted) => "granted",
         Revoke => "give it back",
         Released => "released",
-        ReadBlock { Number: Shared } => "directory?",
-        BlockRead { Inode: { Number: Shared } directory } => Contents(directory),
-        WriteBlock { Inode.Number: Shared } write => $"write {Contents(write.Inode)}",
+        ReadBlock { Number: SharedDirectory } => "directory?",
+        BlockRead { Inode: { Number: SharedDirectory } directory } => DescribeDirectory(directory),
+        WriteBlock { Inode.Number: SharedDirectory } write => $"write {DescribeDirectory(write.Inode)}",
         WriteLog => "write log",
         Stored => "ok",
         Recover => "replay the log",
@@ -164,27 +161,28 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
         _ => null,
     };
 
-    protected internal override Violation? Judge() => _judge.Stale;
+    protected internal override Violation? Judge() => _judge.StaleRead;
 
     protected internal override string? Explain(TraceRecord record)
     {
-        var sentence = _explanation.Explain(record);
-        _picture.Follow();
-        Broken ??= _judge.Undone;
+        var sentence = _captions.Explain(record);
+        _picture.RememberCopies();
+        Broken ??= _judge.UndoneChange;
         return sentence;
     }
 
-    private static string Contents(Inode directory) => $"v{directory.Version}: {(HasFile(directory) ? "f" : "empty")}";
+    private static string DescribeDirectory(Inode directory) =>
+        HasFile(directory) ? $"v{directory.Version}: f" : $"v{directory.Version}: empty";
 
     /// <summary>The ring is the lease of the lock's holder.</summary>
-    private static MachineAppearance LookOfLocks(LockServer server) => new("lock server")
+    private static MachineAppearance GetLockServerAppearance(LockServer server)
     {
-        Countdown = server.Holders(Shared).OrderBy(holder => holder.Ends).ToList() is [var first, ..]
-            ? (first.Ends - Options.Lease, Options.Lease)
-            : null,
-    };
+        var leaseEnds = server.HoldersOf(SharedDirectory).Select(holder => holder.Ends).ToList();
+        if (leaseEnds.Count == 0) return new("lock server");
+        return new("lock server") { Countdown = (leaseEnds.Min() - Options.Lease, Options.Lease) };
+    }
 
-    private static async Task<string> Answer(Workstation machine, Func<Workstation, Task<string>> program)
+    private static async Task<string> RunProgram(Workstation machine, Func<Workstation, Task<string>> program)
     {
         try
         {
@@ -196,13 +194,35 @@ public sealed class FrangipaniStage() : SystemStage<FrangipaniCluster, Frangipan
         }
     }
 
-    private ClientOperation Button(NodeId workstation, string name, Func<Workstation, Task<string>> program) =>
+    private bool IsForDirectory(Granted granted) =>
+        Run["locks"].Process is LockServer server
+        && server.HoldersOf(SharedDirectory).Any(holder => holder.Grant == granted.Grant);
+
+    private async Task<string> CreateFile(Workstation machine)
+    {
+        var isCreated = await machine.Create(SharedDirectory, "f");
+        return isCreated ? _judge.RecordChange(machine, hasFile: true) : _judge.RecordRead(machine, hasFile: true);
+    }
+
+    private async Task<string> DeleteFile(Workstation machine)
+    {
+        var isDeleted = await machine.Remove(SharedDirectory, "f");
+        return isDeleted ? _judge.RecordChange(machine, hasFile: false) : _judge.RecordRead(machine, hasFile: false);
+    }
+
+    private async Task<string> ListFiles(Workstation machine)
+    {
+        var names = await machine.List(SharedDirectory);
+        return _judge.RecordRead(machine, hasFile: names.Count > 0);
+    }
+
+    private ClientOperation CreateButton(NodeId workstation, string name, Func<Workstation, Task<string>> program) =>
         new(workstation, name, async process =>
         {
             var machine = (Workstation)process;
-            _picture.Asked(machine, name);
-            var answer = await Answer(machine, program);
-            _picture.Answered(machine, name, answer);
+            _picture.RecordRequest(machine, name);
+            var answer = await RunProgram(machine, program);
+            _picture.RecordAnswer(machine, name, answer);
             return answer;
         });
 }

@@ -6,7 +6,9 @@ namespace Workbook.Frangipani;
 /// <summary>The opening of a <see cref="FrangipaniStage"/>. A message takes 10 ms.</summary>
 internal static class FrangipaniStageScenarios
 {
-    private const string Look = "10ms ws2 list", Create = "1000ms ws1 create f", LookAgain = "2000ms ws2 list";
+    private const string FirstListScript = "10ms ws2 list";
+    private const string CreateScript = "1000ms ws1 create f";
+    private const string SecondListScript = "2000ms ws2 list";
 
     public static StageScenario StaleCopy { get; } = new("A stale copy",
     [
@@ -22,7 +24,7 @@ internal static class FrangipaniStageScenarios
         {
             Button = "Let Bob list the files",
             Move = "ws2 list",
-            Script = Look,
+            Script = FirstListScript,
             Until = 500.Milliseconds(),
         },
         new("The lock moves to Alice.",
@@ -31,7 +33,7 @@ internal static class FrangipaniStageScenarios
         {
             Button = "Let Alice create f",
             Move = "ws1 create f",
-            Script = Create,
+            Script = CreateScript,
             Until = 1500.Milliseconds(),
             Seconds = 7,
         },
@@ -45,7 +47,7 @@ internal static class FrangipaniStageScenarios
                 ["Nothing", "The file f"],
                 "Nothing"),
             Move = "ws2 list",
-            Script = LookAgain,
+            Script = SecondListScript,
             Until = 2500.Milliseconds(),
             Seconds = 7,
         },
@@ -54,7 +56,7 @@ internal static class FrangipaniStageScenarios
             + "saved her change. No cache shows old data: this is **cache coherence**.")
         {
             Button = "Try it with a rule",
-            Script = $"seed 1; {Look}; {Create}; {LookAgain}",
+            Script = $"seed 1; {FirstListScript}; {CreateScript}; {SecondListScript}",
             Since = 900.Milliseconds(),
             Until = 2500.Milliseconds(),
             Seconds = 10,

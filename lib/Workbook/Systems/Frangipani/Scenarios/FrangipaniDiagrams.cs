@@ -12,7 +12,7 @@ internal static class FrangipaniDiagrams
         Shows = message => message is not (Renew or Renewed or OpenTable or Leased),
         Label = LabelOf,
         Describes = record => record.Kind == TraceKind.Note
-            ? $"{(record.Node == "locks" ? "The lock server" : record.Node.Name)} {record.Text}"
+            ? $"{NameOf(record.Node)} {record.Text}"
             : Describe(record.Message, record.Node, record.Peer),
         Colors =
         [
@@ -21,6 +21,8 @@ internal static class FrangipaniDiagrams
             ("written to the shared disk", message => message is WriteBlock or WriteLog),
         ],
     };
+
+    private static string NameOf(NodeId node) => node == "locks" ? "The lock server" : node.Name;
 
     private static string? Describe(Message? message, NodeId from, NodeId to) => message switch
     {
@@ -33,8 +35,9 @@ internal static class FrangipaniDiagrams
         ReadBlock read => $"{from} asks Petal for {Inode.NameOf(read.Number)}",
         BlockRead => $"{to} gets {LabelOf(message)} from Petal",
         WriteBlock { Inode: { Names: not null } block } =>
-            $"{from} writes version {block.Version} of {Inode.NameOf(block.Number)}, with {block.Contents()} in it",
-        WriteBlock write => $"{from} writes {write.Inode.Contents()} back to Petal",
+            $"{from} writes version {block.Version} of {Inode.NameOf(block.Number)}, "
+            + $"with {block.DescribeContents()} in it",
+        WriteBlock write => $"{from} writes {write.Inode.DescribeContents()} back to Petal",
         WriteLog => $"{from} writes its log to Petal",
         ReadLog => $"{from} asks Petal for the dead workstation's log",
         Stored => $"Petal confirms {to}'s write",
@@ -50,7 +53,7 @@ internal static class FrangipaniDiagrams
         Recover => "replay its log",
         Recovered => "done",
         ReadBlock read => $"read {Inode.NameOf(read.Number)}",
-        BlockRead { Inode: { } inode } => inode.Names is null ? inode.Contents() : Inode.NameOf(inode.Number),
+        BlockRead { Inode: { } inode } => inode.Names is null ? inode.DescribeContents() : Inode.NameOf(inode.Number),
         BlockRead => "nothing",
         WriteBlock write => $"write {Inode.NameOf(write.Inode.Number)}",
         WriteLog => "write log",

@@ -1,7 +1,7 @@
 namespace Workbook.Frangipani;
 
 /// <summary>
-/// The files as one computer would keep them. The cluster's verbs run one at a time, so each has
+/// The files as one computer would keep them. The cluster's commands run one at a time, so each has
 /// one right answer, until another program runs or a workstation loses its unsaved changes.
 /// </summary>
 internal sealed class FrangipaniModel
@@ -28,6 +28,12 @@ internal sealed class FrangipaniModel
         return true;
     }
 
-    public string List(string directory) => string.Join(
-        ' ', _files.Keys.Select(path => path.Split('/')).Where(path => path[0] == directory).Select(path => path[1]));
+    public string List(string directory)
+    {
+        var names = _files.Keys
+            .Select(path => path.Split('/'))
+            .Where(parts => parts[0] == directory)
+            .Select(parts => parts[1]);
+        return string.Join(' ', names);
+    }
 }

@@ -30,39 +30,42 @@ internal static class FrangipaniProperties
     internal static readonly Property OneFileSystem = new(
         "One file system", "Programs get the answers that one computer would give.", "A program gets a wrong answer");
 
-    public static Violation Nowhere(string name) =>
+    public static Violation ForVanishedFile(string name) =>
         new(Atomicity, $"{name} is in neither directory, although nobody deleted it.") { Headline = "A file vanishes" };
 
-    public static Violation Dangling(string name) =>
+    public static Violation ForDanglingName(string name) =>
         new(Atomicity, $"The directory lists {name}, but the file is neither on the disk nor in a replayed log.")
         {
             Headline = "A name leads to no file",
         };
 
-    public static Violation Undone(string name, bool isThere) => isThere
+    public static Violation ForUndoneChange(string name, bool exists) => exists
         ? new(Durability, $"{name} is back, although its deletion was saved.") { Headline = "A deleted file returns" }
         : new(Durability, $"{name} is gone, although it was saved.") { Headline = "A saved file is lost" };
 
-    /// <summary>The run with a history that is not linearizable.</summary>
-    public static ScenarioRun Stale(ScenarioRun played, Linearizability seen)
+    /// <summary>Reports a history that is not linearizable, as a stale read if possible.</summary>
+    public static ScenarioRun ReportStaleRead(ScenarioRun played, Linearizability result)
     {
-        var read = seen.Core.Where(operation => operation.Function == FunctionNames.Get).MaxBy(get => get.Returned);
-        var write = seen.Core.Where(put => put.Function == FunctionNames.Put && put.Argument != read?.Result)
+        var read = result.Core.Where(operation => operation.Function == FunctionNames.Get).MaxBy(get => get.Returned);
+        var write = result.Core.Where(put => put.Function == FunctionNames.Put && put.Argument != read?.Result)
             .MaxBy(put => put.Returned);
         if (read is null || write is null || !write.Precedes(read))
-            return played.WithViolation(new(Coherence, seen.Reason));
+            return played.WithViolation(new(Coherence, result.Reason));
+
         var sentence = $"“{read.Result}” is stale: {write.Client} had already written “{write.Argument}”.";
         return played.WithViolation(new(Coherence, sentence)).ShownBy(trace =>
         {
             trace.RemoveAll(record => record.Time.Ticks > read.Returned);
             var atReader = trace.FindAll(record => record.Node == read.Client);
-            var unseen = trace.Where(record => record.Event is ContentsEvent file && file.Contents == write.Argument);
-            var kept = trace.Where(record => record.Event is CachedWithoutLock file && file.Contents == read.Result);
+            var newValueEvents =
+                trace.Where(record => record.Event is ContentsEvent file && file.Contents == write.Argument);
+            var staleCopyEvents =
+                trace.Where(record => record.Event is CachedWithoutLock file && file.Contents == read.Result);
             return
             [
                 .. atReader.Where(record => record.Event is FileRead).TakeLast(1),
-                .. unseen.Reverse().OrderByDescending(record => record.Node == write.Client).Take(2),
-                .. kept.Reverse().OrderByDescending(record => record.Node == read.Client).Take(1),
+                .. RankRecords(newValueEvents, record => record.Node == write.Client).Take(2),
+                .. RankRecords(staleCopyEvents, record => record.Node == read.Client).Take(1),
                 .. atReader.Arrivals(message => message is Granted).TakeLast(1),
             ];
         });
@@ -72,27 +75,51 @@ internal static class FrangipaniProperties
     /// Picks the writes that added and removed a name on the disk, and the events of the recovery
     /// around them.
     /// </summary>
-    public static IEnumerable<TraceRecord> FateOf(string name, List<TraceRecord> trace)
+    public static IEnumerable<TraceRecord> FindEventsAbout(string name, List<TraceRecord> trace)
     {
-        var writes = trace.Arrivals(message => message is WriteBlock { Inode.Number: FrangipaniCluster.A }).ToList();
-        var changes = writes.Where((write, index) => Lists(write) != (index > 0 && Lists(writes[index - 1]))).ToList();
-        var last = changes.LastOrDefault();
-        var before = trace.FindAll(record => record.Index < last.Index);
-        var crash = trace.Crashes().Where(record => record.Node == last.Peer).Concat(before.Crashes().Reverse());
+        var changes = FindChangesOf(name, trace);
+        var lastChange = changes.LastOrDefault();
+        var writer = lastChange.Peer;
+        var earlierRecords = trace.FindAll(record => record.Index < lastChange.Index);
+        var earlierAtWriter = earlierRecords.FindAll(record => record.Node == writer);
+
+        var writerCrashes = trace.Crashes().Where(record => record.Node == writer);
+        var crashes = writerCrashes.Concat(earlierRecords.Crashes().Reverse());
+        var earlyReleases = trace.Where(record => record.Event is LocksFreedEarly);
+        var replayRequests = earlierRecords.Arrivals(message => message is Recover);
+        var creations = trace.Where(record => record.Event == new FileCreated(name));
+        var deletions = trace.Where(record => record.Event == new FileDeleted(name));
         return
         [
             .. changes.TakeLast(2),
-            .. crash.Take(1),
-            .. trace.Where(record => record.Event is LocksFreedEarly).Reverse()
-                .OrderByDescending(record => record.Event == new LocksFreedEarly(last.Peer)).Take(1),
+            .. crashes.Take(1),
+            .. RankRecords(earlyReleases, record => record.Event == new LocksFreedEarly(writer)).Take(1),
             .. trace.Where(record => record.Event is FileMissing).TakeLast(1),
-            .. before.Arrivals(message => message is Recover).Where(order => order.Node == last.Peer).TakeLast(1),
-            .. before.Where(record => record.Event is LateWriteSent && record.Node == last.Peer).TakeLast(1),
-            .. before.Where(record => record.Event == new AssumedDead(last.Peer)).Reverse(),
-            .. trace.Where(record => record.Event == new FileCreated(name))
-                .Concat(trace.Where(record => record.Event == new FileDeleted(name))).TakeLast(1),
+            .. replayRequests.Where(record => record.Node == writer).TakeLast(1),
+            .. earlierAtWriter.Where(record => record.Event is LateWriteSent).TakeLast(1),
+            .. earlierRecords.Where(record => record.Event == new AssumedDead(writer)).Reverse(),
+            .. creations.Concat(deletions).TakeLast(1),
         ];
-
-        bool Lists(TraceRecord write) => ((WriteBlock)write.Message!).Inode.Names!.ContainsKey(name);
     }
+
+    /// <summary>The writes that added a name to photos on the disk, or removed it.</summary>
+    private static List<TraceRecord> FindChangesOf(string name, List<TraceRecord> trace)
+    {
+        var changes = new List<TraceRecord>();
+        var wasListed = false;
+        foreach (var write in trace.Arrivals(message => message is WriteBlock { Inode.Number: Inode.Photos }))
+        {
+            var directory = ((WriteBlock)write.Message!).Inode;
+            var isListed = directory.Names!.ContainsKey(name);
+            if (isListed != wasListed) changes.Add(write);
+            wasListed = isListed;
+        }
+
+        return changes;
+    }
+
+    /// <summary>Puts the preferred records before the others, and newer before older.</summary>
+    private static IEnumerable<TraceRecord> RankRecords(
+        IEnumerable<TraceRecord> records, Func<TraceRecord, bool> isPreferred) =>
+        records.Reverse().OrderByDescending(isPreferred);
 }

@@ -9,7 +9,8 @@ namespace Workbook.Frangipani;
 /// </summary>
 public static class FrangipaniRaces
 {
-    private const int Photos = FrangipaniCluster.A, Trash = FrangipaniCluster.B;
+    private const int Photos = FrangipaniCluster.Photos;
+    private const int Trash = FrangipaniCluster.Trash;
 
     private static readonly Property Expiry = new(
         "Lease expiry", "A lease whose log is being replayed is over for good.", "An expired lease comes back");
@@ -25,14 +26,17 @@ public static class FrangipaniRaces
     /// <param name="schedule">Decides the run. A plain seed works, too.</param>
     public static ScenarioRun SaveDuringReplay(Schedule schedule) => new FrangipaniCluster(3, schedule).Play(fs =>
     {
-        var network = fs.Create("photos/f", "ws1").Sync("ws1").Create("photos/g", "ws2").Crash("ws1").Run.Network;
+        fs.Create("photos/f", "ws1").Sync("ws1").Create("photos/g", "ws2").Crash("ws1");
+        var network = fs.Run.Network;
         network.Hold(held => held.Message is BlockRead { Inode.Number: Photos });
         fs.Run.RunUntil(() => network.Held.Count > 0, 60.Seconds());
         fs.Sync("ws2");
         network.ReleaseAll();
-        if (!fs.RunFor(1.Seconds()).Disk[Photos]!.Names!.ContainsKey("g"))
-            fs.Run.Judge(FrangipaniProperties.Undone("g", isThere: false));
-    }).ShownBy(trace => FrangipaniProperties.FateOf("g", trace));
+        fs.RunFor(1.Seconds());
+
+        if (!fs.Disk[Photos]!.Names!.ContainsKey("g"))
+            fs.Run.Judge(FrangipaniProperties.ForUndoneChange("g", exists: false));
+    }).ShownBy(trace => FrangipaniProperties.FindEventsAbout("g", trace));
 
     /// <summary>
     /// ws1 creates a file in photos, and moves another one to trash. It passes on the lock of trash
@@ -45,8 +49,8 @@ public static class FrangipaniRaces
         fs.Do("ws1", machine => machine.Move(Photos, Trash, "f")).RunFor(20.Milliseconds()).List("trash", "ws2");
         fs.Crash("ws1").List("photos", "ws2");
         foreach (var (name, file) in fs.Disk[Photos]!.Names!)
-            fs.Run.Judge(fs.Disk[file] is null ? FrangipaniProperties.Dangling(name) : null);
-    }).ShownBy(trace => FrangipaniProperties.FateOf("g", trace));
+            fs.Run.Judge(fs.Disk[file] is null ? FrangipaniProperties.ForDanglingName(name) : null);
+    }).ShownBy(trace => FrangipaniProperties.FindEventsAbout("g", trace));
 
     /// <summary>The lock server reboots while ws1 has a lock and an unsaved change.</summary>
     /// <inheritdoc cref="SaveDuringReplay"/>
@@ -63,16 +67,18 @@ public static class FrangipaniRaces
     /// <inheritdoc cref="SaveDuringReplay"/>
     public static ScenarioRun LateRenewal(Schedule schedule) => new FrangipaniCluster(2, schedule).Play(fs =>
     {
-        var network = fs.Create("photos/f", "ws1").Run.Network;
+        fs.Create("photos/f", "ws1");
+        var network = fs.Run.Network;
         network.Hold(held => held is { From.Name: "ws1", Message: Renew } or { Message: ReadLog });
         var isReplaying = fs.Run.RunUntil(() => network.Held.Any(held => held.Message is ReadLog), 60.Seconds());
         fs.Run.Require(isReplaying, "Nobody replays ws1's log.");
-        var late = (Renew)network.Held[0].Message;
+
+        var lateRenewal = (Renew)network.Held[0].Message;
         network.Hold(held => held.Message is ReadLog);
         fs.Crash("locks").Restart("locks");
-        var isBack = fs.Run.Call("ws1", "locks", late) is Renewed { IsValid: true }
-            || fs.Run.Call("ws1", "locks", new OpenTable(Incarnation: 1)) == new Leased(late.Lease);
-        fs.Run.Judge(Expiry, isBack ? "The lock server gives ws1 its old lease again." : null);
+        var isLeaseRevived = fs.Run.Call("ws1", "locks", lateRenewal) is Renewed { IsValid: true }
+            || fs.Run.Call("ws1", "locks", new OpenTable(Incarnation: 1)) == new Leased(lateRenewal.Lease);
+        fs.Run.Judge(Expiry, isLeaseRevived ? "The lock server gives ws1 its old lease again." : null);
     });
 
     /// <summary>
@@ -83,12 +89,14 @@ public static class FrangipaniRaces
     public static ScenarioRun TwoWaiters(Schedule schedule) =>
         new FrangipaniCluster(3, schedule, network: new() { InOrder = true }).Play(fs =>
         {
-            var network = fs.Create("photos/f", "ws1").Run.Network;
+            fs.Create("photos/f", "ws1");
+            var network = fs.Run.Network;
             network.Hold(held => held.Message is Released);
             fs.Do("ws2", machine => machine.Remove(Photos, "f")).RunFor(20.Milliseconds());
             var isOvertaken = false;
             fs.Do("ws3", async machine => isOvertaken = await machine.Remove(Photos, "f")).RunFor(20.Milliseconds());
             network.ReleaseAll();
-            fs.RunFor(1.Seconds()).Run.Judge(Fairness, isOvertaken ? "ws3 gets the lock before ws2." : null);
+            fs.RunFor(1.Seconds());
+            fs.Run.Judge(Fairness, isOvertaken ? "ws3 gets the lock before ws2." : null);
         });
 }

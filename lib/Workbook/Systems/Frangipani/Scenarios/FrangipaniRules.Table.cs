@@ -6,7 +6,7 @@ namespace Workbook.Frangipani;
 public sealed partial record FrangipaniRules
 {
     /// <summary>Each rule, with a scenario that goes wrong without it.</summary>
-    public static RuleTable<FrangipaniRules> Table { get; } = new("Frangipani", scripted: Scripted)
+    public static RuleTable<FrangipaniRules> Table { get; } = new("Frangipani", scripted: FindScriptedStory)
     {
         { nameof(FlushBeforeRelease), "§5",
             "the next reader gets the old contents from Petal",
@@ -22,14 +22,14 @@ public sealed partial record FrangipaniRules
             FrangipaniScenarios.Moves },
         { nameof(LogBeforeMetadata), "§4",
             "a crash leaves a name that leads to no file",
-            FrangipaniScenarios.Crashes, 20 },
+            FrangipaniScenarios.Crashes, /* seeds: */ 20 },
         { nameof(ReplayOnlyNewer), "§4", "replaying an old log undoes newer changes", FrangipaniScenarios.Crashes },
         { nameof(ReplayBeforeRelease), "§4, §6",
             "other workstations use a directory that recovery has not repaired yet",
             FrangipaniScenarios.Crashes },
         { nameof(StopWritingEarly), "§6",
             "a delayed write overwrites the next lock holder's changes",
-            FrangipaniScenarios.CutOff, 1000 },
+            FrangipaniScenarios.CutOff, /* seeds: */ 1000 },
         new RuleExplanation(nameof(ReplayOnlyNewer), "recovery skips this record, because the disk is newer"),
         new RuleExplanation(nameof(StopWritingEarly), "a workstation sends no write so late in its lease")
         {
@@ -45,11 +45,11 @@ public sealed partial record FrangipaniRules
         },
     };
 
-    private static Story? Scripted(string rule) => rule switch
+    private static Story? FindScriptedStory(string rule) => rule switch
     {
         nameof(KeepLocksUntilDone) => Table.Tell(rule, FrangipaniStories.Move),
         nameof(LogBeforeMetadata) => Table.Tell(rule, FrangipaniStories.HalfSaved),
-        nameof(ReplayOnlyNewer) => Table.Tell(rule, FrangipaniStories.OldLog),
+        nameof(ReplayOnlyNewer) => Table.Tell(rule, FrangipaniStories.PlayOldLog),
         _ => null,
     };
 }

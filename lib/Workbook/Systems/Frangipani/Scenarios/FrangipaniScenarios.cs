@@ -11,13 +11,14 @@ public static class FrangipaniScenarios
     /// <param name="schedule">Decides the run. A plain seed works, too.</param>
     public static ScenarioRun Sharing(Schedule schedule, FrangipaniRules? rules = null)
     {
-        var fs = new FrangipaniCluster(3, schedule, rules);
+        var fs = new FrangipaniCluster(workstations: 3, schedule, rules);
         return fs.Play(_ =>
         {
             fs.Create("photos/x", "ws1").Create("photos/y", "ws1");
             fs.Write("photos/x", "0", "ws1").Write("photos/y", "0", "ws1").Sync("ws1");
             var until = fs.Run.Now + 150.Milliseconds();
-            foreach (var workstation in fs.Workstations) fs.Do(workstation, machine => Share(machine, fs, until));
+            foreach (var workstation in fs.Workstations)
+                fs.Do(workstation, machine => ReadAndWriteFiles(machine, fs, until));
             fs.RunFor(400.Milliseconds());
         });
     }
@@ -29,30 +30,34 @@ public static class FrangipaniScenarios
     /// <inheritdoc cref="Sharing"/>
     public static ScenarioRun Moves(Schedule schedule, FrangipaniRules? rules = null)
     {
-        var fs = new FrangipaniCluster(3, schedule, rules);
-        var missing = "";
+        var fs = new FrangipaniCluster(workstations: 3, schedule, rules);
+        var missingFile = "";
         return fs.Play(_ =>
         {
-            string[] there = ["f1", "f2", "f3", "f4"], back = ["g1", "g2", "g3", "g4"];
-            foreach (var name in there) fs.Create($"photos/{name}", "ws1");
-            foreach (var name in back) fs.Create($"trash/{name}", "ws2");
-            var left = 2;
-            fs.Run.Always(() => missing.Length == 0 ? null : FrangipaniProperties.Nowhere(missing));
-            fs.Do("ws1", machine => MoveAll(machine, FrangipaniCluster.A, FrangipaniCluster.B, there));
-            fs.Do("ws2", machine => MoveAll(machine, FrangipaniCluster.B, FrangipaniCluster.A, back));
+            string[] toTrash = ["f1", "f2", "f3", "f4"];
+            string[] toPhotos = ["g1", "g2", "g3", "g4"];
+            foreach (var name in toTrash) fs.Create($"photos/{name}", "ws1");
+            foreach (var name in toPhotos) fs.Create($"trash/{name}", "ws2");
+
+            var activeMovers = 2;
+            fs.Run.Always(() => missingFile.Length == 0 ? null : FrangipaniProperties.ForVanishedFile(missingFile));
+            fs.Do("ws1", machine => MoveAll(machine, FrangipaniCluster.Photos, FrangipaniCluster.Trash, toTrash));
+            fs.Do("ws2", machine => MoveAll(machine, FrangipaniCluster.Trash, FrangipaniCluster.Photos, toPhotos));
             fs.Do("ws3", async machine =>
             {
-                while (left > 0)
+                while (activeMovers > 0)
                 {
-                    var first = await machine.List(FrangipaniCluster.A);
-                    var second = await machine.List(FrangipaniCluster.B);
+                    var photos = await machine.List(FrangipaniCluster.Photos);
+                    var trash = await machine.List(FrangipaniCluster.Trash);
                     await machine.Sleep(1.Milliseconds());
-                    missing = there.Except(first).Except(second).FirstOrDefault() ?? missing;
+                    missingFile = toTrash.Except(photos).Except(trash).FirstOrDefault() ?? missingFile;
                 }
             });
-            const string Stuck = "Each mover holds one directory and waits for the other";
-            fs.Run.Eventually(FrangipaniProperties.Progress, () => left > 0 ? Stuck : null, 5.Seconds())
-                .RunToDeadlines();
+
+            fs.Run.Eventually(FrangipaniProperties.Progress, DescribeDeadlock, 5.Seconds()).RunToDeadlines();
+
+            string? DescribeDeadlock() =>
+                activeMovers > 0 ? "Each mover holds one directory and waits for the other" : null;
 
             async Task MoveAll(Workstation machine, int from, int to, IEnumerable<string> names)
             {
@@ -62,14 +67,28 @@ public static class FrangipaniScenarios
                     await machine.Sleep(machine.ScriptRandom.Next(TimeSpan.Zero, 10.Milliseconds()));
                 }
 
-                left--;
+                activeMovers--;
             }
-        }).ShownBy(trace => missing.Length == 0
-            ? trace.Where(record => record.Event is FirstLockTaken)
-                .Concat(trace.Arrivals(message => message is Revoke))
-                .Reverse().DistinctBy(record => (record.Node, record.Kind)).Where(record => record.Node != "ws3")
-            : trace.Where(record => record.Event is FileTakenOut move && move.Name == missing).Reverse()
-                .Concat(trace.Where(record => record.Event is DirectoryListed).TakeLast(2)));
+        }).ShownBy(trace => missingFile.Length == 0 ? FindDeadlock(trace) : FindHalfMove(missingFile, trace));
+    }
+
+    /// <summary>Picks the last lock that each mover took, and the last revoke it got.</summary>
+    private static IEnumerable<TraceRecord> FindDeadlock(List<TraceRecord> trace)
+    {
+        var locks = trace.Where(record => record.Event is FirstLockTaken);
+        var revokes = trace.Arrivals(message => message is Revoke);
+        return locks.Concat(revokes)
+            .Reverse()
+            .DistinctBy(record => (record.Node, record.Kind))
+            .Where(record => record.Node != "ws3");
+    }
+
+    /// <summary>Picks the first half of a file's move, and the listings that missed it.</summary>
+    private static IEnumerable<TraceRecord> FindHalfMove(string name, List<TraceRecord> trace)
+    {
+        var removals = trace.Where(record => record.Event is FileTakenOut move && move.Name == name);
+        var listings = trace.Where(record => record.Event is DirectoryListed);
+        return removals.Reverse().Concat(listings.TakeLast(2));
     }
 
     /// <summary>
@@ -78,8 +97,11 @@ public static class FrangipaniScenarios
     /// </summary>
     /// <inheritdoc cref="Sharing"/>
     public static ScenarioRun Crashes(Schedule schedule, FrangipaniRules? rules = null) =>
-        Keep(schedule, rules, 2.Seconds(), random =>
-            [.. new[] { "ws1", "ws2" }.Select(name => new CrashFault(random.Next(5.Seconds(), 40.Seconds()), name))]);
+        PlayDurabilityTest(schedule, rules, maxWriteDelay: 2.Seconds(), random =>
+        [
+            new CrashFault(random.Next(5.Seconds(), 40.Seconds()), "ws1"),
+            new CrashFault(random.Next(5.Seconds(), 40.Seconds()), "ws2"),
+        ]);
 
     /// <summary>
     /// The same workload without crashes. Two workstations are cut off from the lock server for a
@@ -87,16 +109,17 @@ public static class FrangipaniScenarios
     /// </summary>
     /// <inheritdoc cref="Sharing"/>
     public static ScenarioRun CutOff(Schedule schedule, FrangipaniRules? rules = null) =>
-        Keep(schedule, rules, 14.Seconds(), random =>
-            new[] { "ws1", "ws2" }.SelectMany(name =>
-            {
-                var at = random.Next(5.Seconds(), 15.Seconds());
-                return new[]
-                {
-                    new OneWayCutFault(at, 60.Seconds(), name, "locks"),
-                    new OneWayCutFault(at, 60.Seconds(), "locks", name),
-                };
-            }));
+        PlayDurabilityTest(schedule, rules, maxWriteDelay: 14.Seconds(), DrawCuts);
+
+    private static IEnumerable<PlannedFault> DrawCuts(Rng random)
+    {
+        foreach (var name in new[] { "ws1", "ws2" })
+        {
+            var start = random.Next(5.Seconds(), 15.Seconds());
+            yield return new OneWayCutFault(start, 60.Seconds(), name, "locks");
+            yield return new OneWayCutFault(start, 60.Seconds(), "locks", name);
+        }
+    }
 
     /// <summary>
     /// The <see cref="HardScenario"/>, on two to four workstations. The design needs clocks that
@@ -112,109 +135,124 @@ public static class FrangipaniScenarios
         var fs = new FrangipaniCluster(random.Next(2, 5), schedule, rules, options);
         var run = fs.Run;
         var workload = new FrangipaniWorkload(fs);
-        if (schedule.Seed % 8 == 2) return fs.Play(_ => workload.TakeTurns(random));
-        workload.Begin();
-        run.Operations = [.. run.Operations, .. fs.Workstations.SelectMany(workload.Operations)];
+        var isFaultFree = schedule.Seed % 8 == 2;
+        if (isFaultFree) return fs.Play(_ => workload.TakeTurns(random));
+
+        workload.CreateBall();
+        run.Operations = [.. run.Operations, .. fs.Workstations.SelectMany(workload.ListOperations)];
         run.Network.Options = new NetworkOptions
         {
             Reordering = random.Pick([0, 0.02, 0.2]),
             ReorderDelay = Delay.Uniform(TimeSpan.Zero, random.Pick([0.01, 2, 14]).Seconds()),
         };
         var swarm = new Swarm(Request: 10.Milliseconds(), Timeout: options.Lease) { Synchronous = ["petal"] };
-        var isLost = false;
-        RemountSoon();
-        run.SometimesInTheEnd("a workstation loses its lease", () => isLost);
+        var wasLeaseLost = false;
+        ScheduleRemount();
+        run.SometimesInTheEnd("a workstation loses its lease", () => wasLeaseLost);
         return HardScenario.Play(fs, swarm with { Kinds = swarm.Kinds & ~FaultKinds.Stragglers });
 
-        void RemountSoon() => run.At(run.Now.SinceStart + options.Lease, () =>
+        void ScheduleRemount() => run.At(run.Now.SinceStart + options.Lease, () =>
         {
-            isLost |= run.Nodes.Any(node => node.Process is Workstation { IsLost: true });
+            wasLeaseLost |= run.Nodes.Any(node => node.Process is Workstation { IsLost: true });
             fs.Remount();
-            if (run.Now < run.FaultsEnd) RemountSoon();
+            if (run.Now < run.FaultsEnd) ScheduleRemount();
         });
     }
 
-    private static async Task Share(Workstation workstation, FrangipaniCluster fs, Instant until)
+    private static async Task ReadAndWriteFiles(Workstation workstation, FrangipaniCluster fs, Instant until)
     {
         for (var count = 1; fs.Run.Now < until; count++)
         {
             var file = workstation.ScriptRandom.Pick(["photos/x", "photos/y"]);
             if (workstation.ScriptRandom.Chance(0.5))
-                await fs.Write(workstation, file, $"{workstation.Self.Name[2..]}{count:00}");
-            else await fs.Read(workstation, file);
+                await fs.Write(workstation, file, $"{NumberOf(workstation)}{count:00}");
+            else
+                await fs.Read(workstation, file);
             await workstation.Sleep(workstation.ScriptRandom.Next(TimeSpan.Zero, 15.Milliseconds()));
         }
     }
+
+    private static string NumberOf(Workstation workstation) => workstation.Self.Name["ws".Length..];
 
     /// <summary>
     /// Each workstation uses its own file names. So the final state of each name is known: the last
     /// saved state, or a later one.
     /// </summary>
-    private static ScenarioRun Keep(
-        Schedule schedule, FrangipaniRules? rules, TimeSpan late, Func<Rng, IEnumerable<PlannedFault>> faults)
+    private static ScenarioRun PlayDurabilityTest(
+        Schedule schedule,
+        FrangipaniRules? rules,
+        TimeSpan maxWriteDelay,
+        Func<Rng, IEnumerable<PlannedFault>> drawFaults)
     {
-        var fs = new FrangipaniCluster(
-            4, schedule, rules, new FrangipaniOptions { Retry = late + 1.Seconds(), PollInterval = 50.Milliseconds() });
+        var options = new FrangipaniOptions { Retry = maxWriteDelay + 1.Seconds(), PollInterval = 50.Milliseconds() };
+        var fs = new FrangipaniCluster(workstations: 4, schedule, rules, options);
         foreach (var name in fs.Workstations.Take(2))
-            fs.Run.Network.SetDelay(name, "petal", Delay.Uniform(TimeSpan.Zero, late));
-        var possible = new SortedDictionary<string, HashSet<bool>>(StringComparer.Ordinal);
+            fs.Run.Network.SetDelay(name, "petal", Delay.Uniform(TimeSpan.Zero, maxWriteDelay));
+
+        // A name's set has true if the file may exist in the end, and false if it may be absent.
+        var allowedStates = new SortedDictionary<string, HashSet<bool>>(StringComparer.Ordinal);
 
         // Some runs stop before any lease ends, and others go on. Either kind may reveal a wrong
         // replay.
         var until = new Rng(schedule.Seed).Fork("until").Next(30.Seconds(), 75.Seconds());
-        fs.Run.Plan(faults(new Rng(schedule.Seed).Fork("faults")));
-        (string Name, Violation Violation)? wrong = null;
-        fs.Run.Always(() => wrong?.Violation);
+        fs.Run.Plan(drawFaults(new Rng(schedule.Seed).Fork("faults")));
+        (string Name, Violation Violation)? failure = null;
+        fs.Run.Always(() => failure?.Violation);
         return fs.Play(_ =>
         {
             foreach (var workstation in fs.Workstations)
-                fs.Do(workstation, machine => Work(machine, possible, fs, until, Dangles));
+                fs.Do(workstation, machine => CreateAndDeleteFiles(machine, allowedStates, fs, until, ReportDangling));
             fs.RunFor(80.Seconds() + (4 * new FrangipaniOptions().Lease));
             if (fs.Run.IsTruncated) return;
+
             foreach (var survivor in fs.Workstations.Where(HasLease))
                 fs.Sync(survivor);
-            var names = fs.Disk[FrangipaniCluster.A]!.Names!;
-            foreach (var name in possible.Keys.Where(name => !possible[name].Contains(names.ContainsKey(name))))
-                wrong ??= (name, FrangipaniProperties.Undone(name, names.ContainsKey(name)));
-            foreach (var name in names.Keys.Where(name => fs.Disk[names[name]] is null)) Dangles(name);
+            var names = fs.Disk[FrangipaniCluster.Photos]!.Names!;
+            foreach (var (name, states) in allowedStates)
+            {
+                var exists = names.ContainsKey(name);
+                if (!states.Contains(exists)) failure ??= (name, FrangipaniProperties.ForUndoneChange(name, exists));
+            }
+
+            foreach (var name in names.Keys.Where(name => fs.Disk[names[name]] is null)) ReportDangling(name);
             fs.RunFor(10.Seconds());
-        }).ShownBy(trace => FrangipaniProperties.FateOf(wrong?.Name ?? "", trace));
+        }).ShownBy(trace => FrangipaniProperties.FindEventsAbout(failure?.Name ?? "", trace));
 
         bool HasLease(NodeId name) => fs.Run[name].Process is Workstation { IsLost: false };
 
-        void Dangles(string name) => wrong ??= (name, FrangipaniProperties.Dangling(name));
+        void ReportDangling(string name) => failure ??= (name, FrangipaniProperties.ForDanglingName(name));
     }
 
-    private static async Task Work(
+    private static async Task CreateAndDeleteFiles(
         Workstation workstation,
-        SortedDictionary<string, HashSet<bool>> possible,
+        SortedDictionary<string, HashSet<bool>> allowedStates,
         FrangipaniCluster fs,
         TimeSpan until,
-        Action<string> found)
+        Action<string> reportDangling)
     {
-        var own = workstation.Self.Name[2..];
-        var now = new SortedDictionary<string, bool>(StringComparer.Ordinal);
+        var existsByName = new SortedDictionary<string, bool>(StringComparer.Ordinal);
         try
         {
             while (fs.Run.Now.SinceStart < until)
             {
                 await workstation.Sleep(workstation.ScriptRandom.Next(TimeSpan.Zero, 4.Seconds()));
-                if (workstation.ScriptRandom.Chance(0.3) && await FirstDangling(workstation) is { } dangling)
+                if (workstation.ScriptRandom.Chance(0.3) && await FindDanglingName(workstation) is { } danglingName)
                 {
-                    found(dangling);
+                    reportDangling(danglingName);
                     return;
                 }
 
-                var name = $"{workstation.ScriptRandom.Pick(["x", "y", "z"])}{own}";
-                var isThere = !now.GetValueOrDefault(name);
-                if (!possible.TryGetValue(name, out var states)) states = possible[name] = [false];
-                states.Add(isThere);
-                if (isThere) await workstation.Create(FrangipaniCluster.A, name);
-                else await workstation.Remove(FrangipaniCluster.A, name);
-                now[name] = isThere;
+                var name = workstation.ScriptRandom.Pick(["x", "y", "z"]) + NumberOf(workstation);
+                var willExist = !existsByName.GetValueOrDefault(name);
+                allowedStates.TryAdd(name, [false]);
+                allowedStates[name].Add(willExist);
+                if (willExist) await workstation.Create(FrangipaniCluster.Photos, name);
+                else await workstation.Remove(FrangipaniCluster.Photos, name);
+                existsByName[name] = willExist;
+
                 if (!workstation.ScriptRandom.Chance(0.6)) continue;
                 await workstation.Sync();
-                foreach (var (saved, state) in now) possible[saved] = [state];
+                foreach (var (savedName, state) in existsByName) allowedStates[savedName] = [state];
             }
         }
         catch (IOException)
@@ -224,13 +262,13 @@ public static class FrangipaniScenarios
     }
 
     /// <summary>Reads the files in photos, up to the first name that leads to no file.</summary>
-    private static async Task<string?> FirstDangling(Workstation workstation)
+    private static async Task<string?> FindDanglingName(Workstation workstation)
     {
-        foreach (var name in await workstation.List(FrangipaniCluster.A))
+        foreach (var name in await workstation.List(FrangipaniCluster.Photos))
         {
             try
             {
-                await workstation.Read(FrangipaniCluster.A, name);
+                await workstation.Read(FrangipaniCluster.Photos, name);
             }
             catch (InvalidDataException)
             {

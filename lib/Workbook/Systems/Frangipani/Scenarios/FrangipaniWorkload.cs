@@ -10,51 +10,56 @@ namespace Workbook.Frangipani;
 internal sealed class FrangipaniWorkload(FrangipaniCluster fs)
 {
     private const string Ball = "ball";
+    private const int TurnCount = 400;
 
-    private int _texts;
+    private int _writeCount;
 
     /// <summary>Puts the ball into photos.</summary>
-    public void Begin() => fs.Create($"photos/{Ball}", fs.Workstations[0]).Sync(fs.Workstations[0]);
+    public void CreateBall() => fs.Create($"photos/{Ball}", fs.Workstations[0]).Sync(fs.Workstations[0]);
 
-    public IEnumerable<ClientOperation> Operations(NodeId name) =>
+    public IEnumerable<ClientOperation> ListOperations(NodeId name) =>
     [
-        Operation(name, "move the ball to trash", machine =>
-            machine.Move(machine.ScriptRandom.Pick([A, A, B]), B, Ball)),
-        Operation(name, "move the ball to photos", machine =>
-            machine.Move(machine.ScriptRandom.Pick([B, B, A]), A, Ball)),
-        Operation(name, "write trash/y and save", async machine =>
+        DefineOperation(name, "move the ball to trash", machine =>
+            machine.Move(machine.ScriptRandom.Pick([Photos, Photos, Trash]), Trash, Ball)),
+        DefineOperation(name, "move the ball to photos", machine =>
+            machine.Move(machine.ScriptRandom.Pick([Trash, Trash, Photos]), Photos, Ball)),
+        DefineOperation(name, "write trash/y and save", async machine =>
         {
-            await machine.Create(B, "y");
-            await fs.Programs.Write(machine, B, "y", $"y{++_texts}");
+            await machine.Create(Trash, "y");
+            _writeCount++;
+            await fs.Programs.Write(machine, Trash, "y", $"y{_writeCount}");
             await fs.Programs.Sync(machine);
         }),
-        Operation(name, "read trash/y", machine => fs.Programs.Read(machine, B, "y")) with { IsRead = true },
-        Operation(name, "make or delete trash/t", async machine =>
+        DefineOperation(name, "read trash/y", machine => fs.Programs.Read(machine, Trash, "y")) with { IsRead = true },
+        DefineOperation(name, "make or delete trash/t", async machine =>
         {
-            if (!await machine.Remove(B, "t")) await machine.Create(B, "t");
+            var isDeleted = await machine.Remove(Trash, "t");
+            if (!isDeleted) await machine.Create(Trash, "t");
         }),
-        Operation(name, "look for the ball", LookForBall) with { IsRead = true },
-        Operation(name, "open the last files", async machine =>
+        DefineOperation(name, "look for the ball", LookForBall) with { IsRead = true },
+        DefineOperation(name, "open the last files", async machine =>
         {
-            foreach (var file in (await machine.List(A)).TakeLast(3)) await machine.Read(A, file);
-            await machine.Write(B, "t", "");
+            var files = await machine.List(Photos);
+            foreach (var file in files.TakeLast(3)) await machine.Read(Photos, file);
+            await machine.Write(Trash, "t", "");
         }) with { IsRead = true },
     ];
 
-    /// <summary>Lets workstations take turns with all verbs, on two names.</summary>
+    /// <summary>Lets workstations take turns with all commands, on two names.</summary>
     public void TakeTurns(Rng random)
     {
         try
         {
-            foreach (var step in fs.Run.Script([.. Enumerable.Range(0, 400).Select(_ => DrawStep(random))])) step();
+            var steps = Enumerable.Range(0, TurnCount).Select(_ => DrawStep(random));
+            foreach (var step in fs.Run.Script([.. steps])) step();
         }
-        catch (Exception stuck) when (stuck is TimeoutException or IOException && !fs.Run.IsTruncated)
+        catch (Exception error) when ((error is TimeoutException or IOException) && !fs.Run.IsTruncated)
         {
-            fs.Run.Judge(Property.Answered, stuck.Message);
+            fs.Run.Judge(Property.Answered, error.Message);
         }
-        catch (InvalidDataException dangling)
+        catch (InvalidDataException error)
         {
-            fs.Run.Judge(FrangipaniProperties.Atomicity, dangling.Message);
+            fs.Run.Judge(FrangipaniProperties.Atomicity, error.Message);
         }
     }
 
@@ -62,7 +67,9 @@ internal sealed class FrangipaniWorkload(FrangipaniCluster fs)
     {
         var client = random.Pick(fs.Workstations);
         var directory = random.Pick(["photos", "trash"]);
-        var path = $"{random.Pick(["photos", "trash"])}/{random.Pick(["x", "X"])}";
+        var parent = random.Pick(["photos", "trash"]);
+        var name = random.Pick(["x", "X"]);
+        var path = $"{parent}/{name}";
         var text = random.Pick(["", "a", "bc"]);
         return random.Pick<Action>(
         [
@@ -78,13 +85,13 @@ internal sealed class FrangipaniWorkload(FrangipaniCluster fs)
 
     private async Task LookForBall(Workstation machine)
     {
-        var places = await machine.CountIn(A, B, Ball);
-        if (places == 0) fs.Run.Break(FrangipaniProperties.Nowhere(Ball));
+        var places = await machine.CountDirectoriesWith(Photos, Trash, Ball);
+        if (places == 0) fs.Run.Break(FrangipaniProperties.ForVanishedFile(Ball));
         if (places == 2) fs.Run.Break(new(FrangipaniProperties.Atomicity, $"{Ball} is in both directories."));
     }
 
-    private static ClientOperation Operation(NodeId workstation, string name, Func<Workstation, Task> program) =>
-        new(workstation, name, process => Answer(process, async machine =>
+    private static ClientOperation DefineOperation(NodeId workstation, string name, Func<Workstation, Task> program) =>
+        new(workstation, name, process => RunProgram(process, async machine =>
         {
             await program(machine);
             return "done";
