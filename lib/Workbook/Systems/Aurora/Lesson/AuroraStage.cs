@@ -107,7 +107,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
                 1.7ms db1 drop cached x — Make db1 depend on storage.
                 2ms c1 get x — Only C1 can answer.
                 """,
-            Missed = () => _picture.NewestCopies == AuroraCluster.Storage.Count && _x.Written > 0
+            Missed = () => _picture.NewestRecordCopies == AuroraCluster.Storage.Count && _x.Written > 0
                 ? "All six nodes have caught up, so no disk has an old x."
                 : null,
             Stopped = record => record is { Kind: TraceKind.Delivered, Message: ReadPageReply { Page: null } }
@@ -179,7 +179,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
 
     protected internal override string? Explain(TraceRecord record)
     {
-        _picture.Follow(record);
+        _picture.TrackEvent(record);
         return _captions.Explain(record);
     }
 
@@ -199,7 +199,7 @@ public sealed class AuroraStage() : SystemStage<AuroraCluster, AuroraRules>(Auro
 
     private string? ExplainMissedRescue()
     {
-        if (_picture.NewestCopies is > 1 and < 6 && !_captions.IsRescuingRecord)
+        if (_picture.NewestRecordCopies is > 1 and < 6 && !_captions.IsRescuingRecord)
             return "The put has reached a second disk.";
         return _picture.IsNewestDropped ? "db1 has recovered without A1's log, so it has dropped the put." : null;
     }

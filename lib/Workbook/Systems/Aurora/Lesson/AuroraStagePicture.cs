@@ -51,7 +51,7 @@ internal sealed class AuroraStagePicture
     }
 
     /// <summary>The number of disks that the newest record has reached.</summary>
-    public int NewestCopies => CopiesOf(_changesByLsn.Keys[^1]);
+    public int NewestRecordCopies => CopiesOf(_changesByLsn.Keys[^1]);
 
     /// <summary>Whether a recovery has left the newest record out of the log.</summary>
     public bool IsNewestDropped => _droppedLsns.Contains(_changesByLsn.Keys[^1]);
@@ -68,7 +68,7 @@ internal sealed class AuroraStagePicture
     public bool IsInReadQuorum(NodeId node) => _readQuorumNodes.Contains(node);
 
     /// <summary>Notes new records, their copies, and the database's view of them.</summary>
-    public void Follow(TraceRecord record)
+    public void TrackEvent(TraceRecord record)
     {
         if (Database is { IsWriter: true } writer) _durableLsn = writer.Point.Lsn;
         if (record.Message is Put || (record.Event is NodeCrashed && record.Node == "db1")) _readQuorumNodes.Clear();
@@ -106,7 +106,7 @@ internal sealed class AuroraStagePicture
         if (violation is not null && violation.Property != Durability)
             return new("A get never returns an outdated value.", Holds: false, ("1", "outdated"));
 
-        var copies = ($"{NewestCopies} of 6", "copies");
+        var copies = ($"{NewestRecordCopies} of 6", "copies");
         var lostPuts = (violation is null ? "0" : "1", "lost");
         return new("A put that is done is never lost.", Holds: violation is null, copies, lostPuts);
     }

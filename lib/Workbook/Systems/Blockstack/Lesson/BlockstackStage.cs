@@ -161,7 +161,7 @@ public sealed class BlockstackStage() : SystemStage<BlockstackCluster, Blockstac
 
     protected internal override string? Explain(TraceRecord record)
     {
-        _picture.Follow(record);
+        _picture.TrackEvent(record);
         return _contest.Explain(record);
     }
 

@@ -28,7 +28,7 @@ internal sealed class BlockstackStagePicture(BlockstackCluster cluster, NameCont
     private StackView? _cachedView;
 
     /// <summary>Notes what an event has changed.</summary>
-    public void Follow(TraceRecord record)
+    public void TrackEvent(TraceRecord record)
     {
         if (!_lanes.Follow(record)) return;
         foreach (var peer in cluster.Bitcoin.Peers) _tablesByPerson[peer.Self.Name] = cluster.Server(peer.Self).Names;
@@ -59,7 +59,7 @@ internal sealed class BlockstackStagePicture(BlockstackCluster cluster, NameCont
     public StageView GetView(Violation? violation)
     {
         if (violation is not null) return Draw(violation.Property);
-        _cachedView ??= Draw(broken: null);
+        _cachedView ??= Draw(brokenProperty: null);
         return _cachedView;
     }
 
@@ -83,16 +83,16 @@ internal sealed class BlockstackStagePicture(BlockstackCluster cluster, NameCont
         };
     }
 
-    private StackView Draw(Property? broken)
+    private StackView Draw(Property? brokenProperty)
     {
         var people = StackView.Row(
             LeftToRight.Select(person => new MachineView(person) { Size = 52, IsQuiet = true, Weight = 1 }));
-        var lanes = _lanes.Draw((block, finality) => DrawBlock(block, finality, broken));
+        var lanes = _lanes.Draw((block, finality) => DrawBlock(block, finality, brokenProperty));
         var chain = new ChainView(lanes);
 
         // A fork needs the room, and its lanes show the claims and their fees anyway.
-        if (chain.Lanes.Count > 1) return StackView.Column(people, StackView.Row(DrawOpinions(broken)), chain);
-        var rivals = StackView.Row(DrawOffer(Ann), DrawOwnership(broken) with { Weight = 1 }, DrawOffer(Eve));
+        if (chain.Lanes.Count > 1) return StackView.Column(people, StackView.Row(DrawOpinions(brokenProperty)), chain);
+        var rivals = StackView.Row(DrawOffer(Ann), DrawOwnership(brokenProperty) with { Weight = 1 }, DrawOffer(Eve));
         return StackView.Column(people, rivals with { Weight = 1 }, chain with { Weight = 0.8 });
     }
 
@@ -129,29 +129,29 @@ internal sealed class BlockstackStagePicture(BlockstackCluster cluster, NameCont
     }
 
     /// <summary>One sign while the three tables agree, and otherwise a line for each.</summary>
-    private PanelView DrawOwnership(Property? broken) => Users.DistinctBy(GetOwnerSeenBy).Count() > 1
-        ? new("Who owns it?", StackView.Column(DrawOpinions(broken)))
-        : new("All agree", DrawNameSign(Ann, broken) with { Icon = "house", Weight = 1 });
+    private PanelView DrawOwnership(Property? brokenProperty) => Users.DistinctBy(GetOwnerSeenBy).Count() > 1
+        ? new("Who owns it?", StackView.Column(DrawOpinions(brokenProperty)))
+        : new("All agree", DrawNameSign(Ann, brokenProperty) with { Icon = "house", Weight = 1 });
 
-    private IEnumerable<TileView> DrawOpinions(Property? broken) =>
-        LeftToRight.Select(person => DrawNameSign(person, broken) with
+    private IEnumerable<TileView> DrawOpinions(Property? brokenProperty) =>
+        LeftToRight.Select(person => DrawNameSign(person, brokenProperty) with
         {
             Text = GetOwnerSeenBy(person) is { } owner ? $"It’s {owner}’s" : "It’s free",
             Note = $"says {person}",
         });
 
-    private TileView DrawNameSign(string person, Property? broken)
+    private TileView DrawNameSign(string person, Property? brokenProperty)
     {
         var owner = GetOwnerSeenBy(person);
         return new(Name, owner is null ? Finality.Plain : Finality.Final)
         {
             Note = owner is null ? "is free" : $"belongs to {owner}",
             Hue = HueOf(owner),
-            IsRinged = HasSeenLoss(person) || (broken == FirstCome && owner == Eve),
+            IsRinged = HasSeenLoss(person) || (brokenProperty == FirstCome && owner == Eve),
         };
     }
 
-    private BlockView DrawBlock(StageBlock block, Finality finality, Property? broken)
+    private BlockView DrawBlock(StageBlock block, Finality finality, Property? brokenProperty)
     {
         if (block.Found is null) return new(height: 0, [new("money") { Note = "no names", Hue = Hue.Gray }]);
 
@@ -171,7 +171,7 @@ internal sealed class BlockstackStagePicture(BlockstackCluster cluster, NameCont
             var state = isRead ? Finality.Final : Finality.Tentative;
             if (finality == Finality.Lost || isIgnored) state = Finality.Lost;
 
-            var showsViolation = broken == FirstCome || (broken == StableOwnership && !isIgnored);
+            var showsViolation = brokenProperty == FirstCome || (brokenProperty == StableOwnership && !isIgnored);
             var tile = DrawClaim(claim, state, isSmall: claims.Count > 2);
             return tile with { IsRinged = !IsPreorder(claim) && showsViolation };
         }
