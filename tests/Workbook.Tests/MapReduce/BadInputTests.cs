@@ -132,7 +132,7 @@ public sealed partial class BadInputTests
             Message(map.PartitionBy((_, _) => throw new InvalidOperationException("no.")).Reduce((_, n) => n.Sum())));
         Assert.Equal(
             "The keys were cut into 3 ranges, but the job has 2 reduce tasks: run it with 3.",
-            Message(Jobs.Sort(KeyRanges.Borders([], 3))));
+            Message(Jobs.Sort(KeyRanges.ChooseBorders([], 3))));
     }
 
     [Fact]

@@ -17,7 +17,8 @@ public sealed class OracleTests
         ["word count"] = _ => Jobs.WordCount,
         ["inverted index"] = _ => Jobs.InvertedIndex,
         ["grep"] = _ => Jobs.Grep("a.*[eo]"),
-        ["sort"] = reducers => Jobs.Sort(KeyRanges.Borders("bhmtx".Select(c => ByteString.From($"{c}")), reducers)),
+        ["sort"] = reducers =>
+            Jobs.Sort(KeyRanges.ChooseBorders("bhmtx".Select(c => ByteString.From($"{c}")), reducers)),
         ["url count"] = _ => Jobs.UrlCount,
         ["reverse links"] = _ => Jobs.ReverseLinks,
         ["strings, no combiner"] = _ =>
@@ -123,7 +124,8 @@ public sealed class OracleTests
     {
         var file = Zipf("z", 50_000, 500, seed: 5);
         var lines = System.Text.Encoding.UTF8.GetString(file.Bytes).Split('\n')[..^1];
-        var borders = KeyRanges.Borders(lines.Take(100).Select(line => ByteString.From(KeyOf(line))), reducers: 4);
+        var borders = KeyRanges.ChooseBorders(
+            lines.Take(100).Select(line => ByteString.From(KeyOf(line))), reducers: 4);
 
         var output = RunByTasks(Jobs.Sort(borders), [file], reducers: 4, splitSize: 7_000);
 

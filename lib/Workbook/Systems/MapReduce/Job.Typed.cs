@@ -16,9 +16,9 @@ public sealed class Job<TKey, TValue, TResult> : Job
     {
         _step = step;
         Reducer = reduce ?? throw new ArgumentNullException(nameof(reduce));
-        KeyCodec = step.KeyCodec ?? BuiltIn<TKey>("key");
-        ValueCodec = step.ValueCodec ?? BuiltIn<TValue>("value");
-        ResultCodec = resultCodec ?? BuiltIn<TResult>("result");
+        KeyCodec = step.KeyCodec ?? GetBuiltInCodec<TKey>("key");
+        ValueCodec = step.ValueCodec ?? GetBuiltInCodec<TValue>("value");
+        ResultCodec = resultCodec ?? GetBuiltInCodec<TResult>("result");
     }
 
     internal Mapper<TKey, TValue> Mapper => _step.Mapper;
@@ -63,25 +63,26 @@ public sealed class Job<TKey, TValue, TResult> : Job
     {
         if (_step.Partitioner is not { } partition)
             return StableHash.Bucket(StableHash.Of(keyBytes.Span, seed), reducers);
+
         var key = KeyCodec.Decode(keyBytes.Span);
         int reducer;
         try
         {
             reducer = partition(key, reducers);
         }
-        catch (Exception e) when (e is not MapReduceException)
+        catch (Exception error) when (error is not MapReduceException)
         {
             throw new MapReduceException(
-                $"The partition function failed on the key '{key}': {MapReduceException.Of(e)}.", e);
+                $"The partition function failed on the key '{key}': {MapReduceException.DescribeError(error)}.", error);
         }
 
-        return (uint)reducer < (uint)reducers
-            ? reducer
-            : throw new MapReduceException(
-                $"The partition function returned {reducer} for the key '{key}'; with {reducers} reduce tasks it must return 0 to {reducers - 1}.");
+        if (reducer >= 0 && reducer < reducers) return reducer;
+        throw new MapReduceException(
+            $"The partition function returned {reducer} for the key '{key}'; with {reducers} reduce tasks it must return 0 to {reducers - 1}.");
     }
 
-    internal override JobResult Typed(JobResult result) => new JobResult<TKey, TResult>(result, KeyCodec, ResultCodec);
+    internal override JobResult ToTypedResult(JobResult result) =>
+        new JobResult<TKey, TResult>(result, KeyCodec, ResultCodec);
 
     internal override TaskCounters RunMap(
         IEnumerable<LineReader> splits,
@@ -95,11 +96,15 @@ public sealed class Job<TKey, TValue, TResult> : Job
         IReadOnlyList<Stream> segments, Stream output, SegmentWriter? pairs, CancellationToken cancel) =>
         new ReduceTask<TKey, TValue, TResult>(this, output, pairs, cancel).Run(segments);
 
-    private static Codec<T> BuiltIn<T>(string role) =>
+    private static Codec<T> GetBuiltInCodec<T>(string role) =>
         BuiltInCodecs.For<T>() ?? throw new MapReduceException(
             $"A {role} of type {NameOf(typeof(T))} cannot be written as bytes: use string, ByteString, int, long, double or a tuple of two or three of these, or pass a Codec<{NameOf(typeof(T))}> of your own.");
 
-    private static string NameOf(Type type) => type.IsGenericType
-        ? $"{type.Name.Split('`')[0]}<{string.Join(", ", type.GetGenericArguments().Select(NameOf))}>"
-        : type.Name;
+    private static string NameOf(Type type)
+    {
+        if (!type.IsGenericType) return type.Name;
+        var name = type.Name.Split('`')[0];
+        var arguments = string.Join(", ", type.GetGenericArguments().Select(NameOf));
+        return $"{name}<{arguments}>";
+    }
 }

@@ -57,10 +57,10 @@ public abstract partial class Job
     public MapTaskResult RunMapTask(Split split, ReadOnlyMemory<byte> bytes, int reducers, ulong partitionSeed = 0)
     {
         CheckReducers(reducers);
-        var lines = new LineReader(
-            new MemoryStream(bytes.ToArray()), split with { Length = bytes.Length }, MapReduceException.Refuse);
-        var segments = new MemoryStream[reducers];
-        var counters = RunMap([lines], reducers, partitionSeed, reducer => segments[reducer] = new(), default);
+        var input = new MemoryStream(bytes.ToArray());
+        var lines = new LineReader(input, split with { Length = bytes.Length }, MapReduceException.Create);
+        var segments = Enumerable.Range(0, reducers).Select(_ => new MemoryStream()).ToArray();
+        var counters = RunMap([lines], reducers, partitionSeed, reducer => segments[reducer], CancellationToken.None);
         return new MapTaskResult([.. segments.Select(segment => segment.ToArray())], counters);
     }
 
@@ -74,7 +74,7 @@ public abstract partial class Job
     {
         var output = new MemoryStream();
         var streams = segments.Select(segment => new MemoryStream(segment.ToArray()));
-        var counters = RunReduce([.. streams], output, pairs: null, default);
+        var counters = RunReduce([.. streams], output, pairs: null, CancellationToken.None);
         return new ReduceTaskResult(output.ToArray(), counters);
     }
 
@@ -93,7 +93,7 @@ public abstract partial class Job
     }
 
     /// <summary>The same result, with the types of this job's keys and results.</summary>
-    internal abstract JobResult Typed(JobResult result);
+    internal abstract JobResult ToTypedResult(JobResult result);
 
     internal abstract TaskCounters RunMap(
         IEnumerable<LineReader> splits,

@@ -9,6 +9,8 @@ namespace Workbook.MapReduce;
 /// </summary>
 public sealed class MapReduceException(string message, Exception? inner = null) : Exception(message, inner)
 {
+    private const int MaxQuotedBytes = 80;
+
     /// <summary>The input file whose line the map function failed on; otherwise null.</summary>
     public string? File { get; init; }
 
@@ -24,15 +26,14 @@ public sealed class MapReduceException(string message, Exception? inner = null) 
     /// </summary>
     public string? Key { get; init; }
 
-    internal static Exception Refuse(string sentence, Exception? cause) => new MapReduceException(sentence, cause);
+    internal static Exception Create(string sentence, Exception? cause) => new MapReduceException(sentence, cause);
 
     /// <summary>The map function threw on the reader's current line.</summary>
-    internal static MapReduceException InMap(LineReader lines, Exception error)
+    internal static MapReduceException FromMapError(LineReader lines, Exception error)
     {
         var number = lines.LineNumber();
-        return new MapReduceException(
-            $"The map function failed on line {number} of {lines.File}, {Quote(lines.Current.Span)}: {Of(error)}.",
-            error)
+        var place = $"line {number} of {lines.File}, {Quote(lines.Current.Span)}";
+        return new MapReduceException($"The map function failed on {place}: {DescribeError(error)}.", error)
         {
             File = lines.File,
             LineNumber = number,
@@ -40,21 +41,22 @@ public sealed class MapReduceException(string message, Exception? inner = null) 
     }
 
     /// <summary>The reduce function threw on a key.</summary>
-    internal static MapReduceException InReduce(ReadOnlySpan<byte> printedKey, Exception error) =>
-        new($"The reduce function failed on the key {Quote(printedKey)}: {Of(error)}.", error)
+    internal static MapReduceException FromReduceError(ReadOnlySpan<byte> printedKey, Exception error) =>
+        new($"The reduce function failed on the key {Quote(printedKey)}: {DescribeError(error)}.", error)
         {
             Key = Encoding.UTF8.GetString(printedKey),
         };
 
     internal static string Quote(ReadOnlySpan<byte> bytes)
     {
-        var text = Encoding.UTF8.GetString(bytes.Length > 80 ? bytes[..80] : bytes).ReplaceLineEndings("⏎");
-        return bytes.Length > 80 ? $"'{text}…'" : $"'{text}'";
+        var isTooLong = bytes.Length > MaxQuotedBytes;
+        var text = Encoding.UTF8.GetString(isTooLong ? bytes[..MaxQuotedBytes] : bytes).ReplaceLineEndings("⏎");
+        return isTooLong ? $"'{text}…'" : $"'{text}'";
     }
 
     /// <summary>
     /// Formats an exception as the end of a sentence: on one line, without its full stop.
     /// </summary>
-    internal static string Of(Exception exception) =>
+    internal static string DescribeError(Exception exception) =>
         $"{exception.GetType().Name}: {exception.Message.ReplaceLineEndings(" ").TrimEnd('.')}";
 }

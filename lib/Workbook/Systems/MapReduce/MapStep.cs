@@ -35,7 +35,7 @@ public sealed class MapStep<TKey, TValue>
     /// be associative, and must not change the job's result: sums work, but means don't.
     /// </summary>
     public MapStep<TKey, TValue> Combine(Func<TValue, TValue, TValue> combine) =>
-        new(this) { Combiner = Guarded(combine) };
+        new(this) { Combiner = WrapErrors(combine) };
 
     /// <summary>
     /// Sets the function that chooses a key's reduce task (§4.1). It gets the key and R, and must
@@ -72,20 +72,21 @@ public sealed class MapStep<TKey, TValue>
     /// <exception cref="MapReduceException">The type of keys or values has no codec.</exception>
     public Job<TKey, TValue, TValue> Identity() => new(this, WriteAll, ValueCodec);
 
-    private static Func<TValue, TValue, TValue> Guarded(Func<TValue, TValue, TValue> combine) => (a, b) =>
+    private static Func<TValue, TValue, TValue> WrapErrors(Func<TValue, TValue, TValue> combine) => (a, b) =>
     {
         try
         {
             return combine(a, b);
         }
-        catch (Exception e)
+        catch (Exception error)
         {
             throw new MapReduceException(
-                $"The combine function failed on the values {a} and {b}: {MapReduceException.Of(e)}.", e);
+                $"The combine function failed on the values {a} and {b}: {MapReduceException.DescribeError(error)}.",
+                error);
         }
     };
 
-    private static void WriteAll(TKey key, IEnumerable<TValue> values, Action<TValue> write)
+    private static void WriteAll(TKey _, IEnumerable<TValue> values, Action<TValue> write)
     {
         foreach (var value in values) write(value);
     }

@@ -18,15 +18,15 @@ internal static class Sequential
         where TKey : notnull
     {
         Job.CheckReducers(reducers);
-        var byBytes = Comparer<byte[]>.Create((a, b) => a.AsSpan().SequenceCompareTo(b));
-        var pairs = new SortedDictionary<byte[], (TKey Key, List<TValue> Values)>(byBytes);
+        var byteOrder = Comparer<byte[]>.Create((a, b) => a.AsSpan().SequenceCompareTo(b));
+        var pairs = new SortedDictionary<byte[], (TKey Key, List<TValue> Values)>(byteOrder);
         foreach (var file in inputs)
         {
             foreach (var line in LinesOf(file))
             {
                 job.Mapper(line, (key, value) =>
                 {
-                    var bytes = Bytes(job.KeyCodec.Encode, key);
+                    var bytes = ToBytes(job.KeyCodec.Encode, key);
                     if (!pairs.ContainsKey(bytes)) pairs[bytes] = (key, []);
                     pairs[bytes].Values.Add(value);
                 });
@@ -34,14 +34,14 @@ internal static class Sequential
         }
 
         var outputs = new MemoryStream[reducers];
-        for (var r = 0; r < reducers; r++) outputs[r] = new MemoryStream();
+        for (var reduce = 0; reduce < reducers; reduce++) outputs[reduce] = new MemoryStream();
         foreach (var (bytes, (key, values)) in pairs)
         {
             var output = outputs[job.PartitionOf(new ByteString(bytes), reducers)];
             job.Reducer(key, values, result =>
             {
-                if (job.WritesKeys) output.Write([.. Bytes(job.KeyCodec.Print, key), (byte)' ']);
-                output.Write([.. Bytes(job.ResultCodec.Print, result), (byte)'\n']);
+                if (job.WritesKeys) output.Write([.. ToBytes(job.KeyCodec.Print, key), (byte)' ']);
+                output.Write([.. ToBytes(job.ResultCodec.Print, result), (byte)'\n']);
             });
         }
 
@@ -56,13 +56,14 @@ internal static class Sequential
             var end = Array.FindIndex(file.Bytes, start, next => next is (byte)'\n' or (byte)'\r');
             if (end < 0) end = file.Bytes.Length;
             var hasByteOrderMark = start == 0 && file.Bytes is [0xEF, 0xBB, 0xBF, ..];
-            var first = hasByteOrderMark ? 3 : start;
-            yield return new Line(file.Name, start, new ByteString(file.Bytes, first, end - first));
-            start = end + (file.Bytes.AsSpan(end).StartsWith("\r\n"u8) ? 2 : 1);
+            var textStart = hasByteOrderMark ? 3 : start;
+            yield return new Line(file.Name, start, new ByteString(file.Bytes, textStart, end - textStart));
+            var lineBreakLength = file.Bytes.AsSpan(end).StartsWith("\r\n"u8) ? 2 : 1;
+            start = end + lineBreakLength;
         }
     }
 
-    private static byte[] Bytes<T>(Action<T, IBufferWriter<byte>> write, T value)
+    private static byte[] ToBytes<T>(Action<T, IBufferWriter<byte>> write, T value)
     {
         var bytes = new ArrayBufferWriter<byte>();
         write(value, bytes);

@@ -21,11 +21,11 @@ public sealed record SequentialResult(IReadOnlyList<byte[]> Files) : IDisplay
     public string? DifferenceFrom(IReadOnlyList<byte[]> others)
     {
         if (others.Count != Files.Count)
-            return DifferenceOf(SortedLines(Files), SortedLines(others), "In the sorted output");
-        for (var r = 0; r < Files.Count; r++)
+            return CompareLines(SortLines(Files), SortLines(others), "In the sorted output");
+        for (var reduce = 0; reduce < Files.Count; reduce++)
         {
-            if (!Files[r].AsSpan().SequenceEqual(others[r]))
-                return DifferenceOf([.. LinesOf(Files[r])], [.. LinesOf(others[r])], $"In mr-out-{r}");
+            if (!Files[reduce].AsSpan().SequenceEqual(others[reduce]))
+                return CompareLines([.. LinesOf(Files[reduce])], [.. LinesOf(others[reduce])], $"In mr-out-{reduce}");
         }
 
         return null;
@@ -38,22 +38,26 @@ public sealed record SequentialResult(IReadOnlyList<byte[]> Files) : IDisplay
     /// <inheritdoc/>
     public override string ToString() => $"{Files.Count} files, {Files.Sum(file => file.LongLength):N0} bytes";
 
-    private static string? DifferenceOf(IReadOnlyList<byte[]> right, IReadOnlyList<byte[]> other, string where)
+    private static string? CompareLines(IReadOnlyList<byte[]> expected, IReadOnlyList<byte[]> actual, string place)
     {
-        for (var i = 0; i < Math.Max(right.Count, other.Count); i++)
+        for (var i = 0; i < Math.Max(expected.Count, actual.Count); i++)
         {
-            if (i >= right.Count || i >= other.Count || !right[i].AsSpan().SequenceEqual(other[i]))
-                return $"{where}, line {i + 1} should be {LineAt(right, i)}, and is {LineAt(other, i)}.";
+            var isSame = i < expected.Count && i < actual.Count && expected[i].AsSpan().SequenceEqual(actual[i]);
+            if (!isSame)
+                return $"{place}, line {i + 1} should be {QuoteLine(expected, i)}, and is {QuoteLine(actual, i)}.";
         }
 
         return null;
     }
 
-    private static string LineAt(IReadOnlyList<byte[]> lines, int i) =>
+    private static string QuoteLine(IReadOnlyList<byte[]> lines, int i) =>
         i < lines.Count ? MapReduceException.Quote(lines[i]) : "the end";
 
-    private static IReadOnlyList<byte[]> SortedLines(IEnumerable<byte[]> files) =>
-        [.. files.SelectMany(LinesOf).Order(Comparer<byte[]>.Create((a, b) => a.AsSpan().SequenceCompareTo(b)))];
+    private static IReadOnlyList<byte[]> SortLines(IEnumerable<byte[]> files)
+    {
+        var byteOrder = Comparer<byte[]>.Create((a, b) => a.AsSpan().SequenceCompareTo(b));
+        return [.. files.SelectMany(LinesOf).Order(byteOrder)];
+    }
 
     /// <summary>
     /// The lines of a file. They keep their line breaks, so that a missing last line break counts
@@ -61,11 +65,13 @@ public sealed record SequentialResult(IReadOnlyList<byte[]> Files) : IDisplay
     /// </summary>
     private static IEnumerable<byte[]> LinesOf(byte[] file)
     {
-        for (int start = 0, end; start < file.Length; start = end)
+        var start = 0;
+        while (start < file.Length)
         {
-            end = Array.IndexOf(file, (byte)'\n', start) + 1;
-            if (end == 0) end = file.Length;
+            var lineBreak = Array.IndexOf(file, (byte)'\n', start);
+            var end = lineBreak < 0 ? file.Length : lineBreak + 1;
             yield return file[start..end];
+            start = end;
         }
     }
 }

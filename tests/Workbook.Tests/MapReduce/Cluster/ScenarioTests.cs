@@ -25,7 +25,7 @@ public sealed class ScenarioTests
         var cluster = Cluster().RunToEnd();
         Assert.Equal("done", cluster.Status);
         Assert.Equal(LectureAnswer, cluster.Lines.Order());
-        Assert.Null(cluster.Difference());
+        Assert.Null(cluster.FindDifference());
     }
 
     [Fact]
@@ -38,7 +38,7 @@ public sealed class ScenarioTests
         cluster.Crash(victim).RunToEnd();
         Assert.Equal(AttemptOutcome.Lost, cluster.Coordinator.Attempts[0].Outcome);
         Assert.NotEqual(victim, Completed(cluster, TaskKind.Map, 0).Worker);
-        Assert.Null(cluster.Difference());
+        Assert.Null(cluster.FindDifference());
     }
 
     [Fact]
@@ -54,7 +54,7 @@ public sealed class ScenarioTests
         cluster.Crash(first.Worker).RunToEnd();
         Assert.Equal(AttemptOutcome.OutputLost, first.Outcome);
         Assert.NotEqual(first.Worker, Completed(cluster, TaskKind.Map, first.Task).Worker);
-        Assert.Null(cluster.Difference());
+        Assert.Null(cluster.FindDifference());
     }
 
     [Fact]
@@ -77,7 +77,7 @@ public sealed class ScenarioTests
         cluster.Crash(mapper).RunToEnd();
         Assert.Equal(3, Executions(cluster, TaskKind.Map));
         Assert.Equal(2, Executions(cluster, TaskKind.Reduce));
-        Assert.Null(cluster.Difference());
+        Assert.Null(cluster.FindDifference());
     }
 
     [Fact]
@@ -97,7 +97,7 @@ public sealed class ScenarioTests
         cluster.Crash(late.Worker).RunToEnd();
         Assert.All(kept, attempt => Assert.Equal(AttemptOutcome.Completed, attempt.Outcome));
         Assert.Equal(4, Executions(cluster, TaskKind.Reduce));
-        Assert.Null(cluster.Difference());
+        Assert.Null(cluster.FindDifference());
     }
 
     [Fact]
@@ -109,7 +109,7 @@ public sealed class ScenarioTests
         Assert.Contains(
             cluster.Coordinator.Attempts,
             attempt => attempt is { Kind: TaskKind.Map, Outcome: AttemptOutcome.TooLate });
-        Assert.Null(cluster.Difference());
+        Assert.Null(cluster.FindDifference());
     }
 
     [Fact]
@@ -128,7 +128,7 @@ public sealed class ScenarioTests
             }).RunToEnd();
             finishedTwice += cluster.Coordinator.Attempts.Count(
                 attempt => attempt is { Kind: TaskKind.Reduce, Outcome: AttemptOutcome.TooLate });
-            Assert.Null(cluster.Difference());
+            Assert.Null(cluster.FindDifference());
             Assert.All(cluster.Output, file => Assert.NotNull(file));
         }
 
@@ -159,7 +159,7 @@ public sealed class ScenarioTests
                 reduce => Assert.True(cluster.Output[reduce] is not { } file || file.SequenceEqual(right[reduce])));
             Assert.All(["w1", "w2", "w3"], worker => Assert.True(cluster.Run.Process<DataWorker>(worker).HasLeft));
             Assert.Equal("done", cluster.Restart("coordinator").RunToEnd().Status);
-            Assert.Null(cluster.Difference());
+            Assert.Null(cluster.FindDifference());
         }
     }
 
@@ -172,7 +172,7 @@ public sealed class ScenarioTests
         cluster.RunFor(1.2.Seconds()).Crash("w1").Restart("w1").RunFor(0.1.Seconds());
         cluster.Run.Network.Hold(null);
         cluster.Run.Network.ReleaseAll();
-        Assert.Null(cluster.RunToEnd().Difference());
+        Assert.Null(cluster.RunToEnd().FindDifference());
         Assert.Single(cluster.Run.Trace.Records, record => record.Text == "w1 is presumed dead (restarted)");
     }
 

@@ -14,7 +14,7 @@ public sealed class WordCountStageTests
     [Fact]
     public void Every_mapper_puts_ship_into_partition_0()
     {
-        var (split, mapped) = (At(WordCountScenarios.Count, 0), At(WordCountScenarios.Count, 1));
+        var (split, mapped) = (At(WordCountScenarios.NormalRun, 0), At(WordCountScenarios.NormalRun, 1));
 
         Assert.All(Views<BucketView>(split).Where(bucket => bucket.IsPaper),
             sheet => Assert.Contains(sheet.Items, word => word.Text == "ship"));
@@ -28,7 +28,7 @@ public sealed class WordCountStageTests
     [Fact]
     public void The_piles_are_in_memory_and_then_in_temporary_files_and_then_renamed()
     {
-        var steps = Enumerable.Range(2, 3).Select(step => At(WordCountScenarios.Count, step)).ToList();
+        var steps = Enumerable.Range(2, 3).Select(step => At(WordCountScenarios.NormalRun, step)).ToList();
 
         Assert.All(steps, step => Assert.Equal(RightCounts, Counts(step)));
         Assert.Equal(["w4's memory", "w5's memory"], Titles(steps[0]));
@@ -40,7 +40,7 @@ public sealed class WordCountStageTests
     [Fact]
     public void A_crashed_reducers_file_is_abandoned_and_finished_files_survive()
     {
-        var steps = Enumerable.Range(1, 3).Select(step => At(WordCountScenarios.Crash, step)).ToList();
+        var steps = Enumerable.Range(1, 3).Select(step => At(WordCountScenarios.WorkerCrash, step)).ToList();
 
         Assert.Equal([Finality.Final, Finality.Lost], Views<PanelView>(steps[0]).Select(card => card.Finality));
         Assert.Contains(Views<LinkView>(steps[1]), link => (link.Start, link.End) == ("w4", "output 1"));
@@ -51,7 +51,7 @@ public sealed class WordCountStageTests
     [Fact]
     public void A_second_report_counts_split_2_twice_unless_the_rule_is_on()
     {
-        var steps = Enumerable.Range(1, 3).Select(step => At(WordCountScenarios.Twice, step)).ToList();
+        var steps = Enumerable.Range(1, 3).Select(step => At(WordCountScenarios.DoubleCount, step)).ToList();
 
         Assert.Contains(Views<LinkView>(steps[0]), link => (link.Start, link.End) == ("split 2", "w1"));
         Assert.Contains(Piles(steps[1]), pile => pile is { Label: "ship", Count: 4, ShouldBe: 3 });

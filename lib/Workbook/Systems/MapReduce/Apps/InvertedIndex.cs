@@ -13,7 +13,7 @@ public static partial class Jobs
         })
         .Reduce((word, files) =>
         {
-            var distinct = new SortedSet<string>(files, StringComparer.Ordinal);
-            return $"{distinct.Count} {string.Join(',', distinct)}";
+            var distinctFiles = new SortedSet<string>(files, StringComparer.Ordinal);
+            return $"{distinctFiles.Count} {string.Join(',', distinctFiles)}";
         });
 }

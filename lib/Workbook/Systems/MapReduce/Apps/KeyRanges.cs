@@ -14,12 +14,17 @@ public static class KeyRanges
     /// <returns>
     /// R − 1 sorted keys. Range r includes border r − 1, and ends before border r.
     /// </returns>
-    public static IReadOnlyList<ByteString> Borders(IEnumerable<ByteString> sample, int reducers)
+    public static IReadOnlyList<ByteString> ChooseBorders(IEnumerable<ByteString> sample, int reducers)
     {
         Job.CheckReducers(reducers);
-        var sorted = sample.Order().ToList();
-        return [.. Enumerable.Range(1, reducers - 1)
-            .Select(range => sorted.Count == 0 ? default : sorted[(int)((long)range * sorted.Count / reducers)])];
+        var sortedKeys = sample.Order().ToList();
+        return [.. Enumerable.Range(1, reducers - 1).Select(FirstKeyOf)];
+
+        ByteString FirstKeyOf(int range)
+        {
+            var index = (long)range * sortedKeys.Count / reducers;
+            return sortedKeys.Count == 0 ? default : sortedKeys[(int)index];
+        }
     }
 
     /// <summary>The range of a key: the number of borders that are not greater than it.</summary>
@@ -29,7 +34,10 @@ public static class KeyRanges
         if (borders.Count != reducers - 1)
             throw new MapReduceException(
                 $"The keys were cut into {borders.Count + 1} ranges, but the job has {reducers} reduce tasks: run it with {borders.Count + 1}.");
-        int low = 0, high = borders.Count;
+
+        // A binary search finds the first border that is greater than the key.
+        var low = 0;
+        var high = borders.Count;
         while (low < high)
         {
             var middle = (low + high) / 2;

@@ -4,7 +4,7 @@ namespace Workbook.MapReduce;
 
 public static partial class Jobs
 {
-    private static Regex Link { get; } = new(
+    private static Regex LinkPattern { get; } = new(
         """<a\s[^>]*href\s*=\s*["'](?<target>[^"'#]+)""", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant);
 
     /// <summary>
@@ -14,7 +14,7 @@ public static partial class Jobs
     public static Job<string, string, string> ReverseLinks { get; } = Job
         .Map((Line line, Emit<string, string> emit) =>
         {
-            foreach (Match link in Link.Matches(line.Text)) emit(link.Groups["target"].Value, line.File);
+            foreach (Match link in LinkPattern.Matches(line.Text)) emit(link.Groups["target"].Value, line.File);
         })
         .Reduce((target, sources) => string.Join(',', new SortedSet<string>(sources, StringComparer.Ordinal)));
 }

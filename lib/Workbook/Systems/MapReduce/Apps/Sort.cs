@@ -10,13 +10,17 @@ public static partial class Jobs
     /// Lines with equal keys keep their order.
     /// </summary>
     /// <param name="borders">
-    /// The R − 1 sorted keys that separate the reduce tasks. See <see cref="KeyRanges.Borders"/>.
+    /// The R − 1 sorted keys that separate the reduce tasks. See
+    /// <see cref="KeyRanges.ChooseBorders"/>.
     /// </param>
     /// <param name="keyLength">The key's length in bytes. A shorter line is its own key.</param>
     public static Job<ByteString, ByteString, ByteString> Sort(IReadOnlyList<ByteString> borders, int keyLength = 10) =>
         Job
             .Map((Line line, Emit<ByteString, ByteString> emit) =>
-                emit(line.Bytes.Slice(0, Math.Min(keyLength, line.Bytes.Length)), line.Bytes))
+            {
+                var key = line.Bytes.Slice(0, Math.Min(keyLength, line.Bytes.Length));
+                emit(key, line.Bytes);
+            })
             .PartitionBy((key, reducers) => KeyRanges.RangeOf(key, borders, reducers))
             .Identity()
             .WithoutKeys();

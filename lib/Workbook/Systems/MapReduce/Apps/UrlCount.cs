@@ -10,7 +10,9 @@ public static partial class Jobs
     public static Job<string, long, long> UrlCount { get; } = Job
         .Map((Line line, Emit<string, long> emit) =>
         {
-            if (line.Text.Split('"') is [_, var request, ..] && request.Split(' ') is [_, var url, ..]) emit(url, 1);
+            var request = line.Text.Split('"').ElementAtOrDefault(1);
+            var url = request?.Split(' ').ElementAtOrDefault(1);
+            if (url is not null) emit(url, 1);
         })
         .Combine((a, b) => a + b)
         .Reduce((url, counts) => counts.Sum());

@@ -21,11 +21,12 @@ public static partial class ZipfText
     {
         ArgumentOutOfRangeException.ThrowIfNegative(bytes);
         ArgumentOutOfRangeException.ThrowIfLessThan(words, 1);
-        var vocabulary = Enumerable.Range(0, words).Select(Word).ToArray();
+        var vocabulary = Enumerable.Range(0, words).Select(SpellWord).ToArray();
         var ranks = new AliasTable([.. Enumerable.Range(1, words).Select(rank => 1.0 / rank)]);
         var buffer = new byte[1 << 16];
         var draws = new int[64];
-        int used = 0, lineStart = 0;
+        var usedBytes = 0;
+        var lineStart = 0;
         for (var i = 0; ; i++)
         {
             // We draw many words at once, so that the processor can overlap their memory reads.
@@ -33,35 +34,44 @@ public static partial class ZipfText
             var word = vocabulary[draws[i % draws.Length]];
             bytes -= word.Length + 1;
             if (bytes < 0) break;
-            if (used + word.Length + 1 > buffer.Length)
+            if (usedBytes + word.Length + 1 > buffer.Length)
             {
-                to.Write(buffer, 0, used);
-                lineStart -= used;
-                used = 0;
+                to.Write(buffer, 0, usedBytes);
+                lineStart -= usedBytes;
+                usedBytes = 0;
             }
 
-            word.CopyTo(buffer.AsSpan(used));
-            used += word.Length;
-            var isFull = used - lineStart >= LineLength;
-            buffer[used++] = (byte)(isFull ? '\n' : ' ');
-            if (isFull) lineStart = used;
+            word.CopyTo(buffer.AsSpan(usedBytes));
+            usedBytes += word.Length;
+            var isLineFull = usedBytes - lineStart >= LineLength;
+            buffer[usedBytes] = (byte)(isLineFull ? '\n' : ' ');
+            usedBytes++;
+            if (isLineFull) lineStart = usedBytes;
         }
 
-        if (used > 0) buffer[used - 1] = (byte)'\n';
-        to.Write(buffer, 0, used);
+        if (usedBytes > 0) buffer[usedBytes - 1] = (byte)'\n';
+        to.Write(buffer, 0, usedBytes);
     }
 
     /// <summary>
     /// Spells the word of a rank, from 0. Each syllable is a digit of the rank, so rare words are
     /// longer. A consonant ends the word.
     /// </summary>
-    private static byte[] Word(int rank)
+    private static byte[] SpellWord(int rank)
     {
-        ReadOnlySpan<byte> consonants = "tnsrhldcmfpgwybvkxjz"u8, vowels = "eaoiu"u8;
+        var consonants = "tnsrhldcmfpgwybvkxjz"u8;
+        var vowels = "eaoiu"u8;
+        var syllableCount = consonants.Length * vowels.Length;
         var letters = new List<byte>();
-        for (var left = rank; left >= 0; left = (left / 100) - 1)
-            letters.AddRange([consonants[left % 20], vowels[left / 20 % 5]]);
-        letters.Add(consonants[rank % 19]);
+        for (var rest = rank; rest >= 0; rest = (rest / syllableCount) - 1)
+        {
+            var syllable = rest % syllableCount;
+            letters.Add(consonants[syllable % consonants.Length]);
+            letters.Add(vowels[syllable / consonants.Length]);
+        }
+
+        // With another modulus, the last letter doesn't simply repeat the first.
+        letters.Add(consonants[rank % (consonants.Length - 1)]);
         return [.. letters];
     }
 
@@ -70,7 +80,8 @@ public static partial class ZipfText
     /// </summary>
     private static ulong NextRandom(ref ulong state)
     {
-        var z = state += 0x9E3779B97F4A7C15;
+        state += 0x9E3779B97F4A7C15;
+        var z = state;
         z = (z ^ (z >> 30)) * 0xBF58476D1CE4E5B9;
         z = (z ^ (z >> 27)) * 0x94D049BB133111EB;
         return z ^ (z >> 31);
@@ -83,7 +94,7 @@ public static partial class ZipfText
     /// </summary>
     private sealed class AliasTable
     {
-        private record struct Column(float Height, int Other);
+        private record struct Column(float Height, int Alias);
 
         private readonly Column[] _columns;
 
@@ -91,14 +102,17 @@ public static partial class ZipfText
         {
             var average = weights.Sum() / weights.Length;
             _columns = [.. weights.Select((weight, i) => new Column((float)(weight / average), i))];
-            var low = new Stack<int>(Enumerable.Range(0, weights.Length).Where(i => _columns[i].Height < 1));
-            var high = new Stack<int>(Enumerable.Range(0, weights.Length).Where(i => _columns[i].Height >= 1));
-            while (low.Count > 0 && high.Count > 0)
+            var indexes = Enumerable.Range(0, weights.Length);
+            var shortColumns = new Stack<int>(indexes.Where(i => _columns[i].Height < 1));
+            var tallColumns = new Stack<int>(indexes.Where(i => _columns[i].Height >= 1));
+            while (shortColumns.Count > 0 && tallColumns.Count > 0)
             {
-                var (poor, rich) = (low.Pop(), high.Pop());
-                _columns[poor].Other = rich;
-                _columns[rich].Height -= 1 - _columns[poor].Height;
-                (_columns[rich].Height < 1 ? low : high).Push(rich);
+                var receiver = shortColumns.Pop();
+                var donor = tallColumns.Pop();
+                _columns[receiver].Alias = donor;
+                _columns[donor].Height -= 1 - _columns[receiver].Height;
+                if (_columns[donor].Height < 1) shortColumns.Push(donor);
+                else tallColumns.Push(donor);
             }
         }
 
@@ -108,10 +122,14 @@ public static partial class ZipfText
         /// </summary>
         public void Draw(Span<int> outcomes, ref ulong seed)
         {
+            const int FloatBits = 24;
             foreach (ref var outcome in outcomes)
             {
-                var i = (int)Math.BigMul(NextRandom(ref seed), (ulong)_columns.Length, out var fraction);
-                outcome = (fraction >> 40) * (1f / (1 << 24)) < _columns[i].Height ? i : _columns[i].Other;
+                var random = NextRandom(ref seed);
+                var column = (int)Math.BigMul(random, (ulong)_columns.Length, out var fraction);
+                var topBits = fraction >> (64 - FloatBits);
+                var height = topBits * (1f / (1 << FloatBits));
+                outcome = height < _columns[column].Height ? column : _columns[column].Alias;
             }
         }
     }

@@ -23,20 +23,23 @@ public sealed record WorkerSettings(NodeId Coordinator, Job Job, GlobalFiles Fil
     public double Slowness { get; init; } = 1;
 
     /// <summary>The longest timeout for fetching a segment.</summary>
-    internal TimeSpan LongestFetch { get; init; } = 1.Minutes();
+    internal TimeSpan MaxFetchTimeout { get; init; } = 1.Minutes();
 }
 
 /// <summary>A worker that runs map and reduce tasks over real bytes.</summary>
 public sealed class DataWorker(WorkerSettings settings) : MapReduceWorker(settings.Coordinator)
 {
     /// <summary>The first timeout for fetching a segment. It doubles with each retry.</summary>
-    private static readonly TimeSpan FirstFetch = 2.Seconds();
+    private static readonly TimeSpan FirstFetchTimeout = 2.Seconds();
 
     /// <summary>The pause before a reducer asks for more map outputs.</summary>
-    private static readonly TimeSpan PollEvery = 500.Milliseconds();
+    private static readonly TimeSpan PollInterval = 500.Milliseconds();
+
+    /// <summary>The extra pause after a failed fetch.</summary>
+    private static readonly TimeSpan BackoffTime = 9 * PollInterval;
 
     private readonly GlobalFiles _files = settings.Files;
-    private readonly HashSet<int> _mapsDone = [];
+    private readonly HashSet<int> _finishedMaps = [];
     private readonly bool _isRuleOff = settings.Rules != MapReduceRules.All;
     private JobDescription _description = null!;
     private ulong _partitionSeed;
@@ -47,13 +50,13 @@ public sealed class DataWorker(WorkerSettings settings) : MapReduceWorker(settin
     private MapReduceRules Rules => settings.Rules;
 
     /// <summary>Whether this process has finished a map task.</summary>
-    internal bool HasMapped(int map) => _mapsDone.Contains(map);
+    internal bool HasMapped(int map) => _finishedMaps.Contains(map);
 
     /// <summary>The segments that a map task has left on the disk, one per reduce task.</summary>
-    internal IEnumerable<byte[]> Stored(int map) =>
-        Enumerable.Range(0, _description.Reducers).Select(reduce => Segment(map, reduce) ?? []);
+    internal IEnumerable<byte[]> ReadSegments(int map) =>
+        Enumerable.Range(0, _description.Reducers).Select(reduce => ReadSegment(map, reduce) ?? []);
 
-    protected override Task Prepare(JobDescription job)
+    protected override Task PrepareJob(JobDescription job)
     {
         _description = job;
         _partitionSeed = Rules.SamePartitionEverywhere ? 0 : Random.NextUInt64();
@@ -67,27 +70,31 @@ public sealed class DataWorker(WorkerSettings settings) : MapReduceWorker(settin
         var result = settings.Job.RunMapTask(split, _files.Read(split), _description.Reducers, _partitionSeed);
         for (var reduce = 0; reduce < result.Segments.Count; reduce++)
             Disk.Write(SegmentFile(order.Map, reduce), result.Segments[reduce]);
-        _mapsDone.Add(order.Map);
+
+        _finishedMaps.Add(order.Map);
         Note(new TaskDone(TaskKind.Map, order.Map));
-        await Ask<Noted>(new MapFinished(order.Map, order.Attempt, Session));
+        await CallCoordinator<Noted>(new MapFinished(order.Map, order.Attempt, Session));
     }
 
-    protected override byte[]? Segment(int map, int reduce) =>
-        _mapsDone.Contains(map) ? Disk.Read(SegmentFile(map, reduce)) : null;
+    protected override byte[]? ReadSegment(int map, int reduce) =>
+        _finishedMaps.Contains(map) ? Disk.Read(SegmentFile(map, reduce)) : null;
 
     protected override async Task Reduce(RunReduce order)
     {
-        if (await Gather(order) is not { } segments) return;
+        var segments = await FetchInput(order);
+        if (segments is null) return;
 
         // A missing or duplicate segment would silently change the result.
         Assert(_isRuleOff || segments.Count == _description.Splits.Count);
         Send(Coordinator, new ReduceHasInput(order.Reduce, order.Attempt, Session));
+
         await Work(settings.Costs.Reduce * settings.Slowness);
         var result = settings.Job.RunReduceTask(segments);
-        await Write(order, result.Output);
+        await WriteOutput(order, result.Output);
+
         Input = null;
         Note(new TaskDone(TaskKind.Reduce, order.Reduce));
-        await Ask<Noted>(new ReduceFinished(order.Reduce, order.Attempt, Session));
+        await CallCoordinator<Noted>(new ReduceFinished(order.Reduce, order.Attempt, Session));
     }
 
     /// <summary>
@@ -95,24 +102,31 @@ public sealed class DataWorker(WorkerSettings settings) : MapReduceWorker(settin
     /// fetch, the worker retries and asks for new locations, because the coordinator runs lost maps
     /// again elsewhere. Returns null if the worker has left the job.
     /// </summary>
-    private async Task<IReadOnlyList<ReadOnlyMemory<byte>>?> Gather(RunReduce order)
+    private async Task<IReadOnlyList<ReadOnlyMemory<byte>>?> FetchInput(RunReduce order)
     {
-        var input = Input = new ReduceInput(FirstFetch, settings.LongestFetch, Rules.FirstCompletionOnly);
-        var fetching = new List<Task>();
+        var input = new ReduceInput(FirstFetchTimeout, settings.MaxFetchTimeout, Rules.FirstCompletionOnly);
+        Input = input;
+        var fetches = new List<Task>();
         while (true)
         {
-            if (await Ask<MapOutputs>(new AskMapOutputs(input.Listed)) is { } list) input.List(list.Outputs);
-            fetching.RemoveAll(source => source.IsCompleted);
-            fetching.AddRange(input.TakeSources().Select(source => FetchFrom(source, order.Reduce, input)));
+            var reply = await CallCoordinator<MapOutputs>(new AskMapOutputs(input.ListedCount));
+            if (reply is not null) input.AddLocations(reply.Outputs);
+
+            fetches.RemoveAll(fetch => fetch.IsCompleted);
+            foreach (var outputs in input.ClaimSources()) fetches.Add(FetchFromSource(outputs, order.Reduce, input));
 
             // A dead source never answers, and must not hold up the other fetches.
-            var nextLook = Sleep(PollEvery);
-            await Task.WhenAny(Task.WhenAll(fetching), nextLook);
+            var nextPoll = Sleep(PollInterval);
+            await Task.WhenAny(Task.WhenAll(fetches), nextPoll);
             if (HasLeft) return null;
-            if (Rules.ReduceWaitsForAllMaps ? input.Maps == _description.Splits.Count : input.Maps > 0)
-                return input.Segments;
-            await nextLook;
-            if (input.Lacks) await Lull(fetching);
+
+            var canReduce = Rules.ReduceWaitsForAllMaps
+                ? input.FetchedMapCount == _description.Splits.Count
+                : input.FetchedMapCount > 0;
+            if (canReduce) return input.Segments;
+
+            await nextPoll;
+            if (input.HasMissingSegments) await BackOff(fetches);
         }
     }
 
@@ -120,40 +134,48 @@ public sealed class DataWorker(WorkerSettings settings) : MapReduceWorker(settin
     /// Polls less often after a failed fetch. The source is silent or has restarted, so its map
     /// tasks must first run again elsewhere.
     /// </summary>
-    private Task Lull(List<Task> fetching)
+    private Task BackOff(List<Task> fetches)
     {
-        var lull = Sleep(9 * PollEvery);
-        return fetching.TrueForAll(source => source.IsCompleted) ? lull : Task.WhenAny(Task.WhenAll(fetching), lull);
+        var pause = Sleep(BackoffTime);
+        if (fetches.TrueForAll(fetch => fetch.IsCompleted)) return pause;
+        return Task.WhenAny(Task.WhenAll(fetches), pause);
     }
 
-    private async Task FetchFrom(IReadOnlyList<(MapOutput Output, int Place)> source, int reduce, ReduceInput input)
+    /// <summary>Fetches segments from one worker, and stops at the first failure.</summary>
+    private async Task FetchFromSource(
+        IReadOnlyList<(MapOutput Output, int ListIndex)> outputs, int reduce, ReduceInput input)
     {
-        foreach (var (output, place) in source.Where(wanted => input.IsWanted(wanted.Output)))
+        foreach (var (output, listIndex) in outputs.Where(entry => input.IsWanted(entry.Output)))
         {
-            if (await Fetch(output, reduce, input.FetchTimeout(output)) is not { } bytes) break;
-            input.Add(output, place, bytes);
+            var timeout = input.TakeNextTimeout(output);
+            var bytes = await RequestSegment(output, reduce, timeout);
+            if (bytes is null) break;
+            input.AddSegment(output, listIndex, bytes);
         }
 
-        input.GiveBack(source[0].Output);
+        input.ReleaseSource(outputs[0].Output);
     }
 
-    private async Task<byte[]?> Fetch(MapOutput output, int reduce, TimeSpan timeout)
+    private async Task<byte[]?> RequestSegment(MapOutput output, int reduce, TimeSpan timeout)
     {
         var request = new FetchSegment(output.Map, reduce, output.Session);
-        return (await Call<FetchedSegment>(output.Worker, request, timeout))?.Bytes;
+        var reply = await Call<FetchedSegment>(output.Worker, request, timeout);
+        return reply?.Bytes;
     }
 
-    private async Task Write(RunReduce order, byte[] output)
+    private async Task WriteOutput(RunReduce order, byte[] output)
     {
         var final = $"mr-out-{order.Reduce}";
         var file = Rules.AtomicRename ? $"{final}.{Self}.{Session}.{order.Attempt}" : final;
         Note(new OutputBegun(order.Reduce, file, IsTemporary: Rules.AtomicRename));
         _files.Create(file);
-        var chunk = Math.Max(1, (output.Length + settings.Costs.Chunks - 1) / settings.Costs.Chunks);
-        for (var from = 0; from < output.Length; from += chunk)
+
+        var chunkCount = settings.Costs.Chunks;
+        var chunkSize = Math.Max(1, (output.Length + chunkCount - 1) / chunkCount);
+        for (var offset = 0; offset < output.Length; offset += chunkSize)
         {
             await Work(settings.Costs.Write * settings.Slowness);
-            _files.Append(file, output.AsSpan(from, Math.Min(chunk, output.Length - from)));
+            _files.Append(file, output.AsSpan(offset, Math.Min(chunkSize, output.Length - offset)));
         }
 
         if (Rules.AtomicRename) _files.Rename(file, final);

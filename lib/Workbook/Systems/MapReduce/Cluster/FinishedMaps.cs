@@ -13,13 +13,14 @@ internal sealed class FinishedMaps
     {
         // Earlier replies keep the full array, and the list continues in a larger one.
         if (_count == _outputs.Length) _outputs = [.. _outputs, .. new MapOutput[_count]];
-        _outputs[_count++] = output;
+        _outputs[_count] = output;
+        _count++;
     }
 
     /// <summary>The entries from the given index on.</summary>
-    public IReadOnlyList<MapOutput> From(int place)
+    public IReadOnlyList<MapOutput> GetEntriesFrom(int index)
     {
-        place = Math.Clamp(place, 0, _count);
-        return new ArraySegment<MapOutput>(_outputs, place, _count - place);
+        index = Math.Clamp(index, 0, _count);
+        return new ArraySegment<MapOutput>(_outputs, index, _count - index);
     }
 }

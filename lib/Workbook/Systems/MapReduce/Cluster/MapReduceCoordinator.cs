@@ -49,8 +49,12 @@ public sealed class MapReduceCoordinator : Process
     private readonly TaskBoard _reduces;
     private readonly FinishedMaps _outputs = new();
     private readonly List<TaskAttempt> _attempts = [];
-    private readonly TaskAttempt?[] _madeBy;
-    private readonly HashSet<NodeId> _knowTheJob = [];
+
+    /// <summary>The attempt whose output counts; null while the map is not completed.</summary>
+    private readonly TaskAttempt?[] _acceptedAttemptByMap;
+
+    /// <summary>The workers that got the job's description from this coordinator.</summary>
+    private readonly HashSet<NodeId> _joinedWorkers = [];
     private readonly List<WorkerState> _workers = [];
     private readonly Dictionary<NodeId, WorkerState> _workersByNode = [];
     private readonly Queue<WaitingSlot> _waitingForMap = [];
@@ -62,10 +66,10 @@ public sealed class MapReduceCoordinator : Process
     {
         _settings = settings;
         _isRuleOff = settings.Rules != MapReduceRules.All;
-        _maps = new TaskBoard(
-            TaskKind.Map, settings.Description.Splits.Count, settings.Rules.Locality ? settings.Replicas : []);
-        _madeBy = new TaskAttempt?[settings.Description.Splits.Count];
-        _reduces = new TaskBoard(TaskKind.Reduce, settings.Description.Reducers, []);
+        var replicas = settings.Rules.Locality ? settings.Replicas : [];
+        _maps = new TaskBoard(TaskKind.Map, settings.Description.Splits.Count, replicas);
+        _acceptedAttemptByMap = new TaskAttempt?[settings.Description.Splits.Count];
+        _reduces = new TaskBoard(TaskKind.Reduce, settings.Description.Reducers, replicas: []);
     }
 
     /// <summary>Whether every reduce task has finished.</summary>
@@ -96,45 +100,52 @@ public sealed class MapReduceCoordinator : Process
 
     protected override void Receive(Message message, Sender from)
     {
+        if (message is not AskJob && IsForOtherJob(message, from))
+        {
+            // The sender works for an earlier coordinator at this address, so its task numbers
+            // belong to another job.
+            if (message is RequestTask) from.Reply(new JobIsDone());
+            return;
+        }
+
         switch (message)
         {
             case AskJob:
-                _knowTheJob.Add(from);
+                _joinedWorkers.Add(from);
                 from.Reply(_settings.Description);
-                break;
-            case RequestTask { Job: var job } when job != _settings.Description.Number:
-            case not null when !_knowTheJob.Contains(from):
-                // The sender works for an earlier coordinator at this address, so its task numbers
-                // belong to another job.
-                if (message is RequestTask) from.Reply(new JobIsDone());
                 break;
             case RequestTask request:
                 Receive(request, from);
                 break;
-            case MapFinished finished:
-                Receive(finished, from);
+            case MapFinished report:
+                Receive(report, from);
                 break;
             case ReduceHasInput input:
                 Receive(input, from);
                 break;
-            case ReduceFinished finished:
-                Receive(finished, from);
+            case ReduceFinished report:
+                Receive(report, from);
                 break;
-            case TaskFailed failed:
-                Receive(failed, from);
+            case TaskFailed report:
+                Receive(report, from);
                 break;
-            case AskMapOutputs ask:
-                from.Reply(new MapOutputs(_outputs.From(ask.From)));
+            case AskMapOutputs request:
+                from.Reply(new MapOutputs(_outputs.GetEntriesFrom(request.From)));
                 break;
             case Pong pong:
-                Hear(from, pong.Session);
+                RecordHeartbeat(from, pong.Session);
                 break;
         }
     }
 
+    private bool IsForOtherJob(Message message, NodeId sender) =>
+        (message is RequestTask request && request.Job != _settings.Description.Number)
+        || !_joinedWorkers.Contains(sender);
+
     private void Receive(RequestTask request, Sender from)
     {
-        if (Hear(from, request.Session) is not { } worker) return;
+        var worker = RecordHeartbeat(from, request.Session);
+        if (worker is null) return;
         if (IsDone || Failure is not null)
         {
             from.Reply(new JobIsDone());
@@ -142,100 +153,93 @@ public sealed class MapReduceCoordinator : Process
         }
 
         // A slot asks only when it is free, so our last order to it was lost.
-        if (worker.Current[(int)request.Kind] is { Outcome: AttemptOutcome.Running } lost)
+        if (worker.LastAttempts[(int)request.Kind] is { Outcome: AttemptOutcome.Running } lostAttempt)
         {
-            TakeBack(lost);
+            AbandonAttempt(lostAttempt);
             RerunLostMaps();
         }
 
-        Waiting(request.Kind).Enqueue(worker.Waits(request.Kind, from));
-        Assign();
+        var slot = worker.OpenSlot(request.Kind, from);
+        WaitingSlotsOf(request.Kind).Enqueue(slot);
+        AssignTasks();
     }
 
-    private void Receive(MapFinished finished, Sender from)
+    private void Receive(MapFinished report, Sender from)
     {
-        var worker = Hear(from, finished.Session);
+        var worker = RecordHeartbeat(from, report.Session);
         from.Reply(new Noted());
         if (worker is null) return;
-        if (Given(
-            TaskKind.Map, finished.Map, finished.Attempt, from, finished.Session) is not { IsReported: false } attempt)
-        {
-            return;
-        }
 
-        var isFirst = !_maps.IsCompleted(finished.Map);
-        End(attempt, isFirst ? AttemptOutcome.Completed : AttemptOutcome.TooLate);
+        var attempt = FindAttempt(TaskKind.Map, report.Map, report.Attempt, from, report.Session);
+        if (attempt is null || attempt.IsReported) return;
+
+        var isFirst = !_maps.IsCompleted(report.Map);
+        EndAttempt(attempt, isFirst ? AttemptOutcome.Completed : AttemptOutcome.TooLate);
         if (!isFirst) Note(new DuplicateReported(IsAccepted: !Rules.FirstCompletionOnly));
         if (!isFirst && Rules.FirstCompletionOnly) return;
 
-        _outputs.Add(new MapOutput(finished.Map, from, finished.Session));
+        _outputs.Add(new MapOutput(report.Map, from, report.Session));
         if (isFirst)
         {
             // Reducers need exactly one output of each map task (§3.3).
-            Assert(_isRuleOff || _madeBy[finished.Map] is null);
-            _madeBy[finished.Map] = attempt;
-            _maps.Complete(finished.Map);
+            Assert(_isRuleOff || _acceptedAttemptByMap[report.Map] is null);
+            _acceptedAttemptByMap[report.Map] = attempt;
+            _maps.Complete(report.Map);
         }
 
-        Assign();
+        AssignTasks();
     }
 
     private void Receive(ReduceHasInput input, Sender from)
     {
-        Hear(from, input.Session);
-        if (Given(TaskKind.Reduce, input.Reduce, input.Attempt, from, input.Session) is { } attempt)
-            attempt.InputAt ??= Now;
+        RecordHeartbeat(from, input.Session);
+        if (FindAttempt(TaskKind.Reduce, input.Reduce, input.Attempt, from, input.Session) is { } attempt)
+            attempt.InputFetchedAt ??= Now;
     }
 
-    private void Receive(ReduceFinished finished, Sender from)
+    private void Receive(ReduceFinished report, Sender from)
     {
-        Hear(from, finished.Session);
+        RecordHeartbeat(from, report.Session);
         from.Reply(new Noted());
-        if (Given(
-            TaskKind.Reduce,
-            finished.Reduce,
-            finished.Attempt,
-            from,
-            finished.Session) is not { IsReported: false } attempt)
-        {
-            return;
-        }
 
-        var isFirst = !_reduces.IsCompleted(finished.Reduce);
-        End(attempt, isFirst ? AttemptOutcome.Completed : AttemptOutcome.TooLate);
+        var attempt = FindAttempt(TaskKind.Reduce, report.Reduce, report.Attempt, from, report.Session);
+        if (attempt is null || attempt.IsReported) return;
+
+        var isFirst = !_reduces.IsCompleted(report.Reduce);
+        EndAttempt(attempt, isFirst ? AttemptOutcome.Completed : AttemptOutcome.TooLate);
         if (!isFirst || Failure is not null) return;
-        _reduces.Complete(finished.Reduce);
-        if (IsDone) Finish();
-        else Assign();
+
+        _reduces.Complete(report.Reduce);
+        if (IsDone) EndJob();
+        else AssignTasks();
     }
 
-    private void Receive(TaskFailed failed, Sender from)
+    private void Receive(TaskFailed report, Sender from)
     {
         from.Reply(new Noted());
         if (IsDone || Failure is not null) return;
-        if (!_attempts.Exists(
-            attempt => attempt.Kind == failed.Kind && attempt.Task == failed.Task && attempt.Worker == from))
-        {
-            return;
-        }
 
-        Failure = failed.Reason;
-        Finish();
+        var wasAssigned = _attempts.Exists(
+            attempt => attempt.Kind == report.Kind && attempt.Task == report.Task && attempt.Worker == from);
+        if (!wasAssigned) return;
+
+        Failure = report.Reason;
+        EndJob();
     }
 
     /// <summary>
     /// The attempt that a report refers to; null if this worker never got that attempt.
     /// </summary>
-    private TaskAttempt? Given(TaskKind kind, int task, int number, NodeId worker, long session)
+    private TaskAttempt? FindAttempt(TaskKind kind, int task, int number, NodeId worker, long session)
     {
         if (number < 0 || number >= _attempts.Count) return null;
         var attempt = _attempts[number];
-        return attempt.Kind == kind && attempt.Task == task && attempt.Worker == worker && attempt.Session == session
-            ? attempt
-            : null;
+        var isSameTask = attempt.Kind == kind && attempt.Task == task;
+        var isSameWorker = attempt.Worker == worker && attempt.Session == session;
+        return isSameTask && isSameWorker ? attempt : null;
     }
 
-    private void Finish()
+    private void EndJob()
     {
         Assert(_isRuleOff || !Ended.IsCompleted);
         RecordEvent(new JobEnded(Failure));
@@ -243,50 +247,58 @@ public sealed class MapReduceCoordinator : Process
         foreach (var slot in _waitingForMap.Concat(_waitingForReduce)) slot.From.Reply(new JobIsDone());
     }
 
-    private void End(TaskAttempt attempt, AttemptOutcome outcome)
+    private void EndAttempt(TaskAttempt attempt, AttemptOutcome outcome)
     {
         // A presumed-dead worker may still report, but a report is final.
         Assert(_isRuleOff || !attempt.IsReported);
         attempt.Outcome = outcome;
         attempt.End = Now;
-        Board(attempt.Kind).End(attempt);
+        BoardOf(attempt.Kind).RemoveAttempt(attempt);
     }
 
-    private TaskBoard Board(TaskKind kind) => kind == TaskKind.Map ? _maps : _reduces;
+    private TaskBoard BoardOf(TaskKind kind) => kind == TaskKind.Map ? _maps : _reduces;
 
-    private Queue<WaitingSlot> Waiting(TaskKind kind) => kind == TaskKind.Map ? _waitingForMap : _waitingForReduce;
+    private Queue<WaitingSlot> WaitingSlotsOf(TaskKind kind) =>
+        kind == TaskKind.Map ? _waitingForMap : _waitingForReduce;
 
     // Assigning tasks (§3.1 step 2, §3.4 locality, §3.6 backup tasks).
 
     /// <summary>
     /// Gives tasks to waiting slots, in the order of their requests: first maps, then reduces.
     /// </summary>
-    private void Assign()
+    private void AssignTasks()
     {
-        foreach (var kind in (ReadOnlySpan<TaskKind>)[TaskKind.Map, TaskKind.Reduce])
-        {
-            while (Waiting(kind).TryPeek(out var slot))
-            {
-                if (!slot.IsCurrent)
-                {
-                    Waiting(kind).Dequeue();
-                    continue;
-                }
+        AssignTasks(TaskKind.Map);
+        AssignTasks(TaskKind.Reduce);
+    }
 
-                if (!TryChoose(slot.Worker, kind, out var task, out var isLocal)) break;
-                Waiting(kind).Dequeue();
-                slot.Worker.Slots[(int)kind] = null;
-                HandOut(kind, task, slot, isLocal);
+    private void AssignTasks(TaskKind kind)
+    {
+        var slots = WaitingSlotsOf(kind);
+        while (slots.TryPeek(out var slot))
+        {
+            if (!slot.IsCurrent)
+            {
+                slots.Dequeue();
+                continue;
             }
+
+            if (!TryChooseTask(slot.Worker, kind, out var task, out var isLocal)) break;
+            slots.Dequeue();
+            slot.Worker.Slots[(int)kind] = null;
+            StartAttempt(kind, task, slot, isLocal);
         }
     }
 
-    private bool TryChoose(WorkerState worker, TaskKind kind, out int task, out bool isLocal)
+    private bool TryChooseTask(WorkerState worker, TaskKind kind, out int task, out bool isLocal)
     {
-        var board = Board(kind);
+        var board = BoardOf(kind);
         if (board.TryTakeIdle(worker.Node, out task, out isLocal)) return true;
-        return Rules.BackupTasks && IsCloseToCompletion(board) && board.Backups < _settings.MaxBackups * board.Count
-            && board.TryFindStraggler(worker.Node, Now - _settings.BackupAfter, out task);
+
+        var mayBackUp = Rules.BackupTasks
+            && IsCloseToCompletion(board)
+            && board.BackupCount < _settings.MaxBackups * board.Count;
+        return mayBackUp && board.TryFindStraggler(worker.Node, Now - _settings.BackupAfter, out task);
     }
 
     /// <summary>
@@ -297,19 +309,21 @@ public sealed class MapReduceCoordinator : Process
         board.Completed >= _settings.BackupWhenDone * board.Count
         && (board.Kind == TaskKind.Map || _maps.Completed == _maps.Count);
 
-    private void HandOut(TaskKind kind, int task, WaitingSlot slot, bool isLocal)
+    private void StartAttempt(TaskKind kind, int task, WaitingSlot slot, bool isLocal)
     {
-        Assert(_isRuleOff || !Board(kind).IsCompleted(task));
-        Assert(_isRuleOff || slot.Worker.Current[(int)kind]?.Outcome != AttemptOutcome.Running);
-        var isBackup = Board(kind).Running[task].Count > 0;
+        Assert(_isRuleOff || !BoardOf(kind).IsCompleted(task));
+        Assert(_isRuleOff || slot.Worker.LastAttempts[(int)kind]?.Outcome != AttemptOutcome.Running);
+
+        var isBackup = BoardOf(kind).RunningAttempts[task].Count > 0;
         var attempt = new TaskAttempt(_attempts.Count, kind, task, slot.Worker.Node, slot.Worker.Session, Now)
         {
             IsLocal = isLocal,
             IsBackup = isBackup,
         };
         _attempts.Add(attempt);
-        Board(kind).Begin(attempt);
-        slot.Worker.Current[(int)kind] = attempt;
+        BoardOf(kind).AddAttempt(attempt);
+        slot.Worker.LastAttempts[(int)kind] = attempt;
+
         Message order = kind == TaskKind.Map
             ? new RunMap(task, attempt.Number, isLocal)
             : new RunReduce(task, attempt.Number);
@@ -322,9 +336,10 @@ public sealed class MapReduceCoordinator : Process
     /// Records a sign of life. A higher session number means that the worker has restarted. Returns
     /// null for a late message from an older session.
     /// </summary>
-    private WorkerState? Hear(NodeId node, long session)
+    private WorkerState? RecordHeartbeat(NodeId node, long session)
     {
-        if (_workersByNode.TryGetValue(node, out var worker) && session < worker.Session) return null;
+        var worker = _workersByNode.GetValueOrDefault(node);
+        if (worker is not null && session < worker.Session) return null;
         if (worker?.Session == session)
         {
             worker.LastHeard = Now;
@@ -353,7 +368,7 @@ public sealed class MapReduceCoordinator : Process
         }
 
         // A task can become slow without any message, so we look for stragglers here, too.
-        if (_settings.BackupAfter > TimeSpan.Zero) Assign();
+        if (_settings.BackupAfter > TimeSpan.Zero) AssignTasks();
         After(_settings.PingEvery, PingWorkers);
     }
 
@@ -361,17 +376,19 @@ public sealed class MapReduceCoordinator : Process
     {
         worker.IsDead = true;
         Note(new WorkerPresumedDead(worker.Node, hasRestarted));
-        foreach (var attempt in worker.Current) TakeBack(attempt);
+        foreach (var attempt in worker.LastAttempts) AbandonAttempt(attempt);
         RerunLostMaps();
-        Assign();
+        AssignTasks();
     }
 
-    private void TakeBack(TaskAttempt? attempt)
+    private void AbandonAttempt(TaskAttempt? attempt)
     {
         if (attempt is not { Outcome: AttemptOutcome.Running }) return;
-        End(attempt, AttemptOutcome.Lost);
-        var board = Board(attempt.Kind);
-        if (board.Running[attempt.Task].Count == 0 && !board.IsCompleted(attempt.Task)) board.MakeIdle(attempt.Task);
+
+        EndAttempt(attempt, AttemptOutcome.Lost);
+        var board = BoardOf(attempt.Kind);
+        if (board.RunningAttempts[attempt.Task].Count == 0 && !board.IsCompleted(attempt.Task))
+            board.MakeIdle(attempt.Task);
     }
 
     /// <summary>
@@ -380,26 +397,28 @@ public sealed class MapReduceCoordinator : Process
     /// </summary>
     private void RerunLostMaps()
     {
-        if (!SomeReduceNeedsInput()) return;
+        if (!IsMapOutputNeeded()) return;
         for (var map = 0; map < _maps.Count; map++)
         {
-            if (_madeBy[map] is not { } attempt || IsAlive(attempt)) continue;
+            var attempt = _acceptedAttemptByMap[map];
+            if (attempt is null || IsWorkerAlive(attempt)) continue;
+
             Assert(_isRuleOff || _maps.IsCompleted(map));
             attempt.Outcome = AttemptOutcome.OutputLost;
             if (!Rules.RerunCompletedMaps) continue;
-            _madeBy[map] = null;
+            _acceptedAttemptByMap[map] = null;
             _maps.MakeIdle(map);
         }
     }
 
-    private bool IsAlive(TaskAttempt attempt) =>
+    private bool IsWorkerAlive(TaskAttempt attempt) =>
         _workersByNode[attempt.Worker] is { IsDead: false } worker && worker.Session == attempt.Session;
 
-    private bool SomeReduceNeedsInput()
+    private bool IsMapOutputNeeded()
     {
         for (var reduce = 0; reduce < _reduces.Count; reduce++)
         {
-            if (!_reduces.IsCompleted(reduce) && !_reduces.Running[reduce].Exists(attempt => attempt.HasInput))
+            if (!_reduces.IsCompleted(reduce) && !_reduces.RunningAttempts[reduce].Exists(attempt => attempt.HasInput))
                 return true;
         }
 

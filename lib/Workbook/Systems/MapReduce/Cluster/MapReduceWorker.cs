@@ -9,8 +9,8 @@ namespace Workbook.MapReduce.Cluster;
 /// </summary>
 public abstract class MapReduceWorker(NodeId coordinator) : Process
 {
-    private readonly Dictionary<TaskKind, int> _running = [];
-    private Instant _heardCoordinator;
+    private readonly Dictionary<TaskKind, int> _taskBySlot = [];
+    private Instant _coordinatorHeardAt;
 
     /// <summary>The job's coordinator.</summary>
     protected NodeId Coordinator => coordinator;
@@ -24,7 +24,7 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
     /// <summary>
     /// After this much silence, the worker assumes that the coordinator is dead, and leaves.
     /// </summary>
-    private static TimeSpan GiveUpAfter => 2.Minutes();
+    private static TimeSpan CoordinatorTimeout => 2.Minutes();
 
     /// <summary>
     /// Whether the worker has left, because the job is over or the coordinator is silent.
@@ -38,18 +38,18 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
     internal IReadOnlyList<TaskKind> Slots { get; init; } = [TaskKind.Map, TaskKind.Reduce];
 
     /// <summary>The task in each busy slot.</summary>
-    internal IReadOnlyDictionary<TaskKind, int> Running => _running;
+    internal IReadOnlyDictionary<TaskKind, int> RunningTasks => _taskBySlot;
 
     protected override void Start()
     {
-        _heardCoordinator = Now;
-        Spawn(Begin);
+        _coordinatorHeardAt = Now;
+        Spawn(JoinJob);
     }
 
     /// <summary>
     /// Prepares for the job. The worker asks for tasks only after this has completed.
     /// </summary>
-    protected abstract Task Prepare(JobDescription job);
+    protected abstract Task PrepareJob(JobDescription job);
 
     /// <summary>Runs a map task and leaves its segments on this node's disk.</summary>
     protected abstract Task Map(RunMap order);
@@ -58,18 +58,18 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
     protected abstract Task Reduce(RunReduce order);
 
     /// <summary>A segment of a map task; null if this process has not run that task.</summary>
-    protected abstract byte[]? Segment(int map, int reduce);
+    protected abstract byte[]? ReadSegment(int map, int reduce);
 
     protected override void Receive(Message message, Sender from)
     {
         switch (message)
         {
             case Ping when from == coordinator:
-                _heardCoordinator = Now;
+                _coordinatorHeardAt = Now;
                 Send(from, new Pong(Session));
                 break;
             case FetchSegment fetch:
-                var bytes = fetch.Session == Session ? Segment(fetch.Map, fetch.Reduce) : null;
+                var bytes = fetch.Session == Session ? ReadSegment(fetch.Map, fetch.Reduce) : null;
                 from.Reply(new FetchedSegment(fetch.Map, fetch.Reduce, bytes));
                 break;
         }
@@ -79,15 +79,16 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
     /// Repeats a request until the coordinator answers. Returns null if the worker has left
     /// meanwhile.
     /// </summary>
-    protected async Task<TReply?> Ask<TReply>(Message request)
+    protected async Task<TReply?> CallCoordinator<TReply>(Message request)
         where TReply : Message
     {
         var attempts = new RetriedCall(answer => answer is TReply);
         while (!HasLeft)
         {
-            if (await Call<TReply>(coordinator, request, RpcTimeout, attempts) is { } reply)
+            var reply = await Call<TReply>(coordinator, request, RpcTimeout, attempts);
+            if (reply is not null)
             {
-                _heardCoordinator = Now;
+                _coordinatorHeardAt = Now;
                 return reply;
             }
 
@@ -97,27 +98,31 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
         return null;
     }
 
-    private async Task Begin()
+    private async Task JoinJob()
     {
-        if (await Ask<JobDescription>(new AskJob()) is not { } job) return;
-        await Prepare(job);
-        foreach (var kind in Slots) Spawn(() => Serve(kind, job.Number));
+        var job = await CallCoordinator<JobDescription>(new AskJob());
+        if (job is null) return;
+
+        await PrepareJob(job);
+        foreach (var kind in Slots) Spawn(() => RunSlot(kind, job.Number));
     }
 
-    private async Task Serve(TaskKind kind, int job)
+    private async Task RunSlot(TaskKind kind, int job)
     {
         while (!HasLeft)
         {
-            switch (await Call<Message>(coordinator, new RequestTask(kind, Session) { Job = job }, RpcTimeout))
+            var request = new RequestTask(kind, Session) { Job = job };
+            var reply = await Call<Message>(coordinator, request, RpcTimeout);
+            switch (reply)
             {
                 case RunMap order:
-                    await Try(kind, order.Map, Map(order));
+                    await AwaitTask(kind, order.Map, Map(order));
                     break;
                 case RunReduce order:
-                    await Try(kind, order.Reduce, Reduce(order));
+                    await AwaitTask(kind, order.Reduce, Reduce(order));
                     break;
                 case JobIsDone:
-                    Leave();
+                    LeaveJob();
                     break;
                 default:
                     // Either no task is available, or the coordinator is gone. Its pings tell us
@@ -130,26 +135,26 @@ public abstract class MapReduceWorker(NodeId coordinator) : Process
 
     private void LeaveIfCoordinatorLost()
     {
-        if (HasLeft || Now - _heardCoordinator <= GiveUpAfter) return;
-        Leave();
+        if (HasLeft || Now - _coordinatorHeardAt <= CoordinatorTimeout) return;
+        LeaveJob();
     }
 
-    private async Task Try(TaskKind kind, int task, Task execution)
+    private async Task AwaitTask(TaskKind kind, int task, Task execution)
     {
-        _running[kind] = task;
+        _taskBySlot[kind] = task;
         try
         {
             await execution;
         }
         catch (MapReduceException exception)
         {
-            await Ask<Noted>(new TaskFailed(kind, task, exception.Message));
+            await CallCoordinator<Noted>(new TaskFailed(kind, task, exception.Message));
         }
 
-        _running.Remove(kind);
+        _taskBySlot.Remove(kind);
     }
 
-    private void Leave()
+    private void LeaveJob()
     {
         if (HasLeft) return;
         HasLeft = true;

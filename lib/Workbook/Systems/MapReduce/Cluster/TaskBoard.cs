@@ -24,8 +24,15 @@ public enum AttemptOutcome
 /// <summary>One execution of a task by a worker: a bar of the Gantt chart.</summary>
 public sealed class TaskAttempt
 {
-    internal TaskAttempt(int number, TaskKind kind, int task, NodeId worker, long session, Instant start) =>
-        (Number, Kind, Task, Worker, Session, Start) = (number, kind, task, worker, session, start);
+    internal TaskAttempt(int number, TaskKind kind, int task, NodeId worker, long session, Instant start)
+    {
+        Number = number;
+        Kind = kind;
+        Task = task;
+        Worker = worker;
+        Session = session;
+        Start = start;
+    }
 
     /// <summary>Its place in the order in which tasks were handed out.</summary>
     public int Number { get; }
@@ -59,9 +66,9 @@ public sealed class TaskAttempt
     /// <summary>
     /// The time at which a reduce task had fetched all its input; null until then.
     /// </summary>
-    internal Instant? InputAt { get; set; }
+    internal Instant? InputFetchedAt { get; set; }
 
-    internal bool HasInput => InputAt is not null;
+    internal bool HasInput => InputFetchedAt is not null;
 
     internal bool IsReported =>
         Outcome is AttemptOutcome.Completed or AttemptOutcome.TooLate or AttemptOutcome.OutputLost;
@@ -73,21 +80,24 @@ public sealed class TaskAttempt
 /// <summary>Tracks the tasks of one kind: each is idle, running or completed (§3.2).</summary>
 internal sealed class TaskBoard
 {
-    private readonly SortedSet<TaskAttempt> _underWay = new(
+    private readonly SortedSet<TaskAttempt> _runningOldestFirst = new(
         Comparer<TaskAttempt>.Create((left, right) => left.Number.CompareTo(right.Number)));
     private readonly bool[] _isIdle;
     private readonly bool[] _isCompleted;
-    private readonly Queue<int> _idle = [];
+
+    // A task waits in several queues, and is taken from only one. So a queue may also hold tasks
+    // that are no longer idle.
+    private readonly Queue<int> _idleTasks = [];
     private readonly Dictionary<NodeId, Queue<int>> _idleByReplica = [];
-    private readonly IReadOnlyList<IReadOnlyList<NodeId>> _replicas;
+    private readonly IReadOnlyList<IReadOnlyList<NodeId>> _replicasByTask;
 
     public TaskBoard(TaskKind kind, int count, IReadOnlyList<IReadOnlyList<NodeId>> replicas)
     {
         Kind = kind;
-        _replicas = replicas;
+        _replicasByTask = replicas;
         _isIdle = new bool[count];
         _isCompleted = new bool[count];
-        Running = [.. Enumerable.Range(0, count).Select(_ => new List<TaskAttempt>(1))];
+        RunningAttempts = [.. Enumerable.Range(0, count).Select(_ => new List<TaskAttempt>(1))];
         for (var task = 0; task < count; task++) MakeIdle(task);
     }
 
@@ -98,10 +108,10 @@ internal sealed class TaskBoard
     public int Completed { get; private set; }
 
     /// <summary>The number of backups handed out so far.</summary>
-    public int Backups { get; private set; }
+    public int BackupCount { get; private set; }
 
     /// <summary>The running attempts of each task.</summary>
-    public IReadOnlyList<List<TaskAttempt>> Running { get; }
+    public IReadOnlyList<List<TaskAttempt>> RunningAttempts { get; }
 
     public bool IsCompleted(int task) => _isCompleted[task];
 
@@ -109,14 +119,21 @@ internal sealed class TaskBoard
     {
         if (_isCompleted[task]) Completed--;
         _isCompleted[task] = false;
+
         if (_isIdle[task]) return;
         _isIdle[task] = true;
-        _idle.Enqueue(task);
-        if (_replicas.Count == 0) return;
-        foreach (var node in _replicas[task])
+        _idleTasks.Enqueue(task);
+
+        if (_replicasByTask.Count == 0) return;
+        foreach (var node in _replicasByTask[task])
         {
-            if (!_idleByReplica.TryGetValue(node, out var local)) _idleByReplica[node] = local = [];
-            local.Enqueue(task);
+            if (!_idleByReplica.TryGetValue(node, out var localTasks))
+            {
+                localTasks = [];
+                _idleByReplica[node] = localTasks;
+            }
+
+            localTasks.Enqueue(task);
         }
     }
 
@@ -133,39 +150,44 @@ internal sealed class TaskBoard
     /// </summary>
     public bool TryTakeIdle(NodeId worker, out int task, out bool isLocal)
     {
-        task = -1;
-        isLocal = _idleByReplica.TryGetValue(worker, out var local) && TryTake(local, out task);
-        return isLocal || TryTake(_idle, out task);
+        if (_idleByReplica.TryGetValue(worker, out var localTasks) && TryTake(localTasks, out task))
+        {
+            isLocal = true;
+            return true;
+        }
+
+        isLocal = false;
+        return TryTake(_idleTasks, out task);
     }
 
     /// <summary>
     /// Finds the longest-running task that has no backup, runs on another worker, and started no
     /// later than the given time.
     /// </summary>
-    public bool TryFindStraggler(NodeId worker, Instant since, out int task)
+    public bool TryFindStraggler(NodeId worker, Instant latestStart, out int task)
     {
-        foreach (var attempt in _underWay)
+        foreach (var attempt in _runningOldestFirst)
         {
-            if (attempt.Start > since) break;
+            if (attempt.Start > latestStart) break;
             task = attempt.Task;
-            if (!_isCompleted[task] && Running[task].Count == 1 && attempt.Worker != worker) return true;
+            if (!_isCompleted[task] && RunningAttempts[task].Count == 1 && attempt.Worker != worker) return true;
         }
 
         task = -1;
         return false;
     }
 
-    public void Begin(TaskAttempt attempt)
+    public void AddAttempt(TaskAttempt attempt)
     {
-        if (attempt.IsBackup) Backups++;
-        Running[attempt.Task].Add(attempt);
-        _underWay.Add(attempt);
+        if (attempt.IsBackup) BackupCount++;
+        RunningAttempts[attempt.Task].Add(attempt);
+        _runningOldestFirst.Add(attempt);
     }
 
-    public void End(TaskAttempt attempt)
+    public void RemoveAttempt(TaskAttempt attempt)
     {
-        Running[attempt.Task].Remove(attempt);
-        _underWay.Remove(attempt);
+        RunningAttempts[attempt.Task].Remove(attempt);
+        _runningOldestFirst.Remove(attempt);
     }
 
     private bool TryTake(Queue<int> queue, out int task)
@@ -197,9 +219,15 @@ internal sealed class WorkerState(NodeId node, long session)
     public WaitingSlot?[] Slots { get; } = new WaitingSlot?[2];
 
     /// <summary>The last attempt that each slot was given.</summary>
-    public TaskAttempt?[] Current { get; } = new TaskAttempt?[2];
+    public TaskAttempt?[] LastAttempts { get; } = new TaskAttempt?[2];
 
-    public WaitingSlot Waits(TaskKind kind, Sender from) => Slots[(int)kind] = new WaitingSlot(this, kind, from);
+    /// <summary>Records a request for a task, which replaces the slot's earlier one.</summary>
+    public WaitingSlot OpenSlot(TaskKind kind, Sender from)
+    {
+        var slot = new WaitingSlot(this, kind, from);
+        Slots[(int)kind] = slot;
+        return slot;
+    }
 }
 
 /// <summary>A worker's free slot, with the request that an order will answer.</summary>

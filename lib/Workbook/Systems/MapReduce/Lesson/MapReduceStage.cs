@@ -12,22 +12,26 @@ namespace Workbook.MapReduce;
 /// </remarks>
 public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRules>(MapReduceRules.Table)
 {
-    internal static readonly NodeId[] Mappers = ["w1", "w2", "w3"], Reducers = ["w4", "w5"];
+    private const int MaxQuotedLetters = 20;
+    private const int NeutralHue = -1;
 
-    private static readonly Job Count = Job
+    internal static readonly NodeId[] Mappers = ["w1", "w2", "w3"];
+    internal static readonly NodeId[] Reducers = ["w4", "w5"];
+
+    private static readonly Job WordCountJob = Job
         .Map((Line line, Emit<string, int> emit) =>
         {
             foreach (var word in line.Words()) emit(word, 1);
         })
         .Reduce((_, ones) => ones.Sum());
 
-    private readonly HashSet<Process> _stalled = [];
+    private readonly HashSet<Process> _stalledWorkers = [];
     private string _text = "";
     private WordCountInput _input = null!;
     private WordCountFlow _flow = null!;
-    private MapReduceCaptions _explanation = null!;
+    private MapReduceCaptions _captions = null!;
     private WordCountPicture? _picture;
-    private int _survivors;
+    private int _survivorCount;
 
     protected internal override string Title => "Count every word";
 
@@ -36,14 +40,15 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
 
     protected internal override string Introduction => _input switch
     {
-        { Count: 0 } => "This text has no words, so there is nothing to count. Type a few.",
-        { IsCutShort: true } => $"The stage counts only the first {Words.Count(_input.Count, "word")} of this text. "
+        { WordCount: 0 } => "This text has no words, so there is nothing to count. Type a few.",
+        { IsCutShort: true } =>
+            $"The stage counts only the first {Words.Count(_input.WordCount, "word")} of this text. "
             + "A cell below counts a whole file.",
         _ => "The text is cut into three splits. A coordinator hands out the tasks.",
     };
 
     protected internal override IEnumerable<StageScenario> Scenarios =>
-        [WordCountScenarios.Count, WordCountScenarios.Crash, WordCountScenarios.Twice];
+        [WordCountScenarios.NormalRun, WordCountScenarios.WorkerCrash, WordCountScenarios.DoubleCount];
 
     protected internal override string VisibleMachines => "coordinator w1 w2 w3 w4 w5";
 
@@ -51,14 +56,13 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
 
     protected internal override Scoreboard Score => new(
         "Each word counts exactly once.",
-        Broken is null && Moment.Wrong is null,
-        ($"{_input.Count}", _input.Count == 1 ? "word" : "words"),
-        ($"{Moment.Counted}", "counted"));
+        Broken is null && CurrentPicture.WrongPile is null,
+        ($"{_input.WordCount}", _input.WordCount == 1 ? "word" : "words"),
+        ($"{CurrentPicture.CountedWords}", "counted"));
 
-    protected internal override StageView Picture => Moment.View;
+    protected internal override StageView Picture => CurrentPicture.View;
 
-    protected internal override StageView Controls => new TextInputView(
-        "text", _input.IsCutShort ? $"Cut off after {Words.Count(_input.Count, "word")}" : "Type your own text", _text);
+    protected internal override StageView Controls => new TextInputView("text", InputLabel, _text);
 
     protected internal override IEnumerable<(string Name, string Prevents)> Rules => Only(
         nameof(MapReduceRules.FirstCompletionOnly),
@@ -70,16 +74,14 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
 
     protected internal override IEnumerable<ClientOperation> Buttons =>
     [
-        new(MapReduceCluster.CoordinatorId, "new job", process =>
-        {
-            Run.At(Run.Now.SinceStart, () => Run.Crash(process.Self).Restart(process.Self));
-            return Task.FromResult("");
-        }),
-        .. Cluster.Workers.Select(worker => Button<Process>(worker, "slow down", Stall)),
+        new(MapReduceCluster.CoordinatorId, "new job", RestartCoordinator),
+        .. Cluster.Workers.Select(worker => Button<Process>(worker, "slow down", StallWorker)),
     ];
 
     protected internal override IEnumerable<Challenge> Challenges =>
-    [
+        [FatalCrashChallenge, OvertakeChallenge, LastWorkerChallenge, GarbledFileChallenge];
+
+    private Challenge FatalCrashChallenge =>
         new("find the one crash that ruins the job",
             () => !Run[MapReduceCluster.CoordinatorId].IsUp && !Coordinator.IsDone)
         {
@@ -88,16 +90,20 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
                 + "accepts that: among thousands of machines some always fail, but rarely this particular one.",
             Solution = "seed 1; 500ms crash coordinator — Workers can be replaced. Can the coordinator?",
             Missed = () => Coordinator.IsDone ? "The job is done, and its output is safe from any crash." : null,
-        },
-        new("make one worker overtake another", () => Coordinator.Attempts.Any(_explanation.HasOvertaken))
+        };
+
+    private Challenge OvertakeChallenge =>
+        new("make one worker overtake another", () => Coordinator.Attempts.Any(_captions.HasOvertaken))
         {
             Hint = "Two living workers must have the same task. When does the coordinator stop waiting?",
             Lesson = "One slow machine, a straggler, would hold up the whole job. So near the end, idle workers run "
                 + "backup copies of the remaining tasks, and the first to finish counts.",
             Solution = "seed 1 until 6s; 1ms w3 slow down — w3 stays alive, but another program takes its processor.",
             Missed = () => Coordinator.IsDone ? "The job is done, so no task is left to overtake." : null,
-        },
-        new("finish with only one worker left", () => Coordinator.IsDone && Broken is null && _survivors <= 1)
+        };
+
+    private Challenge LastWorkerChallenge =>
+        new("finish with only one worker left", () => Coordinator.IsDone && Broken is null && _survivorCount <= 1)
         {
             Hint = "A worker is needed only until its results are somewhere else. When is that, for each of them?",
             Lesson = "A mapper is needed until every reducer has fetched its pairs. A reducer is needed until it has "
@@ -109,10 +115,12 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
                 1800ms crash w3 — And for w3.
                 3100ms crash w4 — w4 has renamed its file, while w5 still writes.
                 """,
-            Missed = () => Coordinator.IsDone && _survivors > 1
-                ? $"The job has finished with {_survivors} workers left."
+            Missed = () => Coordinator.IsDone && _survivorCount > 1
+                ? $"The job has finished with {_survivorCount} workers left."
                 : null,
-        },
+        };
+
+    private Challenge GarbledFileChallenge =>
         new("garble an output file", () => BreaksWithout(nameof(MapReduceRules.AtomicRename)))
         {
             Hint = "A crashed reducer writes nothing more. Can you get two living ones to write the same output?",
@@ -122,22 +130,28 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
                 seed 1 until 9s; without AtomicRename
                 2700ms w5 slow down — w5 has begun to write. Make it so slow that w4 gets its task, too.
                 """,
-            Missed = () => Coordinator.IsDone
-                && !_flow.Reduces.Any(work => work.HasRival || (!work.IsDone && _flow.IsAlive(work.Worker)))
-                    ? "The job is done, and no two reducers wrote the same output at once."
-                    : null,
-            Stopped = record => Cluster.Rules.AtomicRename && record.Event is TaskDone(TaskKind.Reduce, _)
-                && _flow.Reduces.LastOrDefault(work => work.Worker.Self == record.Node) is { HasRival: true }
+            Missed = () => Coordinator.IsDone && !_flow.Reduces.Any(CanGarbleOutput)
+                ? "The job is done, and no two reducers wrote the same output at once."
+                : null,
+            Stopped = record => Cluster.Rules.AtomicRename && IsEndOfConcurrentWrite(record)
                 ? "Two reducers wrote the same output at once, but each had a temporary file of its own."
                 : null,
-        },
-    ];
+        };
+
+    private string InputLabel =>
+        _input.IsCutShort ? $"Cut off after {Words.Count(_input.WordCount, "word")}" : "Type your own text";
 
     private MapReduceCoordinator Coordinator => Cluster.Coordinator;
 
     /// <summary>The picture is made again only after an event that may have changed it.</summary>
-    private WordCountPicture Moment =>
-        _picture = _picture is { IsCurrent: true } ? _picture : new(Cluster, _input, _flow);
+    private WordCountPicture CurrentPicture
+    {
+        get
+        {
+            if (_picture is null || !_picture.IsCurrent) _picture = new(Cluster, _input, _flow);
+            return _picture;
+        }
+    }
 
     /// <summary>
     /// Maps end just after the reducers poll, which leaves time to act. The workers differ a little
@@ -152,16 +166,16 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
             Slots = worker => [Mappers.Contains(worker) ? TaskKind.Map : TaskKind.Reduce],
             Slowness = [0.88, 0.94, 1, 1, 1.25],
             Network = new NetworkOptions { Delay = Delay.Constant(10.Milliseconds()) },
-            Costs = new(1220.Milliseconds(), 600.Milliseconds(), 200.Milliseconds()),
+            Costs = new(Map: 1220.Milliseconds(), Reduce: 600.Milliseconds(), Write: 200.Milliseconds()),
             BackupAfter = 3.5.Seconds(),
-            LongestFetch = 4.Seconds(),
+            MaxFetchTimeout = 4.Seconds(),
         };
-        _text = Input("text", WordCountScenarios.Text);
+        _text = Input("text", WordCountScenarios.DefaultText);
         _input = new(_text);
-        var cluster = new MapReduceCluster(Count, _input.Files, schedule, options);
+        var cluster = new MapReduceCluster(WordCountJob, _input.Files, schedule, options);
         cluster.Run.View = cluster.Run.View with { ColorBy = message => (message as FetchedSegment)?.Reduce };
         _flow = new(cluster);
-        _explanation = new(cluster, _flow);
+        _captions = new(cluster, _flow);
         return cluster;
     }
 
@@ -177,12 +191,11 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
 
     protected internal override MachineAppearance AppearanceOf(Process process) => process switch
     {
-        _ when _stalled.Contains(process) => new("is slow", Emphasis.Alarm),
-        DataWorker { HasLeft: false, Input.Maps: < WordCountInput.Splits } => new("waits"),
+        _ when _stalledWorkers.Contains(process) => new("is slow", Emphasis.Alarm),
+        DataWorker { HasLeft: false, Input.FetchedMapCount: < WordCountInput.SplitCount } => new("waits"),
         DataWorker { HasLeft: false, Input: not null } worker =>
-            new("adds up", Emphasis.Active, worker.Running[TaskKind.Reduce]),
-        DataWorker worker when worker.Running.TryGetValue(TaskKind.Map, out var map) && !worker.HasMapped(map) =>
-            new("maps", Emphasis.Active, -1),
+            new("adds up", Emphasis.Active, Hue: worker.RunningTasks[TaskKind.Reduce]),
+        DataWorker worker when IsMapping(worker) => new("maps", Emphasis.Active, NeutralHue),
         DataWorker => new(""),
         _ when Coordinator.IsDone => new("job is done"),
         _ => new($"{Coordinator.MapsDone + Coordinator.ReducesDone} of 5 done"),
@@ -196,56 +209,86 @@ public sealed class MapReduceStage() : SystemStage<MapReduceCluster, MapReduceRu
         MapFinished report => $"map {report.Map} done",
         ReduceFinished report => $"reduce {report.Reduce} done",
         FetchedSegment { Bytes: null } => "I have lost it",
-        FetchedSegment segment => Words.Count(WordCountFlow.Words(segment.Bytes).Length, "pair"),
+        FetchedSegment segment => Words.Count(WordCountFlow.ParseWords(segment.Bytes).Length, "pair"),
         AskJob or JobDescription or RequestTask or Pong or FetchSegment => "",
         _ => null,
     };
 
     protected internal override string? Explain(TraceRecord record)
     {
-        _flow.Follow(record);
-        if (record.Event is not null || record.Message is RunMap or RunReduce or FetchedSegment) _picture = null;
-        if (record.Event is JobEnded { Failure: null }) return Finished();
+        _flow.ApplyRecord(record);
+        var mayChangePicture = record.Event is not null || record.Message is RunMap or RunReduce or FetchedSegment;
+        if (mayChangePicture) _picture = null;
+        if (record.Event is JobEnded { Failure: null }) return JudgeFinishedJob();
 
         // A late reducer may still write after the job is done.
-        if (record.Event is TaskDone(TaskKind.Reduce, _) && Cluster.IsDone && IsOutputWrong())
+        var isLateReduce = record.Event is TaskDone { Kind: TaskKind.Reduce } && Cluster.IsDone;
+        if (isLateReduce && Cluster.FindDifference() is { } difference)
+        {
+            ReportWrongOutput(difference);
             return $"The job was done, but {record.Node} has gone on writing into the output file.";
-        return _input.Count > 0 ? _explanation.Explain(record) : null;
+        }
+
+        return _input.WordCount > 0 ? _captions.Explain(record) : null;
+    }
+
+    private static bool IsMapping(DataWorker worker) =>
+        worker.RunningTasks.TryGetValue(TaskKind.Map, out var map) && !worker.HasMapped(map);
+
+    private bool CanGarbleOutput(WordCountFlow.ReduceExecution execution) =>
+        execution.HasConcurrentWriter || (!execution.IsDone && _flow.IsAlive(execution.Worker));
+
+    private bool IsEndOfConcurrentWrite(TraceRecord record)
+    {
+        if (record.Event is not TaskDone { Kind: TaskKind.Reduce }) return false;
+        var lastReduce = _flow.Reduces.LastOrDefault(execution => execution.Worker.Self == record.Node);
+        return lastReduce is { HasConcurrentWriter: true };
+    }
+
+    private Task<string> RestartCoordinator(Process coordinator)
+    {
+        Run.At(Run.Now.SinceStart, () => Run.Crash(coordinator.Self).Restart(coordinator.Self));
+        return Task.FromResult("");
     }
 
     /// <summary>Another program takes the processor as soon as the current step is over.</summary>
-    private string? Stall(Process worker)
+    private string? StallWorker(Process worker)
     {
-        if (!_stalled.Add(worker)) return null;
+        if (!_stalledWorkers.Add(worker)) return null;
         worker.OwnHost.Spawn(async () =>
         {
             await worker.OwnHost.Work(5.Seconds());
-            _stalled.Remove(worker);
+            _stalledWorkers.Remove(worker);
         });
         return $"Another program takes {worker.Self}'s processor for five seconds.";
     }
 
-    private string? Finished()
+    private string? JudgeFinishedJob()
     {
-        _survivors = Cluster.Workers.Count(
+        _survivorCount = Cluster.Workers.Count(
             worker => Run[worker].IsUp && Run.Network.Connects(worker, MapReduceCluster.CoordinatorId));
-        return IsOutputWrong() ? "The job is done, and nobody has reported an error."
-            : _input.Count > 0 ? "The job is done. A single machine would have counted the same."
-            : null;
+        if (Cluster.FindDifference() is { } difference)
+        {
+            ReportWrongOutput(difference);
+            return "The job is done, and nobody has reported an error.";
+        }
+
+        return _input.WordCount > 0 ? "The job is done. A single machine would have counted the same." : null;
     }
 
-    /// <summary>Ends the run if its output differs from the sequential program's.</summary>
-    private bool IsOutputWrong()
+    /// <summary>Ends the run, because its output differs from the sequential program's.</summary>
+    private void ReportWrongOutput(string difference) =>
+        Broken ??= new(MapReduceProperties.SequentialOutput, DescribeWrongPile() ?? difference);
+
+    private string? DescribeWrongPile()
     {
-        if (Cluster.Difference() is not { } difference) return false;
-        Broken ??= new(MapReduceProperties.SequentialOutput, Moment.Wrong switch
-        {
-            null => difference,
-            { ShouldBe: 0 } => "An output file has a line that makes no sense.",
-            var pile when Cluster.Output.All(file => WordCountFlow.Counts(file).ContainsKey(pile.Label)) =>
-                $"“{Words.Cut(pile.Label, 20)}” has two counts, one in each file.",
-            var pile => $"The count for “{Words.Cut(pile.Label, 20)}” is {pile.Count}, not {pile.ShouldBe}.",
-        });
-        return true;
+        if (CurrentPicture.WrongPile is not { } pile) return null;
+        if (pile.ShouldBe == 0) return "An output file has a line that makes no sense.";
+
+        var word = Words.Cut(pile.Label, MaxQuotedLetters);
+        var isInEveryFile = Cluster.Output.All(file => WordCountFlow.ParseCounts(file).ContainsKey(pile.Label));
+        return isInEveryFile
+            ? $"“{word}” has two counts, one in each file."
+            : $"The count for “{word}” is {pile.Count}, not {pile.ShouldBe}.";
     }
 }

@@ -13,23 +13,25 @@ namespace Workbook.MapReduce;
 internal sealed class WordCountFlow(MapReduceCluster cluster)
 {
     private readonly List<MapResult> _maps = [];
-    private readonly List<ReduceWork> _reduces = [];
-    private readonly Dictionary<ReadOnlyMemory<byte>, (NodeId Worker, string[] Words)> _fetched = [];
+    private readonly List<ReduceExecution> _reduces = [];
+    private readonly Dictionary<ReadOnlyMemory<byte>, (NodeId Worker, string[] Words)> _contentsBySegment = [];
 
     /// <summary>The results of map tasks, from the oldest on.</summary>
     public IReadOnlyList<MapResult> Maps => _maps;
 
     /// <summary>The executions of reduce tasks, from the oldest on.</summary>
-    public IReadOnlyList<ReduceWork> Reduces => _reduces;
+    public IReadOnlyList<ReduceExecution> Reduces => _reduces;
 
     /// <summary>The right counts, from the sequential program, for each output file.</summary>
-    public IReadOnlyList<Dictionary<string, int>> Right { get; } = [.. cluster.Sequential.Files.Select(Counts)];
+    public IReadOnlyList<Dictionary<string, int>> ExpectedCounts { get; } =
+        [.. cluster.Sequential.Files.Select(ParseCounts)];
 
     /// <summary>The word of each pair in a segment.</summary>
-    public static string[] Words(ReadOnlyMemory<byte> segment)
+    public static string[] ParseWords(ReadOnlyMemory<byte> segment)
     {
         using var bytes = new MemoryStream(segment.ToArray());
-        var (reader, words) = (new SegmentReader(bytes), new List<string>());
+        var reader = new SegmentReader(bytes);
+        var words = new List<string>();
         while (reader.NextKey())
         {
             while (reader.NextValue(out _)) words.Add(reader.Key.ToString());
@@ -42,13 +44,12 @@ internal sealed class WordCountFlow(MapReduceCluster cluster)
     /// The counts in the whole lines of an output file. In a garbled file, the lines of one word
     /// are added up, and a line without a number counts 0.
     /// </summary>
-    public static Dictionary<string, int> Counts(byte[]? file)
+    public static Dictionary<string, int> ParseCounts(byte[]? file)
     {
         var counts = new Dictionary<string, int>();
         foreach (var line in Encoding.UTF8.GetString(file ?? []).Split('\n')[..^1])
         {
-            var (word, count) = line.Split(' ') is [var key, var digits]
-                && int.TryParse(digits, CultureInfo.InvariantCulture, out var number) ? (key, number) : (line, 0);
+            var (word, count) = ParseLine(line);
             counts[word] = counts.GetValueOrDefault(word) + count;
         }
 
@@ -56,19 +57,19 @@ internal sealed class WordCountFlow(MapReduceCluster cluster)
     }
 
     /// <summary>How often the text has a word.</summary>
-    public int RightCount(string word) => Right.Sum(file => file.GetValueOrDefault(word));
+    public int ExpectedCountOf(string word) => ExpectedCounts.Sum(file => file.GetValueOrDefault(word));
 
     /// <summary>False once the process has crashed, even if its machine has booted again.</summary>
     public bool IsAlive(DataWorker worker) => cluster.Run[worker.Self].Process == worker;
 
     /// <summary>The pairs that a reducer has fetched, each with the worker that sent it.</summary>
-    public IEnumerable<(string Word, NodeId Mapper)> Fetched(ReduceWork work) =>
-        from segment in work.Input.Segments
-        from word in _fetched[segment].Words
-        select (word, _fetched[segment].Worker);
+    public IEnumerable<(string Word, NodeId Mapper)> GetFetchedPairs(ReduceExecution execution) =>
+        from segment in execution.Input.Segments
+        from word in _contentsBySegment[segment].Words
+        select (word, _contentsBySegment[segment].Worker);
 
     /// <summary>Looks at the worker on which something has just happened.</summary>
-    public void Follow(TraceRecord record)
+    public void ApplyRecord(TraceRecord record)
     {
         if (record.Event is NodeRestarted && record.Node == MapReduceCluster.CoordinatorId)
         {
@@ -77,31 +78,59 @@ internal sealed class WordCountFlow(MapReduceCluster cluster)
         }
 
         if (record is { Kind: TraceKind.Sent, Message: FetchedSegment { Bytes: { } segment } })
-            _fetched[segment] = (record.Node, Words(segment));
-        if (record.Event is TaskDone or OutputBegun || record is { Kind: TraceKind.Sent, Message: AskMapOutputs })
-            Follow(record, cluster.Run.Process<DataWorker>(record.Node));
+            _contentsBySegment[segment] = (record.Node, ParseWords(segment));
+
+        var isPoll = record is { Kind: TraceKind.Sent, Message: AskMapOutputs };
+        if (isPoll || record.Event is TaskDone or OutputBegun)
+            TrackWorker(record, cluster.Run.Process<DataWorker>(record.Node));
     }
 
-    private void Follow(TraceRecord record, DataWorker worker)
+    private static (string Word, int Count) ParseLine(string line)
     {
-        var latest = _reduces.FindLast(work => work.Worker == worker);
+        var fields = line.Split(' ');
+        if (fields.Length == 2 && int.TryParse(fields[1], CultureInfo.InvariantCulture, out var count))
+            return (fields[0], count);
+        return (line, 0);
+    }
+
+    private void TrackWorker(TraceRecord record, DataWorker worker)
+    {
+        var lastReduce = _reduces.FindLast(execution => execution.Worker == worker);
         switch (record.Event)
         {
             case TaskDone(TaskKind.Map, var map):
-                _maps.RemoveAll(old => old.Worker.Self == worker.Self && (old.Worker != worker || old.Map == map));
-                _maps.Add(new(worker, map, [.. worker.Stored(map).Select(segment => Words(segment))]));
+                AddMapResult(worker, map);
                 break;
-            case OutputBegun begun when latest is not null:
-                foreach (var other in _reduces.Where(other => other.Reduce == begun.Reduce && IsAlive(other.Worker)))
-                    other.HasRival |= other is { File: not null, IsDone: false };
-                latest.File = begun.File;
+            case OutputBegun begun when lastReduce is not null:
+                MarkConcurrentWriters(begun.Reduce);
+                lastReduce.File = begun.File;
                 break;
-            case TaskDone when latest is not null:
-                latest.IsDone = true;
+            case TaskDone when lastReduce is not null:
+                lastReduce.IsDone = true;
                 break;
-            case null when worker.Input is { } input && input != latest?.Input:
-                _reduces.Add(new(worker, worker.Running[TaskKind.Reduce], input));
+            case null when worker.Input is { } input && input != lastReduce?.Input:
+                // A poll with a new input shows that the worker has begun another reduce task.
+                _reduces.Add(new(worker, worker.RunningTasks[TaskKind.Reduce], input));
                 break;
+        }
+    }
+
+    private void AddMapResult(DataWorker worker, int map)
+    {
+        // The result replaces those from before the machine's reboot, and an older one of this map.
+        _maps.RemoveAll(old => old.Worker.Self == worker.Self && old.Worker != worker);
+        _maps.RemoveAll(old => old.Worker == worker && old.Map == map);
+
+        var partitions = worker.ReadSegments(map).Select(segment => ParseWords(segment));
+        _maps.Add(new(worker, map, [.. partitions]));
+    }
+
+    private void MarkConcurrentWriters(int reduce)
+    {
+        foreach (var execution in _reduces.Where(execution => execution.Reduce == reduce))
+        {
+            var isWriting = IsAlive(execution.Worker) && execution.File is not null && !execution.IsDone;
+            if (isWriting) execution.HasConcurrentWriter = true;
         }
     }
 
@@ -112,7 +141,7 @@ internal sealed class WordCountFlow(MapReduceCluster cluster)
     internal sealed record MapResult(DataWorker Worker, int Map, IReadOnlyList<string[]> Partitions);
 
     /// <summary>One execution of a reduce task.</summary>
-    internal sealed class ReduceWork(DataWorker worker, int reduce, ReduceInput input)
+    internal sealed class ReduceExecution(DataWorker worker, int reduce, ReduceInput input)
     {
         public DataWorker Worker => worker;
 
@@ -124,7 +153,7 @@ internal sealed class WordCountFlow(MapReduceCluster cluster)
         public string? File { get; set; }
 
         /// <summary>Whether another execution began to write while this one did.</summary>
-        public bool HasRival { get; set; }
+        public bool HasConcurrentWriter { get; set; }
 
         public bool IsDone { get; set; }
     }

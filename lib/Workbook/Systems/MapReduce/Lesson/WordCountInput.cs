@@ -6,39 +6,49 @@ namespace Workbook.MapReduce;
 /// <summary>A reader's text, cut into three splits with about the same number of words.</summary>
 internal sealed class WordCountInput
 {
-    public const int Splits = 3;
+    public const int SplitCount = 3;
 
     /// <summary>Each keystroke runs the whole job again, so a long text is cut short.</summary>
-    private const int MaxWords = 150, MaxCharacters = 3000;
+    private const int MaxWords = 150;
+    private const int MaxCharacters = 3000;
 
-    public WordCountInput(string typed)
+    public WordCountInput(string typedText)
     {
-        var text = typed[..Math.Min(typed.Length, MaxCharacters)];
-        List<Range> places = [.. Prose.Places(text).Take(MaxWords + 1)];
-        Count = Math.Min(places.Count, MaxWords);
-        IsCutShort = places.Count > MaxWords || typed.Length > MaxCharacters;
+        var text = typedText[..Math.Min(typedText.Length, MaxCharacters)];
+        List<Range> wordRanges = [.. Prose.Places(text).Take(MaxWords + 1)];
+        WordCount = Math.Min(wordRanges.Count, MaxWords);
+        IsCutShort = wordRanges.Count > MaxWords || typedText.Length > MaxCharacters;
 
-        List<Index> starts = [.. places.Select(place => place.Start), text.Length];
-        List<(string, string)> pieces =
-            [.. Prose.Words(text).Take(Count).Select((word, place) => (word, text[starts[place]..starts[place + 1]]))];
-        Pieces = [.. Enumerable.Range(0, Splits).Select(split => pieces[Border(split)..Border(split + 1)])];
+        var tokens = new List<(string Word, string Text)>();
+        foreach (var (index, word) in Prose.Words(text).Take(WordCount).Index())
+        {
+            var start = wordRanges[index].Start;
+            var end = index + 1 < wordRanges.Count ? wordRanges[index + 1].Start : text.Length;
+            tokens.Add((word, text[start..end]));
+        }
 
-        int Border(int split) => (split * Count + Splits - 1) / Splits;
+        var splits = Enumerable.Range(0, SplitCount);
+        TokensBySplit = [.. splits.Select(split => tokens[StartOf(split)..StartOf(split + 1)])];
+
+        // The division rounds up, so the first split gets a word even if there is only one.
+        int StartOf(int split) => (split * WordCount + SplitCount - 1) / SplitCount;
     }
 
     /// <summary>The number of words.</summary>
-    public int Count { get; }
+    public int WordCount { get; }
 
     /// <summary>Whether the end of the text is left out.</summary>
     public bool IsCutShort { get; }
 
     /// <summary>The words of each split, and how each was typed, with its punctuation.</summary>
-    public IReadOnlyList<IReadOnlyList<(string Word, string Text)>> Pieces { get; }
+    public IReadOnlyList<IReadOnlyList<(string Word, string Text)>> TokensBySplit { get; }
 
     /// <summary>One file per split. Each has a line, so an empty split gets a task too.</summary>
-    public IReadOnlyList<InputFile> Files =>
-    [
-        .. Pieces.Select(pieces => string.Concat(pieces.Select(piece => piece.Text)))
-            .Select((text, split) => new InputFile($"split{split}", Encoding.UTF8.GetBytes($"{text}\n"))),
-    ];
+    public IReadOnlyList<InputFile> Files => [.. Enumerable.Range(0, SplitCount).Select(CreateFile)];
+
+    private InputFile CreateFile(int split)
+    {
+        var text = string.Concat(TokensBySplit[split].Select(token => token.Text));
+        return new($"split{split}", Encoding.UTF8.GetBytes($"{text}\n"));
+    }
 }

@@ -9,96 +9,117 @@ namespace Workbook.MapReduce;
 /// </summary>
 internal sealed class WordCountPicture
 {
+    private const int MaxBandWidth = 22;
+
     private readonly MapReduceCluster _cluster;
     private readonly WordCountInput _input;
     private readonly WordCountFlow _flow;
-    private readonly Output[] _outputs;
-    private readonly int _bytes;
+    private readonly OutputCard[] _outputs;
+    private readonly int _bytesWhenDrawn;
 
     public WordCountPicture(MapReduceCluster cluster, WordCountInput input, WordCountFlow flow)
     {
-        (_cluster, _input, _flow) = (cluster, input, flow);
-        _outputs = [.. flow.Right.Select((_, reduce) => OutputOf(reduce))];
-        _bytes = BytesInFiles;
+        _cluster = cluster;
+        _input = input;
+        _flow = flow;
+        _outputs = [.. flow.ExpectedCounts.Select((_, reduce) => DescribeOutput(reduce))];
+        _bytesWhenDrawn = BytesInFiles;
     }
 
     /// <summary>False once a file has grown, which leaves no record in the trace.</summary>
-    public bool IsCurrent => _bytes == BytesInFiles;
+    public bool IsCurrent => _bytesWhenDrawn == BytesInFiles;
 
     /// <summary>The first pile in the job's output whose count is wrong, if any.</summary>
-    public Pile? Wrong => Piles.FirstOrDefault(pile => pile.ShouldBe is not null);
+    public Pile? WrongPile => Piles.FirstOrDefault(pile => pile.ShouldBe is not null);
 
     /// <summary>The sum of the counts that the reducers have written.</summary>
-    public int Counted => Piles.Where(pile => pile.IsCounted).Sum(pile => pile.Count);
+    public int CountedWords => Piles.Where(pile => pile.IsCounted).Sum(pile => pile.Count);
 
-    public StageView View => field ??= StackView.Row(
-        Phase("Split", "cut the text in three", 15.5, _input.Pieces.Select((_, split) => Sheet(split))),
-        Phase("Map", "hash(word) % 2 picks a partition", 31, MapReduceStage.Mappers.Select(Mapper)),
-        new PhaseView("Shuffle", "equal words meet", StackView.Row(Links())) { Weight = 13 },
-        Phase("Reduce", "add up each pile", 12, Reducers),
-        Phase("Output", "one line for each word", 25.5, _outputs.Select(Card))) with
-    {
-        TurnsOnPhone = true,
-    };
+    public StageView View => field ??= DrawPhases();
 
-    /// <summary>The coordinator is between them, where its links cross no other machine.</summary>
+    /// <summary>The coordinator is in the middle, where its links cross no machine.</summary>
     private static StageView[] Reducers =>
     [
-        Machine(MapReduceStage.Reducers[0]),
-        Machine(MapReduceCluster.CoordinatorId) with { Weight = 1.4 },
-        Machine(MapReduceStage.Reducers[1]),
+        DrawMachine(MapReduceStage.Reducers[0]),
+        DrawMachine(MapReduceCluster.CoordinatorId) with { Weight = 1.4 },
+        DrawMachine(MapReduceStage.Reducers[1]),
     ];
 
     private int BytesInFiles => _cluster.Files.Names.Sum(name => _cluster.Files[name]!.Length);
 
     private IEnumerable<Pile> Piles => _outputs.SelectMany(output => output.Piles);
 
-    private static PhaseView Phase(string title, string note, double weight, IEnumerable<StageView> members) =>
+    private static PhaseView DrawPhase(string title, string note, double weight, IEnumerable<StageView> members) =>
         new(title, note, StackView.Column(members) with { TurnsOnPhone = true }) { Weight = weight };
 
-    private static LinkView Arrow(string start, string end, Hue hue) =>
+    private static LinkView DrawArrow(string start, string end, Hue hue) =>
         new(start, end, LinkStyle.Arrow) { Hue = hue, IsDirect = true };
 
-    private static MachineView Machine(NodeId name) => new(name.Name) { Weight = 1 };
+    private static MachineView DrawMachine(NodeId name) => new(name.Name) { Weight = 1 };
 
     private static string SplitKey(int split) => $"split {split}";
 
     private static string PartitionKey(NodeId mapper, int reduce) => $"{mapper} partition {reduce}";
 
+    private static string WordKey(int split, int index) => $"{SplitKey(split)} {index}";
+
+    private StackView DrawPhases()
+    {
+        var splits = Enumerable.Range(0, WordCountInput.SplitCount).Select(DrawSplit);
+        var mappers = MapReduceStage.Mappers.Select(DrawMapper);
+        var phases = StackView.Row(
+            DrawPhase("Split", "cut the text in three", weight: 15.5, splits),
+            DrawPhase("Map", "hash(word) % 2 picks a partition", weight: 31, mappers),
+            new PhaseView("Shuffle", "equal words meet", StackView.Row(DrawLinks())) { Weight = 13 },
+            DrawPhase("Reduce", "add up each pile", weight: 12, Reducers),
+            DrawPhase("Output", "one line for each word", weight: 25.5, _outputs.Select(DrawCard)));
+        return phases with { TurnsOnPhone = true };
+    }
+
     /// <summary>
     /// Once a split is mapped, each of its words has the color of its partition.
     /// </summary>
-    private BucketView Sheet(int split)
+    private BucketView DrawSplit(int split)
     {
         var partitions = _flow.Maps.LastOrDefault(result => result.Map == split)?.Partitions;
-        var words = _input.Pieces[split].Select((piece, place) =>
-            new BucketItem(piece.Text.Trim(), $"{SplitKey(split)} {place}")
-            {
-                Hue = partitions is null ? default(Hue?) : partitions[0].Contains(piece.Word) ? 0 : 1,
-            });
+        var words = _input.TokensBySplit[split].Select((token, index) =>
+            new BucketItem(token.Text.Trim(), WordKey(split, index)) { Hue = HueOf(token.Word) });
         return new(SplitKey(split), [.. words]) { IsPaper = true, Key = SplitKey(split), Weight = 1 };
+
+        Hue? HueOf(string word)
+        {
+            if (partitions is null) return null;
+            return partitions[0].Contains(word) ? 0 : 1;
+        }
     }
 
-    private StageView Mapper(NodeId mapper) => StackView.Row(
-        Machine(mapper),
-        StackView.Column(_outputs.Select((_, reduce) => Partition(mapper, reduce))) with { Weight = 2.2 }) with
+    private StageView DrawMapper(NodeId mapper)
     {
-        TurnsOnPhone = true,
-        Weight = 1,
-    };
+        var partitions = _outputs.Select((_, reduce) => DrawPartition(mapper, reduce));
+        var disk = StackView.Column(partitions) with { Weight = 2.2 };
+        return StackView.Row(DrawMachine(mapper), disk) with { TurnsOnPhone = true, Weight = 1 };
+    }
 
     /// <summary>
     /// The newest pairs come first, because a partition may be too small for all.
     /// </summary>
-    private BucketView Partition(NodeId mapper, int reduce)
+    private BucketView DrawPartition(NodeId mapper, int reduce)
     {
         var results = _flow.Maps.Where(result => result.Worker.Self == mapper).Reverse().ToList();
-        var pairs =
-            from result in results
-            from piece in _input.Pieces[result.Map].Index()
-            where result.Partitions[reduce].Contains(piece.Item.Word)
-            let word = $"{SplitKey(result.Map)} {piece.Index}"
-            select new BucketItem($"({piece.Item.Word}, 1)", $"{mapper} {word}") { Hue = reduce, From = word };
+        var pairs = new List<BucketItem>();
+        foreach (var result in results)
+        {
+            foreach (var (index, token) in _input.TokensBySplit[result.Map].Index())
+            {
+                if (!result.Partitions[reduce].Contains(token.Word)) continue;
+                var wordKey = WordKey(result.Map, index);
+                pairs.Add(new($"({token.Word}, 1)", $"{mapper} {wordKey}") { Hue = reduce, From = wordKey });
+            }
+        }
+
+        var output = _outputs[reduce];
+        var isOvercounted = output.Piles.Any(pile => pile.Count > pile.ShouldBe);
+        var isFetchedTwice = results.Exists(result => output.Execution?.Input.CountCopies(result.Map) > 1);
         return new($"{reduce}", [.. pairs])
         {
             Key = PartitionKey(mapper, reduce),
@@ -106,39 +127,39 @@ internal sealed class WordCountPicture
             Hue = reduce,
             Weight = 1,
             IsLost = results.Exists(result => !_flow.IsAlive(result.Worker)),
-            IsRinged = _outputs[reduce].Piles.Any(pile => pile.Count > pile.ShouldBe)
-                && results.Exists(result => _outputs[reduce].Work?.Input.Copies(result.Map) > 1),
+            IsRinged = isOvercounted && isFetchedTwice,
         };
     }
 
     /// <summary>Arrows show who works on what, and bands show the fetched pairs.</summary>
-    private IEnumerable<LinkView> Links()
+    private IEnumerable<LinkView> DrawLinks()
     {
         foreach (var mapper in MapReduceStage.Mappers)
         {
             if (_cluster.Run[mapper].Process is not DataWorker worker) continue;
             var maps = _flow.Maps.Where(result => result.Worker == worker).Select(result => result.Map);
-            foreach (var map in maps.Union(worker.Running.Values))
-                yield return Arrow(SplitKey(map), mapper.Name, Hue.Gray);
+            foreach (var map in maps.Union(worker.RunningTasks.Values))
+                yield return DrawArrow(SplitKey(map), mapper.Name, Hue.Gray);
         }
 
         foreach (var (reduce, output) in _outputs.Index())
         {
-            if (output.Work is not { } work || !_flow.IsAlive(work.Worker)) continue;
-            var reducer = work.Worker.Self.Name;
-            yield return Arrow(reducer, $"output {reduce}", reduce);
-            foreach (var (mapper, pairs) in _flow.Fetched(work).CountBy(pair => pair.Mapper))
+            if (output.Execution is not { } execution || !_flow.IsAlive(execution.Worker)) continue;
+            var reducer = execution.Worker.Self.Name;
+            yield return DrawArrow(reducer, $"output {reduce}", reduce);
+            foreach (var (mapper, pairs) in _flow.GetFetchedPairs(execution).CountBy(pair => pair.Mapper))
             {
-                var width = Math.Min(3 + 2 * pairs, 22);
+                var width = Math.Min(3 + 2 * pairs, MaxBandWidth);
                 yield return new(PartitionKey(mapper, reduce), reducer, LinkStyle.Band) { Hue = reduce, Width = width };
             }
         }
     }
 
-    private PanelView Card(Output output, int reduce)
+    private PanelView DrawCard(OutputCard output, int reduce)
     {
-        var longest = Piles.Select(pile => pile.Count).Concat(_flow.Right.SelectMany(file => file.Values));
-        var piles = new PilesView(output.Piles, longest.DefaultIfEmpty().Max()) { Key = $"piles {reduce}" };
+        var expectedCounts = _flow.ExpectedCounts.SelectMany(file => file.Values);
+        var maxCount = Piles.Select(pile => pile.Count).Concat(expectedCounts).DefaultIfEmpty().Max();
+        var piles = new PilesView(output.Piles, maxCount) { Key = $"piles {reduce}" };
         return new(output.Title, piles)
         {
             Key = $"output {reduce}",
@@ -153,54 +174,81 @@ internal sealed class WordCountPicture
     /// The output file, if it exists. It lies in the shared file system, so no crash can harm it.
     /// Until then, the execution that has come furthest stands for the task.
     /// </summary>
-    private Output OutputOf(int reduce)
+    private OutputCard DescribeOutput(int reduce)
     {
+        var execution = FindFurthestExecution(reduce);
         var name = $"mr-out-{reduce}";
-        var work = _flow.Reduces.Where(work => work.Reduce == reduce)
-            .MaxBy(work => (work.IsDone, _flow.IsAlive(work.Worker), work.File is not null, work.Input.Maps));
-        var isLost = work is not null && !_flow.IsAlive(work.Worker);
-        var memory = $"{work?.Worker.Self}'s memory";
-        var (title, note, finality, file) = work switch
+        if (execution is { IsDone: true }) return CreateCard(name, "the finished file", Finality.Final, file: name);
+        if (_cluster.Files[name] is not null)
+            return CreateCard(name, "only a part of the file", Finality.Final, file: name);
+
+        var isLost = execution is not null && !_flow.IsAlive(execution.Worker);
+        if (execution?.File is { } temporaryFile)
         {
-            { IsDone: true } => (name, "the finished file", Finality.Final, name),
-            _ when _cluster.Files[name] is not null => (name, "only a part of the file", Finality.Final, name),
-            { File: { } temporary } when isLost => (temporary, "abandoned, never read", Finality.Lost, null),
-            { File: { } temporary } => (temporary, "a temporary file", Finality.Tentative, temporary),
-            null or { Input.Maps: 0 } => ($"Partition {reduce}", "nothing has arrived yet", Finality.Plain, null),
-            _ when isLost => (memory, "lost in the crash", Finality.Lost, null),
-            _ => (memory, $"pairs of {work.Input.Maps} of the 3 splits", Finality.Plain, (string?)null),
-        };
-        var written = WordCountFlow.Counts(file is null ? null : _cluster.Files[file]);
-        return new(title, note, finality, work, PilesOf(reduce, work, written, finality));
+            return isLost
+                ? CreateCard(temporaryFile, "abandoned, never read", Finality.Lost)
+                : CreateCard(temporaryFile, "a temporary file", Finality.Tentative, file: temporaryFile);
+        }
+
+        if (execution is null || execution.Input.FetchedMapCount == 0)
+            return CreateCard($"Partition {reduce}", "nothing has arrived yet", Finality.Plain);
+
+        var memory = $"{execution.Worker.Self}'s memory";
+        return isLost
+            ? CreateCard(memory, "lost in the crash", Finality.Lost)
+            : CreateCard(memory, $"pairs of {execution.Input.FetchedMapCount} of the 3 splits", Finality.Plain);
+
+        OutputCard CreateCard(string title, string note, Finality finality, string? file = null)
+        {
+            var writtenCounts = WordCountFlow.ParseCounts(file is null ? null : _cluster.Files[file]);
+            return new(title, note, finality, execution, CreatePiles(reduce, execution, writtenCounts, finality));
+        }
     }
 
-    /// <summary>A pile shows its written count, or else the pairs that wait in memory.</summary>
-    private List<Pile> PilesOf(
-        int reduce, WordCountFlow.ReduceWork? work, Dictionary<string, int> written, Finality finality)
-    {
-        var sources = (work is null ? [] : _flow.Fetched(work))
-            .ToLookup(pair => pair.Word, pair => PartitionKey(pair.Mapper, reduce));
-        var missing = _cluster.IsDone
-            ? _flow.Right[reduce].Keys.Except(_cluster.Output.SelectMany(file => WordCountFlow.Counts(file).Keys))
-            : [];
-        var words = written.Keys.Union(sources.Select(pile => pile.Key)).Union(missing);
-        return [.. words.OrderByDescending(_flow.RightCount).ThenBy(word => word, StringComparer.Ordinal).Select(Of)];
+    private WordCountFlow.ReduceExecution? FindFurthestExecution(int reduce) => _flow.Reduces
+        .Where(execution => execution.Reduce == reduce)
+        .OrderByDescending(execution => execution.IsDone)
+        .ThenByDescending(execution => _flow.IsAlive(execution.Worker))
+        .ThenByDescending(execution => execution.File is not null)
+        .ThenByDescending(execution => execution.Input.FetchedMapCount)
+        .FirstOrDefault();
 
-        Pile Of(string word)
+    /// <summary>A pile shows its written count, or else the pairs that wait in memory.</summary>
+    private List<Pile> CreatePiles(
+        int reduce, WordCountFlow.ReduceExecution? execution, Dictionary<string, int> writtenCounts, Finality finality)
+    {
+        var fetchedPairs = execution is null ? [] : _flow.GetFetchedPairs(execution);
+        var sourcesByWord = fetchedPairs.ToLookup(pair => pair.Word, pair => PartitionKey(pair.Mapper, reduce));
+        var words = writtenCounts.Keys.Union(sourcesByWord.Select(pile => pile.Key));
+        if (_cluster.IsDone)
         {
-            if (!written.TryGetValue(word, out var count) && !_cluster.IsDone)
+            var outputWords = _cluster.Output.SelectMany(file => WordCountFlow.ParseCounts(file).Keys);
+            var missingWords = _flow.ExpectedCounts[reduce].Keys.Except(outputWords);
+            words = words.Union(missingWords);
+        }
+
+        var sortedWords = words.OrderByDescending(_flow.ExpectedCountOf).ThenBy(word => word, StringComparer.Ordinal);
+        return [.. sortedWords.Select(CreatePile)];
+
+        Pile CreatePile(string word)
+        {
+            if (!writtenCounts.TryGetValue(word, out var count) && !_cluster.IsDone)
             {
                 var outline = finality == Finality.Lost ? Finality.Lost : Finality.Plain;
-                return new(word, sources[word].Count(), outline) { Sources = [.. sources[word]] };
+                return new(word, sourcesByWord[word].Count(), outline) { Sources = [.. sourcesByWord[word]] };
             }
 
-            var right = _flow.RightCount(word);
-            var isWrong = finality == Finality.Final && (count != right || right == 0);
-            return new(word, count, finality) { IsCounted = true, ShouldBe = isWrong ? right : null };
+            var expectedCount = _flow.ExpectedCountOf(word);
+            var isWrong = finality == Finality.Final && (count != expectedCount || expectedCount == 0);
+            return new(word, count, finality) { IsCounted = true, ShouldBe = isWrong ? expectedCount : null };
         }
     }
 
     /// <summary>The card of one reduce task.</summary>
-    private sealed record Output(
-        string Title, string Note, Finality Finality, WordCountFlow.ReduceWork? Work, IReadOnlyList<Pile> Piles);
+    private sealed record OutputCard(
+        string Title,
+        string Note,
+        Finality Finality,
+        WordCountFlow.ReduceExecution? Execution,
+        IReadOnlyList<Pile> Piles);
 }

@@ -8,53 +8,59 @@ namespace Workbook.MapReduce.Real;
 /// reduce task r, and reduce task r writes <c>mr-out-r</c>. No other program sees these files
 /// before the job publishes its output folder (§3.3).
 /// </summary>
-internal sealed class DiskTasks(Job job, TextInput input, int reducers, string intermediate, string finished)
+internal sealed class DiskTasks(
+    Job job, TextInput input, int reducers, string intermediateFolder, string outputFolder)
 {
     /// <summary>A reduce task with more files than this merges them in rounds.</summary>
-    private const int MergeWidth = 128;
+    private const int MaxFilesPerMerge = 128;
 
     private const int BufferBytes = 64 << 10;
 
     /// <summary>See <see cref="JobResult.PairsFolder"/>.</summary>
     public string PairsFolder { get; } = TemporaryOutput.NewFolder();
 
-    public TaskCounters Map(int map, IReadOnlyList<Split> splits, CancellationToken cancel) => job.RunMap(
+    public TaskCounters RunMap(int map, IReadOnlyList<Split> splits, CancellationToken cancel) => job.RunMap(
         splits.Select(input.Lines),
         reducers,
         partitionSeed: 0,
-        reduce => File.Create(Intermediate($"mr-{map}-{reduce}"), BufferBytes),
+        reduce => File.Create(IntermediatePathOf($"mr-{map}-{reduce}"), BufferBytes),
         cancel);
 
-    public TaskCounters Reduce(int reduce, int maps, CancellationToken cancel)
+    public TaskCounters RunReduce(int reduce, int maps, CancellationToken cancel)
     {
-        var files = Enumerable.Range(0, maps).Select(map => Intermediate($"mr-{map}-{reduce}")).ToList();
-        for (var round = 0; files.Count > MergeWidth; round++)
+        var files = Enumerable.Range(0, maps).Select(map => IntermediatePathOf($"mr-{map}-{reduce}")).ToList();
+        for (var round = 0; files.Count > MaxFilesPerMerge; round++)
         {
-            files = [.. files.Chunk(MergeWidth)
-                .Select((group, number) => Merge(group, Intermediate($"mr-merged-{round}-{number}-{reduce}")))];
+            var mergedFiles = new List<string>();
+            foreach (var (number, group) in files.Chunk(MaxFilesPerMerge).Index())
+            {
+                var path = IntermediatePathOf($"mr-merged-{round}-{number}-{reduce}");
+                mergedFiles.Add(MergeFiles(group, path));
+            }
+
+            files = mergedFiles;
         }
 
-        using var output = File.Create(Path.Combine(finished, $"mr-out-{reduce}"));
+        using var output = File.Create(Path.Combine(outputFolder, $"mr-out-{reduce}"));
         Directory.CreateDirectory(PairsFolder);
         using var pairs = new SegmentWriter(File.Create(Path.Combine(PairsFolder, $"{reduce}"), BufferBytes));
-        return Consume(files, segments => job.RunReduce(segments, output, pairs, cancel));
+        return ConsumeFiles(files, segments => job.RunReduce(segments, output, pairs, cancel));
     }
 
-    private static string Merge(IReadOnlyList<string> files, string merged) => Consume(files, segments =>
+    private static string MergeFiles(IReadOnlyList<string> files, string target) => ConsumeFiles(files, segments =>
     {
-        using var writer = new SegmentWriter(File.Create(merged, BufferBytes));
+        using var writer = new SegmentWriter(File.Create(target, BufferBytes));
         writer.Write(new KeyMerge(segments));
-        return merged;
+        return target;
     });
 
     /// <summary>Opens the files for a function, and deletes them when it has returned.</summary>
-    private static T Consume<T>(IReadOnlyList<string> files, Func<IReadOnlyList<Stream>, T> use)
+    private static T ConsumeFiles<T>(IReadOnlyList<string> files, Func<IReadOnlyList<Stream>, T> use)
     {
         var streams = new List<Stream>();
         try
         {
-            streams.AddRange(files.Select(file => new FileStream(
-                file, FileMode.Open, FileAccess.Read, FileShare.Read, BufferBytes, FileOptions.DeleteOnClose)));
+            foreach (var file in files) streams.Add(OpenForLastRead(file));
             return use(streams);
         }
         finally
@@ -63,5 +69,8 @@ internal sealed class DiskTasks(Job job, TextInput input, int reducers, string i
         }
     }
 
-    private string Intermediate(string name) => Path.Combine(intermediate, name);
+    private static FileStream OpenForLastRead(string file) =>
+        new(file, FileMode.Open, FileAccess.Read, FileShare.Read, BufferBytes, FileOptions.DeleteOnClose);
+
+    private string IntermediatePathOf(string name) => Path.Combine(intermediateFolder, name);
 }

@@ -5,43 +5,49 @@ namespace Workbook.MapReduce.Real;
 /// <summary>Checks the input files of a job, and divides them among map tasks (§3.1).</summary>
 internal static class InputFiles
 {
-    private const long LargestSplit = 16 << 20;
-    private const long SmallestSplit = 1 << 20;
+    private const long MaxSplitBytes = 16 << 20;
+    private const long MinSplitBytes = 1 << 20;
+    private const int TasksPerWorker = 3;
 
     /// <summary>Above this number, small splits share tasks. Each task costs R files.</summary>
-    private const int ManyTasks = 1000;
+    private const int MaxSingleSplitTasks = 1000;
 
     /// <summary>The splits of each map task.</summary>
-    public static IReadOnlyList<IReadOnlyList<Split>> Plan(
+    public static IReadOnlyList<IReadOnlyList<Split>> PlanMapTasks(
         TextInput input, IEnumerable<string> paths, long? splitSize, int workers)
     {
         var files = paths.SelectMany(input.Find).Select(input.Measure).ToList();
         if (files.Count == 0) throw new MapReduceException("The job was given no input files; name at least one.");
         if (splitSize < 1) throw new MapReduceException(Split.TooSmall(splitSize.Value));
-        var size = splitSize ?? Math.Clamp(files.Sum(file => file.Length) / (3 * workers), SmallestSplit, LargestSplit);
-        var splits = files.SelectMany(file => Split.Cut(
-            file.Name,
-            file.Length,
-            file.IsSplittable ? size : long.MaxValue,
-            offset => input.NextLineStart(file.Name, offset))).ToList();
-        return splits.Count <= ManyTasks || splitSize is not null ? [.. splits.Chunk(1)] : PutTogether(splits, size);
-    }
 
-    private static List<IReadOnlyList<Split>> PutTogether(IEnumerable<Split> splits, long size)
-    {
-        var tasks = new List<IReadOnlyList<Split>>();
-        var current = new List<Split>();
-        foreach (var split in splits)
+        var totalBytes = files.Sum(file => file.Length);
+        var size = splitSize ?? Math.Clamp(totalBytes / (TasksPerWorker * workers), MinSplitBytes, MaxSplitBytes);
+        var splits = new List<Split>();
+        foreach (var file in files)
         {
-            if (current.Count > 0 && current.Sum(other => other.Length) + split.Length > size)
-            {
-                tasks.Add(current);
-                current = [];
-            }
-
-            current.Add(split);
+            var limit = file.IsSplittable ? size : long.MaxValue;
+            splits.AddRange(Split.Cut(file.Name, file.Length, limit, offset => input.NextLineStart(file.Name, offset)));
         }
 
-        return [.. tasks, current];
+        if (splitSize is null && splits.Count > MaxSingleSplitTasks) return PackSplits(splits, size);
+        return [.. splits.Select(split => new[] { split })];
+    }
+
+    private static List<IReadOnlyList<Split>> PackSplits(IEnumerable<Split> splits, long size)
+    {
+        var tasks = new List<IReadOnlyList<Split>>();
+        var currentTask = new List<Split>();
+        foreach (var split in splits)
+        {
+            if (currentTask.Count > 0 && currentTask.Sum(other => other.Length) + split.Length > size)
+            {
+                tasks.Add(currentTask);
+                currentTask = [];
+            }
+
+            currentTask.Add(split);
+        }
+
+        return [.. tasks, currentTask];
     }
 }

@@ -31,8 +31,9 @@ public abstract partial class Job
         string? encoding = null)
     {
         ArgumentNullException.ThrowIfNull(files);
-        var input = new TextInput(MapReduceException.Refuse, encoding);
-        return new RealRun(this, input, files, output ?? TemporaryOutput.NewFolder(), reducers, options ?? new()).Run();
+        var input = new TextInput(MapReduceException.Create, encoding);
+        output ??= TemporaryOutput.NewFolder();
+        return new RealRun(this, input, files, output, reducers, options ?? new()).Run();
     }
 
     /// <summary>Runs the job over a file, a folder or a pattern, on this machine's cores.</summary>
@@ -50,9 +51,9 @@ public abstract partial class Job
     /// <exception cref="MapReduceException">A file is missing or cannot be read.</exception>
     public SequentialResult RunSequentially(IEnumerable<string> files, int reducers = 1, string? encoding = null)
     {
-        var input = new TextInput(MapReduceException.Refuse, encoding);
-        return RunSequentially(
-            files.SelectMany(input.Find).Select(file => new InputFile(file, input.Read(file))), reducers);
+        var input = new TextInput(MapReduceException.Create, encoding);
+        var inputs = files.SelectMany(input.Find).Select(file => new InputFile(file, input.Read(file)));
+        return RunSequentially(inputs, reducers);
     }
 
     /// <summary>Runs the job as a sequential program over a file, a folder or a pattern.</summary>

@@ -25,7 +25,7 @@ public abstract partial class Job
         try
         {
             CheckReducers(reducers);
-            DispatchTask(arguments, reducers, new TextInput(MapReduceException.Refuse, encoding));
+            DispatchTask(arguments, reducers, new TextInput(MapReduceException.Create, encoding));
             return 0;
         }
         catch (Exception error) when (error is MapReduceException or IOException or UnauthorizedAccessException)
@@ -40,17 +40,19 @@ public abstract partial class Job
         switch (arguments)
         {
             case ["plan", var folder, .. var files]:
-                var tasks = InputFiles.Plan(input, files, splitSize: null, Environment.ProcessorCount);
+                var tasks = InputFiles.PlanMapTasks(input, files, splitSize: null, Environment.ProcessorCount);
                 var lines = tasks.Select(task => JsonSerializer.Serialize(task));
-                File.WriteAllText(Path.Combine(folder, "plan"), string.Join('\n', lines.Prepend($"{reducers}")));
+                var plan = string.Join('\n', lines.Prepend($"{reducers}"));
+                File.WriteAllText(Path.Combine(folder, "plan"), plan);
                 break;
             case ["map", var folder, var number] when int.TryParse(number, out var map):
-                var splits = JsonSerializer.Deserialize<Split[]>(File.ReadAllText(Path.Combine(folder, "splits")))!;
-                new DiskTasks(this, input, reducers, folder, folder).Map(map, splits, default);
+                var json = File.ReadAllText(Path.Combine(folder, "splits"));
+                var splits = JsonSerializer.Deserialize<Split[]>(json)!;
+                new DiskTasks(this, input, reducers, folder, folder).RunMap(map, splits, CancellationToken.None);
                 break;
             case ["reduce", var folder, var number] when int.TryParse(number, out var reduce):
                 var maps = Directory.GetFiles(folder, $"mr-*-{reduce}").Length;
-                new DiskTasks(this, input, reducers, folder, folder).Reduce(reduce, maps, default);
+                new DiskTasks(this, input, reducers, folder, folder).RunReduce(reduce, maps, CancellationToken.None);
                 break;
             default:
                 throw new MapReduceException(

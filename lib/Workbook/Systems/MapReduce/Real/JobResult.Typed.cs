@@ -8,42 +8,45 @@ namespace Workbook.MapReduce;
 [TypeFormatterSource]
 public sealed record JobResult<TKey, TResult> : JobResult
 {
-    private const int RowsShown = 10;
+    private const int MaxRows = 10;
 
-    private readonly Codec<TKey> _keys;
-    private readonly Codec<TResult> _results;
+    private readonly Codec<TKey> _keyCodec;
+    private readonly Codec<TResult> _resultCodec;
 
-    internal JobResult(JobResult result, Codec<TKey> keys, Codec<TResult> results) : base(result) =>
-        (_keys, _results) = (keys, results);
+    internal JobResult(JobResult result, Codec<TKey> keyCodec, Codec<TResult> resultCodec) : base(result)
+    {
+        _keyCodec = keyCodec;
+        _resultCodec = resultCodec;
+    }
 
     /// <summary>The key and the result of each output line, file by file, read on demand.</summary>
-    public IEnumerable<(TKey Key, TResult Value)> Pairs() => Rows().Select(Decode);
+    public IEnumerable<(TKey Key, TResult Value)> Pairs() => ReadRows().Select(Decode);
 
     /// <summary>The pairs with the largest results. Equal results are sorted by key.</summary>
     public IReadOnlyList<(TKey Key, TResult Value)> Top(int count) =>
-        [.. Rows().OrderByDescending(row => row.Value).ThenBy(row => row.Key).Take(count).Select(Decode)];
+        [.. ReadRows().OrderByDescending(row => row.Value).ThenBy(row => row.Key).Take(count).Select(Decode)];
 
     /// <inheritdoc/>
     public override MimeBundle ToMimeBundle()
     {
-        var (which, rows) = default(TResult) is int or long or double
-            ? ("largest", Top(RowsShown))
-            : ("first", Pairs().Take(RowsShown));
+        var isNumeric = default(TResult) is int or long or double;
+        var rows = isNumeric ? Top(MaxRows) : Pairs().Take(MaxRows);
+        var selection = isNumeric ? "largest" : "first";
         var count = Reduces.RecordsOut;
-        var caption = count > RowsShown ? $"The {which} {RowsShown} of {count:N0} results" : "All results";
+        var caption = count > MaxRows ? $"The {selection} {MaxRows} of {count:N0} results" : "All results";
         return Table.Of(caption, rows, ("key", row => row.Key), ("result", row => row.Value)).ToMimeBundle();
     }
 
-    private (TKey, TResult) Decode((ByteString Key, TResult Value) row) => (_keys.Decode(row.Key.Span), row.Value);
+    private (TKey, TResult) Decode((ByteString Key, TResult Value) row) => (_keyCodec.Decode(row.Key.Span), row.Value);
 
-    private IEnumerable<(ByteString Key, TResult Value)> Rows()
+    private IEnumerable<(ByteString Key, TResult Value)> ReadRows()
     {
         for (var reduce = 0; reduce < Files.Count; reduce++)
         {
             using var file = File.OpenRead(Path.Combine(PairsFolder, $"{reduce}"));
             var pairs = new SegmentReader(file);
             while (pairs.NextKey() && pairs.NextValue(out var result))
-                yield return (pairs.Key.Copy(), _results.Decode(result.Span));
+                yield return (pairs.Key.Copy(), _resultCodec.Decode(result.Span));
         }
     }
 }

@@ -34,10 +34,10 @@ public record JobResult(
     : IDisplay
 {
     /// <summary>The total input and output of the map tasks.</summary>
-    public TaskCounters Maps => Total(TaskKind.Map);
+    public TaskCounters Maps => SumCounters(TaskKind.Map);
 
     /// <summary>The total input and output of the reduce tasks.</summary>
-    public TaskCounters Reduces => Total(TaskKind.Reduce);
+    public TaskCounters Reduces => SumCounters(TaskKind.Reduce);
 
     /// <summary>Megabytes (10⁶ bytes) of input per second of the whole job.</summary>
     public double MegabytesPerSecond => Maps.BytesIn / 1e6 / Elapsed.TotalSeconds;
@@ -70,6 +70,6 @@ public record JobResult(
             """;
     }
 
-    private TaskCounters Total(TaskKind kind) =>
+    private TaskCounters SumCounters(TaskKind kind) =>
         Tasks.Where(task => task.Kind == kind).Aggregate(TaskCounters.Zero, (sum, task) => sum + task.Counters);
 }

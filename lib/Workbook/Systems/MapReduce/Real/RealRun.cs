@@ -15,9 +15,9 @@ internal sealed class RealRun
     private readonly int _reducers;
     private readonly RunOptions _options;
     private readonly int _workers;
-    private readonly IReadOnlyList<IReadOnlyList<Split>> _maps;
+    private readonly IReadOnlyList<IReadOnlyList<Split>> _splitsByMap;
     private readonly Stopwatch _clock = Stopwatch.StartNew();
-    private readonly List<TaskTiming> _done = [];
+    private readonly List<TaskTiming> _timings = [];
     private JobProgress _progress;
 
     public RealRun(Job job, TextInput input, IEnumerable<string> files, string output, int reducers, RunOptions options)
@@ -31,67 +31,78 @@ internal sealed class RealRun
         _reducers = reducers;
         _options = options;
         _workers = options.Workers ?? Environment.ProcessorCount;
-        _maps = InputFiles.Plan(input, files, options.SplitSize, _workers);
+        _splitsByMap = InputFiles.PlanMapTasks(input, files, options.SplitSize, _workers);
+        var inputBytes = _splitsByMap.Sum(splits => splits.Sum(split => split.Length));
         _progress = new JobProgress(
-            0, _maps.Count, 0, reducers, 0, _maps.Sum(splits => splits.Sum(split => split.Length)), TimeSpan.Zero);
+            MapsDone: 0, _splitsByMap.Count, ReducesDone: 0, reducers, BytesRead: 0, inputBytes, TimeSpan.Zero);
     }
 
     public JobResult Run()
     {
-        using var folder = new OutputFolder(_output, CheckReplaceable, MapReduceException.Refuse);
+        using var folder = new OutputFolder(_output, CheckReplaceable, MapReduceException.Create);
         var tasks = new DiskTasks(_job, _input, _reducers, folder.Intermediate, folder.Finished);
         try
         {
-            RunAll(TaskKind.Map, _maps.Count, (map, cancel) => tasks.Map(map, _maps[map], cancel));
-            RunAll(TaskKind.Reduce, _reducers, (reduce, cancel) => tasks.Reduce(reduce, _maps.Count, cancel));
+            RunPhase(TaskKind.Map, _splitsByMap.Count, (map, cancel) => tasks.RunMap(map, _splitsByMap[map], cancel));
+            RunPhase(
+                TaskKind.Reduce, _reducers, (reduce, cancel) => tasks.RunReduce(reduce, _splitsByMap.Count, cancel));
             _options.Cancel.ThrowIfCancellationRequested();
             folder.Publish();
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw new MapReduceException(
-                $"The job could not write its files beside {_output}: {e.Message.TrimEnd('.')}. Nothing of it was left there.",
-                e);
+                $"The job could not write its files beside {_output}: {error.Message.TrimEnd('.')}. "
+                + "Nothing of it was left there.",
+                error);
         }
 
         var files = Enumerable.Range(0, _reducers).Select(reduce => Path.Combine(_output, $"mr-out-{reduce}"));
-        return _job.Typed(new(_output, [.. files], [.. _done.OrderBy(task => task.Start)], _workers, _clock.Elapsed)
+        var timings = _timings.OrderBy(task => task.Start);
+        var result = new JobResult(_output, [.. files], [.. timings], _workers, _clock.Elapsed)
         {
             PairsFolder = tasks.PairsFolder,
-        });
+        };
+        return _job.ToTypedResult(result);
     }
 
     /// <summary>Runs the tasks of one phase. A free worker takes the next task.</summary>
-    private void RunAll(TaskKind kind, int count, Func<int, CancellationToken, TaskCounters> run)
+    private void RunPhase(TaskKind kind, int count, Func<int, CancellationToken, TaskCounters> runTask)
     {
-        var next = -1;
-        AllCores.Run(Math.Min(_workers, count), Work, _options.Cancel);
+        var lastClaimedTask = -1;
+        AllCores.Run(Math.Min(_workers, count), RunWorker, _options.Cancel);
 
-        void Work(int worker, CancellationToken stop)
+        void RunWorker(int worker, CancellationToken stop)
         {
-            for (int task; (task = Interlocked.Increment(ref next)) < count;)
+            while (true)
             {
+                var task = Interlocked.Increment(ref lastClaimedTask);
+                if (task >= count) return;
+
                 stop.ThrowIfCancellationRequested();
                 var start = _clock.Elapsed;
-                var counters = run(task, stop);
-                Report(new TaskTiming(kind, task, worker, start, _clock.Elapsed, counters));
+                var counters = runTask(task, stop);
+                ReportProgress(new TaskTiming(kind, task, worker, start, _clock.Elapsed, counters));
             }
         }
     }
 
-    private void Report(TaskTiming timing)
+    private void ReportProgress(TaskTiming timing)
     {
-        lock (_done)
+        lock (_timings)
         {
-            _done.Add(timing);
-            _progress = timing.Kind == TaskKind.Map
-                ? _progress with
-                {
-                    MapsDone = _progress.MapsDone + 1,
-                    BytesRead = _progress.BytesRead + _maps[timing.Number].Sum(split => split.Length),
-                    Elapsed = timing.End,
-                }
-                : _progress with { ReducesDone = _progress.ReducesDone + 1, Elapsed = timing.End };
+            _timings.Add(timing);
+            _progress = _progress with { Elapsed = timing.End };
+            if (timing.Kind == TaskKind.Map)
+            {
+                var bytesRead = _progress.BytesRead + _splitsByMap[timing.Number].Sum(split => split.Length);
+                _progress = _progress with { MapsDone = _progress.MapsDone + 1, BytesRead = bytesRead };
+            }
+            else
+            {
+                _progress = _progress with { ReducesDone = _progress.ReducesDone + 1 };
+            }
+
             _options.Progress?.Report(_progress);
         }
     }
@@ -103,8 +114,11 @@ internal sealed class RealRun
         if (names.Count > 0 && !_options.Overwrite)
             throw new MapReduceException(
                 $"The output folder {output} is not empty; name another one, or let its files be replaced with new RunOptions {{ Overwrite = true }}.");
-        if (names.FirstOrDefault(name => !name!.StartsWith("mr-out-", StringComparison.Ordinal)) is { } foreign)
+
+        var foreignFile = names.Find(name => !name!.StartsWith("mr-out-", StringComparison.Ordinal));
+        if (foreignFile is not null)
             throw new MapReduceException(
-                $"The output folder {output} holds {foreign}, which no job has written and which would be lost; name another folder.");
+                $"The output folder {output} holds {foreignFile}, which no job has written and which would be lost; "
+                + "name another folder.");
     }
 }

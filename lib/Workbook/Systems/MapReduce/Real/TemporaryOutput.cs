@@ -11,5 +11,9 @@ internal static class TemporaryOutput
 
     private static int _count;
 
-    public static string NewFolder() => Path.Combine(Root.Value, $"output-{Interlocked.Increment(ref _count)}");
+    public static string NewFolder()
+    {
+        var number = Interlocked.Increment(ref _count);
+        return Path.Combine(Root.Value, $"output-{number}");
+    }
 }

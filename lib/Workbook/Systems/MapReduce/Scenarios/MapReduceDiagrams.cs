@@ -5,20 +5,22 @@ namespace Workbook.MapReduce.Cluster;
 /// <summary>The words and colors of a job's pictures. Pings and polling are left out.</summary>
 internal static class MapReduceDiagrams
 {
-    public const int MapHue = 0, ReduceHue = 1, ShuffleHue = 3;
+    public const int MapHue = 0;
+    public const int ReduceHue = 1;
+    public const int ShuffleHue = 3;
 
     public static TraceView Of(Simulation run) => new()
     {
         Title = "A MapReduce job",
-        Shows = message => Hue(message) is not null,
-        Label = Label,
-        ColorBy = Hue,
-        Mark = Mark,
+        Shows = message => HueOf(message) is not null,
+        Label = LabelOf,
+        ColorBy = HueOf,
+        Mark = MarkOf,
         Describes = Describe,
         Explains = record => ExplainCrash(run, record),
     };
 
-    private static string Label(Message message) => message switch
+    private static string LabelOf(Message message) => message switch
     {
         RunMap order => $"map {order.Map}",
         RunReduce order => $"reduce {order.Reduce}",
@@ -31,7 +33,7 @@ internal static class MapReduceDiagrams
         _ => message.GetType().Name,
     };
 
-    private static long? Hue(Message message) => message switch
+    private static long? HueOf(Message message) => message switch
     {
         RunMap or MapFinished => MapHue,
         RunReduce or ReduceFinished => ReduceHue,
@@ -40,7 +42,7 @@ internal static class MapReduceDiagrams
     };
 
     /// <summary>An arrow already says that a task is done.</summary>
-    private static string? Mark(TraceRecord record) => record.Event switch
+    private static string? MarkOf(TraceRecord record) => record.Event switch
     {
         TaskDone or WorkerLeft or OutputBegun { IsTemporary: true } => null,
         WorkerPresumedDead dead => $"gives up on {dead.Worker}",
@@ -49,17 +51,20 @@ internal static class MapReduceDiagrams
 
     private static string? Describe(TraceRecord record) => record.Message switch
     {
-        RunMap or RunReduce => $"the coordinator gives {Label(record.Message)} to {record.Peer}",
-        MapFinished or ReduceFinished => $"{record.Node} reports that {Label(record.Message)}",
+        RunMap or RunReduce => $"the coordinator gives {LabelOf(record.Message)} to {record.Peer}",
+        MapFinished or ReduceFinished => $"{record.Node} reports that {LabelOf(record.Message)}",
         FetchedSegment { Bytes: null } segment => $"{record.Node} no longer has the output of map {segment.Map}",
-        FetchedSegment => $"{record.Peer} fetches the {Label(record.Message)} from "
-            + (record.Node == record.Peer ? "its own disk" : record.Node.Name),
-        _ => record.Event switch
-        {
-            OutputBegun => $"{record.Node} {record.Text}",
-            DuplicateReported or WorkerPresumedDead => $"the coordinator {Mark(record)}",
-            _ => null,
-        },
+        FetchedSegment when record.Node == record.Peer =>
+            $"{record.Peer} fetches the {LabelOf(record.Message)} from its own disk",
+        FetchedSegment => $"{record.Peer} fetches the {LabelOf(record.Message)} from {record.Node.Name}",
+        _ => DescribeEvent(record),
+    };
+
+    private static string? DescribeEvent(TraceRecord record) => record.Event switch
+    {
+        OutputBegun => $"{record.Node} {record.Text}",
+        DuplicateReported or WorkerPresumedDead => $"the coordinator {MarkOf(record)}",
+        _ => null,
     };
 
     /// <summary>Follows the tasks of the workers that are down.</summary>
@@ -68,16 +73,18 @@ internal static class MapReduceDiagrams
         if (record.Event is NodeCrashed && record.Node != MapReduceCluster.CoordinatorId)
             return $"{record.Node} crashes. Nobody tells the coordinator.";
         if (record is not { Kind: TraceKind.Sent, Message: RunMap or RunReduce }) return null;
-        var task = Label(record.Message);
-        var first = run.Trace.Records.First(
-            other => other is { Kind: TraceKind.Sent, Message: { } order } && Label(order) == task);
-        if (run[first.Peer].IsUp) return null;
-        if (first.Index == record.Index) return $"The coordinator gives {task} to {record.Peer}.";
+
+        var task = LabelOf(record.Message);
+        var firstOrder = run.Trace.Records.First(
+            other => other is { Kind: TraceKind.Sent, Message: { } order } && LabelOf(order) == task);
+        if (run[firstOrder.Peer].IsUp) return null;
+        if (firstOrder.Index == record.Index) return $"The coordinator gives {task} to {record.Peer}.";
+
         var hasGivenUp = run.Trace.Records.TakeWhile(other => other.Index < record.Index)
-            .Any(other => other.Event is WorkerPresumedDead dead && dead.Worker == first.Peer);
+            .Any(other => other.Event is WorkerPresumedDead dead && dead.Worker == firstOrder.Peer);
         var kind = record.Message is RunMap ? "map" : "reduce";
         return hasGivenUp
-            ? $"The coordinator has given up on {first.Peer}, so it gives {task} to {record.Peer}."
+            ? $"The coordinator has given up on {firstOrder.Peer}, so it gives {task} to {record.Peer}."
             : $"Other {kind} tasks are done, but {task} is late. So the coordinator gives it to {record.Peer}, too.";
     }
 }

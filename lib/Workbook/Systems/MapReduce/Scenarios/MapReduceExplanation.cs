@@ -8,191 +8,272 @@ namespace Workbook.MapReduce.Cluster;
 internal sealed class MapReduceExplanation(MapReduceCluster cluster)
 {
     private readonly List<TraceRecord> _records = [.. cluster.Run.Trace.Records];
-    private readonly string? _key = MapReduceProperties.WrongKey(cluster);
-    private readonly Dictionary<long, string> _captions = [];
+    private readonly string? _wrongKey = MapReduceProperties.FindWrongKey(cluster);
+    private readonly Dictionary<long, string> _captionByIndex = [];
     private TraceView _view = cluster.Run.View;
-    private long? _fatal;
+    private long? _fatalIndex;
 
     /// <summary>
     /// The job's view with the captions. The last event that got a caption is the fatal one.
     /// </summary>
     public TraceView View => _view with
     {
-        Explains = record => _captions.GetValueOrDefault(record.Index),
-        IsFatal = record => _fatal is null || record.Index == _fatal,
+        Explains = record => _captionByIndex.GetValueOrDefault(record.Index),
+        IsFatal = record => _fatalIndex is null || record.Index == _fatalIndex,
     };
 
     /// <summary>Looks for the harm that the missing rule allows.</summary>
-    public void MissingRule()
+    public void ExplainMissingRule()
     {
-        if (!cluster.IsDone) LostOutput();
-        else if (!cluster.Rules.SamePartitionEverywhere) Scattered();
-        else if (!cluster.Rules.ReduceWaitsForAllMaps) EarlyReduce();
-        else if (!cluster.Rules.FirstCompletionOnly) CountedTwice();
-        else TwoWriters();
+        if (!cluster.IsDone) ExplainLostOutput();
+        else if (!cluster.Rules.SamePartitionEverywhere) ExplainScatteredKey();
+        else if (!cluster.Rules.ReduceWaitsForAllMaps) ExplainEarlyReduce();
+        else if (!cluster.Rules.FirstCompletionOnly) ExplainDoubleCount();
+        else ExplainTwoWriters();
     }
 
     /// <summary>Two reduce tasks have fetched from different runs of one map task.</summary>
-    public void TwoRuns(int map)
+    public void ExplainMixedRuns(int map)
     {
-        if (Arrivals<MapFinished>(report => report.Map == map) is not [var first, ..]) return;
-        var again = Arrivals<MapFinished>(report => report.Map == map && report != first.Message
-            && cluster.Coordinator.Attempts[report.Attempt].Outcome != AttemptOutcome.TooLate);
-        if (again is not [.., var last]) return;
-        var fetches = Arrivals<FetchedSegment>(segment => segment.Map == map && segment.Bytes is not null);
-        Tell(first, $"{first.Peer} runs map {map}, which draws a number.");
-        Tell(fetches.Where(fetch => fetch.Index < last.Index).TakeLast(1),
-            fetch => $"Reduce {Segment(fetch).Reduce} fetches the number from {fetch.Peer}.");
-        TellCrash(first);
-        Tell(last, $"{last.Peer} runs map {map} again, and draws a different number.");
-        RuleActsAt([last]);
-        Tell(fetches.TakeLast(1), fetch => $"Reduce {Segment(fetch).Reduce} fetches the new number.");
+        if (FindMapReports(map) is not [var firstReport, ..]) return;
+        if (FindArrivals<MapFinished>(IsAcceptedRerun) is not [.., var lastReport]) return;
+        var fetches = FindArrivals<FetchedSegment>(segment => segment.Map == map && segment.Bytes is not null);
+        var earlyFetches = fetches.Where(fetch => fetch.Index < lastReport.Index);
+
+        AddCaption(firstReport, $"{firstReport.Peer} runs map {map}, which draws a number.");
+        CaptionLast(earlyFetches, fetch => $"Reduce {SegmentOf(fetch).Reduce} fetches the number from {fetch.Peer}.");
+        CaptionCrashAfter(firstReport);
+        AddCaption(lastReport, $"{lastReport.Peer} runs map {map} again, and draws a different number.");
+        MarkWhereRuleActs([lastReport]);
+        CaptionLast(fetches, fetch => $"Reduce {SegmentOf(fetch).Reduce} fetches the new number.");
+
+        bool IsAcceptedRerun(MapFinished report) =>
+            report.Map == map
+            && report != firstReport.Message
+            && cluster.Coordinator.Attempts[report.Attempt].Outcome != AttemptOutcome.TooLate;
     }
 
     /// <summary>The reduce task gets means that have lost their weights.</summary>
-    public void MeansOfMeans(Func<int, string, IReadOnlyList<int>> lengths)
+    /// <param name="getLengths">Gives the lengths of a map's words with one first letter.</param>
+    public void ExplainMeanOfMeans(Func<int, string, IReadOnlyList<int>> getLengths)
     {
-        var fetches = Arrivals<FetchedSegment>(HasKey).DistinctBy(fetch => Segment(fetch).Map).ToList();
-        Tell(Arrivals<RunMap>(_ => true).Take(1), _ => "The job computes the mean word length for each first letter.");
-        Tell(fetches, fetch => $"Map {Segment(fetch).Map} " + lengths(Segment(fetch).Map, _key!) switch
+        var orders = FindArrivals<RunMap>(_ => true);
+        CaptionFirst(orders, _ => "The job computes the mean word length for each first letter.");
+
+        var fetches = FindArrivals<FetchedSegment>(HasWrongKey).DistinctBy(fetch => SegmentOf(fetch).Map).ToList();
+        if (fetches.Count == 0) return;
+        foreach (var fetch in fetches) AddCaption(fetch, DescribeMean(fetch));
+        MarkWhereRuleActs(fetches.Where(fetch => LengthsOf(fetch).Count != 1));
+
+        var reports = FindReduceReports(SegmentOf(fetches[0]).Reduce);
+        CaptionFirst(reports, _ => "The reduce task gives each number the same weight.");
+
+        IReadOnlyList<int> LengthsOf(TraceRecord fetch) => getLengths(SegmentOf(fetch).Map, _wrongKey!);
+
+        string DescribeMean(TraceRecord fetch)
         {
-            [var length] => $"has one length for “{_key}”, and sends it: {length}.",
-            var many => $"averages its lengths for “{_key}” ({string.Join(", ", many)}) two at a time, "
-                + "and sends a single number.",
-        });
-        RuleActsAt(fetches.Where(fetch => lengths(Segment(fetch).Map, _key!).Count != 1));
-        Tell(fetches.Take(1).SelectMany(Finish), _ => "The reduce task gives each number the same weight.");
+            var map = SegmentOf(fetch).Map;
+            var lengths = LengthsOf(fetch);
+            if (lengths.Count == 1) return $"Map {map} has one length for “{_wrongKey}”, and sends it: {lengths[0]}.";
+            return $"Map {map} averages its lengths for “{_wrongKey}” ({string.Join(", ", lengths)}) two at a time, "
+                + "and sends a single number.";
+        }
     }
 
-    private void CountedTwice()
+    private void ExplainDoubleCount()
     {
-        var twice = Arrivals<FetchedSegment>(HasKey).GroupBy(fetch => (fetch.Node, Segment(fetch).Map))
-            .FirstOrDefault(fetches => fetches.DistinctBy(fetch => fetch.Peer).Count() > 1);
-        if (twice?.Key is not var (reducer, map)) return;
-        if (Arrivals<MapFinished>(report => report.Map == map) is not [var first, var second, ..]) return;
-        var orders = Arrivals<RunMap>(order => order.Map == map);
-        Tell(orders.Take(1),
-            order => $"The coordinator gives map {map}, whose input contains “{_key}”, to {order.Node}.");
-        Tell(orders.Skip(1).Take(1), order => $"{order.Node} is idle, so it gets map {map}, too.");
-        Tell(first, $"{first.Peer} is the first to report that map {map} is done.");
-        Tell(twice.Last(), $"{reducer} fetches the output of map {map} a second time, and counts its words again.");
-        Tell(After(second).Where(record => record.Event is DuplicateReported { IsAccepted: true }).Take(1),
+        var duplicateFetches = FindArrivals<FetchedSegment>(HasWrongKey)
+            .GroupBy(fetch => (fetch.Node, SegmentOf(fetch).Map))
+            .FirstOrDefault(HaveSeveralSources);
+        if (duplicateFetches is null) return;
+        var (reducer, map) = duplicateFetches.Key;
+        if (FindMapReports(map) is not [var firstReport, var secondReport, ..]) return;
+
+        var orders = FindArrivals<RunMap>(order => order.Map == map);
+        CaptionFirst(orders,
+            order => $"The coordinator gives map {map}, whose input contains “{_wrongKey}”, to {order.Node}.");
+        CaptionFirst(orders.Skip(1), order => $"{order.Node} is idle, so it gets map {map}, too.");
+        AddCaption(firstReport, $"{firstReport.Peer} is the first to report that map {map} is done.");
+        AddCaption(duplicateFetches.Last(),
+            $"{reducer} fetches the output of map {map} a second time, and counts its words again.");
+
+        var acceptances = RecordsAfter(secondReport)
+            .Where(record => record.Event is DuplicateReported { IsAccepted: true });
+        CaptionFirst(acceptances,
             _ => "The coordinator accepts the second report as well, so reduce tasks will fetch from both workers.");
+
+        static bool HaveSeveralSources(IEnumerable<TraceRecord> fetches) =>
+            fetches.DistinctBy(fetch => fetch.Peer).Count() > 1;
     }
 
-    private void EarlyReduce()
+    private void ExplainEarlyReduce()
     {
-        var reduce = cluster.Sequential.Files.ToList().FindIndex(
-            file => $"\n{Encoding.UTF8.GetString(file)}".Contains($"\n{_key} ", StringComparison.Ordinal));
-        if (Arrivals<ReduceFinished>(report => report.Reduce == reduce) is not [.., var end]) return;
-        var starts = Arrivals<ReduceHasInput>(report => report.Reduce == reduce)
-            .FindAll(arrival => arrival.Peer == end.Peer);
+        var reduce = cluster.Sequential.Files.ToList().FindIndex(file => FindWrongKeyLine(file) is not null);
+        if (FindReduceReports(reduce) is not [.., var lastReport]) return;
+        var reducer = lastReport.Peer;
+        var starts = FindArrivals<ReduceHasInput>(report => report.Reduce == reduce)
+            .FindAll(arrival => arrival.Peer == reducer);
         if (starts is not [.., var start]) return;
-        var fetches = Arrivals<FetchedSegment>(segment => segment.Reduce == reduce && segment.Bytes is not null)
-            .FindAll(fetch => fetch.Node == end.Peer && fetch.Index < start.Index);
-        var missing = Arrivals<RunMap>(order => fetches.TrueForAll(fetch => Segment(fetch).Map != order.Map));
-        Tell(Arrivals<RunReduce>(order => order.Reduce == reduce).Where(order => order.Node == end.Peer).Take(1),
-            order => $"{order.Node} gets reduce {reduce}, which needs the output of every map task.");
-        Tell(missing.Take(1), order => $"{order.Node} starts map {((RunMap)order.Message!).Map}.");
-        Tell(fetches.TakeLast(1), _ => $"Reduce {reduce} fetches the output that is ready: "
-            + $"{Draw.Words.List(fetches.Select(fetch => $"map {Segment(fetch).Map}").Order())}.");
-        Tell(_records.Find(record => record.Kind == TraceKind.Sent && record.MessageId == start.MessageId),
-            $"Reduce {reduce} starts to add up, without waiting for the rest.");
-        var mark = _view.Mark;
+
+        var orders = FindArrivals<RunReduce>(order => order.Reduce == reduce).Where(order => order.Node == reducer);
+        CaptionFirst(orders, _ => $"{reducer} gets reduce {reduce}, which needs the output of every map task.");
+
+        var fetches = FindArrivals<FetchedSegment>(segment => segment.Reduce == reduce && segment.Bytes is not null)
+            .FindAll(fetch => fetch.Node == reducer && fetch.Index < start.Index);
+        var fetchedMaps = fetches.ConvertAll(fetch => SegmentOf(fetch).Map);
+        var missedMapOrders = FindArrivals<RunMap>(order => !fetchedMaps.Contains(order.Map));
+        CaptionFirst(missedMapOrders, order => $"{order.Node} starts map {MapOf(order)}.");
+
+        var mapNames = fetchedMaps.Select(map => $"map {map}").Order();
+        CaptionLast(fetches, _ => $"Reduce {reduce} fetches the output that is ready: {Draw.Words.List(mapNames)}.");
+
+        var startSent = _records.Find(record => record.Kind == TraceKind.Sent && record.MessageId == start.MessageId);
+        AddCaption(startSent, $"Reduce {reduce} starts to add up, without waiting for the rest.");
+
+        var defaultMark = _view.Mark;
         _view = _view with
         {
-            Mark = record => record.Event is DuplicateReported { IsAccepted: false } ? null : mark(record),
+            Mark = record => record.Event is DuplicateReported { IsAccepted: false } ? null : defaultMark(record),
         };
+
+        static int MapOf(TraceRecord order) => ((RunMap)order.Message!).Map;
     }
 
-    private void Scattered()
+    private void ExplainScatteredKey()
     {
-        var fetches = Arrivals<FetchedSegment>(HasKey).DistinctBy(fetch => Segment(fetch).Reduce).ToList();
-        Tell(fetches, fetch => $"{fetch.Peer}'s hash function sends “{_key}” to reduce {Segment(fetch).Reduce}"
-            + $"{(fetch == fetches[0] ? "" : " instead")}. That task runs on {fetch.Node}.");
-        RuleActsAt(fetches.Skip(1));
-        Tell(fetches.SelectMany(Finish).OrderBy(end => end.Index),
-            end => $"{end.Peer} counts only the “{_key}” pairs that it received, "
-                + $"and {Writes(end.Message!) ?? "finishes"}.");
-        var label = _view.Label;
+        var fetches = FindArrivals<FetchedSegment>(HasWrongKey).DistinctBy(fetch => SegmentOf(fetch).Reduce).ToList();
+        foreach (var fetch in fetches)
+        {
+            var target = $"reduce {SegmentOf(fetch).Reduce}";
+            if (fetch != fetches[0]) target += " instead";
+            AddCaption(fetch,
+                $"{fetch.Peer}'s hash function sends “{_wrongKey}” to {target}. That task runs on {fetch.Node}.");
+        }
+
+        MarkWhereRuleActs(fetches.Skip(1));
+
+        var firstReports = fetches.SelectMany(fetch => FindReduceReports(SegmentOf(fetch).Reduce).Take(1));
+        foreach (var report in firstReports.OrderBy(report => report.Index))
+        {
+            var action = DescribeWrite((ReduceFinished)report.Message!) ?? "finishes";
+            AddCaption(report, $"{report.Peer} counts only the “{_wrongKey}” pairs that it received, and {action}.");
+        }
+
+        var defaultLabel = _view.Label;
         _view = _view with
         {
             Label = message => message switch
             {
-                FetchedSegment segment when HasKey(segment) => $"“{_key}” for reduce {segment.Reduce}",
-                ReduceFinished when Writes(message) is { } result => result,
-                _ => label(message),
+                FetchedSegment segment when HasWrongKey(segment) => $"“{_wrongKey}” for reduce {segment.Reduce}",
+                ReduceFinished report => DescribeWrite(report) ?? defaultLabel(message),
+                _ => defaultLabel(message),
             },
         };
 
-        string? Writes(Message report) => Encoding.UTF8.GetString(cluster.Output[((ReduceFinished)report).Reduce] ?? [])
-            .Split('\n').Where(line => line.StartsWith($"{_key} ", StringComparison.Ordinal))
-            .Select(line => $"writes “{line}”").FirstOrDefault();
+        string? DescribeWrite(ReduceFinished report)
+        {
+            var line = FindWrongKeyLine(cluster.Output[report.Reduce] ?? []);
+            return line is null ? null : $"writes “{line}”";
+        }
     }
 
-    private void TwoWriters()
+    private void ExplainTwoWriters()
     {
-        var reduce = cluster.Sequential.Files.Zip(cluster.Output).ToList()
-            .FindIndex(file => !file.First.SequenceEqual(file.Second ?? []));
-        var writes = _records.FindAll(record => record.Event is OutputBegun(var task, _, _) && task == reduce);
-        if (writes is not [.., { Event: OutputBegun(_, var name, _) } first, var second]) return;
-        if (!Equals(second.Event, first.Event)) return;
-        Tell(Arrivals<RunReduce>(order => order.Reduce == reduce).TakeLast(1),
+        var reduce = FindReduceWithWrongOutput();
+        var writes = _records.FindAll(record => record.Event is OutputBegun begun && begun.Reduce == reduce);
+        if (writes is not [.., var firstWrite, var secondWrite]) return;
+        var isSameFile = Equals(secondWrite.Event, firstWrite.Event);
+        if (!isSameFile) return;
+
+        var orders = FindArrivals<RunReduce>(order => order.Reduce == reduce);
+        CaptionLast(orders,
             order => $"Reduce {reduce} is not done yet, so the coordinator gives it to {order.Node}, too.");
-        Tell(first, $"{first.Node} starts to write straight into {name}.");
-        Tell(second, $"{second.Node} empties the same file, and starts to write it from the top.");
-        Tell(Arrivals<ReduceFinished>(report => report.Reduce == reduce).Where(end => end.Index > second.Index).Take(1),
-            end => $"{end.Peer} appends the rest of its output, and reports success.");
+
+        var file = ((OutputBegun)firstWrite.Event!).File;
+        AddCaption(firstWrite, $"{firstWrite.Node} starts to write straight into {file}.");
+        AddCaption(secondWrite, $"{secondWrite.Node} empties the same file, and starts to write it from the top.");
+
+        var laterReports = FindReduceReports(reduce).Where(report => report.Index > secondWrite.Index);
+        CaptionFirst(laterReports, report => $"{report.Peer} appends the rest of its output, and reports success.");
     }
 
-    private void LostOutput()
+    private void ExplainLostOutput()
     {
-        var asked = _records.FindLast(record => record is { Kind: TraceKind.Sent, Message: FetchSegment });
-        if (asked.Message is not FetchSegment { Map: var map, Reduce: var reduce }) return;
-        if (Arrivals<MapFinished>(report => report.Map == map) is not [var done, ..]) return;
-        Tell(done, $"{done.Peer} finishes map {map}. The output is only on its own disk.");
-        TellCrash(done);
-        var noticed = After(done).Where(record => record.Event is WorkerPresumedDead dead && dead.Worker == done.Peer);
-        Tell(noticed.Take(1), _ => $"The coordinator notices the crash, but still counts map {map} as done.");
-        Tell(asked, $"Reduce {reduce} asks {asked.Peer} for the output of map {map}, again and again.");
+        var lastRequest = _records.FindLast(record => record is { Kind: TraceKind.Sent, Message: FetchSegment });
+        if (lastRequest.Message is not FetchSegment { Map: var map, Reduce: var reduce }) return;
+        if (FindMapReports(map) is not [var report, ..]) return;
+
+        AddCaption(report, $"{report.Peer} finishes map {map}. The output is only on its own disk.");
+        CaptionCrashAfter(report);
+
+        var detections = RecordsAfter(report)
+            .Where(record => record.Event is WorkerPresumedDead dead && dead.Worker == report.Peer);
+        CaptionFirst(detections, _ => $"The coordinator notices the crash, but still counts map {map} as done.");
+        AddCaption(lastRequest,
+            $"Reduce {reduce} asks {lastRequest.Peer} for the output of map {map}, again and again.");
     }
 
-    private void TellCrash(TraceRecord report) => Tell(
-        After(report).Where(record => record.Event is NodeCrashed && record.Node == report.Peer).Take(1),
-        crash => $"{crash.Node} crashes, and its map output is lost.");
-
-    private void Tell(TraceRecord record, string caption) =>
-        (_captions[record.Index], _fatal) = (caption, record.Index);
-
-    private void Tell(IEnumerable<TraceRecord> records, Func<TraceRecord, string> caption)
+    private void CaptionCrashAfter(TraceRecord report)
     {
-        foreach (var record in records) Tell(record, caption(record));
+        var crashes = RecordsAfter(report).Where(record => record.Event is NodeCrashed && record.Node == report.Peer);
+        CaptionFirst(crashes, crash => $"{crash.Node} crashes, and its map output is lost.");
     }
+
+    private void AddCaption(TraceRecord record, string caption)
+    {
+        _captionByIndex[record.Index] = caption;
+        _fatalIndex = record.Index;
+    }
+
+    /// <summary>Gives a caption to the first of the records, if there is one.</summary>
+    private void CaptionFirst(IEnumerable<TraceRecord> records, Func<TraceRecord, string> describe)
+    {
+        foreach (var record in records.Take(1)) AddCaption(record, describe(record));
+    }
+
+    private void CaptionLast(IEnumerable<TraceRecord> records, Func<TraceRecord, string> describe) =>
+        CaptionFirst(records.TakeLast(1), describe);
 
     /// <summary>The missing rule would have acted at the first of these events.</summary>
-    private void RuleActsAt(IEnumerable<TraceRecord> records)
+    private void MarkWhereRuleActs(IEnumerable<TraceRecord> records)
     {
         foreach (var record in records.Take(1)) _view = _view with { RuleActsAt = record };
     }
 
-    private IEnumerable<TraceRecord> After(TraceRecord earlier) =>
+    private IEnumerable<TraceRecord> RecordsAfter(TraceRecord earlier) =>
         _records.Where(record => record.Index > earlier.Index);
 
-    private List<TraceRecord> Arrivals<T>(Func<T, bool> picks) where T : Message =>
-        _records.FindAll(record => record is { Kind: TraceKind.Delivered, Message: T message } && picks(message));
+    private List<TraceRecord> FindArrivals<T>(Func<T, bool> matches) where T : Message =>
+        _records.FindAll(record => record is { Kind: TraceKind.Delivered, Message: T message } && matches(message));
 
-    private IEnumerable<TraceRecord> Finish(TraceRecord fetch) =>
-        Arrivals<ReduceFinished>(report => report.Reduce == Segment(fetch).Reduce).Take(1);
+    private List<TraceRecord> FindMapReports(int map) => FindArrivals<MapFinished>(report => report.Map == map);
 
-    private static FetchedSegment Segment(TraceRecord fetch) => (FetchedSegment)fetch.Message!;
+    private List<TraceRecord> FindReduceReports(int reduce) =>
+        FindArrivals<ReduceFinished>(report => report.Reduce == reduce);
 
-    private bool HasKey(FetchedSegment segment)
+    private int FindReduceWithWrongOutput()
+    {
+        foreach (var (reduce, expectedFile) in cluster.Sequential.Files.Index())
+        {
+            if (!expectedFile.SequenceEqual(cluster.Output[reduce] ?? [])) return reduce;
+        }
+
+        return -1;
+    }
+
+    private string? FindWrongKeyLine(byte[] file) => Encoding.UTF8.GetString(file)
+        .Split('\n')
+        .FirstOrDefault(line => line.StartsWith($"{_wrongKey} ", StringComparison.Ordinal));
+
+    private static FetchedSegment SegmentOf(TraceRecord fetch) => (FetchedSegment)fetch.Message!;
+
+    private bool HasWrongKey(FetchedSegment segment)
     {
         using var bytes = new MemoryStream(segment.Bytes ?? []);
         var reader = new SegmentReader(bytes);
         while (reader.NextKey())
         {
-            if (reader.Key.ToString() == _key) return true;
+            if (reader.Key.ToString() == _wrongKey) return true;
         }
 
         return false;

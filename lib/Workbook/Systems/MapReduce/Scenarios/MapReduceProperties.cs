@@ -25,39 +25,61 @@ internal static class MapReduceProperties
         PropertyKind.Cost);
 
     /// <summary>The first key whose lines differ from the sequential program's; or null.</summary>
-    public static string? WrongKey(MapReduceCluster cluster)
+    public static string? FindWrongKey(MapReduceCluster cluster)
     {
-        var (right, found) = (Results(cluster.Sequential.Files), Results(cluster.Output));
-        return right.FirstOrDefault(key => !key.SequenceEqual(found[key.Key]))?.Key;
+        var expected = ParseResults(cluster.Sequential.Files);
+        var actual = ParseResults(cluster.Output);
+        foreach (var results in expected)
+        {
+            if (!results.SequenceEqual(actual[results.Key])) return results.Key;
+        }
+
+        return null;
     }
 
     /// <summary>Judges a finished job whose output is one number per key.</summary>
     /// <param name="cluster">The job.</param>
-    /// <param name="number">The noun for that number, such as <c>count</c>.</param>
-    public static Violation? WrongOutput(MapReduceCluster cluster, string number)
+    /// <param name="noun">The noun for that number, such as <c>count</c>.</param>
+    public static Violation? FindWrongOutput(MapReduceCluster cluster, string noun)
     {
-        if (cluster.Difference() is not { } difference) return null;
-        if (WrongKey(cluster) is not { } key) return new(SequentialOutput, difference);
-        var right = Results(cluster.Sequential.Files)[key].Single();
-        var (headline, sentence) = Results(cluster.Output)[key].ToList() switch
-        {
-            _ when cluster.Lines.FirstOrDefault(line => line.Split(' ') is not [{ Length: 1 }, [>= '0' and <= '9', ..]])
-                is { } line =>
-                ("An output file is garbled", $"Each line should be a word and its {number}, but one reads “{line}”."),
-            [] => ("A word is missing", $"The {number} for “{key}” should be {right}, but no output file has “{key}”."),
-            [var first, var second, ..] => ("One word gets two results",
-                $"The output has two {number}s for “{key}”, {first} and {second}, instead of a single {right}."),
-            [var found] => ($"A {number} is too {(Number(found) > Number(right) ? "large" : "small")}",
-                $"The {number} for “{key}” should be {right}, but the job says {found}."),
-        };
-        return new(SequentialOutput, sentence) { Headline = headline };
+        if (cluster.FindDifference() is not { } difference) return null;
+        if (FindWrongKey(cluster) is not { } key) return new(SequentialOutput, difference);
+
+        var expected = ParseResults(cluster.Sequential.Files)[key].Single();
+        if (cluster.Lines.FirstOrDefault(IsGarbled) is { } line)
+            return CreateViolation(
+                "An output file is garbled", $"Each line should be a word and its {noun}, but one reads “{line}”.");
+
+        var actual = ParseResults(cluster.Output)[key].ToList();
+        if (actual.Count == 0)
+            return CreateViolation(
+                "A word is missing", $"The {noun} for “{key}” should be {expected}, but no output file has “{key}”.");
+        if (actual.Count > 1)
+            return CreateViolation(
+                "One word gets two results",
+                $"The output has two {noun}s for “{key}”, {actual[0]} and {actual[1]}, "
+                + $"instead of a single {expected}.");
+
+        var size = ParseNumber(actual[0]) > ParseNumber(expected) ? "large" : "small";
+        return CreateViolation(
+            $"A {noun} is too {size}", $"The {noun} for “{key}” should be {expected}, but the job says {actual[0]}.");
     }
 
-    private static double Number(string text) =>
+    private static Violation CreateViolation(string headline, string sentence) =>
+        new(SequentialOutput, sentence) { Headline = headline };
+
+    /// <summary>A good line of our scenarios has a one-letter key, a space and a number.</summary>
+    private static bool IsGarbled(string line)
+    {
+        if (line.Split(' ') is not [var key, var result]) return true;
+        return key.Length != 1 || result.Length == 0 || !char.IsAsciiDigit(result[0]);
+    }
+
+    private static double ParseNumber(string text) =>
         double.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : 0;
 
-    private static ILookup<string, string> Results(IEnumerable<byte[]?> files) => files
+    private static ILookup<string, string> ParseResults(IEnumerable<byte[]?> files) => files
         .SelectMany(file => Encoding.UTF8.GetString(file ?? []).Split('\n')[..^1])
         .Select(line => line.Split(' ', 2))
-        .ToLookup(line => line[0], line => line[^1]);
+        .ToLookup(fields => fields[0], fields => fields[^1]);
 }

@@ -33,8 +33,8 @@ public sealed partial record MapReduceRules
         { "an associative combiner", "§4.3",
             "the job computes a mean of means, which is not the mean",
             MapReduceScenarios.MeanLength },
-        { nameof(BackupTasks), "§3.6", "one slow machine holds up the whole job", CostOfStragglers },
-        { nameof(Locality), "§3.4", "the input crosses the network", CostOfDistance },
+        { nameof(BackupTasks), "§3.6", "one slow machine holds up the whole job", MeasureStragglerCost },
+        { nameof(Locality), "§3.4", "the input crosses the network", MeasureRemoteInputCost },
         new RuleExplanation("a deterministic map", "the second run draws the same number"),
         new RuleExplanation("an associative combiner", "map tasks send sums and counts, which add up correctly"),
         new RuleExplanation(nameof(ReduceWaitsForAllMaps), "the reduce task waits for the output of every map task"),
@@ -49,23 +49,25 @@ public sealed partial record MapReduceRules
     /// Runs a tenth of Figure 3's sort. Only one task in twenty may get a backup, so the share of
     /// slow machines must be smaller than that.
     /// </summary>
-    private static string CostOfStragglers()
+    private static string MeasureStragglerCost()
     {
         var cluster = ClusterModels.Osdi2004 with { Machines = 175, StragglerShare = 0.02 };
         var sort = Workloads.Sort with { InputBytes = 1e11, Maps = 1500, Reducers = 400 };
-        var (with, without) = (cluster.Run(sort).Elapsed, cluster.Run(sort, All with { BackupTasks = false }).Elapsed);
+        var withRule = cluster.Run(sort).Elapsed;
+        var withoutRule = cluster.Run(sort, All with { BackupTasks = false }).Elapsed;
         return "A sort of 100 GB on 175 machines, one in fifty of them slow, "
-            + Said($"takes {without.TotalSeconds:N0} s instead of {with.TotalSeconds:N0} s.");
+            + FormatInvariant($"takes {withoutRule.TotalSeconds:N0} s instead of {withRule.TotalSeconds:N0} s.");
     }
 
-    private static string CostOfDistance()
+    private static string MeasureRemoteInputCost()
     {
         var cluster = new ClusterModel { Machines = 200, RootRate = 10e9 / 8, StartUpSeconds = 5 };
         var grep = Workloads.Grep with { InputBytes = 1e11, Maps = 1600 };
-        var (with, without) = (cluster.Run(grep), cluster.Run(grep, All with { Locality = false }));
-        return Said(
-            $"A grep of 100 GB moves {without.Bytes.Network / 1e9:N1} GB over the network instead of {with.Bytes.Network / 1e9:N1} GB.");
+        var withRule = cluster.Run(grep).Bytes.Network / 1e9;
+        var withoutRule = cluster.Run(grep, All with { Locality = false }).Bytes.Network / 1e9;
+        return FormatInvariant(
+            $"A grep of 100 GB moves {withoutRule:N1} GB over the network instead of {withRule:N1} GB.");
     }
 
-    private static string Said(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
+    private static string FormatInvariant(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 }

@@ -10,14 +10,17 @@ public static partial class MapReduceScenarios
     /// w2 is slow, so w1 runs a backup of its reduce task. Both write their output at once (§3.3).
     /// </summary>
     /// <inheritdoc cref="WordCount" path="/param"/>
-    public static ScenarioRun SlowReducer(Schedule schedule, MapReduceRules? rules = null) =>
-        JudgeCounts(new(Count, Inputs(schedule.Seed), schedule, new()
+    public static ScenarioRun SlowReducer(Schedule schedule, MapReduceRules? rules = null)
+    {
+        var options = new ClusterOptions
         {
             Workers = 2,
             Slowness = [1, 2.4],
-            Costs = new(0.1.Seconds(), 0.1.Seconds(), Write: 1.Seconds()),
+            Costs = new(Map: 0.1.Seconds(), Reduce: 0.1.Seconds(), Write: 1.Seconds()),
             Rules = rules ?? MapReduceRules.All,
-        }));
+        };
+        return JudgeCounts(new(Count, DrawInputs(schedule.Seed), schedule, options));
+    }
 
     /// <summary>
     /// A worker reports the last map task, and dies for good before the only reducer has fetched
@@ -26,9 +29,12 @@ public static partial class MapReduceScenarios
     /// <inheritdoc cref="WordCount" path="/param"/>
     public static ScenarioRun IdleDeath(Schedule schedule, MapReduceRules? rules = null)
     {
-        var cluster = OneReducer(schedule, rules);
-        if (cluster.Run.RunUntil(() => cluster.Coordinator.MapsDone == ThreeInputs.Count, Deadline))
-            cluster.Crash(cluster.Coordinator.Attempts.MaxBy(attempt => attempt.End)!.Worker);
+        var cluster = CreateOneReducerCluster(schedule, rules);
+        var areMapsDone = cluster.Run.RunUntil(() => cluster.Coordinator.MapsDone == ThreeInputs.Count, Deadline);
+        if (!areMapsDone) return JudgeCounts(cluster);
+
+        var lastMap = cluster.Coordinator.Attempts.MaxBy(attempt => attempt.End)!;
+        cluster.Crash(lastMap.Worker);
         return JudgeCounts(cluster);
     }
 
@@ -39,13 +45,15 @@ public static partial class MapReduceScenarios
     /// <inheritdoc cref="WordCount" path="/param"/>
     public static ScenarioRun SecondDeath(Schedule schedule, MapReduceRules? rules = null)
     {
-        var cluster = OneReducer(schedule, rules);
-        cluster.Run.RunUntil(() => Reducer() is not null, Deadline);
-        if (Reducer() is not { } reducer) return JudgeCounts(cluster);
-        foreach (var worker in cluster.Workers.Except([reducer])) cluster.Crash(worker).Restart(worker);
-        return JudgeCounts(cluster.RunFor(100.Milliseconds()).Crash(reducer));
+        var cluster = CreateOneReducerCluster(schedule, rules);
+        cluster.Run.RunUntil(() => FindReadyReducer() is not null, Deadline);
+        if (FindReadyReducer() is not { } reducer) return JudgeCounts(cluster);
 
-        NodeId? Reducer() => cluster.Coordinator.Attempts.FirstOrDefault(attempt => attempt.HasInput)?.Worker;
+        foreach (var worker in cluster.Workers.Except([reducer])) cluster.Crash(worker).Restart(worker);
+        cluster.RunFor(100.Milliseconds()).Crash(reducer);
+        return JudgeCounts(cluster);
+
+        NodeId? FindReadyReducer() => cluster.Coordinator.Attempts.FirstOrDefault(attempt => attempt.HasInput)?.Worker;
     }
 
     /// <summary>
@@ -55,12 +63,14 @@ public static partial class MapReduceScenarios
     /// <inheritdoc cref="WordCount" path="/param"/>
     public static ScenarioRun LateReport(Schedule schedule, MapReduceRules? rules = null)
     {
-        var cluster = OneReducer(schedule, rules);
+        var cluster = CreateOneReducerCluster(schedule, rules);
         var network = cluster.Run.Network;
         network.Hold(held => held.Message is MapFinished && network.Held.Count == 0);
-        if (!cluster.Run.RunUntil(() => network.Held.Count > 0, Deadline)) return JudgeCounts(cluster);
+        var isReportHeld = cluster.Run.RunUntil(() => network.Held.Count > 0, Deadline);
+        if (!isReportHeld) return JudgeCounts(cluster);
+
         var report = network.Held[0];
-        network.Hold(null);
+        network.Hold(null); // Later messages pass freely.
         cluster.Crash(report.From).Restart(report.From).RunFor(100.Milliseconds());
         network.Release(report);
         return JudgeCounts(cluster);
@@ -73,27 +83,32 @@ public static partial class MapReduceScenarios
     /// <inheritdoc cref="WordCount" path="/param"/>
     public static ScenarioRun LongJob(Schedule schedule, MapReduceRules? rules = null)
     {
-        var input = Text("input", string.Concat(Enumerable.Range(0, 70).Select(line => $"{Words[line % 8]}\n")));
+        var words = Enumerable.Range(0, 70).Select(line => Words[line % Words.Length]);
+        var input = CreateFile("input", string.Join('\n', words) + "\n");
         var cluster = new MapReduceCluster(Count, [input], schedule, new()
         {
             SplitSize = 2,
             HasLocalSplits = true,
-            Costs = new(0.1.Seconds(), 25.Seconds(), 0.1.Seconds()),
+            Costs = new(Map: 0.1.Seconds(), Reduce: 25.Seconds(), Write: 0.1.Seconds()),
             Rules = rules ?? MapReduceRules.All,
         });
-        return Judge(cluster, () => MapReduceProperties.WrongOutput(cluster, "count") ?? Needless(), _ => { });
+        return JudgeJob(cluster, () => FindWrongCount(cluster) ?? FindFalseDeath(), explain: _ => { });
 
-        Violation? Needless() => cluster.Coordinator.Attempts
-            .FirstOrDefault(attempt => attempt.Outcome is AttemptOutcome.Lost or AttemptOutcome.OutputLost) is { } lost
-            ? new(MapReduceProperties.NoFalseDeaths, $"The coordinator gave up on {lost.Worker}, which never failed.")
-            : null;
+        Violation? FindFalseDeath()
+        {
+            var lostAttempt = cluster.Coordinator.Attempts
+                .FirstOrDefault(attempt => attempt.Outcome is AttemptOutcome.Lost or AttemptOutcome.OutputLost);
+            if (lostAttempt is null) return null;
+            var sentence = $"The coordinator gave up on {lostAttempt.Worker}, which never failed.";
+            return new(MapReduceProperties.NoFalseDeaths, sentence);
+        }
     }
 
     /// <summary>Every fetch from another worker takes longer than its first timeout.</summary>
     /// <inheritdoc cref="WordCount" path="/param"/>
     public static ScenarioRun SlowLinks(Schedule schedule, MapReduceRules? rules = null)
     {
-        var cluster = OneReducer(schedule, rules);
+        var cluster = CreateOneReducerCluster(schedule, rules);
         foreach (var worker in cluster.Workers)
         {
             foreach (var other in cluster.Workers.Except([worker]))
@@ -107,13 +122,14 @@ public static partial class MapReduceScenarios
     /// <inheritdoc cref="WordCount" path="/param"/>
     public static ScenarioRun BadRecord(Schedule schedule, MapReduceRules? rules = null)
     {
-        var job = Job.Map((Line line, Emit<string, int> emit) => emit("sum", int.Parse(line.Text, null)))
+        var job = Job.Map((Line line, Emit<string, int> emit) => emit("sum", int.Parse(line.Text, provider: null)))
             .Reduce((_, numbers) => numbers.Sum());
-        return Cluster(job, [Text("input", "one\n")], schedule, rules).Play(cluster => cluster.Run
+        var cluster = DrawCluster(job, [CreateFile("input", "one\n")], schedule, rules);
+        return cluster.Play(_ => cluster.Run
             .Eventually(MapReduceProperties.Finishes, () => cluster.Coordinator.Failure is not null, Deadline)
             .RunToDeadlines());
     }
 
-    private static MapReduceCluster OneReducer(Schedule schedule, MapReduceRules? rules) =>
+    private static MapReduceCluster CreateOneReducerCluster(Schedule schedule, MapReduceRules? rules) =>
         new(Count, ThreeInputs, schedule, new() { Reducers = 1, Rules = rules ?? MapReduceRules.All });
 }

@@ -8,13 +8,15 @@ namespace Workbook.MapReduce.Cluster;
 /// <summary>Runs that show what each of MapReduce's rules is for.</summary>
 public static partial class MapReduceScenarios
 {
+    private const int MaxWorkers = 5;
+
     private static readonly TimeSpan Deadline = 2.Minutes();
 
     /// <summary>
     /// Each of these events must happen in some runs. Otherwise the faults were too mild to test
     /// anything.
     /// </summary>
-    private static readonly (string Sign, Func<TaskAttempt, bool> Holds)[] Signs =
+    private static readonly (string Name, Func<TaskAttempt, bool> Matches)[] CoverageGoals =
     [
         ("a backup of a map task", attempt => attempt is { IsBackup: true, Kind: TaskKind.Map }),
         ("a backup of a reduce task", attempt => attempt is { IsBackup: true, Kind: TaskKind.Reduce }),
@@ -33,7 +35,7 @@ public static partial class MapReduceScenarios
     /// The three inputs from the lecture notes: <c>a b</c>, <c>b</c> and <c>a c</c>.
     /// </summary>
     public static IReadOnlyList<InputFile> ThreeInputs =>
-        [Text("input1", "a b\n"), Text("input2", "b\n"), Text("input3", "a c\n")];
+        [CreateFile("input1", "a b\n"), CreateFile("input2", "b\n"), CreateFile("input3", "a c\n")];
 
     /// <summary>Word count as written in the lecture, with no combiner.</summary>
     public static Job Count { get; } = Job
@@ -51,18 +53,19 @@ public static partial class MapReduceScenarios
     /// <param name="rules">The rules that are on; all by default.</param>
     public static ScenarioRun WordCount(Schedule schedule, MapReduceRules? rules = null)
     {
+        var restartsQuickly = new Rng(schedule.Seed).Fork("profile").Chance(0.5);
         var profile = new FaultProfile
         {
             Until = 15.Seconds(),
             CrashEvery = 8.Seconds(),
-            RestartAfter = new Rng(schedule.Seed).Fork("profile").Chance(0.5) ? 2.Seconds() : 30.Seconds(),
+            RestartAfter = restartsQuickly ? 2.Seconds() : 30.Seconds(),
             PartitionEvery = 8.Seconds(),
             PartitionFor = 4.Seconds(),
         };
-        var cluster = Cluster(Count, Inputs(schedule.Seed), schedule, rules);
+        var cluster = DrawCluster(Count, DrawInputs(schedule.Seed), schedule, rules);
         cluster.Run.Plan(profile.Draw(schedule.Seed, cluster.Workers));
-        foreach (var (sign, holds) in Signs)
-            cluster.Run.SometimesInTheEnd(sign, () => cluster.Coordinator.Attempts.Any(holds));
+        foreach (var (goal, matches) in CoverageGoals)
+            cluster.Run.SometimesInTheEnd(goal, () => cluster.Coordinator.Attempts.Any(matches));
         return JudgeCounts(cluster);
     }
 
@@ -71,11 +74,14 @@ public static partial class MapReduceScenarios
     /// workers become idle when only map 2 is left, so both run it.
     /// </summary>
     /// <inheritdoc cref="WordCount" path="/param"/>
-    public static ScenarioRun TwoWorkers(Schedule schedule, MapReduceRules? rules = null) => JudgeCounts(
-        new(Count, ThreeInputs, schedule, new() { Workers = 2, Reducers = 1, Rules = rules ?? MapReduceRules.All }));
+    public static ScenarioRun TwoWorkers(Schedule schedule, MapReduceRules? rules = null)
+    {
+        var options = new ClusterOptions { Workers = 2, Reducers = 1, Rules = rules ?? MapReduceRules.All };
+        return JudgeCounts(new(Count, ThreeInputs, schedule, options));
+    }
 
     /// <summary>
-    /// Each map task draws a number, its lot, and sends a copy to every reducer. If the draw is not
+    /// Each map task draws a number, and sends a copy to every reducer. If the draw is not
     /// deterministic and the task runs again, two reducers can see different numbers (§3.3).
     /// </summary>
     /// <param name="schedule">A seed or a schedule, which decides the run.</param>
@@ -88,22 +94,32 @@ public static partial class MapReduceScenarios
         var job = Job
             .Map((Line line, Emit<string, int> emit) =>
             {
-                var lot = deterministic ? line.Text.Length : ++executions;
-                for (var copy = 0; copy < 4; copy++) emit($"{line.File}-copy{copy}", lot);
+                executions++;
+                var number = deterministic ? line.Text.Length : executions;
+                for (var copy = 0; copy < 4; copy++) emit($"{line.File}-copy{copy}", number);
             })
-            .PartitionBy((key, reducers) => (key[^1] - '0') % reducers)
-            .Reduce((_, lots) => lots.First());
-        var cluster = Cluster(job, Inputs(schedule.Seed), schedule);
+            .PartitionBy((key, reducers) => LastDigitOf(key) % reducers)
+            .Reduce((_, numbers) => numbers.First());
+        var cluster = DrawCluster(job, DrawInputs(schedule.Seed), schedule);
         cluster.IsDeterministic = deterministic;
         var faults = new FaultProfile { Until = 15.Seconds(), CrashEvery = 5.Seconds(), RestartAfter = 1.Seconds() };
         cluster.Run.Plan(faults.Draw(schedule.Seed, ["w1", "w2", "w3"]));
-        return Judge(cluster, Mixed, why => why.TwoRuns(DifferentLots(cluster)?.Map ?? -1));
+        return JudgeJob(cluster, CheckOutput, ExplainOutput);
 
-        Violation? Mixed() => DifferentLots(cluster) is not var (map, lots) ? null
-            : new(MapReduceProperties.SequentialOutput, $"Map {map} emits one number, yet the output has both {lots}.")
+        Violation? CheckOutput()
+        {
+            if (FindConflictingCopies(cluster) is not { } conflict) return null;
+            var sentence = $"Map {conflict.Map} emits one number, yet the output has both {conflict.Numbers}.";
+            return new(MapReduceProperties.SequentialOutput, sentence)
             {
                 Headline = "The output mixes two runs of one map task",
             };
+        }
+
+        void ExplainOutput(MapReduceExplanation explanation)
+        {
+            if (FindConflictingCopies(cluster) is { } conflict) explanation.ExplainMixedRuns(conflict.Map);
+        }
     }
 
     /// <summary>
@@ -115,21 +131,20 @@ public static partial class MapReduceScenarios
     /// <param name="associative">If false, the combiner takes the mean of two means.</param>
     public static ScenarioRun MeanLength(Schedule schedule, bool associative = true)
     {
-        var job = associative
-            ? (Job)Job.Map((Line line, Emit<string, (long, long)> emit) => EmitLengths(
-                line, (key, length) => emit(key, (length, 1))))
-                .Combine((a, b) => (a.Item1 + b.Item1, a.Item2 + b.Item2))
-                .Reduce((_, pairs) => Mean(pairs.Aggregate((a, b) => (a.Item1 + b.Item1, a.Item2 + b.Item2))))
-            : Job.Map((Line line, Emit<string, double> emit) => EmitLengths(line, (key, length) => emit(key, length)))
-                .Combine((a, b) => (a + b) / 2)
-                .Reduce((_, means) => Math.Round(means.Average(), 6));
-        var inputs = Inputs(schedule.Seed, wordsPerFile: 12);
-        var cluster = Cluster(job, inputs, schedule);
-        return Judge(cluster,
-            () => MapReduceProperties.WrongOutput(cluster, "mean"), why => why.MeansOfMeans(Lengths));
+        var job = associative ? CreateSumAndCountJob() : CreateMeanOfMeansJob();
+        var inputs = DrawInputs(schedule.Seed, wordsPerFile: 12, maxWordLength: 6);
+        var cluster = DrawCluster(job, inputs, schedule);
+        return JudgeJob(
+            cluster,
+            () => MapReduceProperties.FindWrongOutput(cluster, "mean"),
+            explanation => explanation.ExplainMeanOfMeans(GetWordLengths));
 
-        IReadOnlyList<int> Lengths(int map, string letter) => [.. Encoding.UTF8.GetString(inputs[map].Bytes).Split()
-            .Where(word => word.StartsWith(letter, StringComparison.Ordinal)).Select(word => word.Length)];
+        IReadOnlyList<int> GetWordLengths(int map, string letter)
+        {
+            var words = Encoding.UTF8.GetString(inputs[map].Bytes).Split();
+            var matchingWords = words.Where(word => word.StartsWith(letter, StringComparison.Ordinal));
+            return [.. matchingWords.Select(word => word.Length)];
+        }
     }
 
     /// <summary>
@@ -140,20 +155,25 @@ public static partial class MapReduceScenarios
     public static ScenarioRun Hard(Schedule schedule, MapReduceRules? rules = null)
     {
         var random = new Rng(schedule.Seed).Fork("cluster");
-        var cluster = new MapReduceCluster(DrawJob(random), DrawFiles(random), schedule, new ClusterOptions
+        var job = DrawJob(random);
+        var inputs = DrawFiles(random);
+        var options = new ClusterOptions
         {
             SplitSize = random.Pick([8, 12, 1 << 20]),
             HasLocalSplits = random.Chance(0.3),
-            Workers = random.Next(1, 6),
+            Workers = random.Next(1, MaxWorkers + 1),
             Reducers = random.Next(1, 5),
             Rules = rules ?? MapReduceRules.All,
-            Slowness = [.. Enumerable.Range(0, 5).Select(_ => random.Chance(0.2) ? 6.0 : 1.0)],
+            Slowness = DrawSlowness(random),
             BackupAfter = random.Pick([0, 2]).Seconds(),
-        });
-        var (run, attempts) = (cluster.Run, new List<TaskAttempt>());
+        };
+        var cluster = new MapReduceCluster(job, inputs, schedule, options);
+
+        var run = cluster.Run;
+        var attempts = new List<TaskAttempt>();
         run.Operations = [new(MapReduceCluster.CoordinatorId, "run the job again when it is done", RunAgain)];
-        run.Always(() => cluster.Coordinator.IsDone ? MapReduceProperties.WrongOutput(cluster, "count") : null);
-        foreach (var (sign, holds) in Signs) run.SometimesInTheEnd(sign, () => attempts.Any(holds));
+        run.Always(() => cluster.Coordinator.IsDone ? FindWrongCount(cluster) : null);
+        foreach (var (goal, matches) in CoverageGoals) run.SometimesInTheEnd(goal, () => attempts.Any(matches));
         return HardScenario.Play(cluster, new Swarm(Request: 1.Seconds(), Timeout: 4.Seconds()));
 
         async Task<string> RunAgain(Process process)
@@ -186,74 +206,130 @@ public static partial class MapReduceScenarios
     /// <summary>Draws three files. They may be empty, equal, or lack the last line break.</summary>
     private static IReadOnlyList<InputFile> DrawFiles(Rng random)
     {
-        string[] lines = [Line(random, 4), Line(random, 3), "a a\r\n", "\n"];
-        return [.. Enumerable.Range(1, 3).Select(file => Text($"input{file}", DrawLines() + random.Pick(["", "b"])))];
+        string[] sampleLines =
+            [GenerateLine(random, wordCount: 4), GenerateLine(random, wordCount: 3), "a a\r\n", "\n"];
+        return [.. Enumerable.Range(1, 3).Select(file => CreateFile($"input{file}", GenerateText()))];
 
-        string DrawLines() => string.Concat(Enumerable.Range(0, random.Next(4)).Select(_ => random.Pick(lines)));
+        string GenerateText()
+        {
+            var lineCount = random.Next(4);
+            var wholeLines = string.Concat(Enumerable.Range(0, lineCount).Select(_ => random.Pick(sampleLines)));
+            var unfinishedLine = random.Pick(["", "b"]);
+            return wholeLines + unfinishedLine;
+        }
     }
 
-    private static MapReduceCluster Cluster(
+    /// <summary>One worker in five is six times slower than the others.</summary>
+    private static IReadOnlyList<double> DrawSlowness(Rng random) =>
+        [.. Enumerable.Range(0, MaxWorkers).Select(_ => random.Chance(0.2) ? 6.0 : 1.0)];
+
+    private static MapReduceCluster DrawCluster(
         Job job, IReadOnlyList<InputFile> inputs, Schedule schedule, MapReduceRules? rules = null)
     {
         var random = new Rng(schedule.Seed).Fork("cluster");
         return new MapReduceCluster(job, inputs, schedule, new ClusterOptions
         {
-            Workers = random.Next(3, 6),
+            Workers = random.Next(3, MaxWorkers + 1),
             Rules = rules ?? MapReduceRules.All,
-            Slowness = [.. Enumerable.Range(0, 5).Select(_ => random.Chance(0.2) ? 6.0 : 1.0)],
+            Slowness = DrawSlowness(random),
         });
     }
 
     private static ScenarioRun JudgeCounts(MapReduceCluster cluster) =>
-        Judge(cluster, () => MapReduceProperties.WrongOutput(cluster, "count"), why => why.MissingRule());
+        JudgeJob(cluster, () => FindWrongCount(cluster), explanation => explanation.ExplainMissingRule());
 
-    private static ScenarioRun Judge(
-        MapReduceCluster cluster, Func<Violation?> wrong, Action<MapReduceExplanation> explain)
+    private static Violation? FindWrongCount(MapReduceCluster cluster) =>
+        MapReduceProperties.FindWrongOutput(cluster, "count");
+
+    private static ScenarioRun JudgeJob(
+        MapReduceCluster cluster, Func<Violation?> checkOutput, Action<MapReduceExplanation> explain)
     {
-        var played = cluster.Play(_ => cluster.Run.Judge(cluster.RunToEnd(cluster.Run.Deadline(Deadline)) switch
+        var result = cluster.Play(_ =>
         {
-            { IsDone: true } => wrong(),
-            // Shrinking may remove every restart. A job without workers breaks no property.
-            { IsRunning: true } when !cluster.Workers.Any(worker => cluster.Run[worker].IsUp) => null,
-            { IsRunning: true } => new(MapReduceProperties.Finishes,
-                $"The job is not done after {Deadline.TotalMinutes:0} minutes, because a reduce task still waits.")
-            {
-                IsLiveness = true,
-            },
-            _ => new(MapReduceProperties.Finishes, $"The job {cluster.Status}."),
-        }));
-        if (played.Broken is null || !cluster.Run.Trace.IsOn) return played;
+            cluster.RunToEnd(cluster.Run.Deadline(Deadline));
+            cluster.Run.Judge(cluster.IsDone ? checkOutput() : JudgeUnfinishedJob(cluster));
+        });
+        if (result.Broken is null || !cluster.Run.Trace.IsOn) return result;
+
         var explanation = new MapReduceExplanation(cluster);
         explain(explanation);
         cluster.Run.View = explanation.View;
-        return played;
+        return result;
     }
 
-    /// <summary>The first map task whose copies differ in the output, and their lots.</summary>
-    private static (int Map, string Lots)? DifferentLots(MapReduceCluster cluster)
+    private static Violation? JudgeUnfinishedJob(MapReduceCluster cluster)
     {
-        var lots = cluster.Lines.Select(line => line.Split('-', ' ')).GroupBy(parts => parts[0], parts => parts[^1]);
-        return lots.FirstOrDefault(file => file.Distinct().Count() > 1) is { } mixed
-            ? (mixed.Key[^1] - '1', string.Join(" and ", mixed.Distinct()))
-            : null;
+        if (!cluster.IsRunning) return new(MapReduceProperties.Finishes, $"The job {cluster.Status}.");
+
+        // Shrinking may remove every restart. A job without workers breaks no property.
+        if (!cluster.Workers.Any(worker => cluster.Run[worker].IsUp)) return null;
+
+        var sentence =
+            $"The job is not done after {Deadline.TotalMinutes:0} minutes, because a reduce task still waits.";
+        return new(MapReduceProperties.Finishes, sentence) { IsLiveness = true };
     }
 
-    private static void EmitLengths(Line line, Action<string, long> emit)
+    /// <summary>The first map task whose copies differ in the output, and their numbers.</summary>
+    private static (int Map, string Numbers)? FindConflictingCopies(MapReduceCluster cluster)
     {
-        foreach (var word in line.Text.Split(' ', StringSplitOptions.RemoveEmptyEntries)) emit(word[..1], word.Length);
+        // A line looks like “input1-copy0 7”, and map 0 reads input1.
+        var numbersByFile = cluster.Lines
+            .Select(line => line.Split('-', ' '))
+            .GroupBy(parts => parts[0], parts => parts[^1]);
+        var conflict = numbersByFile.FirstOrDefault(numbers => numbers.Distinct().Count() > 1);
+        if (conflict is null) return null;
+
+        var map = LastDigitOf(conflict.Key) - 1;
+        return (map, string.Join(" and ", conflict.Distinct()));
     }
 
-    private static double Mean((long Sum, long Count) pair) => Math.Round((double)pair.Sum / pair.Count, 6);
+    private static int LastDigitOf(string name) => name[^1] - '0';
 
-    private static IReadOnlyList<InputFile> Inputs(ulong seed, int wordsPerFile = 4)
+    private static Job CreateSumAndCountJob()
+    {
+        return Job
+            .Map((Line line, Emit<string, (long Sum, long Count)> emit) =>
+            {
+                foreach (var word in SplitWords(line)) emit(word[..1], (word.Length, 1));
+            })
+            .Combine(AddPairs)
+            .Reduce((_, pairs) => MeanOf(pairs.Aggregate(AddPairs)));
+
+        static (long Sum, long Count) AddPairs((long Sum, long Count) a, (long Sum, long Count) b) =>
+            (a.Sum + b.Sum, a.Count + b.Count);
+
+        static double MeanOf((long Sum, long Count) pair) => Math.Round((double)pair.Sum / pair.Count, digits: 6);
+    }
+
+    private static Job CreateMeanOfMeansJob() => Job
+        .Map((Line line, Emit<string, double> emit) =>
+        {
+            foreach (var word in SplitWords(line)) emit(word[..1], word.Length);
+        })
+        .Combine((a, b) => (a + b) / 2)
+        .Reduce((_, means) => Math.Round(means.Average(), digits: 6));
+
+    private static string[] SplitWords(Line line) => line.Text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+
+    private static IReadOnlyList<InputFile> DrawInputs(ulong seed, int wordsPerFile = 4, int maxWordLength = 1)
     {
         var random = new Rng(seed).Fork("inputs");
-        return [.. Enumerable.Range(1, 4).Select(file => Text($"input{file}", Line(random, wordsPerFile)))];
+        var names = Enumerable.Range(1, 4).Select(file => $"input{file}");
+        return [.. names.Select(name => CreateFile(name, GenerateLine(random, wordsPerFile, maxWordLength)))];
     }
 
-    private static string Line(Rng random, int words) =>
-        string.Join(' ', Enumerable.Range(0, words)
-            .Select(_ => random.Pick(Words) + new string('x', random.Next(words > 4 ? 6 : 1)))) + "\n";
+    private static string GenerateLine(Rng random, int wordCount, int maxWordLength = 1)
+    {
+        var words = new string[wordCount];
+        for (var i = 0; i < wordCount; i++)
+        {
+            var firstLetter = random.Pick(Words);
+            var padding = new string('x', random.Next(maxWordLength));
+            words[i] = firstLetter + padding;
+        }
 
-    private static InputFile Text(string name, string text) => new(name, Encoding.UTF8.GetBytes(text));
+        return string.Join(' ', words) + "\n";
+    }
+
+    private static InputFile CreateFile(string name, string text) => new(name, Encoding.UTF8.GetBytes(text));
 }

@@ -10,21 +10,23 @@ namespace Workbook.MapReduce.Tasks;
 internal sealed class GroupedValues<TValue>(IReadOnlyList<SegmentReader> readers, Codec<TValue> codec)
     : IEnumerable<TValue>, IEnumerator<TValue>
 {
-    private int _reader;
-    private long _count;
-    private bool _isTaken;
-    private bool _isOver;
+    private int _readerIndex;
+    private bool _isEnumerated;
+    private bool _isClosed;
 
     public TValue Current { get; private set; } = default!;
+
+    /// <summary>The number of values that have been read.</summary>
+    public long ReadCount { get; private set; }
 
     object? IEnumerator.Current => Current;
 
     public IEnumerator<TValue> GetEnumerator()
     {
-        if (_isTaken)
+        if (_isEnumerated)
             throw new InvalidOperationException(
                 "the values of a key are read from disk as they are asked for, and only once; call ToList() on them first to go over them again");
-        _isTaken = true;
+        _isEnumerated = true;
         return this;
     }
 
@@ -32,14 +34,14 @@ internal sealed class GroupedValues<TValue>(IReadOnlyList<SegmentReader> readers
 
     public bool MoveNext()
     {
-        if (_isOver)
+        if (_isClosed)
             throw new InvalidOperationException(
                 "the values of a key can be read only until the reduce function returns; call ToList() on them inside it");
-        for (; _reader < readers.Count; _reader++)
+        for (; _readerIndex < readers.Count; _readerIndex++)
         {
-            if (!Read(readers[_reader], out var bytes)) continue;
+            if (!TryReadValue(readers[_readerIndex], out var bytes)) continue;
             Current = codec.Decode(bytes.Span);
-            _count++;
+            ReadCount++;
             return true;
         }
 
@@ -47,12 +49,7 @@ internal sealed class GroupedValues<TValue>(IReadOnlyList<SegmentReader> readers
     }
 
     /// <summary>Blocks further reads, because the reduce function has returned.</summary>
-    /// <returns>The number of values that it read.</returns>
-    public long End()
-    {
-        _isOver = true;
-        return _count;
-    }
+    public void Close() => _isClosed = true;
 
     public void Reset() => throw new NotSupportedException();
 
@@ -60,16 +57,17 @@ internal sealed class GroupedValues<TValue>(IReadOnlyList<SegmentReader> readers
     {
     }
 
-    private static bool Read(SegmentReader reader, out ByteString bytes)
+    private static bool TryReadValue(SegmentReader reader, out ByteString bytes)
     {
         try
         {
             return reader.NextValue(out bytes);
         }
-        catch (IOException e)
+        catch (IOException error)
         {
             throw new MapReduceException(
-                $"A reduce task could not read the pairs made for it: {MapReduceException.Of(e)}.", e);
+                $"A reduce task could not read the pairs made for it: {MapReduceException.DescribeError(error)}.",
+                error);
         }
     }
 }

@@ -6,10 +6,16 @@ namespace Workbook.MapReduce.Tasks;
 /// Merges sorted segments, and visits each key once (§3.1, step 5). For equal keys the earlier
 /// segment comes first, so the values of a key keep the order of the input.
 /// </summary>
+/// <remarks>
+/// This is a k-way merge. A heap orders the readers by their current keys. Each step takes out all
+/// readers with the smallest key, the group. The next step advances them, and puts them back.
+/// </remarks>
 internal sealed class KeyMerge
 {
-    private readonly PriorityQueue<SegmentReader, (ByteString Key, int Segment)> _waiting = new();
+    private readonly PriorityQueue<SegmentReader, (ByteString Key, int Segment)> _heap = new();
     private readonly List<SegmentReader> _group;
+
+    /// <summary>The segment number of each reader in the group, in the same order.</summary>
     private readonly List<int> _segmentsOfGroup;
 
     public KeyMerge(IReadOnlyList<Stream> segments)
@@ -28,14 +34,16 @@ internal sealed class KeyMerge
     {
         for (var i = 0; i < _group.Count; i++)
         {
-            if (_group[i].NextKey()) _waiting.Enqueue(_group[i], (_group[i].Key, _segmentsOfGroup[i]));
+            var reader = _group[i];
+            if (reader.NextKey()) _heap.Enqueue(reader, (reader.Key, _segmentsOfGroup[i]));
         }
 
         _group.Clear();
         _segmentsOfGroup.Clear();
-        while (_waiting.TryPeek(out _, out var next) && (_group.Count == 0 || next.Key == Key))
+        while (_heap.TryPeek(out _, out var next))
         {
-            _group.Add(_waiting.Dequeue());
+            if (_group.Count > 0 && next.Key != Key) break;
+            _group.Add(_heap.Dequeue());
             _segmentsOfGroup.Add(next.Segment);
         }
 

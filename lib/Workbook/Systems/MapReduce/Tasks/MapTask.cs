@@ -13,10 +13,13 @@ internal sealed class MapTask<TKey, TValue, TResult>(Job<TKey, TValue, TResult> 
     where TKey : notnull
 {
     // A job with a combiner keeps one value per key (§4.3). Any other job keeps all its values.
-    private readonly Dictionary<ByteString, TValue> _combined = [];
-    private readonly Dictionary<ByteString, List<TValue>> _listed = [];
-    private readonly ArrayBufferWriter<byte> _keyStore = new(), _scratch = new();
-    private long _bytesRead, _lines, _pairs;
+    private readonly Dictionary<ByteString, TValue> _combinedValueByKey = [];
+    private readonly Dictionary<ByteString, List<TValue>> _valuesByKey = [];
+    private readonly ArrayBufferWriter<byte> _keyStore = new();
+    private readonly ArrayBufferWriter<byte> _scratch = new();
+    private long _bytesRead;
+    private long _lineCount;
+    private long _pairCount;
 
     // A map function may catch the exception of a failed emit. The task must fail all the same.
     private Exception? _failure;
@@ -24,33 +27,40 @@ internal sealed class MapTask<TKey, TValue, TResult>(Job<TKey, TValue, TResult> 
     /// <summary>Maps the splits, then writes segment r to <c>createSegment(r)</c>.</summary>
     public TaskCounters Run(IEnumerable<LineReader> splits, Func<int, Stream> createSegment, CancellationToken cancel)
     {
-        foreach (var lines in splits) Map(lines, cancel);
+        foreach (var lines in splits)
+        {
+            using (lines) MapLines(lines, cancel);
+        }
+
         if (_failure is not null) throw _failure;
 
-        ICollection<ByteString> keys = job.Combiner is null ? _listed.Keys : _combined.Keys;
+        ICollection<ByteString> keys = job.Combiner is null ? _valuesByKey.Keys : _combinedValueByKey.Keys;
         var keysByReducer = keys.ToLookup(key => job.PartitionOf(key, reducers, partitionSeed));
         var bytesWritten = 0L;
         for (var reducer = 0; reducer < reducers; reducer++)
         {
-            var sorted = keysByReducer[reducer].ToList();
-            sorted.Sort(); // §4.2
+            var sortedKeys = keysByReducer[reducer].ToList();
+            sortedKeys.Sort(); // §4.2
             using var segment = new SegmentWriter(createSegment(reducer));
-            foreach (var key in sorted)
-                segment.Write(key, job.Combiner is null ? _listed[key] : [_combined[key]], job.ValueCodec);
+            foreach (var key in sortedKeys)
+            {
+                var values = job.Combiner is null ? _valuesByKey[key] : [_combinedValueByKey[key]];
+                segment.Write(key, values, job.ValueCodec);
+            }
+
             bytesWritten += segment.Length;
         }
 
-        return new TaskCounters(_bytesRead, _lines, keys.Count, _pairs, bytesWritten);
+        return new TaskCounters(_bytesRead, _lineCount, keys.Count, _pairCount, bytesWritten);
     }
 
-    private void Map(LineReader lines, CancellationToken cancel)
+    private void MapLines(LineReader lines, CancellationToken cancel)
     {
-        using var _ = lines;
         Emit<TKey, TValue> emit = Emit;
         while (lines.MoveNext())
         {
             cancel.ThrowIfCancellationRequested();
-            _lines++;
+            _lineCount++;
             _bytesRead += lines.NextOffset - lines.Offset;
             try
             {
@@ -58,19 +68,19 @@ internal sealed class MapTask<TKey, TValue, TResult>(Job<TKey, TValue, TResult> 
             }
             catch (Exception error) when (error is not (MapReduceException or OperationCanceledException))
             {
-                throw MapReduceException.InMap(lines, error);
+                throw MapReduceException.FromMapError(lines, error);
             }
         }
     }
 
     private void Emit(TKey key, TValue value)
     {
-        _pairs++;
+        _pairCount++;
         try
         {
             // We keep only copies, because the key and the value may be views of the current line.
             var copy = job.ValueCodec.Copy(value, _scratch);
-            Add(job.KeyCodec.BytesOf(key, _scratch), copy);
+            AddPair(job.KeyCodec.BytesOf(key, _scratch), copy);
         }
         catch (Exception error)
         {
@@ -79,15 +89,16 @@ internal sealed class MapTask<TKey, TValue, TResult>(Job<TKey, TValue, TResult> 
         }
     }
 
-    private void Add(ByteString key, TValue value)
+    private void AddPair(ByteString key, TValue value)
     {
         if (job.Combiner is { } combine)
         {
-            ref var combined = ref CollectionsMarshal.GetValueRefOrNullRef(_combined, key);
-            if (Unsafe.IsNullRef(ref combined)) _combined.Add(key.CopyTo(_keyStore), value);
+            // A reference into the dictionary saves a second lookup.
+            ref var combined = ref CollectionsMarshal.GetValueRefOrNullRef(_combinedValueByKey, key);
+            if (Unsafe.IsNullRef(ref combined)) _combinedValueByKey.Add(key.CopyTo(_keyStore), value);
             else combined = combine(combined, value);
         }
-        else if (_listed.TryGetValue(key, out var values)) values.Add(value);
-        else _listed.Add(key.CopyTo(_keyStore), [value]);
+        else if (_valuesByKey.TryGetValue(key, out var values)) values.Add(value);
+        else _valuesByKey.Add(key.CopyTo(_keyStore), [value]);
     }
 }

@@ -11,10 +11,13 @@ internal sealed class ReduceTask<TKey, TValue, TResult>(
     Job<TKey, TValue, TResult> job, Stream output, SegmentWriter? pairs, CancellationToken cancel)
     where TKey : notnull
 {
-    private const int FlushAt = 64 * 1024;
+    private const int FlushThresholdBytes = 64 * 1024;
 
-    private readonly ArrayBufferWriter<byte> _lines = new(FlushAt + 1024);
-    private long _keys, _values, _results, _written;
+    private readonly ArrayBufferWriter<byte> _lineBuffer = new(FlushThresholdBytes + 1024);
+    private long _keyCount;
+    private long _valueCount;
+    private long _resultCount;
+    private long _bytesWritten;
 
     public TaskCounters Run(IReadOnlyList<Stream> segments)
     {
@@ -22,15 +25,17 @@ internal sealed class ReduceTask<TKey, TValue, TResult>(
         while (merge.NextKey())
         {
             cancel.ThrowIfCancellationRequested();
-            _keys++;
+            _keyCount++;
             var values = new GroupedValues<TValue>(merge.Group, job.ValueCodec);
             ReduceKey(merge.Key, values);
-            _values += values.End();
-            if (_lines.WrittenCount >= FlushAt) Flush();
+            values.Close();
+            _valueCount += values.ReadCount;
+            if (_lineBuffer.WrittenCount >= FlushThresholdBytes) Flush();
         }
 
         Flush();
-        return new TaskCounters(segments.Sum(segment => segment.Length), _values, _keys, _results, _written);
+        var bytesRead = segments.Sum(segment => segment.Length);
+        return new TaskCounters(bytesRead, _valueCount, _keyCount, _resultCount, _bytesWritten);
     }
 
     private void ReduceKey(ByteString keyBytes, GroupedValues<TValue> values)
@@ -44,36 +49,36 @@ internal sealed class ReduceTask<TKey, TValue, TResult>(
                 pairs?.Write(keyBytes, [result], job.ResultCodec);
             });
         }
-        catch (Exception e) when (e is not MapReduceException and not OperationCanceledException)
+        catch (Exception error) when (error is not MapReduceException and not OperationCanceledException)
         {
-            var printed = new ArrayBufferWriter<byte>();
-            job.KeyCodec.Print(key, printed);
-            throw MapReduceException.InReduce(printed.WrittenSpan, e);
+            var printedKey = new ArrayBufferWriter<byte>();
+            job.KeyCodec.Print(key, printedKey);
+            throw MapReduceException.FromReduceError(printedKey.WrittenSpan, error);
         }
     }
 
     private void WriteLine(TKey key, TResult result)
     {
-        var start = _lines.WrittenCount;
+        var start = _lineBuffer.WrittenCount;
         if (job.WritesKeys)
         {
-            job.KeyCodec.Print(key, _lines);
-            _lines.Write(" "u8);
+            job.KeyCodec.Print(key, _lineBuffer);
+            _lineBuffer.Write(" "u8);
         }
 
-        job.ResultCodec.Print(result, _lines);
-        var line = _lines.WrittenSpan[start..];
+        job.ResultCodec.Print(result, _lineBuffer);
+        var line = _lineBuffer.WrittenSpan[start..];
         if (line.Contains((byte)'\n'))
             throw new MapReduceException(
                 $"The output line {MapReduceException.Quote(line)} would have a line break inside: leave it out of the key and the result, or write it as something else.");
-        _lines.Write("\n"u8);
-        _results++;
+        _lineBuffer.Write("\n"u8);
+        _resultCount++;
     }
 
     private void Flush()
     {
-        output.Write(_lines.WrittenSpan);
-        _written += _lines.WrittenCount;
-        _lines.ResetWrittenCount();
+        output.Write(_lineBuffer.WrittenSpan);
+        _bytesWritten += _lineBuffer.WrittenCount;
+        _lineBuffer.ResetWrittenCount();
     }
 }

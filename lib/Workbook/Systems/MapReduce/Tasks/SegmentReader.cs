@@ -10,7 +10,10 @@ internal sealed class SegmentReader(Stream stream)
 {
     private readonly BinaryReader _reader = new(stream);
     private readonly long _length = stream.Length;
-    private byte[] _key = [], _value = [];
+    private byte[] _keyBuffer = [];
+    private byte[] _valueBuffer = [];
+
+    /// <summary>The position in the stream just after the current key's last value.</summary>
     private long _groupEnd;
 
     /// <summary>The current key. The next key overwrites it.</summary>
@@ -24,8 +27,9 @@ internal sealed class SegmentReader(Stream stream)
     {
         if (_groupEnd == _length) return false;
         if (BytesLeft > 0) stream.Position = _groupEnd;
-        Key = ReadInto(ref _key);
-        _groupEnd = _reader.Read7BitEncodedInt64() + stream.Position;
+        Key = ReadInto(ref _keyBuffer);
+        var valuesLength = _reader.Read7BitEncodedInt64();
+        _groupEnd = stream.Position + valuesLength;
         return true;
     }
 
@@ -33,7 +37,7 @@ internal sealed class SegmentReader(Stream stream)
     public bool NextValue(out ByteString value)
     {
         var hasValue = BytesLeft > 0;
-        value = hasValue ? ReadInto(ref _value) : default;
+        value = hasValue ? ReadInto(ref _valueBuffer) : default;
         return hasValue;
     }
 

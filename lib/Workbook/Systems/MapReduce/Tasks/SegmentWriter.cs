@@ -7,13 +7,13 @@ namespace Workbook.MapReduce.Tasks;
 /// Writes a segment: the pairs of one map task for one reduce task, as groups sorted by key.
 /// </summary>
 /// <remarks>
-/// <c>group = length key, length value*</c> and <c>value = length bytes</c>. Each length counts
-/// bytes, and is a varint: seven bits per byte, lowest first.
+/// A group is a key, and then a block with all its values. The key, the block and each value begin
+/// with their length in bytes. A length is a varint: seven bits per byte, lowest first.
 /// </remarks>
 internal sealed class SegmentWriter(Stream stream) : IDisposable
 {
     private readonly BinaryWriter _writer = new(stream);
-    private readonly BinaryWriter _values = new(new MemoryStream());
+    private readonly BinaryWriter _blockWriter = new(new MemoryStream());
     private readonly ArrayBufferWriter<byte> _scratch = new();
 
     /// <summary>The number of bytes written so far.</summary>
@@ -22,11 +22,11 @@ internal sealed class SegmentWriter(Stream stream) : IDisposable
     /// <summary>Writes one group. A merge needs its key to be above all earlier keys.</summary>
     public void Write<TValue>(ByteString key, List<TValue> values, Codec<TValue> codec)
     {
-        var encoded = (MemoryStream)_values.BaseStream;
-        encoded.SetLength(0);
-        foreach (var value in values) WriteWithLength(codec.BytesOf(value, _scratch), _values);
+        var block = (MemoryStream)_blockWriter.BaseStream;
+        block.SetLength(0);
+        foreach (var value in values) WriteWithLength(codec.BytesOf(value, _scratch), _blockWriter);
         WriteWithLength(key, _writer);
-        WriteWithLength(new ByteString(encoded.GetBuffer(), 0, (int)encoded.Length), _writer);
+        WriteWithLength(new ByteString(block.GetBuffer(), 0, (int)block.Length), _writer);
     }
 
     /// <summary>Writes all groups of some segments, and joins the groups of equal keys.</summary>
@@ -45,9 +45,9 @@ internal sealed class SegmentWriter(Stream stream) : IDisposable
 
     public void Dispose() => _writer.Dispose();
 
-    private static void WriteWithLength(ByteString bytes, BinaryWriter to)
+    private static void WriteWithLength(ByteString bytes, BinaryWriter writer)
     {
-        to.Write7BitEncodedInt(bytes.Length);
-        to.Write(bytes.Buffer, bytes.Start, bytes.Length);
+        writer.Write7BitEncodedInt(bytes.Length);
+        writer.Write(bytes.Buffer, bytes.Start, bytes.Length);
     }
 }

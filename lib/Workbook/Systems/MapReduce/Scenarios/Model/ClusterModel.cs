@@ -92,6 +92,7 @@ public sealed record ClusterModel
             throw new ArgumentException(
                 $"{workload.Reducers} reduce tasks cannot write the output; give the job at least one.");
         if (killed > Machines) throw new ArgumentException($"Only {Machines} workers can be killed, not {killed}.");
+
         var machines = new ModelMachines(this, workload, seed);
         return machines.Run(rules ?? MapReduceRules.All, killed, killedAt ?? 300.Seconds());
     }

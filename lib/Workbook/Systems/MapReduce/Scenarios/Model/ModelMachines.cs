@@ -31,26 +31,25 @@ internal sealed class ModelMachines
 {
     private static readonly NodeId CoordinatorId = "coordinator";
 
-    private readonly ServiceQueue _root = new();
+    private readonly ServiceQueue _rootSwitch = new();
     private readonly List<ModelMachine> _machines = [];
     private readonly Dictionary<NodeId, ModelMachine> _machinesById = [];
     private readonly Rng _random;
 
     /// <summary>The machine last seen with each map's output; null until a worker dies.</summary>
-    private ModelMachine?[]? _holders;
+    private ModelMachine?[]? _holderByMap;
 
     public ModelMachines(ClusterModel model, Workload workload, ulong seed)
     {
-        (Model, Workload, _random) = (model, workload, new Rng(seed).Fork("model"));
-        Simulation =
-            new Simulation(seed, new NetworkOptions { Delay = Delay.Constant(1.Milliseconds()) }, TraceLimit.Off);
+        Model = model;
+        Workload = workload;
+        _random = new Rng(seed).Fork("model");
+        var network = new NetworkOptions { Delay = Delay.Constant(1.Milliseconds()) };
+        Simulation = new Simulation(seed, network, TraceLimit.Off);
+
         for (var number = 1; number <= model.Machines; number++)
         {
-            var slowness = _random.Chance(model.StragglerShare)
-                ? model.StragglerSlownessFrom
-                    + _random.NextDouble() * (model.StragglerSlownessTo - model.StragglerSlownessFrom)
-                : 1;
-            var machine = new ModelMachine($"w{number}", slowness);
+            var machine = new ModelMachine($"w{number}", DrawSlowness());
             _machines.Add(machine);
             _machinesById[machine.Id] = machine;
         }
@@ -70,47 +69,52 @@ internal sealed class ModelMachines
     /// Whether the map's output still exists. A run asks sixty million times, so it avoids looking
     /// the machine up by its name.
     /// </summary>
-    public bool Holds(MapOutput output)
+    public bool HasOutput(MapOutput output)
     {
-        if (_holders is null) return true;
-        ref var holder = ref _holders[output.Map];
+        if (_holderByMap is null) return true;
+        ref var holder = ref _holderByMap[output.Map];
         if (holder is null || holder.Id != output.Worker) holder = this[output.Worker];
         return holder.Session == output.Session;
     }
 
-    public ModelMachine Any() => _random.Pick(_machines);
+    public ModelMachine PickMachine() => _random.Pick(_machines);
 
-    public TimeSpan DrawStartUp() => (_random.NextDouble() * Model.StartUpSeconds).Seconds();
+    public TimeSpan DrawStartUpTime() => (_random.NextDouble() * Model.StartUpSeconds).Seconds();
 
     /// <summary>
     /// Queues bytes and seeks on a machine's disk, and returns the time at which they are done.
     /// </summary>
-    public Instant Disk(ModelMachine machine, double bytes, int seeks = 1, double slowness = 1) =>
-        machine.Disk.Serve(Simulation.Now, ((seeks * Model.SeekSeconds + bytes / Model.DiskRate) * slowness).Seconds());
+    public Instant QueueDiskAccess(ModelMachine machine, double bytes, int seeks = 1, double slowness = 1)
+    {
+        var seconds = seeks * Model.SeekSeconds + bytes / Model.DiskRate;
+        return machine.Disk.Serve(Simulation.Now, (seconds * slowness).Seconds());
+    }
 
     /// <summary>
     /// Queues a transfer, and returns the time at which it is done. Half of the bytes cross the
     /// root switch.
     /// </summary>
-    public Instant Network(ModelMachine from, ModelMachine to, double bytes)
+    public Instant QueueTransfer(ModelMachine from, ModelMachine to, double bytes)
     {
         if (ReferenceEquals(from, to)) return Simulation.Now;
         Bytes.Network += bytes;
-        var card = (bytes / Model.CardRate).Seconds();
-        return Later(
-            from.CardOut.Serve(Simulation.Now, card),
-            to.CardIn.Serve(Simulation.Now, card),
-            _root.Serve(Simulation.Now, (bytes / 2 / Model.RootRate).Seconds()));
+
+        var cardTime = (bytes / Model.CardRate).Seconds();
+        var switchTime = (bytes / 2 / Model.RootRate).Seconds();
+        var sentAt = from.CardOut.Serve(Simulation.Now, cardTime);
+        var receivedAt = to.CardIn.Serve(Simulation.Now, cardTime);
+        var switchedAt = _rootSwitch.Serve(Simulation.Now, switchTime);
+        return LatestOf(sentAt, receivedAt, switchedAt);
     }
 
-    public static Instant Later(params ReadOnlySpan<Instant> times)
+    public static Instant LatestOf(params ReadOnlySpan<Instant> times)
     {
         var latest = Instant.Start;
         foreach (var time in times) latest = time > latest ? time : latest;
         return latest;
     }
 
-    public ModelRun Run(MapReduceRules rules, int killed, TimeSpan killedAt)
+    public ModelRun Run(MapReduceRules rules, int killCount, TimeSpan killedAt)
     {
         var splits = Enumerable.Range(0, Workload.Maps)
             .Select(map => new Split("input", map, (long)Workload.SplitBytes))
@@ -122,22 +126,33 @@ internal sealed class ModelMachines
             WorkerTimeout = 100.Seconds(),
             BackupWhenDone = Model.BackupWhenDone,
             MaxBackups = Model.MaxBackups,
-            Replicas = [.. splits.Select(_ => Enumerable.Range(0, Model.InputCopies).Select(_ => Any().Id).ToList())],
+            Replicas = [.. splits.Select(_ => DrawReplicas())],
         };
         var coordinator = new MapReduceCoordinator(settings);
         Simulation.Add(CoordinatorId, () => coordinator);
         foreach (var machine in _machines) Simulation.Add(machine.Id, () => new ModelWorker(this, CoordinatorId));
-        if (killed > 0) Simulation.At(killedAt, () => Kill(killed));
-        if (!Simulation.RunUntil(() => coordinator.IsDone, 24.Hours()))
+        if (killCount > 0) Simulation.At(killedAt, () => KillWorkers(killCount));
+
+        var isDone = Simulation.RunUntil(() => coordinator.IsDone, 24.Hours());
+        if (!isDone)
             throw new InvalidOperationException(
                 $"The job is not done after a day of virtual time: {coordinator.ReducesDone} of {Workload.Reducers} reduces are.");
 
         return new ModelRun(Model, Workload, Simulation.Now.SinceStart, coordinator.Attempts, Bytes);
     }
 
-    private void Kill(int count)
+    private double DrawSlowness()
     {
-        _holders = new ModelMachine?[Workload.Maps];
+        if (!_random.Chance(Model.StragglerShare)) return 1;
+        var range = Model.StragglerSlownessTo - Model.StragglerSlownessFrom;
+        return Model.StragglerSlownessFrom + _random.NextDouble() * range;
+    }
+
+    private List<NodeId> DrawReplicas() => [.. Enumerable.Range(0, Model.InputCopies).Select(_ => PickMachine().Id)];
+
+    private void KillWorkers(int count)
+    {
+        _holderByMap = new ModelMachine?[Workload.Maps];
         var victims = _machines.ToArray();
         _random.Shuffle(victims.AsSpan());
         foreach (var victim in victims.Take(count)) Simulation.Crash(victim.Id).Restart(victim.Id);

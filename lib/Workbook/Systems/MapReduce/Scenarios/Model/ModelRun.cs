@@ -8,24 +8,32 @@ namespace Workbook.MapReduce.Model;
 /// <summary>Bytes moved, second by second of virtual time.</summary>
 public sealed class ByteRate
 {
-    private readonly List<double> _bytes = [];
+    private const double MinTransferSeconds = 1e-6;
+
+    private readonly List<double> _bytesBySecond = [];
 
     /// <summary>
     /// The mean rate over each span of the given number of seconds, in MB/s (10⁶ bytes). Each pair
     /// is (middle of the span in seconds, rate).
     /// </summary>
-    public IEnumerable<(double Seconds, double MegabytesPerSecond)> Smoothed(int span) => _bytes
-        .Chunk(span).Select((seconds, index) => (index * span + seconds.Length / 2.0, seconds.Average() / 1e6));
+    public IEnumerable<(double Seconds, double MegabytesPerSecond)> AverageOver(int span) =>
+        _bytesBySecond.Chunk(span).Select((rates, index) =>
+        {
+            var middle = index * span + rates.Length / 2.0;
+            return (middle, rates.Average() / 1e6);
+        });
 
+    /// <summary>Spreads the bytes of one transfer evenly over its time.</summary>
     internal void Add(Instant from, Instant to, double bytes)
     {
-        var (start, end) =
-            (from.SinceStart.TotalSeconds, Math.Max(to.SinceStart.TotalSeconds, from.SinceStart.TotalSeconds + 1e-6));
+        var start = from.SinceStart.TotalSeconds;
+        var end = Math.Max(to.SinceStart.TotalSeconds, start + MinTransferSeconds);
         for (var second = (int)start; second < end; second++)
         {
-            while (_bytes.Count <= second) _bytes.Add(0);
-            var share = (Math.Min(end, second + 1) - Math.Max(start, second)) / (end - start);
-            _bytes[second] += bytes * share;
+            while (_bytesBySecond.Count <= second) _bytesBySecond.Add(0);
+            var overlap = Math.Min(end, second + 1) - Math.Max(start, second);
+            var share = overlap / (end - start);
+            _bytesBySecond[second] += bytes * share;
         }
     }
 }

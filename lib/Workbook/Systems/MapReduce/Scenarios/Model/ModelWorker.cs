@@ -9,18 +9,18 @@ namespace Workbook.MapReduce.Model;
 /// protocol as <see cref="DataWorker"/>, with the same coordinator.
 /// </summary>
 /// <remarks>
-/// A reducer fetches from thousands of maps in batches of <see cref="BatchSegments"/>. A batch
+/// A reducer fetches from thousands of maps in batches of <see cref="SegmentsPerBatch"/>. A batch
 /// costs one seek per segment, plus its bytes. We charge it to the disk of one random source. That
 /// is right on average, and needs a thousand times fewer events.
 /// </remarks>
 internal sealed class ModelWorker(ModelMachines machines, NodeId coordinator) : MapReduceWorker(coordinator)
 {
-    private const int BatchSegments = 1000;
+    private const int SegmentsPerBatch = 1000;
     private const double ChunkBytes = 16e6;
 
-    private static readonly TimeSpan PollEvery = 10.Seconds();
+    private static readonly TimeSpan PollInterval = 10.Seconds();
 
-    private readonly NodeId[] _sources = new NodeId[BatchSegments];
+    private readonly NodeId[] _sources = new NodeId[SegmentsPerBatch];
     private ModelMachine? _machine;
 
     /// <summary>
@@ -33,125 +33,144 @@ internal sealed class ModelWorker(ModelMachines machines, NodeId coordinator) : 
 
     private Workload Workload => machines.Workload;
 
-    protected override async Task Prepare(JobDescription job)
+    protected override async Task PrepareJob(JobDescription job)
     {
         var isFirstBoot = Machine.Session == 0;
         Machine.Session = Session;
-        if (isFirstBoot) await Sleep(machines.DrawStartUp());
+        if (isFirstBoot) await Sleep(machines.DrawStartUpTime());
     }
 
-    protected override byte[]? Segment(int map, int reduce) => null;
+    protected override byte[]? ReadSegment(int map, int reduce) => null;
 
     protected override async Task Map(RunMap order)
     {
-        var source = order.IsLocal ? Machine : machines.Any();
-        for (var left = Workload.SplitBytes; left > 0; left -= ChunkBytes)
+        var source = order.IsLocal ? Machine : machines.PickMachine();
+        for (var bytesLeft = Workload.SplitBytes; bytesLeft > 0; bytesLeft -= ChunkBytes)
         {
-            var chunk = Math.Min(left, ChunkBytes);
+            var chunk = Math.Min(bytesLeft, ChunkBytes);
             var start = Now;
-            await Until(ModelMachines.Later(
-                machines.Disk(source, chunk, 1, Machine.Slowness), machines.Network(source, Machine, chunk)));
+            var readAt = machines.QueueDiskAccess(source, chunk, seeks: 1, Machine.Slowness);
+            var receivedAt = machines.QueueTransfer(source, Machine, chunk);
+            await SleepUntil(ModelMachines.LatestOf(readAt, receivedAt));
             machines.Bytes.Input.Add(start, Now, chunk);
         }
 
-        await Compute(Workload.MapSecondsPerMegabyte * Workload.SplitBytes / 1e6);
-        await Until(machines.Disk(Machine, Workload.SplitBytes * Workload.IntermediateRatio, 1, Machine.Slowness));
-        await Ask<Noted>(new MapFinished(order.Map, order.Attempt, Session));
+        await UseCpu(Workload.MapSecondsPerMegabyte * Workload.SplitBytes / 1e6);
+
+        var outputBytes = Workload.SplitBytes * Workload.IntermediateRatio;
+        var writtenAt = machines.QueueDiskAccess(Machine, outputBytes, seeks: 1, Machine.Slowness);
+        await SleepUntil(writtenAt);
+        await CallCoordinator<Noted>(new MapFinished(order.Map, order.Attempt, Session));
     }
 
     protected override async Task Reduce(RunReduce order)
     {
-        if (!await Shuffle()) return;
+        var hasInput = await FetchInput();
+        if (!hasInput) return;
+
         Send(Coordinator, new ReduceHasInput(order.Reduce, order.Attempt, Session));
         var bytes = Workload.SegmentBytes * Workload.Maps;
-        await Compute(Workload.ReduceSecondsPerMegabyte * bytes / 1e6);
-        await Write(bytes * Workload.OutputRatio);
-        await Ask<Noted>(new ReduceFinished(order.Reduce, order.Attempt, Session));
+        await UseCpu(Workload.ReduceSecondsPerMegabyte * bytes / 1e6);
+        await WriteOutput(bytes * Workload.OutputRatio);
+        await CallCoordinator<Noted>(new ReduceFinished(order.Reduce, order.Attempt, Session));
     }
 
-    private async Task<bool> Shuffle()
+    /// <summary>The shuffle. Returns false if the worker has left the job.</summary>
+    private async Task<bool> FetchInput()
     {
-        var has = new BitArray(Workload.Maps);
-        var missing = Workload.Maps;
-        var known = 0;
-        var lists = new Queue<ArraySegment<MapOutput>>();
-        var place = 0;
-        while (missing > 0)
+        var isFetched = new BitArray(Workload.Maps);
+        var missingCount = Workload.Maps;
+        var listedCount = 0;
+        var outputLists = new Queue<ArraySegment<MapOutput>>();
+        var nextIndex = 0;
+        while (missingCount > 0)
         {
-            if (lists.Count == 0)
+            if (outputLists.Count == 0)
             {
-                if (await Ask<MapOutputs>(new AskMapOutputs(known)) is not { } list) return false;
-                known += list.Outputs.Count;
-                if (list.Outputs.Count > 0)
-                    lists.Enqueue(list.Outputs is ArraySegment<MapOutput> part ? part : list.Outputs.ToArray());
+                var reply = await CallCoordinator<MapOutputs>(new AskMapOutputs(listedCount));
+                if (reply is null) return false;
+                listedCount += reply.Outputs.Count;
+                if (reply.Outputs.Count > 0) outputLists.Enqueue(ToArraySegment(reply.Outputs));
             }
 
-            var segments = NextBatch(lists, ref place, has);
-            if (segments == 0) await Sleep(PollEvery);
-            else await Fetch(segments, source: machines[_sources[Random.Next(segments)]]);
-            missing -= segments;
+            var segmentCount = TakeNextBatch(outputLists, ref nextIndex, isFetched);
+            if (segmentCount == 0)
+            {
+                await Sleep(PollInterval);
+                continue;
+            }
+
+            var source = _sources[Random.Next(segmentCount)];
+            await FetchBatch(segmentCount, machines[source]);
+            missingCount -= segmentCount;
         }
 
         return true;
     }
 
+    private static ArraySegment<MapOutput> ToArraySegment(IReadOnlyList<MapOutput> outputs) =>
+        outputs is ArraySegment<MapOutput> view ? view : outputs.ToArray();
+
     /// <summary>
     /// Picks up to one batch of available segments that this task lacks, and marks them as fetched.
     /// Returns their number, and puts their workers into <c>_sources</c>.
     /// </summary>
-    private int NextBatch(Queue<ArraySegment<MapOutput>> lists, ref int place, BitArray has)
+    private int TakeNextBatch(Queue<ArraySegment<MapOutput>> outputLists, ref int nextIndex, BitArray isFetched)
     {
-        var found = 0;
-        while (found < BatchSegments && lists.TryPeek(out var list))
+        var batchSize = 0;
+        while (batchSize < SegmentsPerBatch && outputLists.TryPeek(out var list))
         {
             var outputs = list.AsSpan();
-            for (; found < BatchSegments && place < outputs.Length; place++)
+            for (; batchSize < SegmentsPerBatch && nextIndex < outputs.Length; nextIndex++)
             {
-                ref var output = ref outputs[place];
-                if (has[output.Map] || !machines.Holds(output)) continue;
-                has[output.Map] = true;
-                _sources[found++] = output.Worker;
+                ref var output = ref outputs[nextIndex];
+                if (isFetched[output.Map] || !machines.HasOutput(output)) continue;
+                isFetched[output.Map] = true;
+                _sources[batchSize] = output.Worker;
+                batchSize++;
             }
 
-            if (found == BatchSegments) break;
-            lists.Dequeue();
-            place = 0;
+            if (batchSize == SegmentsPerBatch) break;
+            outputLists.Dequeue();
+            nextIndex = 0;
         }
 
-        return found;
+        return batchSize;
     }
 
-    private async Task Fetch(int segments, ModelMachine source)
+    private async Task FetchBatch(int segmentCount, ModelMachine source)
     {
-        var bytes = segments * Workload.SegmentBytes;
+        var bytes = segmentCount * Workload.SegmentBytes;
         var start = Now;
-        await Until(
-            ModelMachines.Later(machines.Disk(source, bytes, segments), machines.Network(source, Machine, bytes)));
+        var readAt = machines.QueueDiskAccess(source, bytes, seeks: segmentCount);
+        var receivedAt = machines.QueueTransfer(source, Machine, bytes);
+        await SleepUntil(ModelMachines.LatestOf(readAt, receivedAt));
         machines.Bytes.Shuffle.Add(start, Now, bytes);
     }
 
-    private async Task Write(double bytes)
+    private async Task WriteOutput(double bytes)
     {
-        for (var left = bytes; left > 0; left -= ChunkBytes)
+        for (var bytesLeft = bytes; bytesLeft > 0; bytesLeft -= ChunkBytes)
         {
-            var chunk = Math.Min(left, ChunkBytes);
+            var chunk = Math.Min(bytesLeft, ChunkBytes);
             var start = Now;
-            var done = ModelMachines.Later(
-                machines.Disk(Machine, chunk, 1, Machine.Slowness),
-                Now + (chunk / machines.Model.FileSystemWriteRate * Machine.Slowness).Seconds());
+            var writtenAt = machines.QueueDiskAccess(Machine, chunk, seeks: 1, Machine.Slowness);
+            var fileSystemTime = (chunk / machines.Model.FileSystemWriteRate * Machine.Slowness).Seconds();
+            var doneAt = ModelMachines.LatestOf(writtenAt, Now + fileSystemTime);
             for (var copy = 1; copy < machines.Model.OutputCopies; copy++)
             {
-                var replica = machines.Any();
-                done =
-                    ModelMachines.Later(done, machines.Network(Machine, replica, chunk), machines.Disk(replica, chunk));
+                var replica = machines.PickMachine();
+                var receivedAt = machines.QueueTransfer(Machine, replica, chunk);
+                var copiedAt = machines.QueueDiskAccess(replica, chunk);
+                doneAt = ModelMachines.LatestOf(doneAt, receivedAt, copiedAt);
             }
 
-            await Until(done);
+            await SleepUntil(doneAt);
             machines.Bytes.Output.Add(start, Now, chunk);
         }
     }
 
-    private Task Compute(double seconds) => Work((seconds * Machine.Slowness).Seconds());
+    private Task UseCpu(double seconds) => Work((seconds * Machine.Slowness).Seconds());
 
-    private Task Until(Instant time) => Sleep(time > Now ? time - Now : TimeSpan.Zero);
+    private Task SleepUntil(Instant time) => Sleep(time > Now ? time - Now : TimeSpan.Zero);
 }
